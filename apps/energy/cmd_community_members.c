@@ -21,6 +21,7 @@
 static const struct option OPTIONS[] = {
     REGISTER_OPTION,
     CHECKER_OPTION,
+    OVERWRITE_OPTION,
     DIRECTORY_OPTION,
     {"remove-missing", NULL,
      "cancel the recorded meters and spans that a listed member's\n"
@@ -134,7 +135,8 @@ static err prepare_storing(struct list_import *m, struct storing *s)
                                                .unsent =
                                                    m->options.write_unsigned ? &s->unsent : NULL,
                                                .registers = given_has(g, "register"),
-                                               .check = m->options.check};
+                                               .check = m->options.check,
+                                               .overwrite = given_has(g, "overwrite")};
     return s->wanted ? list_store_prepare(&request, &s->store) : err_ok();
 }
 

@@ -1,4 +1,5 @@
 /* concordat letter write: form letters as PDF, HTML or e-mail. */
+#include "apps/common/directory/stored_file.h"
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
@@ -87,7 +88,7 @@ static int write_invitations(const struct given *g, struct letters *l, struct pe
             "invitations are never archived: omit --reissue, --original and --unsigned");
     }
     if (given_has(g, "people")) {
-        people_read(given_value(g, "people"), l->selection, people, &findings);
+        stored_file_read_people(given_value(g, "people"), l->selection, people, &findings);
         contacts_check(people, &findings);
     }
     if (!findings_report(&findings)) {

@@ -328,7 +328,7 @@ static err attach_list(struct reading *r, const struct job_input *in, const char
     const struct directory_use *d = r->order->directory;
     const char *contract = value_of(r, "contract");
     const char *path = directory_list(d, contract, owner);
-    if ((in->flags & JOB_RETURNED) != 0) {
+    if ((in->flags & JOB_RETURNED) != 0 && path == NULL) { /* she no longer has the folder */
         const err e = directory_return_list(d, contract, owner, &path, r->reterr);
         if (failed(e)) {
             return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;

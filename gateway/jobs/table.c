@@ -51,6 +51,24 @@ static const struct job JOBS[] = {
         {"merge", JOB_FLAG, 0},
         {"remove-missing", JOB_FLAG, 0},
         {"lost", JOB_FLAG, 0},
+        {"overwrite", JOB_FLAG, 0},
+    }},
+    {"directory-show", JOB_MANAGERS, "directory show --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"who", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"owner", JOB_PARTY, JOB_NEEDED},
+        {"meters", JOB_FLAG, 0},
+    }},
+    {"directory-edit", JOB_MANAGERS, "directory edit --json --out out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
+        {"who", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"owner", JOB_PARTY, JOB_NEEDED},
+        {"set", JOB_TEXT, JOB_MANY},
+        {"was", JOB_TEXT, JOB_MANY},
+        {"new", JOB_FLAG, 0},
+        {"next-number", JOB_FLAG, 0},
+        {"remove", JOB_FLAG, 0},
+        {"dry-run", JOB_FLAG, 0},
     }},
     {"directory-forget", JOB_MANAGERS, "directory forget --json --unsigned out/requests.jsonl", {
         {"who", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
@@ -62,7 +80,7 @@ static const struct job JOBS[] = {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"reader", JOB_PARTY, JOB_NEEDED},
     }},
-    {"directory-get", JOB_MANAGERS, "directory check", {
+    {"directory-get", JOB_MANAGERS, "directory check --copy-to out", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORED | JOB_RETURNED},
         {"contract", JOB_WORD, JOB_NEEDED},
     }},
@@ -421,7 +439,7 @@ bool job_needs_directory(const struct job *job)
 bool job_needs_signature(const struct job *job)
 {
     return job->callers == JOB_REGISTRAR || strcmp(job->name, "directory-store") == 0 ||
-           strcmp(job->name, "directory-forget") == 0;
+           strcmp(job->name, "directory-edit") == 0 || strcmp(job->name, "directory-forget") == 0;
 }
 
 bool job_uses_registrar(const struct job *job)

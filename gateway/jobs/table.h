@@ -33,7 +33,7 @@ enum {
     JOB_MANY = 4,     /* files, or a value in each line */
     /* For a JOB_FILE, in a job with an input "contract" (gateway/jobs/directory.h): */
     JOB_STORED = 8,    /* without an upload, the caller's stored list */
-    JOB_RETURNED = 16, /* that list is also part of the response */
+    JOB_RETURNED = 16, /* the command copies that list into the response */
     /* For a JOB_WORD that names a contract: what the command may do in that contract's folder of
      * the directory. A job writes to at most one folder. */
     JOB_READS = 32,    /* implied for "contract" if the job takes a stored list */

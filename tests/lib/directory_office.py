@@ -107,3 +107,11 @@ class Office:
 
     def holds(self, *texts: bytes) -> bool:
         return any(text in content for text in texts for content in self.files().values())
+
+
+def sign(office: Office, lines: list[bytes], code: int = 0) -> None:
+    for request in map(json.loads, lines):
+        events = Path(office.desk.path("events"))
+        events.write_text("".join(json.dumps(e) + "\n" for e in request["events"]), "utf-8")
+        office.bench.run("submit", "--events", str(events), "--as", request["as"],
+                         code=code, profile=office.profiles[office.owner])

@@ -97,6 +97,7 @@ FULL_ONLY = [
     "producer_years",                         # CI bills producers in `producer_sales`
     "catchup", "large_tables", "person_reads_cost",       # costs at size
     "bench_city",                             # the benchmark, at a tiny scale
+    "directory_edits",                        # CI edits a person in the browser
     "demo",                                   # CI runs its steps in other tests
     "guide_france",                           # CI runs its steps in `demo_energy_lyon`
     "real_community_*",                       # CI runs them with generated readings
@@ -119,7 +120,7 @@ APPLICATIONS = [
     "handover", "operator_figures", "pending_versions",
     "producer_sales",
     "templates", "pages_care", "pages_community", "pages_my", "pages_own_community",
-    "directory_lists", "directory_signed", "caseload_import",
+    "directory_edits", "directory_lists", "directory_signed", "caseload_import",
     "issued_documents", "issued_advices", "care_upgrade", "care_apply", "care_recalculation",
     "care_funders_upgrade",
     "care_hours",

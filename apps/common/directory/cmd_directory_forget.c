@@ -34,11 +34,7 @@ struct erasure {
 
 static err record_erasure(struct directory_command *c, struct erasure *x)
 {
-    if (in_force_is_inherited(&x->list)) {
-        return err_fail(&c->session.why, ERR_DENIED,
-                        "the list is still that of %s; first store it as yours",
-                        x->list.stored.owner);
-    }
+    TRY(in_force_check_own(&x->list));
     TRY(stored_list_open(&x->list.stored));
     if (!x->list.stored.has_index) {
         return err_fail(&c->session.why, ERR_CONFLICT,
@@ -57,10 +53,7 @@ static err record_erasure(struct directory_command *c, struct erasure *x)
     }
     TRY(registry_writer_open(&c->session, x->owner, given_has(c->given, "out") ? &x->unsent : NULL,
                              &x->writer));
-    TRY(registry_writer_add(&x->writer, "store",
-                            json_pack("{ss s[o]}", "list_of", c->law.name, "entries",
-                                      registry_item(x->who, registry_next_number(entry), &mark))));
-    return registry_writer_flush(&x->writer);
+    return registry_writer_store(&x->writer, c->law.name, x->who, entry, &mark);
 }
 
 static err erase(struct directory_command *c, struct erasure *x)

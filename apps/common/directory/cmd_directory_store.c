@@ -15,6 +15,7 @@ static const struct option OPTIONS[] = {
     {"dry-run", NULL, "show the changes without storing them", false},
     {"merge", NULL, "add or update the file's people, and keep all others", false},
     {"remove-missing", NULL, "accept a list that lacks most people or accounts", false},
+    OVERWRITE_OPTION,
     {"lost", NULL, "replace a registered list whose folder is lost; its accounts wait", false},
     {"readmit", NULL, "accept people who were erased from this registered list", false},
     UNSIGNED_OPTION("out"),
@@ -73,6 +74,7 @@ static err store_list(struct directory_command *c)
         .check = given_has(g, "dry-run"),
         .merge = given_has(g, "merge"),
         .remove_missing = given_has(g, "remove-missing"),
+        .overwrite = given_has(g, "overwrite"),
         .lost = given_has(g, "lost"),
         /* The web UI shows the notice before anything is stored. */
         .readmit = given_has(g, "readmit") || c->folder.in_job,
@@ -102,6 +104,8 @@ const struct command DIRECTORY_STORE = {
     "its confirmation or seven undisputed days. The first load does not wait.\n\n"
     "With --merge, people whom FILE lacks stay, and an empty cell keeps the stored value.\n"
     "So a payer can take the lists of several funders, one at a time.\n\n"
+    "What `directory edit` has changed stays if FILE still has the earlier value, and so do\n"
+    "the people whom it has added or removed. --overwrite makes FILE alone count.\n\n"
     "A damaged or partial file changes nothing. After an interruption, run it again.",
     OPTIONS,
     "  concordat directory store city.care people.csv --register --checker city.audit\n"

@@ -104,7 +104,7 @@ static bool parse(struct loading *l, struct people *ret)
 {
     people_done(ret);
     if (l->is_external) {
-        people_read(l->result->path, l->request->law->name, ret, &l->findings);
+        stored_file_read_people(l->result->path, l->request->law->name, ret, &l->findings);
         people_bind_roles(ret, l->list.stored.header);
     } else {
         stored_list_parse(&l->list.stored, l->result->path, ret, &l->findings);

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "apps/common/directory/commitment.h"
+#include "base/require.h"
 #include "cli/common/command.h"
 #include "cli/common/show.h"
 
@@ -38,22 +39,31 @@ static json_t *changed_fields(const struct person *before, const struct person *
     return fields;
 }
 
-/* `p` is one of the two rows; the other may be NULL. */
-static void add_item(json_t *ranked[RANKS], const char *kind, const struct person *p,
-                     const struct person *before, const struct person *after)
+static enum rank rank_of(const struct person *before, const struct person *after)
 {
-    enum rank rank = RANK_OTHER;
     if (has_account(after) && !has_account(before)) {
-        rank = RANK_NEW_ACCOUNT;
-    } else if (has_account(after) && !committed_account_equal(before, after)) {
-        rank = RANK_CHANGED_ACCOUNT;
+        return RANK_NEW_ACCOUNT;
     }
-    if (json_array_size(ranked[rank]) < LIST_CHANGES_SHOWN_MAX) {
-        json_array_append_new(ranked[rank],
-                              json_pack("{ss so ss sb so}", "party", p->cells[PEOPLE_PARTY], "name",
-                                        show_text(bytes_text(p->cells[PEOPLE_NAME])), "kind", kind,
-                                        "account", rank != RANK_OTHER, "fields",
-                                        changed_fields(before, after)));
+    return has_account(after) && !committed_account_equal(before, after) ? RANK_CHANGED_ACCOUNT
+                                                                         : RANK_OTHER;
+}
+
+json_t *list_changes_item(const struct person *before, const struct person *after)
+{
+    const struct person *p = after != NULL ? after : before;
+    const char *kind = after == NULL ? "removed" : "changed";
+    require(p != NULL);
+    return json_pack("{ss so ss sb so}", "party", p->cells[PEOPLE_PARTY], "name",
+                     show_text(bytes_text(p->cells[PEOPLE_NAME])), "kind",
+                     before == NULL ? "added" : kind, "account",
+                     rank_of(before, after) != RANK_OTHER, "fields", changed_fields(before, after));
+}
+
+static void add_item(json_t *ranked[RANKS], const struct person *before, const struct person *after)
+{
+    json_t *items = ranked[rank_of(before, after)];
+    if (json_array_size(items) < LIST_CHANGES_SHOWN_MAX) {
+        json_array_append_new(items, list_changes_item(before, after));
     }
 }
 
@@ -85,17 +95,17 @@ struct list_changes list_changes_find(const struct people *before, const struct 
         changes.accounts_lost += has_account(was) && !has_account(is);
         if (is == NULL) {
             changes.removed++;
-            add_item(ranked, "removed", was, was, NULL);
+            add_item(ranked, was, NULL);
         } else if (!committed_row_equal(was, is)) {
             changes.changed++;
-            add_item(ranked, "changed", is, was, is);
+            add_item(ranked, was, is);
         }
     }
     for (size_t i = 0; i < after->count; i++) {
         const struct person *is = &after->list[i];
         if (people_find(before, is->cells[PEOPLE_PARTY]) == NULL) {
             changes.added++;
-            add_item(ranked, "added", is, NULL, is);
+            add_item(ranked, NULL, is);
         }
     }
     changes.items = concatenate(ranked);

@@ -18,6 +18,9 @@ struct list_changes {
 
 struct list_changes list_changes_find(const struct people *before, const struct people *after);
 
+/* One of those items, as a new object. NULL for one of the two: she is added or removed. */
+json_t *list_changes_item(const struct person *before, const struct person *after);
+
 void list_changes_print(const json_t *items);
 
 /* A new array: [{iban, parties}]. */

@@ -40,6 +40,15 @@ bool in_force_is_inherited(const struct list_in_force *list)
     return strcmp(list->stored.owner, list->line.parties[0]) != 0;
 }
 
+err in_force_check_own(const struct list_in_force *list)
+{
+    return in_force_is_inherited(list)
+               ? err_fail(&list->stored.law->session->why, ERR_DENIED,
+                          "the list is still that of %s; first store it as yours",
+                          list->stored.owner)
+               : err_ok();
+}
+
 err in_force_read_entries(struct list_in_force *list, const char *who)
 {
     return registry_entries_read(list->stored.law, &list->registration, who, &list->entries);

@@ -1,6 +1,7 @@
 /* OWNER.db: every version of each person's row, with her salt, in SQLite.
  *
  * The file is only read. The first change copies it into memory, and index_write makes a new file.
+ * An edit of one person avoids that cost: see list_index_edits.h.
  * After a failure, queries are empty and changes do nothing, so check index_status before acting on
  * a result. */
 #ifndef APPS_COMMON_DIRECTORY_LIST_INDEX_H
@@ -18,8 +19,8 @@ struct index_row {
     int64_t version;  /* of this person's row, from 1 */
     int64_t edition;  /* of the store that added it */
     int64_t kept_s;   /* Unix time */
-    bool listed;      /* it is the row of the stored file */
-    bool abandoned;   /* it was replaced without having been signed */
+    bool listed;      /* it is the row of the stored file, with the edits */
+    bool abandoned;   /* it is not known to have been signed */
     bool unconfirmed; /* its account was replaced while it waited or was disputed */
 };
 
@@ -82,6 +83,13 @@ void index_each_person(struct list_index *index, index_visitor *visit, void *con
 void index_each_disclosed(struct list_index *index, const char *reader, index_visitor *visit,
                           void *context);
 
+/* Up to 200 listed people with this IBAN, which is given in capitals and without spaces. */
+void index_each_with_iban(struct list_index *index, const char *iban, index_visitor *visit,
+                          void *context);
+
+/* One or two who are listed, or were until a recent edit. */
+void index_sample_listed(struct list_index *index, index_visitor *visit, void *context);
+
 /* Visits, until the visitor returns false, a superset of those whose name matches the search in any
  * version. A party may come more than once. */
 typedef bool index_searcher(void *context, const char *party);
@@ -96,7 +104,10 @@ void index_abandon_after(struct list_index *index, const char *party, int64_t ve
 
 void index_mark_unconfirmed(struct list_index *index, const char *party, int64_t version);
 
-/* Deletes her salt and versions. */
+/* Call it before people are forgotten, so that their numbers are not given out again. */
+void index_remember_numbers(struct list_index *index);
+
+/* Deletes her salt, versions and edits. */
 void index_forget(struct list_index *index, const char *party);
 
 /* Writes a new file, without traces of deleted rows. */

@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "apps/common/directory/edited_table.h"
+#include "apps/common/directory/list_adoption.h"
 #include "apps/common/people/contacts.h"
 #include "apps/common/people/people_merge.h"
 #include "apps/formats/bank/sepa.h"
@@ -117,10 +119,11 @@ static bool has_shortened_cell(const struct person *was, const struct person *is
 /* Complete files may lack the final line break too, so it takes more signs than that. */
 static void check_not_cut_off(struct list_store *s, const struct people *before)
 {
-    if (s->people.count == 0 || !ends_within_line(buf_bytes(&s->content))) {
+    const size_t in_file = s->people.count - s->upload.appended;
+    if (in_file == 0 || !ends_within_line(buf_bytes(&s->content))) {
         return;
     }
-    const struct person *last = &s->people.list[s->people.count - 1];
+    const struct person *last = &s->people.list[in_file - 1];
     const bool shortened = has_shortened_cell(people_find(before, last->cells[PEOPLE_PARTY]), last);
     const bool malformed = s->people.ends_short || iban_problem(last) != NULL;
     const bool loses_people = s->changes.removed > 0;
@@ -182,15 +185,42 @@ static size_t add_missing(const struct list_store *s, const json_t *missing, str
     for (size_t i = 0; i < json_array_size(missing); i++) {
         const char *party = json_string_value(json_array_get(missing, i));
         const struct person *p = people_find(&s->people, party);
-        struct person unknown = {0};
-        for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
-            unknown.cells[c] = c == PEOPLE_PARTY ? party : "";
-        }
+        const struct person unknown = people_blank(party);
         const bool supplied = p != NULL && in_force_is_signed(&s->list, p);
         people_add(before, supplied ? p : &unknown);
         count += !supplied;
     }
     return count;
+}
+
+static bool has_edited_meters(json_t *edits)
+{
+    const char *party;
+    const json_t *record;
+    json_object_foreach(edits, party, record)
+    {
+        if (json_array_size(json_object_get(record, "meters")) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A spreadsheet that is older than a colleague's edit must not undo it unnoticed. */
+static void keep_edits(struct list_store *s)
+{
+    if (s->request.overwrite) {
+        list_edits_overwrite(s->edits, s->request.merge ? &s->people : NULL);
+        return;
+    }
+    list_edits_apply(s->edits, &s->people, &s->upload);
+    if (!s->request.merge && has_edited_meters(s->edits)) {
+        struct findings reported = {0};
+        edited_table_free(
+            edited_table_read(s->request.path, s->request.law->name, s->edits, &reported));
+        s->keeps_meters = edited_table_report_kept(s->edits, &s->findings);
+        findings_done(&reported);
+    }
 }
 
 static void merge_into(struct list_store *s, const struct people *before,
@@ -232,6 +262,7 @@ static err merge(struct list_store *s, struct people *before, size_t unknown)
     }
     check_not_cut_off(s, before);
     TRY(read_more_files(s, before));
+    keep_edits(s);
     bool has_roles = s->people.has_roles;
     for (size_t i = 0; i < before->count; i++) {
         has_roles |= before->list[i].is_role;
@@ -253,6 +284,11 @@ static err merge(struct list_store *s, struct people *before, size_t unknown)
 
 static err compare(struct list_store *s, struct people *before, json_t *missing)
 {
+    s->edits = index_edits(s->list.stored.index);
+    if (!s->request.merge) {
+        keep_edits(s);
+    }
+    people_bind_roles(&s->people, law_today(s->request.law));
     in_force_people(&s->list, before, missing);
     const size_t unknown = add_missing(s, missing, before);
     TRY(stored_list_status(&s->list.stored));
@@ -317,7 +353,8 @@ static err open_current(struct list_store *s)
     }
     TRY(stored_list_open(&s->list.stored));
     if (s->list.registration.registered) {
-        return in_force_read_entries(&s->list, NULL);
+        TRY(in_force_read_entries(&s->list, NULL));
+        return list_adopt_signed(&s->list, INT_MAX);
     }
     const err e = stored_list_refresh(&s->list.stored);
     return err_is(e, ERR_INVALID) && !r->merge ? err_ok() : e; /* a bad file can be replaced */
@@ -326,6 +363,8 @@ static err open_current(struct list_store *s)
 err list_store_prepare(const struct list_store_request *request, struct list_store *ret)
 {
     *ret = (struct list_store){.request = *request};
+    ret->upload = (struct edits_upload){
+        .is_partial = request->merge, .findings = &ret->findings, .kept = json_array()};
     buf_init(&ret->content, (size_t)2 * STORED_LIST_BYTES_MAX);
     TRY(list_check_owner(request->law, request->owner));
     TRY(read_file(ret, request->path));
@@ -334,7 +373,6 @@ err list_store_prepare(const struct list_store_request *request, struct list_sto
         return err_ok();
     }
     ret->as_written = list_people_json(&ret->people, request->names_max);
-    people_bind_roles(&ret->people, law_today(request->law));
     TRY(open_current(ret));
     struct people before;
     json_t *missing = json_array();
@@ -363,20 +401,24 @@ static void align_with_ledger(const struct list_in_force *list)
     }
 }
 
-/* So that a mistyped IBAN is not shown as her previous account. */
+void list_mark_unconfirmed(const struct list_in_force *list, struct list_index *target,
+                           const struct registry_entry *entry, const struct person *next)
+{
+    if (next == NULL || entry->status.state == ACCOUNT_PAYABLE || entry->status.payable_s == 0) {
+        return;
+    }
+    const struct index_row *row = in_force_row(list, index_versions(target, entry->party));
+    if (row != NULL && !committed_value_equal(next, &row->person, PEOPLE_IBAN)) {
+        index_mark_unconfirmed(target, entry->party, row->version);
+    }
+}
+
 static void mark_unconfirmed(const struct list_store *s)
 {
     for (size_t i = 0; i < s->list.entries.count; i++) {
         const struct registry_entry *entry = s->list.entries.list[i];
-        if (entry->status.state == ACCOUNT_PAYABLE || entry->status.payable_s == 0) {
-            continue;
-        }
-        const struct person *p = people_find(&s->people, entry->party);
-        const struct index_row *row =
-            in_force_row(&s->list, index_versions(s->list.stored.index, entry->party));
-        if (p != NULL && row != NULL && !committed_value_equal(p, &row->person, PEOPLE_IBAN)) {
-            index_mark_unconfirmed(s->list.stored.index, entry->party, row->version);
-        }
+        list_mark_unconfirmed(&s->list, s->list.stored.index, entry,
+                              people_find(&s->people, entry->party));
     }
 }
 
@@ -485,6 +527,8 @@ err list_store_commit(struct list_store *store)
     if (opens) {
         TRY(registration_code(store->request.law, &list->registration, code));
     }
+    list_edits_retain(store->edits, &store->people, store->request.merge);
+    index_replace_edits(list->stored.index, store->edits);
     if (store->signs) {
         const int64_t least =
             registry_next_number(registry_entries_find(&list->entries, store->request.owner));
@@ -508,14 +552,17 @@ err list_store_commit(struct list_store *store)
 json_t *list_store_json(const struct list_store *store)
 {
     const struct list_changes *c = &store->changes;
-    return json_pack(
-        "{sO* sI sb sb sI sI sI sI sO sO so* so*}", "people",
-        store->request.names_max > 0 ? store->as_written : NULL, "count",
-        (json_int_t)store->people.count, "registered", store->signs, "first", store->first, "added",
-        (json_int_t)c->added, "changed", (json_int_t)c->changed, "removed", (json_int_t)c->removed,
-        "requests", (json_int_t)store->writer.requests, "changes", c->items, "shared",
-        store->shared, "needs_remove_missing", store->needs_remove_missing ? json_true() : NULL,
-        "needs_lost", store->needs_lost ? json_true() : NULL);
+    const bool keeps = json_array_size(store->upload.kept) > 0;
+    return json_pack("{sO* sI sb sb sI sI sI sI sO sO sO* so* so* so*}", "people",
+                     store->request.names_max > 0 ? store->as_written : NULL, "count",
+                     (json_int_t)store->people.count, "registered", store->signs, "first",
+                     store->first, "added", (json_int_t)c->added, "changed", (json_int_t)c->changed,
+                     "removed", (json_int_t)c->removed, "requests",
+                     (json_int_t)store->writer.requests, "changes", c->items, "shared",
+                     store->shared, "kept", keeps ? store->upload.kept : NULL, "keeps_edits",
+                     keeps || store->keeps_meters ? json_true() : NULL, "needs_remove_missing",
+                     store->needs_remove_missing ? json_true() : NULL, "needs_lost",
+                     store->needs_lost ? json_true() : NULL);
 }
 
 static const char *outcome_text(const struct list_store *s)
@@ -538,6 +585,10 @@ void list_store_print(const struct list_store *store)
     list_changes_print(c->items);
     if (hidden > 0 && !store->first) {
         printf("and %zu more\n", hidden);
+    }
+    if (json_array_size(store->upload.kept) > 0) {
+        puts("The file lacks these later edits. They stay, unless you give --overwrite:");
+        list_changes_print(store->upload.kept);
     }
     shared_accounts_warn(store->shared);
     printf("people: %zu (%zu added, %zu changed, %zu removed); %s\n", store->people.count, c->added,
@@ -567,4 +618,6 @@ void list_store_done(struct list_store *store)
     json_decref(store->changes.items);
     json_decref(store->shared);
     json_decref(store->as_written);
+    json_decref(store->edits);
+    json_decref(store->upload.kept);
 }

@@ -6,12 +6,15 @@
 #define APPS_COMMON_DIRECTORY_LIST_STORE_H
 
 #include "apps/common/directory/list_changes.h"
+#include "apps/common/directory/list_edits.h"
 #include "apps/common/directory/list_in_force.h"
 #include "apps/common/directory/registry_writer.h"
 
 /* For option tables. */
 #define REGISTER_OPTION                                                                            \
     {"register", NULL, "sign the people list on the ledger, now and from now on", false}
+#define OVERWRITE_OPTION                                                                           \
+    {"overwrite", NULL, "also undo the edits of single people that the file lacks", false}
 #define CHECKER_OPTION                                                                             \
     {"checker", "PARTY", "with --register: who else may confirm or dispute accounts", false}
 
@@ -29,6 +32,7 @@ struct list_store_request {
     bool merge;          /* keep the people whom the file lacks; see people_merge */
     bool keeps_stored;   /* with `merge`: a stored value outranks the file's */
     bool remove_missing; /* accept a list without most people or accounts */
+    bool overwrite;      /* discard the edits of single people that the file lacks */
     bool lost;           /* accept a folder without most salts */
     bool readmit;        /* an erased person only gets a notice */
     bool lenient;        /* an unregistered list that may be partial only gets a warning */
@@ -46,7 +50,9 @@ struct list_store {
     struct registry_writer writer;
     json_t *shared;
     json_t *as_written; /* the people, before roles are bound */
-    bool signs, first;
+    json_t *edits;      /* of single people, since earlier uploads */
+    struct edits_upload upload;
+    bool signs, first, keeps_meters;
 };
 
 /* DENIED unless the contract version in force names her. */
@@ -54,6 +60,11 @@ err list_check_owner(const struct law *law, const char *owner) ERR_MUST_USE;
 
 /* An invalid IBAN is an error if the list is to be signed, and otherwise a notice. */
 void list_check_people(const struct people *people, bool signs, struct findings *f);
+
+/* If `next` replaces an IBAN that still waits or is disputed, marks her row in `target`, so that a
+ * mistyped IBAN is not shown as her previous account. `next` may be NULL. */
+void list_mark_unconfirmed(const struct list_in_force *list, struct list_index *target,
+                           const struct registry_entry *entry, const struct person *next);
 
 /* A new array with the first people: [{party, name, role}]. */
 json_t *list_people_json(const struct people *people, size_t most);

@@ -1,5 +1,6 @@
 #include "apps/common/directory/list_verify.h"
 
+#include "apps/common/directory/list_adoption.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 
@@ -70,6 +71,21 @@ static err repeat_erasures(struct verifying *v)
     return stored_list_open(&v->list->stored);
 }
 
+/* The browser that signed an edit may have been closed before it could say so. */
+static err adopt_edits(struct verifying *v)
+{
+    struct stored_list *stored = &v->list->stored;
+    TRY(list_adopt_signed(v->list, INT_MAX));
+    if (!index_is_changed(stored->index) && !index_has_unsaved_edits(stored->index)) {
+        return err_ok();
+    }
+    TRY(reopen_locked(v));
+    registry_entries_done(&v->list->entries);
+    TRY(in_force_read_entries(v->list, NULL));
+    TRY(list_adopt_signed(v->list, INT_MAX));
+    return stored_list_save(stored);
+}
+
 static bool lacks_signed_row(const struct list_in_force *list, const char *party)
 {
     return registry_entries_listed(&list->entries, party) != NULL &&
@@ -133,6 +149,7 @@ static err verify(struct verifying *v)
     }
     TRY(in_force_check_readable(list));
     TRY(repeat_erasures(v));
+    TRY(adopt_edits(v));
     check_entries(v);
     check_file(v);
     if (list->registration.loading) {

@@ -105,6 +105,15 @@ int64_t registry_next_number(const struct registry_entry *current)
     return current == NULL ? 1 : current->no + 1;
 }
 
+err registry_writer_store(struct registry_writer *w, const char *list_of, const char *party,
+                          const struct registry_entry *current, const struct commitment *commitment)
+{
+    json_t *item = registry_item(party, registry_next_number(current), commitment);
+    TRY(registry_writer_add(w, "store",
+                            json_pack("{ss s[o]}", "list_of", list_of, "entries", item)));
+    return registry_writer_flush(w);
+}
+
 json_t *registry_item(const char *party, int64_t no, const struct commitment *commitment)
 {
     return json_pack("{ss sI ss ss}", "who", party, "no", (json_int_t)no, "details",

@@ -36,6 +36,11 @@ void registry_writer_done(struct registry_writer *w);
 /* Accepts NULL for a new person. */
 int64_t registry_next_number(const struct registry_entry *current);
 
+/* Sends one person's next entry, and any earlier events. `current` is NULL for a new person. */
+err registry_writer_store(struct registry_writer *w, const char *list_of, const char *party,
+                          const struct registry_entry *current,
+                          const struct commitment *commitment) ERR_MUST_USE;
+
 /* An item of the event `store`. */
 json_t *registry_item(const char *party, int64_t no, const struct commitment *commitment);
 

@@ -6,15 +6,13 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "apps/common/directory/list_edits.h"
 #include "apps/common/people/counterparties.h"
 #include "base/hex.h"
 #include "base/name.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "rules/host/lookup.h"
-
-#define FILE_SUFFIX ".csv"
-#define INDEX_SUFFIX ".db"
 
 enum { READ_BYTES = 16 << 10 };
 
@@ -139,10 +137,13 @@ static err compare_with_index(struct stored_list *list)
 err stored_list_open(struct stored_list *list)
 {
     char path[PATH_MAX];
+    char changes[PATH_MAX];
     stored_list_close(list);
     list->has_file = find(list->folder, list->owner, FILE_SUFFIX, list->path);
     list->has_index = find(list->folder, list->owner, INDEX_SUFFIX, path);
-    list->index = index_open(list->has_index ? path : NULL);
+    list->has_changes = find(list->folder, list->owner, CHANGES_SUFFIX, changes);
+    list->index =
+        index_open_edited(list->has_index ? path : NULL, list->has_changes ? changes : NULL);
     list->edition = index_source(list->index).edition;
     list->is_indexed = false;
     if (list->has_file && list->has_index) {
@@ -162,12 +163,16 @@ err stored_list_status(const struct stored_list *list)
     return index_status(list->index, why(list));
 }
 
-/* ---- indexing ---- */
+/* ---- the file with its edits ---- */
 
 void stored_list_parse(const struct stored_list *list, const char *path, struct people *ret,
                        struct findings *f)
 {
+    const bool has_edits = list->has_changes || index_has_edits(list->index);
+    json_t *edits = has_edits ? stored_file_edits(list->index, f) : NULL;
     people_read_stored(path, list->law->name, ret, f);
+    list_edits_apply(edits, ret, NULL);
+    json_decref(edits);
     people_bind_roles(ret, list->header);
 }
 
@@ -181,6 +186,17 @@ static err refuse_faults(const struct stored_list *list, struct findings *f)
                             "%s is ignored; `concordat directory check` lists its errors",
                             list->path);
 }
+
+err stored_list_table(const struct stored_list *list, struct people_table **ret)
+{
+    struct findings findings = {0};
+    json_t *edits = stored_file_edits(list->index, &findings);
+    *ret = edited_table_read(list->path, list->law->name, edits, &findings);
+    json_decref(edits);
+    return refuse_faults(list, &findings);
+}
+
+/* ---- indexing ---- */
 
 static err parse_quietly(const struct stored_list *list, const char *path, struct people *ret)
 {
@@ -236,16 +252,33 @@ static err install(const struct stored_list *list, const char *temporary, const 
     return folder_move(list->folder, temporary, name, why(list));
 }
 
-err stored_list_save(struct stored_list *list)
+static err save_file(struct stored_list *list, const char *suffix,
+                     void (*write_to)(struct list_index *index, const char *path))
 {
     char temporary[PATH_MAX];
-    if (!index_is_changed(list->index)) {
-        return stored_list_status(list);
-    }
     folder_temporary(list->folder, temporary);
-    index_write(list->index, temporary);
+    write_to(list->index, temporary);
     TRY(stored_list_status(list));
-    return install(list, temporary, INDEX_SUFFIX);
+    return install(list, temporary, suffix);
+}
+
+/* OWNER.changes exists before the index has an edit, since it tells readers to look for them. It is
+ * emptied only after the index has absorbed it. */
+err stored_list_save(struct stored_list *list)
+{
+    char path[PATH_MAX];
+    TRY(stored_list_status(list));
+    const bool is_first =
+        index_has_edits(list->index) && !find(list->folder, list->owner, CHANGES_SUFFIX, path);
+    if (is_first) {
+        TRY(save_file(list, CHANGES_SUFFIX, index_write_edits));
+    }
+    if (index_is_changed(list->index)) {
+        TRY(save_file(list, INDEX_SUFFIX, index_write));
+    }
+    return !is_first && index_has_unsaved_edits(list->index)
+               ? save_file(list, CHANGES_SUFFIX, index_write_edits)
+               : err_ok();
 }
 
 /* The index comes first, because it has the old rows too. */
@@ -259,10 +292,41 @@ err stored_list_replace(struct stored_list *list, struct bytes content, const st
     return install(list, temporary, FILE_SUFFIX);
 }
 
+static err write_content(const struct stored_list *list, const struct buf *content, const char *to)
+{
+    return content->overflow ? err_fail(why(list), ERR_LIMIT, "%s is too large", list->path)
+                             : keyfile_write_secret(to, buf_bytes(content), why(list));
+}
+
+/* The edits stay, and restore the new file from the old one after a crash. */
+err stored_list_rewrite(struct stored_list *list)
+{
+    char temporary[PATH_MAX];
+    struct people_table *table = NULL;
+    struct buf content;
+    buf_init(&content, (size_t)2 * STORED_LIST_BYTES_MAX);
+    folder_temporary(list->folder, temporary);
+    err e = stored_list_table(list, &table);
+    if (!failed(e)) {
+        edited_table_write(table, &content);
+        e = write_content(list, &content, temporary);
+    }
+    edited_table_free(table);
+    buf_done(&content);
+    TRY(e);
+    TRY(index_file(list, temporary));
+    TRY(stored_list_save(list));
+    return install(list, temporary, FILE_SUFFIX);
+}
+
+/* Without the edits, which may hide a row or add one. */
 static err find_lines(const struct stored_list *list, const json_t *parties, struct map *lines)
 {
     struct people people;
-    const err e = parse_quietly(list, list->path, &people);
+    struct findings findings = {0};
+    people_read_stored(list->path, list->law->name, &people, &findings);
+    people_bind_roles(&people, list->header);
+    const err e = refuse_faults(list, &findings);
     for (size_t i = 0; i < json_array_size(parties); i++) {
         json_t *party = json_array_get(parties, i);
         const struct person *p = people_find(&people, json_string_value(party));
@@ -282,8 +346,7 @@ static err copy_without(const struct stored_list *list, const struct map *lines,
     people_copy_without(list->path, list->law->name, lines, &content, &findings);
     err e = refuse_faults(list, &findings);
     if (!failed(e)) {
-        e = content.overflow ? err_fail(why(list), ERR_LIMIT, "%s is too large", list->path)
-                             : keyfile_write_secret(to, buf_bytes(&content), why(list));
+        e = write_content(list, &content, to);
     }
     buf_done(&content);
     return e;
@@ -307,16 +370,22 @@ static err remove_rows(struct stored_list *list, const json_t *parties, struct m
 
 err stored_list_forget(struct stored_list *list, const json_t *parties)
 {
+    bool has_begun = false;
+    for (size_t i = 0; i < json_array_size(parties); i++) {
+        const char *party = json_string_value(json_array_get(parties, i));
+        if (index_versions(list->index, party).count == 0) {
+            continue;
+        }
+        if (!has_begun) {
+            index_remember_numbers(list->index);
+            has_begun = true;
+        }
+        index_forget(list->index, party);
+    }
     struct map lines;
     map_init(&lines, 0, 0);
     const err e = list->has_file ? remove_rows(list, parties, &lines) : err_ok();
     map_done(&lines);
     TRY(e);
-    for (size_t i = 0; i < json_array_size(parties); i++) {
-        const char *party = json_string_value(json_array_get(parties, i));
-        if (index_versions(list->index, party).count > 0) {
-            index_forget(list->index, party);
-        }
-    }
     return stored_list_save(list);
 }

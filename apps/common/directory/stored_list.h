@@ -1,9 +1,11 @@
-/* One owner's files in a contract's folder: OWNER.csv, and OWNER.db, which may be missing or
- * describe another file. Reasons of failures are in the session's `why`. */
+/* One owner's files in a contract's folder: OWNER.csv; OWNER.db, which may be missing or describe
+ * another file; and after the first edit of one person, OWNER.changes. The list is the file with
+ * the edits (list_edits.h). Reasons of failures are in the session's `why`. */
 #ifndef APPS_COMMON_DIRECTORY_STORED_LIST_H
 #define APPS_COMMON_DIRECTORY_STORED_LIST_H
 
-#include "apps/common/directory/list_index.h"
+#include "apps/common/directory/list_index_edits.h"
+#include "apps/common/directory/stored_file.h"
 #include "clients/core/contract_fetch.h"
 #include "storage/folder.h"
 
@@ -19,7 +21,7 @@ struct stored_list {
 
     char path[PATH_MAX];
     int64_t edition; /* of the indexed file, or of the one that will replace it */
-    bool has_file, has_index;
+    bool has_file, has_index, has_changes;
     bool is_indexed;          /* the index lists the rows of this very file */
     struct list_index *index; /* empty without a file of its own */
 };
@@ -40,9 +42,12 @@ void stored_list_close(struct stored_list *list);
 
 err stored_list_status(const struct stored_list *list) ERR_MUST_USE;
 
-/* people_read_stored and people_bind_roles, for this file or a copy of it. */
+/* people_read_stored, the edits and people_bind_roles, for this file or a copy of it. */
 void stored_list_parse(const struct stored_list *list, const char *path, struct people *ret,
                        struct findings *f);
+
+/* The file with the edits and all its columns. The caller frees *ret either way. INVALID. */
+err stored_list_table(const struct stored_list *list, struct people_table **ret) ERR_MUST_USE;
 
 /* Indexes the stored file if it was replaced, or if its roles have new holders. Writes nothing.
  * INVALID: the file has errors, which are not quoted. */
@@ -57,7 +62,10 @@ err stored_list_save(struct stored_list *list) ERR_MUST_USE;
 err stored_list_replace(struct stored_list *list, struct bytes content,
                         const struct people *people) ERR_MUST_USE;
 
-/* Removes the parties in an array from both files. A workbook that has one of them becomes CSV. */
+/* Stores the file with the edits as the file. A workbook becomes CSV. */
+err stored_list_rewrite(struct stored_list *list) ERR_MUST_USE;
+
+/* Removes the parties in an array from all files. A workbook that has one of them becomes CSV. */
 err stored_list_forget(struct stored_list *list, const json_t *parties) ERR_MUST_USE;
 
 #endif

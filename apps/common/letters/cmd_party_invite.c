@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "apps/common/directory/stored_file.h"
 #include "apps/common/letters/invitation.h"
 #include "apps/common/letters/invitation_key.h"
 #include "apps/common/people/contacts.h"
@@ -146,7 +147,7 @@ static int invite_with_letter(struct session *s, struct invitation *v)
     struct people people = {0};
     struct invitation_letters letters = {.people = &people};
     if (list != NULL) {
-        people_read(list, given_value(s->given, "contract"), &people, &findings);
+        stored_file_read_people(list, given_value(s->given, "contract"), &people, &findings);
         contacts_check(&people, &findings);
     }
     int code = findings_report(&findings) ? EXIT_DONE : EXIT_USAGE;
@@ -389,7 +390,7 @@ static int run_list(const struct given *g)
         return complain(EXIT_USAGE,
                         "party invite-all needs --out FILE for the codes, or --dry-run");
     }
-    people_read(g->arguments[0], given_value(g, "contract"), &people, &findings);
+    stored_file_read_people(g->arguments[0], given_value(g, "contract"), &people, &findings);
     for (size_t i = 0; i < people.count; i++) {
         const struct bytes party = bytes_text(people.list[i].cells[PEOPLE_PARTY]);
         if (!name_party_valid(party) || name_party_reserved(party)) {

@@ -2,6 +2,7 @@
 
 #include <time.h>
 
+#include "apps/common/directory/stored_file.h"
 #include "apps/common/letters/details.h"
 #include "apps/common/people/contacts.h"
 #include "apps/formats/document/pdf.h"
@@ -78,7 +79,7 @@ static int load_list(struct issuing *run)
             return code;
         }
     } else if (r->people != NULL) { /* the oldest energy contracts name no issuer */
-        people_read(r->people, r->law->name, &run->list.people, &findings);
+        stored_file_read_people(r->people, r->law->name, &run->list.people, &findings);
         people_bind_roles(&run->list.people, law_today(r->law));
     }
     contacts_check(&run->list.people, &findings);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "apps/common/people/people_parts.h"
+#include "apps/common/people/people_table.h"
 #include "apps/common/people/row_copy.h"
 #include "apps/formats/list/members.h"
 #include "apps/formats/list/values.h"
@@ -69,6 +70,7 @@ struct reading {
     bool numbered, foreign;
     struct buf *copy; /* see people_copy_without; otherwise NULL */
     const struct map *omitted;
+    struct people_table *table; /* see people_read_table; otherwise NULL */
 };
 
 static uint32_t find_column(struct reading *r, const struct row *row, enum people_column c)
@@ -186,6 +188,9 @@ static void add_person(struct reading *r, const struct row *row, const struct pe
     if (r->copy != NULL && map_get(r->omitted, bytes_of(&line, sizeof line)) == NULL) {
         row_copy(&r->list, row, r->columns[PEOPLE_SIGNED], r->dates, r->copy);
     }
+    if (r->table != NULL) {
+        r->table->parties[row - r->list.rows] = arena_text(&r->list.arena, party);
+    }
     if (first == NULL) {
         p->list[p->count] = *one;
         p->has_roles |= one->is_role;
@@ -256,6 +261,9 @@ static void take_rows(struct reading *r)
     if (r->copy != NULL) {
         row_copy_heading(l, r->copy);
     }
+    if (r->table != NULL) {
+        r->table->parties = (const char **)mem_new(l->count + 1, sizeof *r->table->parties);
+    }
     for (size_t i = 0; i < l->count; i++) {
         take_row(r, &l->rows[i]);
     }
@@ -272,7 +280,9 @@ static void read_file(struct reading *r, const char *path)
         find_fault(r->findings, &(struct place){.file = path}, bytes_of(NULL, 0),
                    "no row has the headings of a list of people, as: party,name,iban");
     }
-    list_done(&r->list);
+    if (r->table == NULL) {
+        list_done(&r->list);
+    }
 }
 
 void people_read(const char *path, const char *contract, struct people *ret, struct findings *f)
@@ -285,6 +295,20 @@ void people_read_stored(const char *path, const char *contract, struct people *r
 {
     struct reading r = {.is_stored = true, .people = ret, .findings = f, .contract = contract};
     read_file(&r, path);
+}
+
+void people_read_table(const char *path, const char *contract, struct people *ret,
+                       struct people_table *ret_table, struct findings *f)
+{
+    struct reading r = {
+        .is_stored = true, .people = ret, .findings = f, .contract = contract, .table = ret_table};
+    *ret_table = (struct people_table){0};
+    read_file(&r, path);
+    ret_table->list = r.list;
+    ret_table->parts = r.parts;
+    ret_table->dates = r.dates;
+    ret_table->numbered = r.numbered;
+    memcpy(ret_table->columns, r.columns, sizeof r.columns);
 }
 
 void people_copy_without(const char *path, const char *contract, const struct map *omitted,
@@ -324,6 +348,33 @@ void people_add(struct people *p, const struct person *person)
         p->has[c] |= !blank;
     }
     (void)map_put(&p->by_party, bytes_text(copy->cells[PEOPLE_PARTY]), copy);
+}
+
+void people_remove(struct people *p, const struct map *parties)
+{
+    size_t kept = 0;
+    if (parties->count == 0) {
+        return;
+    }
+    for (size_t i = 0; i < p->count; i++) {
+        const struct bytes party = bytes_text(p->list[i].cells[PEOPLE_PARTY]);
+        if (map_get(parties, party) != NULL) {
+            (void)map_remove(&p->by_party, party);
+        } else {
+            p->list[kept] = p->list[i];
+            (void)map_put(&p->by_party, party, &p->list[kept++]);
+        }
+    }
+    p->count = kept;
+}
+
+struct person people_blank(const char *party)
+{
+    struct person blank = {0};
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+        blank.cells[c] = c == PEOPLE_PARTY ? party : "";
+    }
+    return blank;
 }
 
 const char *people_column_name(enum people_column column)

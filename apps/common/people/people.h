@@ -80,6 +80,15 @@ void people_init(struct people *p);
 /* Copies a person, unless the list has her. Pointers into the list become invalid. */
 void people_add(struct people *p, const struct person *person);
 
+/* Keeps the order of the others. Pointers into the list become invalid. */
+void people_remove(struct people *p, const struct map *parties);
+
+/* A person with nothing but this party, which is not copied. */
+struct person people_blank(const char *party);
+
+/* What follows CONTRACT.m in a member's party, or NULL if no member number gives this party. */
+const char *people_member_number(const char *contract, const char *party);
+
 /* "iban", "postcode": for JSON and messages. */
 const char *people_column_name(enum people_column column);
 

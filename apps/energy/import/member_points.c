@@ -2,6 +2,8 @@
 
 #include <sys/stat.h>
 
+#include "apps/common/directory/stored_file.h"
+#include "apps/common/people/people_table.h"
 #include "apps/formats/list/members.h"
 #include "apps/formats/list/meter_names.h"
 #include "apps/formats/list/values.h"
@@ -147,6 +149,29 @@ static size_t score_header(void *ctx, const struct row *row)
     return !mapping && c.number != NO_COLUMN && c.meter != NO_COLUMN && c.party == NO_COLUMN;
 }
 
+/* A stored list is read with the later edits, which may add members and meters. */
+static bool read_member_list(const char *path, const char *contract, struct list *ret,
+                             struct findings *unused, struct findings *f)
+{
+    struct findings own = {0};
+    struct people_table *table = stored_file_read_table(path, contract, &own);
+    const bool is_sound = own.fault_count == 0;
+    const bool is_edited = table != NULL;
+    if (!is_sound) {
+        find_fault(f, &(struct place){.file = path}, bytes_of(NULL, 0), "%s",
+                   own.faults[0].message.text);
+    } else if (is_edited) {
+        *ret = table->list;
+        table->list = (struct list){0};
+    }
+    edited_table_free(table);
+    findings_done(&own);
+    if (is_edited || !is_sound) {
+        return !is_sound || score_header(NULL, &ret->header) > 0;
+    }
+    return list_read_stored(path, unused, ret) && list_find_header(ret, score_header, NULL);
+}
+
 bool member_points_read(const char *path, const char *contract, bool per_meter,
                         struct points_list *ret, struct findings *f)
 {
@@ -156,8 +181,7 @@ bool member_points_read(const char *path, const char *contract, bool per_meter,
     *ret = (struct points_list){0};
     /* A pipe could not be read again as another kind of list. */
     const bool found = stat(path, &file) == 0 && S_ISREG(file.st_mode) &&
-                       list_read_stored(path, &unused, &m.list) &&
-                       list_find_header(&m.list, score_header, NULL);
+                       read_member_list(path, contract, &m.list, &unused, f);
     if (found) {
         m.list.findings = f;
         m.columns = member_columns_find(&m.list.header);

@@ -26,6 +26,10 @@ DETAILS = ("name address street postcode city country vat register language note
 # Version 2 of the commitment appends these, for a row that has any. An older index lacks them.
 ADDED = "invoice_address service_code order_number late_penalty recovery_fee discount".split()
 ERASURE_MARK = bytes(16)
+# OWNER.changes has the tables of OWNER.db, for recently edited people. It is read first, since it
+# is emptied once OWNER.db has absorbed it and taken its generation.
+RECENT, INDEX = "changes", "db"
+GENERATION = "SELECT application_id FROM pragma_application_id"
 IDENTIFIER_MAX = 35
 Row = dict[str, Any]
 
@@ -65,10 +69,10 @@ class PeopleList:
         with contextlib.suppress(UnknownContract):
             yield from self._ledger.rows(REGISTRY, table, owner, self._contract, *keys)
 
-    def _query(self, owner: str, sql: str, *values: str) -> list[Row]:
-        if not self._is_stored(owner):
+    def _query(self, owner: str, sql: str, *values: str, file: str = INDEX) -> list[Row]:
+        path = self._folder / f"{owner}.{file}"
+        if not os.path.exists(path):
             return []
-        path = self._folder / f"{owner}.db"
         try:  # a store replaces the file, and never changes it
             db = sqlite3.connect(f"{path.as_uri()}?immutable=1", uri=True)
             with contextlib.closing(db):
@@ -78,6 +82,14 @@ class PeopleList:
         except sqlite3.Error as error:
             raise ProfileError(f"directory: {path}: {error}", "run as the gateway's user, or run "
                                f"`concordat directory verify {self._contract}`") from None
+
+    def _versions(self, owner: str, party: str) -> list[Row]:
+        recent = self._query(owner, f"SELECT *, ({GENERATION}) AS generation FROM person "
+                             "WHERE party = ?", party, file=RECENT)
+        if recent and all(recent[0]["generation"] > row["application_id"]
+                          for row in self._query(owner, GENERATION)):
+            return recent
+        return self._query(owner, "SELECT * FROM person WHERE party = ?", party)
 
     def entries(self) -> list[Row]:
         """The owner's own entry is public, so it does not show that the others are readable."""
@@ -92,29 +104,27 @@ class PeopleList:
 
     def stored_parties(self) -> set[str]:
         """Everybody who has a version, also in a predecessor's list."""
-        return {row["party"] for owner in self.line
-                for row in self._query(owner, "SELECT DISTINCT party FROM person")}
+        return {row["party"] for owner in self.line for file in (RECENT, INDEX)
+                for row in self._query(owner, "SELECT DISTINCT party FROM person", file=file)}
 
     def is_intact(self) -> bool:
         """Whether the owner's index is there, and no index is damaged or copied only in part."""
         return self._is_stored(self.owner) and all(
-            row["quick_check"] == "ok" for owner in self.line
-            for row in self._query(owner, "PRAGMA quick_check"))
+            row["quick_check"] == "ok" for owner in self.line for file in (RECENT, INDEX)
+            for row in self._query(owner, "PRAGMA quick_check", file=file))
 
     def issued(self) -> Iterator[Row]:
         for owner in self.line:
             yield from self._rows("issued", owner)
 
     def version(self, party: str, details: bytes) -> Row | None:
-        rows = (row for owner in self.line
-                for row in self._query(owner, "SELECT * FROM person WHERE party = ?", party))
+        rows = (row for owner in self.line for row in self._versions(owner, party))
         return next((row for row in rows if commitment(self._contract, row) == details), None)
 
     def person(self, party: str) -> Row | None:
         """Her row in force, or None if she is not listed."""
         if not self.registered:
-            return next(iter(self._query(
-                self.owner, "SELECT * FROM person WHERE party = ? AND line > 0", party)), None)
+            return next((row for row in self._versions(self.owner, party) if row["line"] > 0), None)
         entry = next(self._rows("entry", self.owner, party), None)
         if entry is None or entry["details"].startswith(ERASURE_MARK):
             return None
@@ -213,7 +223,8 @@ class Contract:
     def stamp(self) -> list[object]:
         """Changes when a list is stored, a document is added or removed, or a restore ends."""
         stamps: list[object] = [self.has_backup()]
-        for path in *self._archive_folders(), *sorted(self._folder.glob("*.db")):
+        lists = (path for file in (RECENT, INDEX) for path in self._folder.glob(f"*.{file}"))
+        for path in *self._archive_folders(), *sorted(lists):
             with contextlib.suppress(OSError):
                 stamps.append((path, path.stat().st_ctime_ns))
         return stamps

@@ -29,6 +29,9 @@ interface Report {
   /** Only the first ones of a long list. */
   changes: Change[];
   shared: { iban: string; parties: string[] }[];
+  /** Later edits of single people that the file lacks, and that stay. */
+  kept?: Change[];
+  keeps_edits?: boolean;
 }
 
 interface Upload {
@@ -36,12 +39,15 @@ interface Upload {
   file: File;
   /** The people whom the file lacks stay. */
   merges: boolean;
+  /** The file also undoes later edits of single people. */
+  overwrites: boolean;
 }
 
 export interface Preview extends Upload {
   report: Report;
   notices: string[];
   isSigned: boolean;
+  keepsEdits: boolean;
   registration: Registration | undefined;
 }
 
@@ -54,9 +60,16 @@ export async function translatedMessages({ findings }: Work): Promise<string[]> 
 }
 
 /** Removals need no further consent, because the preview shows them. */
-async function runStore({ contract, file, merges }: Upload, more: Record<string, string>) {
+async function runStore(upload: Upload, more: Record<string, string>) {
+  const { contract, file, merges, overwrites } = upload;
   const register = `${await hasRegistry()}`;
-  const options = { contract, register, [merges ? "merge" : "remove-missing"]: "true", ...more };
+  const options = {
+    contract,
+    register,
+    [merges ? "merge" : "remove-missing"]: "true",
+    ...(overwrites && { overwrite: "true" }),
+    ...more,
+  };
   const order = { options, files: [{ role: "list", file }] };
   const work = await desk("directory-store", order, atThisGateway());
   const notices = await translatedMessages(work);
@@ -72,7 +85,8 @@ export async function previewList(upload: Upload): Promise<Preview> {
   const { contract } = upload;
   const { report, notices } = await runStore(upload, { check: "true" });
   const [registration] = await registryRows<Registration>("register", [visit().party, contract]);
-  return { ...upload, report, notices, isSigned: await hasRegistry(), registration };
+  const keepsEdits = report.keeps_edits === true;
+  return { ...upload, report, notices, keepsEdits, isSigned: await hasRegistry(), registration };
 }
 
 export const changeCount = ({ added, changed, removed }: Report) => added + changed + removed;

@@ -1,28 +1,29 @@
 /** Shows what a file changes in the stored list, and stores it once the manager agrees. */
 import { useState } from "preact/hooks";
-import { Field, Form } from "../shell/controls";
+import { Choice, Field, Form } from "../shell/controls";
 import { Badge, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { isWord, t } from "../shell/words";
-import { Iban, SharedAccounts } from "./iban";
+import { t } from "../shell/words";
+import { ChangedFields } from "./fields";
+import { SharedAccounts } from "./iban";
 import { type Change, changeCount, type Preview, previewList, storeList } from "./store";
 
-function Difference({ change }: { change: Change }) {
-  const shown = (field: string, value: string) =>
-    value && field === "iban" ? <Iban value={value} /> : <bdi>{value || "–"}</bdi>;
-  return (
+function ChangeTable({ caption, changes }: { caption: string; changes: Change[] }) {
+  const difference = (change: Change) => (
     <>
       <Badge tone={change.account ? "warn" : "info"}>{t(`directory.${change.kind}`)}</Badge>
-      {change.fields.map(({ field, old, new: next }) => {
-        const label = `directory.field.${field}`;
-        return (
-          <div key={field}>
-            {isWord(label) ? t(label) : field.toUpperCase()}: {shown(field, old)} →{" "}
-            <b>{shown(field, next)}</b>
-          </div>
-        );
-      })}
+      <ChangedFields fields={change.fields} />
     </>
+  );
+  return (
+    <Table
+      caption={caption}
+      rows={changes}
+      columns={[
+        { head: t("arg.name"), cell: ({ name, party }) => `${name} (${party})` },
+        { head: caption, cell: difference },
+      ]}
+    />
   );
 }
 
@@ -35,16 +36,7 @@ function Changes({ report }: Pick<Preview, "report">) {
       </Notice>
       {removed > 0 && <Notice tone="warn">{t("directory.removes", { count: removed })}</Notice>}
       <SharedAccounts shared={report.shared} />
-      {changes.length > 0 && (
-        <Table
-          caption={t("directory.changes")}
-          rows={changes}
-          columns={[
-            { head: t("arg.name"), cell: ({ name, party }) => `${name} (${party})` },
-            { head: t("directory.changes"), cell: (change) => <Difference change={change} /> },
-          ]}
-        />
-      )}
+      {changes.length > 0 && <ChangeTable caption={t("directory.changes")} changes={changes} />}
       {changes.length > 0 && changes.length < changeCount(report) && (
         <p class="hint">{t("cases.job.first", { count: changes.length })}</p>
       )}
@@ -52,7 +44,8 @@ function Changes({ report }: Pick<Preview, "report">) {
   );
 }
 
-function Review({ preview, onStored }: { preview: Preview; onStored(): void }) {
+function Review(props: { preview: Preview; onStored(): void; onOverwrites(is: boolean): void }) {
+  const { preview, onStored } = props;
   const { report, notices, isSigned, registration } = preview;
   const [checker, setChecker] = useState("");
   const [progress, setProgress] = useState<number>();
@@ -60,6 +53,23 @@ function Review({ preview, onStored }: { preview: Preview; onStored(): void }) {
   return (
     <Form label={t(isSigned ? "directory.sign" : "directory.store")} run={run}>
       <Changes report={report} />
+      {report.kept && (
+        <>
+          <Notice tone="warn">{t("details.kept.help")}</Notice>
+          <ChangeTable caption={t("details.kept")} changes={report.kept} />
+        </>
+      )}
+      {(preview.overwrites || preview.keepsEdits) && (
+        <Choice
+          label={t("details.kept")}
+          options={[
+            ["false", t("details.kept.keep")],
+            ["true", t("details.kept.overwrite")],
+          ]}
+          value={`${preview.overwrites}`}
+          onValue={(text) => props.onOverwrites(text === "true")}
+        />
+      )}
       {notices.map((line) => (
         <p key={line}>{line}</p>
       ))}
@@ -92,19 +102,21 @@ export function Storing(props: {
   onStored(): void;
 }) {
   const [isStored, setStored] = useState(false);
+  const [overwrites, setOverwrites] = useState(false);
   function onStored(): void {
     setStored(true);
     props.onStored();
   }
   const load = useLoad(async () => {
     const { contract, file, merges = false } = props;
-    const preview = await previewList({ contract, file, merges });
-    if (!preview.isSigned && preview.report.changes.length === 0) {
+    const preview = await previewList({ contract, file, merges, overwrites });
+    const isPlain = preview.report.changes.length === 0 && !preview.keepsEdits && !overwrites;
+    if (!preview.isSigned && isPlain) {
       await storeList(preview);
       onStored();
     }
     return preview;
-  }, []);
+  }, [overwrites]);
   return (
     <Loaded load={load} waiting={t("shell.working")}>
       {(preview) =>
@@ -125,7 +137,7 @@ export function Storing(props: {
                 {t("directory.step_left")}
               </Notice>
             )}
-            <Review preview={preview} onStored={onStored} />
+            <Review preview={preview} onStored={onStored} onOverwrites={setOverwrites} />
           </>
         )
       }

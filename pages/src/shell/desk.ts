@@ -31,7 +31,13 @@ export class JobNotOffered extends UserError {}
 
 const EXIT_UNKNOWN = 3;
 /** A gateway with `signed_changes` runs these only with the party's signature. */
-const SIGNED_JOBS = ["key-add", "key-revoke", "directory-store", "directory-forget"];
+const SIGNED_JOBS = [
+  "key-add",
+  "key-revoke",
+  "directory-store",
+  "directory-edit",
+  "directory-forget",
+];
 
 interface Call {
   job: string;

@@ -12,19 +12,11 @@ from typing import Any
 import harness
 import play_bank
 from bank_desk import OWN, SOLAR
-from directory_office import MEMBERS, Office
+from directory_office import MEMBERS, Office, sign
 from harness import check, equal
 from wall_clock import Clock
 
 REGISTRY, CHECKER, SUCCESSOR = "registry.directory", "audit", "next.organiser"
-
-
-def sign(office: Office, lines: list[bytes]) -> None:
-    for request in map(json.loads, lines):
-        events = Path(office.desk.path("events"))
-        events.write_text("".join(json.dumps(e) + "\n" for e in request["events"]), "utf-8")
-        office.bench.run("submit", "--events", str(events), "--as", request["as"],
-                         profile=office.profiles[office.owner])
 
 
 def unsigned(office: Office, *words: object) -> list[bytes]:

@@ -1,5 +1,6 @@
 scripts += {
   'directory_backup': [files('directory_backup.py'), []],
+  'directory_edits': [files('directory_edits.py'), []],
   'directory_lists': [files('directory_lists.py'), []],
   'directory_signed': [files('directory_signed.py'), []],
   'list_import': [files('list_import.py'), []],

@@ -1,0 +1,499 @@
+#include "apps/common/directory/person_edit.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "apps/common/directory/edited_table.h"
+#include "apps/common/directory/list_adoption.h"
+#include "apps/common/directory/list_store.h"
+#include "apps/formats/table/meter_number.h"
+#include "base/require.h"
+#include "rules/host/lookup.h"
+
+/* Of other people's edits that await a signature, each edit looks at the latest few. */
+enum { PENDING_CHECKED = 3, NUMBER_DIGITS_MAX = 12 };
+
+static struct errtext *why(const struct person_edit *e)
+{
+    return &e->request.law->session->why;
+}
+
+static const struct person *row_before(const struct person_edit *e)
+{
+    return people_find(&e->rows, e->party);
+}
+
+static const char *text_in(const json_t *object, const char *key)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    return text == NULL ? "" : text;
+}
+
+/* ---- the list ---- */
+
+static err open_list(struct person_edit *e)
+{
+    const struct person_edit_request *r = &e->request;
+    struct stored_list *stored = &e->list.stored;
+    TRY(list_check_owner(r->law, r->owner));
+    TRY(r->dry_run ? err_ok() : folder_lock(r->folder, why(e)));
+    TRY(in_force_find(r->law, r->folder, r->owner, &e->list));
+    TRY(in_force_check_own(&e->list));
+    stored->quick = true;
+    TRY(stored_list_open(stored));
+    if (!e->list.registration.registered) {
+        return stored_list_refresh(stored);
+    }
+    if (!stored->is_indexed || e->list.registration.loading) {
+        return err_fail(why(e), ERR_CONFLICT,
+                        "the registered list of %s is missing here, was changed on disk or is only "
+                        "partly signed; store it again",
+                        r->owner);
+    }
+    return list_adopt_signed(&e->list, PENDING_CHECKED);
+}
+
+/* The ledger still knows the people of a lost folder. */
+static err take_next_number(struct person_edit *e)
+{
+    const char *given = e->request.party;
+    int size = (int)strlen(given);
+    while (size > 0 && strchr("0123456789", given[size - 1]) != NULL) {
+        size--;
+    }
+    const int digits = (int)strlen(given + size);
+    const char *prefix = arena_printf(&e->rows.arena, "%.*s", size, given);
+    const long long lowest = digits > NUMBER_DIGITS_MAX ? 0 : strtoll(given + size, NULL, 10);
+    long long number = index_highest_number(e->list.stored.index, prefix) + 1;
+    number = number < lowest ? lowest : number;
+    do {
+        if (snprintf(e->party, PARTY_SIZE, "%s%0*lld", prefix, digits, number++) >= PARTY_SIZE) {
+            return err_fail(why(e), ERR_INVALID, "'%s' leaves no room for a number", given);
+        }
+        TRY(in_force_read_entries(&e->list, e->party));
+    } while (index_versions(e->list.stored.index, e->party).count > 0 ||
+             registry_entries_find(&e->list.entries, e->party) != NULL);
+    return err_ok();
+}
+
+static err find_person(struct person_edit *e)
+{
+    TRY(e->request.takes_next_number ? take_next_number(e) : err_ok());
+    TRY(list_adopt_if_signed(&e->list, e->party));
+    const struct registry_entry *entry = registry_entries_find(&e->list.entries, e->party);
+    const struct index_row *row =
+        in_force_row(&e->list, index_versions(e->list.stored.index, e->party));
+    if (row != NULL) {
+        people_add(&e->rows, &row->person);
+    }
+    e->record = index_edit_of(e->list.stored.index, e->party);
+    TRY(stored_list_status(&e->list.stored));
+    if (entry != NULL && entry->erased) {
+        return err_fail(why(e), ERR_CONFLICT, "%s was erased; use another number or party",
+                        e->party);
+    }
+    if (entry != NULL && row == NULL) {
+        return err_fail(why(e), ERR_CONFLICT,
+                        "this folder lacks the signed row of %s; store the current list again",
+                        e->party);
+    }
+    return err_ok();
+}
+
+/* ---- her cells ---- */
+
+static err refuse_outdated(struct person_edit *e, const char *column, const char *was,
+                           const char *current)
+{
+    e->column = column;
+    e->current = arena_text(&e->rows.arena, bytes_text(current));
+    return err_fail(why(e), ERR_CONFLICT,
+                    "somebody has changed '%s' of %s from '%s' to '%s', so nothing was stored",
+                    column, e->party, was, current);
+}
+
+static err check_presence(struct person_edit *e)
+{
+    const struct person_edit_request *r = &e->request;
+    bool sets = r->set->meter != NULL;
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+        sets |= r->set->cells[c] != NULL;
+    }
+    if (row_before(e) == NULL && sets && !r->adds) {
+        return err_fail(why(e), ERR_CONFLICT, "%s is not in the list of %s", e->party, r->owner);
+    }
+    if (r->removes && row_before(e) != NULL && strcmp(e->party, r->owner) == 0) {
+        return err_fail(why(e), ERR_CONFLICT, "the list's owner cannot be removed from it");
+    }
+    if (r->removes && index_versions(e->list.stored.index, e->party).count == 0) {
+        return err_fail(why(e), ERR_CONFLICT, "%s is not in the list of %s", e->party, r->owner);
+    }
+    return err_ok();
+}
+
+/* A cell that has the new value already is no conflict, so that an edit can be repeated. */
+static err change_cells(struct person_edit *e)
+{
+    const struct person_edit_request *r = &e->request;
+    const struct person *before = row_before(e);
+    e->next = before != NULL ? *before : people_blank(e->party);
+    for (enum people_column c = PEOPLE_NAME; c < PEOPLE_COLUMNS; c++) {
+        const char *current = e->next.cells[c];
+        const char *wanted = r->set->cells[c];
+        const char *was = r->was->cells[c];
+        const char *heading = edit_values_heading(c, &e->rows.arena);
+        const bool lacks_name = before == NULL && r->adds && c == PEOPLE_NAME;
+        if (wanted != NULL && list_edits_same(c, current, wanted) && !lacks_name) {
+            continue;
+        }
+        if (before != NULL && was != NULL && !list_edits_same(c, current, was)) {
+            return refuse_outdated(e, heading, was, current);
+        }
+        if (wanted == NULL && !lacks_name) {
+            continue;
+        }
+        if (before != NULL && r->adds) {
+            return err_fail(why(e), ERR_CONFLICT, "%s is in the list already", e->party);
+        }
+        e->next.cells[c] = wanted == NULL ? "" : wanted;
+        edit_values_check(c, e->next.cells[c], &e->findings);
+        if (e->findings.fault_count > 0) {
+            e->column = heading;
+            break;
+        }
+    }
+    return err_ok();
+}
+
+static void add_sharer(void *context, const char *party)
+{
+    struct person_edit *e = context;
+    const struct index_row *row = index_listed(index_versions(e->list.stored.index, party));
+    if (row != NULL) {
+        people_add(&e->rows, &row->person);
+    }
+}
+
+static void find_shared_account(struct person_edit *e)
+{
+    char iban[COMMITTED_VALUE_SIZE];
+    struct people all;
+    index_each_with_iban(e->list.stored.index, committed_value(&e->next, PEOPLE_IBAN, iban),
+                         add_sharer, e);
+    people_init(&all);
+    people_add(&all, &e->next);
+    for (size_t i = 0; i < e->rows.count; i++) {
+        people_add(&all, &e->rows.list[i]);
+    }
+    json_decref(e->shared);
+    e->shared = shared_accounts_find(&all);
+    people_done(&all);
+}
+
+static void find_changes(struct person_edit *e)
+{
+    const struct person *before = row_before(e);
+    const bool stays = !e->request.removes && (before != NULL || e->request.adds);
+    if (stays ? before != NULL && committed_row_equal(before, &e->next) : before == NULL) {
+        return;
+    }
+    json_t *item = list_changes_item(before, stays ? &e->next : NULL);
+    json_array_append_new(e->changes, item);
+    if (json_is_true(json_object_get(item, "account"))) {
+        find_shared_account(e);
+    }
+}
+
+/* ---- member lists ---- */
+
+struct sample {
+    const struct person_edit *edit;
+    bool has_other_party; /* than a member or a role */
+};
+
+static void look_at(void *context, const char *party)
+{
+    struct sample *s = context;
+    const struct index_row *row = index_listed(index_versions(s->edit->list.stored.index, party));
+    s->has_other_party |= row != NULL && !row->person.is_role &&
+                          people_member_number(s->edit->request.law->name, party) == NULL;
+}
+
+/* Reads the file only if the index leaves it open. */
+static err find_if_numbered(struct person_edit *e, bool *ret)
+{
+    struct sample sample = {.edit = e};
+    struct people_table *table = NULL;
+    index_sample_listed(e->list.stored.index, look_at, &sample);
+    *ret = false;
+    if (sample.has_other_party || !e->list.stored.has_file) {
+        return err_ok();
+    }
+    const err read = stored_list_table(&e->list.stored, &table);
+    *ret = edited_table_has_member_numbers(table);
+    edited_table_free(table);
+    return read;
+}
+
+/* A member list names a party that has no member number by her role. */
+static err find_role(struct person_edit *e)
+{
+    static const char *const ROLES[] = {"organiser", "supplier", "tax_office"};
+    const struct law *law = e->request.law;
+    bool needs_role = e->next.is_role;
+    if (row_before(e) == NULL && people_member_number(law->name, e->party) == NULL) {
+        TRY(find_if_numbered(e, &needs_role));
+    }
+    for (size_t i = 0; needs_role && i < sizeof ROLES / sizeof *ROLES; i++) {
+        if (bytes_equal(rules_party_in_role(e->list.stored.header, bytes_text(ROLES[i])),
+                        bytes_text(e->party))) {
+            json_object_set_new(e->record, "role", json_string(ROLES[i]));
+            e->next.is_role = true;
+            return err_ok();
+        }
+    }
+    return needs_role ? err_fail(why(e), ERR_INVALID,
+                                 "this list has member numbers, so a party is %s.m and a number",
+                                 law->name)
+                      : err_ok();
+}
+
+static json_t *meter_record(struct person_edit *e, const char *meter, bool produces)
+{
+    json_object_update_missing_new(e->record, json_pack("{s[]}", "meters"));
+    json_t *meters = json_object_get(e->record, "meters");
+    for (size_t i = 0; i < json_array_size(meters); i++) {
+        json_t *one = json_array_get(meters, i);
+        if (meter_number_equal(text_in(one, "meter"), meter) &&
+            json_is_true(json_object_get(one, "produces")) == produces) {
+            return one;
+        }
+    }
+    json_array_append_new(meters,
+                          json_pack("{ss sb s{}}", "meter", meter, "produces", produces, "cells"));
+    return json_array_get(meters, json_array_size(meters) - 1);
+}
+
+/* `row` is NULL for a new one. */
+static err change_meter(struct person_edit *e, const json_t *row, const char *meter, bool produces)
+{
+    const char *heading;
+    const json_t *value;
+    json_t *record = meter_record(e, meter, produces);
+    if (row == NULL) {
+        json_object_set_new(record, "added", json_true());
+        e->changes_meter = true;
+    }
+    json_object_foreach(e->request.set->meter, heading, value)
+    {
+        const char *current = text_in(row, heading);
+        const char *was = json_string_value(json_object_get(e->request.was->meter, heading));
+        if (strcmp(heading, "meter") == 0 || strcmp(current, json_string_value(value)) == 0) {
+            continue;
+        }
+        if (was != NULL && strcmp(current, was) != 0) {
+            return refuse_outdated(e, heading, was, current);
+        }
+        list_edits_note_cell(json_object_get(record, "cells"), heading,
+                             row == NULL ? NULL : current, json_string_value(value));
+        e->changes_meter = true;
+    }
+    return err_ok();
+}
+
+/* A meter has a row for each direction, and the producing one has a price. */
+static err change_meters(struct person_edit *e, const struct people_table *table,
+                         const json_t *rows)
+{
+    const json_t *set = e->request.set->meter;
+    const char *meter = text_in(set, "meter");
+    const bool produces = text_in(set, "price")[0] != '\0';
+    bool found = false;
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        const bool has_price = json_object_get(row, "price") != NULL;
+        if (meter_number_equal(text_in(row, "meter"), meter) &&
+            (json_object_get(set, "price") == NULL || has_price == produces)) {
+            TRY(change_meter(e, row, text_in(row, "meter"), has_price));
+            found = true;
+        }
+    }
+    const char *holder =
+        found || table == NULL ? NULL : edited_table_other_holder(table, e->party, meter, produces);
+    if (holder != NULL) {
+        e->column = "meter";
+        return err_fail(why(e), ERR_CONFLICT, "%s has the meter %s; first set her last day", holder,
+                        meter);
+    }
+    return found ? err_ok() : change_meter(e, NULL, meter, produces);
+}
+
+/* The index has no meters, so this reads the whole file. */
+static err edit_meters(struct person_edit *e)
+{
+    struct people_table *table = NULL; /* of a list that begins with this edit */
+    if (e->request.set->meter == NULL) {
+        return err_ok();
+    }
+    if (text_in(e->request.set->meter, "meter")[0] == '\0') {
+        return err_fail(why(e), ERR_INVALID, "say which meter is meant, with --set meter=NUMBER");
+    }
+    err result = e->list.stored.has_file ? stored_list_table(&e->list.stored, &table) : err_ok();
+    if (!failed(result) && ((table != NULL && !edited_table_has_member_numbers(table)) ||
+                            people_member_number(e->request.law->name, e->party) == NULL)) {
+        result = err_fail(why(e), ERR_INVALID,
+                          "only a list with member numbers has meters, and only for its members");
+    }
+    if (!failed(result)) {
+        json_t *rows = table == NULL ? json_array() : edited_table_meters(table, e->party);
+        result = change_meters(e, table, rows);
+        json_decref(rows);
+    }
+    edited_table_free(table);
+    return result;
+}
+
+/* ---- storing and signing ---- */
+
+static err create_list(struct person_edit *e)
+{
+    const bool is_member = people_member_number(e->request.law->name, e->party) != NULL;
+    struct people nobody;
+    people_init(&nobody);
+    nobody.has[PEOPLE_PARTY] = nobody.has[PEOPLE_NAME] = true;
+    const err result = stored_list_replace(
+        &e->list.stored, bytes_text(is_member ? "member number;name\r\n" : "party;name\r\n"),
+        &nobody);
+    people_done(&nobody);
+    TRY(result);
+    return stored_list_open(&e->list.stored);
+}
+
+/* The number in the owner's entry tells residents which upload counts; see in_force_edition. */
+static err check_no_unsigned_upload(struct person_edit *e)
+{
+    if (strcmp(e->party, e->request.owner) == 0 && row_before(e) != NULL &&
+        index_has_later_edition(e->list.stored.index, in_force_edition(&e->list))) {
+        return err_fail(why(e), ERR_CONFLICT,
+                        "the last upload of this list is not signed; store the list again first");
+    }
+    return err_ok();
+}
+
+/* Returns the new version, or 0 for a removal. */
+static int64_t add_version(struct person_edit *e)
+{
+    const struct registry_entry *entry = registry_entries_find(&e->list.entries, e->party);
+    struct list_index *target = index_begin_edit(e->list.stored.index, e->party);
+    json_object_set_new(e->record, "pending", json_integer(time(NULL)));
+    if (e->request.removes) {
+        json_object_set_new(e->record, "removing", json_true());
+    }
+    index_put_edit(target, e->party, e->record);
+    if (e->request.removes) {
+        return 0;
+    }
+    if (entry != NULL) {
+        list_mark_unconfirmed(&e->list, target, entry, &e->next);
+    }
+    return index_add_unsigned(target, &e->next);
+}
+
+static err sign(struct person_edit *e)
+{
+    const char *contract = e->request.law->name;
+    if (e->request.removes) {
+        TRY(registry_writer_add(&e->writer, "forget",
+                                json_pack("{ss s[s]}", "list_of", contract, "people", e->party)));
+        return registry_writer_flush(&e->writer);
+    }
+    const struct index_versions versions = index_versions(e->list.stored.index, e->party);
+    TRY(stored_list_status(&e->list.stored));
+    require(versions.count > 0);
+    const struct commitment c = commitment_of(contract, &e->next, versions.rows[0].salt);
+    return registry_writer_store(&e->writer, contract, e->party,
+                                 registry_entries_find(&e->list.entries, e->party), &c);
+}
+
+/* The row and its salt are durable before the event is sent. */
+static err store_registered(struct person_edit *e)
+{
+    const struct person_edit_request *r = &e->request;
+    struct stored_list *stored = &e->list.stored;
+    TRY(check_no_unsigned_upload(e));
+    TRY(registry_writer_open(r->law->session, r->owner, r->unsent, &e->writer));
+    const int64_t version = add_version(e);
+    TRY(stored_list_save(stored));
+    const err sent = sign(e);
+    if (failed(sent)) {
+        return err_wrapf(why(e), sent, "the edit may not be signed; it is safe to run again");
+    }
+    if (r->unsent != NULL) {
+        return err_ok();
+    }
+    TRY(stored_list_open(stored));
+    list_adopt(stored->index, e->party, version);
+    return stored_list_save(stored);
+}
+
+/* Releases up to 0.4 pay from the file of an unregistered list, whatever its index says. So the
+ * file itself must lose an account that no longer counts. */
+static err store_unregistered(struct person_edit *e)
+{
+    const struct person *before = row_before(e);
+    const bool ends_account =
+        before != NULL && before->cells[PEOPLE_IBAN][0] != '\0' &&
+        (e->request.removes ||
+         !list_edits_same(PEOPLE_IBAN, before->cells[PEOPLE_IBAN], e->next.cells[PEOPLE_IBAN]));
+    TRY(e->list.stored.has_file ? err_ok() : create_list(e));
+    list_adopt(e->list.stored.index, e->party, add_version(e));
+    return ends_account ? stored_list_rewrite(&e->list.stored) : stored_list_save(&e->list.stored);
+}
+
+static err store(struct person_edit *e)
+{
+    if (json_array_size(e->changes) > 0) {
+        return e->list.registration.registered ? store_registered(e) : store_unregistered(e);
+    }
+    if (e->changes_meter) {
+        index_put_edit(index_begin_edit(e->list.stored.index, e->party), e->party, e->record);
+    }
+    return stored_list_save(&e->list.stored);
+}
+
+err person_edit_run(const struct person_edit_request *request, struct person_edit *ret)
+{
+    require(!(request->adds && request->removes));
+    require(request->adds || !request->takes_next_number);
+    *ret =
+        (struct person_edit){.request = *request, .changes = json_array(), .shared = json_array()};
+    people_init(&ret->rows);
+    snprintf(ret->party, sizeof ret->party, "%s", request->party);
+    TRY(open_list(ret));
+    TRY(find_person(ret));
+    TRY(check_presence(ret));
+    TRY(change_cells(ret));
+    if (ret->findings.fault_count > 0) {
+        return err_ok();
+    }
+    if (row_before(ret) == NULL && request->adds &&
+        index_source(ret->list.stored.index).people >= PEOPLE_MAX) {
+        return err_fail(why(ret), ERR_LIMIT, "a list has at most %d people", PEOPLE_MAX);
+    }
+    find_changes(ret);
+    TRY(json_array_size(ret->changes) > 0 ? find_role(ret) : err_ok());
+    TRY(edit_meters(ret));
+    return request->dry_run ? stored_list_status(&ret->list.stored) : store(ret);
+}
+
+void person_edit_done(struct person_edit *edit)
+{
+    findings_done(&edit->findings);
+    json_decref(edit->changes);
+    json_decref(edit->shared);
+    json_decref(edit->record);
+    in_force_done(&edit->list);
+    registry_writer_done(&edit->writer);
+    people_done(&edit->rows);
+}

@@ -1,0 +1,212 @@
+/** The card with a person's details in the visitor's own list, where she also edits them. */
+import { useState } from "preact/hooks";
+import { Action, Form } from "../shell/controls";
+import * as format from "../shell/format";
+import { Card, Facts, Notice } from "../shell/layout";
+import { Loaded, useLoad } from "../shell/load";
+import { visit } from "../shell/visit";
+import { t } from "../shell/words";
+import { ChangedFields, FieldValue, fieldLabel, PersonFields, type Values } from "./fields";
+import { SharedAccounts } from "./iban";
+import {
+  type Edited,
+  editPerson,
+  erasePerson,
+  FieldError,
+  findPerson,
+  type ListedPerson,
+  removePerson,
+} from "./person";
+
+const ADDRESS = ["address", "street", "postcode", "city", "country"];
+/** Without a holder of its own, an account is in her name. */
+const ACCOUNT = ["iban", "bic", "account holder", "mandate", "signed", "creditor"];
+
+interface Shown {
+  contract: string;
+  person: ListedPerson;
+}
+
+function factsOf({ fields, account }: ListedPerson): [string, string][] {
+  const { name = "", address, street, postcode, city, country } = fields;
+  const town = [postcode, city].filter(Boolean).join(" ");
+  const others = Object.entries(fields).filter(([one]) => !["name", ...ADDRESS].includes(one));
+  const previous = account?.state !== "payable" && account?.old_iban;
+  return [
+    ["name", name],
+    ["address", [address, street, town, country].filter(Boolean).join("\n")],
+    ...others,
+    ...(previous ? [["previous iban", previous] as [string, string]] : []),
+  ];
+}
+
+function AccountState({ account }: Pick<ListedPerson, "account">) {
+  if (account?.state === "disputed") return <Notice tone="bad">{t("details.disputed")}</Notice>;
+  if (account?.state !== "waiting") return null;
+  const time = format.time(new Date(account.payable_at ?? 0));
+  return <Notice tone="warn">{t("accounts.state.waiting", { time })}</Notice>;
+}
+
+function Editing(props: Shown & { onSaved(edited: Edited): void; onCancel(): void }) {
+  const { contract, person } = props;
+  const [seen, setSeen] = useState(person.fields);
+  const [values, setValues] = useState(person.fields);
+  const [error, setError] = useState<FieldError>();
+  const changes = Object.entries(values)
+    .map(([field, text]) => ({ field, old: seen[field] ?? "", new: text.trim() }))
+    .filter((change) => change.old !== change.new);
+  const by = (side: "old" | "new"): Values =>
+    Object.fromEntries(changes.map((change) => [change.field, change[side]]));
+  const ofAccount = values["account holder"] ? ACCOUNT : [...ACCOUNT, "name"];
+  const changesAccount = values.iban && changes.some(({ field }) => ofAccount.includes(field));
+  async function save(): Promise<void> {
+    if (changes.length === 0) return props.onCancel();
+    setError(undefined);
+    const edit = { contract, party: person.party, set: by("new"), was: by("old") };
+    await editPerson(edit).then(props.onSaved, (cause) => {
+      if (!(cause instanceof FieldError)) throw cause;
+      setError(cause);
+      // She has now seen the other value, so saving again replaces it.
+      if (cause.current !== undefined) setSeen({ ...seen, [cause.column]: cause.current });
+    });
+  }
+  const cancel = (
+    <button type="button" onClick={props.onCancel}>
+      {t("shell.cancel")}
+    </button>
+  );
+  return (
+    <Form label={t("details.save")} name="save-details" run={save} beside={cancel}>
+      <PersonFields values={values} onValues={setValues} error={error} />
+      {changes.length > 0 && (
+        <Notice tone={changesAccount ? "warn" : "info"}>
+          <ChangedFields fields={changes} />
+          {changesAccount && <p>{t(person.registered ? "details.waits" : "details.at_once")}</p>}
+        </Notice>
+      )}
+    </Form>
+  );
+}
+
+function Versions({ versions }: Pick<ListedPerson, "versions">) {
+  const day = (iso: string) => format.day(iso, { dateStyle: "medium" });
+  return (
+    <details>
+      <summary>{t("details.versions")}</summary>
+      <ul class="directory-versions">
+        {versions.map((version, index) => (
+          <li key={index}>
+            <b>{day(version.day)}</b>
+            {version.kind === "added" ? (
+              <div>{t("details.first")}</div>
+            ) : (
+              <ChangedFields fields={version.fields} />
+            )}
+          </li>
+        ))}
+      </ul>
+    </details>
+  );
+}
+
+function Leaving({ contract, person, onDone }: Shown & { onDone(erased: boolean): void }) {
+  const { party, listed } = person;
+  const [asks, setAsks] = useState(false);
+  const erase = () => erasePerson(contract, party).then(() => onDone(true));
+  const remove = () => removePerson(contract, party).then(() => onDone(false));
+  return (
+    <details onToggle={() => setAsks(false)}>
+      <summary>{t(listed ? "details.leaving" : "details.erase")}</summary>
+      <p class="hint">
+        {listed && t("details.remove.help")} {t("details.erase.help")}
+      </p>
+      {asks && (
+        <Notice tone="warn" focus>
+          {t("details.erase.sure", { name: person.versions[0]?.name ?? party })}
+        </Notice>
+      )}
+      <div class="buttons">
+        {listed && !asks && <Action label={t("details.remove")} run={remove} />}
+        {asks ? (
+          <Action kind="danger" label={t("details.erase.yes")} run={erase} />
+        ) : (
+          <button type="button" onClick={() => setAsks(true)}>
+            {t("details.erase")}
+          </button>
+        )}
+      </div>
+    </details>
+  );
+}
+
+function Record(props: Shown & { onChanged(erased: boolean): void }) {
+  const { contract, person } = props;
+  const [isEditing, setEditing] = useState(false);
+  const [saved, setSaved] = useState<Edited>();
+  function onSaved(edited: Edited): void {
+    setSaved(edited);
+    setEditing(false);
+    props.onChanged(false);
+  }
+  function edit(): void {
+    setSaved(undefined);
+    setEditing(true);
+  }
+  if (isEditing) return <Editing {...props} onSaved={onSaved} onCancel={() => setEditing(false)} />;
+  return (
+    <>
+      {saved && (
+        <Notice tone="good" live="status" focus>
+          {t("details.saved")}
+        </Notice>
+      )}
+      <SharedAccounts shared={saved?.shared ?? []} />
+      {person.listed ? (
+        <>
+          <Facts
+            items={factsOf(person).map(([column, value]) => [
+              fieldLabel(column),
+              <FieldValue key={column} {...{ column, value }} />,
+            ])}
+          />
+          <AccountState account={person.account} />
+          <div class="buttons">
+            <button type="button" data-action="edit-details" onClick={edit}>
+              {t("details.edit")}
+            </button>
+          </div>
+        </>
+      ) : (
+        <Notice tone="info" live="status">
+          {t("details.removed")}
+        </Notice>
+      )}
+      {(person.versions.length > 1 || !person.listed) && <Versions versions={person.versions} />}
+      {person.party !== visit().party && (
+        <Leaving {...{ contract, person }} onDone={props.onChanged} />
+      )}
+    </>
+  );
+}
+
+/** Renders nothing unless the visitor owns a list of this contract that has had the person. */
+export function Details({ contract, party }: { contract: string; party: string }) {
+  const load = useLoad(() => findPerson(contract, party), [contract, party]);
+  const [erased, setErased] = useState("");
+  if (erased === party) {
+    return (
+      <Notice tone="good" live="status" focus>
+        {t("details.erased")}
+      </Notice>
+    );
+  }
+  if (load.state === "loading" || (load.state === "ready" && !load.value)) return null;
+  const onChanged = (isErased: boolean) => (isErased ? setErased(party) : load.again());
+  return (
+    <Card title={t("details.title")}>
+      <Loaded load={load}>
+        {(person) => person && <Record key={party} {...{ contract, person, onChanged }} />}
+      </Loaded>
+    </Card>
+  );
+}

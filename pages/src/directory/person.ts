@@ -1,0 +1,193 @@
+/** One person of the visitor's own list: reading, editing, removing and erasing her. */
+
+import { confirmPresence } from "../entry/passkey";
+import {
+  answerOf,
+  insist,
+  prepare,
+  requestsOf,
+  submitAll,
+  type Unsigned,
+} from "../outbox/requests";
+import { desk, type Work } from "../shell/desk";
+import { atThisGateway, hasDirectory, reloadNames } from "../shell/names";
+import { rejectionText } from "../shell/problem";
+import { contractsSignedByVisitor } from "../shell/roles";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import { fieldLabel, type Values } from "./fields";
+import { hasStoredList } from "./list";
+import { REGISTRY } from "./registry";
+import { type Change, translatedMessages } from "./store";
+
+/** The ledger rejects the later of two edits of one person, which then starts from the other. */
+const ATTEMPTS = 4;
+
+export interface ListedPerson {
+  party: string;
+  /** False once she is removed; only her versions are left. */
+  listed: boolean;
+  registered: boolean;
+  /** Without the empty ones. */
+  fields: Values;
+  account?: { state: "payable" | "waiting" | "disputed"; payable_at?: string; old_iban?: string };
+  /** Newest first. */
+  versions: (Change & { day: string })[];
+  /** Her rows in a member list, if they were asked for. */
+  meters?: Values[];
+}
+
+export interface Edit {
+  contract: string;
+  /** With `nextNumber`, the beginning of it. */
+  party: string;
+  set: Values;
+  /** What the editor saw. */
+  was: Values;
+  isNew?: boolean;
+  nextNumber?: boolean;
+  /** Rows of a member list, each with `meter`, to change or add. */
+  meters?: Values[];
+}
+
+export interface Edited {
+  party: string;
+  registered: boolean;
+  changes: Change[];
+  shared: { iban: string; parties: string[] }[];
+}
+
+/** A value is invalid, or somebody else has changed it to `current`. */
+export class FieldError extends UserError {
+  readonly column: string;
+  readonly current: string | undefined;
+  constructor(message: string, column: string, current?: string) {
+    super(message);
+    this.column = column;
+    this.current = current;
+  }
+}
+
+type Args = { list_of: string; entries?: { who: string }[]; people?: string[] };
+type Options = Record<string, string>;
+
+/** Asks the gateway nothing unless the contract names the visitor. */
+export async function ownsList(contract: string): Promise<boolean> {
+  if (!hasDirectory() || !visit().party) return false;
+  const signed = await contractsSignedByVisitor();
+  return signed.some((schema) => schema.contract?.name === contract) && hasStoredList(contract);
+}
+
+const run = (job: string, options: Options) => desk(job, { options }, atThisGateway());
+
+async function refusal(work: Work): Promise<UserError> {
+  const why = (await translatedMessages(work)).join(" · ");
+  const { column, current } = JSON.parse(work.output || "{}");
+  if (column === undefined) return new UserError(t("details.refused", { why }));
+  const field = fieldLabel(column);
+  const message =
+    current === undefined
+      ? t("details.invalid", { field, why })
+      : t("details.conflict", { field, value: current || "–" });
+  return new FieldError(message, column, current);
+}
+
+/** Also somebody who was removed. Undefined unless the visitor owns a list that has had her. */
+export async function findPerson(contract: string, party: string, { meters = false } = {}) {
+  if (!(await ownsList(contract))) return undefined;
+  const work = await run("directory-show", { contract, who: party, meters: `${meters}` });
+  if (!work.output) throw new UserError(t("directory.unavailable"), { cause: work.messages });
+  const person: ListedPerson = JSON.parse(work.output);
+  return person.versions.length > 0 ? person : undefined;
+}
+
+/** `meters` makes the gateway read the whole list. */
+export async function showPerson(contract: string, party: string, wanted = { meters: false }) {
+  const person = await findPerson(contract, party, wanted);
+  return person?.listed ? person : undefined;
+}
+
+/** A job's option has a value in each line, and is left out without any. */
+function linesOption(name: string, values: Values): Options {
+  const escaped = (text: string) =>
+    text
+      .replaceAll("\\", "\\\\")
+      .replace(/\r\n?|\n/g, "\\n")
+      .replaceAll("\t", " ");
+  const lines = Object.entries(values).map(([column, text]) => `${column}=${escaped(text)}`);
+  return lines.length === 0 ? {} : { [name]: lines.join("\n") };
+}
+
+function checkedRequests(work: Work, contract: string, party: string, action: string): Unsigned[] {
+  const requests = requestsOf<Args>(work);
+  const events = requests.flatMap(({ events }) => events);
+  insist(events.length <= 1, `${events.length} events`);
+  for (const { args, ...event } of events) {
+    const people = args.people ?? args.entries?.map(({ who }) => who) ?? [];
+    insist(event.contract === REGISTRY && event.action === action, event.action);
+    insist(args.list_of === contract && people.join() === party, `an entry of ${people}`);
+  }
+  return requests;
+}
+
+/** The second job tells the list that the edit is signed. If it is lost, the next edit does that. */
+async function storeAndSign(options: Options & { contract: string }): Promise<Edited> {
+  const { contract } = options;
+  for (let attempt = 1; ; attempt++) {
+    const work = await run("directory-edit", options);
+    if (work.exit !== 0) throw await refusal(work);
+    const edited: Edited = JSON.parse(work.output);
+    const prefix = options["next-number"] && options.who?.replace(/\d+$/, "");
+    insist(prefix ? edited.party.startsWith(prefix) : edited.party === options.who, edited.party);
+    const action = options.remove ? "forget" : "store";
+    const [request] = checkedRequests(work, contract, edited.party, action);
+    if (request === undefined) return edited;
+    const { outcomes } = await answerOf(visit(), await prepare(visit(), request));
+    const rejected = outcomes.find(({ end }) => end !== "accepted");
+    if (rejected === undefined) {
+      await run("directory-edit", { contract, who: edited.party }).catch(String);
+      return edited;
+    }
+    if (attempt === ATTEMPTS) throw new UserError(rejectionText(rejected));
+  }
+}
+
+/** Throws FieldError if a value is invalid or outdated, and otherwise UserError. */
+export async function editPerson(edit: Edit): Promise<Edited> {
+  const { contract, set, was, meters: [firstMeter, ...otherMeters] = [] } = edit;
+  await confirmPresence(); // bank files take their account numbers from the list
+  const edited = await storeAndSign({
+    contract,
+    who: edit.party,
+    ...linesOption("set", { ...set, ...firstMeter }),
+    ...linesOption("was", was),
+    ...(edit.isNew && { new: "true" }),
+    ...(edit.nextNumber && { "next-number": "true" }),
+  });
+  for (const meter of otherMeters) {
+    await storeAndSign({ contract, who: edited.party, ...linesOption("set", meter) });
+  }
+  await reloadNames(contract).catch(String);
+  return edited;
+}
+
+/** Her versions stay. */
+export async function removePerson(contract: string, party: string): Promise<void> {
+  await confirmPresence();
+  await storeAndSign({ contract, who: party, remove: "true" });
+  await reloadNames(contract).catch(String);
+}
+
+/** In a registered list, the first job gives her erasure mark, and the second deletes her rows. */
+export async function erasePerson(contract: string, party: string): Promise<void> {
+  async function forget(): Promise<Unsigned[]> {
+    const work = await run("directory-forget", { contract, who: party });
+    if (work.exit !== 0) throw await refusal(work);
+    return checkedRequests(work, contract, party, "store");
+  }
+  await confirmPresence();
+  const requests = await forget();
+  await submitAll(requests);
+  if (requests.length > 0) insist((await forget()).length === 0, "a second erasure mark");
+  await reloadNames(contract).catch(String);
+}

@@ -1,0 +1,272 @@
+"""Edits of single people: at once, unsigned, before uploads, in member lists, and erased."""
+import csv
+import datetime
+import io
+import json
+import random
+import shutil
+import sqlite3
+import tempfile
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from pathlib import Path
+from typing import Any
+
+import harness
+import play_bank
+from bank_desk import OWN, SOLAR
+from directory_office import Office, sign
+from harness import check, equal
+
+CLUB = "solar.club"
+
+
+def words(cells: dict[str, str], option: str = "--set") -> list[str]:
+    return [word for column, value in cells.items() for word in (option, f"{column}={value}")]
+
+
+def edit(office: Office, party: str, *options: object, code: int = 0, of: str = SOLAR,
+         **cells: str) -> Any:
+    done = office.run("directory", "edit", of, party, *words(cells), *options, "--json", code=code)
+    return json.loads(done.stdout) if done.stdout else done.stderr
+
+
+def begin(office: Office, party: str, *options: object, **cells: str) -> list[bytes]:
+    """As a browser does: stores the edit, and returns what is to be signed."""
+    edit(office, party, *options, "--out", path := Path(office.desk.path("edit.jsonl")), **cells)
+    return path.read_bytes().splitlines()
+
+
+def show(office: Office, party: str, *options: str, code: int = 0, of: str = SOLAR) -> Any:
+    return office.json("directory", "show", of, party, *options, code=code)
+
+
+def download(office: Office, of: str = SOLAR) -> bytes:
+    with tempfile.TemporaryDirectory(dir=office.bench.folder) as folder:
+        office.bench.run("directory", "check", of, str(office.directory / of / f"{OWN}.csv"),
+                         "--copy-to", folder)
+        return Path(folder, f"{OWN}.csv").read_bytes()
+
+
+def rows(content: bytes) -> list[dict[str, str]]:
+    text = content.decode("utf-8-sig")
+    return list(csv.DictReader(io.StringIO(text), delimiter=";" if '";' in text else ","))
+
+
+def unregistered(office: Office) -> None:
+    edit(office, "home", "--new", name="First One")
+    equal(office.names(OWN)["names"], {"home": "First One"}, "an edit can begin a list")
+    office.store("--overwrite")
+    before = office.files()
+    edit(office, "home", "--dry-run", city="Millau")
+    equal(office.files(), before, "a dry run stores nothing")
+    edit(office, "home", city="Millau", street="Flat 2\\n4 rue Basse")
+    equal([path.suffix for path, content in office.files().items() if before.get(path) != content],
+          [".changes"], "an edit rewrites neither the file nor the index")
+    equal(show(office, "home")["fields"]["street"], "Flat 2\n4 rue Basse", "and counts at once")
+    equal(edit(office, "home", "--was", "city=Rodez", city="Albi", code=1),
+          {"party": "home", "column": "city", "current": "Millau"}, "a stale value is refused")
+    for column, value in ("iban", "DE00123"), ("language", "xx"), ("name", ""), ("signed", "1/2/3"):
+        equal(edit(office, "home", code=2, **{column: value})["column"], column,
+              f"an invalid {column} is named")
+    check("not in the list" in edit(office, "mistyped", city="Albi", code=1), "--new is needed")
+    check("already" in edit(office, "home", "--new", name="Other", code=1), "and replaces nobody")
+    shared = edit(office, "roof", iban=office.desk.ibans["home"])["shared"]
+    equal(sorted(shared[0]["parties"]), ["home", "roof"], "a shared account is reported")
+    edit(office, "roof", iban=(iban := play_bank.iban("DE", 77)))
+    equal(office.paid()["roof"], iban, "an edited account is paid")
+    check(office.desk.ibans["roof"].encode() not in office.stored.read_bytes(),
+          "and the file, from which release 0.4 pays, has lost the old one")
+    office.stored.write_bytes(office.file.read_bytes())
+    equal(office.paid()["roof"], iban, "the edit outlasts a file that an operator puts back")
+    office.store("--overwrite")
+    equal(download(office), office.file.read_bytes(), "--overwrite leaves only the file")
+
+
+def numbers(office: Office) -> None:
+    def add() -> str:
+        return str(edit(office, "p", "--new", "--next-number", name="Numbered Nora")["party"])
+
+    with ThreadPoolExecutor(4) as pool:
+        parties = sorted(pool.map(lambda _: add(), range(4)))
+    equal(parties, ["p1", "p2", "p3", "p4"], "four who add at once get four numbers")
+    edit(office, "p4", "--remove")
+    for party in parties:
+        office.run("directory", "forget", party, "--contract", SOLAR)
+    check(not office.holds(b"Nora", b"nora"), "erasure leaves no trace of added people")
+    equal(edit(office, "p", "--new", "--next-number", "--dry-run", name="N")["party"], "p5",
+          "and their numbers are not used again")
+
+
+def signing(office: Office) -> None:
+    def seen_by_roof() -> str:
+        return str(office.names("roof")["names"]["bakery"])
+
+    edit(office, "bakery", "--set", "visible to=everybody", "--set", "account holder=Roux")
+    never = begin(office, "bakery", name="Never Signed")
+    first, second = begin(office, "home", city="Albi"), begin(office, "roof", city="Rodez")
+    sign(office, second + first)
+    edit(office, "home")
+    equal([show(office, party)["fields"]["city"] for party in ("home", "roof")], ["Albi", "Rodez"],
+          "edits can be signed in any order")
+    equal((seen_by_roof(), b"Never" in download(office)), ("Holder bakery", False),
+          "one that is not signed counts nowhere")
+    sign(office, begin(office, "bakery", email="b@example.org"))
+    sign(office, never, code=1)
+    edit(office, "bakery", "--was", "name=Holder bakery", name="Signed Later")
+    equal((seen_by_roof(), show(office, "bakery")["fields"]["email"]),
+          ("Signed Later", "b@example.org"), "the later of two edits of a person can be repeated")
+    late = begin(office, "bakery", name="During Upload")
+    office.store()
+    sign(office, late)
+    equal(office.verify()["unsigned"], [], "verify finishes an edit whose browser was closed")
+    equal(seen_by_roof(), "During Upload", "also one that was signed after an upload")
+    equal([[field["field"] for field in version["fields"]]
+           for version in show(office, "bakery")["versions"][:3]], [["name"], ["name"], ["email"]],
+          "her versions are the signed ones")
+
+
+def accounts(office: Office) -> None:
+    backup, old = office.files(), office.desk.ibans["roof"]
+    edit(office, "roof", iban=(iban := play_bank.iban("DE", 78)))
+    account = show(office, "roof")["account"]
+    equal((account["state"], account["old_iban"]), ("waiting", old), "an edited account waits")
+    check("roof" not in office.paid(), "and is left out of bank files")
+    office.run("directory", "confirm", SOLAR, "roof", "--iban", iban, "--as", "roof", by="roof")
+    equal(office.paid()["roof"], iban, "until she confirms it")
+    current = office.files()
+    office.restore(backup)
+    check("roof" in office.export(code=1).stderr, "a backup from before the edit pays nobody")
+    office.restore(current)
+    equal(office.verify()["problems"], [], "a later one is sound")
+
+
+def uploads(office: Office) -> None:
+    edit(office, "newcomer", "--new", name="Nina Neu")
+    report = office.store()
+    equal((report["changes"], sorted(kept["party"] for kept in report["kept"])),
+          ([], ["bakery", "home", "newcomer", "roof"]), "an old sheet undoes no edit")
+    equal(office.store("--merge")["changes"], [], "nor does it with --merge")
+    equal(office.store()["changes"], [], "nor a second time")
+    clash = office.variant(office.file.read_bytes() + b"newcomer,Otto Other,,,,\r\n")
+    check("somebody else was added" in office.refusal(clash, code=2), "two people never mix")
+    report = office.store(file=office.variant(download(office)))
+    equal((report["changes"], "kept" in report), ([], False), "a download has all edits")
+    edit(office, "home", city="Secretville")
+    begin(office, "home", city="Unsignedville")
+    office.run("directory", "forget", "home", "--contract", SOLAR, "--force")
+    check(not office.holds(b"Secretville", b"Unsignedville", b"Albi", b"Holder home"),
+          "erasure leaves no trace of edits")
+    check("erased" in edit(office, "home", "--new", name="Back", code=1), "and is not undone")
+
+
+def model(office: Office, seed: int) -> None:
+    """A clerk edits, and a colleague uploads a sheet that she downloaded at some time."""
+    draw, base = random.Random(seed), rows(download(office))
+    expected: dict[str, str] = {}
+    sheet = download(office)
+    for step in range(40):
+        party, action = f"q{draw.randrange(4)}", draw.randrange(8)
+        if action == 0:
+            sheet = download(office)
+        elif action == 1:
+            report = office.store("--remove-missing", file=office.variant(sheet))
+            equal(report["changes"], [], f"seed {seed}, step {step}: an upload changes nothing")
+        elif action == 2:
+            begin(office, party, *([] if party in expected else ["--new"]), name=f"Unsigned {step}")
+        elif action == 3 and party in expected:
+            edit(office, party, "--remove")
+            del expected[party]
+        else:
+            options = [] if party in expected else ["--new"]
+            expected[party] = f"Name {step}"
+            sign(office, begin(office, party, *options, name=expected[party]))
+            edit(office, party)
+    listed = {row["party"]: row["name"] for row in rows(download(office))[len(base):]}
+    equal(listed, expected, f"seed {seed}: the list has exactly the signed edits")
+    for selection in [], ["--search", "name"]:
+        names = office.json("directory", "list-names", SOLAR, "--reader", OWN, *selection)["names"]
+        equal({party: name for party, name in names.items() if party[0] == "q"}, expected,
+              "and so have the names")
+    equal(office.verify()["people"], len(base) + len(expected), "and the ledger")
+
+
+def absorbed(office: Office) -> None:
+    """Hundreds of edits would take too long, so one person gets the versions of them all."""
+    edit(office, "roof", city="Before")
+    changes = office.stored.with_suffix(".changes")
+    with closing(sqlite3.connect(changes)) as db, db:
+        db.execute("CREATE TEMP TABLE one AS SELECT * FROM person WHERE party = 'roof' LIMIT 1")
+        for version in range(-1000, 0):
+            db.execute("UPDATE one SET version = ?, line = 0, abandoned = 1", (version,))
+            db.execute("INSERT INTO person SELECT * FROM one")
+    full = changes.read_bytes()
+    sign(office, begin(office, "bakery", city="After"))
+    check(len(changes.read_bytes()) < len(full) / 2, "a full file of edits moves into the index")
+    changes.write_bytes(full)
+    edit(office, "bakery")
+    equal([row["city"] for row in rows(download(office)) if row["party"] in ("bakery", "roof")],
+          ["After", "Before"], "a crash before it is emptied loses nothing")
+
+
+def member_list(office: Office) -> None:
+    rules = Path(office.desk.path("club.rules"))
+    text = Path(harness.ROOT, "contracts", "solar.rules").read_text("utf-8")
+    rules.write_text(text.replace(SOLAR, CLUB), "utf-8")
+    office.bench.run("contract", "deploy", str(rules))
+    sheet = Path(office.desk.path("members.csv"))
+    sheet.write_text("Mitgliedsnummer;Vorname;Name;Straße;Nr;Zählpunkt;Preis;Farbe\n"
+                     "organiser;;Club;;;;;\n1;Ida;Alt;Weg;3;AT001;;rot\n"
+                     "1;Ida;Alt;Weg;3;AT002;0,10;blau\n2;Max;Bleibt;Ring;9;AT003;;grün\n", "utf-8")
+    office.json("community", "import", "members", CLUB, sheet, "--register")
+    edit(office, f"{CLUB}.m1", of=CLUB, name="Ida Neu", street="Gasse 5")
+    edit(office, OWN, of=CLUB, email="club@example.org")
+    added = edit(office, f"{CLUB}.m", "--new", "--next-number", of=CLUB, name="Eva", meter="AT004")
+    edit(office, added["party"], of=CLUB, meter="AT005", price="0.12")
+    table = [["organiser", "", "Club", "", "", "", "", "", "club@example.org"],
+             ["1", "", "Ida Neu", "Gasse 5", "", "AT001", "", "rot", ""],
+             ["1", "", "Ida Neu", "Gasse 5", "", "AT002", "0,10", "blau", ""],
+             ["2", "Max", "Bleibt", "Ring", "9", "AT003", "", "grün", ""],
+             ["3", "", "Eva", "", "", "AT004", "", "", ""],
+             ["3", "", "", "", "", "AT005", "0.12", "", ""]]
+    equal([list(row.values()) for row in rows(download(office, CLUB))], table,
+          "a member list keeps its rows and columns")
+    check("has the meter" in office.run("directory", "edit", CLUB, f"{CLUB}.m2", "--set",
+                                        "meter=AT004", code=1).stderr, "a meter has one holder")
+    check("member numbers" in edit(office, "eva", "--new", of=CLUB, name="Eva", code=2),
+          "and a member has a number")
+    report = office.json("community", "import", "members", CLUB, sheet)["directory"]
+    equal((report["changes"], [list(row.values()) for row in rows(download(office, CLUB))]),
+          ([], table), "importing the old member list keeps the edits")
+    equal(show(office, added["party"], "--meters", of=CLUB)["meters"],
+          [{"meter": "AT004"}, {"meter": "AT005", "price": "0.12"}], "show finds her meters")
+    office.json("community", "import", "members", CLUB, office.variant(download(office, CLUB)))
+    edit(office, added["party"], of=CLUB, meter="AT006")
+    readings = office.variant(b"meter,start,kWh\nAT006,2026-07-01T10:00:00+02:00,0.5\n"
+                              b"AT006,2026-07-01T10:15:00+02:00,0.5\n")
+    done = office.bench.run("community", "import", "readings", CLUB, str(readings), "--dry-run",
+                            "--points", str(office.directory / CLUB / f"{OWN}.csv"), "--json",
+                            profile=office.profiles[OWN], code=(0, 1, 2))
+    check(added["party"] in done.stdout + done.stderr, "--points knows an added meter")
+
+
+def main(bench: Any, _args: object) -> None:
+    bench.up(3, 3000, options=["--directory"])
+    office = Office(bench)
+    office.enrol("roof")
+    office.desk.day += datetime.timedelta(20)
+    office.desk.next_day()
+    unregistered(office)
+    numbers(office)
+    shutil.rmtree(office.directory)
+    office.store("--register")
+    signing(office)
+    accounts(office)
+    uploads(office)
+    model(office, seed=1)
+    absorbed(office)
+    member_list(office)
+
+
+if __name__ == "__main__":
+    harness.main(main)
