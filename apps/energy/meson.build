@@ -24,6 +24,7 @@ energy_app_dep = declare_dependency(
       'import/member_list.c', 'import/member_points.c',
       'import/billed_months.c',
       'cmd_community_settle.c', 'import/settle.c', 'import/settle_causes.c',
+      'cmd_community_meters.c',
       'cmd_community_keys.c', 'cmd_community_prices.c', 'import/meter_numbers.c',
       'import/pair_changes.c', 'import/point_table.c', 'import/price_report.c',
       'import/schedule_changes.c',

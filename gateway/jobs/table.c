@@ -403,6 +403,11 @@ static const struct job JOBS[] = {
         {"from", JOB_WORD, 0},
         {"through", JOB_WORD, 0},
     }},
+    {"community-meters", JOB_MANAGERS, "community list-meters --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"member", JOB_WORD, 0},
+        {"points", JOB_FILE, JOB_NEEDED | JOB_STORED},
+    }},
     {"community-keys", JOB_MANAGERS, "community write-keys --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},

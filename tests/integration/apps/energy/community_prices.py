@@ -294,6 +294,12 @@ def static_keys(c):
         f"{row};Huber\n" for row in c.list.read_text().splitlines()[1:]))
     c.run("directory", "store", c.contract, c.list, "--owner", c.manager)
     check("3 consuming meters" in c.run(*command).stdout, "the stored list serves as well")
+    meters = json.loads(c.run("community", "list-meters", c.contract, "--json").stdout)["meters"]
+    equal([one["meter"] for one in meters],
+          [row.split(";")[1] for row in c.list.read_text().splitlines()[1:]],
+          "the stored list gives each meter its number")
+    hers = c.run("community", "list-meters", c.contract, "--member", meters[0]["member"]).stdout
+    equal(hers.split(), [meters[0]["party"], meters[0]["meter"]], "--member lists only her meter")
 
 
 def other_signers(c):
