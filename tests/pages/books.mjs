@@ -56,6 +56,12 @@ async function sign(page, review) {
   await page.sees("forms.accepted");
 }
 
+async function open(page, name) {
+  await page.go(`#/community/${CONTRACT}/members`);
+  await page.press(page.getByRole("link", { name, exact: true }));
+  await page.getByRole("heading", { level: 1, name }).waitFor();
+}
+
 async function setUp(stage) {
   await stage.party(MANAGER);
   const yaml = `name: ${CONTRACT}\nterms: {window_months: 1200}\n`;
@@ -77,9 +83,12 @@ async function moveIn(stage, page) {
   await page.press("community.change.sign");
   await page.sees("community.recorded", { count: 5, all: 5 });
   await page.sees("community.list.stored");
-  await row(page, /Anna Huber.*own price: 0\.08.*-€31\.20/);
+  await row(page, /Anna Huber 1 AT0001.*own price: 0\.08.*owes €31\.20/);
+  await page.press("community.tab.members");
+  await shows(page, "community.books.debts", "€31.20");
+  await step(stage, page, "books-members");
 
-  await page.press("community.tab.adjustments");
+  await page.press("community.tab.books");
   await page.press("community:event.set_first_number");
   await page.choose("community:arg.set_first_number.side", "used");
   await page.enter("community:arg.set_first_number.first", "318");
@@ -108,15 +117,22 @@ async function close(stage, page) {
 // Anna owes 31.20 + 9.60 EUR, and Ben 14.40 EUR. The invoices have 4.00 EUR of VAT.
 async function writeOff(stage, page) {
   const forecast = (now, after) => page.sees(`Now: owes €${now}. Afterwards: owes €${after}.`);
-  await page.press("community.tab.adjustments");
-  await page.press("community:event.adjust");
-  await page.choose("community:arg.adjust.who", ANNA);
-  await page.choose("community:arg.adjust.kind", "write_off");
+  await open(page, "Anna Huber");
+  await shows(page, "community.balance", "owes €40.80");
+  await shows(page, "community.overdue", "€31.20");
+  await page.getByRole("heading", { name: /^AT0001/ }).waitFor();
+  await row(page, /October 2022 Invoice.*€9\.60/);
+  const invoice = await page.saved(page.getByRole("button", { name: /-0318 \(PDF\)/ }));
+  assert.match(pdfText(invoice), /Anna Huber.*9\.60/s);
+  await step(stage, page, "books-person");
+  await page.press("community:choice.write_off");
+  await expect(page.field("community:arg.adjust.amount")).toHaveValue("40.80");
   await page.enter("community:arg.adjust.amount", "12");
   await page.enter("arg.reason", "Hardship <b>");
   await step(stage, page, "books-adjust");
   await sign(page, () => forecast("40.80", "28.80"));
-  await page.press("community:event.adjust");
+  await page.go(`#/community/${CONTRACT}/adjustments`);
+  await shows(page, "community:choice.write_off", "€12.00");
   await page.press(page.getByRole("button", { name: /^Change.*Hardship/ }));
   await page.enter("community:arg.adjust.amount", "6");
   await sign(page, async () => {
@@ -144,14 +160,10 @@ async function readBooks(stage, page) {
 
   await page.choose("community.letters.kind", "reminders");
   await page.press("community.letters.make");
-  await page.sees("community.letters.made", { count: 1, sum: "€25.20" });
-  const reminder = pdfText(await page.saved("community.letters.save"));
+  await page.sees("community.letters.made.one", { sum: "€25.20" });
+  const reminder = pdfText(await page.saved("community.letters.save.one"));
   assert.match(reminder, /Anna Huber.*Payment reminder/s);
   await step(stage, page, "books");
-  await page.choose("community.letters.kind", "statements");
-  await page.choose("community.letters.to", `${CONTRACT}.m2`);
-  await page.press("community.letters.make");
-  await page.sees("community.letters.made", { count: 1, sum: "€14.40" });
 
   await page.press("community.vat.record");
   await expect(page.field("arg.amount")).toHaveValue("3.00");
@@ -166,6 +178,39 @@ async function readBooks(stage, page) {
   await page.press("community.books.show");
   await shows(page, "community.books.debts", "€31.20");
   stage.ok("the books have the VAT, the open amounts and the letters, and record a refund");
+}
+
+async function readOnlyHers(stage, page) {
+  const replies = [];
+  const keep = async (request) => replies.push(`${await (await request.response()).body()}`);
+  await page.go("#/keys");
+  await page.getByRole("heading", { level: 1, name: page.t("keys.title") }).waitFor();
+  page.on("requestfinished", keep);
+  await page.go(`#/person/${ANNA}`);
+  for (const text of ["AT0001", "-0318", "community.sum.local"]) await page.sees(text);
+  page.off("requestfinished", keep);
+  const all = replies.join("");
+  assert.ok(all.includes(ANNA), "the replies name parties in plain text");
+  assert.doesNotMatch(all, /hill\.m[29]|AT000[29]/);
+  assert.ok(all.length < 100_000, `${all.length} bytes`);
+  stage.ok(`her page reads ${all.length} bytes, and no row of another member`);
+}
+
+async function writeToOne(stage, page) {
+  await open(page, "Ben Maier");
+  await page.press("my.statement");
+  await page.press("member.letter.make");
+  await page.sees("community.letters.made.one", { sum: "€14.40" });
+  await expect(page.control("member.remind"), "nothing of his is overdue").toHaveCount(0);
+  await open(page, "Anna Huber");
+  await page.press("member.remind");
+  await page.press("confirm");
+  await page.sees("forms.accepted");
+  await page.press("member.letter.make");
+  await page.sees("community.letters.made.one", { sum: "€25.20" });
+  await step(stage, page, "books-reminder");
+  await page.go(`#/community/${CONTRACT}/members`);
+  stage.ok("a statement and a reminder are made from the member's page");
 }
 
 async function importStatement(stage, page, ...rows) {
@@ -189,7 +234,7 @@ async function takeOut(stage, page) {
   await page.press("community.book");
   await page.sees("community.recorded", { count: 1, all: 1 });
   await page.go(`#/community/${CONTRACT}/members`);
-  await row(page, /Ben Maier.*€14\.40/);
+  await row(page, /Ben Maier.*owes €14\.40/);
   assert.equal(await balanceOf(stage, BEN), "-14.40 EUR");
   stage.ok("a booked payment is taken out again, without its statement");
 }
@@ -264,24 +309,45 @@ async function waitingEntries(stage, page) {
 }
 
 async function correctPrices(stage, page) {
-  await shows(page, "community:terms.vat", /20\s%/);
-  await page.press("community:event.set_prices");
+  await page.press("community.tab.prices");
+  const vat = page.getByRole("row", { name: page.t("community:terms.vat") });
+  await page.press(vat.first().getByRole("button"));
+  await expect(page.field("community:arg.set_prices.vat_rate")).toHaveValue("20");
   await page.enter("arg.since", "1.11.2022");
   await page.enter("arg.reason", "Typo");
   await page.enter("community:arg.set_prices.vat_rate", "10");
+  await step(stage, page, "books-prices");
   await sign(page);
-  await page.press("community:event.set_prices");
-  await shows(page, "community:terms.vat", /10\s%/);
-  await page.press("community:event.set_meter_price");
-  const meter = page.locator("option", { hasText: /Ben Maier.*AT0002/ });
-  await page.choose("arg.meter", await meter.getAttribute("value"));
+  await expect(vat.first()).toContainText(/10\s%.*20\s% through 31 Oct 2022/);
+  await open(page, "Ben Maier");
+  await page.press("member.price.change");
   await page.enter("arg.since", "1.11.2022");
   await page.enter("community:arg.set_meter_price.price", "0.09");
   await page.enter("arg.reason", "Social tariff");
-  await sign(page);
-  await row(page, /Ben Maier.*own price: 0\.09/);
-  await step(stage, page, "books-prices");
+  await sign(page, () => page.sees("Ben Maier (AT0002)"));
+  await shows(page, "community.price", /own price: 0\.09/);
+  await step(stage, page, "books-own-price");
   stage.ok("a corrected VAT rate and a meter's own price are shown as in force");
+}
+
+async function leave(stage, page) {
+  for (const [button, day, shown] of [
+    ["member.leave", "30.11.2022", "until 30 Nov 2022"],
+    ["member.leave.correct", "31.12.2022", "until 31 Dec 2022"],
+  ]) {
+    await page.press(button);
+    await page.enter("arg.last_day", day);
+    await sign(page);
+    await shows(page, "community.presence", shown);
+    await page.press("member.close");
+  }
+  await page.press("member.resume");
+  await sign(page);
+  await shows(page, "community.presence", /yes$/);
+  await page.go(`#/community/${CONTRACT}/members/import`);
+  await page.upload("community.list.file", stage.scratch("old.csv", LIST));
+  await row(page, /Ben Maier \(AT0002\).*own price: 0\.09.*the community’s price/);
+  stage.ok("a departure is corrected and cancelled, and the old list shows what it would undo");
 }
 
 async function cancel(stage, page) {
@@ -303,11 +369,12 @@ async function cancel(stage, page) {
 }
 
 async function closeBooks(stage, page) {
-  await page.press("community:event.set_deposit");
-  await page.choose("community:arg.set_deposit.who", ANNA);
+  await open(page, "Anna Huber");
+  await page.press("member.deposit");
   await page.enter("community:arg.set_deposit.amount", "100");
   await sign(page, () => page.sees("Now: owes €40.80. Afterwards: owes €140.80."));
-  await page.press("community.tab.books");
+  await shows(page, "member.deposit", "€100.00");
+  await page.go(`#/community/${CONTRACT}/books`);
   await page.choose("community.books.period", "days");
   await page.enter("community.first_day", "2022-01-01");
   await page.enter("arg.last_day", "2022-12-31");
@@ -327,9 +394,9 @@ async function firstVersion(stage) {
   await stage.run("contract", "deploy", join(stage.root, "contracts/released/0.3/community.rules"));
   const member = ["--arg=owner=ann", "--arg=meter=flat", "--as", "pmo.roquefort"];
   await stage.run("submit", "solar.community", "admit", ...member);
-  const at = "#/community/solar.community/members";
+  const at = "#/community/solar.community/prices";
   const page = await stage.signIn("pmo.roquefort", { lang: "nl", at });
-  await shows(page, "community:terms.vat", /20\s%/);
+  await row(page, /20\s%/);
   await page.press("community.tab.books");
   await page.sees("community.books.settled");
   await page.press("community.vat.record");
@@ -337,13 +404,16 @@ async function firstVersion(stage) {
   await step(stage, page, "books-first-version");
   await page.press("community.tab.adjustments");
   await page.sees("community.upgrade.adjustments");
+  await page.go("#/person/ann");
+  await page.control("member.leave").waitFor();
+  await step(stage, page, "books-first-version-person");
   stage.ok("version 1 of the contract has books, and names what needs an upgrade");
 }
 
 await play(async (stage) => {
   const page = await setUp(stage);
-  const tasks = [moveIn, close, writeOff, readBooks, takeOut, correctPrices, cancel, closeBooks];
-  for (const task of tasks) {
+  const year = [moveIn, close, writeOff, readBooks, readOnlyHers, writeToOne, takeOut];
+  for (const task of [...year, correctPrices, leave, cancel, closeBooks]) {
     await task(stage, page);
   }
   await rejectedDebit(stage, page);

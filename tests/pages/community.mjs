@@ -373,12 +373,16 @@ async function register(stage) {
 
 async function leave(stage, page) {
   await page.press("community.tab.members");
-  await page.press("community.leave");
-  await page.choose("arg.meter", "c03");
+  await page.press(page.getByRole("link", { name: "c03", exact: true }));
+  await page.press("member.leave");
   await page.enter("arg.last_day", dayAt(-5));
   await page.press("forms.check");
   await page.press("confirm");
   await receiptOf(stage, page, "leave");
+  await page.sees("member.has_left");
+  assert.match((await page.saved("member.invoices.page")).name, /-c03\.html$/);
+  await stage.audit(page, "community-person");
+  await page.go(`#/community/${PAGE}/members`);
   await page.sees("community.has_left");
   stage.ok("a member leaves");
 }
@@ -447,8 +451,10 @@ async function smallForms(stage, page) {
   await page.press("forms.check");
   await page.control("confirm").waitFor();
   await page.press("community.admit");
-  const price = { "arg.meter": "p01", "arg.period": `${MONTH}-01`, "arg.price": "0,11" };
-  await fill("community.reprice", "correct_price", { ...price, "arg.reason": "typo" });
+  await page.go("#/person/p01");
+  const price = { "arg.period": `${MONTH}-01`, "arg.price": "0,11", "arg.reason": "typo" };
+  await fill("community.reprice", "correct_price", price);
+  await page.go(`#/community/${PAGE}`);
   await page.press("community.tab.bank");
   await page.choose("community.what", "pay");
   await page.press("community.orders.look");

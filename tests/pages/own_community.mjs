@@ -325,9 +325,12 @@ async function nextMonth(stage, first, slots) {
   await first.sees("community.recorded");
   await german(stage, first, "setup-allocation");
   await first.press("community.tab.members");
-  await first.press("community:event.leave");
-  await first.locator("option", { hasText: pointOf("c02") }).waitFor({ state: "attached" });
+  await first.press(first.getByRole("link", { name: "Huber 2", exact: true }));
+  const meter = first.locator(".community-meter", { hasText: pointOf("c02") });
+  await first.press(meter.getByRole("button", { name: first.t("member.leave") }));
+  await first.field("arg.last_day").waitFor();
   await german(stage, first, "setup-leave");
+  await first.go(`#/community/${CONTRACT}/members`);
 
   const page = await stage.visit({ ...GERMAN, at: `#/join/${MANAGER}/${stage.paperKey}` });
   await page.press("entry.code.go");

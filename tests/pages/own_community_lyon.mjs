@@ -52,6 +52,12 @@ async function sign(page) {
   await page.sees("forms.accepted");
 }
 
+async function open(page, name) {
+  await page.go(`#/community/${CONTRACT}/members`);
+  await page.press(page.getByRole("link", { name, exact: true }));
+  await page.getByRole("heading", { level: 1, name }).waitFor();
+}
+
 async function apply(stage) {
   const page = await stage.visit({ lang: "fr", at: "#/setup" });
   await page.choose("setup.seller", "producers");
@@ -92,11 +98,15 @@ async function members(stage, page) {
   await step(stage, page, "lyon-list");
   await page.press("community.change.sign");
   await page.sees("community.list.stored");
-  await page.sees("community.key.current");
-  await row(page, /Moulin.*0\s%.*293 B/);
-  await row(page, /Grange.*GR- 41$/);
-  await row(page, /Moulin.*grille\s: heures.*€$/);
+  await row(page, /Moulin.*grille\s: heures/);
   await step(stage, page, "lyon-members");
+  await open(page, "Moulin");
+  await expect(fact(page, "community.vat.title")).toHaveText(/0\s%.*293 B/);
+  await open(page, "Grange");
+  await expect(fact(page, "member.series.prefix")).toHaveText("GR-");
+  await expect(page.locator(".facts > div", { hasText: /Prochain numéro/ })).toContainText("41");
+  await page.go(`#/community/${CONTRACT}/key`);
+  await page.sees("community.key.current");
   stage.ok("a list's key, taxes, schedule and numbers are previewed, signed and shown");
 }
 
@@ -174,9 +184,8 @@ async function bill(stage, page) {
 
 // With 25 %, the school pays Grange 0.78 + 0.18 + 0.19 and Moulin 0.18.
 async function correctKey(stage, page) {
-  await page.press("community.tab.members");
-  await page.press("community:event.set_key");
-  await page.enter("arg.since", "01/10/2022");
+  await page.go(`#/community/${CONTRACT}/key`);
+  await page.press(page.getByRole("button", { name: /^Modifier/ }));
   await page.enter("community:arg.share", "25");
   await page.enter("arg.reason", "Assemblée <b>");
   await sign(page);
@@ -211,19 +220,16 @@ async function outdatedList(stage, page) {
 }
 
 async function earlierTax(stage, page) {
-  await page.press("community:event.set_meter_tax");
-  await page.press("community:event.set_meter_tax");
-  await page.choose("arg.meter", await page.locator("option", { hasText: prm(9) }).getAttribute("value"));
+  await page.press("member.taxes");
+  await page.press("member.taxes");
   await expect(page.field("community:arg.excise")).toHaveValue(/^0,02/);
   await page.enter("arg.since", "01/10/2022");
   await expect(page.field("community:arg.excise"), "October had none").toHaveValue("");
   await page.enter(page.getByLabel(/^Motif(?! de)/), "Rescrit");
   await page.press("forms.check");
   await page.sees(/jusqu’au 31 oct\. 2022\. Dès le 1 nov\. 2022.*accise\s: 0,02/);
-  await row(page, /Moulin.*293 B du CGI –$/);
-  await page.press("community.history");
-  await row(page, /Chaque producteur/);
   await step(stage, page, "lyon-earlier-tax");
+  await page.go(`#/community/${CONTRACT}/members`);
   stage.ok("a tax form begins with the values of its day, and says which entry ends them");
 }
 
@@ -243,15 +249,14 @@ async function correctPrices(stage, page) {
   await page.getByRole("table", { name: page.t("community.pairs") }).getByText("0,11").waitFor();
   await step(stage, page, "lyon-prices");
 
-  await page.press("community.tab.members");
-  await page.press("community:event.set_meter_tax");
-  const mill = page.locator("option", { hasText: prm(9) });
-  await page.choose("arg.meter", await mill.getAttribute("value"));
+  await open(page, "Moulin");
+  assert.match((await page.saved(page.getByRole("button", { name: /^octobre 2022/ }))).name, /m9-sales\.pdf$/);
+  await page.press("member.taxes");
   await page.enter("arg.since", "01/11/2022");
   await page.enter("community:arg.excise", "0,02");
   await page.enter(page.getByLabel(/^Motif(?! de)/), "Loi de finances");
   await sign(page);
-  await row(page, /Moulin.*nov\. 2022.*293 B du CGI 0,02\s/);
+  await expect(fact(page, "community.vat.title").first()).toHaveText(/293 B du CGI, accise\s: 0,02\s.*31 oct\. 2022/);
   stage.ok("past prices need a reason, and a changed excise keeps the meter's exemption");
 }
 
@@ -271,25 +276,25 @@ async function operatorsShares(stage, page) {
 }
 
 async function otherTerms(stage, page) {
-  async function change(event, choices, since) {
-    await page.press(`community:event.${event}`);
+  async function change(button, choices, since) {
+    await page.press(button);
     for (const [field, value] of Object.entries(choices)) await page.choose(field, value);
     if (since) await page.enter("arg.since", since);
     await page.enter("arg.reason", "Assemblée");
     await sign(page);
-    await page.press(`community:event.${event}`);
+    await page.press("member.close");
   }
-  await page.press("community.tab.members");
-  await change("set_seller", { "community:arg.who_sells": "community" }, "01/12/2022");
-  await expect(fact(page, "community:terms.seller")).toHaveText("La communauté");
-  await change("withdraw_key", {});
-  await page.sees("community.key.default");
-  const school = await page.getByRole("rowheader", { name: /^École/ }).textContent();
   await page.press("community.tab.prices");
-  const meter = `${CONTRACT}.${/\((.*)\)/.exec(school)[1]}`;
-  await change("set_time_price", { "arg.meter": meter }, "01/12/2022");
-  await page.press("community.tab.members");
-  await row(page, /École.*grille\s: heures/);
+  const seller = page.getByRole("row", { name: /Chaque producteur/ });
+  await change(seller.getByRole("button"), { "community:arg.who_sells": "community" }, "01/12/2022");
+  await expect(seller.getByRole("cell").first()).toHaveText(/^La communauté/);
+  await page.press("community.tab.key");
+  await change(page.getByRole("button", { name: /^Retirer/ }), {});
+  await page.sees("community.key.default");
+  await open(page, "École");
+  await change("member.price.by_time", {}, "01/12/2022");
+  await expect(fact(page, "community.price")).toHaveText(/^grille\s: heures/);
+  await step(stage, page, "lyon-person");
   stage.ok("forms change the seller, withdraw a key and let a meter follow a schedule");
 }
 

@@ -2,22 +2,24 @@
 import { useState } from "preact/hooks";
 import { Form } from "../forms/form";
 import { filesOf, runJob } from "../jobs/job";
-import { Fold, kwh, Person, Said, shortDay, useList } from "../jobs/parts";
+import { kwh, Person, Said, shortDay, useList, withName } from "../jobs/parts";
 import { euros } from "../my/euros";
 import { save } from "../shell/controls";
 import type { Work } from "../shell/desk";
 import * as format from "../shell/format";
-import { Card, Facts, Figure, Table } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Card, Columns, Facts, Figure, Table, Totals } from "../shell/layout";
+import { LoadedList } from "../shell/list";
+import { Loaded, useLive, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { language, t, type Word } from "../shell/words";
 import { titleOf } from "../values/labels";
 import { AccountNumbers, useAccountNumbers } from "./account-numbers";
+import { Actions } from "./actions";
 import { earlier, todayIn } from "./calendar";
-import type { Community } from "./contract";
+import { type Community, rowsOf } from "./contract";
 import { Letters } from "./letters";
 import { type Range, RangeForm, rangeText } from "./range";
-import { Vat, type VatTotal } from "./vat";
+import { Vat, VatFigure, type VatTotal } from "./vat";
 
 interface OpenAmount {
   party: string;
@@ -69,45 +71,53 @@ function Downloads({ files }: { files: Work["files"] }) {
   );
 }
 
+const debt = (one: OpenAmount) => Math.max(one.closing_cents, 0);
+const credit = (one: OpenAmount) => Math.max(-one.closing_cents, 0);
+const overdue = (one: OpenAmount) => one.overdue_cents;
+const deposit = (one: OpenAmount) => one.deposit_cents;
+
+function Sums({ report: { parties, vat } }: { report: Report }) {
+  const figure = (label: Word, cents: typeof debt) => (
+    <Figure label={t(label)} value={euros(parties.reduce((all, one) => all + cents(one), 0))} />
+  );
+  return (
+    <Totals>
+      {figure("community.books.debts", debt)}
+      {figure("community.books.overdue", overdue)}
+      {figure("community.books.credits", credit)}
+      {parties.some(deposit) && figure("community.books.deposits", deposit)}
+      <VatFigure totals={vat} />
+    </Totals>
+  );
+}
+
 function OpenAmounts({ report }: { report: Report }) {
   const title = t("community.books.open", { day: shortDay(earlier(report.to, report.today)) });
   const rows = report.parties.filter((one) => one.closing_cents !== 0 || one.deposit_cents !== 0);
-  const debt = (one: OpenAmount) => Math.max(one.closing_cents, 0);
-  const credit = (one: OpenAmount) => Math.max(-one.closing_cents, 0);
-  const overdue = (one: OpenAmount) => one.overdue_cents;
-  const deposit = (one: OpenAmount) => one.deposit_cents;
-  const hasDeposits = rows.some(deposit);
-  const sum = (cents: typeof debt) => euros(rows.reduce((all, one) => all + cents(one), 0));
   const column = (head: Word, cents: typeof debt) => ({
     head: t(head),
-    cell: (one: OpenAmount) => cents(one) !== 0 && euros(cents(one)),
+    text: (one: OpenAmount) => (cents(one) === 0 ? "" : euros(cents(one))),
+    rank: cents,
     figures: true,
   });
-  if (rows.length === 0) {
-    return (
-      <Card title={title}>
-        <p>{t("community.books.settled")}</p>
-      </Card>
-    );
-  }
   return (
     <Card title={title}>
-      <div class="grid">
-        <Figure label={t("community.books.debts")} value={sum(debt)} />
-        <Figure label={t("community.books.overdue")} value={sum(overdue)} />
-        <Figure label={t("community.books.credits")} value={sum(credit)} />
-        {hasDeposits && <Figure label={t("community.books.deposits")} value={sum(deposit)} />}
-      </div>
-      <Table
-        caption={title}
+      {rows.length === 0 && <p>{t("community.books.settled")}</p>}
+      <LoadedList
+        name="open"
+        title={title}
         rows={rows}
         columns={[
-          { head: t("community.member"), cell: (one) => <Person {...one} /> },
+          {
+            head: t("community.member"),
+            text: ({ party }) => withName(party),
+            cell: (one) => <Person {...one} />,
+          },
           column("community.books.debt", debt),
           column("community.books.overdue", overdue),
           column("community.books.collecting", (one) => one.being_collected_cents),
           column("community.books.credit", credit),
-          ...(hasDeposits ? [column("community.books.deposits", deposit)] : []),
+          ...(rows.some(deposit) ? [column("community.books.deposits", deposit)] : []),
         ]}
       />
     </Card>
@@ -165,6 +175,15 @@ function Closing({ of, report, onDone }: { of: Community; report: Report; onDone
   const { closed_through: closed, to, today } = report;
   const title = titleOf({ contract: of.name, event: "close_books" });
   const canClose = to < today && to > (closed ?? "");
+  const form = () => (
+    <Form
+      contract={of.name}
+      event="close_books"
+      name={to}
+      given={canClose ? { through: to } : undefined}
+      onDone={onDone}
+    />
+  );
   return (
     <>
       <p>
@@ -172,16 +191,38 @@ function Closing({ of, report, onDone }: { of: Community; report: Report; onDone
           ? t("community.books.closed", { day: shortDay(closed) })
           : t("community.books.not_closed")}
       </p>
-      <Fold title={title}>
-        <Form
-          contract={of.name}
-          event="close_books"
-          name={to}
-          given={canClose ? { through: to } : undefined}
-          onDone={onDone}
-        />
-      </Fold>
+      <Actions all={[{ label: title, title, form }]} />
     </>
+  );
+}
+
+/** A series begins with its year's first document, or where the organiser lets it begin. */
+function DocumentNumbers({ of }: { of: Community }) {
+  type Series = { prefix: string; last: bigint };
+  const year = todayIn(of).slice(0, 4);
+  const series = useLive(() => rowsOf<Series>(of, "series"), [of.name]).value ?? [];
+  const sides = (["used", "made"] as const).map((value) => ({
+    value,
+    label: t(`community.numbers.${value}`),
+  }));
+  const title = titleOf({ contract: of.name, event: "set_first_number" });
+  const form = () => (
+    <>
+      <p>{t("community.numbers.help")}</p>
+      <Form contract={of.name} event="set_first_number" options={{ side: sides }} />
+    </>
+  );
+  const items = series
+    .filter(({ prefix }) => prefix.endsWith(year))
+    .map(({ prefix, last }): [string, string] => [
+      prefix,
+      t("member.series.next", { number: last + 1n }),
+    ]);
+  return (
+    <Card title={t("community.series")}>
+      {items.length > 0 && <Facts items={items} />}
+      <Actions all={[{ label: title, title, form }]} />
+    </Card>
   );
 }
 
@@ -200,39 +241,47 @@ export function Books({ of }: { of: Community }) {
       ),
     [range, people, account, language()],
   );
+  const report = load.value?.exit === 0 ? load.value.report : undefined;
+  const { findings = [], files = [] } = load.value ?? {};
   return (
     <>
-      <Card>
-        <RangeForm of={of} onRange={setRange} />
-      </Card>
+      <RangeForm of={of} onRange={setRange} />
       <Loaded load={load}>
-        {({ exit, report, findings, files }) =>
-          exit !== 0 || !report ? (
-            <Said tone="bad" title={t("community.books.failed")} lines={findings} />
+        {() =>
+          report ? (
+            <Sums report={report} />
           ) : (
+            <Said tone="bad" title={t("community.books.failed")} lines={findings} />
+          )
+        }
+      </Loaded>
+      {report && findings.length > 0 && (
+        <Said tone="warn" title={t("community.warnings")} lines={findings} />
+      )}
+      <Columns>
+        <div>
+          {report && (
             <>
-              <Card title={t("community.books.of", { range: rangeText(range) })}>
-                <p>{t("community.books.help")}</p>
-                {findings.length > 0 && (
-                  <Said tone="warn" title={t("community.warnings")} lines={findings} />
-                )}
-                <Downloads files={files} />
-                <AccountNumbers
-                  names={report.account_names}
-                  numbers={numbers}
-                  onSave={setNumbers}
-                />
-                {of.closesBooks && <Closing of={of} report={report} onDone={load.again} />}
-              </Card>
               <Vat of={of} totals={report.vat} from={report.from} to={report.to} />
               <ProducerSales rows={report.producers ?? []} />
               <OpenAmounts report={report} />
               <BankMovement bank={report.bank} />
             </>
-          )
-        }
-      </Loaded>
-      <Letters of={of} period={"period" in range ? range.period : undefined} />
+          )}
+        </div>
+        <div>
+          {report && (
+            <Card title={t("community.books.of", { range: rangeText(range) })}>
+              <p class="hint">{t("community.books.help")}</p>
+              <Downloads files={files} />
+              <AccountNumbers names={report.account_names} numbers={numbers} onSave={setNumbers} />
+              {of.closesBooks && <Closing of={of} report={report} onDone={load.again} />}
+            </Card>
+          )}
+          <Letters of={of} period={"period" in range ? range.period : undefined} />
+          {of.hasAdjustments && <DocumentNumbers of={of} />}
+        </div>
+      </Columns>
     </>
   );
 }

@@ -29,6 +29,11 @@ export function todayIn(community: Community): string {
   return dayOf(Date.now(), community);
 }
 
+/** The next day on which a price or tax can change without a reason. */
+export function nextFirstIn(community: Community): string {
+  return `${addMonths(todayIn(community).slice(0, 7), 1)}-01`;
+}
+
 /** The days 1, 2, 3 and 7 as "1–3, 7"; no line ends within a range. */
 export function ranges(days: string[]): string {
   const numbers = days.map((day) => Number(day.slice(8)));

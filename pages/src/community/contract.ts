@@ -92,11 +92,18 @@ export interface Member {
 /** The ends of a span that is open. */
 export const [ALWAYS, NEVER] = ["0001-01-01", "9999-12-31"];
 
-async function pointsOf(c: Community): Promise<Member[]> {
-  type Span = { meter: string; since: string; until: string };
+type Span = { meter: string; since: string; until: string };
+type Point = Span & Pick<Member, "owner" | "side">;
+
+async function pointsOf(c: Community, owner?: string): Promise<Member[]> {
+  const held = owner ? await rowsOf<Point>(c, "holding", [owner]) : undefined;
+  const read = async <T>(table: string, keysOf: (one: Point) => Key[]) =>
+    (
+      await Promise.all((held?.map(keysOf) ?? [[]]).map((keys) => rowsOf<T>(c, table, keys)))
+    ).flat();
   const [points, stays] = await Promise.all([
-    rowsOf<Span & Pick<Member, "owner" | "side">>(c, "point"),
-    rowsOf<Span>(c, "stay"),
+    read<Point>("point", ({ side, meter }) => [side, meter]),
+    read<Span>("stay", ({ meter }) => [meter]),
   ]);
   return points.map((point) => {
     const earlier = stays.filter(
@@ -118,12 +125,14 @@ export function ownersOf(members: Member[]): string[] {
   return [...new Set(members.map(({ owner }) => owner))];
 }
 
-export async function membersOf(c: Community): Promise<Member[]> {
-  if (c.isSeller) return pointsOf(c);
+/** With `owner`, only her rows are read. */
+export async function membersOf(c: Community, owner?: string): Promise<Member[]> {
+  if (c.isSeller) return pointsOf(c, owner);
+  const keys = owner ? [owner] : [];
   const [producers, consumers, presence] = await Promise.all([
-    rowsOf<{ meter: string; price: Amount }>(c, "producer"),
-    rowsOf<{ meter: string }>(c, "member"),
-    rowsOf<{ meter: string; since: string; inside: boolean }>(c, "presence"),
+    rowsOf<{ meter: string; price: Amount }>(c, "producer", keys),
+    rowsOf<{ meter: string }>(c, "member", keys),
+    rowsOf<{ meter: string; since: string; inside: boolean }>(c, "presence", keys),
   ]);
   return [
     ...producers.map(({ meter, price }) => ({ meter, price, side: "made" as const })),
@@ -137,13 +146,6 @@ export async function membersOf(c: Community): Promise<Member[]> {
 
 export async function rolesOf(c: Community): Promise<Record<string, string>> {
   return headerParties(await visit().ledger.schema(c.name));
-}
-
-/** Members, also former ones, and the buyer of the surplus. */
-export async function accountHoldersOf(c: Community): Promise<string[]> {
-  const [members, { supplier }] = await Promise.all([membersOf(c), rolesOf(c)]);
-  const owners = ownersOf(members).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
-  return [...new Set([...owners, ...(supplier ? [supplier] : [])])];
 }
 
 /** Of rows in the order of their days: the one that applies on a day, if any, and the later ones. */

@@ -16,18 +16,21 @@ import { Adjustments } from "./adjustments";
 import { Books } from "./books";
 import { isMonth } from "./calendar";
 import { type Community, communitiesOf } from "./contract";
-import { Members } from "./members";
+import { Keys } from "./keys";
+import { MemberActions, Members } from "./members";
+import { loadMeterNumbers } from "./meter-numbers";
 import { Month } from "./month";
 import { Origin } from "./origin";
+import { Prices } from "./prices-tab";
 import { Readings } from "./readings";
-import { Schedules } from "./schedules";
 
 function tabsOf(of: Community | undefined) {
   const isManager = visit().party === of?.organiser;
   return [
     ...(["month", "import"] as const),
     ...(isManager ? (["members"] as const) : []),
-    ...(isManager && of?.hasKeys ? (["prices"] as const) : []),
+    ...(isManager && of?.isSeller ? (["prices"] as const) : []),
+    ...(isManager && of?.hasKeys ? (["key"] as const) : []),
     ...(isManager && of?.isSeller ? (["books", "adjustments"] as const) : []),
     ...(of?.isSeller ? [] : (["origin"] as const)),
   ];
@@ -39,48 +42,34 @@ function ToBankFiles({ of }: { of: Community }) {
   return null;
 }
 
-/** #/community/CONTRACT/TAB, and for a month .../month/2026-07. */
-function Screens({ all, path }: { all: Community[]; path: string[] }) {
-  const [name = all[0]?.name, tab = "month", month] = path;
-  const of = all.find((one) => one.name === name);
-  const tabs = tabsOf(of);
-  // If the stored list cannot be fetched, the screens ask for the file.
-  const list = useLoad(
-    async () => of && Promise.all([restoreList(of.name), knownPeople(of.name)]),
-    [of],
-  );
+const titleOf = ({ name, title }: Community) => phraseOf(name, title) || name;
+
+/** If the stored list cannot be fetched, the screens ask for the file. */
+async function loadList(of: Community): Promise<void> {
+  await Promise.all([restoreList(of.name), knownPeople(of.name)]);
+  await loadMeterNumbers(of);
+}
+
+/** `part` is a month such as 2026-07, or "import" under the members. */
+function Screens({ of, tab, part }: { of: Community; tab: string; part: string | undefined }) {
+  const list = useLoad(() => loadList(of), [of]);
   useNames();
-  if (of && tab === "bank") return <ToBankFiles of={of} />;
   if (list.state === "loading") return <Waiting />;
-  if (!of || !tabs.some((one) => one === tab) || (month !== undefined && !isMonth(month))) {
-    return <p>{t("shell.nowhere.help")}</p>;
-  }
   return (
     <>
-      {all.length > 1 ? (
-        <Choice
-          label={t("check.contract")}
-          options={all.map((one) => [one.name, one.name])}
-          value={of.name}
-          onValue={(other) => go("community", other)}
-        />
-      ) : (
-        <p class="lead">
-          {phraseOf(of.name, of.title)} ({of.name})
-        </p>
-      )}
       <Tabs
-        tabs={tabs.map((one) => ({
+        tabs={tabsOf(of).map((one) => ({
           href: href("community", of.name, one),
           label: t(`community.tab.${one}`),
           current: one === tab,
         }))}
       />
       <div key={of.name}>
-        {tab === "month" && <Month of={of} month={month} />}
+        {tab === "month" && <Month of={of} month={part} />}
         {tab === "import" && <Readings of={of} />}
-        {tab === "members" && <Members of={of} />}
-        {tab === "prices" && <Schedules of={of} />}
+        {tab === "members" && <Members of={of} imports={part === "import"} />}
+        {tab === "prices" && <Prices of={of} />}
+        {tab === "key" && <Keys of={of} />}
         {tab === "books" && <Books of={of} />}
         {tab === "adjustments" && <Adjustments of={of} />}
         {tab === "origin" && <Origin of={of} />}
@@ -89,11 +78,37 @@ function Screens({ all, path }: { all: Community[]; path: string[] }) {
   );
 }
 
+/** #/community/CONTRACT/TAB/PART */
 export function CommunityPage({ path }: { path: string[] }) {
   const load = useLoad(() => Promise.all([communitiesOf(visit()), loadMessages()]), []);
+  const [all = []] = load.value ?? [];
+  const [name = all[0]?.name, tab = "month", part] = path;
+  const of = all.find((one) => one.name === name);
+  const isPart = part === undefined || isMonth(part) || (tab === "members" && part === "import");
+  const exists = of && isPart && tabsOf(of).some((one) => one === tab);
+  function screen() {
+    if (of && tab === "bank") return <ToBankFiles of={of} />;
+    if (!exists) return <p>{t("shell.nowhere.help")}</p>;
+    return (
+      <>
+        {all.length > 1 && (
+          <Choice
+            label={t("community.title")}
+            options={all.map((one) => [one.name, `${titleOf(one)} (${one.name})`])}
+            value={of.name}
+            onValue={(other) => go("community", other)}
+          />
+        )}
+        <Screens {...{ of, tab, part }} />
+      </>
+    );
+  }
   return (
-    <Page title={t("community.title")}>
-      <Loaded load={load}>{([all]) => <Screens all={all} path={path} />}</Loaded>
+    <Page
+      title={of ? titleOf(of) : t("community.title")}
+      actions={exists && tab === "members" && <MemberActions of={of} />}
+    >
+      <Loaded load={load}>{screen}</Loaded>
     </Page>
   );
 }

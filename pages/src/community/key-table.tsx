@@ -1,6 +1,7 @@
 /** One allocation key: its rule in words, and each meter's share and rank (community_keys.rules). */
 
-import { NOTHING, withName } from "../jobs/parts";
+import type { ComponentChildren } from "preact";
+import { MemberLink, NOTHING } from "../jobs/parts";
 import { type KeyPart, percentText } from "../my/allocation";
 import { Table } from "../shell/layout";
 import { t } from "../shell/words";
@@ -17,19 +18,28 @@ function ruleOf(rounds: bigint, parts: Part[]): string {
   return `${t("community.key.shares", { sum, rounds })} ${rest}`;
 }
 
-export function KeyTable(props: { title: string; rounds: bigint; parts: Part[] }) {
+/** `children` stand beside the title. */
+export function KeyTable(props: {
+  title: string;
+  rounds: bigint;
+  parts: Part[];
+  children?: ComponentChildren;
+}) {
   const { title, rounds, parts } = props;
   const sorted = parts.toSorted((a, b) => a.meter.localeCompare(b.meter, "en", { numeric: true }));
   return (
     <>
-      <h3>{title}</h3>
+      <div class="heading">
+        <h3>{title}</h3>
+        {props.children}
+      </div>
       <p>{ruleOf(rounds, parts)}</p>
       {parts.length > 0 && (
         <Table
           caption={title}
           rows={sorted}
           columns={[
-            { head: t("community.member"), cell: ({ meter }) => withName(meter) },
+            { head: t("community.member"), cell: ({ meter }) => <MemberLink party={meter} /> },
             {
               head: t("community.key.share"),
               cell: ({ share }) => (share ? percentText(share) : NOTHING),

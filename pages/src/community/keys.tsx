@@ -5,10 +5,11 @@ import type { AllocationKey } from "../my/allocation";
 import { Card } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
 import { t } from "../shell/words";
-import { todayIn } from "./calendar";
-import { applyingFrom, type Community, NEVER, rowsOf } from "./contract";
+import { useActions } from "./actions";
+import { nextFirstIn, todayIn } from "./calendar";
+import { applyingFrom, type Community, membersOf, metersOf, rowsOf } from "./contract";
 import { KeyTable, type Part } from "./key-table";
-import { Term, type TermsProps } from "./terms";
+import { optionsOf, rowAction, type Term, termAction } from "./terms";
 
 type Key = AllocationKey & { parts: Part[] };
 
@@ -20,16 +21,46 @@ async function keysOf(of: Community): Promise<Key[]> {
   return keys.map((key) => ({ ...key, parts: parts.filter(({ since }) => since === key.since) }));
 }
 
-function Timeline({ keys, today }: { keys: Key[]; today: string }) {
+/** An event replaces the whole key, so its form begins with the one of its day. */
+function keyTerm(of: Community, keys: Key[], day: string): Term {
+  function given({ since = day }: Values): Values {
+    const { parts = [], rounds } = keys.findLast((key) => key.since <= `${since}`) ?? {};
+    return { since: day, parts, rounds: rounds || undefined };
+  }
+  async function options() {
+    const consumers = (await membersOf(of)).filter(({ side }) => side === "used");
+    return { "parts.meter": optionsOf(metersOf(consumers)) };
+  }
+  return { of, event: "set_key", given, options };
+}
+
+function Timeline({ of, keys }: { of: Community; keys: Key[] }) {
+  const { buttons, panel } = useActions();
+  const today = todayIn(of);
   const current = applyingFrom(keys, today);
   const earlier = keys.filter((key) => !current.includes(key));
   function tableOf(key: Key) {
-    const state = !current.includes(key) ? "past" : key.since <= today ? "current" : "coming";
-    const title = t(`community.key.${state}`, { day: shortDay(key.since) });
-    return <KeyTable key={key.since} title={title} {...key} />;
+    const { since } = key;
+    const state = !current.includes(key) ? "past" : since <= today ? "current" : "coming";
+    const day = shortDay(since);
+    const row = t("community.key.past", { day });
+    const withdrawal = { of, event: "withdraw_key", fixed: { since } };
+    return (
+      <KeyTable key={since} title={t(`community.key.${state}`, { day })} {...key}>
+        {buttons(
+          rowAction(t("member.change"), row, keyTerm(of, keys, since)),
+          rowAction(t("member.key.withdraw"), row, withdrawal),
+        )}
+      </KeyTable>
+    );
   }
   return (
     <>
+      <div class="heading">
+        <h2>{t("community.key.title")}</h2>
+        {buttons(termAction(t("member.key.new"), "", keyTerm(of, keys, nextFirstIn(of))))}
+      </div>
+      {panel}
       {!current.some(({ since }) => since <= today) && <p>{t("community.key.default")}</p>}
       {current.map(tableOf)}
       {earlier.length > 0 && <Fold title={t("community.key.earlier")}>{earlier.map(tableOf)}</Fold>}
@@ -37,27 +68,11 @@ function Timeline({ keys, today }: { keys: Key[]; today: string }) {
   );
 }
 
-export function Keys(props: TermsProps) {
-  const { of } = props;
+export function Keys({ of }: { of: Community }) {
   const load = useLive(() => keysOf(of), [of.name]);
-  function show(keys: Key[]) {
-    // An event replaces the whole key, so its form begins with the one of its day.
-    function given({ since = NEVER }: Values): Values {
-      const { parts = [], rounds } = applyingFrom(keys, `${since}`)[0] ?? {};
-      return { parts, rounds: rounds || undefined };
-    }
-    const days = keys.map(({ since }) => ({ value: since, label: shortDay(since) }));
-    return (
-      <>
-        <Timeline keys={keys} today={todayIn(of)} />
-        <Term {...props} event="set_key" given={given} />
-        <Term {...props} event="withdraw_key" options={{ since: days }} />
-      </>
-    );
-  }
   return (
-    <Card title={t("community.key.title")}>
-      <Loaded load={load}>{show}</Loaded>
+    <Card>
+      <Loaded load={load}>{(keys) => <Timeline of={of} keys={keys} />}</Loaded>
     </Card>
   );
 }

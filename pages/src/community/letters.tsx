@@ -1,17 +1,20 @@
 /** Statements of account and reminder letters, for all members or for one. */
+import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { stored } from "../directory/list";
 import { Form as EventForm } from "../forms/form";
 import { filesOf, type Job, runJob } from "../jobs/job";
-import { Fold, PeopleField, Said, useList, withName } from "../jobs/parts";
+import { PeopleField, peopleListOf, Said, useList } from "../jobs/parts";
 import { euros } from "../my/euros";
 import { periodText } from "../my/periods";
 import { Choice, Form, save } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Notice } from "../shell/layout";
-import { useLoad } from "../shell/load";
+import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
-import { accountHoldersOf, type Community, rowsOf } from "./contract";
+import { Actions } from "./actions";
+import { type Community, rowsOf } from "./contract";
 
 type Report = { letters: number; total_cents: number };
 
@@ -32,7 +35,9 @@ function Made({ job, name }: { job: Job<Report, object>; name: string }) {
       <Notice tone="good" focus>
         {t("community.letters.made", { count: report.letters, sum: euros(report.total_cents) })}
       </Notice>
-      {findings.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={findings} />}
+      {findings.length > 0 && (
+        <Said tone="warn" title={t("community.coefficients.remarks")} lines={findings} />
+      )}
       <div class="buttons">
         {files.map((file) => (
           <button
@@ -40,7 +45,7 @@ function Made({ job, name }: { job: Job<Report, object>; name: string }) {
             type="button"
             onClick={() => save(file.name.replace("letters", name), file.content)}
           >
-            {t("community.letters.save")} {/\d+/.exec(file.name)?.[0]}
+            {t("community.letters.save", { count: report.letters })} {/\d+/.exec(file.name)?.[0]}
           </button>
         ))}
       </div>
@@ -48,33 +53,25 @@ function Made({ job, name }: { job: Job<Report, object>; name: string }) {
   );
 }
 
-function Deadline({ of }: { of: Community }) {
-  type Closed = { period: string; start: string };
-  const closed = useLoad(() => rowsOf<Closed>(of, "closed"), [of.name]).value ?? [];
-  const months = closed
-    .toReversed()
-    .map(({ period }) => ({ value: period, label: format.month(period) }));
-  if (months.length === 0) return null;
-  return (
-    <Fold title={t("community.letters.deadline")}>
-      <p>{t("community.letters.deadline.help")}</p>
-      <EventForm contract={of.name} event="remind" options={{ period: months }} />
-    </Fold>
-  );
-}
+export type LetterKind = "statements" | "reminders";
 
 /** Without a period, statements cover this year and go back to the oldest debt. */
-export function Letters({ of, period }: { of: Community; period: string | undefined }) {
+export function LetterForm(props: {
+  of: Community;
+  kind: LetterKind;
+  period?: string | undefined;
+  /** Default: all members. */
+  to?: string;
+  children?: ComponentChildren;
+}) {
+  const { of, kind, period = "", to = "" } = props;
   const list = `${of.name} people`;
   const [people] = useList(list);
-  const parties = useLoad(() => accountHoldersOf(of), [of.name]).value ?? [];
-  const [kind, setKind] = useState("statements");
-  const [to, setTo] = useState("");
   const [made, setMade] = useState<{ job: Job<Report, object>; request: string }>();
   const isReminder = kind === "reminders";
   const options = {
     kind: "statement",
-    selection: isReminder ? "" : (period ?? ""),
+    selection: isReminder ? "" : period,
     overdue: `${isReminder}`,
     to,
     lang: language(),
@@ -83,41 +80,67 @@ export function Letters({ of, period }: { of: Community; period: string | undefi
   async function make(): Promise<void> {
     const job = await runJob<Report, object>(
       { name: "letters", actions: [], of, as: visit() },
-      { options, files: filesOf("people", [people]) },
+      { options, files: filesOf("people", [await peopleListOf(of.name)]) },
     );
     setMade({ job, request });
   }
+  return (
+    <>
+      <Form label={t(to ? "member.letter.make" : "community.letters.make")} run={make}>
+        {props.children}
+        {!(to && people && stored.has(people)) && <PeopleField name={list} />}
+      </Form>
+      {made?.request === request && <Made key={made} job={made.job} name={kind} />}
+    </>
+  );
+}
+
+function Deadline({ of }: { of: Community }) {
+  const load = useLoad(() => rowsOf<{ period: string }>(of, "closed"), [of.name]);
+  const optionOf = ({ period }: { period: string }) => ({
+    value: period,
+    label: format.month(period),
+  });
+  return (
+    <>
+      <p>{t("community.letters.deadline.help")}</p>
+      <Loaded load={load}>
+        {(closed) => (
+          <EventForm
+            contract={of.name}
+            event="remind"
+            without={["who"]}
+            given={{ period: closed.at(-1)?.period }}
+            options={{ period: closed.toReversed().map(optionOf) }}
+          />
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+/** For all members. */
+export function Letters({ of, period }: { of: Community; period: string | undefined }) {
+  const [kind, setKind] = useState<LetterKind>("statements");
   const statements = period
     ? t("community.letters.statements", { period: periodText(period) })
     : t("community.letters.current");
+  const title = t("community.letters.deadline");
   return (
     <Card title={t("community.letters")}>
-      <Form label={t("community.letters.make")} run={make}>
-        <div class="community-pairs">
-          <Choice
-            label={t("community.letters.kind")}
-            options={[
-              ["statements", statements],
-              ["reminders", t("community.letters.reminders")],
-            ]}
-            value={kind}
-            onValue={setKind}
-          />
-          <Choice
-            label={t("community.letters.to")}
-            options={[
-              ["", t("community.letters.all")],
-              ...parties.map((party) => [party, withName(party)] as const),
-            ]}
-            value={to}
-            onValue={setTo}
-          />
-        </div>
-        {isReminder && <p>{t("community.letters.reminders.help")}</p>}
-        <PeopleField name={list} />
-      </Form>
-      {made?.request === request && <Made key={made} job={made.job} name={kind} />}
-      <Deadline of={of} />
+      <LetterForm {...{ of, kind, period }}>
+        <Choice
+          label={t("community.letters.kind")}
+          options={[
+            ["statements", statements],
+            ["reminders", t("community.letters.reminders")],
+          ]}
+          value={kind}
+          onValue={(value) => setKind(value as LetterKind)}
+        />
+        {kind === "reminders" && <p>{t("community.letters.reminders.help")}</p>}
+      </LetterForm>
+      <Actions all={[{ label: title, title, form: () => <Deadline of={of} /> }]} />
     </Card>
   );
 }

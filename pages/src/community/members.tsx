@@ -1,381 +1,211 @@
-/** Who takes part, at which price and with which balance; joining and leaving. */
-
+/** The members: their totals, and a row for each that leads to her page. */
 import type { Amount } from "concordat";
-import { useState } from "preact/hooks";
-import { Form } from "../forms/form";
-import { filesOf, runJob } from "../jobs/job";
-import { adoptMemberList, Fold, Said, Storage, shortDay, withName } from "../jobs/parts";
-import { Ambiguities } from "../jobs/questions";
-import type { Price } from "../my/prices";
-import { Recording } from "../outbox/recording";
-import type { Event } from "../outbox/requests";
+import {
+  balanceText,
+  MemberLink,
+  memberNumberOf,
+  meterNumberOf,
+  nameOfMember,
+} from "../jobs/parts";
 import { href } from "../shell/address";
-import { Action, Files, Form as Questions, save } from "../shell/controls";
-import { desk } from "../shell/desk";
-import { suggests } from "../shell/findings";
 import * as format from "../shell/format";
-import { Card, Notice, Table } from "../shell/layout";
+import { Card, Figure, Totals } from "../shell/layout";
 import { LoadedList } from "../shell/list";
 import { Loaded, useLoad } from "../shell/load";
-import { knownPeople } from "../shell/names";
+import { hasDirectory } from "../shell/names";
 import { visit } from "../shell/visit";
-import { language, t, UserError } from "../shell/words";
-import { addDays } from "../values/days";
+import { t } from "../shell/words";
+import { Actions } from "./actions";
 import { todayIn } from "./calendar";
 import {
-  type Change,
-  Changes,
-  checkAmounts,
-  consumerPriceText,
-  describesMeter,
-  firstDayBilled,
-  LIST_EVENTS,
-  type ListArgs,
-  METER_EVENTS,
-  rateText,
-} from "./changes";
-import { CloseAgain } from "./close-again";
-import {
-  ALWAYS,
-  applyingFrom,
   balancesOf,
   type Community,
   firstDayOf,
-  type Member,
   membersOf,
-  metersOf,
   ownersOf,
+  rolesOf,
   rowsOf,
   takesPart,
+  total,
 } from "./contract";
-import { Keys } from "./keys";
-import { AdmitOne, SamePerson } from "./names";
-import { ConfirmPast } from "./past-changes";
-import { type PriceRow, perKwh, timePriceText } from "./price-text";
-import { Prices, termsOf } from "./prices";
-import { Producers } from "./producers";
-import { TermEvents } from "./term-events";
-import { Terms } from "./terms";
-import { Unsettled } from "./unsettled";
+import { MemberImport } from "./member-import";
+import { lastDayOf, type Priced, presenceText, priceOn, priceText } from "./meter-text";
+import { AdmitOne } from "./names";
+import { type PriceRow, perKwh } from "./price-text";
+import { termsOf } from "./prices";
 
-type Listed = Member & { balance: Amount; tariffs: PriceRow[] };
+type Row = { party: string; meters: Priced[]; debt: Amount };
 
-async function listOf(of: Community): Promise<Listed[]> {
-  const [members, producers, consumers] = await Promise.all([
+async function listOf(of: Community) {
+  const [members, made, used, { terms }, { supplier }] = await Promise.all([
     membersOf(of),
     rowsOf<PriceRow>(of, "tariff"),
     of.hasAdjustments ? rowsOf<PriceRow>(of, "meter_price") : [],
+    termsOf(of),
+    rolesOf(of),
   ]);
-  const tariffs = { made: producers, used: consumers };
-  members.sort((a, b) => a.owner.localeCompare(b.owner, "en", { numeric: true }));
-  const owners = members.map(({ owner }) => owner);
+  const owners = ownersOf(members).sort(new Intl.Collator("en", { numeric: true }).compare);
   const balances = await balancesOf(visit().ledger, of.name, "wallet", owners);
-  return members.map((member, index) => ({
-    ...member,
-    balance: balances[index] as Amount,
-    tariffs: tariffs[member.side].filter(({ meter }) => meter === member.meter),
-  }));
+  const rows = new Map(
+    owners.map((party, at): [string, Row] => [
+      party,
+      { party, meters: [], debt: (balances[at] as Amount).negate() },
+    ]),
+  );
+  for (const member of members) {
+    const tariffs = { made, used }[member.side].filter(({ meter }) => meter === member.meter);
+    rows.get(member.owner)?.meters.push({ ...member, tariffs });
+  }
+  const general = terms.seller === "producers" ? undefined : (terms.energy_price as Amount);
+  return { rows: [...rows.values()], general, supplier };
 }
 
-function priceOf(member: Listed, today: string): string {
-  const { side, price, tariffs } = member;
-  const now = tariffs.filter(({ since }) => since <= today).at(-1) ?? { price };
-  function text(one: Price): string {
-    if (one.by_time) return timePriceText(one.by_time);
-    return side === "made" && one.price ? perKwh(one.price) : consumerPriceText(one.price);
+type Listed = Awaited<ReturnType<typeof listOf>>;
+
+function Sums({ rows, today }: { rows: Row[]; today: string }) {
+  const current = rows.flatMap(({ meters }) => meters.filter((one) => takesPart(one, today)));
+  const count = (side: string) => format.number(current.filter((one) => one.side === side).length);
+  const sum = (amounts: Amount[]) =>
+    format.amount(
+      total(
+        amounts.filter(({ count }) => count > 0n),
+        "EUR",
+        2,
+      ),
+    );
+  const debts = rows.map(({ debt }) => debt);
+  return (
+    <Totals>
+      <Figure label={t("community.members")} value={format.number(ownersOf(current).length)} />
+      <Figure label={t("member.meters.used")} value={count("used")} />
+      <Figure label={t("member.meters.made")} value={count("made")} />
+      <Figure label={t("community.books.debts")} value={sum(debts)} />
+      <Figure label={t("community.books.credits")} value={sum(debts.map((one) => one.negate()))} />
+    </Totals>
+  );
+}
+
+function List({ rows, general, today }: Listed & { today: string }) {
+  /** Meters that have left are on her page, unless she has no other. */
+  function shown({ meters }: Row): Priced[] {
+    const staying = meters.filter((one) => (lastDayOf(one) ?? today) >= today);
+    return staying.length > 0 ? staying : meters;
   }
-  const isOwn = ({ price, by_time }: Price) => Boolean(price ?? by_time);
-  const later = tariffs
-    .filter(({ since }) => since > today)
-    .map((one) => t("community.from", { what: text(one), day: shortDay(one.since) }));
-  const begun = applyingFrom(tariffs, firstDayOf(member)).filter(({ since }) => since <= today);
-  const earlier = begun.flatMap((one, at) => {
-    const next = begun[at + 1];
-    if (next === undefined) return [];
-    return t("community.until", { what: text(one), day: shortDay(addDays(next.since, -1)) });
+  function meterText({ meter, side }: Priced): string {
+    const number = meterNumberOf(meter);
+    if (number === undefined) return t(`community.${side}`);
+    return side === "made" ? `${number} (${t("community.made")})` : number;
+  }
+  function priceOf(meter: Priced): string {
+    const price = priceOn(meter, today);
+    if (price.price ?? price.by_time) return priceText(meter, price);
+    return general ? perKwh(general) : t("member.price.producers");
+  }
+  const perMeter = (head: string, textOf: (meter: Priced) => string) => ({
+    head,
+    text: (row: Row) => shown(row).map(textOf).join("; "),
+    cell: (row: Row) => shown(row).map((one, at) => <div key={at}>{textOf(one)}</div>),
   });
-  const others = [...later, ...earlier];
-  return isOwn(now) || others.length > 0 ? [text(now), ...others].join("; ") : "";
-}
-
-function presenceOf(member: Member, today: string): string {
-  const inside = takesPart(member, today);
-  const next = member.presence.find((one) => one.since > today && one.inside !== inside);
-  const last = member.presence.filter(({ since }) => since <= today).at(-1);
-  const before = (since: string) => ({ day: shortDay(addDays(since, -1)) });
-  if (next?.inside) return t("community.joins", { day: shortDay(next.since) });
-  if (next) return t("community.leaves", before(next.since));
-  // A correction cannot name the calendar's first day, so it names the second.
-  if (last === undefined || last.since.startsWith(ALWAYS.slice(0, 4))) {
-    return t(inside ? "community.inside" : "community.change.none");
-  }
-  if (inside) return t("community.since", { day: shortDay(last.since) });
-  return t("community.has_left", before(last.since));
-}
-
-function List({ of, members }: { of: Community; members: Listed[] }) {
-  const today = todayIn(of);
-  const firstOf = new Map(members.toReversed().map((one) => [one.owner, one]));
-  if (members.length === 0) return <p>{t("community.no_members")}</p>;
-  return (
-    <>
-      <LoadedList
-        name="members"
-        title={t("community.members")}
-        rows={members}
-        columns={[
-          { head: t("community.member"), text: (one) => withName(one.meter) },
-          { head: t("community.does"), text: (one) => t(`community.${one.side}`) },
-          { head: t("community.presence"), text: (one) => presenceOf(one, today) },
-          { head: t("community.price"), text: (one) => priceOf(one, today) },
-          {
-            head: t("community.balance"),
-            text: (one) => (firstOf.get(one.owner) === one ? format.amount(one.balance) : ""),
-            rank: ({ balance }) => Number(balance.count),
-            figures: true,
-          },
-        ]}
-      />
-      <p class="hint">{t("community.balance.hint")}</p>
-    </>
-  );
-}
-
-type Report = {
-  there: number;
-  changes?: Change[];
-  taken?: string[];
-  people?: { party: string; name: string }[];
-};
-
-function Taken({ names, onConfirmed }: { names: string[]; onConfirmed(names: string[]): void }) {
-  const [ticked, setTicked] = useState<string[]>([]);
-  return (
-    <Questions label={t("community.check_again")} run={async () => onConfirmed(ticked)}>
-      <Notice tone="warn" live="status">
-        <p>{t("community.taken")}</p>
-      </Notice>
-      <SamePerson names={names} confirmed={ticked} onConfirmed={setTicked} />
-    </Questions>
-  );
-}
-
-/** How many people of the stored list a new one lacks. It may hold only the newcomers. */
-async function droppedBy(of: Community, people: { party: string }[]): Promise<number> {
-  const listed = new Set(people.map(({ party }) => party));
-  const [known, members] = await Promise.all([knownPeople(of.name), membersOf(of)]);
-  const stored = new Set(known.map(({ party }) => party));
-  return ownersOf(members).filter((party) => stored.has(party) && !listed.has(party)).length;
-}
-
-/** Each event is shown itself, unless the job describes the change to its meter. */
-function admissionsOf(changes: Change[], events: Event<ListArgs>[]): ListArgs[] {
-  const described = new Set(changes.filter(describesMeter).map(({ meter }) => meter));
-  return events
-    .filter(({ action, args }) => METER_EVENTS.includes(action) && !described.has(args.meter))
-    .map(({ args }) => args);
-}
-
-/** A member or the contract counts only if none of its meters does; their names extend its own. */
-function countOf(changes: Change[], admitted: ListArgs[]): number {
-  const names = [...new Set([...changes, ...admitted].map(({ meter }) => meter))];
-  return names.filter((name) => !names.some((other) => other.startsWith(`${name}.`))).length;
-}
-
-function Admissions({ of, file, onDone }: { of: Community; file: File; onDone(): void }) {
-  const job = { name: "import-members", actions: LIST_EVENTS, of, as: visit() };
-  const [same, setSame] = useState<string[]>([]);
-  const [answers, setAnswers] = useState<Record<string, string>>({});
-  const load = useLoad(async () => {
-    const options = { ...answers, "same-person": same.join("\n") };
-    const done = await runJob<Report, ListArgs>(job, { files: filesOf("list", [file]), options });
-    checkAmounts(done.report?.changes ?? [], done.events);
-    const people = done.report?.people ?? [];
-    const dropped = await droppedBy(of, people);
-    if (people.length > 0 && dropped === 0) adoptMemberList(of.name, file, people);
-    return { ...done, dropped, hasNames: people.some(({ name }) => name) };
-  }, [file, same, answers]);
-  const [isAdmitted, setAdmitted] = useState(false);
-  function finish(): void {
-    onDone();
-    setAdmitted(true);
-  }
-  const side = ({ price }: ListArgs) => t(price ? "community.made" : "community.used");
-  const rateColumn = {
-    head: t("community.vat.title"),
-    cell: ({ vat_rate }: ListArgs) => vat_rate && rateText(vat_rate),
+  const number = {
+    head: t("member.number"),
+    text: ({ party }: Row) => memberNumberOf(party) ?? "",
   };
   return (
+    <LoadedList
+      name="members"
+      title={t("community.members")}
+      rows={rows}
+      columns={[
+        {
+          head: t("community.member"),
+          text: ({ party }) => nameOfMember(party),
+          cell: ({ party }) => <MemberLink party={party} text={nameOfMember(party)} />,
+        },
+        ...(rows.some(number.text) ? [number] : []),
+        perMeter(t("member.meters"), meterText),
+        {
+          ...perMeter(t("community.presence"), (one) => presenceText(one, today)),
+          rank: ({ meters }) => Math.min(...meters.map((one) => Date.parse(firstDayOf(one)))),
+        },
+        perMeter(t("community.price"), priceOf),
+        {
+          head: t("community.balance"),
+          text: ({ debt }) => balanceText(debt),
+          rank: ({ debt }) => Number(debt.count),
+          figures: true,
+        },
+      ]}
+    />
+  );
+}
+
+/** Beside the community's name. */
+export function MemberActions({ of }: { of: Community }) {
+  return (
     <>
-      <Ambiguities
-        options={["dates", "decimal"]}
-        findings={load.value?.findings}
-        value={answers}
-        onValue={setAnswers}
-      />
-      {suggests(load.value?.findings ?? [], "remove-missing") && (
-        <Action
-          label={t("community.change.remove")}
-          run={async () => setAnswers({ ...answers, "remove-missing": "true" })}
-        />
+      {hasDirectory() && (
+        <a class="button primary" href={href("people", "add", of.name)}>
+          {t("member.add")}
+        </a>
       )}
-      <Loaded load={load} waiting={t("community.reading")}>
-        {({ report, findings, events, requests, dropped, hasNames }) => {
-          if (!report) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
-          if (report.taken?.length) {
-            return (
-              <Taken names={report.taken} onConfirmed={(more) => setSame([...same, ...more])} />
-            );
-          }
-          const changes = report.changes ?? [];
-          const admitted = admissionsOf(changes, events);
-          const since = firstDayBilled(changes);
-          return (
-            <>
-              {findings.length > 0 && (
-                <Said tone="warn" title={t("community.warnings")} lines={findings} />
-              )}
-              <Notice tone="info" live="status">
-                <p>
-                  {t("community.list.says", {
-                    fresh: countOf(changes, admitted),
-                    there: report.there,
-                  })}
-                </p>
-              </Notice>
-              <Changes changes={changes} today={todayIn(of)} />
-              {admitted.length > 0 && (
-                <Table
-                  caption={t("community.list.table")}
-                  rows={admitted}
-                  columns={[
-                    { head: t("community.member"), cell: (one) => withName(one.meter) },
-                    { head: t("community.does"), cell: side },
-                    {
-                      head: t("community.price"),
-                      cell: ({ price }) => price && perKwh(price),
-                    },
-                    ...(admitted.some(({ vat_rate }) => vat_rate) ? [rateColumn] : []),
-                    {
-                      head: t("community.first_day"),
-                      cell: ({ since }) => since && shortDay(since),
-                    },
-                  ]}
-                />
-              )}
-              <TermEvents events={events} />
-              {events.length > 0 && (
-                <ConfirmPast of={of} changes={changes}>
-                  <Recording
-                    as={job.as}
-                    requests={requests}
-                    label={t(changes.length > 0 ? "community.change.sign" : "community.list.admit")}
-                    onDone={finish}
-                  />
-                </ConfirmPast>
-              )}
-              {isAdmitted && <Unsettled of={of} />}
-              {isAdmitted && since !== undefined && <CloseAgain of={of} since={since} />}
-              {hasNames && dropped > 0 && (
-                <Notice tone="warn">{t("community.list.partial", { count: dropped })}</Notice>
-              )}
-              {hasNames && (isAdmitted || events.length === 0) && (
-                <Storage contract={of.name} file={file} atOnce={isAdmitted && dropped === 0} />
-              )}
-            </>
-          );
-        }}
-      </Loaded>
+      <a class="button" href={href("community", of.name, "members", "import")}>
+        {t("community.list")}
+      </a>
+      <a class="button" href={href("invitations")}>
+        {t("community.invite")}
+      </a>
     </>
   );
 }
 
-/** The set-up command writes it, with headings in its country's language. */
-async function saveBlankList(of: Community): Promise<void> {
-  const { zone, isSeller } = of;
-  const { seller } = (await termsOf(of)).terms;
-  const country = { de: "AT", fr: "FR", en: "", nl: "" }[language()];
-  const options = {
-    name: "blank",
-    effective: "2026-01-01",
-    zone,
-    vat: "0",
-    template: isSeller ? "community" : "solar",
-    ...(isSeller && seller !== "producers" ? { price: "0.1" } : { seller: "producers" }),
-    ...(country && { country }),
-  };
-  const { files, messages } = await desk("community-new", { options });
-  const list = files.find(({ name }) => name.endsWith(".csv"));
-  if (list === undefined) throw new UserError(t("problem.other"), { cause: messages });
-  save(list.name, list.content);
-}
-
-function FromList({ of, onDone }: { of: Community; onDone(): void }) {
-  const [file, setFile] = useState<File>();
-  return (
+/** The template `solar` also has members who are in no list. */
+function ByUserName({ of, onDone }: { of: Community; onDone(): void }) {
+  const title = t("community.admit");
+  const form = () => (
     <>
-      <p>{t("community.list.help")}</p>
-      <div class="buttons">
-        <Action label={t("community.list.blank")} run={() => saveBlankList(of)} />
-      </div>
-      <Files
-        label={t("community.list.file")}
-        hint={t("community.list.hint")}
-        onFiles={([one]) => setFile(one)}
-      />
-      {file && <Admissions key={file} of={of} file={file} onDone={onDone} />}
+      <p>{t("community.admit.help")}</p>
+      <AdmitOne contract={of.name} onDone={onDone} />
     </>
   );
+  return <Actions all={[{ label: title, title, form }]} />;
 }
 
-export function Members({ of }: { of: Community }) {
+export function Members({ of, imports }: { of: Community; imports: boolean }) {
   const load = useLoad(() => listOf(of), [of.name]);
-  const members = load.value ?? [];
-  const producers = metersOf(members.filter(({ side }) => side === "made"));
-  const form = { contract: of.name, onDone: load.again };
+  const today = todayIn(of);
+  function show(listed: Listed) {
+    const { rows, supplier } = listed;
+    if (rows.length === 0)
+      return (
+        !imports && (
+          <Card>
+            <p>{t("community.no_members")}</p>
+          </Card>
+        )
+      );
+    return (
+      <>
+        <Sums rows={rows} today={today} />
+        <Card>
+          <List {...listed} today={today} />
+          {supplier && (
+            <p class="hint">
+              {t("member.supplier")} <MemberLink party={supplier} />
+            </p>
+          )}
+        </Card>
+      </>
+    );
+  }
   return (
     <>
-      <Card title={t("community.changes")}>
-        <Fold title={t("community.list")}>
-          <FromList of={of} onDone={load.again} />
-        </Fold>
-        {of.isSeller && members.length > 0 && (
-          <Terms of={of} members={members} onDone={load.again} />
-        )}
-        {!of.isSeller && (
-          <Fold title={t("community.admit")}>
-            <p>{t("community.admit.help")}</p>
-            <AdmitOne {...form} />
-          </Fold>
-        )}
-        {!of.isSeller && members.length > 0 && (
-          <Fold title={t("community.leave")}>
-            <p>{t("community.leave.help")}</p>
-            <Form {...form} event="leave" options={{ meter: metersOf(members) }} />
-          </Fold>
-        )}
-        {!of.isSeller && producers.length > 0 && (
-          <Fold title={t("community.reprice")}>
-            <p>{t("community.reprice.help")}</p>
-            <Form {...form} event="correct_price" options={{ meter: producers }} />
-          </Fold>
-        )}
-      </Card>
-      {of.isSeller && load.value && (
-        <Card title={t("community.prices")}>
-          <Prices of={of} version={load.value} />
+      {imports && (
+        <Card title={t("community.list")}>
+          <MemberImport of={of} onDone={load.again} />
         </Card>
       )}
-      {of.hasKeys && members.length > 0 && <Keys of={of} members={members} onDone={load.again} />}
-      {of.hasKeys && <Producers of={of} members={members} onDone={load.again} />}
-      <Card title={t("community.members")}>
-        <Loaded load={load}>{(all) => <List of={of} members={all} />}</Loaded>
-        {members.length > 0 && (
-          <a class="button" href={href("invitations")}>
-            {t("community.invite")}
-          </a>
-        )}
-      </Card>
+      <Loaded load={load}>{show}</Loaded>
+      {!of.isSeller && <ByUserName of={of} onDone={load.again} />}
     </>
   );
 }

@@ -20,19 +20,18 @@ export function rangeText(range: Range): string {
   return `${shortDay(range.from)} – ${shortDay(range.to)}`;
 }
 
-async function firstBilledDay(of: Community): Promise<string | undefined> {
+export async function firstBilledDay(of: Community): Promise<string | undefined> {
   const rows = visit().ledger.rows<{ period: string }>(of.name, "closed", [], { pageSize: 1 });
   return (await gather(rows, 1))[0]?.period;
 }
 
 /** Each period of a year, by what follows the year in its name: "", "-Q1" or "-01". */
-function periodChoices(year: string): [string, string][] {
+export function periodChoices(year: string): [string, string][] {
   const months = partsOf(year);
   const periods = [...new Set(months.map((month) => periodOf(month, 3))), ...months];
   return [
     ["", t("community.books.whole_year")],
     ...periods.map((period): [string, string] => [period.slice(4), periodText(period)]),
-    [OTHER_DAYS, t("community.books.other_days")],
   ];
 }
 
@@ -49,11 +48,11 @@ export function RangeForm({ of, onRange }: { of: Community; onRange(range: Range
     onRange({ from, to });
   }
   return (
-    <Form label={t("community.books.show")} run={show}>
-      <div class="community-pairs">
+    <div class="community-range">
+      <Form label={t("community.books.show")} run={show}>
         <Choice
           label={t("community.books.period")}
-          options={periodChoices(year)}
+          options={[...periodChoices(year), [OTHER_DAYS, t("community.books.other_days")]]}
           value={part}
           onValue={setPart}
         />
@@ -70,7 +69,7 @@ export function RangeForm({ of, onRange }: { of: Community; onRange(range: Range
             onValue={setYear}
           />
         )}
-      </div>
-    </Form>
+      </Form>
+    </div>
   );
 }

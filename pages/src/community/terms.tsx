@@ -1,37 +1,24 @@
-/** The forms of the template `community`: departures, keys, sellers, prices, charges and VAT. */
+/** The forms that change a community's terms: departures, keys, sellers, prices, charges and VAT. */
 import type { Done } from "concordat";
-import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import type { Values } from "../forms/draft";
 import { Form, type FormProps } from "../forms/form";
 import type { Told } from "../forms/told";
-import { filesOf, runJob } from "../jobs/job";
-import { Fold, NeedsUpgrade, useList, withName } from "../jobs/parts";
+import { NeedsUpgrade, withName } from "../jobs/parts";
 import { Notice } from "../shell/layout";
-import { useLoad } from "../shell/load";
-import { visit } from "../shell/visit";
+import { Loaded, useLoad } from "../shell/load";
 import { isWord, t } from "../shell/words";
 import { addDays } from "../values/days";
 import { titleOf } from "../values/labels";
-import { LIST_EVENTS } from "./changes";
+import type { RecordAction } from "./actions";
 import { CloseAgain } from "./close-again";
-import { type Community, type Member, metersOf, ownersOf } from "./contract";
+import type { Community } from "./contract";
 import { Unsettled } from "./unsettled";
 import { CloseWhileValid, Validity } from "./validity";
 
-const EVENTS = [
-  "leave",
-  "set_seller",
-  "set_prices",
-  "set_meter_price",
-  "correct_price",
-  "charge",
-  "set_vat",
-  "refund",
-];
-
 /** Events whose values the member list states too, so that its next import would undo them. */
 const LISTED = [
+  "admit",
   "leave",
   "set_key",
   "withdraw_key",
@@ -42,104 +29,84 @@ const LISTED = [
   "set_time_price",
 ];
 
-/** Events that take meters of only one direction. */
-const SIDES: Record<string, Member["side"]> = {
-  correct_price: "made",
-  set_meter_price: "used",
-  set_key: "used",
-  set_meter_tax: "made",
-  set_pair_price: "made",
-};
+/** The arguments that name a member or a meter. */
+const PARTIES = ["who", "owner", "producer", "meter"];
 
-export interface TermsProps {
-  of: Community;
-  members: Member[];
-  onDone(): void;
-}
-
-/** The meter number behind each pseudonym, which only the member list knows. */
-async function numbersIn(of: Community, list: File): Promise<Map<string, string>> {
-  const { report } = await runJob<{ meters: { party: string; meter: string }[] }, object>(
-    { name: "import-members", actions: LIST_EVENTS, of, as: visit() },
-    { files: filesOf("list", [list]) },
-  );
-  return new Map(report?.meters.map(({ party, meter }) => [party, meter]));
-}
-
-/** Gives a member or meter its label in a form. */
-export function useOptionOf(of: Community) {
-  const [list] = useList(`${of.name} people`);
-  const numbers = useLoad(async () => list && numbersIn(of, list), [list]).value;
-  return (value: string) => ({
-    value,
-    label: `${withName(value)} ${numbers?.get(value) ?? ""}`.trim(),
+/** Two meters of one member whose numbers are unknown differ only by their pseudonyms. */
+export function optionsOf(parties: string[]) {
+  const labels = parties.map((party) => withName(party));
+  return parties.map((value, at) => {
+    const label = labels[at] ?? value;
+    const isShared = labels.indexOf(label) !== labels.lastIndexOf(label);
+    return { value, label: isShared ? `${label} ${value.replace(/.*\./, "")}` : label };
   });
 }
 
-type TermProps = TermsProps & Pick<FormProps, "event" | "given" | "fixed" | "name" | "options">;
+export interface Term extends Pick<FormProps, "event" | "given" | "fixed" | "without" | "hidden"> {
+  of: Community;
+  /** Choices that take many rows to find, so they are read only when the form opens. */
+  options?(): Promise<FormProps["options"]>;
+  /** Replaces the event's own. */
+  help?: string;
+}
 
 /** After a dated change, it offers to settle its days and names the periods to close again. */
-export function TermForm(props: TermProps & { optionOf: ReturnType<typeof useOptionOf> }) {
-  const { of, members, optionOf, onDone, ...form } = props;
+function TermForm({ of, help, options: readOptions, ...form }: Term & { name: string }) {
   const [recorded, setRecorded] = useState<Values>();
-  const { event } = form;
-  const meters = members.filter(({ side }) => side === (SIDES[event] ?? side));
-  const meter = metersOf(meters).map(optionOf);
-  const options = {
-    who: ownersOf(members).map(optionOf),
-    producer: ownersOf(members.filter(({ side }) => side === "made")).map(optionOf),
-    meter,
-    "parts.meter": meter,
-    ...form.options,
-  };
+  const choices = useLoad(async () => readOptions?.(), []);
+  const { event, fixed = {} } = form;
+  const named = PARTIES.filter((name) => fixed[name]).map((name) => [
+    name,
+    optionsOf([`${fixed[name]}`]),
+  ]);
   function finish({ accepted }: Done, args: Values): void {
     if (accepted) setRecorded(args);
-    onDone();
   }
+  const setsValue = of.isSeller && event !== "admit";
   const tell = ({ end, args }: Told) =>
-    end === "accepted" && !!args.since && <Validity of={of} event={event} args={args} />;
+    end === "accepted" &&
+    setsValue &&
+    !!args.since && <Validity of={of} event={event} args={args} />;
   const { since, period } = recorded ?? {};
+  const ownHelp = `community.help.${event}`;
   return (
     <>
-      <Form {...form} contract={of.name} options={options} tell={tell} onDone={finish} />
+      {(help || isWord(ownHelp)) && <p>{help ?? (isWord(ownHelp) && t(ownHelp))}</p>}
+      {event === "set_prices" && !of.hasAdjustments && (
+        <NeedsUpgrade what={t("community.upgrade.prices")} />
+      )}
+      <Loaded load={choices}>
+        {(more) => (
+          <Form
+            {...form}
+            contract={of.name}
+            options={{ ...Object.fromEntries(named), ...more }}
+            tell={tell}
+            onDone={finish}
+          />
+        )}
+      </Loaded>
       {recorded && LISTED.includes(event) && (
         <Notice tone="info">{t("community.list.follow")}</Notice>
       )}
       {!!(since ?? period) && <Unsettled of={of} />}
-      {recorded && !!since && <CloseWhileValid of={of} event={event} args={recorded} />}
+      {recorded && setsValue && !!since && (
+        <CloseWhileValid of={of} event={event} args={recorded} />
+      )}
       {!!period && <CloseAgain of={of} since={`${period}`} until={addDays(`${period}`, 1)} />}
     </>
   );
 }
 
-function WholeForm(props: TermProps) {
-  return <TermForm {...props} optionOf={useOptionOf(props.of)} />;
+/** `about` names the record in the heading. Without it, the heading is the event's title. */
+export function termAction(label: string, about: string, term: Term): RecordAction {
+  const { of, event, fixed } = term;
+  const title = about ? `${label}: ${about}` : titleOf({ contract: of.name, event });
+  const name = JSON.stringify([title, fixed]);
+  return { label, title, form: () => <TermForm {...term} name={name} /> };
 }
 
-/** An event's form, folded away under its title. `children` replace the plain form. */
-export function Term({ children, ...props }: TermProps & { children?: ComponentChildren }) {
-  const { of, event } = props;
-  const help = `community.help.${event}`;
-  return (
-    <Fold title={titleOf({ contract: of.name, event })}>
-      {isWord(help) && <p>{t(help)}</p>}
-      {event === "set_prices" && !of.hasAdjustments && (
-        <NeedsUpgrade what={t("community.upgrade.prices")} />
-      )}
-      {children ?? <WholeForm {...props} />}
-    </Fold>
-  );
-}
-
-export function Terms(props: TermsProps) {
-  const { hasAdjustments, hasKeys } = props.of;
-  const lacks: Record<string, boolean> = { set_meter_price: !hasAdjustments, set_seller: !hasKeys };
-  const events = EVENTS.filter((event) => !lacks[event]);
-  return (
-    <>
-      {events.map((event) => (
-        <Term key={event} {...props} event={event} />
-      ))}
-    </>
-  );
+/** For a button in a table's row. */
+export function rowAction(label: string, row: string, term: Term): RecordAction {
+  return { ...termAction(label, row, term), row };
 }

@@ -9,26 +9,13 @@ import { consumerPriceText, rateText } from "./changes";
 import { CloseAgain } from "./close-again";
 import { type Community, NEVER, rowsOf } from "./contract";
 import { type PriceRow, pairPriceText, timePriceText } from "./price-text";
-import { termEntries } from "./prices";
+import { TERMS, termEntries } from "./prices";
 import { taxText } from "./term-events";
 
 /** `label` tells the values of one event apart. */
 type Entry = { since: string; text: string; label?: string };
 type Tax = { rate?: Amount; exemption?: string; excise?: Amount };
 type Vat = { rate: Amount; reverse: boolean; general?: boolean };
-
-/** The term that each argument of `set_seller` and `set_prices` sets. */
-const TERMS = {
-  who_sells: "seller",
-  energy: "energy_price",
-  fee: "member_fee",
-  per_month: "monthly_fee",
-  surplus: "surplus_price",
-  vat_rate: "vat",
-  producer_rate: "producer_vat",
-  exempt_fee: "fee_exempt",
-  why_exempt: "exemption",
-};
 
 function vatText({ rate, reverse, general }: Vat): string {
   const own = reverse ? "reverse_charge" : `${rate}`;

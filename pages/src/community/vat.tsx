@@ -1,12 +1,13 @@
 /** The VAT totals of a range of days, and recording the return. */
 import { Amount } from "concordat";
 import { Form } from "../forms/form";
-import { Fold, NeedsUpgrade } from "../jobs/parts";
+import { NeedsUpgrade } from "../jobs/parts";
 import { euros } from "../my/euros";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
+import { Actions } from "./actions";
 import { addMonths, earlier, todayIn } from "./calendar";
 import { type Community, rowsOf } from "./contract";
 
@@ -50,6 +51,25 @@ function Return(props: { of: Community; months: string[]; cents: number }) {
     return all.filter(({ period, amount }) => months.includes(period) && amount.count !== 0n);
   }, [months.join()]);
   const proposal = { period: months[0], amount: new Amount(BigInt(cents), 2, "EUR") };
+  const title = t("community.vat.record");
+  const formOf = (declared: Declared[]) => (
+    <>
+      <p>{t("community.vat.record.help")}</p>
+      {of.hasAdjustments ? (
+        <p>{t("community.vat.refund.help")}</p>
+      ) : (
+        <NeedsUpgrade what={t("community.upgrade.vat")} />
+      )}
+      <Form
+        contract={of.name}
+        event="pay_vat"
+        name={months.join()}
+        options={{ period: months.map((value) => ({ value, label: format.month(value) })) }}
+        given={declared.length === 0 ? proposal : undefined}
+        onDone={load.again}
+      />
+    </>
+  );
   return (
     <Loaded load={load}>
       {(declared) => (
@@ -62,41 +82,27 @@ function Return(props: { of: Community; months: string[]; cents: number }) {
               })}
             </p>
           ))}
-          <Fold title={t("community.vat.record")}>
-            <p>{t("community.vat.record.help")}</p>
-            {of.hasAdjustments ? (
-              <p>{t("community.vat.refund.help")}</p>
-            ) : (
-              <NeedsUpgrade what={t("community.upgrade.vat")} />
-            )}
-            <Form
-              contract={of.name}
-              event="pay_vat"
-              name={months.join()}
-              options={{ period: months.map((value) => ({ value, label: format.month(value) })) }}
-              given={declared.length === 0 ? proposal : undefined}
-              onDone={load.again}
-            />
-          </Fold>
+          <Actions all={[{ label: title, title, form: () => formOf(declared) }]} />
         </>
       )}
     </Loaded>
   );
 }
 
+const centsOf = (totals: VatTotal[]) =>
+  totals.reduce((sum, { side, vat_cents }) => sum + (side === "sales" ? vat_cents : -vat_cents), 0);
+
+export function VatFigure({ totals }: Pick<Props, "totals">) {
+  const cents = centsOf(totals);
+  const label = t(cents < 0 ? "community.vat.reclaim" : "community.vat.declare");
+  return <Figure label={label} value={euros(Math.abs(cents))} />;
+}
+
 export function Vat(props: Props) {
   const { of, totals } = props;
-  const months = monthsOf(props);
-  const cents = totals.reduce(
-    (sum, { side, vat_cents }) => sum + (side === "sales" ? vat_cents : -vat_cents),
-    0,
-  );
+  const [months, cents] = [monthsOf(props), centsOf(totals)];
   return (
     <Card title={t("community.vat.title")}>
-      <Figure
-        label={t(cents < 0 ? "community.vat.reclaim" : "community.vat.declare")}
-        value={euros(Math.abs(cents))}
-      />
       {totals.length > 0 && (
         <Table
           caption={t("community.vat.title")}

@@ -13,7 +13,7 @@ import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
 import { useLoad, useUpdates, Waiting } from "../shell/load";
 import { translate } from "../shell/messages";
-import { hasDirectory, knownName } from "../shell/names";
+import { hasDirectory, hasNamesake, knownName } from "../shell/names";
 import { t } from "../shell/words";
 
 /** A task that is folded away. Closing it drops all but its draft. */
@@ -97,17 +97,65 @@ async function referToStoredList(contract: string): Promise<void> {
   if (await hasStoredList(contract)) markStored(contract, new File([], `${contract}.csv`));
 }
 
+/** For a job's file `people`: the list that she has chosen in this visit, or else the stored one. */
+export async function peopleListOf(contract: string): Promise<File | undefined> {
+  const chosen = () => cache.getQueryData<File | null>([CHOSEN, `${contract} people`]) ?? undefined;
+  if (!chosen()) await referToStoredList(contract);
+  return chosen();
+}
+
 function markStored(contract: string, file: File): void {
   stored.add(file);
   choose(`${contract} people`, file);
 }
 
 /** A meter's pseudonym extends that of its owner. */
-export function withName(party: string): string {
-  const owner = party.replace(/(?<=\.m[^.]+)\.[0-9a-f]{6,}$/, "");
-  const short = party.replace(/^.+\.(?=m\d)/, "");
+const ownerOf = (party: string) => party.replace(/(?<=\.m[^.]+)\.[0-9a-f]{6,}$/, "");
+
+/** A member list makes the party `CONTRACT.m17_2` of the number 17/2. */
+export function memberNumberOf(party: string): string | undefined {
+  return /\.m([a-z-]{0,3}\d[\w-]*)$/.exec(ownerOf(party))?.[1]?.replaceAll("_", "/");
+}
+
+/** Only the member list knows the number behind a meter's pseudonym. */
+export function adoptMeterNumbers(meters: { party: string; meter: string }[]): void {
+  // In the template `solar`, a member's meters share her name.
+  const numbers = new Map<string, Set<string>>();
+  for (const { party, meter } of meters) {
+    numbers.set(party, (numbers.get(party) ?? new Set<string>()).add(meter));
+  }
+  for (const [party, all] of numbers) {
+    cache.setQueryData(["meter number", party], [...all].join(", "));
+  }
+}
+
+export const meterNumberOf = (meter: string) => cache.getQueryData<string>(["meter number", meter]);
+
+/** Her name alone, or else her member number. */
+export function nameOfMember(party: string): string {
+  const owner = ownerOf(party);
   const name = cache.getQueryData<string>(["listed name", owner]) || knownName(owner);
-  return name === owner ? party : `${name} (${short})`;
+  const number = memberNumberOf(owner);
+  return name === owner && number ? t("member.unnamed", { number }) : name;
+}
+
+/** A member with her number, or a meter with its owner and its number. Namesakes differ. */
+export function withName(party: string): string {
+  const [owner, name, number] = [ownerOf(party), nameOfMember(party), memberNumberOf(party)];
+  const meter = party === owner ? undefined : meterNumberOf(party);
+  if (meter) return `${name} (${meter})`;
+  if (number === undefined) return hasNamesake(party) ? `${name} (${party})` : name;
+  const isNamed = name !== t("member.unnamed", { number });
+  return isNamed ? `${name} (${t("member.number.short", { number })})` : name;
+}
+
+/** Leads to the page of a member, or of a meter's owner. Default text: `withName`. */
+export function MemberLink({ party, text }: { party: string; text?: string }) {
+  return (
+    <a href={href("person", ownerOf(party))}>
+      <bdi translate={false}>{text ?? withName(party)}</bdi>
+    </a>
+  );
 }
 
 export function useList(name: string): [File | undefined, (file: File | undefined) => void] {
@@ -197,7 +245,8 @@ export function Person({ party, name }: { party: string; name: string }) {
   const shown = withName(party);
   return (
     <span class="community-who">
-      {shown} {!shown.startsWith(`${name} (`) && <small>{name}</small>}
+      <MemberLink party={party} />{" "}
+      {name !== party && !shown.startsWith(name) && <small>{name}</small>}
     </span>
   );
 }

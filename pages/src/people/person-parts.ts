@@ -1,5 +1,6 @@
 /** The parts of a person's page that a presentation file cannot declare. */
 import type { ComponentType } from "preact";
+import { MEMBER_PART } from "../community/member";
 import type { Office } from "../view/offices";
 
 export interface PartProps {
@@ -23,4 +24,4 @@ export interface PersonPart {
 }
 
 /** In the order in which they are shown. */
-export const PERSON_PARTS: PersonPart[] = [];
+export const PERSON_PARTS: PersonPart[] = [MEMBER_PART];

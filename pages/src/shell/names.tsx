@@ -171,6 +171,22 @@ export function knownName(party: string, contract = ""): string {
   return all.map(([, names]) => names?.get(party)).find(Boolean) ?? party;
 }
 
+const sharedNames = new WeakMap<Map<string, string>, Set<string>>();
+
+/** Whether two parties of one contract that were looked up have her name. */
+export function hasNamesake(party: string): boolean {
+  const all = cache.getQueriesData<Map<string, string>>({ queryKey: [NAMES, "known"] });
+  return all.some(([, names]) => {
+    if (!names?.has(party)) return false;
+    if (!sharedNames.has(names)) {
+      const seen = new Set<string>();
+      const repeated = [...names.values()].filter((name) => seen.size === seen.add(name).size);
+      sharedNames.set(names, new Set(repeated));
+    }
+    return sharedNames.get(names)?.has(names.get(party) ?? "");
+  });
+}
+
 /** The result looks a name up, and gives the party's own until the component renders again. */
 export function useNames(contract = ""): (party: string) => string {
   useUpdates(NAMES);

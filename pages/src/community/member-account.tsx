@@ -1,0 +1,175 @@
+/** A member's account: her balance, what changes it without an invoice, and letters about it. */
+import type { Amount } from "concordat";
+import { useState } from "preact/hooks";
+import { Form } from "../forms/form";
+import { balanceText, nameOfMember } from "../jobs/parts";
+import { yearsBetween } from "../my/periods";
+import { rowsIn } from "../my/shapes";
+import { Choice } from "../shell/controls";
+import * as format from "../shell/format";
+import { Card, Facts, Figure } from "../shell/layout";
+import { Loaded, useLive, useLoad } from "../shell/load";
+import { t, type Word } from "../shell/words";
+import { choiceOf } from "../values/labels";
+import { Actions, type RecordAction } from "./actions";
+import { AdjustForm, type Adjustment, AdjustmentList } from "./adjustments";
+import { todayIn } from "./calendar";
+import { LetterForm } from "./letters";
+import { type Account, accountOf, type Membership } from "./member-record";
+import { firstBilledDay, periodChoices } from "./range";
+import { optionsOf, termAction } from "./terms";
+
+const OTHER_KINDS = ["donation", "sale", "purchase"] as const;
+
+const isPositive = (amount: Amount | undefined): amount is Amount => !!amount && amount.count > 0n;
+
+export function AccountFigures({ account }: { account: Account }) {
+  const figure = (label: Word, amount: Amount | undefined) =>
+    isPositive(amount) && <Figure label={t(label)} value={format.amount(amount)} />;
+  return (
+    <>
+      <Figure label={t("community.balance")} value={balanceText(account.debt)} />
+      {figure("member.collecting", account.collecting)}
+      {figure("member.paying", account.paying)}
+      {figure("community.overdue", account.overdue)}
+      {figure("member.deposit", account.deposit)}
+    </>
+  );
+}
+
+function Statement({ of, party }: Membership) {
+  const today = todayIn(of);
+  const first = useLoad(() => firstBilledDay(of), [of.name]).value ?? today;
+  const [year, setYear] = useState(today.slice(0, 4));
+  const [part, setPart] = useState("");
+  const isCurrent = part === "" && today.startsWith(year);
+  const years = yearsBetween(first, today).map((one) => [one, one] as const);
+  return (
+    <LetterForm of={of} kind="statements" to={party} period={isCurrent ? undefined : year + part}>
+      <div class="community-pairs">
+        <Choice
+          label={t("community.books.period")}
+          options={periodChoices(year)}
+          value={part}
+          onValue={setPart}
+        />
+        <Choice label={t("community.books.year")} options={years} value={year} onValue={setYear} />
+      </div>
+    </LetterForm>
+  );
+}
+
+/** Version 1 of the contract sets deadlines only for all late payers of a month. */
+function Reminder({ of, schema, party }: Membership) {
+  const declared = schema.events.find(({ name }) => name === "remind");
+  return (
+    <>
+      {declared?.arguments.some(({ name }) => name === "who") && (
+        <>
+          <p>{t("member.remind.help")}</p>
+          <Form
+            contract={of.name}
+            event="remind"
+            name={party}
+            fixed={{ period: `${todayIn(of).slice(0, 7)}-01`, who: party }}
+            hidden={["period"]}
+            options={{ who: optionsOf([party]) }}
+            action={t("member.remind.deadline")}
+          />
+        </>
+      )}
+      <LetterForm of={of} kind="reminders" to={party} />
+    </>
+  );
+}
+
+function OtherAdjustment({ of, party }: Membership) {
+  const items = OTHER_KINDS.map((kind): [string, string] => [
+    choiceOf(of.name, "kind", kind),
+    t(`community.adjust.${kind}`),
+  ]);
+  return (
+    <>
+      <Facts items={items} />
+      <AdjustForm
+        of={of}
+        who={party}
+        given={{ day: todayIn(of) }}
+        options={{ kind: OTHER_KINDS }}
+        without={["additional"]}
+      />
+    </>
+  );
+}
+
+function actionsOf(
+  member: Membership,
+  { debt, deposit, overdue, collecting, isCreditKept }: Account,
+) {
+  const { of, party: who, meters } = member;
+  const [name, day] = [nameOfMember(who), todayIn(of)];
+  const action = (label: string, form: RecordAction["form"]) => ({
+    label,
+    title: `${label}: ${name}`,
+    form,
+  });
+  function adjustment(kind: "opening" | "write_off", without: string[], amount?: Amount) {
+    return action(choiceOf(of.name, "kind", kind), () => (
+      <>
+        <p>{t(`community.adjust.${kind}`)}</p>
+        <AdjustForm {...{ of, who, without }} fixed={{ kind }} given={{ day, amount }} />
+      </>
+    ));
+  }
+  const open = debt.subtract(collecting);
+  const charge = {
+    of,
+    event: "charge",
+    fixed: { who },
+    given: { period: `${day.slice(0, 7)}-01` },
+  };
+  const depositForm = () => (
+    <>
+      <p>{t("community.deposit.help")}</p>
+      <AdjustForm
+        {...{ of, who }}
+        event="set_deposit"
+        given={{ amount: isPositive(deposit) ? deposit : undefined }}
+      />
+    </>
+  );
+  const adjustments = [
+    adjustment("write_off", ["may_owe", "additional"], isPositive(open) ? open : undefined),
+    adjustment("opening", ["vat_rate", "may_owe"]),
+    action(t("member.adjust"), () => <OtherAdjustment {...member} />),
+  ];
+  return [
+    action(t("my.statement"), () => <Statement {...member} />),
+    isPositive(overdue) && action(t("member.remind"), () => <Reminder {...member} />),
+    meters.length > 0 && termAction(t("member.charge"), name, charge),
+    ...(of.hasAdjustments ? adjustments : []),
+    of.hasDeposits && meters.length > 0 && action(t("member.deposit"), depositForm),
+    isCreditKept && termAction(t("member.refund"), name, { of, event: "refund", fixed: { who } }),
+  ];
+}
+
+/** For the template `community`. The bills of `solar` state the account themselves. */
+export function AccountCard(member: Membership) {
+  const { of, schema, party } = member;
+  const load = useLive(
+    () => Promise.all([accountOf(member), rowsIn<Adjustment>(schema, "adjustment", [party])]),
+    [of.name, party],
+  );
+  return (
+    <Card title={t("member.account")}>
+      <Loaded load={load}>
+        {([account, adjustments]) => (
+          <>
+            <Actions all={actionsOf(member, account)} />
+            <AdjustmentList of={of} rows={adjustments} isHers />
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}

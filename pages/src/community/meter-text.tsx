@@ -1,0 +1,99 @@
+/** A meter's days and prices in words. */
+import { shortDay } from "../jobs/parts";
+import type { Price } from "../my/prices";
+import { t } from "../shell/words";
+import { addDays } from "../values/days";
+import { consumerPriceText } from "./changes";
+import { ALWAYS, applyingFrom, firstDayOf, type Member, NEVER, takesPart } from "./contract";
+import { type PriceRow, perKwh, timePriceText } from "./price-text";
+
+/** `tariffs` are in the order of their days. */
+export type Priced = Member & { tariffs: PriceRow[] };
+
+export function priceOn({ price, tariffs }: Priced, day: string): Price {
+  return tariffs.findLast(({ since }) => since <= day) ?? { price };
+}
+
+export function priceText({ side }: Member, { price, by_time }: Price): string {
+  if (by_time) return timePriceText(by_time);
+  return side === "made" && price ? perKwh(price) : consumerPriceText(price);
+}
+
+type Dated = { since: string; text: string };
+
+/** Of values in the order of their days: today's, and below it the later and the earlier ones. */
+export function Timeline({ all, today }: { all: Dated[]; today: string }) {
+  const changes = all.filter(({ text }, at) => text !== all[at - 1]?.text);
+  const begun = changes.filter(({ since }) => since <= today);
+  const later = changes
+    .slice(begun.length)
+    .map(({ since, text }) => t("community.from", { what: text, day: shortDay(since) }));
+  const earlier = begun
+    .slice(1)
+    .map(({ since }, at) =>
+      t("community.until", { what: begun[at]?.text ?? "", day: shortDay(addDays(since, -1)) }),
+    );
+  return (
+    <>
+      <div>{begun.at(-1)?.text}</div>
+      {[...later, ...earlier.reverse()].map((text) => (
+        <div key={text} class="hint">
+          {text}
+        </div>
+      ))}
+    </>
+  );
+}
+
+/** Its prices since its first day. */
+export function pricesOf(meter: Priced, today: string): Dated[] {
+  // Without a first day, a past own price may well have begun with the contract.
+  const isOwnFromStart = isAlways(firstDayOf(meter)) && (meter.tariffs[0]?.since ?? NEVER) <= today;
+  // In the template `community`, a producer's first price is a tariff like the later ones.
+  const hasFirst = meter.side === "used" ? !isOwnFromStart : meter.price !== undefined;
+  const rows = [...(hasFirst ? [{ since: ALWAYS, price: meter.price }] : []), ...meter.tariffs];
+  const texts = rows.map((row) => ({ since: row.since, text: priceText(meter, row) }));
+  return applyingFrom(texts, firstDayOf(meter));
+}
+
+/** A correction cannot name the calendar's first day, so it names the second. */
+const isAlways = (day: string) => day.startsWith(ALWAYS.slice(0, 4));
+
+/** Its last day, unless it takes part without an end. */
+export function lastDayOf({ presence }: Member): string | undefined {
+  const last = presence.at(-1);
+  return last && !last.inside && !isAlways(last.since) ? addDays(last.since, -1) : undefined;
+}
+
+export function presenceText(member: Member, today: string): string {
+  const inside = takesPart(member, today);
+  const next = member.presence.find((one) => one.since > today && one.inside !== inside);
+  const last = member.presence.findLast(({ since }) => since <= today);
+  const before = (since: string) => ({ day: shortDay(addDays(since, -1)) });
+  if (next?.inside) return t("community.joins", { day: shortDay(next.since) });
+  if (next) return t("community.leaves", before(next.since));
+  if (last === undefined || isAlways(last.since)) {
+    return t(inside ? "community.inside" : "community.change.none");
+  }
+  if (inside) return t("community.since", { day: shortDay(last.since) });
+  return t("community.has_left", before(last.since));
+}
+
+/** Each span in which it takes part. */
+export function spansText({ presence }: Member): string[] {
+  const all = isAlways(presence[0]?.since ?? "")
+    ? presence
+    : [{ since: ALWAYS, inside: true }, ...presence];
+  const changes = all.filter(({ inside }, at) => inside !== all[at - 1]?.inside);
+  return changes.flatMap(({ since, inside }, at) => {
+    if (!inside) return [];
+    const end = changes[at + 1]?.since;
+    if (end === undefined) {
+      return isAlways(since)
+        ? t("community.inside")
+        : t("community.joins", { day: shortDay(since) });
+    }
+    const last = shortDay(addDays(end, -1));
+    return isAlways(since) ? t("community.leaves", { day: last }) : `${shortDay(since)} – ${last}`;
+  });
+}
