@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { decide } from "./bank_entries.mjs";
 import { choosePerson, cosign, link, rowLink, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
 import { signUp, step } from "./journey.mjs";
 import { ROOT, zoneFarFromMidnight } from "./lab.mjs";
@@ -13,11 +14,16 @@ const REFERENCE = "RF86 TF10 01";
 const FRENCH = { lang: "fr" };
 const ROLL = "N° de l’avis;Contribuable;Base d’imposition (€)\r\nOM-1;annecy.c2001;1 500,00\r\n";
 const BANK = `
-import sys, play_bank
+import datetime, sys, play_bank
 bank = play_bank.Bank(play_bank.iban("FR", 1))
-print(sum(debit.cents for debit in bank.take(sys.argv[1])))
+debits = bank.take(sys.argv[1])
+print(sum(debit.cents for debit in debits))
 bank.receive(bank.entries[0].day, 8334, play_bank.iban("FR", 9), "${REFERENCE}")
-bank.write(sys.argv[2])`;
+bank.write(sys.argv[2])
+later = bank.entries[0].day + datetime.timedelta(3)
+bank.give_back(next(one for one in debits if one.cents == 99681), later, "AC04", fee=300)
+bank.receive(later, 99681, play_bank.iban("FR", 8), "impots", "BENALI Omar")
+bank.write(sys.argv[2] + ".later")`;
 
 async function printed(page) {
   const { path } = await page.saved("community.save.file");
@@ -172,6 +178,29 @@ async function writeOff(stage, office, page) {
   stage.ok("the office writes off the rest; she is no longer asked to pay, and the list says why");
 }
 
+async function returnedDebit(stage, office) {
+  const row = (name) => office.getByRole("row", { name }).first();
+  await office.go("#/bank/taxes.annecy/statement");
+  await office.upload("community.statement", stage.scratch("relevé.xml.later"));
+  await row(/Omar Benali.*Le compte est clôturé/).waitFor();
+  await step(stage, office, "tax-return");
+  await office.press("community.book");
+  await office.sees("community.recorded");
+  await office.press("shell.back");
+  await row(/Omar Benali TF-1002.*Le compte est clôturé.*Suspendu.*996,81/).waitFor();
+  await row(/BENALI Omar.*Peut-être Omar Benali TF-1002/).waitFor();
+  await step(stage, office, "tax-waiting");
+  const { path } = await office.saved("bank.failed.letter");
+  assert.match(execFileSync("pdftotext", [path, "-"], { encoding: "utf8" }), /RF\d\d TF10 02/);
+  const audit = () => step(stage, office, "tax-entry");
+  await decide(office, /BENALI Omar/, { who: "Benali", option: "TF-1002", audit });
+  await office.press("community.book");
+  await office.sees("community.recorded", { count: 1, all: 1 });
+  await office.press("shell.back");
+  await office.locator(".figure", { hasText: /Rejets et retours\s+0,00/ }).waitFor();
+  stage.ok("a returned debit is on hold, a new notice asks for a transfer, and that settles it");
+}
+
 async function correctList(stage, office) {
   const list = readFileSync(join(ROOT, "apps/tax/demo/people.csv"), "utf8")
     .replace("18 avenue de Genève", "81 avenue de Genève")
@@ -212,6 +241,7 @@ await play(
     await bank(stage, office, page);
     await correctTax(stage, office, page);
     await writeOff(stage, office, page);
+    await returnedDebit(stage, office);
     await office.go(`${HOME}/check`);
     await office.sees("cases.valid");
   },

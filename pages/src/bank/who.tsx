@@ -1,5 +1,6 @@
 /** Whom money is booked for: a person, a bill or the office itself. */
 import { useEffect, useId, useState } from "preact/hooks";
+import { stored } from "../directory/list";
 import { current } from "../shell/cache";
 import { Field } from "../shell/controls";
 import { gather, useLoad } from "../shell/load";
@@ -77,12 +78,13 @@ async function billsFound(of: Bank, parties: string[], text: string): Promise<st
   return [...(named ? [named] : []), ...unpaidFirst].map(({ id }) => id);
 }
 
-/** An identifier that no list has is offered as typed, and the command checks it. */
-async function search({ of, others }: Account, text: string): Promise<string[]> {
+/** An identifier that cannot be searched for is offered as typed, and the command checks it. */
+async function search({ of, others, people }: Account, text: string): Promise<string[]> {
   const inList = async (contract: string) => (await searchPeople(contract, text)).parties;
   const listed = await inList(of.name);
-  const typed = (found: string[]) =>
-    found.length === 0 && /^\S*[\d.]\S*$/.test(text) ? [text] : found;
+  const isSearchable = stored.has(people) && (of.isByParty || hasBills(of));
+  const mayBeId = (isSearchable ? /^\S*[\d.]\S*$/ : /^\S+$/).test(text);
+  const typed = (found: string[]) => (found.length === 0 && mayBeId ? [text] : found);
   const own = typed(of.isByParty ? listed : await billsFound(of, listed, text));
   if (others.length === 0) return own;
   // A contract without a people list of its own uses that of the first.
