@@ -16,6 +16,7 @@ struct failure {
     const struct match_booking *back;    /* its return; may be NULL */
     bool ordered_again, carried_out;     /* by a later order */
     int64_t open_cents;                  /* without a sign; covered if it is not above zero */
+    int64_t due_cents;                   /* what the contract would order now */
 };
 
 struct search {
@@ -110,15 +111,16 @@ static void note_booking(struct search *s, const struct match_booking *k)
     }
 }
 
-/* A row of bank_write_off, or of a community's adjustment [who, day, kind, reason]. */
-static err take_write_off(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+/* A row of bank_write_off [who, ref], or of a community's adjustment [who, day, kind, reason]. */
+static err take_write_off(struct bank_tables *b, void *s, const json_t *key, const json_t *row)
 {
-    struct failure *f = ctx;
+    const char *who = json_string_value(json_array_get(key, 0));
     const char *kind = json_string_value(json_array_get(key, 2));
     const json_t *dated = kind == NULL ? json_object_get(row, "day") : json_array_get(key, 1);
+    struct failure *f = who == NULL ? NULL : failure_of(s, who, true);
     int32_t day = 0;
     int64_t cents = 0;
-    if ((kind == NULL || strcmp(kind, "write_off") == 0) &&
+    if (f != NULL && (kind == NULL || strcmp(kind, "write_off") == 0) &&
         rules_day_parse(session_text(json_string_value(dated)), &day) && day > f->ordered_day &&
         bank_tables_cents(json_object_get(row, "amount"), &cents)) {
         f->open_cents -= cents;
@@ -127,94 +129,132 @@ static err take_write_off(struct bank_tables *b, void *ctx, const json_t *key, c
 }
 
 /* Without this, her next invoice would open the record again. */
-static err deduct_write_offs(struct bank_tables *b, struct failure *f)
+static err deduct_write_offs(struct search *s)
 {
+    struct bank_tables *b = s->tables;
     const bool adjusts = bank_tables_has(b, "adjustment") &&
                          bank_schema_key(&b->schema, bytes_text("adjustment"), "kind") == 2;
-    const char *table = adjusts ? "adjustment" : "bank_write_off";
-    const struct bytes who = bytes_text(f->order->who);
-    struct rows_request q = bank_tables_rows_of(b->law.name, table);
-    q.keys = &who;
-    q.key_count = 1;
-    const err e = bank_tables_has(b, table) ? bank_tables_query(b, q, take_write_off, f) : err_ok();
+    const err e =
+        bank_tables_each_row(b, adjusts ? "adjustment" : "bank_write_off", take_write_off, s);
     return err_is(e, ERR_DENIED) ? err_ok() : e;
+}
+
+/* NULL: it is settled. */
+static const char *state_of(const struct failure *f)
+{
+    if (f->order->state == MATCH_OPEN) {
+        return "open";
+    }
+    if (f->booking != NULL && !f->booking->undone) {
+        return "booked";
+    }
+    if (f->carried_out || f->open_cents <= 0) {
+        return NULL;
+    }
+    return f->ordered_again ? "ordered" : "due";
+}
+
+/* NULL unless the order is the latest failure of its party and direction, and is not settled. */
+static struct failure *unsettled(const struct search *s, const struct match_order *o)
+{
+    struct failure *f = failure_of(s, o->who, o->cents > 0);
+    return f != NULL && f->order == o && state_of(f) != NULL ? f : NULL;
 }
 
 /* ---- what the contract would order ---- */
 
-static err sum_trial(struct bank_tables *b, const struct rules_out *out, struct arena *a,
-                     int64_t *ret)
+static void add_due(struct search *s, const char *who, bool collects, int64_t cents)
 {
-    *ret = 0;
+    struct failure *f = who == NULL ? NULL : failure_of(s, who, collects);
+    if (f != NULL) {
+        f->due_cents += cents;
+    }
+}
+
+static err take_trial(struct search *s, bool collects, const struct rules_out *out, struct arena *a)
+{
     for (size_t i = 0; i < out->row_count; i++) {
         struct match_order item;
-        TRY(bank_export_tried_item(b, &out->rows[i], a, &item));
-        *ret += item.cents;
+        TRY(bank_export_tried_item(s->tables, &out->rows[i], a, &item));
+        add_due(s, item.who, collects, item.cents);
     }
-    for (const struct rules_emit *one = out->emits; one < out->emits + out->emit_count; one++) {
+    for (size_t i = 0; i < out->emit_count; i++) {
+        const struct rules_emit *one = &out->emits[i];
         json_t *fields = json_loadb((const char *)one->json.data, one->json.size, 0, NULL);
         int64_t cents = 0;
         if (bytes_equal(one->name, bytes_text("order_waits")) &&
             bank_tables_cents(json_object_get(fields, "amount"), &cents)) {
-            *ret += cents;
+            add_due(s, json_string_value(json_object_get(fields, "who")), collects, cents);
         }
         json_decref(fields);
     }
     return err_ok();
 }
 
-/* Relief, a credit note or a set-off may have ended the debt. A profile that cannot try an order
- * goes by the payments alone. */
-static err limit_to_due(struct search *s, struct failure *f)
+/* A profile that cannot try an order goes by the payments alone. */
+static err try_order(struct search *s, bool collects, struct failure *const *some, size_t count)
 {
     struct bank_tables *b = s->tables;
-    const int32_t due = f->order->due > s->today ? f->order->due : s->today;
-    const struct bank_tables_event trial = {
-        .action = "bank_order",
-        .args = json_pack("{s:s,s:s,s:s,s:[s]}", "batch", "trial", "way",
-                          f->batch->collects ? "collect" : "pay", "due", bank_tables_day(b, due),
-                          "whom", f->order->who)};
+    json_t *whom = json_array();
+    int32_t due = s->today;
+    for (size_t i = 0; i < count; i++) {
+        json_array_append_new(whom, json_string(some[i]->order->who));
+        due = some[i]->order->due > due ? some[i]->order->due : due;
+    }
+    const struct bank_tables_event trial = {.action = "bank_order",
+                                            .args = json_pack("{s:s,s:s,s:s,s:o}", "batch", "trial",
+                                                              "way", collects ? "collect" : "pay",
+                                                              "due", bank_tables_day(b, due),
+                                                              "whom", whom)};
     struct rules_out out = {0};
     struct arena a;
-    int64_t cents = 0;
     arena_init(&a, RULES_APPLY_ARENA_MAX);
     err e = bank_export_try(b, s->mirror, trial, &a, &out);
     if (!failed(e) && out.end == RULES_ACCEPTED) {
-        e = sum_trial(b, &out, &a, &cents);
-        f->open_cents = cents < f->open_cents ? cents : f->open_cents;
+        e = take_trial(s, collects, &out, &a);
+        for (size_t i = 0; i < count && !failed(e); i++) {
+            struct failure *f = some[i];
+            f->open_cents = f->due_cents < f->open_cents ? f->due_cents : f->open_cents;
+        }
     }
     arena_done(&a);
     return err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
 }
 
-/* ---- the list ---- */
-
-/* *ret is NULL if it is settled. */
-static err find_state(struct search *s, struct failure *f, const char **ret)
+/* Relief, a credit note or a set-off may have ended the debt. */
+static err limit_to_due(struct search *s, bool collects)
 {
-    const bool stands = f->booking != NULL && !f->booking->undone;
-    *ret = NULL;
-    if (f->order->state == MATCH_OPEN || stands) {
-        f->open_cents = llabs(f->order->cents);
-        *ret = stands ? "booked" : "open";
-    } else if (!f->carried_out && f->open_cents > 0) {
-        TRY(f->batch->collects ? deduct_write_offs(s->tables, f) : err_ok());
-        TRY(f->ordered_again ? err_ok() : limit_to_due(s, f));
-        *ret = f->open_cents <= 0 ? NULL : f->ordered_again ? "ordered" : "due";
+    struct bank_tables *b = s->tables;
+    const size_t most = b->schema.orders_max;
+    struct failure **all = (struct failure **)arena_new(&b->arena, s->failures[collects].count + 1,
+                                                        sizeof(struct failure *));
+    size_t count = 0;
+    for (size_t i = 0; i < b->order_count; i++) {
+        struct failure *f = unsettled(s, &b->orders[i]);
+        if (f != NULL && f->batch->collects == collects && strcmp(state_of(f), "due") == 0) {
+            all[count++] = f;
+        }
+    }
+    for (size_t done = 0; done < count && most > 0; done += most) {
+        TRY(try_order(s, collects, all + done, count - done < most ? count - done : most));
     }
     return err_ok();
 }
 
-static json_t *failure_json(const struct search *s, const struct failure *f, const char *state)
+/* ---- the list ---- */
+
+static json_t *failure_json(const struct search *s, const struct failure *f)
 {
     struct bank_tables *b = s->tables;
     const struct match_order *o = f->order;
+    const bool is_undone = o->state != MATCH_OPEN && (f->booking == NULL || f->booking->undone);
+    const int64_t open_cents = is_undone ? f->open_cents : llabs(o->cents);
     const struct match_booking *fee = f->back == NULL ? NULL : booking_of(s, f->back->ref, "f");
     return json_pack(
         "{s:s,s:s,s:s,s:s,s:s,s:s,s:s,s:s,s:s,s:s*,s:s*,s:s*}", "order", o->id, "batch", o->batch,
         "way", f->batch->collects ? "collect" : "pay", "due", bank_tables_day(b, o->due), "who",
         o->who, "holder", o->holder, "amount", bank_tables_amount(b, llabs(o->cents)), "open",
-        bank_tables_amount(b, f->open_cents), "state", state, "return_code", o->return_code,
+        bank_tables_amount(b, open_cents), "state", state_of(f), "return_code", o->return_code,
         "returned", f->back == NULL ? NULL : bank_tables_day(b, f->back->day), "fee",
         fee == NULL ? NULL : bank_tables_amount(b, -fee->cents));
 }
@@ -230,13 +270,13 @@ static err list_failures(struct search *s, json_t *list)
     for (size_t i = 0; i < b->booking_count; i++) {
         note_booking(s, &b->bookings[i]);
     }
+    TRY(s->failures[true].count > 0 ? deduct_write_offs(s) : err_ok());
+    TRY(limit_to_due(s, true));
+    TRY(limit_to_due(s, false));
     for (size_t i = 0; i < b->order_count; i++) {
-        const struct match_order *o = &b->orders[i];
-        struct failure *f = failure_of(s, o->who, o->cents > 0);
-        const char *state = NULL;
-        TRY(f != NULL && f->order == o ? find_state(s, f, &state) : err_ok());
-        if (state != NULL) {
-            json_array_append_new(list, failure_json(s, f, state));
+        const struct failure *f = unsettled(s, &b->orders[i]);
+        if (f != NULL) {
+            json_array_append_new(list, failure_json(s, f));
         }
     }
     return err_ok();

@@ -101,7 +101,7 @@ export function Bookings(props: Props<Entry & Partial<Booked>>) {
     head: t(rows[0]?.what ? "community.what" : "bank.entry.reference"),
     text: ({ ref, what, reason }) =>
       what
-        ? [t(`community.booked.${what}`), reason && reasonOf(reason)].filter(Boolean).join(": ")
+        ? [t(`community.booked.${what}`), reason && reasonOf(reason)].filter(Boolean).join(" · ")
         : ref,
   };
   return <EntryList {...props} first={whose} rest={[what]} />;

@@ -35,11 +35,15 @@ export function Rejections({ account, rows }: { account: Account; rows: Rejectio
   );
 }
 
-/** The options of the letter that tells her what she owes and how it is paid, if there is one. */
-function letterOf(of: Bank, { who }: Failure): Record<string, string> | undefined {
-  if (isSeller(of.schema)) return { kind: "statement", to: who };
-  const assesses = maySign({ ...of, contract: of.name }, "assess");
-  return assesses && !of.isByParty ? { kind: "tax-notice", selection: `bill:${who}` } : undefined;
+/**
+ * The options of the letter that tells her what she owes and how it is paid, if there is one.
+ * Under a hold, it must replace an issued version that announces a direct debit.
+ */
+function letterOf(of: Bank, { who, holder, held }: Failure): Record<string, string> | undefined {
+  const common = { to: holder, reissue: `${held === true}` };
+  if (isSeller(of.schema)) return { ...common, kind: "statement" };
+  const assesses = !of.isByParty && maySign({ ...of, contract: of.name }, "assess");
+  return assesses && held ? { ...common, kind: "tax-notice", selection: `bill:${who}` } : undefined;
 }
 
 async function saveLetter({ of, people }: Account, options: Record<string, string>) {

@@ -58,6 +58,10 @@ def settle(desk: Desk, due: dict[str, int], account: str) -> None:
         for payment in payments if comes_back else ():
             desk.bank.give_back(payment, desk.day)
         desk.book(desk.statement())
+        listed = json.loads(desk.run("list-waiting", "--json").stdout)["rejections"]
+        equal({one["who"]: one["open"] for one in listed},
+              {who: f"{abs(amount) / 100:.2f} EUR" for who, amount in due.items() if comes_back},
+              f"{desk.contract} lists what came back, until it is paid")
     desk.next_day()
     check(not desk.export()["batches"] and desk.balance("under_way") == 0
           and desk.balance(account) == -desk.bank.balance(),
