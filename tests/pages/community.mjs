@@ -317,6 +317,7 @@ async function bank(stage, page, data) {
   const [statement, other] = [stage.scratch("page.xml"), stage.scratch("twin.xml")];
   python(stage, BANK, data.iban, file.path, statement, "P");
   const [back, ref] = python(stage, BANK, data.iban, twin.file, other, "T").split(" ");
+  await page.go(`#/bank/${PAGE}/statement`);
   await page.upload("community.statement", statement);
   await page.sees("community.unequal");
   await page.sees("<b>Unknown</b>");
@@ -326,7 +327,6 @@ async function bank(stage, page, data) {
   await decide(page, page.getByRole("row").filter({ hasText: returned }), { kind: `=${returned}` });
   await page.sees("community.equal");
   await page.press("community.book");
-  await page.control("community.save.file").waitFor({ state: "detached" });
   await receiptOf(stage, page, "bank_received");
   await stage.audit(page, "community-statement");
   const answers = ["--assign", `${ref}=c02`, "--assign", `${back}=${twin.orders[0].id}`];

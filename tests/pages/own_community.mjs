@@ -282,6 +282,7 @@ async function bill(stage, page, slots) {
 async function book(stage, page) {
   const statement = (row) =>
     stage.scratch("Umsätze.csv", `Buchungstag;Betrag;Name;IBAN;Verwendungszweck\n${row}\n`);
+  await page.go(`#/bank/${CONTRACT}/statement`);
   await page.upload("community.statement", statement(`15.11.2022;15,00;Oma;${iban(77)};für beide`));
   await page.press("community.mapping.confirm");
   const shares = (second) => [[partyOf("c01"), "10,50"], [partyOf("c02"), second]];

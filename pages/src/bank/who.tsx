@@ -83,7 +83,7 @@ async function search({ of, others, people }: Account, text: string): Promise<st
   const inList = async (contract: string) => (await searchPeople(contract, text)).parties;
   const listed = await inList(of.name);
   const isSearchable = stored.has(people) && (of.isByParty || hasBills(of));
-  const mayBeId = (isSearchable ? /^\S*[\d.]\S*$/ : /^\S+$/).test(text);
+  const mayBeId = (isSearchable ? /^\S*[\d.-]\S*$/ : /^\S+$/).test(text);
   const typed = (found: string[]) => (found.length === 0 && mayBeId ? [text] : found);
   const own = typed(of.isByParty ? listed : await billsFound(of, listed, text));
   if (others.length === 0) return own;
