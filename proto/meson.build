@@ -49,7 +49,7 @@ proto_lib = static_library(
   files(
     'block.c', 'envelope.c', 'genesis.c', 'genesis_annex.c', 'genesis_build.c', 'genesis_check.c', 'reason.c',
     'key_attributes.c',
-    'clocks.c', 'margin.c',
+    'clocks.c', 'margin.c', 'status_parts.c',
     'persons.c', 'query.c', 'record.c', 'schema.c', 'service.c', 'shape.c', 'timers.c', 'wire.c',
   ),
   files('chunks.c', 'descriptor.c', 'reflection.c'),

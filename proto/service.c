@@ -4,6 +4,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "proto/shape.h"
+#include "proto/status_parts.h"
 
 #include "concordat/v1/archive.pb-c.h"
 #include "concordat/v1/contracts.pb-c.h"
@@ -470,48 +471,12 @@ SHAPE(heads_reply, concordat__v1__heads_reply__descriptor);
 
 /* ---- operator.proto ---- */
 
-static const struct shape_field FIELDS_node_status[] = {
-    F_VALUE(node_status, id),
-    F_VALUE(node_status, institution),
-    F_VALUE(node_status, name),
-    F_VALUE(node_status, peer_address),
-    F_VALUE(node_status, client_address),
-    F_VALUE(node_status, role),
-    F_VALUE(node_status, self),
-    F_VALUE(node_status, connected),
-    F_OPTION(node_status, last_contact_ms, has_last_contact),
-    F_VALUE(node_status, term),
-    F_VALUE(node_status, height),
-    F_VALUE(node_status, lag),
-    F_VALUE(node_status, software_version),
-    F_VALUE(node_status, disk_free_bytes),
-    F_VALUE(node_status, sync_p99_us),
-    F_OPTION(node_status, certificate_days_left, has_certificate),
-    F_VALUE(node_status, cosigned_size),
-    F_VALUE(node_status, cosigned_ns),
-    F_VALUE(node_status, level_known),
-};
-SHAPE(node_status, concordat__v1__node__descriptor);
-
-static const struct shape_field FIELDS_alarm_status[] = {
-    F_VALUE(alarm_status, code),   F_VALUE(alarm_status, text),
-    F_VALUE(alarm_status, remedy), F_VALUE(alarm_status, institution),
-    F_VALUE(alarm_status, node),   F_VALUE(alarm_status, since_ns),
-};
-SHAPE(alarm_status, concordat__v1__alarm__descriptor);
-
 static const struct shape_field FIELDS_pending_change[] = {
     F_VALUE(pending_change, node),
     F_VALUE(pending_change, what),
     F_VALUE(pending_change, why),
 };
 SHAPE(pending_change, concordat__v1__pending__descriptor);
-
-static const struct shape_field FIELDS_hour_status[] = {
-    F_VALUE(hour_status, from_ns),
-    F_VALUE(hour_status, records),
-};
-SHAPE(hour_status, concordat__v1__hour__descriptor);
 
 static const struct shape_field FIELDS_status_request[] = {
     F_VALUE(status_request, hours),
@@ -559,6 +524,9 @@ static const struct shape_field FIELDS_status_reply[] = {
     F_VALUE(status_reply, cosigners_needed),
     F_VALUE(status_reply, cosigners),
     F_VALUE(status_reply, receipt_failures_survived),
+    F_LIST(status_reply, elections, election_count, &SHAPE_election_status),
+    F_INNER(status_reply, commit_latency, &SHAPE_commit_latency),
+    F_LIST(status_reply, commit_minutes, commit_minute_count, &SHAPE_commit_latency),
 };
 SHAPE(status_reply, concordat__v1__status_reply__descriptor);
 

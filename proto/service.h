@@ -430,6 +430,7 @@ struct node_status {
     int64_t certificate_days_left;
     uint64_t cosigned_size, cosigned_ns;
     uint32_t level_known;
+    uint64_t backup_proved_ns, backup_records;
 };
 
 enum health { HEALTH_UNSPECIFIED, HEALTH_GOOD, HEALTH_DEGRADED, HEALTH_NO_QUORUM };
@@ -446,6 +447,14 @@ struct pending_change {
 
 struct hour_status {
     uint64_t from_ns, records;
+};
+
+struct election_status {
+    uint64_t time_ns, term, leader_id;
+};
+
+struct commit_latency {
+    uint64_t from_ns, requests, p50_us, p99_us, max_us;
 };
 
 struct status_request {
@@ -479,6 +488,11 @@ struct status_reply {
     struct hour_status *hours;
     size_t hour_count;
     uint32_t institutions, cosigners_needed, cosigners, receipt_failures_survived;
+    struct election_status *elections;
+    size_t election_count;
+    struct commit_latency commit_latency; /* from_ns 0: the node's release reports none */
+    struct commit_latency *commit_minutes;
+    size_t commit_minute_count;
 };
 
 enum node_wish {

@@ -279,6 +279,19 @@ bool frame_gossip_read(struct bytes frame, struct frame_gossip *ret)
     return true;
 }
 
+bool frame_backup_read(struct bytes frame, struct frame_backup *ret)
+{
+    struct cursor c = cursor_of(frame);
+    const uint8_t version = cursor_u8(&c);
+    struct frame_backup f = {.proved_ns = cursor_u64(&c)};
+    f.records = cursor_u64(&c);
+    if (version != BACKUP_FRAME_VERSION || !cursor_done(&c)) {
+        return false;
+    }
+    *ret = f;
+    return true;
+}
+
 bool frame_checkpoints_read(struct bytes frame, struct frame_checkpoints *ret)
 {
     struct cursor c = cursor_of(frame);

@@ -56,6 +56,7 @@ enum frame_type {
     FRAME_CHARTER = 44,         /* u8 version, u64 height, sized charter, sized receipt */
 
     FRAME_CLOCK = 50, /* u8 version, u64 wall clock, u64 ledger time, u64 confirmed time */
+    FRAME_BACKUP = 51, /* u8 version, u64 time and u64 records of the last verified backup */
 };
 
 struct frame_forward {
@@ -160,6 +161,13 @@ struct frame_gossip {
     uint64_t cosigned_size, cosigned_ns; /* its newest complete checkpoint, and since when */
 };
 bool frame_gossip_read(struct bytes frame, struct frame_gossip *ret);
+
+enum { BACKUP_FRAME_VERSION = 1, BACKUP_FRAME_BYTES = 17 };
+
+struct frame_backup {
+    uint64_t proved_ns, records;
+};
+bool frame_backup_read(struct bytes frame, struct frame_backup *ret);
 
 /* The alarms that a node has by itself, once a second, so that the status of every other one shows
  * them, too: a new alarm needs nothing but its row in alarm_list.h. A frame of its own, because

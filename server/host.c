@@ -238,7 +238,11 @@ static void restored(struct loop_task *task)
 
 static void note_leader(struct node *n, uint64_t term, uint64_t leader)
 {
-    n->metrics.leader_changes += host_leader_of(n, term) != leader;
+    if (host_leader_of(n, term) != leader) {
+        n->metrics.leader_changes++;
+        recent_note_leader(&n->recent,
+                           (struct recent_election){clock_wall_ns(&n->clock), term, leader});
+    }
     n->leaders[term % LEADERS_KEPT].term = term;
     n->leaders[term % LEADERS_KEPT].leader = leader;
 }
@@ -288,7 +292,8 @@ static void note_appender(struct node *n, uint64_t from)
     if (n->appended) {
         n->appended = false;
         consensus_status(n->consensus, &s);
-        note_leader(n, s.term, from);
+        /* The winner of an election appends its first entry on receiving a vote. */
+        note_leader(n, s.term, s.role == CONSENSUS_LEADER ? n->id : from);
         note_proposer(n, &s, from);
     }
 }

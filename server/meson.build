@@ -30,7 +30,7 @@ server_lib = static_library(
     'members/refused_peers.c', 'request/ignored.c', 'request/void_proposer.c',
     'monitor/alarms.c', 'monitor/backup_age.c', 'monitor/clock_skew.c', 'monitor/expiry.c',
     'monitor/metrics.c', 'monitor/metrics_port.c', 'monitor/pace.c', 'monitor/prometheus.c',
-    'monitor/disk_probe.c',
+    'monitor/disk_probe.c', 'monitor/recent.c',
     'monitor/addresses.c', 'monitor/mesh.c', 'monitor/progress.c', 'monitor/systemd.c',
     'request/abandoned.c', 'request/apply.c', 'request/builder.c', 'request/timer_blocks.c', 'request/deferred_refusals.c',
     'request/inflight.c', 'request/outcome.c', 'request/queue.c', 'request/submit.c',

@@ -136,6 +136,9 @@ static void on_snapshot_frame(struct node *n, uint64_t from, uint8_t type, struc
     case FRAME_CHUNK:
         fetch_chunk(n, from, bytes);
         break;
+    case FRAME_BACKUP:
+        backups_heard(n, from, bytes);
+        break;
     case FRAME_MARKER:
         purge_marker_asked(n);
         break;

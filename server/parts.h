@@ -34,6 +34,7 @@
 #include "server/monitor/metrics.h"
 #include "server/monitor/pace.h"
 #include "server/monitor/progress.h"
+#include "server/monitor/recent.h"
 #include "server/refusal.h"
 #include "server/request/abandoned.h"
 #include "server/request/deferred_refusals.h"
@@ -203,6 +204,7 @@ struct node {
     struct scrub *scrub; /* scrub.c; owned */
     struct backups backups;
     struct hours hours;
+    struct recent recent;
 
     /* repair.c */
     struct {

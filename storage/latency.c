@@ -45,6 +45,15 @@ void latency_add(struct latency *l, uint64_t ns)
     }
 }
 
+void latency_merge(struct latency *l, const struct latency *other)
+{
+    for (size_t step = 0; step < LATENCY_STEPS; step++) {
+        l->counts[step] += other->counts[step];
+    }
+    l->count += other->count;
+    l->max_ns = other->max_ns > l->max_ns ? other->max_ns : l->max_ns;
+}
+
 void latency_count(struct latency_buckets *b, uint64_t ns)
 {
     require(b != NULL);

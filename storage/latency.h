@@ -15,6 +15,9 @@ struct latency {
 /* Counts one duration. */
 void latency_add(struct latency *l, uint64_t ns);
 
+/* Counts all durations of another histogram. */
+void latency_merge(struct latency *l, const struct latency *other);
+
 /* The same in few steps that people know by heart, as monitoring wants it. */
 enum { LATENCY_BUCKETS = 15 };
 extern const uint64_t latency_bounds_ns[LATENCY_BUCKETS]; /* 0.25 ms to 10 s, each included */

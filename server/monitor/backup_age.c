@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "ledger/state/recovery.h"
+#include "proto/service.h"
 #include "server/parts.h"
 #include "storage/smallfile.h"
 
@@ -68,6 +69,68 @@ void backups_done(struct node *n)
     n->backups.path = NULL;
 }
 
+static void tell_peers(struct node *n)
+{
+    uint64_t ids[NODES_MAX];
+    struct buf frame;
+    buf_init(&frame, BACKUP_FRAME_BYTES);
+    buf_put_u8(&frame, BACKUP_FRAME_VERSION);
+    buf_put_u64(&frame, n->backups.proved.at_ns);
+    buf_put_u64(&frame, n->backups.proved.records);
+    const struct bytes part = buf_bytes(&frame);
+    const size_t count = peer_ids(n->links, ids);
+    for (size_t i = 0; i < count; i++) {
+        const err e = peer_send(n->links, ids[i], FRAME_BACKUP, &part, 1);
+        (void)e; /* A node that is down gets the next one. */
+    }
+    buf_done(&frame);
+}
+
+/* That node's slot, or else the one that has been unused for longest. */
+static struct peer_backup *slot_of(struct backups *b, uint64_t id)
+{
+    struct peer_backup *oldest = b->peers;
+    for (struct peer_backup *peer = b->peers; peer < b->peers + NODES_MAX; peer++) {
+        if (peer->id == id) {
+            return peer;
+        }
+        oldest = peer->received_ns < oldest->received_ns ? peer : oldest;
+    }
+    return oldest;
+}
+
+void backups_heard(struct node *n, uint64_t from, struct bytes frame)
+{
+    struct frame_backup told;
+    if (frame_backup_read(frame, &told)) {
+        *slot_of(&n->backups, from) = (struct peer_backup){from, loop_now_ns(n->loop), told};
+    }
+}
+
+/* A stopped node's backup still exists. One that runs and tells of none has lost its `backups`. */
+static struct frame_backup backup_of(struct node *n, uint64_t id)
+{
+    if (id == n->id) {
+        return (struct frame_backup){n->backups.proved.at_ns, n->backups.proved.records};
+    }
+    const struct peer_backup *peer = slot_of(&n->backups, id);
+    const struct told *gossip = gossip_of(n, id);
+    const bool is_withdrawn = gossip != NULL && gossip->id == id &&
+                              gossip->received_ns > peer->received_ns + TOLD_FRESH_NS;
+    return peer->id == id && !is_withdrawn ? peer->told : (struct frame_backup){0};
+}
+
+void backups_report(struct node *n, struct status_reply *r)
+{
+    r->backup_proved_ns = n->backups.proved.at_ns;
+    r->backup_records = n->backups.proved.records;
+    for (struct node_status *row = r->nodes; row < r->nodes + r->node_count; row++) {
+        const struct frame_backup backup = backup_of(n, row->id);
+        row->backup_proved_ns = backup.proved_ns;
+        row->backup_records = backup.records;
+    }
+}
+
 void backups_second(struct node *n)
 {
     struct backups *b = &n->backups;
@@ -82,5 +145,6 @@ void backups_second(struct node *n)
     }
     if (b->read) {
         judge(n);
+        tell_peers(n);
     }
 }

@@ -1,12 +1,21 @@
 /* Monitors the age of the latest verified backup in the `backups:` directory. A network mount can
- * hang, so it is read by at most one thread of the resolver pool. Loop thread only. */
+ * hang, so it is read by at most one thread of the resolver pool. Nodes tell each other of
+ * their backups, so that any status shows them all. Loop thread only. */
 #ifndef SERVER_MONITOR_BACKUP_AGE_H
 #define SERVER_MONITOR_BACKUP_AGE_H
 
 #include "net/pool.h"
+#include "server/frames.h"
 #include "storage/proved.h"
 
 struct node;
+struct status_reply;
+
+struct peer_backup {
+    uint64_t id;          /* 0: the slot is free */
+    uint64_t received_ns; /* loop time */
+    struct frame_backup told;
+};
 
 struct backups {
     struct pool_job job;
@@ -17,10 +26,17 @@ struct backups {
     uint64_t asked_ns;    /* loop time */
     struct proved latest; /* the job's while it is out */
     struct proved proved;
+    struct peer_backup peers[NODES_MAX];
 };
 
 void backups_init(struct node *n);
 void backups_done(struct node *n);
 void backups_second(struct node *n);
+
+/* Takes a BACKUP frame. */
+void backups_heard(struct node *n, uint64_t from, struct bytes frame);
+
+/* Adds this node's backup to a reply, and each node's to its row. */
+void backups_report(struct node *n, struct status_reply *r);
 
 #endif

@@ -118,6 +118,11 @@ void submit_answer(struct node *n, struct inflight *r, const struct ledger_answe
 {
     struct ledger_request_id id = {.party = inflight_party(r)};
     memcpy(id.id, inflight_id(r), sizeof id.id);
+    if (!duplicate) {
+        const uint64_t now_ns = clock_monotonic_ns(&n->clock); /* loop time omits this apply */
+        recent_note_commit(&n->recent, clock_wall_ns(&n->clock),
+                           now_ns > r->since_ns ? now_ns - r->since_ns : 0);
+    }
     take_out(n, r, duplicate ? NULL : a);
     for (struct waiter *w = r->waiters; w != NULL; w = w->next) {
         if (w->peer == 0) {

@@ -572,8 +572,6 @@ static void make_report(struct node *n, struct arena *a, struct status_reply *r,
         .uptime_ms = (loop_now_ns(n->loop) - n->started_ns) / NS_PER_MS,
         .draining = n->draining,
         .level = ledger_level(n->ledger),
-        .backup_proved_ns = n->backups.proved.at_ns,
-        .backup_records = n->backups.proved.records,
         .draft = ledger_draft(n->ledger),
         .closed_books = ledger_closed_books(n->ledger),
         .strict_reads = ledger_strict_reads(n->ledger),
@@ -597,6 +595,7 @@ static void make_report(struct node *n, struct arena *a, struct status_reply *r,
     for (size_t i = 0; i < count; i++) {
         describe_node(&p, &rows[i], &r->nodes[i]);
     }
+    backups_report(n, r);
     r->pending = members_pending(n, a, &r->pending_count);
     judge(&p);
     *ret = p;
@@ -688,6 +687,7 @@ void status_call(struct grpc_call *call, struct bytes message)
     } else {
         struct status_reply r;
         status_make(n, &a, &r);
+        recent_report(&n->recent, hours, &a, &r);
         if (hours) {
             hours_tell(&n->hours, n->ledger, &a, &r);
         }

@@ -23,6 +23,10 @@ static void about_disks(struct bytes frame, size_t size)
     if (frame_clock_read(frame, &clock)) {
         require(size == CLOCK_FRAME_BYTES);
     }
+    struct frame_backup backup;
+    if (frame_backup_read(frame, &backup)) {
+        require(size == BACKUP_FRAME_BYTES);
+    }
     if (frame_disk_read(frame, disk)) {
         require(size == 17);
     }

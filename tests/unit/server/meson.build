@@ -7,6 +7,7 @@ foreach path : [
   'heads/heads_plan',
   'members/identity', 'members/plan', 'members/rollback_guard', 'members/tables',
   'monitor/alarms', 'monitor/expiry', 'monitor/pace', 'monitor/prometheus', 'monitor/systemd',
+  'monitor/recent',
   'request/abandoned', 'request/inflight', 'request/queue',
 ]
   name = path.split('/')[-1]
