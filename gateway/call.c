@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include <jansson.h>
+
 #include "base/mem.h"
 #include "gateway/http/gzip.h"
 #include "gateway/http/limits.h"
@@ -44,6 +46,7 @@ void call_free(struct call *c)
         LIST_REMOVE(c, link);
         c->gateway->stream_count--;
     }
+    json_decref(c->status);
     free(c->session);
     free(c->party);
     free(c);
@@ -168,11 +171,16 @@ void call_start(struct call *c, struct bytes request, struct bytes last_id)
     }
 }
 
+bool call_reached_node(const struct grpc_result *result)
+{
+    return result->from_server && result->status != GRPC_UNAVAILABLE;
+}
+
 static void on_health(void *ctx, const struct grpc_result *result)
 {
     struct call *c = ctx;
     c->upstream = NULL;
-    if (result->from_server && result->status != GRPC_UNAVAILABLE) {
+    if (call_reached_node(result)) {
         response_page(c, bytes_text("{\"status\":\"serving\"}\n"));
     } else {
         struct grpc_result away = *result;

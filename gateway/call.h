@@ -32,7 +32,8 @@ struct call {
     char *party;          /* owned: who opens a session, or is checked as a manager */
     uint64_t deadline_ns; /* 0: none */
     struct upstream_call *upstream;
-    struct watch *watch; /* owned; of Ledger.Watch */
+    struct watch *watch;   /* owned; of Ledger.Watch */
+    struct json_t *status; /* owned; of GET /status, while the node is asked */
     struct loop_timer beat;
     struct public_task *public_task;
     struct rate_limit_session opening; /* the session that it opens */
@@ -49,6 +50,7 @@ void call_start(struct call *c, struct bytes request, struct bytes last_id);
 
 /* Asks the node something that anybody may ask, and says whether it answers. */
 void call_start_health(struct call *c);
+bool call_reached_node(const struct grpc_result *result);
 
 /* Fetches the checkpoint or a tile from the node, which decides whether the caller may read it. */
 void call_start_tree(struct call *c, const struct tile_path *which);

@@ -146,6 +146,34 @@ char *job_profiles_of_public(const struct job_profiles *r)
     return end_profile(profile);
 }
 
+static char *end_token_profile(const struct job_profiles *r, json_t *profile,
+                               const struct settings_token *token)
+{
+    json_object_set_new(profile, "cert", absolute(r, "", token->certificate));
+    json_object_set_new(profile, "key", absolute(r, "", token->private_key));
+    return end_profile(profile);
+}
+
+char *job_profiles_of_status(const struct job_profiles *r, const struct settings_token *token)
+{
+    json_t *profile = begin_profile(r);
+    json_t *nodes = json_object_get(profile, "nodes");
+    json_t *ours = json_array_get(nodes, 0);
+    const json_t *all = json_object_get(r->network->profile, "nodes");
+    json_object_update(ours, json_array_get(r->network->shown, 0));
+    for (size_t i = 0; i < json_array_size(all); i++) {
+        json_t *node = json_copy(json_array_get(all, i));
+        /* A profile needs an address for each node, and any node may answer at one. */
+        json_object_update_missing_new(node,
+                                       json_pack("{ss}", "address", r->settings->node_address));
+        if (!json_equal(json_object_get(node, "name"), json_object_get(ours, "name"))) {
+            json_array_append(nodes, node);
+        }
+        json_decref(node);
+    }
+    return end_token_profile(r, profile, token);
+}
+
 char *job_profiles_of_token(const struct job_profiles *r, const struct settings_token *token)
 {
     json_t *profile = begin_profile(r);
@@ -159,7 +187,5 @@ char *job_profiles_of_token(const struct job_profiles *r, const struct settings_
             json_array_append(nodes, node);
         }
     }
-    json_object_set_new(profile, "cert", absolute(r, "", token->certificate));
-    json_object_set_new(profile, "key", absolute(r, "", token->private_key));
-    return end_profile(profile);
+    return end_token_profile(r, profile, token);
 }

@@ -34,4 +34,7 @@ char *job_profiles_of_public(const struct job_profiles *r);
 
 char *job_profiles_of_token(const struct job_profiles *r, const struct settings_token *token);
 
+/* A token's, with every node and gateway. */
+char *job_profiles_of_status(const struct job_profiles *r, const struct settings_token *token);
+
 #endif

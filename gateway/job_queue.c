@@ -307,7 +307,8 @@ static void advance(struct loop_task *task)
         t->state = TASK_ASKING;
         if (t->work.registrar != NULL) {
             ask(t, METHOD_LIST_CONTRACTS, bytes_text(FIRST_PAGE), on_level);
-        } else if (t->call->via != NULL && t->session == NULL) {
+        } else if (t->session == NULL &&
+                   (t->call->via != NULL || job_is_status(t->work.order.job))) {
             launch(t); /* the command shows the token's certificate to the node itself */
         } else {
             ask(t, METHOD_NODES, bytes_text(""), on_vouched);
@@ -391,6 +392,8 @@ void job_queue_start(struct call *c, const struct job *job)
     } else if (c->session != NULL) {
         t->work.profile = t->profile = job_profiles_of_person(&d->rights, t->party, c->via);
         t->work.session = t->session;
+    } else if (job_is_status(job)) {
+        t->work.profile = t->profile = job_profiles_of_status(&d->rights, &c->token->files);
     } else {
         t->work.profile = t->profile = job_profiles_of_token(&d->rights, &c->token->files);
     }

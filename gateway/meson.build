@@ -44,7 +44,7 @@ gateway_lib = static_library(
     'credential.c', 'issuer.c', 'public_queue.c', 'public_table.c',
     'call.c', 'gateway.c', 'job_profiles.c', 'job_queue.c', 'network.c', 'rate_limit.c',
     'credentials.c', 'doctor.c', 'managers.c', 'metrics.c', 'monitor.c', 'security_events.c',
-    'failover.c', 'invitations.c', 'tls_files.c', 'tokens.c',
+    'failover.c', 'invitations.c', 'status.c', 'tls_files.c', 'tokens.c',
     'node_trust.c', 'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',
     'jobs/presentations.c',
     'http/gzip.c',

@@ -3,6 +3,7 @@
 #include "base/cursor.h"
 #include "base/hex.h"
 #include "base/mem.h"
+#include "clients/core/gateway_status.h"
 #include "gateway/http/limits.h"
 #include "gateway/job_queue.h"
 #include "gateway/json/json.h"
@@ -10,6 +11,7 @@
 #include "gateway/openapi.h"
 #include "gateway/public_queue.h"
 #include "gateway/response.h"
+#include "gateway/status.h"
 #include "gateway/watch.h"
 #include "proto/persons.h"
 
@@ -360,11 +362,12 @@ static bool serve_page(struct call *c, struct bytes path)
     const struct gateway *g = c->gateway;
     const struct site_file *file = site_find(g->site, path);
     const bool health = bytes_equal(path, bytes_text("/health"));
+    const bool status = bytes_equal(path, bytes_text(GATEWAY_STATUS_PATH));
     const bool profile = bytes_equal(path, bytes_text("/profile.json"));
     const bool openapi = bytes_equal(path, bytes_text("/openapi.json"));
     const bool issuer =
         g->issuer.metadata != NULL && bytes_equal(path, bytes_text(ISSUER_METADATA_PATH));
-    if (!health && !profile && !openapi && !issuer && file == NULL) {
+    if (!health && !status && !profile && !openapi && !issuer && file == NULL) {
         return false;
     }
     if (!admit_reader(c)) {
@@ -372,6 +375,8 @@ static bool serve_page(struct call *c, struct bytes path)
     }
     if (health) {
         call_start_health(c);
+    } else if (status) {
+        gateway_status_start(c);
     } else if (issuer) {
         response_page(c, bytes_text(g->issuer.metadata));
     } else if (openapi) {

@@ -56,6 +56,9 @@ static const struct config_key KEYS[] = {
     {AT(directory), STATE, false, 0, "/var/lib/concordat-gateway/directory",
      "writable folder for managers' lists of names, addresses and bank accounts, or `none`; if "
      "left out, `$STATE_DIRECTORY/directory` under systemd, otherwise none"},
+    {AT(mail_status), PATH, false, 0, "/var/lib/concordat-mail/status.json",
+     "file in which the mail service on this machine reports, for `concordat status`; if left out, "
+     "mail is not monitored"},
     {AT(institution_name), TEXT, false, 0, "Ville de Roquefort",
      "name in the web UI's header and on invitations; if left out, Concordat"},
     {AT(institution_logo), PATH, false, 0, "logo.svg",

@@ -44,6 +44,7 @@ struct settings {
     uint32_t invitations_per_day;
     bool invitations_only;
     const char *directory; /* NULL: none, as for the following */
+    const char *mail_status;
     const char *institution_name, *institution_logo, *institution_color, *institution_address,
         *institution_phone;
     const char *institution_email, *institution_iban, *institution_privacy;

@@ -1,7 +1,7 @@
 storage_lib = static_library(
   'storage',
   files(
-    'dir.c', 'fileops.c', 'fileops_reading.c', 'folder.c', 'folder_archive.c',
+    'dir.c', 'directory_backup.c', 'fileops.c', 'fileops_reading.c', 'folder.c', 'folder_archive.c',
     'kv_pack.c', 'kv_peek.c', 'kv_rocks.c', 'kv_rocks_flush.c',
     'kv_rocks_iter.c', 'kv_rocks_layout.c', 'kv_rocks_merge.c', 'kv_rocks_purge.c',
     'latency.c', 'logfiles.c',

@@ -8,8 +8,10 @@
 #include "base/hex.h"
 #include "base/limits.h"
 #include "cli/commands/status.h"
+#include "cli/commands/status_installation.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
+#include "cli/doctor/gateway_survey.h"
 #include "clients/core/addresses.h"
 #include "clients/core/client.h"
 #include "clients/core/diagnosis.h"
@@ -19,6 +21,9 @@ enum { STATUS_WELL = 0, STATUS_DEGRADED = 1, STATUS_NO_QUORUM = 2, STATUS_ARENA 
 
 static const struct option OPTIONS[] = {
     {"node", "NAME", "query only this node; default: the first that responds", false},
+    {"strict", NULL, "exit by the installation's verdict instead of the cluster's health", false},
+    {"cluster-only", NULL, "ask no gateway, and give no verdict on the installation", false},
+    {"history", NULL, "also show earlier elections, records by hour and latency by minute", false},
     {NULL, NULL, NULL, false},
 };
 
@@ -39,7 +44,7 @@ const char *status_role(enum node_role role)
     return "unknown";
 }
 
-static const char *health_name(enum health health)
+const char *status_health_name(enum health health)
 {
     switch (health) {
     case HEALTH_GOOD:
@@ -119,8 +124,8 @@ static json_t *status_json(const struct status_reply *r)
     }
     json_t *j = show_at(&r->at);
     json_t *rest = json_pack(
-        "{s:s,s:o,s:o,s:o,s:i,s:i,s:i,s:i,s:I,s:I}", "health", health_name(r->health), "ledger_id",
-        show_hex(bytes_of(r->ledger_id, 32)), "origin", show_text(r->origin), "zone",
+        "{s:s,s:o,s:o,s:o,s:i,s:i,s:i,s:i,s:I,s:I}", "health", status_health_name(r->health),
+        "ledger_id", show_hex(bytes_of(r->ledger_id, 32)), "origin", show_text(r->origin), "zone",
         show_text(r->zone), "voters", (int)r->voters, "quorum", (int)r->quorum, "voters_reachable",
         (int)r->voters_reachable, "failures_survived", (int)r->failures_survived, "leader_id",
         (json_int_t)r->leader_id, "term", (json_int_t)r->term);
@@ -229,7 +234,7 @@ static void print_status(const struct status_reply *r)
     show_time(r->at.time_ns, time);
     hex_encode(bytes_of(r->at.digest, 32), digest);
     printf("ledger     %.*s, %s\n", (int)r->origin.size, (const char *)r->origin.data,
-           health_name(r->health));
+           status_health_name(r->health));
     printf("state      height %llu, %llu records, last block %s\n",
            (unsigned long long)r->at.height, (unsigned long long)r->at.size, time);
     printf("digest     %s\n", digest);
@@ -267,6 +272,7 @@ static void print_status(const struct status_reply *r)
     printf("latency    of the node asked, last minute: heartbeats at most %llu ms late, event loop "
            "stalled %llu ms\n",
            (unsigned long long)r->heartbeat_late_us / 1000, (unsigned long long)r->stall_us / 1000);
+    status_print_recent(r);
     print_margins(r);
     printf("%-14s %-14s %-12s %5s %8s %6s %8s  %-9s %8s %9s %7s  %s\n", "INSTITUTION", "NODE",
            "ROLE", "TERM", "HEIGHT", "LAG", "COSIGNED", "CONTACT", "DISK", "SYNC P99", "CERT",
@@ -296,15 +302,14 @@ static bool better(const struct status_reply *a, const struct status_reply *b)
 }
 
 /* The first answer counts, unless that node is cut off: then another one may know better. */
-err status_ask(const struct profile *p, const char *only, struct arena *a,
-               struct status_reply **ret, struct errtext *reterr)
+static err ask(const struct profile *p, const char *only, struct status_request request,
+               struct arena *a, struct status_reply **ret, struct errtext *reterr)
 {
-    struct status_request none = {0};
     struct buf message;
     struct status_reply *best = NULL;
     err e = err_ok();
     buf_init(&message, 64);
-    status_request_encode(&none, &message);
+    status_request_encode(&request, &message);
     for (size_t i = 0; i < p->node_count && (best == NULL || best->health == HEALTH_NO_QUORUM);
          i++) {
         struct client *c = NULL;
@@ -336,6 +341,12 @@ err status_ask(const struct profile *p, const char *only, struct arena *a,
     return best == NULL ? e : err_ok();
 }
 
+err status_ask(const struct profile *p, const char *only, struct arena *a,
+               struct status_reply **ret, struct errtext *reterr)
+{
+    return ask(p, only, (struct status_request){0}, a, ret, reterr);
+}
+
 /* Nodes raise alarms only for their own certificates. */
 static void warn_of_expiry(const struct profile *p)
 {
@@ -351,14 +362,59 @@ static void warn_of_expiry(const struct profile *p)
     json_decref(d.findings);
 }
 
+/* `gateways` is NULL if the installation is left out. Returns the exit code. */
+static int show(const struct given *g, const struct profile *p, const struct status_reply *r,
+                json_t *gateways)
+{
+    enum health verdict = r->health;
+    json_t *installation = gateways == NULL ? NULL : status_installation(p, r, gateways, &verdict);
+    if (g->json) {
+        json_t *status = status_json(r);
+        status_add_recent(status, r, given_has(g, "history"));
+        json_object_set(status, "installation", installation != NULL ? installation : json_null());
+        show_json_line(status);
+    } else {
+        show_plain_output();
+        print_status(r);
+        if (given_has(g, "history")) {
+            status_print_history(r);
+        }
+        if (installation != NULL) {
+            status_print_installation(installation);
+        }
+    }
+    json_decref(installation);
+    return health_code(given_has(g, "strict") ? verdict : r->health);
+}
+
+static int ask_and_show(const struct given *g, const struct profile *p, const char *only)
+{
+    const bool whole = given_has(g, "strict") || (only == NULL && !given_has(g, "cluster-only"));
+    struct gateway_survey survey;
+    struct status_reply *r = NULL;
+    struct errtext why;
+    struct arena a;
+    arena_init(&a, STATUS_ARENA);
+    if (whole) {
+        gateway_survey_start(p, &survey);
+    }
+    const err e = ask(p, only, (struct status_request){given_has(g, "history")}, &a, &r, &why);
+    json_t *gateways = whole ? gateway_survey_finish(&survey) : NULL;
+    const int code = failed(e) ? complain_err(e, &why) : show(g, p, r, gateways);
+    json_decref(gateways);
+    arena_done(&a);
+    return code;
+}
+
 static int run(const struct given *g)
 {
     struct errtext why;
     struct profile p;
-    struct arena a;
-    struct status_reply *r = NULL;
     const char *only = given_value(g, "node");
     bool known = only == NULL;
+    if (given_has(g, "strict") && given_has(g, "cluster-only")) {
+        return complain(EXIT_USAGE, "--strict needs the installation; leave out --cluster-only");
+    }
     err e = profile_load(g, &p, &why);
     if (failed(e)) {
         return complain(EXIT_UNKNOWN, "%s", why.text); /* 2 would mean that there is no quorum */
@@ -368,22 +424,8 @@ static int run(const struct given *g)
     for (size_t i = 0; i < p.node_count && !known; i++) {
         known = strcmp(p.nodes[i].name, only) == 0;
     }
-    int code = EXIT_USAGE;
-    arena_init(&a, STATUS_ARENA);
-    e = known ? status_ask(&p, only, &a, &r, &why) : err_ok();
-    if (!known) {
-        complain(EXIT_USAGE, "%s: no node is called '%s'", p.path, only);
-    } else if (failed(e)) {
-        code = complain_err(e, &why);
-    } else {
-        code = health_code(r->health);
-        if (g->json) {
-            show_json_line(status_json(r));
-        } else {
-            print_status(r);
-        }
-    }
-    arena_done(&a);
+    const int code = known ? ask_and_show(g, &p, only)
+                           : complain(EXIT_USAGE, "%s: no node is called '%s'", p.path, only);
     profile_done(&p);
     return code;
 }
@@ -395,8 +437,12 @@ const struct command STATUS = {
     0,
     "Show the leader, quorum, replication lag and alarms\n\n"
     "Works with any reachable node, even without a quorum. Exit codes: 0 healthy, 1\n"
-    "degraded, 2 no quorum (or usage error), 3 no node reachable, or no profile.",
+    "degraded, 2 no quorum (or usage error), 3 no node reachable, or no profile.\n\n"
+    "It ends with a verdict on the installation, which also counts the profile's\n"
+    "gateways, backups and mail. That changes the exit code only with --strict.\n"
+    "--node implies --cluster-only, unless --strict is given.",
     OPTIONS,
     "  concordat status\n"
+    "  concordat status --strict\n"
     "  concordat status --node ville --json\n",
     run};

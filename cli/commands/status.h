@@ -13,4 +13,7 @@ err status_ask(const struct profile *p, const char *only, struct arena *a,
 /* "leader", "voter", ... */
 const char *status_role(enum node_role role);
 
+/* "good", "degraded" or "no quorum". */
+const char *status_health_name(enum health health);
+
 #endif

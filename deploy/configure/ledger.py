@@ -55,9 +55,15 @@ def last_known(folder: Folder, genesis: str) -> Ledger:
                         [node.get("head_key", "")]) for node in shown["nodes"]])
 
 
+def cluster_status(folder: Folder) -> dict[str, Any]:
+    """Empty if no node answers. The gateways may not be installed yet."""
+    done = attempt(*folder.command("status", "--cluster-only", "--json"))
+    return dict(json.loads(done.stdout or "{}"))
+
+
 def ask(folder: Folder) -> Ledger | None:
     """None unless a quorum answers. Also brings the folder's CA files up to date."""
-    status = json.loads(attempt(*folder.command("status", "--json")).stdout or "{}")
+    status = cluster_status(folder)
     if status.get("health") not in ("good", "degraded"):
         return None
     listed = json.loads(folder.concordat("node", "list", "--json"))["nodes"]
@@ -77,7 +83,7 @@ def ask(folder: Folder) -> Ledger | None:
 
 def can_spare_node(folder: Folder) -> bool:
     """False if there is a quorum, which one voter's restart would end."""
-    status = json.loads(attempt(*folder.command("status", "--json")).stdout or "{}")
+    status = cluster_status(folder)
     return status.get("health") != "degraded" or bool(status["voters_reachable"] > status["quorum"])
 
 

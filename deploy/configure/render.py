@@ -1,4 +1,5 @@
 """The files of node, gateway, mail, proxy and backups, by their names in the folder."""
+from pathlib import PurePosixPath
 from typing import Any
 
 from . import credentials, document, proxy
@@ -13,6 +14,7 @@ CLIENT_PORT, GATEWAY_PORT, NODE_METRICS_PORT, GATEWAY_METRICS_PORT = 7101, 7180,
 NODE_PROTECTIONS = {"security_log_per_s": "20", "person_quota_mib": "8"}
 GATEWAY_PROTECTIONS = {"security_log_per_s": "20", "signed_changes": "true", "sign_out_s": "1800",
                        "require_passkey": "true", "job_failover": "true"}
+MAIL_STATE = "/var/lib/concordat-mail"
 CERTIFICATE = {"cert": "client.crt", "key": "client.key"}
 
 
@@ -97,6 +99,9 @@ class Renderer:
             values["credential_key"] = "credential.key"
         if self._has_staff():
             values["token_dir"] = "staff"
+        if settings.mail:
+            state = str(settings.mail.values().get("state") or MAIL_STATE)
+            values["mail_status"] = str(PurePosixPath("../mail", state, "status.json"))
         if settings.protections:
             values |= GATEWAY_PROTECTIONS | {"metrics": self._local(GATEWAY_METRICS_PORT)}
         return values

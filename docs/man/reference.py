@@ -191,7 +191,8 @@ def alarms() -> list[str]:
         `concordat status` shows each active alarm with its remedy, with NODE and INSTITUTION filled
         in. Alarms are also exported as the [metric](metrics.md) `concordat_alarm`. See
         [monitoring](../how-to/operate/monitor.md) and
-        [troubleshooting](../how-to/operate/troubleshoot.md)."""),
+        [troubleshooting](../how-to/operate/troubleshoot.md). What no node can see, such as a
+        stopped gateway, is a [finding of the command](status.md)."""),
         table(["Alarm", "Meaning", "Remedy"],
               [(f"`{name}`", sentence(meaning.replace("STEPS", steps)), sentence(remedy))
                for name, meaning, remedy in tables.alarms()])]

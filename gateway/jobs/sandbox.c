@@ -16,7 +16,8 @@ static const char *const SYSTEM[] = {
     /* name resolution */
     "/etc/hosts", "/etc/host.conf", "/etc/resolv.conf", "/etc/nsswitch.conf", "/etc/gai.conf",
     /* the libraries' settings */
-    "/etc/ssl/openssl.cnf", "/etc/localtime", "/etc/fonts", "/var/cache/fontconfig",
+    "/etc/ssl/openssl.cnf", "/etc/ssl/certs", "/etc/localtime",
+    "/etc/fonts", "/var/cache/fontconfig",
     /* Landlock itself keeps a process out of the memory and descriptors of others */
     "/proc", "/sys/devices/system/cpu", "/dev/urandom",
     NULL,

@@ -84,6 +84,7 @@ static const struct job JOBS[] = {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORED | JOB_RETURNED},
         {"contract", JOB_WORD, JOB_NEEDED},
     }},
+    {"status", JOB_STAFF, "status --json --history", {{0}}},
     {"proposal", JOB_ANYBODY, "proposal show --json --no-trial", {
         {"number", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
     }},
@@ -450,6 +451,11 @@ bool job_needs_signature(const struct job *job)
 bool job_uses_registrar(const struct job *job)
 {
     return job->callers == JOB_REGISTRAR || job->callers == JOB_INVITERS;
+}
+
+bool job_is_status(const struct job *job)
+{
+    return strcmp(job->name, "status") == 0;
 }
 
 bool job_has_input(const struct job *job, const char *name)

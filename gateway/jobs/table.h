@@ -74,6 +74,9 @@ bool job_needs_signature(const struct job *job);
 
 bool job_uses_registrar(const struct job *job);
 
+/* This job runs while the gateway's node is down, and asks the gateways too. */
+bool job_is_status(const struct job *job);
+
 bool job_has_input(const struct job *job, const char *name);
 
 bool job_takes(const struct job *job, enum job_kind kind);

@@ -2,7 +2,7 @@ crypto_lib = static_library(
   'crypto',
   files(
     'account.c', 'ca_form.c', 'cert.c', 'cert_issue.c', 'cert_request.c', 'checkpoint.c', 'consistency.c',
-    'cipher.c', 'erasure.c', 'jws.c', 'snapshot_note.c',
+    'cipher.c', 'erasure.c', 'jws.c', 'cert_proof.c', 'snapshot_note.c',
     'hmac.c', 'identity.c', 'keyfile.c', 'lines.c', 'merkle.c', 'note.c', 'openssl.c', 'policy.c', 'proof.c', 'public_key.c', 'random.c',
     'secret.c', 'sha256.c', 'sha256_blocks.c', 'sign.c', 'sign_cache.c', 'sign_table.c', 'statement.c', 'tilepath.c',
   ),

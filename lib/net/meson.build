@@ -4,7 +4,7 @@ net_lib = static_library(
   files(
     'address.c', 'conn.c', 'conn_dial.c', 'grpc_call.c', 'grpc_client.c', 'grpc_client_wait.c',
     'grpc_facts.c', 'grpc_places.c', 'grpc_server.c',
-    'grpc_wire.c', 'h2.c', 'h2_pump.c', 'h2_stream.c', 'http.c', 'listener.c',
+    'grpc_wire.c', 'h2.c', 'h2_pump.c', 'h2_stream.c', 'http.c', 'http_fetch.c', 'listener.c',
     'loop.c', 'pool.c', 'tls.c', 'tls_ctx.c', 'url.c',
     'frame.c', 'peer.c', 'peer_link.c', 'peer_probe.c', 'peer_send.c', 'peer_table.c',
   ),

@@ -146,20 +146,31 @@ class Outbox:
         query = f"UPDATE item SET {DONE} WHERE id = ? AND state = ?"
         return self.db.execute(query, (id_, state)).rowcount > 0
 
-    def postpone(self, item: Item, until: float) -> None:
-        self.db.execute("UPDATE item SET next_try = ? WHERE id = ?", (until, item.id))
+    def summary(self) -> dict[str, int | None]:
+        """For the status file. A message that waits by design has no reason."""
+        waiting, oldest, retried = self.db.execute(
+            "SELECT count(*), CAST(min(queued) AS INTEGER), "
+            "CAST(min(CASE WHEN reason != '' THEN queued END) AS INTEGER) "
+            "FROM item WHERE state = 'waiting'").fetchone()
+        return {"waiting": waiting, "oldest_queued": oldest, "retried_since": retried,
+                "by_post": self.count("post")}
 
-    def back_off(self, item: Item) -> None:
+    def postpone(self, item: Item, until: float, reason: str = "") -> None:
+        self.db.execute("UPDATE item SET next_try = ?, reason = ? WHERE id = ?",
+                        (until, reason, item.id))
+
+    def back_off(self, item: Item, reason: str) -> None:
         """The pause grows with the item's age."""
         now = time.time()
-        self.postpone(item, now + min((now - item.queued) / 4, RETRY_MAX_S))
+        self.postpone(item, now + min((now - item.queued) / 4, RETRY_MAX_S), reason)
 
     def to_post(self, item: Item, reason: str) -> None:
         self.db.execute("UPDATE item SET state = 'post', next_try = 0, reason = ? WHERE id = ?",
                         (reason, item.id))
 
     def retry(self, id_: str) -> bool:
-        query = "UPDATE item SET state = 'waiting', queued = ? WHERE id = ? AND state = 'post'"
+        query = ("UPDATE item SET state = 'waiting', queued = ?, reason = '' "
+                 "WHERE id = ? AND state = 'post'")
         return self.db.execute(query, (time.time(), id_)).rowcount > 0
 
     def last_notice(self, address: str) -> float:

@@ -6,7 +6,7 @@ any moment. A repeat has the same Message-ID.
 import contextlib
 import logging
 import time
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
 
 from .errors import ConcordatError, ProfileError, Unavailable
 from .ledger import Ledger
@@ -16,6 +16,7 @@ from .mail_outbox import DAY_S, Item, Outbox
 from .mail_retention import Incomplete, follow_directory
 from .mail_smtp import Letter, RelayDown, Undeliverable, send
 from .mail_sources import Tasks, queue_documents, queue_warnings, tasks_of
+from .mail_status import StatusFile
 from .mail_texts import language_of
 
 log = logging.getLogger("concordat.mail")
@@ -35,6 +36,7 @@ class Service:
         self._followed: dict[str, list[object]] = {}  # by contract, the stamp of its files
         self._reported: set[str] = set()
         self._enclosed: set[str] = set()  # items that this round has sent with another
+        self._status = StatusFile(config.state, config.interval_s)
         self.problems: dict[str, Exception] = {}  # of the last round
 
     def _contract(self, name: str) -> Contract:
@@ -48,9 +50,17 @@ class Service:
             log.warning("%s", text)
         self.problems[text] = error
 
+    def _keep_status(self, write: Callable[[], None]) -> None:
+        """Messages go on without the file; `concordat status` then reports a stopped service."""
+        try:
+            write()
+        except OSError as error:
+            self._report(f"state: the status file is not written: {error.strerror}", error)
+
     @contextlib.contextmanager
     def _step(self, contract: str) -> Iterator[None]:
         """One transaction, whose failure does not stop the others."""
+        self._keep_status(self._status.keep_alive)
         try:
             with self._outbox.db:
                 yield
@@ -193,7 +203,7 @@ class Service:
             if error.permanent or self._is_overdue(item):
                 self._to_post(item, str(error))
             else:
-                self._outbox.back_off(item)
+                self._outbox.back_off(item, str(error))
                 self._report(f"{item.contract}: a message waits: {error}", error)
 
     def _is_held(self, item: Item) -> bool:
@@ -232,3 +242,5 @@ class Service:
             self._read_at.clear()
             self._report(f"ledger: {error}", error)
         self._outbox.purge()
+        self._keep_status(lambda: self._status.end_round(self._outbox.summary(),
+                                                         bool(self.problems)))

@@ -1,10 +1,17 @@
 #!/usr/bin/env python3
 """Status from any node: with all nodes, with one dead, with two of three dead, and back."""
+import base64
+import json
+import os
 import re
+import socket
+import subprocess
 import time
+from pathlib import Path
 
 import harness
-from harness import check
+from gateways import Gateway
+from harness import check, equal, wait_for
 
 
 def wait_code(bench, name, wanted, seconds=30):
@@ -72,6 +79,148 @@ def knows_the_others_at_once(bench):
     check(ignorant <= 2, f"just started, it knows all releases: {starts - ignorant} of {starts} times")
 
 
+class Installation:
+    """The command with a profile that names one gateway for ville."""
+
+    def __init__(self, bench, url):
+        self.bench = bench
+        profile = json.loads(Path(bench.lab.profile).read_text())
+        profile["nodes"][0] |= {"institution": "ville", "gateway": url}
+        self.profile = Path(bench.lab.path("installation.json"))
+        self.profile.write_text(json.dumps(profile))
+        self.environment = os.environ | {"SSL_CERT_FILE": bench.lab.path("ville", "keys", "ca.crt")}
+
+    def run(self, *options):
+        return subprocess.run([self.bench.cli, "status", "--profile", self.profile, *options],
+                              env=self.environment, capture_output=True, text=True)
+
+    def finds(self, what, *codes):
+        """A busy machine may miss the command's timeout."""
+        found = wait_for(lambda: json.loads(self.run("--json").stdout)["installation"], what,
+                         lambda it: [f["code"] for f in it["findings"]] == list(codes))
+        harness.note(what)
+        return found
+
+    def exits(self, what, code, *options):
+        wait_for(lambda: self.run(*options).returncode == code, what)
+        harness.note(what)
+
+
+def backups(bench):
+    """The node with the backup is not the one that the command asks."""
+    facts = wait_for(lambda: bench.json("status", code=(0, 1)), "the cluster is healthy",
+                     lambda facts: facts["health"] == "good")
+    equal(facts["installation"]["verdict"], "degraded", "without a backup, the verdict is not good")
+    check("* backup-missing: " in bench.run("status", "--strict", code=1).stdout,
+          "--strict exits with 1, and names the cause")
+    equal(bench.status(bench.nodes[0])[1]["installation"], None, "--node asks only that node")
+    name = bench.nodes[1]
+    folder = bench.lab.path(name, "backups")
+    bench.run("backup", "new", folder, "--config", bench.lab.path(name, "node.yaml"))
+    bench.run("backup", "verify", folder)
+    configure(bench, name, lambda text: text + "backups: backups\n")
+    found = wait_for(lambda: bench.json("status", code=(0, 1, 2))["installation"],
+                     "another node's backup makes it good", lambda it: it["verdict"] == "good")
+    equal([backup["node"] for backup in found["backups"]], [name], "the backup is listed")
+
+
+def directory_backup(it, directory):
+    (directory / "solar").mkdir()
+    it.finds("a directory with a list needs a backup", "directory-backup-missing")
+    it.exits("the default exit code stays that of the cluster", 0)
+    marker = directory / ".backup"
+    marker.touch()
+    os.utime(marker, (time.time() - 7200,) * 2)
+    it.finds("a backup of two hours ago is overdue", "directory-backup-old")
+    os.utime(marker, (time.time(),) * 2)
+    (directory / ".damaged").touch()
+    it.finds("a damaged backup is named", "directory-backup-damaged")
+    (directory / ".damaged").unlink()
+
+
+def mail(it, file):
+    """mail_service.py checks that the service writes these members."""
+    def report(alive_s, failing_s):
+        now = int(time.time())
+        file.write_text(json.dumps({
+            "alive": now - alive_s, "round_ended": now - alive_s, "interval_s": 60, "waiting": 3,
+            "oldest_queued": now - 9000, "by_post": 1, "failing_since": failing_s and now - failing_s}))
+    report(1000, None)
+    it.finds("a silent mail service has stopped", "mail-stopped")
+    report(0, 4000)
+    it.finds("mail that fails for over an hour is stuck", "mail-stuck")
+    report(0, 600)
+    it.finds("a short failure is no finding")
+    check("3 waiting, the oldest for 2 h" in it.run().stdout, "the queue is shown")
+
+
+def proof(bench, holder, signer, age_s=0):
+    def openssl(*words, text=b""):
+        done = subprocess.run(["openssl", *words], input=text, capture_output=True, check=True)
+        return base64.b64encode(done.stdout).decode()
+    seconds = int(time.time()) - age_s
+    certificate = openssl("x509", "-in", bench.lab.path(holder, "client", "client.crt"),
+                          "-outform", "der")
+    signature = openssl("dgst", "-sha256", "-sign", bench.lab.path(signer, "client", "client.key"),
+                        text=f"concordat/gateway-status/v1\n{seconds}".encode())
+    return {"concordat-signature": f"{certificate}.{seconds}.{signature}"}
+
+
+def only_staff_get_details(bench, gateway):
+    for who, headers, wanted in (
+            ("a token", gateway.bearer("desk"), True),
+            ("a certificate of the institution", proof(bench, "ville", "ville"), True),
+            ("an anonymous caller", {}, False),
+            ("another institution", proof(bench, "energie", "energie"), False),
+            ("a certificate without its key", proof(bench, "ville", "energie"), False),
+            ("a proof of ten minutes ago", proof(bench, "ville", "ville", 600), False),
+            ("a malformed proof", {"concordat-signature": "AAAA.1.."}, False)):
+        equal("mail" in gateway.ask("GET", "/status", headers).json(), wanted,
+              f"{who} gets the gateway's details: {wanted}")
+
+
+def gateways(bench):
+    directory, file = Path(bench.folder, "lists"), Path(bench.folder, "mail-status.json")
+    directory.mkdir()
+    with Gateway(bench, "ville", tls=True, tokens={"desk": "ville/client/client"},
+                 directory=str(directory), mail_status=str(file)) as gateway:
+        it = Installation(bench, gateway.url)
+        [shown] = it.finds("a mail service that never ran has stopped", "mail-stopped")["gateways"]
+        check(shown["certificate_days_left"] > 100, "the gateway's certificate is shown")
+        equal(shown["version"], bench.status("ville")[1]["nodes"][0]["software_version"],
+              "and its release")
+        mail(it, file)
+        directory_backup(it, directory)
+        it.exits("with all parts working, --strict exits with 0", 0, "--strict")
+        only_staff_get_details(bench, gateway)
+        untrusting = Installation(bench, gateway.url)
+        del untrusting.environment["SSL_CERT_FILE"]
+        untrusting.finds("a certificate that no CA vouches for is refused", "gateway-unreachable")
+    it.finds("a stopped gateway is named", "gateway-unreachable")
+    with socket.create_server(("127.0.0.1", 0)) as hung:
+        it = Installation(bench, f"http://127.0.0.1:{hung.getsockname()[1]}")
+        [finding] = it.finds("a hung gateway is given up", "gateway-unreachable")["findings"]
+        check("within 2 s" in finding["text"], finding["text"])
+
+
+def latency_is_counted(bench):
+    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
+    facts = bench.json("status", "--history", code=(0, 1))
+    latency = facts["commit_latency"]
+    check(0 < latency["p50_us"] <= latency["p99_us"] <= latency["max_us"], f"latency: {latency}")
+    equal(sum(minute["requests"] for minute in facts["commit_minutes"]), latency["requests"],
+          "its minutes add up")
+
+
+def elections(bench):
+    def names_leader(facts):
+        latest = [(one["term"], roles(facts)[one["leader"]]) for one in facts["elections"][:1]]
+        return latest == [(facts["term"], "leader")]
+    for name in bench.nodes:
+        wait_for(lambda name=name: bench.json("status", "--node", name, code=(0, 1, 2)),
+                 f"{name}: the latest election names the leader", names_leader)
+
+
 def main(bench, _args):
     """Roles, term, height, lag, last contact, quorum, failures survived; exit 0, 1, 2."""
     bench.up(3)
@@ -85,6 +234,10 @@ def main(bench, _args):
             check({"term", "height", "lag", "last_contact_ms"} <= set(node),
                   f"{name}: says term, height, lag and last contact of {node['name']}")
         check(not facts["alarms"], f"{name}: no alarm")
+    elections(bench)
+    latency_is_counted(bench)
+    backups(bench)
+    gateways(bench)
     every_status_says_it(bench)
     knows_the_others_at_once(bench)
     leader = bench.leader()
@@ -110,6 +263,7 @@ def main(bench, _args):
     bench.start(others[0])
     bench.wait_well()
     check(wait_code(bench, others[1], 0)["failures_survived"] == 1, "all back: well again")
+    elections(bench)
 
 
 if __name__ == "__main__":

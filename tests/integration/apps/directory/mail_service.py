@@ -115,6 +115,9 @@ class Mail:
     def by_post(self) -> list[Any]:
         return [json.loads(line) for line in self.run("--post", "--json").splitlines()]
 
+    def status(self) -> Any:
+        return json.loads((self.story.folder / "mail/status.json").read_text())
+
     @contextlib.contextmanager
     def service(self) -> Iterator[None]:
         """It ends by SIGKILL."""
@@ -252,6 +255,10 @@ def invoices(mail: Mail) -> None:
             mail.wait_log("no backup has the document yet")
             marker.touch()
             mail.wait_log("that the relay is running")
+            stuck = wait_for(mail.status, "the status file has the queue",
+                             lambda status: status["waiting"] == MEMBERS)
+            check(stuck["oldest_queued"] <= stuck["round_ended"], "and its oldest message")
+            check(stuck["failing_since"] <= stuck["alive"], "and since when it fails")
             later.enter_context(relay.running())
             wait_for(lambda: len(relay.received) == 60, "60 messages arrive after the outage")
         mail.story.run("directory", "split-archive", SOLAR, party=MANAGER)
@@ -273,6 +280,8 @@ def invoices(mail: Mail) -> None:
         mail.run("--retry", item["id"])
         [message] = mail.once()
         check(attachment(message) == refused, "--retry sends it")
+        equal([mail.status()[key] for key in ("waiting", "by_post", "failing_since", "interval_s")],
+              [0, 0, None, 1], "the status file then reports nothing")
 
 
 def paid_together(mail: Mail) -> None:

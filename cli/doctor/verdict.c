@@ -1,0 +1,188 @@
+#include "cli/doctor/verdict.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "base/clock.h"
+#include "base/limits.h"
+#include "base/require.h"
+#include "clients/core/diagnosis.h"
+#include "storage/directory_backup.h"
+
+enum {
+    MINUTE_S = 60,
+    HOUR_S = 3600,
+    DAY_S = 86400,
+    CERTIFICATE_DAYS_MIN = 14,   /* ACME clients renew with 30 days left */
+    MAIL_GRACE_S = 300,          /* beyond two intervals: a relay may take minutes to time out */
+    MAIL_FAILING_S_MAX = HOUR_S, /* greylisting passes within that time */
+};
+
+const char *verdict_duration(json_int_t seconds, char text[VERDICT_DURATION_SIZE])
+{
+    static const struct {
+        json_int_t size;
+        const char *name;
+    } UNITS[] = {{DAY_S, "d"}, {HOUR_S, "h"}, {MINUTE_S, "min"}, {1, "s"}};
+    size_t i = 0;
+    while (UNITS[i].size > 1 && seconds < 2 * UNITS[i].size) {
+        i++;
+    }
+    (void)snprintf(text, VERDICT_DURATION_SIZE, "%lld %s", seconds / UNITS[i].size, UNITS[i].name);
+    return text;
+}
+
+/* Where the findings about one node's gateway go. */
+struct subject {
+    json_t *findings;
+    const char *node; /* "": the ledger */
+};
+
+__attribute__((format(printf, 4, 5))) static void add(struct subject s, const char *code,
+                                                      const char *remedy, const char *fmt, ...)
+{
+    va_list arguments;
+    va_start(arguments, fmt);
+    json_t *text = json_vsprintf(fmt, arguments);
+    va_end(arguments);
+    json_t *finding =
+        json_pack("{ss ss so ss}", "code", code, "node", s.node, "text", text, "remedy", remedy);
+    require(json_array_append_new(s.findings, finding) == 0);
+}
+
+static json_int_t number(const json_t *object, const char *member)
+{
+    return json_integer_value(json_object_get(object, member));
+}
+
+static bool has_number(const json_t *object, const char *member)
+{
+    return json_is_integer(json_object_get(object, member));
+}
+
+static bool is_set(const json_t *object, const char *member)
+{
+    return json_is_true(json_object_get(object, member));
+}
+
+struct verified_backup verdict_backup_of(const struct status_reply *r, const struct node_status *n)
+{
+    return n->self ? (struct verified_backup){r->backup_proved_ns, r->backup_records}
+                   : (struct verified_backup){n->backup_proved_ns, n->backup_records};
+}
+
+/* Each node holds the whole ledger, so one backup saves it. A node whose own backups are set up
+ * and fail raises `backup-old`. */
+static void check_ledger_backup(struct subject s, const struct status_reply *r)
+{
+    for (size_t i = 0; i < r->node_count; i++) {
+        const uint64_t time_ns = verdict_backup_of(r, &r->nodes[i]).time_ns;
+        if (time_ns != 0 && (time_ns > r->clock_ns || r->clock_ns - time_ns < BACKUP_OLD_NS)) {
+            return;
+        }
+    }
+    add(s, "backup-missing",
+        "set `backups` in node.yaml, then run `systemctl start concordat-backup`; see "
+        "docs/how-to/operate/backup-restore.md",
+        "no node reports a verified backup of the last %d days",
+        (int)(BACKUP_OLD_NS / NS_PER_S / DAY_S));
+}
+
+static void check_directory(struct subject s, const json_t *directory)
+{
+    if (!json_is_object(directory) || is_set(directory, "empty")) {
+        return;
+    }
+    if (!is_set(directory, "backed_up")) {
+        add(s, "directory-backup-missing",
+            "set `directory` under `backups` in settings.yaml; see "
+            "docs/how-to/operate/back-up-the-directory.md",
+            "the people lists and issued documents at %s are in no backup", s.node);
+    } else if (is_set(directory, "damaged")) {
+        add(s, "directory-backup-damaged", BACKUP_DAMAGED_REMEDY,
+            "the backup of the directory at %s was damaged when it was last read", s.node);
+    } else if (is_set(directory, "overdue")) {
+        add(s, "directory-backup-old", "see `journalctl -u concordat-directory-backup`",
+            "the backup of the directory at %s, or its verification, is overdue", s.node);
+    }
+}
+
+static void check_mail(struct subject s, const json_t *mail)
+{
+    static const char START[] = "run `systemctl start concordat-mail`, or see `journalctl -u "
+                                "concordat-mail`";
+    char text[VERDICT_DURATION_SIZE];
+    if (!json_is_object(mail)) {
+        return;
+    }
+    if (!has_number(mail, "silent_s")) {
+        add(s, "mail-stopped", START,
+            "the mail service at %s has not written the gateway's `mail_status`", s.node);
+    } else if (number(mail, "silent_s") / 2 - MAIL_GRACE_S / 2 > number(mail, "interval_s")) {
+        add(s, "mail-stopped", START, "the mail service at %s has not run for %s", s.node,
+            verdict_duration(number(mail, "silent_s"), text));
+    } else if (number(mail, "failing_s") > MAIL_FAILING_S_MAX) {
+        add(s, "mail-stuck", "fix the cause that `journalctl -u concordat-mail` names",
+            "the mail service at %s has failed for %s; messages waiting: %lld", s.node,
+            verdict_duration(number(mail, "failing_s"), text), number(mail, "waiting"));
+    }
+}
+
+/* Such a node has an alarm of its own, which also explains its gateway. */
+static bool is_node_down(const struct status_reply *r, const char *name)
+{
+    const char *slash = strchr(name, '/');
+    for (size_t i = 0; i < r->node_count; i++) {
+        if (bytes_equal(r->nodes[i].name, bytes_text(slash != NULL ? slash + 1 : name))) {
+            return !r->nodes[i].connected;
+        }
+    }
+    return false;
+}
+
+static void check_gateway(struct subject s, const json_t *gateway, const struct status_reply *r)
+{
+    const char *state = diagnosis_text(gateway, "state");
+    if (strcmp(state, "unreachable") == 0) {
+        add(s, "gateway-unreachable",
+            "on its machine, run `systemctl start concordat-gateway`; if it runs, `concordat "
+            "doctor` tries its proxy",
+            "the gateway of %s does not answer at %s (%s)", s.node, diagnosis_text(gateway, "url"),
+            diagnosis_text(gateway, "error"));
+    } else if (strcmp(state, "isolated") == 0 && !is_node_down(r, s.node)) {
+        add(s, "gateway-without-node", "check `node_address` and `authority` in its gateway.yaml",
+            "the gateway of %s does not reach its node", s.node);
+    }
+    if (has_number(gateway, "certificate_days_left") &&
+        number(gateway, "certificate_days_left") < CERTIFICATE_DAYS_MIN) {
+        add(s, "gateway-certificate-expiring",
+            "renew it with its issuer, and reload the proxy or the gateway",
+            "the certificate of %s has %lld days left", diagnosis_text(gateway, "url"),
+            number(gateway, "certificate_days_left"));
+    }
+    if (number(gateway, "credential_problems") > 0) {
+        add(s, "gateway-credentials", "on its machine, `concordat doctor` names them",
+            "credentials of the gateway of %s that fail or expire soon: %lld", s.node,
+            number(gateway, "credential_problems"));
+    }
+    if (json_is_string(json_object_get(gateway, "withheld"))) {
+        add(s, "gateway-withholds",
+            "check both clocks, and that its `authority` has the CA of your certificate",
+            "the gateway of %s does not report its mail and backups: %s", s.node,
+            diagnosis_text(gateway, "withheld"));
+    }
+    check_directory(s, json_object_get(gateway, "directory"));
+    check_mail(s, json_object_get(gateway, "mail"));
+}
+
+struct verdict_on_installation verdict_decide(const struct status_reply *r, const json_t *gateways)
+{
+    json_t *findings = json_array();
+    for (size_t i = 0; i < json_array_size(gateways); i++) {
+        const json_t *gateway = json_array_get(gateways, i);
+        check_gateway((struct subject){findings, diagnosis_text(gateway, "node")}, gateway, r);
+    }
+    check_ledger_backup((struct subject){findings, ""}, r);
+    const bool is_lowered = r->health == HEALTH_GOOD && json_array_size(findings) > 0;
+    return (struct verdict_on_installation){is_lowered ? HEALTH_DEGRADED : r->health, findings};
+}

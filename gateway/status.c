@@ -1,0 +1,151 @@
+#include "gateway/status.h"
+
+#include <dirent.h>
+#include <stdlib.h>
+#include <time.h>
+
+#include "base/require.h"
+#include "base/version.h"
+#include "clients/core/diagnosis.h"
+#include "clients/core/gateway_status.h"
+#include "crypto/cert_proof.h"
+#include "crypto/keyfile.h"
+#include "gateway/monitor.h"
+#include "gateway/response.h"
+#include "proto/methods.h"
+#include "storage/directory_backup.h"
+
+static json_t *number_or_null(int64_t number)
+{
+    return number < 0 ? json_null() : json_integer(number);
+}
+
+/* Names with a leading dot are markers and unfinished writes. */
+static bool is_empty(const char *directory)
+{
+    DIR *entries = opendir(directory);
+    bool empty = entries != NULL;
+    for (const struct dirent *at; empty && (at = readdir(entries)) != NULL;) {
+        empty = at->d_name[0] == '.';
+    }
+    if (entries != NULL) {
+        closedir(entries);
+    }
+    return empty;
+}
+
+static json_t *directory_json(const char *directory)
+{
+    if (directory == NULL) {
+        return json_null();
+    }
+    const struct backup_age age = directory_backup_age(directory);
+    return json_pack("{sb sb so sb sb}", "empty", is_empty(directory), "backed_up", age.configured,
+                     "backup_age_s", number_or_null(age.seconds), "overdue",
+                     age.overdue || age.check.overdue, "damaged", age.check.damaged);
+}
+
+/* A member of the mail service's file, or null. Only numbers pass, so nothing personal can. */
+static json_t *mail_number(const json_t *file, const char *member)
+{
+    const json_t *value = json_object_get(file, member);
+    return number_or_null(json_is_integer(value) ? json_integer_value(value) : -1);
+}
+
+/* Ages are by this machine's clock, which the mail service shares. */
+static json_t *mail_age(const json_t *file, const char *member)
+{
+    const json_int_t then = json_integer_value(json_object_get(file, member));
+    const json_int_t now = time(NULL);
+    return then <= 0 ? json_null() : json_integer(now > then ? now - then : 0);
+}
+
+/* All members are null if the file is missing or damaged. */
+static json_t *mail_json(const char *path)
+{
+    if (path == NULL) {
+        return json_null();
+    }
+    json_t *file = json_load_file(path, 0, NULL);
+    json_t *mail = json_pack(
+        "{so so so so so so so}", "silent_s", mail_age(file, "alive"), "interval_s",
+        mail_number(file, "interval_s"), "round_age_s", mail_age(file, "round_ended"), "waiting",
+        mail_number(file, "waiting"), "oldest_age_s", mail_age(file, "oldest_queued"), "failing_s",
+        mail_age(file, "failing_since"), "by_post", mail_number(file, "by_post"));
+    json_decref(file);
+    return mail;
+}
+
+static json_t *credential_problems(const struct gateway *g)
+{
+    const json_t *findings = monitor_findings(g->monitor);
+    json_int_t count = 0;
+    for (size_t i = 0; i < json_array_size(findings); i++) {
+        count += diagnosis_is(json_array_get(findings, i), DIAGNOSIS_PROBLEM);
+    }
+    return json_integer(count);
+}
+
+/* A token stands for a client certificate, and the command has only the certificate. */
+static err check_staff(const struct call *c, struct errtext *reterr)
+{
+    const struct settings *s = c->gateway->settings;
+    const struct cert_proof_use use = {GATEWAY_STATUS_PURPOSE, time(NULL)};
+    struct identity holder;
+    struct bytes proof;
+    struct buf cas;
+    if (c->token != NULL) {
+        return err_ok();
+    }
+    if (!web_header(c->exchange, WEB_SIGNATURE, &proof)) {
+        return err_fail(reterr, ERR_DENIED, "no token or client certificate was shown");
+    }
+    buf_init(&cas, KEYFILE_BYTES_MAX);
+    err e = failed(keyfile_read_public(s->authority, &cas, reterr))
+                ? err_fail(reterr, ERR_IO, "the gateway cannot read its `authority`")
+                : cert_proof_check(proof, buf_bytes(&cas), use, &holder, reterr);
+    if (!failed(e) && strcmp(holder.institution, s->institution) != 0) {
+        e = err_fail(reterr, ERR_DENIED, "the certificate is of another institution");
+    }
+    buf_done(&cas);
+    return e;
+}
+
+static json_t *status_json(const struct call *c)
+{
+    const struct gateway *g = c->gateway;
+    struct errtext why;
+    json_t *status = json_pack("{ss sO*}", "version", version_text(), "ledger_id",
+                               json_object_get(g->network.profile, "ledger_id"));
+    if (failed(check_staff(c, &why))) {
+        json_object_set_new(status, "withheld", json_string(why.text));
+    } else {
+        json_object_set_new(status, "credential_problems", credential_problems(g));
+        json_object_set_new(status, "directory", directory_json(g->settings->directory));
+        json_object_set_new(status, "mail", mail_json(g->settings->mail_status));
+    }
+    return status;
+}
+
+static void on_node(void *ctx, const struct grpc_result *result)
+{
+    struct call *c = ctx;
+    c->upstream = NULL;
+    json_object_set_new(c->status, "reaches_node", json_boolean(call_reached_node(result)));
+    char *text = json_dumps(c->status, JSON_COMPACT);
+    require(text != NULL);
+    response_page(c, bytes_text(text));
+    free(text);
+}
+
+void gateway_status_start(struct call *c)
+{
+    const struct grpc_client_request ask = {
+        .path = METHOD_CHALLENGE, .message = bytes_text(""), .on_end = on_node, .ctx = c};
+    c->status = status_json(c); /* the exchange forgets its headers before the node answers */
+    c->deadline_ns = loop_now_ns(c->gateway->loop) + GATEWAY_STATUS_NODE_MS * NS_PER_MS;
+    const err e = call_ask(c, ask, false);
+    if (failed(e)) {
+        call_end_unsent(c, e);
+    }
+}
