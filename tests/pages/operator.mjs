@@ -1,4 +1,4 @@
-// The operator's page while nodes die one after another, and when they are back.
+// The operator's page beside `concordat status`, while parts of the installation fail.
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
@@ -17,6 +17,10 @@ function everyAlarmHasATitle(stage) {
   assert.deepEqual(
     names(read("pages/words.tsv"), /^operator\.alarm\.([a-z-]+)\t/gm),
     names(read("server/monitor/alarm_list.h"), /X\(\w+, "([a-z-]+)"/g),
+  );
+  assert.deepEqual(
+    names(read("pages/words.tsv"), /^operator\.finding\.([a-z-]+)\t/gm),
+    names(read("cli/doctor/verdict.c"), /add\(s, "([a-z-]+)"/g),
   );
 }
 
@@ -48,7 +52,9 @@ async function tokenOf(stage, page, { cert, key }) {
   const settings = readFileSync(path, "utf8");
   writeFileSync(path, settings.replace("tokens: [", `tokens: [${JSON.stringify(entry)}, `));
   await stage.kill("ville/gateway");
-  await page.sees("operator.miss.gateway", { node: "ville" });
+  await agree(stage, page, "degraded", "gateway-unreachable");
+  await page.locator("[data-gateway=ville]").getByText(page.t("operator.role.away")).waitFor();
+  stage.ok("with its own gateway stopped, the page asks another one, and is not green");
   await stage.start("ville/gateway");
   return token;
 }
@@ -59,28 +65,40 @@ async function handOver(page, node) {
   await page.press("operator.hand.run");
 }
 
-const status = (stage, node) =>
-  stage.json("status", "--node", node, { exit: null }).catch(() => ({ alarms: [] }));
+const VERDICTS = { good: "good", degraded: "degraded", "no quorum": "no_quorum" };
 
-/** On a busy machine a disk may be called slow: then both have to say so. */
-function well(stage, page) {
-  return stage.until("all answer, in the page as for `concordat status`", async () => {
-    const { health, failures_survived } = await status(stage, "ville");
-    const text = await page.locator(".notice:has(.verdict)").textContent();
-    const says = (word) => text.includes(page.t(word));
-    return failures_survived === 1 && says(`operator.${health}`) && says("operator.spare.one");
+/**
+ * Waits until the command has this verdict and cause, and the page has its verdict, alarms and
+ * findings. Alarms come and go while an election runs, and a busy machine's disk may be slow.
+ */
+function agree(stage, page, wanted, cause) {
+  return stage.until(`page and command say ${wanted}, with ${cause}`, async () => {
+    const { alarms, installation } = await stage.json("status", { exit: null }).catch(() => ({}));
+    if (installation === undefined) return false;
+    const problems = [...alarms, ...installation.findings];
+    const isBusy = problems.length > 0 && problems.every(({ code }) => code === "disk-slow");
+    const cards = await page.locator("[data-alarm]").allTextContents();
+    const shown = await page.locator(".verdict").textContent();
+    const says = ({ code, remedy }, at) =>
+      cards[at].includes(code) && cards[at].includes(remedy.replaceAll("`", ""));
+    return (
+      installation.verdict === (wanted === "good" && isBusy ? "degraded" : wanted) &&
+      (cause === undefined || problems.some(({ code }) => code === cause)) &&
+      shown === page.t(`operator.${VERDICTS[installation.verdict]}`) &&
+      cards.length === problems.length &&
+      problems.every(says)
+    );
   });
 }
 
-/** Alarms come and go while an election runs: at some moment both say the same. */
-function sameAlarms(stage, page) {
-  return stage.until("the page has the alarms of `concordat status`", async () => {
-    const { alarms } = await status(stage, "energie");
-    const cards = await page.locator("[data-alarm]").allTextContents();
-    const says = ({ code, remedy }, at) =>
-      cards[at].includes(code) && cards[at].includes(remedy.replaceAll("`", ""));
-    return alarms.length > 0 && cards.length === alarms.length && alarms.every(says);
-  });
+async function pausedContract(stage, page) {
+  await stage.run("contract", "deploy", join(stage.root, "contracts/transfer.rules"));
+  await stage.run("upgrade", "raise", 5, "--draft");
+  await stage.run("contract", "pause", "transfer.roquefort");
+  await agree(stage, page, "degraded", "contract-paused");
+  await page.getByRole("term").getByText("transfer.roquefort").waitFor();
+  await stage.run("contract", "resume", "transfer.roquefort", "--grace", "5min");
+  stage.ok("a paused contract is listed, and the page is not green");
 }
 
 /** The node reads it when it starts again. */
@@ -96,8 +114,9 @@ export async function operator(stage) {
   await stage.party("sleepless");
   const page = await stage.staff({ lang: "de", at: "#/operator" });
   await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
-  await well(stage, page);
-  await page.sees("operator.backup.none");
+  await agree(stage, page, "degraded", "backup-missing");
+  await stage.audit(page, "operator-no-backup");
+  stage.ok("without a backup, neither the page nor the command is green");
   const officer = await stage.officer();
   await lastDay(stage, page, officer);
   await proveBackup(stage);
@@ -119,11 +138,12 @@ export async function operator(stage) {
   stage.ok("an officer's token hands leadership over, a client's does not");
 
   await stage.kill("ville");
-  await verdict(page, "operator.degraded");
+  await agree(stage, page, "degraded", "node-unreachable");
   await role(page, "ville", "operator.role.away");
   await page.sees("operator.role.leader");
-  await page.sees("operator.no_spare");
-  await sameAlarms(stage, page);
+  const { elections } = await stage.json("status", { exit: null });
+  const elected = page.getByRole("table", { name: page.t("operator.elections") }).getByRole("cell");
+  await elected.getByText(`${elections[0].term}`, { exact: true }).waitFor();
   const focused = () => page.evaluate(() => document.activeElement.textContent);
   await expect.poll(focused).toBe(page.t("operator.hand.run"));
   await page.bringToFront();
@@ -136,6 +156,14 @@ export async function operator(stage) {
   await stage.audit(page, "operator-degraded");
   stage.ok("with the leader dead, this gateway's own, the page goes on and leaves the focus alone");
 
+  await agree(stage, local, "degraded", "node-unreachable");
+  await stage.kill("social");
+  await page.reload();
+  await agree(stage, page, "no quorum", "no-quorum");
+  await stage.audit(page, "operator-no-quorum");
+  stage.ok("with two nodes down it loads, and has the alarms of `concordat status`");
+
+  await stage.kill("energie");
   await verdict(local, "operator.silent");
   await local.sees("operator.miss.node", { node: "ville" });
   await local.sees("operator.last_known");
@@ -149,21 +177,15 @@ export async function operator(stage) {
   assert.deepEqual([...shownTo], [stage.url("ville")]);
   stage.ok("a token stays at its own gateway, and its bearer is told what to start");
 
-  await stage.kill("social");
-  await page.reload();
-  await verdict(page, "operator.no_quorum");
-  await sameAlarms(stage, page);
-  await stage.audit(page, "operator-no-quorum");
-  stage.ok("with two nodes down it loads, and has the alarms of `concordat status`");
-
-  await stage.start("social");
-  await stage.start("ville");
-  await well(stage, page);
+  for (const node of ["energie", "social", "ville"]) await stage.start(node);
+  await pausedContract(stage, page);
+  await agree(stage, page, "good");
   await page.sees("operator.backup");
+  await page.sees("operator.latency.tail");
   await stage.audit(page, "operator-well");
   await page.clock.install();
   await page.press("operator.refresh");
   await page.clock.setSystemTime(Date.now() + 3_600_000);
   await verdict(page, "operator.stale");
-  stage.ok("when they are back it is well and tells the backup; old figures are called old");
+  stage.ok("with a backup and all parts running it is green; old figures are called old");
 }

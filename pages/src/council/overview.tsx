@@ -68,21 +68,25 @@ export function Overview({ ended }: { ended: boolean }) {
     { href: href("council"), label: t("council.open"), current: !ended },
     { href: href("council", "decided"), label: t("council.decided"), current: ended },
   ];
+  const propose = !visit().signer && (
+    <a class="button primary" href={href("council", "propose")}>
+      {t("council.propose")}
+    </a>
+  );
   return (
-    <Page title={t("council.title")} lead={t("council.lead")}>
+    <Page title={t("council.title")} lead={t("council.lead")} actions={propose}>
       <Tabs tabs={tabs} />
       {!visit().signer && <OutdatedVersions />}
-      {!visit().signer && (
-        <a class="button" href={href("council", "propose")}>
-          {t("council.propose")}
-        </a>
-      )}
       <Loaded load={load}>
         {(motions) =>
           motions.length === 0 ? (
             <Card>{t(ended ? "council.decided.none" : "council.open.none")}</Card>
           ) : (
-            motions.map((motion) => <Summary key={`${motion.proposal.number}`} motion={motion} />)
+            <div class="motions">
+              {motions.map((motion) => (
+                <Summary key={`${motion.proposal.number}`} motion={motion} />
+              ))}
+            </div>
           )
         }
       </Loaded>

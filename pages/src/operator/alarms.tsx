@@ -1,33 +1,33 @@
-/** What needs an operator, and what fixes it. Texts and remedies are the nodes' own. */
+/** What needs an operator, and what fixes it. Texts and remedies are the command's own. */
 import { Refused } from "concordat";
-import type { Alarm, StatusReply } from "concordat/proto/operator";
 import { Command } from "../shell/controls";
 import * as format from "../shell/format";
 import { NoGateway } from "../shell/once";
-import { site } from "../shell/site";
 import { isWord, language, t } from "../shell/words";
-import { ago, msOf } from "./ago";
+import { ago } from "./figures";
+import type { Problem, Status } from "./status";
 import type { Survey } from "./survey";
 
 /** Other words in backticks are keys of node.yaml. */
 const COMMAND = /^(concordat|systemctl|journalctl|chronyc) /;
 
-export function WithCode({ text }: { text: string }) {
+function WithCode({ text }: { text: string }) {
   const pieces = text.split("`");
   return <>{pieces.map((piece, at) => (at % 2 === 1 ? <code key={at}>{piece}</code> : piece))}</>;
 }
 
-/** The node's own remedy is in English, so the gist of it comes first in the reader's language. */
+/** The remedy is in English, so the gist of it comes first in the reader's language. */
 const GISTS = {
   clock: /clock|ahead$/,
   renew: /expiring$/,
   space: /^disks?-(low|short)$|^work-needs-space$/,
   disk: /^disk-(slow|stalled)$|^node-stalled$/,
-  network: /unreachable$|^link-|^no-quorum$|^heads-stale$/,
+  network: /^(?!gateway).*unreachable$|^link-|^no-quorum$|^heads-stale$/,
   wait: /^(catching-up|installing|repairing)$/,
   preserve: /differs$|^two-heads$|contradicted$|malformed$|^void-block$/,
-  repair: /damaged$|incomplete$|^other-disk$|^disk-copied$/,
-  backup: /^backup-old$/,
+  repair: /^(?!directory).*damaged$|incomplete$|^other-disk$|^disk-copied$/,
+  backup: /backup-/,
+  service: /^gateway-unreachable$|^mail-stopped$/,
   upgrade: /^outdated$/,
 } as const;
 
@@ -53,15 +53,15 @@ function Remedy({ code, text }: { code: string; text: string }) {
   );
 }
 
-function Raised({ alarm, clockNs }: { alarm: Alarm; clockNs: bigint }) {
-  const { code, node, text, remedy, sinceNs } = alarm;
-  const title = `operator.alarm.${code}`;
+function Raised({ problem, clock }: { problem: Problem; clock: string }) {
+  const { code, node, text, remedy, since = clock } = problem;
+  const title = [`operator.alarm.${code}`, `operator.finding.${code}`].find(isWord);
   // One that follows from figures is recreated for each answer, and has no beginning.
-  const age = msOf(clockNs - sinceNs);
+  const age = Date.parse(clock) - Date.parse(since);
   return (
     <section class={`card alarm ${code === "no-quorum" ? "bad" : "warn"}`} data-alarm={code}>
       <h2>
-        {isWord(title) ? t(title) : code}
+        {title ? t(title) : code}
         {node && ` (${node})`}
       </h2>
       <p>
@@ -76,13 +76,13 @@ function Raised({ alarm, clockNs }: { alarm: Alarm; clockNs: bigint }) {
   );
 }
 
-export function Alarms({ status }: { status: StatusReply }) {
+export function Problems({ status: { alarms, installation, clock } }: { status: Status }) {
   return (
-    <>
-      {status.alarms.map((alarm) => (
-        <Raised key={`${alarm.code} ${alarm.node}`} alarm={alarm} clockNs={status.clockNs} />
+    <div class="problems">
+      {[...alarms, ...installation.findings].map((problem) => (
+        <Raised key={`${problem.code} ${problem.node}`} problem={problem} clock={clock} />
       ))}
-    </>
+    </div>
   );
 }
 
@@ -97,17 +97,18 @@ function Miss({ node, kind }: { node: string; kind: "gateway" | "node" }) {
   );
 }
 
-/** What no node can tell: of this page's gateway, and of all when none answers. */
-export function Misses({ survey: { misses, silent } }: { survey: Survey }) {
-  const own = site().profile.nodes[0]?.name;
+/** What to start when no gateway gives a status. */
+export function Misses({ misses }: { misses: Survey["misses"] }) {
   const refusing = misses.filter(([, error]) => error instanceof Refused).map(([node]) => node);
   return (
     <>
-      {misses.map(([node, error]) => {
-        const kind = error instanceof NoGateway ? "gateway" : "node";
-        const told = silent ? !refusing.includes(node) : kind === "gateway" && node === own;
-        return told && <Miss key={node} node={node} kind={kind} />;
-      })}
+      <div class="problems">
+        {misses
+          .filter(([node]) => !refusing.includes(node))
+          .map(([node, error]) => (
+            <Miss key={node} node={node} kind={error instanceof NoGateway ? "gateway" : "node"} />
+          ))}
+      </div>
       {refusing.length > 0 && <p>{t("operator.miss.refused", { nodes: format.list(refusing) })}</p>}
     </>
   );

@@ -1,63 +1,54 @@
-/** One screen for a phone at night: whether the ledger is well, and what fixes it. */
+/** The installation as `concordat status` judges it, and what fixes it. It must work on a phone. */
 import "./operator.css";
-import { Refused, Time } from "concordat";
-import { Health, type StatusReply } from "concordat/proto/operator";
+import { Refused } from "concordat";
 import { useState } from "preact/hooks";
-import * as format from "../shell/format";
-import { Card, Facts, Notice, Nowhere, Page, type Tone } from "../shell/layout";
+import { Command } from "../shell/controls";
+import { Columns, Figure, Notice, Nowhere, Page, type Tone, Totals } from "../shell/layout";
 import { Waiting } from "../shell/load";
-import { Plot } from "../shell/plot";
 import { site } from "../shell/site";
-import { t } from "../shell/words";
-import { ago, msOf } from "./ago";
-import { Alarms, Misses, WithCode } from "./alarms";
+import { t, type Word } from "../shell/words";
+import { Misses, Problems } from "./alarms";
+import { ago, duration, milliseconds } from "./figures";
+import { Elections, Latencies, LedgerFacts, Paused, Records } from "./ledger";
 import { Nodes } from "./nodes";
-import { type Answer, type Survey, useNow, useSurvey } from "./survey";
+import { Backups, Gateways, MailServices } from "./services";
+import type { Health, Status } from "./status";
+import { type Survey, useNow, useSurvey } from "./survey";
 
 const STALE_MS = 30_000;
 
-/** Empty unless receipts are more at risk than commits. Older nodes report nothing about them. */
-function receiptsOf(status: Answer["status"]): string {
-  const { cosigners, cosignersNeeded, receiptFailuresSurvived: count } = status;
-  if (cosigners < cosignersNeeded) return ` ${t("operator.receipts.none")}`;
-  const isLower = cosignersNeeded > 0 && count < status.failuresSurvived;
-  return isLower ? ` ${t("operator.receipts.spare", { count })}` : "";
-}
+const VERDICTS: Record<Health, [Tone, Word]> = {
+  good: ["good", "operator.good"],
+  degraded: ["warn", "operator.degraded"],
+  "no quorum": ["bad", "operator.no_quorum"],
+};
 
-function verdictOf({ best, silent, misses }: Survey, now: number): [Tone, string, string] {
-  if (silent || best === undefined) {
+/** The command's verdict, unless there is none or it is old. */
+function verdictOf({ last, silent, misses }: Survey, now: number): [Tone, Word] {
+  if (silent || last === undefined) {
     const refused = misses.every(([, error]) => error instanceof Refused);
-    return ["bad", t(refused ? "operator.refused" : "operator.silent"), t("operator.unknown")];
+    return ["bad", refused ? "operator.refused" : "operator.silent"];
   }
-  if (now - best.at > STALE_MS) return ["info", t("operator.stale"), t("operator.unknown")];
-  const { health, voters, votersReachable: reachable, quorum, failuresSurvived } = best.status;
-  const count = t("operator.count", { reachable, voters, quorum });
-  if (health !== Health.GOOD && health !== Health.DEGRADED) {
-    return ["bad", t(reachable < quorum ? "operator.no_quorum" : "operator.no_leader"), count];
-  }
-  const spare = failuresSurvived > 0 ? "operator.spare" : "operator.no_spare";
-  const more = `${count} ${t(spare, { count: failuresSurvived })}${receiptsOf(best.status)}`;
-  return health === Health.GOOD
-    ? ["good", t("operator.good"), more]
-    : ["warn", t("operator.degraded"), more];
+  if (now - last.at > STALE_MS) return ["info", "operator.stale"];
+  return VERDICTS[last.status.installation.verdict];
 }
 
 /** Only the verdict is read out when it changes; its age changes all the time. */
 function Verdict({ survey }: { survey: Survey }) {
   const now = useNow();
-  const [tone, verdict, more] = verdictOf(survey, now);
-  const { best } = survey;
+  const [tone, verdict] = verdictOf(survey, now);
+  const { last, silent } = survey;
   return (
     <Notice tone={tone}>
       <p class="verdict" role="status">
-        {verdict}
+        {t(verdict)}
       </p>
-      <p>{more}</p>
-      {best && (
+      {(silent || verdict === "operator.stale") && <p>{t("operator.unknown")}</p>}
+      {last && (
         <p class="hint">
-          {t(survey.silent ? "operator.age.last" : "operator.age", {
-            node: best.node,
-            ago: ago(now - best.at),
+          {t(silent ? "operator.age.last" : "operator.age", {
+            node: last.status.nodes.find(({ self }) => self)?.name ?? "–",
+            ago: ago(now - last.at),
           })}
         </p>
       )}
@@ -65,71 +56,83 @@ function Verdict({ survey }: { survey: Survey }) {
   );
 }
 
-function backupOf(answer: Answer | undefined): string {
-  if (answer === undefined) return t("operator.backup.unasked");
-  const { backupProvedNs, backupRecords, clockNs } = answer.status;
-  if (backupProvedNs === 0n) return t("operator.backup.none");
-  return t("operator.backup", {
-    ago: ago(msOf(clockNs - backupProvedNs) + Date.now() - answer.at),
-    records: format.number(backupRecords),
-  });
+function receiptsOf({ receipts, installation }: Status): string | undefined {
+  if (receipts === null) return undefined;
+  const { cosigners, institutions, needed, failures_survived: count } = receipts;
+  return cosigners < needed || installation.verdict === "no quorum"
+    ? t("operator.receipts.none")
+    : t("operator.receipts.spare", { count, cosigners, institutions, needed });
 }
 
-function Backups({ survey: { answers } }: { survey: Survey }) {
-  const { nodes } = site().profile;
-  const own = nodes.filter(({ institution }) => institution === nodes[0]?.institution);
+function Figures({ status }: { status: Status }) {
+  const { voters, voters_reachable, quorum, commit_latency: latency } = status;
+  const newest = status.installation.backups.toSorted((a, b) => a.age_s - b.age_s)[0];
+  const idle = latency === null ? undefined : t("operator.latency.idle");
   return (
-    <Card title={t("operator.backups")}>
-      <Facts items={own.map(({ name }) => [name, backupOf(answers[name])])} />
-      <p class="hint">
-        <WithCode text={t("operator.backups.help")} />
-      </p>
-    </Card>
+    <Totals>
+      <Figure
+        label={t("operator.voters")}
+        value={`${voters_reachable} / ${voters}`}
+        note={t("operator.voters.needed", { quorum })}
+      />
+      <Figure
+        label={t("operator.spare")}
+        value={`${status.failures_survived}`}
+        note={receiptsOf(status)}
+      />
+      <Figure
+        label={t("operator.latency")}
+        value={latency?.requests ? milliseconds(latency.p50_us) : "–"}
+        note={
+          latency?.requests
+            ? t("operator.latency.tail", { p99: milliseconds(latency.p99_us) })
+            : idle
+        }
+      />
+      <Figure
+        label={t("operator.backup.last")}
+        value={newest ? duration(newest.age_s * 1000) : t("operator.backup.none")}
+        note={newest?.node}
+      />
+    </Totals>
   );
 }
 
-function LastDay({ status: { hours, at } }: { status: StatusReply }) {
-  const starts = hours.map(({ fromNs }) => new Time(fromNs));
-  const values = hours.map(({ records }) => Number(records));
-  const facts: [string, string][] = [
-    [t("operator.records.all"), format.number(at?.size ?? 0)],
-    [t("operator.last_block"), format.time(new Time(at?.timeNs ?? 0n))],
-  ];
+function Details({ status, old }: { status: Status; old: boolean }) {
+  const { gateways } = status.installation;
   return (
-    <Card title={t("operator.day")}>
-      {hours.length === 0 ? (
-        <p>{t("operator.day.untold")}</p>
-      ) : (
-        <Plot
-          title={t("operator.day.plot", { count: format.number(values.reduce((a, b) => a + b)) })}
-          head={t("operator.hour")}
-          labels={starts.map((start) => format.time(start, { weekday: "short", ...CLOCK }))}
-          ticks={starts.map((start) => format.time(start, CLOCK))}
-          steps={[2, 3, 4, 6, 12]}
-          unit=""
-          series={[{ label: t("operator.records"), colour: "sky", values }]}
-        />
-      )}
-      <Facts items={facts} />
-    </Card>
+    <div class="installation">
+      <Figures status={status} />
+      <Nodes status={status} old={old} />
+      <Columns>
+        <Gateways gateways={gateways} old={old} />
+        <MailServices gateways={gateways} />
+      </Columns>
+      <div class="tiles">
+        <Backups status={status} />
+        <Paused status={status} />
+        <Elections status={status} />
+      </div>
+      <div class="tiles">
+        <Records status={status} />
+        <Latencies status={status} />
+      </div>
+      <LedgerFacts status={status} />
+    </div>
   );
 }
-
-const CLOCK = { hour: "2-digit", minute: "2-digit" } as const;
 
 function Screen() {
   const [running, setRunning] = useState(true);
   const survey = useSurvey(running);
-  const status = survey?.best?.status;
+  const status = survey?.last?.status;
   return (
     <Page title={t("operator.title")}>
       {survey ? <Verdict survey={survey} /> : <Waiting />}
-      {survey && <Misses survey={survey} />}
+      {survey?.silent && <Misses misses={survey.misses} />}
       {status && survey.silent && <p class="lead last">{t("operator.last_known")}</p>}
-      {status && !survey.silent && <Alarms status={status} />}
-      {status && <Nodes status={status} old={survey.silent} />}
-      {status && <Backups survey={survey} />}
-      {status && <LastDay status={status} />}
+      {status && !survey.silent && <Problems status={status} />}
+      {status && <Details status={status} old={survey.silent} />}
       <label>
         <input type="checkbox" checked={running} onChange={() => setRunning(!running)} />
         {t("operator.refresh")}
@@ -138,6 +141,15 @@ function Screen() {
   );
 }
 
+function WithoutJobs() {
+  return (
+    <Page title={t("operator.title")} lead={t("operator.no_jobs")}>
+      <Command text="concordat status" />
+    </Page>
+  );
+}
+
 export function OperatorPage({ path }: { path: string[] }) {
-  return path.length === 0 ? <Screen /> : <Nowhere />;
+  if (path.length > 0) return <Nowhere />;
+  return site().desk.includes("status") ? <Screen /> : <WithoutJobs />;
 }

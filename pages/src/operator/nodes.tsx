@@ -1,53 +1,66 @@
 /** The nodes as the answering one sees them, and who shall lead. */
 import { Refused } from "concordat";
-import { type Node, NodeRole, Operator, type StatusReply } from "concordat/proto/operator";
+import { Operator } from "concordat/proto/operator";
 import { useState } from "preact/hooks";
 import { Choice, Form } from "../shell/controls";
 import * as format from "../shell/format";
-import { Badge, Card, Notice, type Tone } from "../shell/layout";
+import { Badge, Card, type Column, Notice, Table, type Tone } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t, UserError, type Word } from "../shell/words";
-import { ago } from "./ago";
+import { ago, days, milliseconds, orDash } from "./figures";
+import type { Node, Status } from "./status";
 
-const ROLES: Partial<Record<NodeRole, [Word, Tone]>> = {
-  [NodeRole.LEADER]: ["operator.role.leader", "good"],
-  [NodeRole.VOTER]: ["operator.role.voter", "info"],
-  [NodeRole.STANDBY]: ["operator.role.standby", "info"],
-  [NodeRole.CATCHING_UP]: ["operator.role.catching_up", "warn"],
+const ROLES: Record<Node["role"], [Word, Tone]> = {
+  leader: ["operator.role.leader", "good"],
+  voter: ["operator.role.voter", "info"],
+  standby: ["operator.role.standby", "info"],
+  "catching up": ["operator.role.catching_up", "warn"],
+  unknown: ["operator.role.unknown", "warn"],
 };
 
-function factsOf(node: Node): string[] {
-  const { connected, lag, softwareVersion, levelKnown, diskFreeBytes } = node;
-  const [contact, days] = [node.lastContactOpt.value, node.certificateOpt.value];
-  const heard = contact !== undefined && t("operator.heard", { ago: ago(Number(contact)) });
-  const size = format.number(Number(diskFreeBytes) / 2 ** 30, { maximumFractionDigits: 1 });
-  return [
-    connected ? t("operator.lag", { count: lag }) : heard,
-    softwareVersion && t("operator.version", { version: softwareVersion }),
-    levelKnown > 0 && t("operator.level_known", { level: levelKnown }),
-    diskFreeBytes > 0n && t("operator.disk", { size }),
-    days !== undefined && t("operator.certificate", { count: days }),
-  ].filter((fact): fact is string => Boolean(fact));
+/** The last known state has no colours, which would pass for the present. */
+export function State({ state: [word, tone], old }: { state: [Word, Tone]; old: boolean }) {
+  return old ? <span class="hint">({t(word)})</span> : <Badge tone={tone}>{t(word)}</Badge>;
 }
 
-function Row({ node, old }: { node: Node; old: boolean }) {
-  const other: [Word, Tone] = node.connected
-    ? ["operator.role.unknown", "warn"]
-    : ["operator.role.away", "bad"];
-  const [role, tone] = ROLES[node.role] ?? other;
-  return (
-    <li data-node={node.name}>
-      <p>
-        <strong>{node.name}</strong>{" "}
-        {node.name !== node.institution && <span class="hint">{node.institution}</span>}{" "}
-        {old ? <span class="hint">({t(role)})</span> : <Badge tone={tone}>{t(role)}</Badge>}
-      </p>
-      <p class="hint">{factsOf(node).join(" · ")}</p>
-    </li>
+function contactOf({ self, last_contact_ms }: Node): string {
+  if (self) return t("operator.contact.self");
+  return orDash(last_contact_ms, (ms) => (ms < 10_000 ? milliseconds(ms * 1000) : ago(ms)));
+}
+
+const gibibytes = (bytes: number): string =>
+  t("operator.gib", { size: format.number(bytes / 2 ** 30, { maximumFractionDigits: 1 }) });
+
+function columnsOf(old: boolean): Column<Node>[] {
+  const figure = (head: Word, cell: (node: Node) => string) => ({
+    head: t(head),
+    cell,
+    figures: true,
+  });
+  const role = (node: Node) => (
+    <span data-node={node.name}>
+      <State state={node.connected ? ROLES[node.role] : ["operator.role.away", "bad"]} old={old} />
+    </span>
   );
+  return [
+    { head: t("operator.node"), cell: ({ name }) => <strong>{name}</strong> },
+    { head: t("operator.institution"), cell: ({ institution }) => institution },
+    { head: t("operator.role"), cell: role },
+    figure("operator.term", ({ term }) => format.number(term)),
+    figure("operator.height", ({ height }) => format.number(height)),
+    figure("operator.lag", ({ lag }) => format.number(lag)),
+    figure("operator.cosigned", ({ cosigned_size }) => format.number(cosigned_size)),
+    figure("operator.contact", contactOf),
+    figure("operator.disk", ({ disk_free_bytes }) => orDash(disk_free_bytes || null, gibibytes)),
+    figure("operator.sync", ({ sync_p99_us }) => orDash(sync_p99_us || null, milliseconds)),
+    figure("operator.certificate", (node) => orDash(node.certificate_days_left, days)),
+    figure("operator.version", ({ software_version }) => orDash(software_version || null)),
+    figure("operator.level_known", ({ level_known }) => orDash(level_known)),
+  ];
 }
 
-async function handOver({ id }: Node): Promise<void> {
+async function handOver(node: Node): Promise<void> {
+  const id = BigInt(node.id);
   const { ledger } = visit();
   try {
     await ledger.call(Operator.method.transfer, { node: id });
@@ -60,7 +73,7 @@ async function handOver({ id }: Node): Promise<void> {
   }
 }
 
-function Handover({ status }: { status: StatusReply }) {
+function Handover({ status }: { status: Status }) {
   const [chosen, setChosen] = useState("");
   const [done, setDone] = useState<{ node: string; at: Date }>();
   // All stay in the list, so that a refresh does not change what is chosen.
@@ -96,15 +109,13 @@ function Handover({ status }: { status: StatusReply }) {
   );
 }
 
-export function Nodes({ status, old }: { status: StatusReply; old: boolean }) {
-  const { nodes, pending, level, draft } = status;
+export function Nodes({ status, old }: { status: Status; old: boolean }) {
+  const { nodes, pending } = status;
   return (
     <Card title={t("operator.nodes")}>
-      <ul class="nodes">
-        {nodes.map((node) => (
-          <Row key={`${node.id}`} node={node} old={old} />
-        ))}
-      </ul>
+      <div class="nodes">
+        <Table caption={t("operator.nodes")} columns={columnsOf(old)} rows={nodes} />
+      </div>
       {pending.map(({ node, what, why }) => (
         <Notice key={`${node} ${what}`} tone="info">
           {t("operator.pending", { node: nodes.find(({ id }) => id === node)?.name ?? node })}{" "}
@@ -113,8 +124,7 @@ export function Nodes({ status, old }: { status: StatusReply; old: boolean }) {
           </span>
         </Notice>
       ))}
-      <p>{t(draft ? "operator.level.draft" : "operator.level", { level: level || 1 })}</p>
-      {visit().signer === undefined && <Handover status={status} />}
+      <Handover status={status} />
     </Card>
   );
 }

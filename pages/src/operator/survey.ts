@@ -1,57 +1,42 @@
-/** Asks the nodes how they are, again and again. */
-import { Health, Operator, type StatusReply } from "concordat/proto/operator";
+/** Has a gateway run `concordat status`, again and again. The page judges nothing itself. */
+import { Unavailable } from "concordat";
 import { useEffect, useState } from "preact/hooks";
-import { askOnce } from "../shell/once";
+import { runOnce } from "../shell/once";
 import { visit } from "../shell/visit";
+import type { Status } from "./status";
 
 export interface Answer {
-  node: string;
-  status: StatusReply;
+  status: Status;
   /** By this browser's clock, which also runs while a phone sleeps. */
   at: number;
 }
 
 export interface Survey {
-  /** What counts; of an earlier round if `silent`. */
-  best?: Answer;
+  /** Of an earlier round if `silent`. */
+  last?: Answer;
   silent: boolean;
-  /** The last of each node that has ever answered. */
-  answers: Record<string, Answer>;
-  /** Of the last round, by node. */
+  /** The gateways that gave no status in the last round, by their node. */
   misses: [string, unknown][];
 }
 
-const ANSWER_S = 4;
-const PAUSE_MS = 2000;
+/** The command waits 4 s for each node that hangs. */
+const ANSWER_S = 20;
+const PAUSE_MS = 3000;
 
-/**
- * As `concordat status`: the first answer counts, unless that node is cut off. All nodes of this
- * gateway's institution are asked, for their backups; others only in need.
- */
+/** Other gateways are asked only if this page's gives no status. */
 async function round(before: Survey | undefined): Promise<Survey> {
   const { ledger, nodes } = visit();
-  const fresh: Answer[] = [];
   const misses: Survey["misses"] = [];
-  const decides = ({ status }: Answer) => status.health !== Health.NO_QUORUM;
-  for (const own of [true, false]) {
-    if (fresh.some(decides)) break;
-    const asked = nodes.filter(
-      ({ institution }) => (institution === nodes[0]?.institution) === own,
-    );
-    const ends = await Promise.allSettled(
-      asked.map(({ name }) =>
-        askOnce({ ledger, node: name, seconds: ANSWER_S }, Operator.method.status, { hours: true }),
-      ),
-    );
-    for (const [index, end] of ends.entries()) {
-      const node = asked[index]?.name ?? "";
-      if (end.status === "rejected") misses.push([node, end.reason]);
-      else fresh.push({ node, status: end.value, at: Date.now() });
+  for (const { name: node } of nodes) {
+    try {
+      const { output } = await runOnce({ ledger, node, seconds: ANSWER_S }, "status");
+      if (output === "") throw new Unavailable(`${node}: no node answers`, "try again");
+      return { last: { status: JSON.parse(output), at: Date.now() }, silent: false, misses };
+    } catch (error) {
+      misses.push([node, error]);
     }
   }
-  const answers = { ...before?.answers, ...Object.fromEntries(fresh.map((a) => [a.node, a])) };
-  const best = fresh.find(decides) ?? fresh[0] ?? before?.best;
-  return { best, silent: fresh.length === 0, answers, misses };
+  return { last: before?.last, silent: true, misses };
 }
 
 export function useSurvey(running: boolean): Survey | undefined {

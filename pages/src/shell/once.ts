@@ -50,6 +50,14 @@ async function post(where: Where, path: string, body: string, fresh = false): Pr
   throw new Refused(reason, `${node}: ${message}`, `ask who runs ${gateway}`);
 }
 
+/** A job without options or files, whatever its exit code. */
+export async function runOnce(
+  where: Where,
+  job: string,
+): Promise<{ exit: number; output: string }> {
+  return (await post(where, `desk/${job}`, "{}")) as { exit: number; output: string };
+}
+
 export async function askOnce<I extends DescMessage, O extends DescMessage>(
   where: Where,
   method: DescMethod & { input: I; output: O },
