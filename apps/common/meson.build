@@ -12,6 +12,8 @@ office_dep = declare_dependency(
       'bank/bank_history.c', 'bank/bank_invoices.c', 'bank/bank_obstacle.c', 'bank/bank_plans.c',
       'bank/bank_related.c', 'directory/planned_accounts.c',
       'bank/bank_verify.c', 'bank/bank_export_obstacles.c', 'bank/bank_mandate.c',
+      'bank/bank_proposal.c', 'bank/bank_totals.c', 'bank/cmd_bank_list_due.c',
+      'bank/cmd_bank_list_files.c',
       'bank/bank_export_trial.c', 'bank/bank_set_off.c', 'bank/bank_recoveries.c',
       'bank/bank_known.c', 'bank/bank_rows.c', 'bank/bank_window.c', 'bank/bank_mentions.c',
       'bank/bank_schema.c', 'bank/bank_tables.c', 'bank/cmd_bank_export.c', 'bank/cmd_bank_import.c',

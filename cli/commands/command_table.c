@@ -121,6 +121,8 @@ const struct command *const COMMANDS[] = {
     &REQUEST_IMPORT,
     &PARTY_INVITE_ALL,
     &OUTCOME,
+    &BANK_LIST_DUE,
+    &BANK_LIST_FILES,
     &BANK_EXPORT,
     &BANK_IMPORT,
     &BANK_LIST_WAITING,

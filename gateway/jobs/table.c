@@ -304,6 +304,29 @@ static const struct job JOBS[] = {
         {"with", JOB_WORD, JOB_READS | JOB_MANY},
         {"release", JOB_TEXT, JOB_MANY},
         {"text", JOB_TEXT, 0},
+        {"orders-only", JOB_FLAG, 0},
+    }},
+    {"bank-file", JOB_MANAGERS, "bank export --json --out out --unsigned out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
+        {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
+        {"batch", JOB_TEXT, JOB_NEEDED},
+        {"edition", JOB_WORD, 0},
+    }},
+    {"bank-due", JOB_MANAGERS, "bank list-due --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
+        {"with", JOB_WORD, JOB_READS | JOB_MANY},
+        {"max-bills", JOB_WORD, 0},
+    }},
+    {"bank-files", JOB_MANAGERS, "bank list-files --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"batch", JOB_TEXT, JOB_ARGUMENT | JOB_MANY},
+    }},
+    {"bank-withdraw", JOB_MANAGERS, "bank withdraw --json --out out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"batch", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED},
+        {"who", JOB_TEXT, JOB_ARGUMENT | JOB_MANY},
+        {"reason", JOB_WORD, 0},
     }},
     {"bank-import", JOB_MANAGERS, "bank import --json --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},

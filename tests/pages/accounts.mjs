@@ -126,10 +126,8 @@ async function answer(stage, member, lang, button, state) {
 
 /** `left` has the cause for each member who must not be paid. */
 async function preview(manager, left) {
-  await manager.go(`#/community/${CONTRACT}/bank`);
+  await manager.go(`#/bank/${CONTRACT}/pay`);
   await manager.reload();
-  await manager.choose("community.what", "pay");
-  await manager.press("community.orders.look");
   await manager.sees("bank.own");
   const table = manager.getByRole("table", { name: manager.t("community.not_ordered") });
   await expect(table.locator("tbody tr")).toHaveCount(Object.keys(left).length);
@@ -141,8 +139,7 @@ async function preview(manager, left) {
 async function pay(manager, ibans) {
   for (const iban of ibans) await manager.sees(grouped(iban));
   await manager.press("community.order");
-  await manager.sees("community.upload");
-  const file = readFileSync((await manager.saved("community.save.file")).path, "utf8");
+  const file = readFileSync((await manager.saved("bank.download")).path, "utf8");
   const paid = [...file.matchAll(/<CdtrAcct>\s*<Id>\s*<IBAN>(\w+)/g)].map(([, iban]) => iban);
   assert.deepEqual(paid, ibans);
 }

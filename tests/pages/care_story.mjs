@@ -297,7 +297,7 @@ async function listStaysAtItsInstitution(payer) {
     await payer.clock.setSystemTime(Date.now());
   }
   // The clock reads 1970 while it is installed, and a form that appears then keeps that date.
-  await payer.control("community.orders.look").waitFor();
+  await payer.control("community.order").waitFor();
   await payer.clock.install();
   const busy = { status: 429, json: { reason: "BUSY" } };
   await payer.route(`${stage.url()}/desk/bank-export`, (route) => route.fulfill(busy));
@@ -313,20 +313,20 @@ async function listStaysAtItsInstitution(payer) {
 
 async function pay(bram, mother) {
   const payer = await enter("payer");
-  await payer.press("care:title");
+  await payer.go(`#/bank/${CARE}`);
   await payer.sees(euros(300));
   await look(payer, "19-payer");
-  await payer.press("care:event.bank-export");
+  await payer.press("bank.do.pay.sum");
   await listStaysAtItsInstitution(payer);
   await payer.press("community.orders.look");
   await payer.press("community.order");
-  const xml = readFileSync((await payer.saved("community.save.file")).path, "utf8");
+  const xml = readFileSync((await payer.saved("bank.download")).path, "utf8");
   assert.match(xml, />300\.00<\/InstdAmt>(?:(?!InstdAmt).)*Bram Jansen/s);
   await step(stage, payer, "care-20-bank-file");
   await home(mother);
   await mother.sees("care.payout.ordered", { amount: euros(180) });
 
-  await payer.press("shell.back");
+  await payer.go(`#/cases/${CARE}`);
   await payer.press(linkBeside(payer, "CT", "care:event.advice"));
   await payer.press("forms.check");
   const all = textOf((await payer.saved("community.save.file")).path);
@@ -334,8 +334,7 @@ async function pay(bram, mother) {
   assert.match(all, /Zorggroep De Linde/);
   await look(payer, "21-advice");
 
-  await payer.press("shell.back");
-  await payer.press("care:event.bank-import");
+  await payer.go(`#/bank/${CARE}/statement`);
   await payer.upload("community.statement", statementOf(xml));
   await payer.press("community.book");
   await payer.sees("community.recorded");
@@ -407,9 +406,7 @@ async function setOff({ payer }, linde) {
     stage.run("submit", RECOVERY, event, "--as", PAYER, ...[booked, ...args].map((arg) => `--arg=${arg}`), as(PAYER));
   for (const event of ["bank_received", "bank_paid"]) await book(event, `ref=${event}`, `who=${LINDE}`, "amount=9000 EUR");
   await book("bank_returned", "ref=back", "of=bank_received");
-  await payer.go(`#/cases/${CARE}`);
-  await payer.press("care:event.bank-export");
-  await payer.press("community.orders.look");
+  await payer.go(`#/bank/${CARE}/pay`);
   const record = payer.control("bank.set_off.record").or(payer.control("community.order"));
   await expect(record).toBeVisible();
   // A direct debit takes the debt after the preview, so the set-off is rejected.

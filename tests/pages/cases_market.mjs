@@ -54,10 +54,10 @@ export async function useBank(stage, page) {
   await page.go(`#/cases/${MARKET}/members`);
   await page.sees("Inès Moreau");
   await step(stage, page, "market-members");
-  await page.press("bank:event.bank-export");
-  await page.press("community.orders.look");
+  await page.go(`#/bank/${MARKET}`);
+  await page.press("bank.do.pay.sum");
   await page.press("community.order");
-  const { path } = await page.saved("community.save.file");
+  const { path } = await page.saved("bank.download");
   assert.match(readFileSync(path, "utf8"), /<InstdAmt Ccy="EUR">9\.16<.*FR1420041010050500013M02606/s);
   await step(stage, page, "market-bank");
   stage.ok("the operator pays the withdrawal by a bank file, although a later version is voted");

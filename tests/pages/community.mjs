@@ -300,12 +300,13 @@ async function correct(stage, page, manager, data) {
 }
 
 async function bank(stage, page, data) {
-  await page.press("community.tab.bank");
+  await page.go(`#/community/${PAGE}/bank`);
+  await page.press("bank.do.collect");
   await page.upload("community.people", data.people);
   await page.enter("community.due", DUE);
   await page.press("community.orders.look");
   await page.press("community.order");
-  const file = await page.saved("community.save.file");
+  const file = await page.saved("bank.download");
   await receiptOf(stage, page, "bank_order");
   await stage.audit(page, "community-orders");
   const common = ["--people", data.people];
@@ -454,15 +455,16 @@ async function smallForms(stage, page) {
   await page.go("#/person/p01");
   const price = { "arg.period": `${MONTH}-01`, "arg.price": "0,11", "arg.reason": "typo" };
   await fill("community.reprice", "correct_price", price);
-  await page.go(`#/community/${PAGE}`);
-  await page.press("community.tab.bank");
-  await page.choose("community.what", "pay");
-  await page.press("community.orders.look");
+  await page.go(`#/bank/${PAGE}/pay`);
   await page.press("community.order");
-  await page.control("community.save.file").waitFor();
-  await page.press("community.orders.look");
-  await fill("community.withdraw", "bank_withdraw", { "arg.who": "p01" });
-  await expect(page.control("community.save.file")).toHaveCount(0);
+  await page.control("bank.download").waitFor();
+  await page.press("shell.back");
+  await page.press("bank.withdraw");
+  await page.press("confirm");
+  await receiptOf(stage, page, "bank_withdraw");
+  await page.press("shell.back");
+  await page.sees("bank.state.withdrawn");
+  await expect(page.control("bank.download")).toHaveCount(0);
   stage.ok("VAT, reminders, one admission, a corrected price, a withdrawn transfer");
 }
 

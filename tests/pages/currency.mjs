@@ -179,7 +179,7 @@ async function shops(stage, page) {
 
 async function board(stage) {
   const page = await stage.signIn(stage.story.roles.board.party, { ...FRENCH, at: "#/" });
-  for (const text of ["local:view.payouts", "Épicerie Benali", "24,50"]) await page.sees(text);
+  for (const text of ["bank.do.pay", "24,50"]) await page.sees(text);
   await step(stage, page, "currency-board");
   await page.go(`#/cases/${CONTRACT}`);
   await page.sees("975,00");
@@ -192,12 +192,10 @@ async function board(stage) {
   await page.press("local:event.leave");
   await page.press("confirm");
   await page.locator("[data-receipt]").waitFor();
-  await page.go(`#/cases/${CONTRACT}`);
-  await page.press("local:tab.bank");
-  await page.press(page.locator("a[href$=bank-export]"));
-  await page.press("community.orders.look");
+  await page.go(`#/cases/${CONTRACT}/bank`); // the address in release 0.4
+  await page.press("bank.do.pay.sum");
   await page.press("community.order");
-  const file = linesOf(await page.saved("community.save.file")).join();
+  const file = linesOf(await page.saved("bank.download")).join();
   assert.match(file, /24\.50.*Epicerie Benali/s);
   await step(stage, page, "currency-payout");
   stage.ok("the board starts on what is to be paid out, and orders it from the stored list");
@@ -212,9 +210,7 @@ async function newcomer(stage, page) {
   await page.press("forms.check");
   await page.press("confirm");
   await page.sees("community.recorded", { count: 1, all: 1 });
-  await page.go(`#/cases/${CONTRACT}`);
-  await page.press("local:tab.bank");
-  await page.press(page.locator("a[href$=bank-import]"));
+  await page.go(`#/cases/${CONTRACT}/statements/-/bank-import`); // the address in release 0.4
   const statement = "Date;Montant;Nom;Libellé\n2026-01-15;50,00;Mamie;galet.m17\n";
   await page.upload("community.statement", stage.scratch("releve.csv", statement));
   await page.press("community.mapping.confirm");

@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { collect } from "./energy_bank.mjs";
 import { signUp, step } from "./journey.mjs";
 import { play } from "./stage.mjs";
 
@@ -25,19 +26,13 @@ async function download(stage, page, role) {
   return execFileSync("pdftotext", ["-layout", path, "-"], { encoding: "utf8" });
 }
 
-/** The transactions of the debit file, made with the form's defaults. */
-async function collect(stage) {
-  const page = await signUp(stage, stage.story.roles.manager, DESKTOP);
+async function manage(stage, announced) {
+  const page = await signUp(stage, stage.story.roles.manager, { viewport: { width: 1440, height: 900 } });
   await page.control("community.step.collect").waitFor();
   await step(stage, page, "manager-month");
-  await page.press("community.step.collect");
-  await page.press("community.orders.look");
-  await page.press("community.order");
-  await page.sees("community.upload");
-  const file = readFileSync((await page.saved("community.save.file")).path, "utf8");
+  const debits = await collect(stage, page, announced);
   await page.context().close();
-  assert.match(file, /pain\.008/);
-  return file.split("<DrctDbtTxInf>").slice(1);
+  return debits;
 }
 
 async function operate(stage) {
@@ -62,7 +57,8 @@ await play(
     await producer.context().close();
     stage.ok(`the household has its invoice for ${amount} EUR, and the producer its credit note`);
 
-    const debits = await collect(stage);
+    const [day] = invoice.slice(invoice.indexOf("We will collect")).match(/\d+\s+[A-Z][a-z]+\s+\d{4}/);
+    const debits = await manage(stage, new Date(`${day} UTC`).toISOString().slice(0, 10));
     assert.equal(debits.length, 28);
     const hers = debits.find((debit) => debit.includes("Lea Martin"));
     assert.ok(hers.includes(`"EUR">${amount}<`), hers);

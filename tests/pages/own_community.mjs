@@ -258,19 +258,19 @@ async function bill(stage, page, slots) {
   await isAt(page, "send", "done");
   await german(stage, page, "setup-month");
 
-  await page.press("community.step.collect");
-  await page.choose("community.what", "pay");
-  await page.press("community.orders.look");
+  await page.go(`#/bank/${CONTRACT}/pay`);
   await page.sees("übersteigen die eingegangenen");
-  await page.choose("community.what", "collect");
+  await page.press("shell.back");
+  await page.press("bank.do.collect.sum");
   await page.field("community.due").fill(timeOf(Date.now() / 1000 + 7 * 86_400).slice(0, 10));
   await page.press("community.orders.look");
   await page.sees(/erst am .* fällig/);
+  await page.sees("bank.day.early");
   await german(stage, page);
   await page.field("community.due").fill(timeOf(Date.now() / 1000 + 30 * 86_400).slice(0, 10));
   await page.press("community.orders.look");
   await page.press("community.order");
-  const debits = read((await page.saved("community.save.file")).path);
+  const debits = read((await page.saved("bank.download")).path);
   for (const text of ["pain.008", "Huber 2", iban(2), iban(99)])
     assert.ok(debits.includes(text), text);
   // 24 kWh at 0.12 + 0.01 EUR, with 19 % VAT.

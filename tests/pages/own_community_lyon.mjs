@@ -175,10 +175,12 @@ async function bill(stage, page) {
   assert.ok(invoice.name in archive, "the archive has the producer's invoice");
   assert.ok(`2022-10-${CONTRACT}.m8-sales.eml` in archive, "the producer gets her overview");
   const announced = await page.getByRole("row", { name: /École.*La communauté/ }).first().textContent();
-  await page.press("community.tab.bank");
+  await page.go(`#/bank/${CONTRACT}/collect`);
   const due = new Date(await page.field("community.due").inputValue());
   const shown = due.toLocaleDateString("fr", { dateStyle: "medium", timeZone: "UTC" });
-  assert.ok(announced.includes(shown), `the debit's day ${shown} is the invoice's: ${announced}`);
+  if (!announced.includes(shown)) await page.sees("bank.day.moved"); // from a day off
+  await expect(page.getByText(page.t("bank.day.early"))).toHaveCount(0);
+  await page.go(`#/community/${CONTRACT}`);
   stage.ok("coefficients are saved, and the invoices of three sellers request one amount");
 }
 

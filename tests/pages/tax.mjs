@@ -116,11 +116,13 @@ async function roll(stage, office) {
 }
 
 async function bank(stage, office, page) {
-  await office.press("tax:event.export");
+  await office.go(`${HOME}/bank/-/export`); // the address in release 0.4
+  await office.press("bank.do.collect.sum");
+  await office.control("community.order").waitFor();
   await office.enter("community.due", new Date(Date.now() + 50 * 864e5).toISOString().slice(0, 10));
   await office.press("community.orders.look");
   await office.press("community.order");
-  const { path } = await office.saved("community.save.file");
+  const { path } = await office.saved("bank.download");
   await step(stage, office, "tax-debits");
   const statement = stage.scratch("relevé.xml");
   const options = { cwd: join(ROOT, "tests/lib"), encoding: "utf8" };
@@ -128,7 +130,7 @@ async function bank(stage, office, page) {
   assert.equal(Number(debited), 99681 + 48980 + 7905);
 
   await office.press("shell.back");
-  await office.press("tax:event.statement");
+  await office.press("bank.import");
   await office.upload("community.statement", statement);
   await office.sees("community.equal");
   await step(stage, office, "tax-statement");

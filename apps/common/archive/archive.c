@@ -1,6 +1,7 @@
 #include "apps/common/archive/archive.h"
 
 #include <errno.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -224,6 +225,26 @@ err archive_find(struct archive *a, const struct archive_id *id, struct archive_
     }
     json_decref(seals);
     require((ret->state == ARCHIVE_FOUND) == (ret->record != NULL));
+    return e;
+}
+
+err archive_was_issued(struct archive *a, const struct archive_id *id, bool *ret)
+{
+    char key[ARCHIVE_KEY_SIZE];
+    char name[sizeof FOLDER_ARCHIVE + ARCHIVE_KEY_SIZE + sizeof ARCHIVE_RECORD_SUFFIX];
+    char path[PATH_MAX];
+    archive_key(id, 1, key);
+    snprintf(name, sizeof name, FOLDER_ARCHIVE "%s" ARCHIVE_RECORD_SUFFIX, key);
+    if (folder_find(a->request.folder, name, path)) {
+        *ret = true;
+        return err_ok();
+    }
+    json_t *seals = json_object();
+    const err e = archive_seals_read(a, key, seals);
+    if (!failed(e)) {
+        *ret = json_object_size(seals) > 0;
+    }
+    json_decref(seals);
     return e;
 }
 

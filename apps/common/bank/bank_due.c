@@ -6,6 +6,7 @@
 #include "apps/common/retention/retention.h"
 #include "apps/formats/text/name_list.h"
 #include "clients/core/state_cache.h"
+#include "input/figures.h"
 #include "rules/host/lookup.h"
 
 enum { KEY_BYTES_MAX = 1024 };
@@ -38,25 +39,52 @@ static void report(struct bank_tables *b, struct debtor *list, size_t count, int
     }
 }
 
-void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices,
-                     const struct match_order *debits, size_t count, int32_t day)
+/* A direct debit must be at the debtor's bank one business day before. */
+int32_t bank_first_day(int32_t today, bool collects)
 {
-    struct debtor *list = arena_new(&b->arena, count + 1, sizeof *list);
-    struct map debtors;
-    map_init(&debtors, 0, 0);
+    const int32_t first = sepa_business_day(today);
+    return collects ? sepa_business_day(first + 1) : first;
+}
+
+int32_t bank_today(void)
+{
+    int32_t today = 0;
+    const struct rules_time now = rules_time_of_ns(clock_system().wall_ns(NULL));
+    (void)rules_day_in_zone(now, "Europe/Berlin", &today);
+    return today;
+}
+
+int32_t *bank_announced_days(struct bank_tables *b, const struct bank_invoices *invoices,
+                             const struct match_order *orders, size_t count, bool collects)
+{
+    int32_t *days = arena_new(&b->arena, count + 1, sizeof *days);
+    struct map by_party;
+    map_init(&by_party, 0, 0);
     for (size_t i = 0; i < count; i++) {
-        list[i] = (struct debtor){debits[i].who, day};
-        (void)map_put(&debtors, bytes_text(list[i].who), &list[i]);
+        days[i] = NO_DAY;
+        (void)map_put(&by_party, bytes_text(orders[i].who), &days[i]);
     }
     for (size_t i = 0; i < invoices->count; i++) {
         const struct bank_invoice *invoice = &invoices->list[i];
-        const char *debtor = invoice->cents > 0 ? invoice->payer : invoice->payee;
-        struct debtor *d = map_get(&debtors, session_text(debtor));
-        if (d != NULL && invoice->cents != 0 && invoice->due > d->due) {
-            d->due = invoice->due;
+        const char *party = (invoice->cents > 0) == collects ? invoice->payer : invoice->payee;
+        int32_t *day = map_get(&by_party, session_text(party));
+        if (day != NULL && invoice->cents != 0 && (*day == NO_DAY || invoice->due > *day)) {
+            *day = invoice->due;
         }
     }
-    map_done(&debtors);
+    map_done(&by_party);
+    return days;
+}
+
+void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices,
+                     const struct match_order *debits, size_t count, int32_t day)
+{
+    const int32_t *days = bank_announced_days(b, invoices, debits, count, true);
+    struct debtor *list = arena_new(&b->arena, count + 1, sizeof *list);
+    for (size_t i = 0; i < count; i++) {
+        list[i] =
+            (struct debtor){debits[i].who, days[i] != NO_DAY && days[i] > day ? days[i] : day};
+    }
     report(b, list, count, day);
 }
 

@@ -1,8 +1,20 @@
-/* Warnings about orders that come too early, or that corrections have overtaken. */
+/* When orders are due, and warnings about those that come too early or that corrections have
+ * overtaken. */
 #ifndef APPS_COMMON_BANK_BANK_DUE_H
 #define APPS_COMMON_BANK_BANK_DUE_H
 
 #include "apps/common/bank/bank_invoices.h"
+
+/* The first day on which a bank can execute what is ordered today. */
+int32_t bank_first_day(int32_t today, bool collects);
+
+/* Today by the clock of TARGET. */
+int32_t bank_today(void);
+
+/* For each order, the last due date among its party's documents: those that she owes if `collects`,
+ * otherwise those in her favour. NO_DAY if she has none. The array is in the arena. */
+int32_t *bank_announced_days(struct bank_tables *b, const struct bank_invoices *invoices,
+                             const struct match_order *orders, size_t count, bool collects);
 
 /* Warns of debits before an invoice's due date, on standard error, one line per due date. */
 void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices,

@@ -7,7 +7,9 @@
 
 #include "apps/common/bank/bank_due.h"
 #include "apps/common/bank/bank_export_run.h"
+#include "apps/common/bank/bank_proposal.h"
 #include "apps/common/bank/bank_rejections.h"
+#include "apps/common/bank/bank_totals.h"
 #include "apps/common/paused.h"
 #include "apps/common/retention/retention.h"
 #include "base/mem.h"
@@ -88,7 +90,7 @@ static err cover_history(struct bank_export *x, const struct bank_tables_batch *
     return err_ok();
 }
 
-static err find_owed(struct bank_export *x, const struct bank_tables_batch *batch)
+err bank_export_find_owed(struct bank_export *x, const struct bank_tables_batch *batch)
 {
     size_t kept = 0;
     TRY(bank_export_try_all(x, batch->collects));
@@ -109,11 +111,9 @@ static err find_owed(struct bank_export *x, const struct bank_tables_batch *batc
 
 /* ---- ordering ---- */
 
-/* A direct debit must be at the debtor's bank one business day before. */
 static err check_day(struct bank_export *x, bool collects)
 {
-    int32_t first = sepa_business_day(x->options->today);
-    first = collects ? sepa_business_day(first + 1) : first;
+    const int32_t first = bank_first_day(x->options->today, collects);
     if (x->options->due < first) {
         return err_fail(&x->tables->session.why, ERR_INVALID,
                         "--due: the first day for %s that are ordered today is %s",
@@ -194,7 +194,7 @@ static err plan_way(struct bank_export *x, bool collects, struct bank_tables_eve
 {
     struct bank_tables_batch batch = {
         .collects = collects, .due = x->options->due, .made_s = BANK_NOT_ORDERED};
-    TRY(find_owed(x, &batch));
+    TRY(bank_export_find_owed(x, &batch));
     if (x->owed_count > 0) {
         TRY(bank_check_creditor(x->tables, &batch));
         if (collects) {
@@ -210,6 +210,8 @@ static err plan_way(struct bank_export *x, bool collects, struct bank_tables_eve
         size_t rest = x->owed_count - i;
         batch.count = rest < most ? rest : most;
         TRY(name_batch(x, &batch, x->owed + i));
+        bank_plans_set_format(&x->plans, batch.name,
+                              (struct bank_plan_format){x->options->edition, x->options->text});
         json_object_set_new(x->fresh, batch.name, json_true());
         *count += plan_parts(x, &batch, x->owed + i, events + *count);
         if (x->options->dry) {
@@ -360,8 +362,26 @@ static err finish(struct bank_export *x)
         return err_ok();
     }
     TRY(bank_plans_store(&x->plans, b));
+    TRY(bank_totals_store(b));
     TRY(archive_seal(&x->archive, b->settings.writes_unsigned ? &b->unsent : NULL));
     return unsigned_write(&b->unsent, &b->session);
+}
+
+static err write_one_batch(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    TRY(make_output_folder(b, x->options->folder));
+    TRY(bank_invoices_read(b, false, &x->invoices));
+    TRY(bank_export_files(x));
+    return finish(x);
+}
+
+/* A hidden bill is not ordered. A party is missed only if her account is hidden too and the list
+ * lacks her, so she could get no order anyway: only the printed report is then incomplete. */
+static bool may_miss_somebody(const struct bank_export *x)
+{
+    const struct bank_tables *b = x->tables;
+    return b->sifted && (!b->schema.who_is_party || (b->knows_all && !x->options->json));
 }
 
 static err export_all(struct bank_export *x)
@@ -382,8 +402,11 @@ static err export_all(struct bank_export *x)
     }
     /* Orders that were recorded before a pause need no further request to become a file. */
     TRY(x->options->writes ? paused_check(&b->session, b->law.name) : err_ok());
+    if (x->options->batch != NULL) {
+        return write_one_batch(x);
+    }
     TRY(open_related(x));
-    if (b->sifted) {
+    if (may_miss_somebody(x)) {
         session_note_sifted("accounts are examined only if the list of people or a visible row "
                             "names them; make sure that the list is complete");
     }
@@ -394,6 +417,9 @@ static err export_all(struct bank_export *x)
     x->owed = mem_new(b->known_count + 1, sizeof *x->owed);
     x->mirror = mirror_new(&b->session, b->law.programs[0]);
     TRY(bank_recoveries_plan(x));
+    if (x->options->proposes) {
+        return bank_proposal_make(x);
+    }
     TRY(order_all(x));
     TRY(bank_export_files(x));
     return finish(x);
@@ -407,9 +433,11 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
                                        .open = json_array(),
                                        .related = json_array(),
                                        .set_off = json_array(),
-                                       .copies = json_array()};
+                                       .copies = json_array(),
+                                       .proposals = json_object()};
+    struct bank_export_options copy = *options;
     struct bank_export x = {.tables = tables,
-                            .options = options,
+                            .options = &copy,
                             .report = ret,
                             .fresh = json_object(),
                             .lost = json_array(),
@@ -437,6 +465,7 @@ void bank_export_report_done(struct bank_export_report *report)
     json_decref(report->set_off);
     json_decref(report->related);
     json_decref(report->copies);
+    json_decref(report->proposals);
     json_decref(report->open);
     json_decref(report->recovery);
     json_decref(report->uncovered);

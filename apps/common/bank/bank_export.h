@@ -10,15 +10,19 @@ struct bank_export_options {
     const char *folder;           /* for the files */
     const char *only;             /* "collect" or "pay"; NULL: both */
     const char *text;             /* remittance text; NULL: the contract's name */
+    const char *batch;            /* order nothing, and write only its file; `due` is ignored */
     struct option_values except;  /* parties to skip */
     struct option_values release; /* parties to order for despite a hold */
     struct option_values with;    /* related contracts; none: all with the same signer */
     enum pain_edition edition;
     int32_t due, today;
-    bool reprint; /* only copy executed files */
-    bool dry;     /* record no orders */
-    bool writes;  /* write the files of recorded orders, and that of --unsigned */
-    bool json;    /* the command's output is JSON */
+    bool has_edition; /* otherwise `batch` keeps the one with which it was ordered or issued */
+    bool orders_only; /* write no files */
+    bool proposes;    /* order nothing, and fill the report's `proposals`; `due` is ignored */
+    bool reprint;     /* only copy executed files */
+    bool dry;         /* record no orders */
+    bool writes;      /* write the files of recorded orders, and that of --unsigned */
+    bool json;        /* the command's output is JSON */
 };
 
 struct bank_export_report {
@@ -28,6 +32,7 @@ struct bank_export_report {
     json_t *open;      /* ordered earlier and on no statement yet */
     json_t *related;   /* names of the contracts whose holds apply too */
     json_t *copies;    /* paths of reprinted files */
+    json_t *proposals; /* by way; see bank_proposal.h */
     json_t *uncovered; /* NULL unless the transfers exceed the money received */
     json_t *recovery;  /* NULL unless the ledger was recovered recently */
     const char *previous_account; /* NULL unless the contract's own IBAN has changed */

@@ -200,11 +200,24 @@ static void check_orders(struct bank_export *x, const struct bank_file *file, js
 static bool is_requested(const struct bank_export *x, const struct bank_file *file)
 {
     const struct bank_tables_batch *batch = file->batch;
-    return x->options->writes && batch->due == x->options->due &&
+    return x->options->writes && !x->options->orders_only && batch->due == x->options->due &&
            bank_export_wants(x, batch->collects) &&
            count_orders(x->tables, batch, MATCH_BOOKED) == 0 &&
            (strcmp(file->signer, x->tables->issuer) == 0 ||
             json_object_get(x->fresh, batch->name) != NULL);
+}
+
+/* Asked for by name, a file comes as it was first issued, or else as its orders were previewed. */
+static void keep_format(struct bank_export *x, const struct bank_file *file)
+{
+    struct bank_export_options *options = x->options;
+    struct bank_plan_format format = {file->edition, NULL};
+    if (file->entry.state != ARCHIVE_FOUND) {
+        format = bank_plans_format(&x->plans, x->tables, file->batch->name);
+    }
+    options->due = file->batch->due;
+    options->edition = options->has_edition ? options->edition : format.edition;
+    options->text = options->text != NULL ? options->text : format.text;
 }
 
 static err export_batch(struct bank_export *x, const struct bank_tables_batch *batch,
@@ -212,7 +225,16 @@ static err export_batch(struct bank_export *x, const struct bank_tables_batch *b
 {
     struct bank_tables *b = x->tables;
     TRY(bank_file_find(b, &x->archive, batch, file));
+    if (x->options->batch != NULL) {
+        keep_format(x, file);
+    }
     const bool requested = is_requested(x, file);
+    if (x->options->batch != NULL && !requested) {
+        return err_fail(&b->session.why, ERR_DENIED,
+                        "%s was ordered by %s, who may have sent its file; withdraw it if she has "
+                        "not, and order again",
+                        batch->name, file->signer);
+    }
     if (requested && (file->entry.state == ARCHIVE_NEW || file->entry.state == ARCHIVE_FOUND)) {
         check_orders(x, file, blocked);
     } else if (requested) {
@@ -277,10 +299,32 @@ err bank_export_reprint(struct bank_export *x)
     return err_ok();
 }
 
+static err check_named_batch(struct bank_tables *b, const char *name)
+{
+    const struct bank_tables_batch *batch = bank_tables_batch(b, name);
+    if (batch == NULL) {
+        return err_fail(&b->session.why, ERR_INVALID,
+                        "no batch %s; a batch has the name of its file, without .xml", name);
+    }
+    if (count_orders(b, batch, MATCH_BOOKED) > 0) {
+        return err_fail(&b->session.why, ERR_DENIED,
+                        "the bank has executed orders of %s, so its file would repeat them", name);
+    }
+    if (count_orders(b, batch, MATCH_OPEN) == 0) {
+        return err_fail(&b->session.why, ERR_DENIED, "%s has no open order, and so no file", name);
+    }
+    return err_ok();
+}
+
 err bank_export_files(struct bank_export *x)
 {
     const struct bank_tables *b = x->tables;
+    const char *named = x->options->batch;
+    TRY(named == NULL ? err_ok() : check_named_batch(x->tables, named));
     for (size_t i = 0; i < b->batch_count; i++) {
+        if (named != NULL && strcmp(named, b->batches[i].name) != 0) {
+            continue;
+        }
         if (count_orders(b, &b->batches[i], MATCH_OPEN) == 0) {
             bank_plans_remove(&x->plans, b->batches[i].name);
             continue;

@@ -7,8 +7,10 @@
 void bank_export_leave(struct bank_export *x, const char *who, bool collects, int64_t cents,
                        struct bank_obstacle obstacle)
 {
-    json_t *left = json_pack("{s:s,s:s,s:s}", "who", who, "way", bank_way(collects), "amount",
-                             bank_tables_amount(x->tables, cents));
+    const struct person *listed = people_find(&x->tables->holders.source.people, who);
+    json_t *left = json_pack("{s:s,s:s,s:s,s:s*}", "who", who, "way", bank_way(collects), "amount",
+                             bank_tables_amount(x->tables, cents), "name",
+                             listed == NULL ? NULL : listed->cells[PEOPLE_NAME]);
     json_object_update_new(left, bank_obstacle_json(who, obstacle));
     json_array_append_new(x->report->left, left);
 }

@@ -12,7 +12,7 @@
 
 struct bank_export {
     struct bank_tables *tables;
-    const struct bank_export_options *options;
+    struct bank_export_options *options; /* a copy: `batch` and `proposes` set the day in it */
     struct bank_export_report *report;
     struct mirror *mirror;
     struct archive archive;
@@ -46,6 +46,10 @@ bool bank_export_wants(const struct bank_export *x, bool collects);
 
 /* Whether an option names the order's party or account holder. */
 bool bank_export_names(const struct option_values *names, const struct match_order *order);
+
+/* Fills `owed` with what would be ordered in that planned batch, and reports the rest as left. */
+err bank_export_find_owed(struct bank_export *x,
+                          const struct bank_tables_batch *batch) ERR_MUST_USE;
 
 /* New arguments of bank_order; they take the reference to `whom`. */
 json_t *bank_export_order_arguments(struct bank_export *x, const char *name, bool collects,
@@ -112,7 +116,8 @@ void bank_export_warn_accounts(const struct bank_export *x);
 
 /* ---- bank_export_files.c ---- */
 
-/* Writes the files of the recorded batches with this due date, and reports the others. */
+/* Writes the files of the recorded batches with this due date, and reports the others. With the
+ * option `batch`, only writes that one. */
 err bank_export_files(struct bank_export *x) ERR_MUST_USE;
 
 /* Copies the archived originals with this due date that the bank has executed. */

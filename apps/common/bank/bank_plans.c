@@ -5,6 +5,7 @@
 #include "apps/common/directory/planned_accounts.h"
 #include "base/hex.h"
 #include "base/require.h"
+#include "cli/common/show.h"
 #include "crypto/sha256.h"
 
 static json_t *fingerprint(const char *batch, const struct sepa_holder *account)
@@ -95,6 +96,40 @@ bool bank_plans_add(struct bank_plans *plans, struct bank_tables *b,
     }
     plans->modified = true;
     return true;
+}
+
+void bank_plans_set_format(struct bank_plans *plans, const char *batch,
+                           struct bank_plan_format format)
+{
+    json_t *plan = json_object_get(plans->batches, batch);
+    if (plan == NULL) {
+        return;
+    }
+    json_object_del(plan, "edition");
+    json_object_del(plan, "text");
+    if (format.edition == PAIN_2009) {
+        json_object_set_new(plan, "edition", json_string("2009"));
+    }
+    if (format.text != NULL) {
+        json_object_set_new(plan, "text", show_text(bytes_text(format.text)));
+    }
+    plans->modified = true;
+}
+
+struct bank_plan_format bank_plans_format(const struct bank_plans *plans, struct bank_tables *b,
+                                          const char *batch)
+{
+    const json_t *plan = json_object_get(plans->batches, batch);
+    const struct bytes edition = session_text(json_string_value(json_object_get(plan, "edition")));
+    const char *text = json_string_value(json_object_get(plan, "text"));
+    return (struct bank_plan_format){
+        .edition = bytes_equal(edition, bytes_text("2009")) ? PAIN_2009 : PAIN_2019,
+        .text = text == NULL ? NULL : arena_text(&b->arena, bytes_text(text))};
+}
+
+bool bank_plans_has(const struct bank_plans *plans, const char *batch)
+{
+    return json_object_get(plans->batches, batch) != NULL;
 }
 
 void bank_plans_remove(struct bank_plans *plans, const char *batch)

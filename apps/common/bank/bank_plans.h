@@ -7,9 +7,11 @@
 #define APPS_COMMON_BANK_BANK_PLANS_H
 
 #include "apps/common/bank/bank_tables.h"
+#include "apps/formats/bank/pain.h"
 
 struct bank_plans {
-    json_t *batches; /* {BATCH: {due, owner, own: FINGERPRINT, accounts: {PARTY: FINGERPRINT}}} */
+    /* {BATCH: {due, owner, own: FINGERPRINT, accounts: {PARTY: FINGERPRINT}, edition?, text?}} */
+    json_t *batches;
     bool modified;
 };
 
@@ -25,6 +27,21 @@ enum bank_plan_match bank_plans_compare(const struct bank_plans *plans, const st
 /* False, and nothing changes, if the batch's name is planned with other accounts. */
 bool bank_plans_add(struct bank_plans *plans, struct bank_tables *b,
                     const struct bank_tables_batch *batch, const struct match_order *orders);
+
+struct bank_plan_format {
+    enum pain_edition edition;
+    const char *text; /* NULL: the default */
+};
+
+/* The last preview of a name decides. Does nothing for a batch without a plan. */
+void bank_plans_set_format(struct bank_plans *plans, const char *batch,
+                           struct bank_plan_format format);
+
+/* The defaults for a batch without a plan. The text is in the arena. */
+struct bank_plan_format bank_plans_format(const struct bank_plans *plans, struct bank_tables *b,
+                                          const char *batch);
+
+bool bank_plans_has(const struct bank_plans *plans, const char *batch);
 
 void bank_plans_remove(struct bank_plans *plans, const char *batch);
 

@@ -203,6 +203,14 @@ err bank_tables_read_orders(struct bank_tables *b)
                                              b->law.name);
 }
 
+err bank_tables_read_batches(struct bank_tables *b)
+{
+    size_t next = 0;
+    require(!b->window.is_set);
+    b->order_count = b->batch_count = 0;
+    return bank_tables_each_row(b, "bank_batch", take_batch, &next);
+}
+
 const struct bank_tables_batch *bank_tables_batch(const struct bank_tables *b, const char *name)
 {
     for (size_t i = 0; i < b->batch_count; i++) {

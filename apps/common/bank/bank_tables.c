@@ -399,7 +399,7 @@ static err load_list(struct bank_tables *b, const char *issuer)
     return err_ok();
 }
 
-static err load_people(struct bank_tables *b)
+err bank_tables_load_people(struct bank_tables *b)
 {
     struct errtext *why = &b->session.why;
     const char *own = find_issuer(b, !b->settings.for_orders);
@@ -435,7 +435,7 @@ err bank_tables_load(struct bank_tables *b)
     TRY(law_load(&b->session, b->settings.contract, &b->law));
     TRY(fit(b));
     TRY(folder_open(b->settings.directory, &b->session, b->law.name, &b->folder));
-    return b->settings.needs_people ? load_people(b) : err_ok();
+    return b->settings.needs_people ? bank_tables_load_people(b) : err_ok();
 }
 
 int bank_tables_close(struct bank_tables *b, err e, int code)

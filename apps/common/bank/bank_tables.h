@@ -88,6 +88,9 @@ struct bank_tables_event {
  * `session`, and calls bank_tables_close whatever the result. */
 err bank_tables_load(struct bank_tables *b) ERR_MUST_USE;
 
+/* Loads the people list of tables that were loaded without it. */
+err bank_tables_load_people(struct bank_tables *b) ERR_MUST_USE;
+
 /* NULL: the settings name no signer, and the version in force does not name exactly one. */
 const char *bank_tables_signer(struct bank_tables *b, const char *action);
 
@@ -111,6 +114,7 @@ err bank_tables_query(struct bank_tables *b, struct rows_request request, bank_t
 
 /* Each call reads again, within any window. A batch that is left out has no orders. */
 err bank_tables_read_orders(struct bank_tables *b) ERR_MUST_USE;
+err bank_tables_read_batches(struct bank_tables *b) ERR_MUST_USE; /* none has its orders */
 err bank_tables_read_bookings(struct bank_tables *b) ERR_MUST_USE;
 err bank_tables_read_bookings_of(struct bank_tables *b, const char *contract) ERR_MUST_USE;
 

@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/bank/bank_due.h"
 #include "apps/common/bank/bank_export.h"
 #include "apps/common/bank/bank_options.h"
 #include "cli/common/show.h"
@@ -20,6 +21,8 @@ static const struct option EXPORT_OPTIONS[] = {
     {"except", "WHO", "create no order for this party", true},
     {"release", "WHO", "order for this party despite a hold or a lapsed mandate", true},
     {"with", "CONTRACT", "also check its holds and list; default: all with the same signer", true},
+    {"orders-only", NULL, "record the orders, but write no file yet", false},
+    {"batch", "BATCH", "order nothing; write only this batch's file. Replaces --due", false},
     {"reprint", NULL, "order nothing; copy the executed files of --due from the archive", false},
     {"text", "TEXT", "remittance text on bank statements; default: the contract's name", false},
     {"edition", "2019|2009",
@@ -36,16 +39,30 @@ static const struct option EXPORT_OPTIONS[] = {
 
 /* ---- options ---- */
 
+static bool selects_orders(const struct given *g)
+{
+    static const char *const NAMES[] = {"due",     "only",    "except",     "release",
+                                        "reprint", "dry-run", "orders-only"};
+    bool found = false;
+    for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
+        found |= given_has(g, NAMES[i]);
+    }
+    return found;
+}
+
 static bool take_options(const struct given *g, struct bank_export_options *x)
 {
     const char *due = given_value(g, "due");
     const char *only = given_value(g, "only");
     const char *edition = given_value(g, "edition");
-    struct rules_time now = rules_time_of_ns(clock_system().wall_ns(NULL));
     *x = (struct bank_export_options){.except = given_all(g, "except"),
                                       .release = given_all(g, "release"),
                                       .with = given_all(g, "with"),
                                       .reprint = given_has(g, "reprint"),
+                                      .batch = given_value(g, "batch"),
+                                      .orders_only = given_has(g, "orders-only"),
+                                      .has_edition = edition != NULL,
+                                      .today = bank_today(),
                                       .only = only,
                                       .text = given_value(g, "text"),
                                       .json = g->json};
@@ -53,11 +70,16 @@ static bool take_options(const struct given *g, struct bank_export_options *x)
     x->writes = !x->dry || given_has(g, "unsigned");
     x->folder = given_has(g, "out") ? given_value(g, "out") : ".";
     x->edition = edition != NULL && strcmp(edition, "2009") == 0 ? PAIN_2009 : PAIN_2019;
-    (void)rules_day_in_zone(now, "Europe/Berlin", &x->today); /* TARGET's clock */
-    if (due == NULL || !rules_day_parse(bytes_text(due), &x->due)) {
+    x->due = x->today;
+    if (x->batch != NULL && selects_orders(g)) {
+        complain(EXIT_USAGE, "--batch only writes a file; omit --due and the options that select "
+                             "or preview orders");
+    } else if (x->batch == NULL && (due == NULL || !rules_day_parse(bytes_text(due), &x->due))) {
         complain(EXIT_USAGE, "when shall the money move? Give --due DAY, as 2026-08-17");
     } else if (x->due > x->today + AHEAD_DAYS_MAX) {
         complain(EXIT_USAGE, "--due %s: more than a year ahead", due);
+    } else if (x->reprint && x->orders_only) {
+        complain(EXIT_USAGE, "--reprint orders nothing; omit --orders-only");
     } else if (x->reprint && x->dry) {
         complain(EXIT_USAGE, "--reprint records nothing; omit --dry-run and --unsigned");
     } else if (only != NULL && strcmp(only, "collect") != 0 && strcmp(only, "pay") != 0) {
@@ -103,8 +125,19 @@ static void print_order(const json_t *order)
     }
 }
 
+static const char *remark_on_open(const json_t *batch)
+{
+    if (json_object_get(batch, "blocked") != NULL) {
+        return "; ordered, but its file cannot be written";
+    }
+    return json_is_true(json_object_get(batch, "new"))
+               ? "; ordered; --batch writes its file"
+               : "; ordered before, and on no statement yet";
+}
+
 static void print_report(const struct bank_export_report *x, bool dry)
 {
+    bool has_ordered = false;
     size_t i;
     size_t k;
     json_t *one;
@@ -139,17 +172,15 @@ static void print_report(const struct bank_export_report *x, bool dry)
     }
     json_array_foreach(x->open, i, one)
     {
-        print_batch(one, field(one, "batch"),
-                    json_object_get(one, "blocked") != NULL
-                        ? "; ordered, but its file cannot be written"
-                        : "; ordered before, and on no statement yet");
+        print_batch(one, field(one, "batch"), remark_on_open(one));
+        has_ordered |= json_is_true(json_object_get(one, "new"));
     }
     for (i = 0; i < json_array_size(x->copies); i++) {
         printf("%s: already executed; do not upload it\n",
                json_string_value(json_array_get(x->copies, i)));
     }
     const bool has_files = json_array_size(x->batches) + json_array_size(x->copies) > 0;
-    if (!has_files) {
+    if (!has_files && !has_ordered) {
         printf("nothing to order\n");
     }
     if (dry && (has_files || json_array_size(x->set_off) > 0)) {
@@ -173,6 +204,9 @@ static int run_export(const struct given *g)
         return code;
     }
     err e = bank_export_run(&tables, &options, &report);
+    const struct bank_tables_batch *named =
+        options.batch == NULL ? NULL : bank_tables_batch(&tables, options.batch);
+    options.due = named == NULL ? options.due : named->due;
     if (!failed(e) && g->json) {
         show_json_line(json_pack("{s:s,s:b,s:O,s:O,s:O,s:O*,s:O*,s:s,s:s*,s:O,s:O,s:O}", "due",
                                  bank_tables_day(&tables, options.due), "dry_run", options.dry,
@@ -204,5 +238,6 @@ const struct command BANK_EXPORT = {
     "  due=$(date -d '+14 days' +%F)\n"
     "  concordat bank export solar.roq --people people.csv --due $due --dry-run\n"
     "  concordat bank export solar.roq --people people.csv --due $due --out bank \\\n"
-    "      --only collect --text 'Electricite juillet'\n",
+    "      --only collect --text 'Electricite juillet'\n"
+    "  concordat bank export solar.roq --batch DD260817-1-3FA9C1 --out bank\n",
     run_export};

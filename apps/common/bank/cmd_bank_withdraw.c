@@ -3,6 +3,7 @@
 
 #include <ctype.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "apps/common/bank/bank_options.h"
 #include "apps/common/bank/bank_rejections.h"
@@ -11,6 +12,8 @@
 
 static const struct option OPTIONS[] = {
     {"reason", "CODE", "the code with which the bank has rejected them, such as AC04", false},
+    {"dry-run", NULL, "show what would be withdrawn, and record nothing", false},
+    UNSIGNED_OPTION("out"),
     DIRECTORY_OPTION,
     BANK_SIGNER_OPTION,
     REGISTRY_OPTION,
@@ -24,6 +27,8 @@ struct withdrawal {
     struct match_order *orders;              /* of the batch */
     bool *chosen;                            /* for each of them */
     const char *reason;                      /* may be NULL */
+    bool records;                            /* neither --dry-run nor --out */
+    int64_t cents;                           /* of the withdrawn orders */
     size_t withdrawn, refused, booked, open; /* open: afterwards */
 };
 
@@ -114,7 +119,7 @@ static void store_reason(struct withdrawal *w)
             w->booked += w->orders[k].state == MATCH_BOOKED;
         }
     }
-    if (w->reason != NULL) {
+    if (w->reason != NULL && w->records) {
         bank_rejections_store(w->tables, w->orders, w->batch->count);
     }
 }
@@ -123,21 +128,27 @@ static err send_events(struct withdrawal *w)
 {
     struct bank_tables *b = w->tables;
     struct bank_tables_event *events = arena_new(&b->arena, w->batch->count + 1, sizeof *events);
+    int64_t *cents = arena_new(&b->arena, w->batch->count + 1, sizeof *cents);
     size_t count = 0;
     for (size_t k = 0; k < w->batch->count; k++) {
         w->open += w->orders[k].state == MATCH_OPEN;
         if (w->chosen[k] && w->orders[k].state == MATCH_OPEN) {
+            cents[count] = llabs(w->orders[k].cents);
             events[count++] = bank_rejections_withdrawal(b, &w->orders[k], w->orders[k].who);
         }
     }
     const bool atomic = bank_tables_join(b, events, count);
-    TRY(bank_tables_send(b, events, count));
+    TRY(w->records || b->settings.writes_unsigned ? bank_tables_send(b, events, count) : err_ok());
     for (size_t i = 0; i < count; i++) {
+        json_decref(events[i].args); /* NULL once it is sent */
         if (events[i].refusal != NULL) {
             w->refused = atomic ? count : w->refused + 1;
             complain(EXIT_REFUSED, "%s", events[i].refusal);
+        } else {
+            w->cents += cents[i];
         }
     }
+    w->cents = w->refused == count ? 0 : w->cents;
     w->withdrawn = count - w->refused;
     w->open -= w->withdrawn;
     return err_ok();
@@ -146,10 +157,16 @@ static err send_events(struct withdrawal *w)
 static void report(const struct withdrawal *w, bool json)
 {
     const char *name = w->batch->name;
+    const char *sum = bank_tables_amount(w->tables, w->cents);
     if (json) {
-        show_json_line(json_pack("{s:s,s:I,s:I,s:I,s:I}", "batch", name, "withdrawn",
-                                 (json_int_t)w->withdrawn, "refused", (json_int_t)w->refused,
-                                 "booked", (json_int_t)w->booked, "open", (json_int_t)w->open));
+        show_json_line(json_pack("{s:s,s:s,s:I,s:I,s:I,s:I}", "batch", name, "sum", sum,
+                                 "withdrawn", (json_int_t)w->withdrawn, "refused",
+                                 (json_int_t)w->refused, "booked", (json_int_t)w->booked, "open",
+                                 (json_int_t)w->open));
+        return;
+    }
+    if (!w->records) {
+        printf("%s: %zu to withdraw, over %s; nothing was recorded\n", name, w->withdrawn, sum);
         return;
     }
     printf("%s: %zu withdrawn, which the next export orders again; delete the batch's file\n", name,
@@ -188,7 +205,8 @@ static err withdraw(struct withdrawal *w, const struct given *g)
 static int run(const struct given *g)
 {
     struct bank_tables b;
-    struct withdrawal w = {.tables = &b};
+    struct withdrawal w = {.tables = &b,
+                           .records = !given_has(g, "dry-run") && unsigned_path(g) == NULL};
     const int code = bank_options_open(g, bank_options_settings(g), &b);
     if (code != EXIT_DONE) {
         return code;

@@ -1,7 +1,7 @@
 /** Runs `bank import`, and checks what it asks to sign against what it reports. */
 import { Amount } from "concordat";
-import { communitiesOf } from "../community/contract";
 import { filesOf, type Job, runJob } from "../jobs/job";
+import { isCommunity } from "../my/shapes";
 import { type Event, insist } from "../outbox/requests";
 import { visit } from "../shell/visit";
 import type { Bank } from "./contract";
@@ -91,8 +91,10 @@ const BOOKINGS = ["bank_received", "bank_paid", "bank_returned", "bank_own"];
 const ACTIONS = [...BOOKINGS, "bank_withdraw", "assign_advance"];
 
 export async function accountOf(of: Bank, people: File, others: string[]): Promise<Account> {
-  const community = (await communitiesOf(visit())).find(({ name }) => name === of.name);
-  return { of, people, others, organiser: community?.organiser };
+  const admit = isCommunity(of.schema)
+    ? of.schema.events.find(({ name }) => name === "admit")
+    : undefined;
+  return { of, people, others, organiser: admit?.signers?.parties[0] };
 }
 
 /** A large batch is recorded in parts: NAME, NAME~0001 and so on. */

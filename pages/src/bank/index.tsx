@@ -1,43 +1,37 @@
 /**
- * #/bank/CONTRACT            totals, the entries that wait to be booked, and the files
- * #/bank/CONTRACT/statement  imports a statement
- * #/bank/CONTRACT/entry/REF  decides on an entry, or corrects its booking
- * #/bank/CONTRACT/bookings[/PARTY]  the bookings that can be corrected
+ * #/bank/CONTRACT             totals, the entries that wait to be booked, and the files
+ *   /collect, /pay            previews and orders a file
+ *   /statement                imports a statement
+ *   /entry/REF                decides on an entry, or corrects its booking
+ *   /bookings[/PARTY]         the bookings that can be corrected
+ *   /file/NAME                a file's orders
+ *   /file/NAME/withdraw[/WHO] withdraws the file, or one order
+ *   /file/NAME/book/WHO       books one order without a statement
  */
+import "./bank.css";
 import type { ComponentChildren } from "preact";
-import { communitiesOf } from "../community/contract";
-import { PeopleField, useList } from "../jobs/parts";
 import { BackLink } from "../shell/back";
-import { Card, Nowhere, Page, Totals } from "../shell/layout";
+import { Card, Nowhere, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { loadMessages } from "../shell/messages";
-import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { type Bank, bankHref, banks } from "./contract";
-import { EntryFigures, OneEntry, RecentBookings, WaitingEntries } from "./entries";
-import { Ordering } from "./orders";
+import { OneEntry, RecentBookings } from "./entries";
+import { BookingPage, FilePage } from "./file";
+import { usePeople } from "./list";
+import { OrderingPage } from "./orders";
+import { Overview } from "./overview";
 import { Statements } from "./statements";
+import { WithdrawalPage } from "./withdrawal";
 
-/** Bank jobs need the people list: the stored one, or else a file. */
 function WithList({ of, children }: { of: Bank; children(people: File): ComponentChildren }) {
-  const list = `${of.name} people`;
-  const [people] = useList(list);
+  const { people, field } = usePeople(of);
   return (
     <>
-      <PeopleField name={list} />
+      {field}
       {people && children(people)}
     </>
   );
-}
-
-function useCommunity({ name }: Bank) {
-  return useLoad(async () => {
-    const found = (await communitiesOf(visit())).find((one) => one.name === name);
-    return {
-      found,
-      of: found ?? { name, title: name, organiser: visit().party, grid: "", zone: "UTC" },
-    };
-  }, [name]);
 }
 
 function StatementPage({ of }: { of: Bank }) {
@@ -66,42 +60,6 @@ function BookingsPage({ of, party }: { of: Bank; party?: string }) {
   );
 }
 
-function Overview({ of }: { of: Bank }) {
-  const importing = of.mayBook && (
-    <>
-      <a class="button" href={bankHref(of, "statement")}>
-        {t("bank.import")}
-      </a>
-      <a class="button" href={bankHref(of, "bookings")}>
-        {t("bank.bookings")}
-      </a>
-    </>
-  );
-  return (
-    <Page title={t("bank.title")} lead={of.title()} actions={importing}>
-      <Totals>
-        <EntryFigures of={of} />
-      </Totals>
-      <Loaded load={useCommunity(of)}>
-        {(community) => (
-          <WithList of={of}>
-            {(people) => (
-              <>
-                <WaitingEntries of={of} people={people} />
-                <Ordering
-                  of={community.of}
-                  people={people}
-                  paysOnly={!of.ways.includes("collect")}
-                />
-              </>
-            )}
-          </WithList>
-        )}
-      </Loaded>
-    </Page>
-  );
-}
-
 function Contracts({ all }: { all: Bank[] }) {
   return (
     <Page title={t("bank.title")}>
@@ -120,18 +78,31 @@ function Contracts({ all }: { all: Bank[] }) {
   );
 }
 
-function screenOf(all: Bank[], [name, screen, key]: string[]) {
+function fileScreenOf(of: Bank, [name, action, who]: string[]) {
+  if (name === undefined) return undefined;
+  if (action === undefined) return <FilePage {...{ of, name }} />;
+  if (action === "withdraw" && of.mayOrder) return <WithdrawalPage {...{ of, name, who }} />;
+  return action === "book" && of.mayBook && who ? (
+    <BookingPage {...{ of, name, who }} />
+  ) : undefined;
+}
+
+function screenOf(all: Bank[], [name, screen, ...rest]: string[]) {
   if (name === undefined && all.length > 1) return <Contracts all={all} />;
   const of = all.find((one) => name === undefined || one.name === name);
-  if (of && screen === undefined) return <Overview key={of.name} of={of} />;
-  if (of?.mayBook && screen === "statement") return <StatementPage key={of.name} of={of} />;
-  if (of?.mayBook && screen === "entry" && key)
-    return <EntryPage key={key} of={of} reference={key} />;
-  if (of?.mayBook && screen === "bookings") return <BookingsPage of={of} party={key} />;
-  return <Nowhere />;
+  const way = of?.ways.find((one) => one === screen);
+  if (of && screen === undefined) return <Overview of={of} />;
+  if (of?.mayOrder && way) return <OrderingPage of={of} way={way} />;
+  if (of?.mayBook && screen === "statement") return <StatementPage of={of} />;
+  if (of?.mayBook && screen === "entry" && rest[0])
+    return <EntryPage of={of} reference={rest[0]} />;
+  if (of?.mayBook && screen === "bookings") return <BookingsPage of={of} party={rest[0]} />;
+  return (of && screen === "file" && fileScreenOf(of, rest)) || <Nowhere />;
 }
 
 export function BankPage({ path }: { path: string[] }) {
   const load = useLoad(() => Promise.all([banks(), loadMessages()]), []);
-  return <Loaded load={load}>{([all]) => screenOf(all, path)}</Loaded>;
+  return (
+    <Loaded load={load}>{([all]) => <div key={path.join("/")}>{screenOf(all, path)}</div>}</Loaded>
+  );
 }

@@ -1,352 +1,204 @@
-/** Direct debits and transfers: ordered in the ledger first, and then written as the bank's files. */
-
-import { useMemo, useState } from "preact/hooks";
-import { todayIn } from "../community/calendar";
-import type { Community } from "../community/contract";
-import { Form as EventForm } from "../forms/form";
-import { filesOf, type Job, runJob } from "../jobs/job";
-import { Fold, money, Person, Said, withName } from "../jobs/parts";
+/** The preview of direct debits or transfers, which are ordered in the ledger before their file. */
+import { Amount } from "concordat";
+import { useState } from "preact/hooks";
+import { Fold, money, Said } from "../jobs/parts";
 import { Recording } from "../outbox/recording";
-import { insist, type Unsigned } from "../outbox/requests";
-import { Action, Choice, Field, Form, save } from "../shell/controls";
-import { Restored, useDraft } from "../shell/drafts";
+import { BackLink } from "../shell/back";
+import { Action, Choice, Field } from "../shell/controls";
+import { useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
-import { Card, Facts, Notice, Table } from "../shell/layout";
+import { Card, Columns, Figure, Notice, Page, Totals } from "../shell/layout";
+import { LoadedList } from "../shell/list";
 import { Loaded, useLoad } from "../shell/load";
+import { knownName, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
-import { t, UserError } from "../shell/words";
-import { addDays } from "../values/days";
-import { announcedDay } from "./debit-day";
-import { type Obstacle, type Payee, PayeeAccount, Reason } from "./payees";
+import { t } from "../shell/words";
+import { type Bank, bankHref, type Way } from "./contract";
+import { useDownload } from "./download";
+import { dueOf, type Proposal } from "./due";
+import { type Export, exportOf, type Planned, preparesOrders, type Report } from "./export";
+import { sumOf } from "./files";
+import { usePeople } from "./list";
+import { Holder, PayeeAccount, Reason, withNames } from "./payees";
 
-interface Batch {
-  batch: string;
-  way: "collect" | "pay";
-  due: string;
-  sum: string;
-  new: boolean;
-  /** The first day on which banks take it, if that is still to come. */
-  upload_from?: string;
-  orders: (Payee & { who: string; name: string; amount: string })[];
-  /** Why its file cannot be written. */
-  blocked?: Obstacle[];
-}
+type Line = { who: string; name?: string; amount: string };
+type Settings = Record<"due" | "text" | "edition", string>;
 
-interface Report {
-  account?: string;
-  previous_account?: string;
-  /** The signer's other contracts, whose holds apply too. */
-  related?: string[];
-  batches: Batch[];
-  open: Batch[];
-  left: (Obstacle & { way: Batch["way"]; amount: string })[];
-  /** Without an order, it needs the event `bank_set_off`, or two events if it names a contract. */
-  set_off?: {
-    who: string;
-    /** Whose credit it is, if `who` is a bill. */
-    payer?: string;
-    amount: string;
-    with_order: boolean;
-    contract?: string;
-    no?: number;
-  }[];
-}
+const nameColumn = (of: Bank) => ({
+  head: t("arg.name"),
+  text: ({ who, name = "" }: Line) => {
+    const listed = knownName(who, of.name);
+    return listed === who ? `${name} ${who}` : listed;
+  },
+  cell: (line: Line) => <Holder of={of} {...line} />,
+});
 
-type Arguments = Record<"batch" | "way" | "due" | "no" | "who" | "at_most", string>;
-type Export = Job<Report, Arguments & { whom: string[] }>;
-type Asked = { options: Record<string, string>; people: File; released: string[] };
+const amountColumn = () => ({
+  head: t("community.amount"),
+  text: ({ amount }: Line) => money(amount),
+  rank: ({ amount }: Line) => Number.parseFloat(amount),
+  figures: true,
+});
 
-/** The amounts that are shown assume that these events were accepted. */
-const PREPARATIONS = ["recount", "send_set_off", "take_set_off"];
-const ACTIONS = ["bank_order", "bank_set_off", ...PREPARATIONS];
-const preparesOrders = ({ events }: Unsigned) =>
-  events.some(({ action }) => PREPARATIONS.includes(action));
-const across = (report?: Report) => (report?.set_off ?? []).filter(({ contract }) => contract);
-const others = (report: Report) => across(report).map(({ contract }) => `${contract}`);
-
-/** Another contract only books the set-offs that the page shows. */
-function checkSetOffsAcross(of: Community, job: Export): void {
-  const shown = across(job.report).flatMap(({ who, amount, contract, no }) => [
-    [of.name, "send_set_off", `${no}`, who, amount],
-    [contract, "take_set_off", `${no}`, null, null],
-  ]);
-  const signed = job.events
-    .filter(({ contract, action }) => contract !== of.name || action.match(/^(send|take)_/))
-    .map(({ contract, action, args }) => [contract, action, `${args.no}`, args.who, args.at_most]);
-  insist(JSON.stringify(shown) === JSON.stringify(signed), "other set-offs than those shown");
-}
-
-async function exportOf(of: Community, { options, people, released }: Asked): Promise<Export> {
-  const run = (related: string[]): Promise<Export> =>
-    runJob(
-      { name: "bank-export", actions: ACTIONS, of, others, as: visit() },
-      {
-        options: { ...options, release: released.join("\n"), with: related.join("\n") },
-        files: filesOf("people", [people]),
-      },
-    );
-  // A job can read only the folders of the contracts that its request names.
-  const alone = await run([]);
-  const job = alone.report?.related?.length ? await run(alone.report.related) : alone;
-  const shown = (job.report?.batches ?? [])
-    .filter((batch) => batch.new)
-    .flatMap(({ batch, way, due, orders }) => orders.map(({ who }) => [batch, way, due, who]));
-  // A large batch is recorded in parts: NAME, NAME~0001 and so on.
-  const eventsOf = (action: string) => job.events.filter((event) => event.action === action);
-  const signed = eventsOf("bank_order").flatMap(({ args }) => {
-    const batch = String(args.batch).replace(/~\d{4}$/, "");
-    const whom: unknown[] = Array.isArray(args.whom) && args.whom.length > 0 ? args.whom : [null];
-    return whom.map((who) => [batch, args.way, args.due, who]);
-  });
-  insist(JSON.stringify(shown) === JSON.stringify(signed), "other orders than those shown");
-  const setOff = (job.report?.set_off ?? [])
-    .filter((one) => !one.with_order && !one.contract)
-    .map(({ who }) => who);
-  const whom = eventsOf("bank_set_off").flatMap(({ args }) => args.whom);
-  insist(JSON.stringify(setOff) === JSON.stringify(whom), "other set-offs than those shown");
-  checkSetOffsAcross(of, job);
-  return job;
-}
-
-const titleOf = ({ way, sum, due }: Batch) =>
-  t(`community.batch.${way}`, { sum: money(sum), day: format.day(due) });
-
-function Orders({ batch }: { batch: Batch }) {
+function Orders({ of, orders }: { of: Bank; orders: Planned["orders"] }) {
   return (
-    <>
-      <h3>{titleOf(batch)}</h3>
-      {batch.upload_from && <p>{t("bank.upload_from", { day: format.day(batch.upload_from) })}</p>}
-      <Table
-        caption={titleOf(batch)}
-        rows={batch.orders}
+    <Card title={t("bank.orders")}>
+      <LoadedList<Planned["orders"][number]>
+        name="orders"
+        title={t("bank.orders")}
+        rows={orders}
         columns={[
+          nameColumn(of),
           {
-            head: t("arg.name"),
-            cell: (order) => <Person party={order.who} name={order.name} />,
+            head: "IBAN",
+            text: ({ iban = "" }) => iban,
+            cell: (order) => <PayeeAccount of={of} {...order} />,
           },
-          { head: "IBAN", cell: (order) => <PayeeAccount {...order} /> },
-          { head: t("community.amount"), cell: (order) => money(order.amount), figures: true },
+          amountColumn(),
         ]}
       />
+    </Card>
+  );
+}
+
+type Release = ((who: string) => void) | undefined;
+
+function Left({ of, left, onRelease }: { of: Bank; left: Report["left"]; onRelease: Release }) {
+  const reason = (one: Report["left"][number]) => (
+    <>
+      <Reason {...one} />{" "}
+      {onRelease && (one.cause === "held" || one.cause === "lapsed") && (
+        <Action label={t("bank.release")} run={async () => onRelease(one.who)} />
+      )}
     </>
   );
-}
-
-function SaveFile({ batch, job }: { batch: Batch; job: Export }) {
-  const file = job.files.find(({ name }) => name === `${batch.batch}.xml`);
-  if (file === undefined) return null;
   return (
-    <button type="button" class="primary" onClick={() => save(file.name, file.content)}>
-      {t("community.save.file", { name: file.name })}
-    </button>
+    <Card title={t("community.not_ordered")}>
+      <LoadedList
+        name="left"
+        title={t("community.not_ordered")}
+        rows={left}
+        columns={[nameColumn(of), { head: t("community.why"), cell: reason }, amountColumn()]}
+      />
+    </Card>
   );
 }
 
-function Blocked({ batch: { batch, blocked } }: { batch: Batch }) {
-  if (!blocked?.length) return null;
+function DayWarning({ way, proposal, due }: { way: Way; proposal: Proposal; due: string }) {
+  const { announced } = proposal;
+  if (announced === undefined || due === announced) return null;
+  const days = { announced: format.day(announced), day: format.day(due) };
+  if (due === proposal.due) return <p class="hint">{t("bank.day.moved", days)}</p>;
+  const isEarlyDebit = way === "collect" && due < announced;
   return (
-    <Notice tone="bad" live="alert">
-      <p>{t("bank.blocked", { name: batch })}</p>
-      {blocked.map((one, index) => (
-        <p key={index}>
-          <b>{withName(one.who)}</b> <Reason {...one} />
-        </p>
-      ))}
+    <Notice tone="warn" live="status">
+      {t("bank.day.other", days)} {isEarlyDebit && t("bank.day.early")}
     </Notice>
   );
 }
 
-/** The files of batches that have just been ordered. */
-function Fresh({ of, asked, batches }: { of: Community; asked: Asked; batches: Batch[] }) {
-  const load = useLoad(async () => {
-    const job = await exportOf(of, asked);
-    if (job.report) return { job, all: job.report.batches };
-    throw new UserError(t("community.faults"), {
-      cause: job.findings.map(({ text }) => text).join(" "),
-    });
-  }, [asked]);
-  // Amounts are the ledger's of the moment of ordering: a payment may have come in between.
-  return (
-    <Loaded load={load}>
-      {({ job, all }) => (
-        <>
-          <p>{t("community.upload")}</p>
-          {job.report?.open.map((batch) => (
-            <Blocked key={batch.batch} batch={batch} />
-          ))}
-          {all
-            .filter((one) => !one.new && batches.some(({ batch }) => batch === one.batch))
-            .map((batch) => (
-              <p key={batch.batch} class="community-key">
-                {titleOf(batch)} <SaveFile batch={batch} job={job} />
-              </p>
-            ))}
-        </>
-      )}
-    </Loaded>
-  );
-}
+/** These come first, or a long list would hide them. */
+const needsCheck = ({ previous_iban, shared_with }: Planned["orders"][number]) =>
+  previous_iban !== undefined || shared_with !== undefined;
 
-/** Its file is not offered once it holds an order that is withdrawn: that would be paid twice. */
-function Earlier({ of, batch, job }: { of: Community; batch: Batch; job: Export }) {
-  const [changed, setChanged] = useState(false);
-  return (
-    <section>
-      {changed ? (
-        <Notice tone="warn" live="status">
-          <p>{t("community.withdrawn")}</p>
-        </Notice>
-      ) : (
-        <>
-          <Orders batch={batch} />
-          <p>{t("community.order.before")}</p>
-          <Blocked batch={batch} />
-          <p>
-            <SaveFile batch={batch} job={job} />
-          </p>
-        </>
-      )}
-      <Fold title={t("community.withdraw", { name: batch.batch })}>
-        <p>{t("community.withdraw.help")}</p>
-        <EventForm
-          contract={of.name}
-          event="bank_withdraw"
-          name={batch.batch}
-          fixed={{ batch: batch.batch }}
-          options={{ who: batch.orders.map(({ who }) => who) }}
-          onDone={({ accepted }) => accepted && setChanged(true)}
-        />
-      </Fold>
-    </section>
-  );
-}
-
-type Release = (who: string) => Promise<void>;
-
-function Left({ left, onRelease }: { left: Report["left"]; onRelease: Release }) {
-  const reason = (one: Report["left"][number]) => (
-    <>
-      <Reason {...one} />
-      {(one.cause === "held" || one.cause === "lapsed") && (
-        <Action label={t("bank.release")} run={() => onRelease(one.who)} />
-      )}
-    </>
-  );
-  return (
-    <>
-      <h3>{t("community.not_ordered")}</h3>
-      <Table
-        caption={t("community.not_ordered")}
-        rows={left}
-        columns={[
-          { head: t("arg.name"), cell: (one) => withName(one.who) },
-          { head: t("community.what"), cell: (one) => t(`community.way.${one.way}`) },
-          { head: t("community.why"), cell: reason },
-          { head: t("community.amount"), cell: (one) => money(one.amount), figures: true },
-        ]}
-      />
-    </>
-  );
-}
-
-function Due(props: {
-  of: Community;
-  asked: Asked;
+interface SigningProps {
+  of: Bank;
+  way: Way;
+  proposal: Proposal;
   job: Export;
   report: Report;
-  onRelease: Release;
-}) {
-  const { of, asked, job, report } = props;
-  const [ordered, setOrdered] = useState(false);
-  const fresh = report.batches.filter((batch) => batch.new);
-  const before = [...report.batches.filter((batch) => !batch.new), ...report.open];
+  isOrdered: boolean;
+  onOrdered(): void;
+}
+
+function Signing({ of, way, proposal, job, report, isOrdered, onOrdered }: SigningProps) {
+  const { batches } = report;
+  const download = useDownload(of);
+  const nameOf = useNames(of.name);
+  const orders = of.isByParty ? batches.flatMap((batch) => batch.orders) : [];
+  const names = new Map(orders.map(({ who, name }) => [who, name]));
+  const uploadFrom = batches[0]?.upload_from;
   return (
-    <>
-      <Notice tone="info" live="status">
-        <p>{t(fresh.length > 0 ? "community.order.look" : "community.order.none")}</p>
-      </Notice>
-      {report.account && (
-        <Facts
-          items={[
-            [
-              t("bank.own"),
-              <PayeeAccount
-                key="own"
-                iban={report.account}
-                previous_iban={report.previous_account}
-              />,
-            ],
-          ]}
+    <Card>
+      {batches.length === 0 && <p role="status">{t("community.order.none")}</p>}
+      {batches.length > 0 && !isOrdered && (
+        <DayWarning way={way} proposal={proposal} due={report.due} />
+      )}
+      {job.findings.length > 0 && !isOrdered && (
+        <Said
+          tone="warn"
+          title={t("community.warnings")}
+          lines={withNames(of, job.findings, names)}
         />
       )}
-      {fresh.map((batch) => (
-        <Orders key={batch.batch} batch={batch} />
-      ))}
       {report.set_off?.map(({ who, payer, amount, no }) => (
         <p key={`${who} ${no}`}>
-          {t("bank.set_off", { name: withName(payer ?? who), amount: money(amount) })}
+          {t("bank.set_off", { name: nameOf(payer ?? who), amount: money(amount) })}
         </p>
       ))}
-      {report.left.length > 0 && <Left left={report.left} onRelease={props.onRelease} />}
+      {uploadFrom && <p>{t("bank.upload_from", { day: format.day(uploadFrom) })}</p>}
       {job.events.length > 0 && (
         <Recording
           as={visit()}
           requests={job.requests}
-          label={t(fresh.length > 0 ? "community.order" : "bank.set_off.record")}
+          label={t(batches.length > 0 ? "community.order" : "bank.set_off.record")}
           isNeeded={preparesOrders}
-          onDone={() => setOrdered(true)}
+          onDone={onOrdered}
         />
       )}
-      {ordered && fresh.length > 0 && <Fresh of={of} asked={asked} batches={fresh} />}
-      {before.map((batch) => (
-        <Earlier key={batch.batch} of={of} batch={batch} job={job} />
-      ))}
-    </>
+      {isOrdered && batches.length > 0 && (
+        <>
+          {download.outcome ?? <p>{t("community.upload")}</p>}
+          <div class="buttons">
+            {batches.map(({ batch }) => download.button(batch, { isNext: !download.outcome }))}
+          </div>
+        </>
+      )}
+    </Card>
   );
 }
 
-type OrderingProps = { of: Community; people: File; paysOnly?: boolean };
-
-export function Ordering(props: OrderingProps) {
-  const { of, paysOnly } = props;
-  const load = useLoad(async () => (paysOnly ? undefined : announcedDay(of)), [of.name, paysOnly]);
-  return <Loaded load={load}>{(day) => <OrderForm {...props} announced={day} />}</Loaded>;
+function Figures({ of, way, report }: { of: Bank; way: Way; report: Report }) {
+  const total = (amounts: string[]) => format.amount(sumOf(amounts.map((one) => new Amount(one))));
+  const count = report.batches.reduce((count, { orders }) => count + orders.length, 0);
+  return (
+    <Totals>
+      <Figure
+        label={t("bank.total")}
+        value={total(report.batches.map(({ sum }) => sum))}
+        note={t(`bank.count.${way}`, { count, number: format.number(count) })}
+      />
+      <Figure label={t("community.day")} value={format.day(report.due)} />
+      {report.left.length > 0 && (
+        <Figure
+          label={t("community.not_ordered")}
+          value={total(report.left.map(({ amount }) => amount))}
+        />
+      )}
+      {report.account && (
+        <div class="figure">
+          <span>{t("bank.own")}</span>
+          <PayeeAccount of={of} iban={report.account} previous_iban={report.previous_account} />
+        </div>
+      )}
+    </Totals>
+  );
 }
 
-function OrderForm({ of, people, paysOnly, announced }: OrderingProps & { announced?: string }) {
-  const first = {
-    due: announced ?? addDays(todayIn(of), paysOnly ? 7 : 16), // invoices give 14 days, and a weekend
-    only: paysOnly ? "pay" : "collect",
-    text: "",
-    edition: "2019",
-  };
-  const draft = useDraft<typeof first>(["orders", of.name]);
-  const options = useMemo(() => ({ ...first, ...draft.edits }), [draft.edits]);
-  const [shown, setShown] = useState<{ asked: Asked; job: Export }>();
-  const field = (name: keyof typeof first) => ({
-    value: options[name],
-    onValue: (value: string) => draft.edit({ [name]: value }),
+function SettingsForm(props: { value: Settings; onValue(value: Settings): void; run(): void }) {
+  const { value } = props;
+  const field = (name: keyof Settings) => ({
+    value: value[name],
+    onValue: (typed: string) => props.onValue({ ...value, [name]: typed }),
   });
-  async function look(released: string[] = []): Promise<void> {
-    const asked = { options, people, released };
-    setShown({ asked, job: await exportOf(of, asked) });
-  }
-  const current = shown?.asked.options === options && shown.asked.people === people && shown;
   return (
-    <Card title={t("community.orders")}>
-      <Form label={t("community.orders.look")} run={look}>
-        <Restored draft={draft} />
-        {!paysOnly && (
-          <Choice
-            label={t("community.what")}
-            options={[
-              ["collect", t("community.way.collect")],
-              ["pay", t("community.way.pay")],
-              ["", t("community.way.both")],
-            ]}
-            {...field("only")}
-          />
-        )}
+    <Card>
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          props.run();
+        }}
+      >
         <Field
           type="date"
           required
@@ -365,22 +217,112 @@ function OrderForm({ of, people, paysOnly, announced }: OrderingProps & { announ
             {...field("edition")}
           />
         </Fold>
-      </Form>
-      {current && current.job.findings.length > 0 && current.job.report && (
-        <Said tone="warn" title={t("community.warnings")} lines={current.job.findings} />
-      )}
-      {current &&
-        (current.job.report ? (
-          <Due
-            key={current}
-            of={of}
-            {...current}
-            report={current.job.report}
-            onRelease={(who) => look([...current.asked.released, who])}
-          />
-        ) : (
-          <Said tone="bad" title={t("community.faults")} lines={current.job.findings} />
-        ))}
+        <div class="buttons">
+          <button type="submit">{t("community.orders.look")}</button>
+        </div>
+      </form>
     </Card>
+  );
+}
+
+interface PreviewProps {
+  of: Bank;
+  way: Way;
+  people: File;
+  proposal: Proposal;
+  related: string[] | undefined;
+}
+
+function Preview({ of, way, people, proposal, related }: PreviewProps) {
+  // The day is not kept: the next file is for other invoices.
+  const draft = useDraft<Omit<Settings, "due">>(["orders", of.name, way]);
+  const [typed, setTyped] = useState<Settings>({
+    text: "",
+    edition: "2019",
+    ...draft.edits,
+    due: proposal.due,
+  });
+  const [asked, setAsked] = useState({ settings: typed, released: [] as string[] });
+  const [isOrdered, setOrdered] = useState(false);
+  const { settings, released } = asked;
+  const load = useLoad(
+    () => exportOf(of, { options: { ...settings, only: way }, people, released, related }),
+    [asked],
+  );
+  function ask(released: string[]): void {
+    draft.edit({ text: typed.text, edition: typed.edition });
+    setAsked({ settings: typed, released });
+  }
+  const report = typed === settings ? load.value?.report : undefined;
+  const orders = report?.batches.flatMap((batch) => batch.orders) ?? [];
+  const signing = (job: Export) =>
+    job.report ? (
+      <Signing
+        key={job}
+        {...{ of, way, proposal, job, isOrdered }}
+        report={job.report}
+        onOrdered={() => setOrdered(true)}
+      />
+    ) : (
+      <Said tone="bad" title={t("community.faults")} lines={job.findings} />
+    );
+  return (
+    <>
+      {report && <Figures of={of} way={way} report={report} />}
+      <Columns>
+        <div>
+          {typed === settings ? (
+            <Loaded load={load} waiting={t("shell.working")}>
+              {signing}
+            </Loaded>
+          ) : (
+            <Notice tone="info">{t("bank.preview.outdated")}</Notice>
+          )}
+        </div>
+        <div>
+          {!isOrdered && <SettingsForm value={typed} onValue={setTyped} run={() => ask([])} />}
+        </div>
+      </Columns>
+      {report && report.left.length > 0 && (
+        <Left
+          of={of}
+          left={report.left}
+          onRelease={isOrdered ? undefined : (who) => ask([...released, who])}
+        />
+      )}
+      {orders.length > 0 && (
+        <Orders of={of} orders={orders.toSorted((a, b) => +needsCheck(b) - +needsCheck(a))} />
+      )}
+    </>
+  );
+}
+
+function Proposed({ of, way, people }: Pick<PreviewProps, "of" | "way" | "people">) {
+  return (
+    <Loaded load={useLoad(() => dueOf(of), [])} waiting={t("shell.working")}>
+      {(due) => {
+        const proposal = due?.[way];
+        return proposal ? (
+          <Preview {...{ of, way, people, proposal }} related={due.related} />
+        ) : (
+          <Said
+            tone="bad"
+            title={t("community.faults")}
+            lines={due?.findings ?? [{ text: t("problem.no_desk") }]}
+          />
+        );
+      }}
+    </Loaded>
+  );
+}
+
+export function OrderingPage({ of, way }: { of: Bank; way: Way }) {
+  const { people, field } = usePeople(of);
+  return (
+    <Page title={t(`bank.do.${way}`)} lead={of.title()}>
+      {field}
+      {people && <Proposed key={people} {...{ of, way, people }} />}
+      <BackLink href={bankHref(of)} />
+    </Page>
   );
 }

@@ -1,9 +1,15 @@
-/** In a bank preview: each order's account, and why somebody is left out. */
+/** Whom an order is for, her account, and why somebody is left out. */
 import { groupedIban, Iban } from "../directory/iban";
-import { Message, withName } from "../jobs/parts";
+import { Message } from "../jobs/parts";
+import { href } from "../shell/address";
+import type { Finding } from "../shell/findings";
 import * as format from "../shell/format";
 import { Badge } from "../shell/layout";
+import { useLoad } from "../shell/load";
+import { knownName, useNames } from "../shell/names";
 import { isWord, t } from "../shell/words";
+import type { Bank } from "./contract";
+import { billOf } from "./who";
 
 export interface Payee {
   iban?: string;
@@ -15,17 +21,50 @@ export interface Payee {
 
 export interface Obstacle {
   who: string;
+  name?: string;
   cause?: string;
   why: string;
   payable?: string;
   return_code?: string;
 }
 
-export function PayeeAccount({ iban = "", previous_iban, current_iban, shared_with }: Payee) {
+/** Her name as a link, and a bill's number. `name` serves if the list is not stored. */
+export function Holder(props: { of: Bank; who: string; holder?: string; name?: string }) {
+  const { of, who, name } = props;
+  const given = props.holder ?? (of.isByParty ? who : undefined);
+  const found = useLoad(async () => given ?? (await billOf(of, who))?.payer, [who]).value;
+  const nameOf = useNames(of.name);
+  const party = given ?? found;
+  const listed = party && nameOf(party);
+  return (
+    <span class="bank-who" translate={false}>
+      {party ? <a href={href("person", party)}>{(listed === party && name) || listed}</a> : name}{" "}
+      {!of.isByParty && <small>{who}</small>}
+    </span>
+  );
+}
+
+/** The command's warnings name parties. `names` serves for those that were not looked up. */
+export function withNames(of: Bank, findings: Finding[], names = new Map<string, string>()) {
+  function nameOf(party: string): string {
+    const known = knownName(party, of.name);
+    return known === party ? (names.get(party) ?? party) : known;
+  }
+  const named = (text: string) => text.replace(/[\w-]+(?:[.:][\w-]+)+|\bp-\w+/g, nameOf);
+  return findings.map((one) => ({
+    ...one,
+    text: named(one.text),
+    arguments: one.arguments?.map(named),
+  }));
+}
+
+export function PayeeAccount(props: Payee & { of: Bank }) {
+  const { iban = "", previous_iban, current_iban, shared_with } = props;
+  const nameOf = useNames(props.of.name);
   const warnings = [
     previous_iban && t("bank.previous", { iban: groupedIban(previous_iban) }),
     current_iban && t("bank.current", { iban: groupedIban(current_iban) }),
-    shared_with && t("bank.shared", { names: format.list(shared_with.map(withName)) }),
+    shared_with && t("bank.shared", { names: format.list(shared_with.map(nameOf)) }),
   ];
   return (
     <div>

@@ -1,8 +1,91 @@
-/** What waits at the bank, for the home page. */
+/** What waits at the bank, for the home page, the bank's own page and a month's checklist. */
+import { money } from "../jobs/parts";
+import * as format from "../shell/format";
 import type { Task } from "../shell/task";
-import { banks } from "./contract";
+import { t } from "../shell/words";
+import { type Bank, bankHref, banks, bankToday, type Way } from "./contract";
+import { type Due, dueOf } from "./due";
+import { type BankFile, openFiles } from "./files";
 import { entryTasks } from "./waiting";
 
+/** A step is done when it has no task. */
+export interface BankSteps {
+  /** Ordering, and downloading the file. */
+  collect: Task[];
+  pay: Task[];
+  /** Files whose day has passed without a statement. */
+  book: Task[];
+  /** The files that wait for a statement, whatever their day. */
+  atBank: BankFile[];
+  /** Undefined without a people list: then nobody knows what is left to order. */
+  due: Due | undefined;
+}
+
+const EXIT_REFUSED = 1;
+
+const subjectOf = (of: Bank, way: Way, count: number | undefined) =>
+  [count ? t(`bank.count.${way}`, { count, number: format.number(count) }) : [], of.title()]
+    .flat()
+    .join(" · ");
+
+/** Without amounts, direct debits are due if the notices' day has no file. */
+function isToOrder(of: Bank, way: Way, due: Due | undefined, open: BankFile[]): boolean {
+  const proposal = due?.[way];
+  // A notice precedes its debit by months, in which the payer may still choose instalments.
+  if (proposal === undefined || (!of.isByParty && proposal.upload_from)) return false;
+  if (proposal.orders !== undefined) return proposal.orders > 0;
+  if (proposal.announced === undefined) return false;
+  return !open.some((file) => file.way === way && file.due >= `${proposal.announced}`);
+}
+
+function fileTask(of: Bank, file: BankFile, title: string, href: string): Task {
+  return {
+    href,
+    title,
+    subject: subjectOf(of, file.way, file.open?.count),
+    row: file.name,
+    amount: file.open && format.amount(file.open.sum),
+    due: file.due,
+  };
+}
+
+function wayTasks(of: Bank, way: Way, due: Due | undefined, open: BankFile[]) {
+  const tasks = open
+    .filter((file) => of.mayOrder && file.way === way && file.state === "to_download")
+    .map((file) => fileTask(of, file, t("bank.task.download"), bankHref(of, "file", file.name)));
+  const proposal = due?.[way];
+  if (proposal && isToOrder(of, way, due, open)) {
+    tasks.push({
+      href: bankHref(of, way),
+      title: t(`bank.do.${way}`),
+      subject: subjectOf(of, way, proposal.orders),
+      amount: proposal.sum && money(proposal.sum),
+      due: proposal.announced ?? proposal.due,
+    });
+  }
+  return tasks;
+}
+
+export async function bankSteps(of: Bank): Promise<BankSteps> {
+  const [due, open] = await Promise.all([dueOf(of), openFiles(of)]);
+  const atBank = open.filter(({ state }) => state !== "to_download");
+  const late = atBank.filter((file) => of.mayBook && file.due < bankToday());
+  return {
+    collect: wayTasks(of, "collect", due, open),
+    pay: wayTasks(of, "pay", due, open),
+    book: late.map((file) => fileTask(of, file, t("bank.import"), bankHref(of, "statement"))),
+    atBank,
+    due,
+  };
+}
+
+async function tasksOf(of: Bank): Promise<Task[]> {
+  const { collect, pay, book, due } = await bankSteps(of);
+  // As when the list differs from the ledger. A list without accounts is a usage error instead.
+  const stuck = { href: bankHref(of), title: t("bank.task.stuck"), subject: of.title() };
+  return [...collect, ...pay, ...book, ...(due?.exit === EXIT_REFUSED ? [stuck] : [])];
+}
+
 export async function bankTasks(): Promise<Promise<Task[]>[]> {
-  return (await banks()).map(entryTasks);
+  return (await banks()).flatMap((of) => [tasksOf(of), entryTasks(of)]);
 }

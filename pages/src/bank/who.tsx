@@ -27,7 +27,7 @@ export function billsOf(of: Bank, payers: string[]): Promise<Bill[]> {
   return gather(visit().ledger.rows<Bill>(of.name, "bill", [], { where }), BILLS_MAX);
 }
 
-async function billOf(of: Bank, id: string): Promise<Bill | undefined> {
+export async function billOf(of: Bank, id: string): Promise<Bill | undefined> {
   const read = () => gather(visit().ledger.rows<Bill>(of.name, "bill", [id]), 1);
   return hasBills(of) ? (await current(["bill", of.name, id], read).catch(() => []))[0] : undefined;
 }

@@ -11,10 +11,10 @@ import { t, UserError } from "../shell/words";
 import { hintOf, labelOf } from "../values/labels";
 import { actionName, type Input, LIST_IMPORT } from "../view/format";
 import { textOf } from "../view/values";
-import { BANK_JOBS, Bank } from "./bank";
 import type { ActionProps } from "./event-action";
 import { inputsOf } from "./inputs";
 import { importedArguments, JobResult } from "./job-result";
+import { bankAddressOfJob, Moved } from "./moved";
 
 const isFile = ({ type }: Input) => type === "file" || type === "files";
 
@@ -95,17 +95,17 @@ function JobForm(props: ActionProps & { typed: Shape[]; given: Values }) {
 
 export function JobAction(props: ActionProps) {
   const { scope, action } = props;
-  const isBank = BANK_JOBS.includes(action.job ?? "");
+  const moved = bankAddressOfJob(scope.source.contract, action.job);
   const load = useLoad(async () => {
     await loadMessages();
     const names = Object.entries(action.ask ?? {}).flatMap(([name, one]) =>
       isFile(one) ? [] : name,
     );
-    return inputsOf(scope, action, isBank ? [] : names, importedArguments(props));
+    return inputsOf(scope, action, moved ? [] : names, importedArguments(props));
   }, [scope]);
   return (
     <Loaded load={load}>
-      {(inputs) => (isBank ? <Bank {...props} /> : <JobForm {...props} {...inputs} />)}
+      {(inputs) => (moved ? <Moved to={moved} /> : <JobForm {...props} {...inputs} />)}
     </Loaded>
   );
 }

@@ -2,7 +2,7 @@
 
 import { Amount, type Key, type Ledger, type RowsOptions } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
-import { isSeller } from "../my/shapes";
+import { isCommunity, isSeller } from "../my/shapes";
 import { gather } from "../shell/load";
 import { headerParties } from "../shell/roles";
 import { type Visit, visit } from "../shell/visit";
@@ -25,8 +25,6 @@ export interface Community {
   closesBooks?: boolean;
 }
 
-const EVENTS = ["admit", "leave", "metering", "correct", "close"];
-const TABLES = ["producer", "member", "presence", "tariff", "daily", "closed", "document"];
 const BALANCES_MAX = 256;
 
 export function declares(list: { name: string }[], names: string[]): boolean {
@@ -40,9 +38,7 @@ export function signerOf(schema: SchemaReply, event: string): string {
 /** Those that this visitor signs for. */
 export async function communitiesOf(who: Visit): Promise<Community[]> {
   return (await who.schemas())
-    .filter(
-      (one) => isSeller(one) || (declares(one.events, EVENTS) && declares(one.tables, TABLES)),
-    )
+    .filter(isCommunity)
     .map((schema) => {
       const dated = schema.events.find(({ name }) => name === "metering")?.legalDate;
       return {

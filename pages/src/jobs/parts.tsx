@@ -92,9 +92,13 @@ export async function restoreList(contract: string): Promise<void> {
   adoptMemberList(contract, file, []);
 }
 
-/** Jobs read the list at the gateway, so one of any size needs no download. */
-async function referToStoredList(contract: string): Promise<void> {
-  if (await hasStoredList(contract)) markStored(contract, new File([], `${contract}.csv`));
+/** The list that she has chosen in this visit, or else the stored one, which jobs read in place. */
+export async function peopleListOf(contract: string): Promise<File | undefined> {
+  const chosen = () => cache.getQueryData<File | null>([CHOSEN, `${contract} people`]) ?? undefined;
+  if (!chosen() && (await hasStoredList(contract)) && !chosen()) {
+    markStored(contract, new File([], `${contract}.csv`));
+  }
+  return chosen();
 }
 
 /** For a job's file `people`: the list that she has chosen in this visit, or else the stored one. */
@@ -229,7 +233,7 @@ export function Storage(props: { contract: string; file: File; atOnce?: boolean 
 export function PeopleField({ name }: { name: string }) {
   const [file] = useList(name);
   const contract = name.replace(/ .*/, "");
-  const restoring = useLoad(async () => file ?? referToStoredList(contract), [contract]);
+  const restoring = useLoad(() => peopleListOf(contract), [contract]);
   if (!file && restoring.state === "loading") return <Waiting />;
   return (
     <>

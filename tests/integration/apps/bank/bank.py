@@ -81,6 +81,38 @@ def partial_view(desk: Desk) -> None:
           "the organiser has the whole view")
 
 
+def file_later(desk: Desk) -> None:
+    def state() -> str:
+        listed = desk.bench.json("bank", "list-files", SOLAR, name)
+        return str(listed["batches"][0]["file"])
+
+    def written(out: str) -> bytes:
+        desk.run("export", "--batch", name, "--out", desk.path(out))
+        equal(os.listdir(desk.path(out)), [f"{name}.xml"], "--batch writes one file")
+        return read(os.path.join(desk.path(out), f"{name}.xml"))
+
+    due = str(desk.day + datetime.timedelta(21))
+    said = desk.run("export", "--due", due, "--orders-only", "--edition=2009", "--text=July",
+                    "--out", desk.path("no-files"), "--json").stdout
+    names = [batch["batch"] for batch in json.loads(said)["open"]]
+    name = names[0]
+    equal(os.listdir(desk.path("no-files")), [], "--orders-only writes no file")
+    equal(state(), "pending", "so it is pending")
+    first = written("first")
+    equal(state(), "written", "until it is written")
+    equal(pain_rules.read(first)[0], "pain.001.001.03", "in the edition of its order")
+    check(b"July" in first, "and with its text")
+    equal(written("second"), first, "it comes again with the same bytes")
+    before = desk.records()
+    for option in ("--dry-run", "--out=" + desk.path("withdrawal")):
+        desk.bench.run("bank", "withdraw", SOLAR, name, option)
+    equal(desk.records(), before, "a previewed withdrawal records nothing")
+    for one in names:
+        desk.bench.run("bank", "withdraw", SOLAR, one)
+    check("no open order" in desk.run("export", "--batch", name, "--out", desk.path("none"),
+                                      code=1).stderr, "a withdrawn batch has no file")
+
+
 def export_twice(desk: Desk) -> Any:
     first = desk.export()
     files = [read(b["file"]) for b in first["batches"]]
@@ -252,6 +284,7 @@ def solar(bench: Any) -> None:
     lists(desk)
     unsigned(desk)
     partial_view(desk)
+    file_later(desk)
     returns(desk, refused_order(desk, export_twice(desk)))
     bank_orders.life_cycle(desk)
     transfers(desk)

@@ -57,6 +57,21 @@ def pause(bench, desk, collector):
     equal(len(os.listdir(desk.path("paused"))), 1, "the same command writes it after the resume")
 
 
+def proposals(desk, collector):
+    def listed(*options):
+        return json.loads(desk.run("list-due", "--json", *options, profile=collector).stdout)
+
+    [batch] = desk.export("--dry-run", profile=collector)["batches"]
+    debits = listed()["collect"]
+    equal(debits["announced"], str(desk.day), "the notices' day is found")
+    equal([debits["due"], debits["sum"]], [batch["due"], batch["sum"]],
+          "the proposal is what an export for that day orders")
+    equal(listed("--max-bills=3")["collect"], debits, "a contract within the limit has amounts")
+    equal(listed("--max-bills=2")["collect"],
+          {key: debits[key] for key in ("due", "announced", "upload_from")},
+          "a larger one has only the days")
+
+
 def set_off(desk, collector, submit):
     """Ines has a new bill of 50 EUR, and a relief of 80 EUR that the clock has yet to set off."""
     submit("assess", "tax.office", id="W-004", payer="ines", kind="waste", base_day=desk.day,
@@ -110,6 +125,7 @@ def main(bench, _args):
         submit("assess", "tax.office", id=f"W-00{n}", payer=payer, kind="waste", base_day=day(-45),
                base="3000 EUR")
     desk.day = due
+    proposals(desk, collector)
     exported = desk.export("--except", "W-002", "--except", "W-003", profile=collector)
     check(ordered(exported) == {"W-001": 30000} and exported["due"] > str(due),
           "the direct debit moves to the next business day")

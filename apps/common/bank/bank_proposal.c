@@ -1,0 +1,179 @@
+#include "apps/common/bank/bank_proposal.h"
+
+#include "apps/common/bank/bank_due.h"
+#include "apps/common/bank/bank_export_run.h"
+#include "base/require.h"
+#include "clients/core/rows.h"
+#include "input/figures.h"
+
+enum {
+    NOTICE_DAYS = 14, /* SEPA's default for telling a debtor, if no document has */
+    YEAR_DAYS = 365,
+};
+
+/* The days of a proposal. */
+static json_t *days_json(struct bank_tables *b, int32_t due, int32_t announced, bool collects)
+{
+    const int32_t upload_from = due - SEPA_DEBIT_AHEAD_DAYS_MAX;
+    const bool is_early = collects && upload_from > bank_today();
+    return json_pack("{s:s,s:s*,s:s*}", "due", bank_tables_day(b, due), "announced",
+                     announced == NO_DAY ? NULL : bank_tables_day(b, announced), "upload_from",
+                     is_early ? bank_tables_day(b, upload_from) : NULL);
+}
+
+/* A bank's cut-off may have passed today, so transfers get a day too. */
+static int32_t first_proposed_day(int32_t today)
+{
+    return bank_first_day(today, true);
+}
+
+static err try_day(struct bank_export *x, bool collects, int32_t day)
+{
+    const struct bank_tables_batch batch = {
+        .collects = collects, .due = day, .made_s = BANK_NOT_ORDERED};
+    x->options->due = day;
+    json_array_clear(x->report->left);
+    return bank_export_find_owed(x, &batch);
+}
+
+/* Nobody is debited before her invoice's day, and nobody is paid after her credit note's. */
+static int32_t day_of_documents(struct bank_export *x, bool collects)
+{
+    const int32_t *days =
+        bank_announced_days(x->tables, &x->invoices, x->owed, x->owed_count, collects);
+    int32_t found = NO_DAY;
+    for (size_t i = 0; i < x->owed_count; i++) {
+        if (days[i] != NO_DAY && (found == NO_DAY || (days[i] > found) == collects)) {
+            found = days[i];
+        }
+    }
+    return found;
+}
+
+/* A bill is collected as its instalments fall due, so the contract is asked for the first day on
+ * which it orders anything. It orders nothing on `none`. */
+static err day_of_instalments(struct bank_export *x, int32_t none, int32_t *ret)
+{
+    int32_t some = x->options->today + YEAR_DAYS - NOTICE_DAYS;
+    require(none < some);
+    TRY(try_day(x, true, some));
+    if (x->owed_count == 0) {
+        *ret = NO_DAY;
+        return err_ok();
+    }
+    while (some - none > 1) {
+        const int32_t middle = none + (some - none) / 2;
+        TRY(try_day(x, true, middle));
+        *(x->owed_count > 0 ? &some : &none) = middle;
+    }
+    *ret = some;
+    return err_ok();
+}
+
+static json_t *amounts_json(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    const json_t *left = x->report->left;
+    int64_t ordered_cents = 0;
+    int64_t left_cents = 0;
+    for (size_t i = 0; i < x->owed_count; i++) {
+        ordered_cents += x->owed[i].cents;
+    }
+    for (size_t i = 0; i < json_array_size(left); i++) {
+        int64_t cents = 0;
+        (void)bank_tables_cents(json_object_get(json_array_get(left, i), "amount"), &cents);
+        left_cents += cents;
+    }
+    return json_pack("{s:I,s:s,s:I,s:s}", "orders", (json_int_t)x->owed_count, "sum",
+                     bank_tables_amount(b, ordered_cents), "left",
+                     (json_int_t)json_array_size(left), "left_sum",
+                     bank_tables_amount(b, left_cents));
+}
+
+static err propose(struct bank_export *x, bool collects)
+{
+    struct bank_tables *b = x->tables;
+    const int32_t today = x->options->today;
+    const bool by_instalments = collects && bank_schema_has_bills(&b->schema);
+    int32_t due = first_proposed_day(today);
+    TRY(try_day(x, collects, due));
+    int32_t announced = day_of_documents(x, collects);
+    if (by_instalments && x->owed_count == 0) {
+        TRY(day_of_instalments(x, due, &announced));
+    }
+    if (announced != NO_DAY && announced > due) {
+        due = sepa_business_day(announced);
+    } else if (announced == NO_DAY && collects && !by_instalments) {
+        due = sepa_business_day(today + NOTICE_DAYS);
+    }
+    TRY(x->options->due == due ? err_ok() : try_day(x, collects, due));
+
+    json_t *proposal = days_json(b, due, announced, collects);
+    json_object_update_new(proposal, amounts_json(x));
+    json_object_set_new(x->report->proposals, bank_way(collects), proposal);
+    return err_ok();
+}
+
+err bank_proposal_make(struct bank_export *x)
+{
+    require(!x->options->writes);
+    TRY(bank_export_wants(x, true) ? propose(x, true) : err_ok());
+    return bank_export_wants(x, false) ? propose(x, false) : err_ok();
+}
+
+/* ---- large contracts ---- */
+
+/* The node counts them, and sends no row. One that cannot says 0. */
+static err count_bills(struct bank_tables *b, uint64_t *ret)
+{
+    struct rows_request request = bank_tables_rows_of(b->law.name, "bill");
+    struct rows_reply *reply = NULL;
+    request.sum = bytes_text("amount");
+    const err e = rows_fetch_page(&b->session, &request, &b->session.arena, &reply);
+    TRY(err_is(e, ERR_TIMEOUT) ? e : err_ok());
+    *ret = failed(e) ? 0 : reply->sum_rows;
+    return err_ok();
+}
+
+/* Lowers *day to that of one instalment from `first` on, if there is an earlier one. */
+static err find_earlier_instalment(struct bank_tables *b, int32_t first, int32_t *day)
+{
+    struct bytes bounds[] = {bytes_text(bank_tables_day(b, first)),
+                             bytes_text(bank_tables_day(b, *day))};
+    struct condition where[] = {{bytes_text("due"), ROW_AT_LEAST, &bounds[0], 1},
+                                {bytes_text("due"), ROW_BELOW, &bounds[1], 1}};
+    struct rows_query query = {.request = bank_tables_rows_of(b->law.name, "instalment"),
+                               .view = ROWS_OPTIONAL};
+    query.request.where = where;
+    query.request.where_count = sizeof where / sizeof *where;
+    query.request.page_size = 1;
+    struct rows rows;
+    int32_t due = 0;
+    rows_open(&rows, &b->session, &query);
+    if (rows_next(&rows) && rules_day_parse(bytes_text(field_text(&rows.row, "due")), &due) &&
+        due >= first && due < *day) {
+        *day = due;
+    }
+    return rows_close(&rows);
+}
+
+err bank_proposal_if_large(struct bank_tables *b, uint64_t bills_max, json_t *proposals)
+{
+    uint64_t bills = 0;
+    TRY(bank_schema_has_bills(&b->schema) ? count_bills(b, &bills) : err_ok());
+    if (bills <= bills_max) {
+        return err_ok();
+    }
+    const int32_t first = first_proposed_day(bank_today());
+    const int32_t never = first + YEAR_DAYS;
+    int32_t day = never;
+    for (int32_t before = never + 1; day < before && bank_tables_has(b, "instalment");) {
+        before = day;
+        TRY(find_earlier_instalment(b, first, &day));
+    }
+    const int32_t announced = day == never ? NO_DAY : day;
+    const int32_t due = day == never ? first : sepa_business_day(day);
+    json_object_set_new(proposals, bank_way(true), days_json(b, due, announced, true));
+    json_object_set_new(proposals, bank_way(false), days_json(b, first, NO_DAY, false));
+    return err_ok();
+}

@@ -1,0 +1,114 @@
+/* concordat bank list-due: what the next export would order, and for which day. */
+#include "apps/common/commands.h"
+
+#include <stdio.h>
+
+#include "apps/common/bank/bank_due.h"
+#include "apps/common/bank/bank_export.h"
+#include "apps/common/bank/bank_options.h"
+#include "apps/common/bank/bank_proposal.h"
+#include "cli/common/show.h"
+
+static const struct option OPTIONS[] = {
+    BANK_PEOPLE_OPTIONS,
+    {"with", "CONTRACT", "also check its holds and list; default: all with the same signer", true},
+    {"max-bills", "N", "for a tax contract with more bills, show only the days", false},
+    BANK_SIGNER_OPTION,
+    REGISTRY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static const char *text_of(const json_t *object, const char *name)
+{
+    return json_string_value(json_object_get(object, name));
+}
+
+static void print_proposal(const char *way, const json_t *one)
+{
+    const json_int_t left = json_integer_value(json_object_get(one, "left"));
+    const json_int_t orders = json_integer_value(json_object_get(one, "orders"));
+    printf("%s on %s", way, text_of(one, "due"));
+    if (text_of(one, "announced") != NULL) {
+        printf(" (announced: %s)", text_of(one, "announced"));
+    }
+    if (text_of(one, "sum") != NULL) {
+        printf(": %s in %lld order%s", text_of(one, "sum"), orders, orders == 1 ? "" : "s");
+    }
+    if (left > 0) {
+        printf("; %lld not ordered, over %s", left, text_of(one, "left_sum"));
+    }
+    printf("\n");
+}
+
+/* `related` may be NULL. */
+static void report(json_t *proposals, json_t *related, bool json)
+{
+    if (json) {
+        json_t *all = json_pack("{s:O*}", "related", related);
+        json_object_update(all, proposals);
+        show_json_line(all);
+        return;
+    }
+    for (void *at = json_object_iter(proposals); at != NULL;
+         at = json_object_iter_next(proposals, at)) {
+        print_proposal(json_object_iter_key(at), json_object_iter_value(at));
+    }
+}
+
+static err propose(struct bank_tables *b, const struct given *g)
+{
+    const int32_t today = bank_today();
+    const struct bank_export_options options = {.with = given_all(g, "with"),
+                                                .due = today,
+                                                .today = today,
+                                                .proposes = true,
+                                                .dry = true,
+                                                .json = g->json};
+    struct bank_export_report found;
+    TRY(bank_tables_load_people(b));
+    const err e = bank_export_run(b, &options, &found);
+    if (!failed(e)) {
+        report(found.proposals, found.related, g->json);
+    }
+    bank_export_report_done(&found);
+    return e;
+}
+
+static int run(const struct given *g)
+{
+    struct bank_tables b;
+    uint64_t bills_max = 0;
+    if (!given_number(g, "max-bills", 0, UINT32_MAX, &bills_max)) {
+        return EXIT_USAGE;
+    }
+    struct bank_settings settings = bank_options_settings(g);
+    settings.for_orders = true;
+    settings.needs_people = false; /* not for a large contract */
+    const int code = bank_options_open(g, settings, &b);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    json_t *days = json_object();
+    err e = given_has(g, "max-bills") ? bank_proposal_if_large(&b, bills_max, days) : err_ok();
+    if (!failed(e) && json_object_size(days) > 0) {
+        report(days, NULL, g->json);
+    } else if (!failed(e)) {
+        e = propose(&b, g);
+    }
+    json_decref(days);
+    return bank_tables_close(&b, e, EXIT_DONE);
+}
+
+const struct command BANK_LIST_DUE = {
+    "bank list-due",
+    "CONTRACT",
+    1,
+    1,
+    "Show what the next export would collect and pay out, and on which day\n\n"
+    "The day is the one that the invoices or notices have announced, if a bank can\n"
+    "still meet it. The amounts are those of `bank export` with that day as --due.\n"
+    "Nothing is recorded or written.",
+    OPTIONS,
+    "  concordat bank list-due solar.roq\n",
+    run};

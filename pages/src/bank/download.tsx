@@ -1,0 +1,74 @@
+/** A file is written only when it is downloaded, so the archive knows whether it ever was. */
+import { useState } from "preact/hooks";
+import { type Job, runJob } from "../jobs/job";
+import { Lines, peopleListOf } from "../jobs/parts";
+import { Action, save } from "../shell/controls";
+import { Notice } from "../shell/layout";
+import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
+import type { Bank } from "./contract";
+import { type BankFile, noteDownload } from "./files";
+import { Holder, type Obstacle, Reason, withNames } from "./payees";
+
+type Written = { source?: string; blocked?: Obstacle[] };
+type Result = Job<{ batches: Written[]; open: Written[] }, never>;
+
+/** Once the bank has executed an order, the file would repeat it. */
+export const isDownloadable = (of: Bank, { state }: BankFile) =>
+  of.mayOrder && ["to_download", "sent", "ordered"].includes(state);
+
+function Outcome({ of, job }: { of: Bank; job: Result }) {
+  const [written] = job.report?.batches ?? [];
+  const blocked = job.report?.open.flatMap((batch) => batch.blocked ?? []) ?? [];
+  if (written === undefined) {
+    return (
+      <Notice tone="bad" live="alert">
+        <p>{t("bank.blocked")}</p>
+        {blocked.length === 0 && <Lines lines={job.findings} />}
+        {blocked.slice(0, 20).map((one) => (
+          <p key={one.who}>
+            {one.who && <Holder of={of} who={one.who} />} <Reason {...one} />
+          </p>
+        ))}
+      </Notice>
+    );
+  }
+  const isFirst = written.source === "issued";
+  return (
+    <Notice tone={isFirst && job.findings.length === 0 ? "good" : "warn"} live="status">
+      <p>{t(isFirst ? "bank.saved" : "bank.saved.again")}</p>
+      {written.source === "derived" && <p>{t("bank.saved.derived")}</p>}
+      <Lines lines={withNames(of, job.findings)} />
+    </Notice>
+  );
+}
+
+/** `outcome` tells of the last download. Without `edition`, a file keeps its own. */
+export function useDownload(of: Bank) {
+  const [job, setJob] = useState<Result>();
+  async function download(batch: string, edition: string): Promise<void> {
+    setJob(undefined);
+    const people = await peopleListOf(of.name);
+    if (people === undefined) throw new UserError(t("community.bank.help"));
+    const done: Result = await runJob(
+      { name: "bank-file", actions: [], of, as: visit() },
+      { options: { batch, edition }, files: [{ role: "people", file: people }] },
+    );
+    for (const file of done.files) save(file.name, file.content);
+    setJob(done);
+    noteDownload();
+  }
+  return {
+    button: (batch: string, shown: { isNext?: boolean; edition?: string } = {}) => (
+      <Action
+        key={batch}
+        kind={shown.isNext ? "primary" : undefined}
+        label={
+          shown.edition ? t("bank.download.as", { edition: shown.edition }) : t("bank.download")
+        }
+        run={() => download(batch, shown.edition ?? "")}
+      />
+    ),
+    outcome: job && <Outcome of={of} job={job} />,
+  };
+}
