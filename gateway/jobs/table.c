@@ -311,6 +311,7 @@ static const struct job JOBS[] = {
         {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
         {"batch", JOB_TEXT, JOB_NEEDED},
         {"edition", JOB_WORD, 0},
+        {"text", JOB_TEXT, 0},
     }},
     {"bank-due", JOB_MANAGERS, "bank list-due --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},

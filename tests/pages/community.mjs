@@ -301,7 +301,7 @@ async function correct(stage, page, manager, data) {
 
 async function bank(stage, page, data) {
   await page.go(`#/community/${PAGE}/bank`);
-  await page.press("bank.do.collect");
+  await page.press(page.locator("main a[href$='/collect']"));
   await page.upload("community.people", data.people);
   await page.enter("community.due", DUE);
   await page.press("community.orders.look");

@@ -70,8 +70,8 @@ void archive_entry_done(struct archive_entry *entry);
 err archive_find(struct archive *a, const struct archive_id *id,
                  struct archive_entry *ret) ERR_MUST_USE;
 
-/* Whether the folder has the document or the ledger its seal. It reads and checks no file, and needs
- * only the id's kind and number. DENIED, TIMEOUT. */
+/* Whether the folder has the document or the ledger its seal. It reads and checks no file, and
+ * needs only the id's kind and number. DENIED, TIMEOUT. */
 err archive_was_issued(struct archive *a, const struct archive_id *id, bool *ret) ERR_MUST_USE;
 
 /* Replaces *ret by the file of an entry that was found. CORRUPT. */

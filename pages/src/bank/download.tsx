@@ -17,7 +17,7 @@ type Result = Job<{ batches: Written[]; open: Written[] }, never>;
 export const isDownloadable = (of: Bank, { state }: BankFile) =>
   of.mayOrder && ["to_download", "sent", "ordered"].includes(state);
 
-function Outcome({ of, job }: { of: Bank; job: Result }) {
+function Outcome({ of, job, isNew }: { of: Bank; job: Result; isNew: boolean }) {
   const [written] = job.report?.batches ?? [];
   const blocked = job.report?.open.flatMap((batch) => batch.blocked ?? []) ?? [];
   if (written === undefined) {
@@ -33,26 +33,33 @@ function Outcome({ of, job }: { of: Bank; job: Result }) {
       </Notice>
     );
   }
-  const isFirst = written.source === "issued";
+  const isFirst = written.source === "issued" || (isNew && written.source === "rebuilt");
+  const findings = isNew && written.source === "rebuilt" ? [] : job.findings;
   return (
-    <Notice tone={isFirst && job.findings.length === 0 ? "good" : "warn"} live="status">
+    <Notice tone={isFirst && findings.length === 0 ? "good" : "warn"} live="status">
       <p>{t(isFirst ? "bank.saved" : "bank.saved.again")}</p>
       {written.source === "derived" && <p>{t("bank.saved.derived")}</p>}
-      <Lines lines={withNames(of, job.findings)} />
+      <Lines lines={withNames(of, findings)} />
     </Notice>
   );
 }
 
-/** `outcome` tells of the last download. Without `edition`, a file keeps its own. */
-export function useDownload(of: Bank) {
+/**
+ * `outcome` tells of the last download. A file keeps its own edition and text. `ordered` has those
+ * of one that was just ordered, for a gateway that keeps no archive.
+ */
+export function useDownload(of: Bank, ordered?: { edition: string; text: string }) {
   const [job, setJob] = useState<Result>();
-  async function download(batch: string, edition: string): Promise<void> {
+  async function download(batch: string, edition = ordered?.edition ?? ""): Promise<void> {
     setJob(undefined);
     const people = await peopleListOf(of.name);
     if (people === undefined) throw new UserError(t("community.bank.help"));
     const done: Result = await runJob(
       { name: "bank-file", actions: [], of, as: visit() },
-      { options: { batch, edition }, files: [{ role: "people", file: people }] },
+      {
+        options: { batch, edition, text: ordered?.text ?? "" },
+        files: [{ role: "people", file: people }],
+      },
     );
     for (const file of done.files) save(file.name, file.content);
     setJob(done);
@@ -66,9 +73,9 @@ export function useDownload(of: Bank) {
         label={
           shown.edition ? t("bank.download.as", { edition: shown.edition }) : t("bank.download")
         }
-        run={() => download(batch, shown.edition ?? "")}
+        run={() => download(batch, shown.edition)}
       />
     ),
-    outcome: job && <Outcome of={of} job={job} />,
+    outcome: job && <Outcome of={of} job={job} isNew={ordered !== undefined} />,
   };
 }

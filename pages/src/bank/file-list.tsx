@@ -24,6 +24,18 @@ export function FileBadge({ state }: Pick<BankFile, "state">) {
   return <Badge tone={TONES[state]}>{t(`bank.state.${state}`)}</Badge>;
 }
 
+/** The total includes withdrawn orders, so a file that lacks some says how much. */
+function State({ file }: { file: BankFile }) {
+  const isPartly = hasAny(file.open) || hasAny(file.booked);
+  const withdrawn = isPartly && hasAny(file.withdrawn) ? file.withdrawn : undefined;
+  return (
+    <span>
+      <FileBadge state={file.state} />{" "}
+      {withdrawn && <small>{t("bank.less", { sum: format.amount(withdrawn.sum) })}</small>}
+    </span>
+  );
+}
+
 export function FileActions(props: {
   of: Bank;
   file: BankFile;
@@ -66,7 +78,8 @@ export function FileList({ of }: { of: Bank }) {
       cell: ({ all }: BankFile) => (all ? format.amount(all.sum) : NOTHING),
       figures: true,
     },
-    { head: t("bank.state"), cell: FileBadge },
+    { head: t("bank.state"), cell: (file: BankFile) => <State file={file} /> },
+    { head: t("bank.file"), cell: ({ name }: BankFile) => <small translate={false}>{name}</small> },
     {
       head: t("bank.actions"),
       cell: (file: BankFile) =>

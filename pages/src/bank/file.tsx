@@ -84,7 +84,7 @@ function OrderActions({ of, file, order }: { of: Bank; file: BankFile; order: Or
   return (
     <div class="bank-file-actions">
       {of.mayOrder && link("withdraw")}
-      {of.mayBook && link("book")}
+      {of.mayBook && file.way === "pay" && link("book")}
     </div>
   );
 }
@@ -217,30 +217,30 @@ export function FilePage({ of, name }: { of: Bank; name: string }) {
   );
 }
 
-/** For an office whose bank gives no statement that can be imported. */
+/** Books a transfer, for an office whose bank gives no statement that can be imported. */
 export function BookingPage({ of, name, who }: { of: Bank; name: string; who: string }) {
   const load = useLoad(async () => {
     const file = await fileNamed(of, name);
     const [order] = file ? await rowsOfFile<Order>(of, "bank_item", file, 1, { who }) : [];
-    return file && order && { way: file.way, order };
+    return file?.way === "pay" ? order : undefined;
   }, [name, who]);
   if (load.state === "ready" && !load.value) return <Nowhere />;
   return (
     <div class="narrow">
       <Page title={t("bank.book")} lead={of.title()}>
         <Loaded load={load}>
-          {(found) =>
-            found && (
+          {(order) =>
+            order && (
               <Card>
                 <p>
-                  <Holder of={of} {...found.order} /> · {format.amount(found.order.amount)}
+                  <Holder of={of} {...order} /> · {format.amount(order.amount)}
                 </p>
                 <EventForm
                   contract={of.name}
-                  event={found.way === "pay" ? "bank_paid" : "bank_received"}
+                  event="bank_paid"
                   name={`${name}/${who}`}
                   given={{ booked: bankToday() }}
-                  fixed={{ batch: found.order.batch, who, amount: found.order.amount }}
+                  fixed={{ batch: order.batch, who, amount: order.amount }}
                 />
               </Card>
             )

@@ -6,7 +6,7 @@
  *   /bookings[/PARTY]         the bookings that can be corrected
  *   /file/NAME                a file's orders
  *   /file/NAME/withdraw[/WHO] withdraws the file, or one order
- *   /file/NAME/book/WHO       books one order without a statement
+ *   /file/NAME/book/WHO       books one transfer without a statement
  */
 import "./bank.css";
 import type { ComponentChildren } from "preact";

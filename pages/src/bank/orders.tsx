@@ -105,15 +105,17 @@ interface SigningProps {
   of: Bank;
   way: Way;
   proposal: Proposal;
+  settings: Settings;
   job: Export;
   report: Report;
   isOrdered: boolean;
   onOrdered(): void;
 }
 
-function Signing({ of, way, proposal, job, report, isOrdered, onOrdered }: SigningProps) {
+function Signing(props: SigningProps) {
+  const { of, way, proposal, job, report, isOrdered, onOrdered } = props;
   const { batches } = report;
-  const download = useDownload(of);
+  const download = useDownload(of, props.settings);
   const nameOf = useNames(of.name);
   const orders = of.isByParty ? batches.flatMap((batch) => batch.orders) : [];
   const names = new Map(orders.map(({ who, name }) => [who, name]));
@@ -259,7 +261,7 @@ function Preview({ of, way, people, proposal, related }: PreviewProps) {
     job.report ? (
       <Signing
         key={job}
-        {...{ of, way, proposal, job, isOrdered }}
+        {...{ of, way, proposal, settings, job, isOrdered }}
         report={job.report}
         onOrdered={() => setOrdered(true)}
       />
