@@ -101,13 +101,6 @@ export async function peopleListOf(contract: string): Promise<File | undefined> 
   return chosen();
 }
 
-/** For a job's file `people`: the list that she has chosen in this visit, or else the stored one. */
-export async function peopleListOf(contract: string): Promise<File | undefined> {
-  const chosen = () => cache.getQueryData<File | null>([CHOSEN, `${contract} people`]) ?? undefined;
-  if (!chosen()) await referToStoredList(contract);
-  return chosen();
-}
-
 function markStored(contract: string, file: File): void {
   stored.add(file);
   choose(`${contract} people`, file);
