@@ -295,10 +295,22 @@ static const char *value_of(const struct reading *r, const char *name)
     return NULL;
 }
 
-static bool takes_stored_list(const struct job *job)
+static bool stands_for_stored(const struct reading *r, const struct job_input *file)
 {
-    for (const struct job_input *in = job->inputs; in->name != NULL; in++) {
-        if (in->kind == JOB_OWNER || in->kind == JOB_LISTS || (in->flags & JOB_STORED) != 0) {
+    for (const struct job_input *in = r->order->job->inputs; in->name != NULL; in++) {
+        const char *given = value_of(r, in->name);
+        if ((in->flags & JOB_ENABLES_STORED) != 0 &&
+            (given == NULL || strcmp(given, "true") != 0)) {
+            return false;
+        }
+    }
+    return (file->flags & JOB_STORED) != 0;
+}
+
+static bool takes_stored_list(const struct reading *r)
+{
+    for (const struct job_input *in = r->order->job->inputs; in->name != NULL; in++) {
+        if (in->kind == JOB_OWNER || in->kind == JOB_LISTS || stands_for_stored(r, in)) {
             return true;
         }
     }
@@ -314,7 +326,7 @@ static err attach_folders(struct reading *r, struct directory_rights *ret)
         const bool is_main = strcmp(v->input->name, "contract") == 0;
         struct directory_rights other;
         if ((v->input->flags & (JOB_READS | JOB_ISSUES | JOB_WRITES)) != 0 ||
-            (is_main && takes_stored_list(o->job))) {
+            (is_main && takes_stored_list(r))) {
             TRY(directory_attach(o->directory, v->text, v->input->flags,
                                  o->job->callers != JOB_ANYBODY, is_main ? ret : &other,
                                  r->reterr));
@@ -373,7 +385,7 @@ static err attach_lists(struct reading *r)
             TRY(attach_all_lists(r, in));
         } else if (in->kind == JOB_OWNER && given != NULL) {
             TRY(attach_list(r, &OWNERS_LIST, given));
-        } else if ((in->flags & JOB_STORED) != 0 && given == NULL && o->party != NULL) {
+        } else if (stands_for_stored(r, in) && given == NULL && o->party != NULL) {
             TRY(attach_list(r, in, list_owner(r, &rights)));
             r->seen[in - o->job->inputs] = value_of(r, in->name) != NULL;
         }
@@ -428,7 +440,7 @@ static char **put_values(const struct reading *r, const struct job_input *in, ch
 {
     in = in->kind == JOB_OWNER ? &OWNERS_LIST : in;
     for (const struct value *v = r->values; v < r->values + r->count; v++) {
-        if (v->input != in) {
+        if (v->input != in || (in->flags & JOB_ENABLES_STORED) != 0) {
             continue;
         }
         if ((in->flags & JOB_ARGUMENT) != 0) {

@@ -111,7 +111,8 @@ static const struct job JOBS[] = {
     {"import-readings", JOB_MANAGERS, "import readings --json --unsigned out/requests.jsonl", {
         {"meter", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},
         {"contract", JOB_WORD, JOB_NEEDED},
-        {"points", JOB_FILE, 0},
+        {"points", JOB_FILE, JOB_STORED},
+        {"stored", JOB_FLAG, JOB_ENABLES_STORED},
         {"unit", JOB_WORD, 0},
         {"stamped", JOB_WORD, 0},
         {"dates", JOB_WORD, 0},

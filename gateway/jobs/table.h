@@ -40,6 +40,8 @@ enum {
     JOB_ISSUES = 64,   /* also add to the archive */
     JOB_WRITES = 128,  /* also replace lists */
     JOB_GUARDED = 256, /* JOB_GUARD gets this input too */
+    /* For a JOB_FLAG that is no part of the command: without it, JOB_STORED has no effect. */
+    JOB_ENABLES_STORED = 512,
 };
 
 /* The registrar is not confined, so it opens no list. It starts only if this exits with 0. */

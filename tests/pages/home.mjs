@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { link, rowsOf } from "./cases_steps.mjs";
+import { editDetails } from "./details.mjs";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
 import { personPages } from "./person.mjs";
@@ -201,6 +202,7 @@ await play(
     await strangersRequest(stage, await secondSignature(stage, office, resident));
     await lists(stage, office);
     await personPages(stage, office, resident);
+    await editDetails(stage, office, OFFICE);
     const elsewhere = await stage.signIn(party, { at: "#/care", node: "social" });
     await elsewhere.sees("shell.no_names");
     stage.ok("another institution's gateway says that it has no names");

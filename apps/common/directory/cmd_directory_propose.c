@@ -175,6 +175,8 @@ static err take_first_free(struct proposal *p, json_t *candidates)
 static err find_party(struct proposal *p, const char *prefix)
 {
     json_int_t number = json_integer_value(json_array_get(json_object_get(p->series, prefix), 1));
+    const json_int_t ever = index_highest_number(p->list.stored.index, prefix);
+    number = ever > number ? ever : number;
     /* The next number is usually free, and each candidate costs the node a search. */
     for (size_t round = 0, count = 1; round < ROUNDS_MAX; round++, count = CANDIDATES) {
         json_t *candidates = json_object();

@@ -412,8 +412,13 @@ static err sign(struct person_edit *e)
     TRY(stored_list_status(&e->list.stored));
     require(versions.count > 0);
     const struct commitment c = commitment_of(contract, &e->next, versions.rows[0].salt);
+    const struct registry_entry *entry = registry_entries_find(&e->list.entries, e->party);
+    /* The owner's first entry must not hide the uploads so far; see in_force_edition. */
+    const struct registry_entry before_first = {.no = e->list.stored.edition - 1};
+    const bool is_owners_first = entry == NULL && strcmp(e->party, e->request.owner) == 0;
     return registry_writer_store(&e->writer, contract, e->party,
-                                 registry_entries_find(&e->list.entries, e->party), &c);
+                                 is_owners_first && before_first.no > 0 ? &before_first : entry,
+                                 &c);
 }
 
 /* The row and its salt are durable before the event is sent. */

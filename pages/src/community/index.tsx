@@ -1,5 +1,5 @@
 /** The manager of an energy community: from the grid operator's files to bills and payments. */
-import { knownPeople } from "../shell/names";
+import { prepareNames } from "../shell/names";
 import "./community.css";
 import { useEffect } from "preact/hooks";
 import { restoreList } from "../jobs/parts";
@@ -46,7 +46,7 @@ const titleOf = ({ name, title }: Community) => phraseOf(name, title) || name;
 
 /** If the stored list cannot be fetched, the screens ask for the file. */
 async function loadList(of: Community): Promise<void> {
-  await Promise.all([restoreList(of.name), knownPeople(of.name)]);
+  await Promise.all([restoreList(of.name), prepareNames(of.name)]);
   await loadMeterNumbers(of);
 }
 

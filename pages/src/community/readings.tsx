@@ -39,6 +39,9 @@ function patternsOf(files: File[]): string {
   return files.map(({ name }) => name.replace(/[*?[\\]/g, "\\$&")).join("\n");
 }
 
+/** Where a job finds them, and so how its findings name them. */
+const STORED_LISTS = ".lists/";
+
 function isFaulty({ exit, report }: ReadingsJob): boolean {
   return exit === EXIT_FAULTS || (exit !== 0 && (!report || report.stopped === true));
 }
@@ -51,13 +54,16 @@ async function readFiles(
 ): Promise<ReadingsJob> {
   const job: ReadingsJob = await runJob(
     { name: "import-readings", actions: READING_ACTIONS, of, as: visit() },
-    { options, files: [...filesOf("meter", files), ...filesOf("points", [points])] },
+    {
+      options: { ...options, stored: points && stored.has(points) ? "true" : "" },
+      files: [...filesOf("meter", files), ...filesOf("points", [points])],
+    },
   );
   if (
     !points ||
     !stored.has(points) ||
     job.report ||
-    !job.findings.some(({ file }) => file === points.name)
+    !job.findings.some(({ file }) => file?.startsWith(STORED_LISTS))
   )
     return job;
   // A stored list need not have meters, if the files name the members themselves.

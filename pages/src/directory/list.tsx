@@ -17,7 +17,7 @@ export async function hasStoredList(contract: string): Promise<boolean> {
   return (await listsOf(contract)).owners.includes(visit().party);
 }
 
-export async function storedList(contract: string): Promise<File | undefined> {
+async function storedList(contract: string): Promise<File | undefined> {
   if (!(await hasStoredList(contract))) return undefined;
   const work = await desk("directory-get", { options: { contract } }, atThisGateway());
   const content = work.files[0]?.content;

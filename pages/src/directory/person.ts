@@ -9,6 +9,7 @@ import {
   submitAll,
   type Unsigned,
 } from "../outbox/requests";
+import { noteChange } from "../shell/cache";
 import { desk, type Work } from "../shell/desk";
 import { atThisGateway, hasDirectory, reloadNames } from "../shell/names";
 import { rejectionText } from "../shell/problem";
@@ -152,6 +153,12 @@ async function storeAndSign(options: Options & { contract: string }): Promise<Ed
   }
 }
 
+/** The change is made, so a failure here is not the edit's. */
+async function showChange(contract: string): Promise<void> {
+  await reloadNames(contract).catch(String);
+  noteChange();
+}
+
 /** Throws FieldError if a value is invalid or outdated, and otherwise UserError. */
 export async function editPerson(edit: Edit): Promise<Edited> {
   const { contract, set, was, meters: [firstMeter, ...otherMeters] = [] } = edit;
@@ -167,7 +174,7 @@ export async function editPerson(edit: Edit): Promise<Edited> {
   for (const meter of otherMeters) {
     await storeAndSign({ contract, who: edited.party, ...linesOption("set", meter) });
   }
-  await reloadNames(contract).catch(String);
+  await showChange(contract);
   return edited;
 }
 
@@ -175,7 +182,7 @@ export async function editPerson(edit: Edit): Promise<Edited> {
 export async function removePerson(contract: string, party: string): Promise<void> {
   await confirmPresence();
   await storeAndSign({ contract, who: party, remove: "true" });
-  await reloadNames(contract).catch(String);
+  await showChange(contract);
 }
 
 /** In a registered list, the first job gives her erasure mark, and the second deletes her rows. */
@@ -189,5 +196,5 @@ export async function erasePerson(contract: string, party: string): Promise<void
   const requests = await forget();
   await submitAll(requests);
   if (requests.length > 0) insist((await forget()).length === 0, "a second erasure mark");
-  await reloadNames(contract).catch(String);
+  await showChange(contract);
 }

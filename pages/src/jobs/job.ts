@@ -36,7 +36,9 @@ export function filesOf(role: string, files: (File | undefined)[]) {
 
 /** A stored list is not uploaded again: its signed version and the archive are at this gateway. */
 function runWithStoredList(name: string, { options, files = [] }: Order): Promise<Work> {
-  const uploads = files.filter(({ role, file }) => role !== "people" || !stored.has(file));
+  const isStored = (role: string, file: File) =>
+    ["people", "points"].includes(role) && stored.has(file);
+  const uploads = files.filter(({ role, file }) => !isStored(role, file));
   const where = uploads.length < files.length ? atThisGateway() : {};
   return desk(name, { options, files: uploads }, where);
 }

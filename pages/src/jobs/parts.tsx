@@ -3,7 +3,7 @@
 import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { hasStoredList, stored, storedList } from "../directory/list";
+import { hasStoredList, stored } from "../directory/list";
 import { Storing } from "../directory/storing";
 import { currentPath, href } from "../shell/address";
 import { cache } from "../shell/cache";
@@ -85,9 +85,10 @@ addEventListener("hashchange", () => {
   if (currentPath()[0] === "directory") cache.removeQueries({ queryKey: [CHOSEN] });
 });
 
+/** The stored list serves as that of meters and of people. */
 export async function restoreList(contract: string): Promise<void> {
-  const file = await storedList(contract);
-  if (file === undefined) return;
+  if (!(await hasStoredList(contract))) return;
+  const file = new File([], `${contract}.csv`);
   stored.add(file);
   adoptMemberList(contract, file, []);
 }

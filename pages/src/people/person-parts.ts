@@ -2,6 +2,7 @@
 import type { ComponentType } from "preact";
 import { MEMBER_PART } from "../community/member";
 import type { Office } from "../view/offices";
+import { DETAILS_PART } from "./person-details";
 
 export interface PartProps {
   office: Office;
@@ -24,4 +25,4 @@ export interface PersonPart {
 }
 
 /** In the order in which they are shown. */
-export const PERSON_PARTS: PersonPart[] = [MEMBER_PART];
+export const PERSON_PARTS: PersonPart[] = [DETAILS_PART, MEMBER_PART];

@@ -28,6 +28,7 @@ interface Lists {
 const NAMES = "names";
 const FRESH_MS = 300_000;
 const BATCH_PARTIES = 100;
+const PRELOADED_MAX = 1000;
 
 export const hasDirectory = (): boolean => site().desk.includes("directory-names");
 
@@ -156,6 +157,28 @@ export async function knownPeople(shownIn: string): Promise<Person[]> {
   return people.sort((a, b) => compare(a.name, b.name));
 }
 
+/** For screens that use `knownName`. Of a long list, they then get only the names that they show. */
+export async function prepareNames(contract: string): Promise<void> {
+  if ((await listsOf(contract)).people <= PRELOADED_MAX) await knownPeople(contract);
+  else cache.setQueryData([NAMES, "long list"], contract);
+}
+
+const missed = new Set<string>();
+
+/** One job for all is cheaper than many, if a screen shows many. */
+function lookUpMissed(contract: string): void {
+  if (missed.size > PRELOADED_MAX) void knownPeople(contract).catch(String);
+  else for (const party of missed) void partyName(contract, party);
+  missed.clear();
+}
+
+function noteMissed(party: string): string {
+  const contract = cache.getQueryData<string>([NAMES, "long list"]);
+  if (contract && missed.size === 0) queueMicrotask(() => lookUpMissed(contract));
+  if (contract) missed.add(party);
+  return party;
+}
+
 /** Those whose name has these words. `more`: the words fit too many. */
 export async function searchPeople(shownIn: string, search: string) {
   const contract = await withNames(shownIn);
@@ -168,7 +191,8 @@ export async function searchPeople(shownIn: string, search: string) {
 export function knownName(party: string, contract = ""): string {
   if (listsIn(contract)?.owners.length) return knownIn(contract).get(party) ?? party;
   const all = cache.getQueriesData<Map<string, string>>({ queryKey: [NAMES, "known"] });
-  return all.map(([, names]) => names?.get(party)).find(Boolean) ?? party;
+  const name = all.map(([, names]) => names?.get(party)).find(Boolean);
+  return name ?? (contract === "" ? noteMissed(party) : party);
 }
 
 const sharedNames = new WeakMap<Map<string, string>, Set<string>>();

@@ -420,11 +420,13 @@ def warnings(mail: Mail) -> None:
     story, path = mail.story, mail.story.folder / "members.csv"
     text = path.read_text("utf-8")
     for old, new in ((play_bank.iban("FR", 4), play_bank.iban("DE", 4)), (";m4@", ";new4@"),
-                     (play_bank.iban("FR", 12), play_bank.iban("DE", 12)), (";m8@", ";new8@"),
+                     (play_bank.iban("FR", 12), play_bank.iban("DE", 12)),
                      ("m12@members.example", ""), ("16;1 rue", "16;2 rue")):
         text = text.replace(old, new)
     path.write_text(text, "utf-8")
     story.store_list(SOLAR, MANAGER, path)
+    story.run("directory", "edit", SOLAR, f"{SOLAR}.m8", "--set", "email=new8@members.example",
+              party=MANAGER)
     bank, address = "Your bank details were changed", "Your e-mail address was changed"
     equal(sorted((message["To"].split("@")[0], message["Subject"]) for message in mail.once()),
           [("m12", bank), ("m4", bank), ("m8", address), ("new4", bank), ("new8", address)],

@@ -1,0 +1,76 @@
+// Two clerks edit one person of their list at once; then an older sheet and an erasure.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { expect } from "./expect.mjs";
+import { step } from "./journey.mjs";
+
+const PARTY = "annecy.controle";
+
+async function beginEdit(page) {
+  await page.go(`#/person/${PARTY}`);
+  await page.press("details.edit");
+}
+
+async function save(page) {
+  await page.press("details.save");
+  await page.sees("details.saved");
+}
+
+/** Holds back the answer of her first edit job until `meanwhile` is done. */
+async function saveAround(page, meanwhile) {
+  const hold = async (route) => {
+    const response = await route.fetch();
+    await meanwhile();
+    await route.fulfill({ response });
+  };
+  await page.route("**/desk/directory-edit", hold, { times: 1 });
+  await save(page);
+}
+
+async function atOnce(stage, page, other) {
+  const facts = page.locator(".facts").filter({ hasText: page.t("directory.field.address") });
+  await Promise.all([beginEdit(page), beginEdit(other)]);
+  await page.enter("directory.field.city", "Seynod");
+  await other.enter("directory.field.email", "controle@annecy.example");
+  await saveAround(page, () => save(other));
+  await expect(facts).toContainText(/Seynod.*controle@annecy\.example/s);
+  stage.ok("of two edits that await their signatures, neither is lost");
+
+  await other.press("details.edit");
+  await other.enter("directory.field.city", "Pringy");
+  await other.press("details.save");
+  await other.getByRole("alert").filter({ hasText: "Seynod" }).waitFor();
+  stage.ok("an edit of a value that a colleague has changed shows hers");
+
+  await page.press("details.edit");
+  await page.getByLabel("IBAN").fill("FR0020041010050500013M02606");
+  await page.press("details.save");
+  await expect(page.getByLabel("IBAN")).toHaveAttribute("aria-invalid", "true");
+  await page.getByLabel("IBAN").fill("FR1420041010050500013M02606");
+  await step(stage, page, "details-edit");
+  await save(page);
+  await page.locator(".notice.warn").filter({ hasText: /\d{4}/ }).waitFor();
+  await page.getByText(page.t("details.versions")).click();
+  await page.getByText(page.t("details.leaving")).click();
+  await step(stage, page, "details");
+  stage.ok("an invalid IBAN is marked, and a valid one waits");
+}
+
+export async function editDetails(stage, page, owner) {
+  const other = await stage.signIn(owner, { at: "#/directory" });
+  const sheet = readFileSync((await other.saved("directory.download")).path, "utf8");
+  await atOnce(stage, page, other);
+
+  await other.go("#/directory");
+  await other.upload("directory.file", stage.scratch("older.csv", sheet));
+  await other.getByRole("table", { name: other.t("details.kept") }).getByText("Seynod").waitFor();
+  await step(stage, other, "details-kept");
+  assert.match(readFileSync((await other.saved("directory.download")).path, "utf8"), /Seynod/);
+  await other.context().close();
+  stage.ok("an older sheet keeps the edits, and a download has them");
+
+  await page.press("details.erase");
+  await page.press("details.erase.yes");
+  await page.getByText(page.t("details.erased")).or(page.getByText(page.t("person.unknown.help"))).waitFor();
+  stage.ok("a person is erased from her page");
+}
