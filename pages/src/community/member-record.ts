@@ -20,14 +20,15 @@ export interface Membership {
 }
 
 /** Undefined unless the visitor manages that contract, and the party has an account in it. */
-export function membershipOf(schema: SchemaReply, party: string): Promise<Membership | undefined> {
+export async function membershipOf(schema: SchemaReply, party: string): Promise<Membership | undefined> {
   const name = schema.contract?.name ?? "";
-  return current(["membership", name, party], async () => {
+  const found = await current(["membership", name, party], async () => {
     const of = (await communitiesOf(visit())).find((one) => one.name === name);
-    if (of?.organiser !== visit().party) return undefined;
+    if (of?.organiser !== visit().party) return null;
     const [meters, { supplier }] = await Promise.all([membersOf(of, party), headerParties(schema)]);
-    return meters.length > 0 || party === supplier ? { of, schema, party, meters } : undefined;
+    return meters.length > 0 || party === supplier ? { of, schema, party, meters } : null;
   });
+  return found ?? undefined;
 }
 
 /** As the contract's `weekday_before`: the Friday, from Saturday to Monday. */
