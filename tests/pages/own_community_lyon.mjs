@@ -128,6 +128,7 @@ async function readings(stage, page) {
 
 async function importPrices(stage, page, offPeak) {
   await page.press("community.tab.prices");
+  await page.press("community.prices.import");
   await page.upload("community.prices.files", stage.scratch("heures.csv", calendar(offPeak)));
   await page.enter("community.prices.through", "2022-11-30");
   await page.press("community.prices.preview");

@@ -21,7 +21,7 @@ import { MemberActions, Members } from "./members";
 import { loadMeterNumbers } from "./meter-numbers";
 import { Month } from "./month";
 import { Origin } from "./origin";
-import { Prices } from "./prices-tab";
+import { PriceActions, Prices } from "./prices-tab";
 import { Readings } from "./readings";
 
 function tabsOf(of: Community | undefined) {
@@ -42,6 +42,12 @@ function ToBankFiles({ of }: { of: Community }) {
   return null;
 }
 
+/** By tab. Each has a button that leads to the part "import". */
+const ACTIONS = new Map<string, typeof PriceActions>([
+  ["members", MemberActions],
+  ["prices", PriceActions],
+]);
+
 const titleOf = ({ name, title }: Community) => phraseOf(name, title) || name;
 
 /** If the stored list cannot be fetched, the screens ask for the file. */
@@ -50,7 +56,7 @@ async function loadList(of: Community): Promise<void> {
   await loadMeterNumbers(of);
 }
 
-/** `part` is a month such as 2026-07, or "import" under the members. */
+/** `part` is a month such as 2026-07, or "import". */
 function Screens({ of, tab, part }: { of: Community; tab: string; part: string | undefined }) {
   const list = useLoad(() => loadList(of), [of]);
   useNames();
@@ -64,11 +70,11 @@ function Screens({ of, tab, part }: { of: Community; tab: string; part: string |
           current: one === tab,
         }))}
       />
-      <div key={of.name}>
+      <div key={of.name} class="community-tab">
         {tab === "month" && <Month of={of} month={part} />}
         {tab === "import" && <Readings of={of} />}
         {tab === "members" && <Members of={of} imports={part === "import"} />}
-        {tab === "prices" && <Prices of={of} />}
+        {tab === "prices" && <Prices of={of} imports={part === "import"} />}
         {tab === "key" && <Keys of={of} />}
         {tab === "books" && <Books of={of} />}
         {tab === "adjustments" && <Adjustments of={of} />}
@@ -84,7 +90,8 @@ export function CommunityPage({ path }: { path: string[] }) {
   const [all = []] = load.value ?? [];
   const [name = all[0]?.name, tab = "month", part] = path;
   const of = all.find((one) => one.name === name);
-  const isPart = part === undefined || isMonth(part) || (tab === "members" && part === "import");
+  const Actions = ACTIONS.get(tab);
+  const isPart = part === undefined || isMonth(part) || (!!Actions && part === "import");
   const exists = of && isPart && tabsOf(of).some((one) => one === tab);
   function screen() {
     if (of && tab === "bank") return <ToBankFiles of={of} />;
@@ -106,7 +113,7 @@ export function CommunityPage({ path }: { path: string[] }) {
   return (
     <Page
       title={of ? titleOf(of) : t("community.title")}
-      actions={exists && tab === "members" && <MemberActions of={of} />}
+      actions={exists && Actions && <Actions of={of} />}
     >
       <Loaded load={load}>{screen}</Loaded>
     </Page>

@@ -33,10 +33,13 @@ export function Timeline({ all, today }: { all: Dated[]; today: string }) {
     .map(({ since }, at) =>
       t("community.until", { what: begun[at]?.text ?? "", day: shortDay(addDays(since, -1)) }),
     );
+  const first = begun[0]?.since ?? ALWAYS;
+  const isOnly = begun.length === 1 && !isAlways(first);
+  const start = isOnly ? [t("community.since", { day: shortDay(first) })] : [];
   return (
     <>
       <div>{begun.at(-1)?.text}</div>
-      {[...later, ...earlier.reverse()].map((text) => (
+      {[...start, ...later, ...earlier.reverse()].map((text) => (
         <div key={text} class="hint">
           {text}
         </div>

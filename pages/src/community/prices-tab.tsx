@@ -1,6 +1,7 @@
 /** The prices of the whole community: its own terms, schedules, and prices between two members. */
 import { MemberLink, shortDay, withName } from "../jobs/parts";
 import type { DayPrices } from "../my/prices";
+import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Card, Columns, Facts, Table } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
@@ -132,7 +133,17 @@ function Pairs({ of, rows }: { of: Community; rows: PriceRow[] }) {
   );
 }
 
-export function Prices({ of }: { of: Community }) {
+/** Beside the community's name. */
+export function PriceActions({ of }: { of: Community }) {
+  if (!of.hasKeys) return null;
+  return (
+    <a class="button" href={href("community", of.name, "prices", "import")}>
+      {t("community.prices.import")}
+    </a>
+  );
+}
+
+export function Prices({ of, imports }: { of: Community; imports: boolean }) {
   const records = useLive(() => recordsOf(of), [of.name]);
   const pairs = useLive(
     async () => (of.hasKeys ? rowsOf<PriceRow>(of, "pair_price") : []),
@@ -146,6 +157,7 @@ export function Prices({ of }: { of: Community }) {
   if (!of.hasKeys) return terms;
   return (
     <>
+      {imports && <PriceImport of={of} />}
       <Columns>
         <div>
           {terms}
@@ -155,7 +167,6 @@ export function Prices({ of }: { of: Community }) {
         </div>
         <Schedules of={of} />
       </Columns>
-      <PriceImport of={of} />
     </>
   );
 }
