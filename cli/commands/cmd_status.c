@@ -21,9 +21,9 @@ enum { STATUS_WELL = 0, STATUS_DEGRADED = 1, STATUS_NO_QUORUM = 2, STATUS_ARENA 
 
 static const struct option OPTIONS[] = {
     {"node", "NAME", "query only this node; default: the first that responds", false},
-    {"strict", NULL, "exit by the installation's verdict instead of the cluster's health", false},
+    {"strict", NULL, "let the installation's verdict set the exit code", false},
     {"cluster-only", NULL, "ask no gateway, and give no verdict on the installation", false},
-    {"history", NULL, "also show earlier elections, records by hour and latency by minute", false},
+    {"history", NULL, "also show earlier elections, records and latencies", false},
     {NULL, NULL, NULL, false},
 };
 

@@ -122,7 +122,7 @@ static void check_mail(struct subject s, const json_t *mail)
         add(s, "mail-stopped", START, "the mail service at %s has not run for %s", s.node,
             verdict_duration(number(mail, "silent_s"), text));
     } else if (number(mail, "failing_s") > MAIL_FAILING_S_MAX) {
-        add(s, "mail-stuck", "fix the cause that `journalctl -u concordat-mail` names",
+        add(s, "mail-stuck", "`journalctl -u concordat-mail` names the cause",
             "the mail service at %s has failed for %s; messages waiting: %lld", s.node,
             verdict_duration(number(mail, "failing_s"), text), number(mail, "waiting"));
     }
