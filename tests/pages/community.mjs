@@ -347,6 +347,7 @@ async function bank(stage, page, data) {
   await page.press("community.book");
   await page.control("community.book").waitFor({ state: "detached" });
   await receiptOf(stage, page, "bank_withdraw");
+  await page.go(`#/community/${PAGE}/members`);
   stage.ok("a status report withdraws the orders that it rejects");
 }
 

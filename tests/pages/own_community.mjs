@@ -310,6 +310,7 @@ async function book(stage, page) {
   await page.upload("community.statement", stage.scratch("Auszug.sta", mt940.join("\r\n")));
   await page.sees("community.booked.there", { count: 1 });
   await german(stage, page);
+  await page.go(`#/community/${CONTRACT}/month`);
   stage.ok(
     "a payment is split, the bank's columns are confirmed once, and MT940 adds no duplicate",
   );
