@@ -61,14 +61,16 @@ static err check(json_t *file, struct errtext *reterr)
     json_t *view = NULL;
     json_t *tasks = NULL;
     json_t *person = NULL;
+    json_t *admit = NULL;
     const char *staff = NULL;
     json_error_t error;
-    if (json_unpack_ex(file, &error, JSON_STRICT, "{s{s?o s?o} s?o s?o s?o s?o s?o s?s}", "match",
-                       "events", &events, "contracts", &contracts, "labels", &labels, "phrases",
-                       &phrases, "view", &view, "tasks", &tasks, "person", &person, "staff",
-                       &staff) != 0) {
+    if (json_unpack_ex(file, &error, JSON_STRICT, "{s{s?o s?o} s?o s?o s?o s?o s?o s?o s?s}",
+                       "match", "events", &events, "contracts", &contracts, "labels", &labels,
+                       "phrases", &phrases, "view", &view, "tasks", &tasks, "person", &person,
+                       "admit", &admit, "staff", &staff) != 0) {
         return err_fail(reterr, ERR_INVALID,
-                        "%s; the keys are match, labels, phrases, view, tasks, person and staff",
+                        "%s; the keys are match, labels, phrases, view, tasks, person, admit and "
+                        "staff",
                         error.text);
     }
     if ((events != NULL && contracts != NULL) ||
@@ -81,6 +83,9 @@ static err check(json_t *file, struct errtext *reterr)
     }
     if (person != NULL && !json_is_array(person)) {
         return err_fail(reterr, ERR_INVALID, "person: expected a list of sections");
+    }
+    if (admit != NULL && !json_is_object(admit)) {
+        return err_fail(reterr, ERR_INVALID, "admit: expected an object");
     }
     if (tasks != NULL && !json_is_array(tasks)) {
         return err_fail(reterr, ERR_INVALID, "tasks: expected a list");

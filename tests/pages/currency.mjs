@@ -6,6 +6,7 @@ import { buildSync } from "esbuild";
 import { expect } from "./expect.mjs";
 import { signUp, step } from "./journey.mjs";
 import { zoneFarFromMidnight } from "./lab.mjs";
+import { boardAdmits, boardAdmitsResident } from "./newcomer.mjs";
 import { readQr, scanImage } from "./qr.mjs";
 import { play } from "./stage.mjs";
 
@@ -206,10 +207,14 @@ async function newcomer(stage, page) {
   await page.go(`#/cases/${CONTRACT}`);
   await page.press("local:tab.members");
   await page.press("local:event.admit_list");
-  await page.upload("arg.list", stage.scratch("liste.csv", "who;kind;category\ngalet.m17;private;\n"));
+  await page.upload("arg.list", stage.scratch("liste.csv", "who;name;kind\ngalet.m17;Mamie Rey;private\n"));
   await page.press("forms.check");
   await page.press("confirm");
   await page.sees("community.recorded", { count: 1, all: 1 });
+  await page.press("directory.sign");
+  await page.sees("directory.stored");
+  await page.go("#/person/galet.m17");
+  await page.getByRole("heading", { name: "Mamie Rey" }).waitFor();
   await page.go(`#/cases/${CONTRACT}/statements/-/bank-import`); // the address in release 0.4
   const statement = "Date;Montant;Nom;Libellé\n2026-01-15;50,00;Mamie;galet.m17\n";
   await page.upload("community.statement", stage.scratch("releve.csv", statement));
@@ -229,7 +234,10 @@ await play(
     const customer = await signUp(stage, stage.story.roles.customer, FRENCH);
     for (const part of [sale, failover, refund]) await part(stage, shop, customer);
     await shops(stage, customer);
-    await newcomer(stage, await board(stage));
+    const office = await board(stage);
+    await newcomer(stage, office);
+    await boardAdmits(stage, office, CONTRACT, "galet.m18");
+    await boardAdmitsResident(stage, office, CONTRACT);
   },
   { story: "currency", zone: zoneFarFromMidnight() }, // it checks one day's totals
 );

@@ -6,6 +6,7 @@ import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { collect } from "./energy_bank.mjs";
 import { signUp, step } from "./journey.mjs";
+import { managerAdmits } from "./newcomer.mjs";
 import { play } from "./stage.mjs";
 
 const DESKTOP = { viewport: { width: 1100, height: 800 } };
@@ -31,6 +32,7 @@ async function manage(stage, announced) {
   await page.control("community.step.collect").waitFor();
   await step(stage, page, "manager-month");
   const debits = await collect(stage, page, announced);
+  await managerAdmits(stage, page, "solar.roq", 135);
   await page.context().close();
   return debits;
 }

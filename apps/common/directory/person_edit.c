@@ -342,6 +342,7 @@ static err edit_meters(struct person_edit *e)
     err result = e->list.stored.has_file ? stored_list_table(&e->list.stored, &table) : err_ok();
     if (!failed(result) && ((table != NULL && !edited_table_has_member_numbers(table)) ||
                             people_member_number(e->request.law->name, e->party) == NULL)) {
+        e->column = "member number";
         result = err_fail(why(e), ERR_INVALID,
                           "only a list with member numbers has meters, and only for its members");
     }

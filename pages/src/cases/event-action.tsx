@@ -27,7 +27,7 @@ function isReadable({ type }: SchemaField): boolean {
   return type !== undefined && (type.words.length > 0 || kinds.includes(type.kind));
 }
 
-async function formOf({ scope, action }: ActionProps) {
+export async function formOf({ scope, action }: ActionProps) {
   const { ask = {}, set = {}, each } = action;
   const declared = scope.source.schema.events.find(({ name }) => name === action.event);
   const args = declared?.arguments ?? [];

@@ -24,6 +24,7 @@ import { LIST_IMPORT } from "../view/format";
 import { type Source, typed } from "../view/source";
 import type { Fields } from "../view/values";
 import type { ActionProps } from "./event-action";
+import { admitsPeople, ImportedNames } from "./imported-names";
 import { Reissue } from "./reissue";
 import { Lines } from "./section-card";
 import { type SkippedRow, SkippedRows } from "./skipped-rows";
@@ -179,7 +180,11 @@ function Meters({
   );
 }
 
-function Output({ job, lines, count }: { job: Result; lines: Line[]; count: number }) {
+function Output(props: ActionProps & { order: Order; job: Result; lines: Line[]; count: number }) {
+  const { job, lines, count } = props;
+  const [isRecorded, setRecorded] = useState(false);
+  const { contract } = props.scope.source;
+  const people = admitsPeople(contract, props.action) ? props.order.files?.[0]?.file : undefined;
   const { exit, findings, files, requests, report } = job;
   // Only an argument without a column can be resolved by --arg.
   if (job.mapping && suggests(findings, "arg")) {
@@ -203,7 +208,19 @@ function Output({ job, lines, count }: { job: Result; lines: Line[]; count: numb
       <Lines title={t("cases.preview")} lines={lines} />
       {count > lines.length && <p class="hint">{t("cases.job.first", { count: lines.length })}</p>}
       {requests.length > 0 && (
-        <Recording as={visit()} requests={requests} label={t("forms.sign")} />
+        <Recording
+          as={visit()}
+          requests={requests}
+          label={t("forms.sign")}
+          onDone={() => setRecorded(true)}
+        />
+      )}
+      {people && (
+        <ImportedNames
+          {...{ contract }}
+          file={people}
+          areAdmitted={isRecorded || requests.length === 0}
+        />
       )}
       <div class="buttons">
         {files.map(({ name, content }) => (
@@ -239,7 +256,7 @@ export function JobResult(props: ActionProps & { order: Order }) {
             {job.report?.taken?.length ? (
               <Taken names={job.report.taken} onAnswer={onAnswer} />
             ) : (
-              <Output job={job} {...preview} />
+              <Output {...props} job={job} {...preview} />
             )}
             {!!job.report?.outdated && (
               <Reissue contract={props.scope.source.contract} onAnswer={onAnswer} />

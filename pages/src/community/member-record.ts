@@ -20,7 +20,10 @@ export interface Membership {
 }
 
 /** Undefined unless the visitor manages that contract, and the party has an account in it. */
-export async function membershipOf(schema: SchemaReply, party: string): Promise<Membership | undefined> {
+export async function membershipOf(
+  schema: SchemaReply,
+  party: string,
+): Promise<Membership | undefined> {
   const name = schema.contract?.name ?? "";
   const found = await current(["membership", name, party], async () => {
     const of = (await communitiesOf(visit())).find((one) => one.name === name);

@@ -15,7 +15,6 @@ import { Loaded, useLoad } from "../shell/load";
 import { hasDirectory } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { Actions } from "./actions";
 import { todayIn } from "./calendar";
 import {
   balancesOf,
@@ -30,7 +29,6 @@ import {
 } from "./contract";
 import { MemberImport } from "./member-import";
 import { lastDayOf, type Priced, presenceText, priceOn, priceText } from "./meter-text";
-import { AdmitOne } from "./names";
 import { type PriceRow, perKwh } from "./price-text";
 import { termsOf } from "./prices";
 
@@ -158,18 +156,6 @@ export function MemberActions({ of }: { of: Community }) {
   );
 }
 
-/** The template `solar` also has members who are in no list. */
-function ByUserName({ of, onDone }: { of: Community; onDone(): void }) {
-  const title = t("community.admit");
-  const form = () => (
-    <>
-      <p>{t("community.admit.help")}</p>
-      <AdmitOne contract={of.name} onDone={onDone} />
-    </>
-  );
-  return <Actions all={[{ label: title, title, form }]} />;
-}
-
 export function Members({ of, imports }: { of: Community; imports: boolean }) {
   const load = useLoad(() => listOf(of), [of.name]);
   const today = todayIn(of);
@@ -205,7 +191,6 @@ export function Members({ of, imports }: { of: Community; imports: boolean }) {
         </Card>
       )}
       <Loaded load={load}>{show}</Loaded>
-      {!of.isSeller && <ByUserName of={of} onDone={load.again} />}
     </>
   );
 }

@@ -178,6 +178,16 @@ export async function editPerson(edit: Edit): Promise<Edited> {
   return edited;
 }
 
+/** Throws what `editPerson` would, but stores nothing. */
+export async function tryEdit({ contract, party, set, isNew, meters = [] }: Edit): Promise<void> {
+  for (const meter of meters.length > 0 ? meters : [{}]) {
+    const values = linesOption("set", { ...set, ...meter });
+    const options = { contract, who: party, new: `${!!isNew}`, "dry-run": "true", ...values };
+    const work = await run("directory-edit", options);
+    if (work.exit !== 0) throw await refusal(work);
+  }
+}
+
 /** Her versions stay. */
 export async function removePerson(contract: string, party: string): Promise<void> {
   await confirmPresence();

@@ -27,10 +27,14 @@ function someNames(people: Mailing["invitations"]): string {
   return names.join(", ") + (people.length > NAMES_SHOWN ? ", …" : "");
 }
 
-/** `onClose` is offered once the codes are saved. */
-type Props = { mailing: Mailing; onClose?(): void };
+interface Props {
+  mailing: Mailing;
+  /** On a screen about its one recipient, where a count would say nothing. */
+  isPersonal?: boolean;
+  onClose?(): void;
+}
 
-function Letters({ mailing, onClose }: Props) {
+function Letters({ mailing, isPersonal, onClose }: Props) {
   const [savedCount, setSavedCount] = useState(0);
   const [first, ...rest] = invited(mailing);
   const { length } = invited(mailing);
@@ -51,7 +55,11 @@ function Letters({ mailing, onClose }: Props) {
   }
   return (
     <>
-      {first && <Notice tone="warn">{t(only ? "invite.hand_over" : "invite.save_now")}</Notice>}
+      {first && (
+        <Notice tone="warn" focus={!!(isPersonal && onClose)}>
+          {t(only ? "invite.hand_over" : "invite.save_now")}
+        </Notice>
+      )}
       {only && <InvitationCode one={only} />}
       <div class="buttons">
         {first && (
@@ -178,7 +186,8 @@ function ByOfficer({ mailing, due, onProgress }: Signing) {
 }
 
 /** The registrar invites whom it may, and an officer's key file the rest. */
-export function Issuing({ mailing, onClose }: Props) {
+export function Issuing(props: Props) {
+  const { mailing, isPersonal } = props;
   const [, render] = useState({});
   const [shown] = useState(() => new AbortController());
   useEffect(() => () => shown.abort(), []);
@@ -191,16 +200,15 @@ export function Issuing({ mailing, onClose }: Props) {
       .slice(0, room());
   const signing = { mailing, onProgress: () => render({}) };
   const needsOfficer = forRegistrar().length === 0 && forOfficer().length > 0;
-  const isSingleLetter = mailing.invitations.length === 1 && invited(mailing).length === 1;
   const hasReport = forOfficer().length === 0 || (needsOfficer && invited(mailing).length > 0);
   return (
     <>
       {forRegistrar().length > 0 && <ByRegistrar {...signing} due={forRegistrar} />}
-      {hasReport && (onClose || !isSingleLetter) && (
+      {hasReport && !(isPersonal && invited(mailing).length > 0) && (
         <Report mailing={mailing} isFull={room() === 0} />
       )}
       {needsOfficer && <ByOfficer {...signing} due={forOfficer} />}
-      <Letters mailing={mailing} {...(onClose && { onClose })} />
+      <Letters {...props} />
     </>
   );
 }

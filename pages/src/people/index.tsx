@@ -7,6 +7,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { knownPeople, listsOf, type Person } from "../shell/names";
 import { language, t } from "../shell/words";
 import { type Office, officesWithPeople } from "../view/offices";
+import { AddPerson } from "./add";
 import { type Found, type FoundPerson, gatherPeople, search } from "./search";
 
 /** A longer list is only searched, since its names would be a large download. */
@@ -105,7 +106,8 @@ function Search({ text }: { text: string }) {
   );
 }
 
-export function PeoplePage(_: { path: string[] }) {
+export function PeoplePage({ path }: { path: string[] }) {
+  if (path[0] === "add") return <AddPerson path={path.slice(1)} />;
   const text = currentQuery().get("q")?.trim();
   return text ? <Search text={text} /> : <Everybody />;
 }

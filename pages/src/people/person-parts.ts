@@ -2,6 +2,7 @@
 import type { ComponentType } from "preact";
 import { MEMBER_PART } from "../community/member";
 import type { Office } from "../view/offices";
+import { NOT_ADMITTED, ONLINE_ACCOUNT } from "./add-parts";
 import { DETAILS_PART } from "./person-details";
 
 export interface PartProps {
@@ -25,4 +26,4 @@ export interface PersonPart {
 }
 
 /** In the order in which they are shown. */
-export const PERSON_PARTS: PersonPart[] = [DETAILS_PART, MEMBER_PART];
+export const PERSON_PARTS: PersonPart[] = [NOT_ADMITTED, DETAILS_PART, MEMBER_PART, ONLINE_ACCOUNT];

@@ -16,6 +16,7 @@ interface Presentation {
   tasks?: unknown[];
   staff?: string;
   person?: unknown[];
+  admit?: unknown;
 }
 
 /** In order of precedence. */
@@ -83,6 +84,11 @@ export function staffConditionOf(contract: string): string | undefined {
 export function personSectionsOf(contract: string, onlyLocal = false): unknown[] {
   const among = byContract.get(contract)?.filter(({ local }) => local || !onlyLocal) ?? [];
   return among.flatMap(({ person = [] }) => person);
+}
+
+/** How a person is added, by the first file that says so. */
+export function admissionDeclaredBy(contract: string): unknown {
+  return byContract.get(contract)?.find(({ admit }) => admit !== undefined)?.admit;
 }
 
 function lookUp(among: Presentation[], section: "labels" | "phrases", key: string) {

@@ -1,6 +1,12 @@
 /** Lists the errors of a view, each with its place. */
 import type { SchemaReply } from "concordat/proto/contracts";
-import { personSectionsOf, staffConditionOf, tasksOf, viewFileOf } from "../shell/presentation";
+import {
+  admissionDeclaredBy,
+  personSectionsOf,
+  staffConditionOf,
+  tasksOf,
+  viewFileOf,
+} from "../shell/presentation";
 import { headerParties } from "../shell/roles";
 import {
   checkExpression,
@@ -14,6 +20,7 @@ import {
 import {
   type Action,
   actionName,
+  type DeclaredAdmission,
   type DeclaredTask,
   type Filter,
   INPUT_TYPES,
@@ -47,6 +54,10 @@ const STRUCTURES: Record<string, Record<string, string>> = {
   task: {
     ...{ name: "string!", table: "string!", to: "string!", match: "object" },
     ...{ due: "string", since: "string", section: "string", mail: "boolean", funder_of: "string" },
+  },
+  admit: {
+    ...{ event: "string", if: "string", ask: "input{}", set: "string{}" },
+    ...{ columns: "string{}", admitted: "string" },
   },
   payment: { name: "string!", iban: "string!", amount: "string!", reference: "string!" },
   plot: { x: "string!", y: "string[]!", lines: "string[]" },
@@ -226,6 +237,19 @@ class Checker {
     this.#filter(`${at}.match`, task.match, fields);
   }
 
+  admission(declared: DeclaredAdmission | undefined, globals: Names): void {
+    if (declared === undefined) return;
+    const { if: condition, columns, admitted, ...action } = declared;
+    const names = new Map(globals).set("person", {});
+    const { arguments: args } = this.schema.events.find(({ name }) => name === action.event) ?? {};
+    const fields = namesOf([...Object.keys(action.ask ?? {}), ...declaredIn(args)]);
+    if (action.event) this.#action("admit", action, names);
+    this.#require(action.event || !action.set, "admit", "set needs an event");
+    this.#expression("admit.if", condition, globals);
+    this.#expression("admit.admitted", admitted, names);
+    this.#expressions("admit.columns", columns, new Map(names).set("form", { fields }));
+  }
+
   staff(condition: string | undefined, names: Names): void {
     this.#expression("staff", condition, names);
   }
@@ -257,12 +281,14 @@ export async function errorsOf(schema: SchemaReply): Promise<string[]> {
     ...structureErrors(view, "section[]", "view"),
     ...structureErrors(tasks, "task[]", "tasks"),
     ...structureErrors(own, "person[]", "person"),
+    ...structureErrors(admissionDeclaredBy(contract), "admit", "admit"),
   ];
   if (malformed.length > 0) return malformed;
   const checker = new Checker(schema);
   const roles = Object.keys(await headerParties(schema));
   const names = globalNames(schema, roles);
   checker.sections("view", view as Section[], names);
+  checker.admission(admissionDeclaredBy(contract) as DeclaredAdmission | undefined, names);
   checker.staff(staffConditionOf(contract), names);
   checker.person(personSectionsOf(contract) as PersonSection[], own, view as Section[], names);
   for (const task of tasks as DeclaredTask[]) checker.task(task, roles, view as Section[]);

@@ -43,6 +43,12 @@ export interface Action {
   signs?: string[];
 }
 
+/** The key `admit` of a presentation file. Its expressions know `person`, but `if` does not. */
+export interface DeclaredAdmission extends Pick<Action, "event" | "if" | "ask" | "set"> {
+  columns?: Record<string, Expression>;
+  admitted?: Expression;
+}
+
 export interface Section {
   name: string;
   tab?: string;

@@ -1,0 +1,159 @@
+// The form that adds, admits and invites a person, as the board and a community's manager use it.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { expect } from "./expect.mjs";
+import { signUp, step } from "./journey.mjs";
+
+const DESKTOP = { width: 1440, height: 900 };
+
+async function fill(page, fields) {
+  for (const [field, text] of Object.entries(fields)) await page.enter(field, text);
+}
+
+/** The text of her letter, and the address that its code belongs to. */
+async function letterOf(stage, page, party) {
+  const text = execFileSync("pdftotext", ["-layout", (await page.saved("invite.letter")).path, "-"]);
+  const [code] = `${text}`.match(/(\w{5}-){5}\w{5}/);
+  return { text: `${text}`, address: `${stage.url()}/#/join/${party}/${code}` };
+}
+
+/** The admission's request is refused once, after the list has been stored. */
+async function interrupted(stage, page, contract) {
+  const refuse = (route) =>
+    route.request().postDataBuffer() && isAdmission(route.request())
+      ? route.fulfill({ status: 400, json: { code: "invalid_argument", message: "cut off" } })
+      : route.fallback();
+  const isAdmission = (request) => {
+    const body = request.postDataBuffer();
+    const envelope = body[0] === 0x7b ? Buffer.from(JSON.parse(body).envelope, "base64") : body;
+    return envelope.includes("admit") && envelope.includes(contract);
+  };
+  await page.route("**/Submit", refuse);
+  await page.press("confirm");
+  await page.sees("adding.stored");
+  await page.getByRole("alert").waitFor();
+  await page.unroute("**/Submit", refuse);
+}
+
+export async function boardAdmits(stage, page, contract, party) {
+  await page.setViewportSize(DESKTOP);
+  await page.go(`#/cases/${contract}`);
+  await page.press("local:tab.members");
+  await page.press("local:event.admit");
+  await fill(page, { "directory.field.name": "Garnier Paul", "directory.field.email": "kiosque@example.org", "local:arg.category": "Presse" });
+  await page.press("local:choice.business");
+  await step(stage, page, "add-form");
+  await page.getByLabel("IBAN").fill("FR7630006000011234567890188");
+  await page.press("forms.check");
+  await page.locator("[aria-invalid=true]").waitFor();
+  await page.getByLabel("IBAN").fill("FR7630006000011234567890189");
+  await page.press("forms.check");
+  for (const text of ["adding.similar", party]) await page.sees(text);
+  await step(stage, page, "add-review");
+  stage.ok("the review has the next free number, and warns of a namesake");
+
+  await interrupted(stage, page, contract);
+  await page.go(`#/person/${party}`);
+  await page.sees("adding.only_listed");
+  await step(stage, page, "add-unfinished");
+  await page.go(`#/people/add/${contract}`);
+  await page.reload();
+  await page.sees("adding.unfinished");
+  await page.enter("directory.field.name", "Kiosque du Quai");
+  await page.press("forms.check");
+  await page.sees(party);
+  await page.press("confirm");
+  await page.sees("adding.admitted", { name: "Kiosque du Quai" });
+  stage.ok("an interrupted admission shows on her page, and is corrected under the same number");
+
+  await step(stage, page, "add-done");
+  const first = await letterOf(stage, page, party);
+  assert.match(first.text, /Kiosque du Quai/);
+  const draft = decodeURIComponent(await page.control("invite.mail").getAttribute("href"));
+  assert.ok(draft.startsWith("mailto:kiosque@example.org?") && draft.includes(first.address), draft);
+  await page.press("adding.open");
+  await page.sees("invite.state.invited");
+  await page.press("invite.again");
+  const second = await letterOf(stage, page, party);
+  assert.notEqual(second.address, first.address);
+  await step(stage, page, "add-invited-again");
+  const shop = await signUp(stage, second, { lang: "fr" });
+  await shop.control("till.title").waitFor();
+  await shop.context().close();
+  await page.reload();
+  await page.sees("invite.state.signed-up");
+  await expect(page.control("invite.again")).toHaveCount(0);
+  stage.ok("the board invites without a key file, and the newcomer signs in to her till");
+}
+
+export async function boardAdmitsResident(stage, page, contract) {
+  await stage.party("ville.r7");
+  await page.go(`#/people/add/${contract}`);
+  await fill(page, { "directory.field.name": "Rose Vidal", "adding.own": "ville.r8" });
+  await page.press("forms.check");
+  await page.sees("adding.own.unknown");
+  await page.enter("adding.own", "ville.r7");
+  await page.press("forms.check");
+  await page.sees("adding.own.warning");
+  await page.press("confirm");
+  await page.sees("adding.admitted");
+  await (await stage.signIn("ville.r7", { lang: "fr" })).sees("till.top_up");
+  stage.ok("a resident of another service is admitted under the name that she has");
+}
+
+/** The story's last four readings, with a column for her meter; and their day. */
+function lastHour(stage, meter) {
+  const [head, ...rows] = readFileSync(stage.path("readings.csv"), "utf8").trim().split("\n");
+  const hour = rows.slice(-48, -44);
+  const lines = [`${head},${meter}`, ...hour.map((row) => `${row},250`)];
+  const day = new Date(Number.parseInt(hour[0], 10) * 1000).toISOString().slice(0, 10);
+  return { day, file: stage.scratch("newcomer.csv", lines.join("\n")) };
+}
+
+export async function managerAdmits(stage, page, contract, number) {
+  const party = `${contract}.m${number}`;
+  const { day, file } = lastHour(stage, "09900000000777");
+  await page.setViewportSize(DESKTOP);
+  await page.go(`#/people/add/${contract}`);
+  await fill(page, {
+    "directory.field.name": "Odile Cazal",
+    "directory.field.street": "9 rue des Lilas",
+    "adding.meter.made": "09900000000778",
+    "adding.price": "12",
+    "community.first_day": day,
+  });
+  await page.press("forms.check");
+  await page.sees("adding.rejected");
+  await step(stage, page, "add-member-form");
+  await page.enter("adding.price", "0.12");
+  await page.press("forms.check");
+  await page.sees(new RegExp(`^${number}$`));
+  await step(stage, page, "add-member-review");
+  stage.ok("a price outside the statutes is refused before anything is stored");
+
+  await page.press("confirm");
+  const letter = await letterOf(stage, page, party);
+  assert.match(letter.text, /Odile Cazal.*9 rue des Lilas/s);
+  await (await signUp(stage, letter)).context().close();
+  stage.ok("the manager adds and invites a member, who signs in with her letter");
+
+  await page.go(`#/people/add/${contract}/${party}`);
+  await page.enter("adding.meter.used", "09900000000777");
+  await page.enter("community.first_day", day);
+  await page.press("forms.check");
+  await page.press("confirm");
+  await page.sees("adding.admitted");
+  await page.go(`#/community/${contract}/import`);
+  await page.upload("community.files", file);
+  await page.press("community.record");
+  await page.sees("community.recorded");
+  const ledger = await stage.ledger(stage.story.roles.manager.party);
+  const read = [];
+  for await (const { meter } of ledger.rows(contract, "holding", [party])) {
+    const keys = [`${day.slice(0, 7)}-01`, meter, "used", day];
+    for await (const { energy } of ledger.rows(contract, "daily", keys)) read.push(`${energy}`);
+  }
+  assert.deepEqual(read.map(Number.parseFloat), [1000]);
+  stage.ok("she gets a further meter, whose readings import by its number");
+}
