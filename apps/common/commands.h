@@ -20,4 +20,6 @@ extern const struct command RETENTION_RUN;
 extern const struct command PARTY_REGISTER_INVITATIONS, DIRECTORY_CHECK_LISTED,
     DIRECTORY_PROPOSE_PARTY;
 
+extern const struct command LETTER_LIST_WAITING, LETTER_PRINT, LETTER_MARK_POSTED;
+
 #endif

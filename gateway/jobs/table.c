@@ -236,6 +236,13 @@ static const struct job JOBS[] = {
         {"reissue", JOB_FLAG, 0},
         {"presentation", JOB_LABELS, 0},
     }},
+    {"invoice-list", JOB_MANAGERS, "invoice write --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"people", JOB_FILE, JOB_STORED},
+        {"lang", JOB_WORD, 0},
+        {"draft", JOB_FLAG, 0},
+    }},
     {"invoice-mail", JOB_MANAGERS, "bill --json --out out --mail out "
                                    "--unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
@@ -258,6 +265,23 @@ static const struct job JOBS[] = {
         {"reissue", JOB_FLAG, 0},
         {"overdue", JOB_FLAG, 0},
         {"presentation", JOB_LABELS, 0},
+    }},
+    /* The limit keeps the PDF file of one list within the size of a response. */
+    {"directory-unsent", JOB_MANAGERS, "letter list-waiting --json --limit 250", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"due", JOB_TEXT, JOB_ARGUMENT | JOB_MANY},
+        {"owner", JOB_PARTY, JOB_NEEDED},
+    }},
+    {"directory-print", JOB_MANAGERS, "letter print --json --pdf out/letters.pdf", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"document", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},
+        {"owner", JOB_PARTY, JOB_NEEDED},
+    }},
+    {"directory-posted", JOB_MANAGERS, "letter mark-posted --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
+        {"document", JOB_TEXT, JOB_ARGUMENT | JOB_NEEDED | JOB_MANY},
+        {"owner", JOB_PARTY, JOB_NEEDED},
+        {"undo", JOB_FLAG, 0},
     }},
     {"letter", JOB_ANYBODY, "letters --json --out out", {
         {"kind", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},

@@ -273,7 +273,7 @@ err archive_issue(struct archive *a, const struct archive_id *id, const struct a
         archive_key(id, entry->revision, key);
         TRY(archive_write_off(a->request.folder, key, &a->request.law->session->why));
     }
-    TRY(archive_record_store(&a->request, id, entry->revision + 1, file, &record));
+    TRY(archive_record_store(a, id, entry->revision + 1, file, &record));
     set_found(entry, entry->revision + 1, record);
     archive_seals_queue(a, record);
     return err_ok();

@@ -8,17 +8,6 @@
 #include "cli/common/show.h"
 #include "storage/folder_archive.h"
 
-/* False unless the file is a record. */
-static bool key_of(const char *file, char ret[NAME_MAX + 1])
-{
-    const char *dot = strrchr(file, '.');
-    if (dot == NULL || strcmp(dot, ARCHIVE_RECORD_SUFFIX) != 0) {
-        return false;
-    }
-    snprintf(ret, NAME_MAX + 1, "%.*s", (int)(dot - file), file);
-    return true;
-}
-
 struct audit {
     struct archive *archive;
     const struct folder *folder;
@@ -35,7 +24,7 @@ static err visit_file(struct audit *audit, const char *file, visitor *visit)
 {
     char key[NAME_MAX + 1];
     json_t *record = NULL;
-    if (!key_of(file, key)) {
+    if (!archive_key_of_file(file, key)) {
         return err_ok();
     }
     err e = archive_record_load(audit->folder, key, &record, audit->why);
@@ -135,7 +124,8 @@ static bool note_origin(void *ctx, const char *file)
     char key[NAME_MAX + 1];
     struct errtext ignored;
     json_t *record = NULL;
-    if (key_of(file, key) && !failed(archive_record_load(s->folder, key, &record, &ignored))) {
+    if (archive_key_of_file(file, key) &&
+        !failed(archive_record_load(s->folder, key, &record, &ignored))) {
         s->origin = archive_record_of_ledger(record, s->profile) ? ARCHIVE_OF_THIS_LEDGER
                                                                  : ARCHIVE_OF_OTHER_LEDGERS;
     }
@@ -170,21 +160,11 @@ static err add_problem(struct audit *audit, const char *key, const char *problem
     return err_ok();
 }
 
-static bool is_owned(const struct archive *a, const json_t *record)
-{
-    for (size_t i = 0; i < json_array_size(a->owners); i++) {
-        if (json_equal(json_array_get(a->owners, i), json_object_get(record, "owner"))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Removes the document's seal, so that those of missing documents remain. */
 static err verify_document(struct audit *audit, const char *key, const json_t *record)
 {
     const bool sealed = json_object_get(audit->seals, key) != NULL;
-    if (record != NULL && !sealed && !is_owned(audit->archive, record)) {
+    if (record != NULL && !sealed && !archive_record_is_owned(audit->archive, record)) {
         return err_ok();
     }
     err e = {ERR_CORRUPT};
@@ -232,7 +212,7 @@ err archive_verify(struct archive *a, json_t **ret)
 static err match_hash(struct audit *audit, const char *key, const json_t *record)
 {
     if (strcmp(archive_record_text(record, "sha256"), audit->wanted) != 0 ||
-        !is_owned(audit->archive, record)) {
+        !archive_record_is_owned(audit->archive, record)) {
         return err_ok();
     }
     const struct archive_id id = {
@@ -272,7 +252,7 @@ err archive_identify(struct archive *a, struct bytes content, json_t **ret)
 
 static err match_age(struct audit *audit, const char *key, const json_t *record)
 {
-    if (record != NULL && is_owned(audit->archive, record) &&
+    if (record != NULL && archive_record_is_owned(audit->archive, record) &&
         archive_record_of_ledger(record, &audit->archive->request.law->session->profile) &&
         strcmp(archive_record_text(record, "archived"), audit->wanted) < 0) {
         json_t *found = summary(record);

@@ -49,6 +49,16 @@ void archive_key(const struct archive_id *id, uint32_t revision, char ret[ARCHIV
     buf_done(&key);
 }
 
+bool archive_key_of_file(const char *file, char ret[NAME_MAX + 1])
+{
+    const char *dot = strrchr(file, '.');
+    if (dot == NULL || strcmp(dot, ARCHIVE_RECORD_SUFFIX) != 0) {
+        return false;
+    }
+    snprintf(ret, NAME_MAX + 1, "%.*s", (int)(dot - file), file);
+    return true;
+}
+
 const char *archive_record_text(const json_t *record, const char *name)
 {
     const char *text = json_string_value(json_object_get(record, name));
@@ -166,6 +176,16 @@ bool archive_record_of_ledger(const json_t *record, const struct profile *profil
     return strcmp(ledger, archive_record_text(record, "ledger")) == 0;
 }
 
+bool archive_record_is_owned(const struct archive *a, const json_t *record)
+{
+    for (size_t i = 0; i < json_array_size(a->owners); i++) {
+        if (json_equal(json_array_get(a->owners, i), json_object_get(record, "owner"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* NULL: a text is not UTF-8. */
 static json_t *new_record(const struct archive_request *request, const struct archive_id *id,
                           uint32_t revision, const struct archive_file *file)
@@ -211,9 +231,10 @@ static err store_files(struct folder *folder, json_t *record, struct bytes conte
     return folder_put(folder, name, buf_bytes(scratch), reterr);
 }
 
-err archive_record_store(const struct archive_request *request, const struct archive_id *id,
-                         uint32_t revision, const struct archive_file *file, json_t **ret)
+err archive_record_store(const struct archive *a, const struct archive_id *id, uint32_t revision,
+                         const struct archive_file *file, json_t **ret)
 {
+    const struct archive_request *request = &a->request;
     struct errtext *why = &request->law->session->why;
     struct buf scratch;
     require(revision >= 1);
@@ -222,6 +243,9 @@ err archive_record_store(const struct archive_request *request, const struct arc
     if (record == NULL) {
         return err_fail(why, ERR_INVALID, "%s %s has a text that is not UTF-8", id->kind,
                         id->number);
+    }
+    if (!a->as_issuer) {
+        json_object_set_new(record, "downloaded", json_true());
     }
     buf_init(&scratch, ARCHIVE_FILE_MAX);
     const err e = store_files(request->folder, record, file->content, &scratch, why);

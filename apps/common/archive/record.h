@@ -14,6 +14,9 @@ enum { ARCHIVE_KEY_SIZE = 129, ARCHIVE_HASH_SIZE = 65, ARCHIVE_FILE_MAX = 1 << 3
 /* Names a revision in the folder and on the ledger: "invoice-FA-1", then "invoice-FA-1+2". */
 void archive_key(const struct archive_id *id, uint32_t revision, char ret[ARCHIVE_KEY_SIZE]);
 
+/* False unless the file is a record. */
+bool archive_key_of_file(const char *file, char ret[NAME_MAX + 1]);
+
 void archive_hash(struct bytes content, char ret[ARCHIVE_HASH_SIZE]);
 
 /* "" if the record lacks it. */
@@ -37,9 +40,11 @@ err archive_write_off(struct folder *folder, const char *key, struct errtext *re
 
 bool archive_record_of_ledger(const json_t *record, const struct profile *profile);
 
+/* Whether the issuer or a predecessor has issued it. */
+bool archive_record_is_owned(const struct archive *a, const json_t *record);
+
 /* Needs the folder's lock. *ret is as from archive_record_load. INVALID, EXISTS, IO. */
-err archive_record_store(const struct archive_request *request, const struct archive_id *id,
-                         uint32_t revision, const struct archive_file *file,
-                         json_t **ret) ERR_MUST_USE;
+err archive_record_store(const struct archive *a, const struct archive_id *id, uint32_t revision,
+                         const struct archive_file *file, json_t **ret) ERR_MUST_USE;
 
 #endif

@@ -1,5 +1,6 @@
 #include "apps/common/directory/pruning.h"
 
+#include "apps/common/archive/sent.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/open_amounts.h"
 #include "apps/common/retention/hold_events.h"
@@ -363,6 +364,7 @@ err pruning_delete(struct pruning *p)
     for (size_t i = 0; i < json_array_size(p->documents); i++) {
         TRY(archive_remove(&p->archive, json_array_get(p->documents, i)));
     }
+    TRY(sent_prune(&p->archive));
     TRY(expired_entries_delete(&p->entries));
     TRY(reads_all_orders(p) ? expired_reasons_delete(r->folder, p->texts, &r->law->session->why)
                             : err_ok());

@@ -10,7 +10,7 @@ foreach name : ['pangocairo', 'cairo-pdf', 'libqpdf', 'lcms2']
 endforeach
 pdf_module = shared_module(
   'concordat-pdf',
-  files('pdf_archive.c', 'pdf_canvas.c', 'pdf_layout.c', 'pdf_module.c'),
+  files('pdf_archive.c', 'pdf_canvas.c', 'pdf_join.c', 'pdf_layout.c', 'pdf_module.c'),
   document_catalog,
   name_prefix: '',
   gnu_symbol_visibility: 'hidden',

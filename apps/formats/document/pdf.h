@@ -19,6 +19,8 @@ struct pdf_writer {
     err (*finish)(struct pdf *p, struct buf *out, struct errtext *reterr);
     /* Accepts NULL. */
     void (*destroy)(struct pdf *p);
+    /* Appends one file, which is not PDF/A, with the pages of at least one finished file. IO. */
+    err (*join)(const struct bytes *files, size_t count, struct buf *out, struct errtext *reterr);
 };
 
 /* Loads the module from the program's build directory or installation. It stays loaded. IO. */

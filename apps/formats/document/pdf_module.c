@@ -4,6 +4,7 @@
 #include <cairo-pdf.h>
 
 #include "apps/formats/document/pdf_archive.h"
+#include "apps/formats/document/pdf_join.h"
 #include "apps/formats/document/pdf_layout.h"
 #include "base/require.h"
 
@@ -91,4 +92,4 @@ static void destroy(struct pdf *p)
 }
 
 __attribute__((visibility("default")))
-const struct pdf_writer PDF_WRITER = {create, add, finish, destroy};
+const struct pdf_writer PDF_WRITER = {create, add, finish, destroy, pdf_join};

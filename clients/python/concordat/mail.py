@@ -130,7 +130,7 @@ def change_post(outbox: Outbox, ids: list[str], again: bool) -> None:
     ids = [item.id for item in outbox.items("post")] if ids == ["all"] else list(dict.fromkeys(ids))
     with outbox.db:
         for id_ in ids:
-            if not (outbox.retry(id_) if again else outbox.finish(id_, "post")):
+            if not (outbox.retry(id_) if again else outbox.finish_sent(id_, "post")):
                 raise BadArgument("--retry" if again else "--posted", f"{id_} is not on the list",
                                   "nothing was changed; --post shows the IDs")
     print(f"{'queued again' if again else 'taken off the list'}: {len(ids)}")

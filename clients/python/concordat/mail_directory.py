@@ -158,10 +158,10 @@ class Contract:
     """A contract as it is today."""
 
     def __init__(self, ledger: Ledger, directory: str, name: str) -> None:
-        self.name, self._folder = name, Path(directory, name)
+        self.name, self.folder = name, Path(directory, name)
         if not os.access(directory, os.R_OK | os.X_OK) or (
-                os.path.exists(self._folder) and not os.access(self._folder, os.R_OK | os.X_OK)):
-            raise ProfileError(f"directory: cannot read {self._folder}",
+                os.path.exists(self.folder) and not os.access(self.folder, os.R_OK | os.X_OK)):
+            raise ProfileError(f"directory: cannot read {self.folder}",
                                "name the gateway's directory, and run as the gateway's user")
         self.schema = ledger.call("Contracts/Schema", {"contract": name})
         self.roles = {role.name: role.party for role in self.schema.names.roles}
@@ -170,7 +170,7 @@ class Contract:
         self.lists: list[PeopleList] = []
         self.absent_lists: list[PeopleList] = []  # registered, but stored elsewhere or lost
         for role, line in successions(ledger, self.schema).items():
-            people = PeopleList(ledger, self._folder, role, line)
+            people = PeopleList(ledger, self.folder, role, line)
             if people.is_here and all(people.owner != one.owner for one in self.lists):
                 self.lists.append(people)
             elif people.registered and not people.is_here:
@@ -184,7 +184,7 @@ class Contract:
 
     def _read(self, name: str) -> bytes:
         try:
-            return archived_path(self._folder, name).read_bytes()
+            return archived_path(self.folder, name).read_bytes()
         except (OSError, ValueError):
             return b""
 
@@ -209,21 +209,21 @@ class Contract:
         """False also if the archive cannot be read."""
         folders = self._archive_folders()
         return (all(os.path.isdir(path) and os.access(path, os.R_OK | os.X_OK) for path in folders)
-                and not os.path.lexists(archived_path(self._folder, f"{key}.json")))
+                and not os.path.lexists(archived_path(self.folder, f"{key}.json")))
 
     def _archive_folders(self) -> list[Path]:
         """The archive, and its subfolders if it is split."""
-        archive = self._folder / "issued"
+        archive = self.folder / "issued"
         subfolders = (archive / f"{byte:02x}" for byte in range(256))
         return [archive, *(path for path in subfolders if os.path.lexists(path))]
 
     def has_backup(self) -> bool:
-        return os.path.exists(self._folder.parent / ".backup")
+        return os.path.exists(self.folder.parent / ".backup")
 
     def stamp(self) -> list[object]:
         """Changes when a list is stored, a document is added or removed, or a restore ends."""
         stamps: list[object] = [self.has_backup()]
-        lists = (path for file in (RECENT, INDEX) for path in self._folder.glob(f"*.{file}"))
+        lists = (path for file in (RECENT, INDEX) for path in self.folder.glob(f"*.{file}"))
         for path in *self._archive_folders(), *sorted(lists):
             with contextlib.suppress(OSError):
                 stamps.append((path, path.stat().st_ctime_ns))
@@ -231,8 +231,8 @@ class Contract:
 
     def is_backed_up(self, record: Row) -> bool:
         """The marker has the start of the last backup. Without it, no backup is configured."""
-        marker = self._folder.parent / ".backup"
-        file = archived_path(self._folder, f"{record['key']}.json")
+        marker = self.folder.parent / ".backup"
+        file = archived_path(self.folder, f"{record['key']}.json")
         try:
             return file.stat().st_mtime <= marker.stat().st_mtime
         except FileNotFoundError:

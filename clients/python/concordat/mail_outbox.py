@@ -23,6 +23,9 @@ CREATE INDEX IF NOT EXISTS by_state ON item (state, party);
 -- The commitments that were last seen on the ledger.
 CREATE TABLE IF NOT EXISTS person (source TEXT, party TEXT, details BLOB, iban BLOB,
     PRIMARY KEY (source, party));
+-- Documents that were sent, until the directory has their marks. channel: mail or post.
+CREATE TABLE IF NOT EXISTS unmarked (contract TEXT, name TEXT, party TEXT, channel TEXT, at REAL,
+    PRIMARY KEY (contract, name));
 CREATE TABLE IF NOT EXISTS notified (address_hash TEXT PRIMARY KEY, at REAL);
 """
 FIRST_FILE = "outbox.db"
@@ -120,6 +123,7 @@ class Outbox:
         self.forget(source, party)
         self._erase(f"UPDATE item SET {DONE} WHERE {UNSENT} AND party = ? AND contract = ?",
                     party, contract)
+        self._erase("DELETE FROM unmarked WHERE party = ? AND contract = ?", party, contract)
 
     def drop(self, item: Item) -> None:
         """Its ID stays, so it is not queued again if a backup brings its cause back."""
@@ -154,6 +158,22 @@ class Outbox:
             "FROM item WHERE state = 'waiting'").fetchone()
         return {"waiting": waiting, "oldest_queued": oldest, "retried_since": retried,
                 "by_post": self.count("post")}
+
+    def finish_sent(self, id_: str, state: str = "waiting") -> bool:
+        """Like finish, for an item that has reached its recipient: by post if it was listed so."""
+        channel = "post" if state == "post" else "mail"
+        for item in self._select("id = ? AND state = ? AND kind = 'document'", id_, state):
+            self.db.execute("REPLACE INTO unmarked VALUES (?, ?, ?, ?, ?)",
+                            (item.contract, item.detail["name"], item.party, channel, time.time()))
+        return self.finish(id_, state)
+
+    def unmarked(self, contract: str) -> list[tuple[str, str, float]]:
+        """The name, channel and time of each."""
+        return self.db.execute("SELECT name, channel, at FROM unmarked WHERE contract = ?",
+                               (contract,)).fetchall()
+
+    def forget_unmarked(self, contract: str, name: str) -> None:
+        self._erase("DELETE FROM unmarked WHERE contract = ? AND name = ?", contract, name)
 
     def postpone(self, item: Item, until: float, reason: str = "") -> None:
         self.db.execute("UPDATE item SET next_try = ?, reason = ? WHERE id = ?",

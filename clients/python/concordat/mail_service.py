@@ -12,6 +12,7 @@ from .errors import ConcordatError, ProfileError, Unavailable
 from .ledger import Ledger
 from .mail_config import Config, is_address
 from .mail_directory import REGISTRY, Contract, Row, archived_at, committed
+from .mail_marks import store_marks
 from .mail_outbox import DAY_S, Item, Outbox
 from .mail_retention import Incomplete, follow_directory
 from .mail_smtp import Letter, RelayDown, Undeliverable, send
@@ -37,6 +38,7 @@ class Service:
         self._reported: set[str] = set()
         self._enclosed: set[str] = set()  # items that this round has sent with another
         self._status = StatusFile(config.state, config.interval_s)
+        self._unwritable: set[str] = set()  # contracts whose marks could not be stored
         self.problems: dict[str, Exception] = {}  # of the last round
 
     def _contract(self, name: str) -> Contract:
@@ -136,7 +138,7 @@ class Service:
         self._enclosed.update(enclosed)
         with self._outbox.db:
             for id_ in item.id, *enclosed:
-                self._outbox.finish(id_)
+                self._outbox.finish_sent(id_)
             if letter.text == "task":
                 self._outbox.note_notice(letter.address)
         log.info("sent %s %s", "notice" if letter.text == "task" else item.kind, letter.id)
@@ -149,7 +151,7 @@ class Service:
         elif item.queued > last:
             self._outbox.postpone(item, last + DAY_S)
         else:
-            self._outbox.finish(item.id)
+            self._outbox.finish_sent(item.id)
 
     def _enclosures(self, contract: Contract, item: Item,
                     record: Row) -> dict[str, tuple[str, bytes]]:
@@ -232,6 +234,18 @@ class Service:
                 for item in filter(self._is_overdue, self._waiting()):
                     self._to_post(item, "the relay was unavailable")
 
+    def _store_marks(self, contract: Contract) -> None:
+        """Only a warning: the messages are sent, and a directory may be mounted read-only."""
+        try:
+            store_marks(self._outbox, contract)
+        except (OSError, ValueError) as error:
+            if contract.name not in self._unwritable:
+                log.warning("%s: sent documents stay on the office's list of letters to post: %s",
+                            contract.name, error)
+            self._unwritable.add(contract.name)
+        else:
+            self._unwritable.discard(contract.name)
+
     def run_once(self) -> None:
         with self._outbox.db:
             self._outbox.expire_notices()
@@ -241,6 +255,8 @@ class Service:
         except Unavailable as error:
             self._read_at.clear()
             self._report(f"ledger: {error}", error)
+        for contract in self._contracts.values():
+            self._store_marks(contract)
         self._outbox.purge()
         self._keep_status(lambda: self._status.end_round(self._outbox.summary(),
                                                          bool(self.problems)))

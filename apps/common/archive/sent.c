@@ -1,0 +1,398 @@
+#include "apps/common/archive/sent.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "apps/common/archive/record.h"
+#include "base/mem.h"
+#include "base/require.h"
+#include "crypto/keyfile.h"
+#include "rules/model/civil.h"
+#include "storage/folder_archive.h"
+
+#define MARKS_FILE "sent.json"
+
+/* Releases up to 0.4 kept no marks, so an office's older documents were sent without one. */
+enum { FORMAT = 1, FIRST_DAYS = 30, DAY_S = 86400 };
+
+static struct errtext *why_of(const struct archive *a)
+{
+    return &a->request.law->session->why;
+}
+
+/* ---- the file ---- */
+
+struct marks {
+    json_t *file;
+    json_t *post, *mail; /* parts of it: times by key */
+    int32_t since;       /* documents archived before this day, in UTC, never wait */
+};
+
+static bool has_only_times(json_t *by_key)
+{
+    bool valid = json_is_object(by_key);
+    for (void *at = json_object_iter(by_key); at != NULL; at = json_object_iter_next(by_key, at)) {
+        valid = valid && json_is_string(json_object_iter_value(at));
+    }
+    return valid;
+}
+
+static err check_marks(const struct archive *a, struct marks *m)
+{
+    const json_t *since = json_object_get(m->file, "since");
+    const json_int_t format = json_integer_value(json_object_get(m->file, "format"));
+    if (format > FORMAT) {
+        return err_fail(why_of(a), ERR_UNSUPPORTED, "%s needs a newer release of concordat",
+                        MARKS_FILE);
+    }
+    m->post = json_object_get(m->file, "post");
+    m->mail = json_object_get(m->file, "mail");
+    if (format != FORMAT || !has_only_times(m->post) || !has_only_times(m->mail) ||
+        (since != NULL &&
+         civil_day_parse(bytes_text(archive_record_text(m->file, "since")), &m->since) != NUM_OK)) {
+        return err_fail(why_of(a), ERR_CORRUPT, "%s is damaged; restore it from the backup",
+                        MARKS_FILE);
+    }
+    return err_ok();
+}
+
+/* The caller frees ret->file either way. */
+static err read_marks(const struct archive *a, struct marks *ret)
+{
+    char path[PATH_MAX];
+    *ret = (struct marks){.since = (int32_t)(time(NULL) / DAY_S) - FIRST_DAYS};
+    if (!folder_find(a->request.folder, MARKS_FILE, path)) {
+        ret->file = json_pack("{si s{} s{}}", "format", FORMAT, "post", "mail");
+        return check_marks(a, ret);
+    }
+    struct buf text;
+    buf_init(&text, ARCHIVE_FILE_MAX);
+    const err e = keyfile_read_public(path, &text, why_of(a));
+    if (!failed(e) && text.size > 0) {
+        ret->file = json_loadb((const char *)text.data, text.size, 0, NULL);
+    }
+    buf_done(&text);
+    return failed(e) ? e : check_marks(a, ret);
+}
+
+static err write_marks(struct archive *a, const struct marks *m)
+{
+    char *text = json_dumps(m->file, JSON_COMPACT);
+    require(text != NULL);
+    const err e = folder_put(a->request.folder, MARKS_FILE, bytes_text(text), why_of(a));
+    free(text);
+    return e;
+}
+
+static bool is_marked(const struct marks *m, const char *key)
+{
+    return json_object_get(m->post, key) != NULL || json_object_get(m->mail, key) != NULL;
+}
+
+static json_t *day_json(int32_t day)
+{
+    char text[CIVIL_DATE_TEXT_MAX];
+    return json_stringn(text, civil_day_print(day, text));
+}
+
+/* ---- one document ---- */
+
+static bool find_record(const struct archive *a, const char *key, char ret[PATH_MAX])
+{
+    char name[PATH_MAX];
+    snprintf(name, sizeof name, FOLDER_ARCHIVE "%s" ARCHIVE_RECORD_SUFFIX, key);
+    return folder_find(a->request.folder, name, ret);
+}
+
+static struct archive_id id_of(const json_t *record)
+{
+    return (struct archive_id){
+        archive_record_text(record, "kind"), archive_record_text(record, "number"),
+        archive_record_text(record, "who"), archive_record_text(record, "facts")};
+}
+
+static uint32_t revision_of(const json_t *record)
+{
+    return (uint32_t)json_integer_value(json_object_get(record, "revision"));
+}
+
+/* A bank file is the only document that is not a PDF. */
+static bool is_own_letter(const struct archive *a, const json_t *record)
+{
+    const char *extension = strrchr(archive_record_text(record, "file"), '.');
+    return extension != NULL && strcmp(extension, ".pdf") == 0 &&
+           archive_record_is_owned(a, record) &&
+           archive_record_of_ledger(record, &a->request.law->session->profile);
+}
+
+/* The caller frees *ret either way. */
+static err load_letter(struct archive *a, const char *key, json_t **ret)
+{
+    const err e = archive_record_load(a->request.folder, key, ret, why_of(a));
+    if (err_is(e, ERR_NOT_FOUND) || (!failed(e) && !is_own_letter(a, *ret))) {
+        return err_fail(why_of(a), ERR_NOT_FOUND,
+                        "the archive has no letter %s of %s; `concordat letter list-waiting` "
+                        "shows the names",
+                        key, a->request.issuer);
+    }
+    return e;
+}
+
+bool sent_is_unwritten(const struct archive *a, const char *name)
+{
+    char kind[ARCHIVE_KEY_SIZE / 8];
+    char key[ARCHIVE_KEY_SIZE];
+    char path[PATH_MAX];
+    const size_t size = strcspn(name, "-");
+    if (name[size] == '\0' || size >= sizeof kind) {
+        return true;
+    }
+    snprintf(kind, sizeof kind, "%.*s", (int)size, name);
+    archive_key(&(struct archive_id){.kind = kind, .number = name + size + 1}, 1, key);
+    return !find_record(a, key, path) && !archive_is_written_off(a->request.folder, key);
+}
+
+static err read_latest(struct archive *a, const json_t *record, struct buf *ret)
+{
+    const struct archive_id id = id_of(record);
+    struct archive_entry latest;
+    err e = archive_find(a, &id, &latest);
+    if (!failed(e) && latest.state != ARCHIVE_FOUND) {
+        e = (err){ERR_CORRUPT}; /* archive_find has said why */
+    } else if (!failed(e) && latest.revision != revision_of(record)) {
+        e = err_fail(why_of(a), ERR_CONFLICT, "%s has a newer version; list the letters again",
+                     archive_record_text(record, "key"));
+    }
+    e = failed(e) ? e : archive_content(a, &latest, ret);
+    archive_entry_done(&latest);
+    return e;
+}
+
+err sent_read_letter(struct archive *a, const char *key, struct buf *ret)
+{
+    json_t *record = NULL;
+    err e = load_letter(a, key, &record);
+    e = failed(e) ? e : read_latest(a, record, ret);
+    json_decref(record);
+    return e;
+}
+
+/* ---- what waits ---- */
+
+struct listing {
+    struct archive *archive;
+    struct marks marks;
+    json_t *candidates; /* a set of keys */
+};
+
+/* A file is never older than its record says, so years of old records need not be read. */
+static bool note_candidate(void *ctx, const char *file)
+{
+    struct listing *l = ctx;
+    char key[NAME_MAX + 1];
+    char path[PATH_MAX];
+    struct stat facts;
+    if (archive_key_of_file(file, key) && !is_marked(&l->marks, key) &&
+        find_record(l->archive, key, path) &&
+        (stat(path, &facts) != 0 || facts.st_mtime >= (time_t)l->marks.since * DAY_S)) {
+        json_object_set_new_nocheck(l->candidates, key, json_true());
+    }
+    return true;
+}
+
+/* An invoice or notice is sent even if its recipient has downloaded it first. A statement or a
+ * later version that exists only because she asked for it is not. */
+static bool calls_for_sending(const json_t *record)
+{
+    return !json_is_true(json_object_get(record, "downloaded")) ||
+           (revision_of(record) == 1 && strcmp(id_of(record).kind, "statement") != 0);
+}
+
+static bool is_recent(const struct listing *l, const json_t *record)
+{
+    char since[CIVIL_DATE_TEXT_MAX];
+    civil_day_print(l->marks.since, since);
+    return strcmp(archive_record_text(record, "archived"), since) >= 0;
+}
+
+/* Only the latest version waits: if it, or one that it replaces, calls for sending, and none has
+ * been sent since. */
+static bool is_waiting(const struct listing *l, const json_t *latest)
+{
+    const struct folder *folder = l->archive->request.folder;
+    const struct archive_id id = id_of(latest);
+    char key[ARCHIVE_KEY_SIZE];
+    char path[PATH_MAX];
+    archive_key(&id, revision_of(latest) + 1, key);
+    if (!is_own_letter(l->archive, latest) || find_record(l->archive, key, path) ||
+        archive_is_written_off(folder, archive_record_text(latest, "key"))) {
+        return false;
+    }
+    bool waits = is_recent(l, latest) && calls_for_sending(latest);
+    for (uint32_t revision = revision_of(latest); revision > 1 && !waits; revision--) {
+        struct errtext ignored;
+        json_t *earlier = NULL;
+        archive_key(&id, revision - 1, key);
+        if (is_marked(&l->marks, key) ||
+            failed(archive_record_load(folder, key, &earlier, &ignored))) {
+            break;
+        }
+        waits = is_recent(l, earlier) && calls_for_sending(earlier);
+        json_decref(earlier);
+    }
+    return waits;
+}
+
+static err add_if_waiting(const struct listing *l, const char *key, json_t *letters)
+{
+    const struct folder *folder = l->archive->request.folder;
+    json_t *record = NULL;
+    const err e = archive_record_load(folder, key, &record, why_of(l->archive));
+    if (!failed(e) && is_waiting(l, record)) {
+        const struct archive_id id = id_of(record);
+        json_array_append_new(
+            letters, json_pack("{ss ss ss sI ss ss}", "document", key, "kind", id.kind, "number",
+                               id.number, "revision", (json_int_t)revision_of(record), "who",
+                               id.who, "archived", archive_record_text(record, "archived")));
+    }
+    json_decref(record);
+    return archive_is_written_off(folder, key) ? err_ok() : e;
+}
+
+static int compare_keys(const void *a, const void *b)
+{
+    return strverscmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Stops at the first letter beyond the limit. */
+static err find_waiting(struct listing *l, size_t limit, json_t *letters)
+{
+    json_t *set = l->candidates;
+    TRY(folder_archive_walk(l->archive->request.folder, l, why_of(l->archive), note_candidate));
+    const char **keys = mem_new(json_object_size(set) + 1, sizeof *keys);
+    size_t count = 0;
+    for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at)) {
+        keys[count++] = json_object_iter_key(at);
+    }
+    qsort((void *)keys, count, sizeof *keys, compare_keys);
+    err e = err_ok();
+    for (size_t i = 0; i < count && json_array_size(letters) <= limit && !failed(e); i++) {
+        e = add_if_waiting(l, keys[i], letters);
+    }
+    free((void *)keys);
+    return e;
+}
+
+/* The documents of the latest marking, so that anybody in the office can undo it. */
+static json_t *last_posted(json_t *post)
+{
+    const char *latest = "";
+    json_t *documents = json_array();
+    for (void *at = json_object_iter(post); at != NULL; at = json_object_iter_next(post, at)) {
+        const char *time = json_string_value(json_object_iter_value(at));
+        const int order = strcmp(time, latest);
+        if (order > 0) {
+            latest = time;
+            json_array_clear(documents);
+        }
+        if (order >= 0) {
+            json_array_append_new(documents, json_string(json_object_iter_key(at)));
+        }
+    }
+    json_t *result = json_object_size(post) == 0
+                         ? json_null()
+                         : json_pack("{ss sO}", "time", latest, "documents", documents);
+    json_decref(documents);
+    return result;
+}
+
+err sent_list_waiting(struct archive *a, size_t limit, json_t **ret)
+{
+    struct listing l = {.archive = a, .candidates = json_object()};
+    json_t *letters = json_array();
+    err e = read_marks(a, &l.marks);
+    e = failed(e) ? e : find_waiting(&l, limit, letters);
+    if (!failed(e)) {
+        const bool more = json_array_remove(letters, limit) == 0;
+        *ret = json_pack("{so sb sO so}", "since", day_json(l.marks.since), "more", more, "letters",
+                         letters, "last_posted", last_posted(l.marks.post));
+    }
+    json_decref(letters);
+    json_decref(l.candidates);
+    json_decref(l.marks.file);
+    return e;
+}
+
+/* ---- changes ---- */
+
+/* With fixed decimals, so that times compare as texts and two markings differ. */
+static void print_now(char ret[CIVIL_TIME_TEXT_MAX])
+{
+    struct timespec now;
+    struct tm utc;
+    require(clock_gettime(CLOCK_REALTIME, &now) == 0);
+    const size_t size = strftime(ret, CIVIL_TIME_TEXT_MAX, "%FT%T", gmtime_r(&now.tv_sec, &utc));
+    snprintf(ret + size, CIVIL_TIME_TEXT_MAX - size, ".%03dZ", (int)(now.tv_nsec / 1000000 % 1000));
+}
+
+static err change_marks(struct archive *a, const struct sent_change *change, struct marks *m,
+                        size_t *changed)
+{
+    char now[CIVIL_TIME_TEXT_MAX];
+    print_now(now);
+    for (size_t i = 0; i < change->count; i++) {
+        const char *key = change->keys[i];
+        json_t *record = NULL;
+        const err e = load_letter(a, key, &record);
+        json_decref(record);
+        TRY(e);
+        if (change->undo) {
+            *changed += json_object_del(m->post, key) == 0;
+        } else if (json_object_get(m->post, key) == NULL) {
+            json_object_set_new(m->post, key, json_string(now));
+            (*changed)++;
+        }
+    }
+    /* From the first mark on, a letter waits however long it takes. */
+    json_object_set_new(m->file, "since", day_json(m->since));
+    return *changed == 0 || change->dry_run ? err_ok() : write_marks(a, m);
+}
+
+err sent_mark_posted(struct archive *a, const struct sent_change *change, size_t *ret_changed)
+{
+    struct marks m;
+    size_t changed = 0;
+    TRY(change->dry_run ? err_ok() : folder_lock(a->request.folder, why_of(a)));
+    err e = read_marks(a, &m);
+    e = failed(e) ? e : change_marks(a, change, &m, &changed);
+    json_decref(m.file);
+    *ret_changed = changed;
+    return e;
+}
+
+static size_t drop_unarchived(const struct archive *a, json_t *by_key)
+{
+    size_t dropped = 0;
+    char path[PATH_MAX];
+    for (void *at = json_object_iter(by_key); at != NULL;) {
+        const char *key = json_object_iter_key(at);
+        at = json_object_iter_next(by_key, at);
+        if (!find_record(a, key, path)) {
+            dropped += json_object_del(by_key, key) == 0;
+        }
+    }
+    return dropped;
+}
+
+err sent_prune(struct archive *a)
+{
+    struct marks m;
+    err e = read_marks(a, &m);
+    if (!failed(e) && drop_unarchived(a, m.post) + drop_unarchived(a, m.mail) > 0) {
+        e = write_marks(a, &m);
+    }
+    json_decref(m.file);
+    return e;
+}
