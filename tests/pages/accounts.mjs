@@ -189,8 +189,9 @@ async function confirmAndDispute(stage, manager) {
   stage.ok("a payee's or the checker's confirmation releases the payment");
 }
 
+const runAhead = (seconds) => writeFileSync(CLOCK, `${seconds}`.padEnd(20), { flag: "r+" });
+
 async function waitSevenDays(stage, manager) {
-  const runAhead = (seconds) => writeFileSync(CLOCK, `${seconds}`.padEnd(20), { flag: "r+" });
   runAhead(7 * DAY_S - 3600);
   await preview(manager, { [SILENT]: "waiting", [DISPUTES]: "disputed" });
   runAhead(7 * DAY_S);
@@ -209,6 +210,17 @@ async function waitSevenDays(stage, manager) {
   stage.ok("a dispute can be withdrawn, and also stops payments after the seven days");
 }
 
+async function latePayer(stage, manager) {
+  const task = (key) => manager.locator(".tasks > li", { hasText: manager.t(key) });
+  await manager.go("#/");
+  await task("community.step.post").waitFor();
+  await expect(task("community.step.remind")).toHaveCount(0);
+  runAhead(21 * DAY_S);
+  await manager.reload();
+  await expect(task("community.step.remind")).toContainText(/Late payers: 1\s*€\d/);
+  stage.ok("the household's invoice becomes a task once it is overdue");
+}
+
 async function test(stage) {
   await closeMonth(stage);
   await stage.party(CHECKER);
@@ -219,6 +231,7 @@ async function test(stage) {
   await falseDetails(stage);
   await confirmAndDispute(stage, manager);
   await waitSevenDays(stage, manager);
+  await latePayer(stage, manager);
 }
 
 writeFileSync(CLOCK, "0".padEnd(20));

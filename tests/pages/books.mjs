@@ -107,7 +107,7 @@ async function close(stage, page) {
   const file = stage.scratch("october.csv", READINGS);
   await stage.run("import", "readings", file, ...where, ...layout, { profile });
   await page.press("community.tab.month");
-  await row(page, /Ben Maier.*Readings are missing.*1 Oct 2022 – 31 Oct 2022/);
+  await page.locator(".community-gaps > li", { hasText: /Ben Maier.*missing \(days 1–\u206031\)/ }).first().waitFor();
   await step(stage, page, "books-closing");
   await page.press("community.period.close");
   await page.sees("community.period.closed");

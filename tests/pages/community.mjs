@@ -203,6 +203,8 @@ async function importReadings(stage, page, data) {
   await restore();
   stage.ok("reworded messages leave the questions unchanged");
 
+  assert.deepEqual((await cellsOf(page, "community.preview.odd")).map(([who]) => who), ["c03"]);
+  await page.press("community.preview.all");
   const table = (await stage.run(...command(file, PAGE, "--check"))).split("\n");
   const lines = table.filter((line) => line.startsWith(MONTH)).map((line) => line.split(/ +/));
   assert.deepEqual(
@@ -294,6 +296,7 @@ async function correct(stage, page, manager, data) {
   await manager.sees("community.key.readings", { party: GRID });
   await manager.press("community.tab.month");
   await manager.sees("community.stale");
+  await manager.control("community.step.again").waitFor();
   await closeMonth(stage, manager, data, "community.close.again");
   await manager.getByText(manager.t("community.stale")).waitFor({ state: "detached" });
   stage.ok("a corrected file shows what differs, is recorded, and the month is closed again");

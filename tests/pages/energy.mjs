@@ -5,6 +5,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { collect } from "./energy_bank.mjs";
+import { month } from "./energy_month.mjs";
 import { signUp, step } from "./journey.mjs";
 import { managerAdmits } from "./newcomer.mjs";
 import { play } from "./stage.mjs";
@@ -29,7 +30,9 @@ async function download(stage, page, role) {
 
 async function manage(stage, announced) {
   const page = await signUp(stage, stage.story.roles.manager, { viewport: { width: 1440, height: 900 } });
-  await page.control("community.step.collect").waitFor();
+  for (const way of ["collect", "pay"]) {
+    await page.locator(".community-steps").getByRole("link", { name: page.t(`bank.do.${way}`), exact: true }).waitFor();
+  }
   await step(stage, page, "manager-month");
   const debits = await collect(stage, page, announced);
   await managerAdmits(stage, page, "solar.roq", 135);
@@ -65,6 +68,8 @@ await play(
     const hers = debits.find((debit) => debit.includes("Lea Martin"));
     assert.ok(hers.includes(`"EUR">${amount}<`), hers);
     stage.ok("the manager's bank file debits that amount, and all other households");
+
+    await month(stage);
 
     await operate(stage);
     stage.ok("the operator sees the nodes");

@@ -228,12 +228,12 @@ async function bill(stage, page, slots) {
   await page.press("community.to_month");
   await isAt(page, "close", "open");
   await page.press("community.drafts.make");
-  await page.sees("community.drafts.made");
+  await page.sees("community.drafts.files");
   assert.match(pdfText(await page.saved(documentOf(page, "Huber 2 ("))), /Entwurf/i);
   await german(stage, page, "setup-draft");
   await page.press("community.period.close");
   await isAt(page, "close", "done");
-  await isAt(page, "collect", "open");
+  await isAt(page, "write", "open");
   await page.press("community.bills.make");
   const lines = read((await page.saved("community.bills.csv")).path)
     .trim()
@@ -254,8 +254,9 @@ async function bill(stage, page, slots) {
   const archive = unzipSync(readFileSync((await page.saved("community.bills.mail")).path));
   assert.ok(invoice.name in archive);
   assert.match(`${Buffer.from(archive[invoice.name.replace(".pdf", ".eml")])}`, /huber2@example/);
-  await page.press("community.step.sent");
-  await isAt(page, "send", "done");
+  await isAt(page, "post", "open");
+  await page.press("letters.mark");
+  await isAt(page, "post", "done");
   await german(stage, page, "setup-month");
 
   await page.go(`#/bank/${CONTRACT}/pay`);

@@ -25,8 +25,8 @@ bank.give_back(next(one for one in debits if one.cents == 99681), later, "AC04",
 bank.receive(later, 99681, play_bank.iban("FR", 8), "impots", "BENALI Omar")
 bank.write(sys.argv[2] + ".later")`;
 
-async function printed(page) {
-  const { path } = await page.saved("community.save.file");
+async function printed(page, control = "community.save.file") {
+  const { path } = await page.saved(control);
   return execFileSync("pdftotext", [path, "-"], { encoding: "utf8" }).replace(/\s+/g, " ");
 }
 
@@ -83,6 +83,26 @@ async function objections(stage, office, page) {
   await office.sees("tax:view.objections.empty");
   await step(stage, office, "tax-office");
   stage.ok("the office upholds one objection with the controller, and rejects another alone");
+}
+
+async function post(stage, office) {
+  const task = (key) => office.locator(".tasks a", { hasText: office.t(key) });
+  const args = ["id=OM-2", "payer=annecy.c1003", "kind=waste", `base_day=${stage.story.new_year}`, "base=1000 EUR"];
+  await stage.run("submit", "taxes.annecy", "assess", "--as=annecy.fisc", ...args.map((arg) => `--arg=${arg}`));
+  await office.go("#/");
+  await task("letters.post").waitFor();
+  await office.press(task("letters.write.notice"));
+  await office.sees("letters.unwritten");
+  await office.press("letters.write.notice");
+  await office.getByRole("cell", { name: "OM-2" }).waitFor();
+  await office.sees("OM-1: incomplet"); // the list lacks its payer
+  await office.sees("letters.unwritten.help", { count: 1 });
+  await step(stage, office, "tax-letters");
+  assert.match(await printed(office, "letters.print"), /OM-2.*85,00.*TF-1001/);
+  await office.press("letters.mark");
+  await office.sees("letters.none");
+  await step(stage, office, "tax-posted");
+  stage.ok("a new notice is a task until it is written, and a letter until it is posted");
 }
 
 async function roll(stage, office) {
@@ -244,6 +264,7 @@ await play(
     await correctTax(stage, office, page);
     await writeOff(stage, office, page);
     await returnedDebit(stage, office);
+    await post(stage, office);
     await office.go(`${HOME}/check`);
     await office.sees("cases.valid");
   },

@@ -6,6 +6,7 @@ import { communityServices } from "../community/home";
 import { supervisedCurrencies, tills } from "../currency/access";
 import { hasRegistry } from "../directory/registry";
 import { loadEntitlements } from "../documents/entitlements";
+import { officesWithLetters } from "../letters/offices";
 import { myServices, myTasks } from "../my/home";
 import { nameOf } from "../my/shapes";
 import { href } from "../shell/address";
@@ -69,6 +70,9 @@ export const AREAS: Area[] = [
   offeredIf({ ...inRecords, name: "person", title: "people.title" }, () => false),
   offeredIf({ ...inRecords, name: "bank", title: "bank.title" }, async () =>
     (await officesWithBank()).map(({ contract }) => contract),
+  ),
+  offeredIf({ ...inRecords, name: "letters", title: "letters.area" }, async () =>
+    (await officesWithLetters()).map(({ contract }) => contract),
   ),
   { ...inMenu, name: "community", title: "community.title", services: communityServices },
   offeredIf({ ...inMenu, name: "till", title: "till.title" }, async () =>

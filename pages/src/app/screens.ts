@@ -1,4 +1,5 @@
 /** The screen of each area. They are a file of their own, which the home page does not wait for. */
+import { h } from "preact";
 import { Accounts } from "../accounts";
 import { Vote } from "../ballot";
 import { BankPage } from "../bank";
@@ -9,6 +10,7 @@ import { CareWithJobs } from "../care-jobs";
 import { Cases } from "../cases";
 import { Check } from "../check";
 import { CommunityPage } from "../community";
+import { BankTasks } from "../community/checklist";
 import { communityTasks } from "../community/tasks";
 import { Sign } from "../cosign";
 import { Council } from "../council";
@@ -18,12 +20,17 @@ import { Documents } from "../documents";
 import { KeysPage } from "../entry/keys";
 import { Forms } from "../forms";
 import { Invitations } from "../invitations";
+import { LettersPage } from "../letters";
+import { letterTasks } from "../letters/tasks";
 import { AccessLog } from "../looks";
 import { My } from "../my";
 import { OperatorPage } from "../operator";
 import { PeoplePage } from "../people";
 import { PersonPage } from "../people/person";
 import { Setup } from "../setup";
+
+const Community = (props: { path: string[] }) =>
+  h(BankTasks.Provider, { value: bankTasks }, h(CommunityPage, props));
 
 export const SCREENS = {
   accounts: Accounts,
@@ -33,7 +40,7 @@ export const SCREENS = {
   cases: Cases,
   check: Check,
   circulation: ReportPage,
-  community: CommunityPage,
+  community: Community,
   council: Council,
   directory: Lists,
   documents: Documents,
@@ -41,6 +48,7 @@ export const SCREENS = {
   identify: Identify,
   invitations: Invitations,
   keys: KeysPage,
+  letters: LettersPage,
   looks: AccessLog,
   my: My,
   operator: OperatorPage,
@@ -53,4 +61,4 @@ export const SCREENS = {
 };
 
 /** Only staff have these, so a resident's first load does without them. */
-export const OFFICE_TASKS = [communityTasks, bankTasks];
+export const OFFICE_TASKS = [communityTasks, letterTasks, bankTasks];

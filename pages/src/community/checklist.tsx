@@ -1,175 +1,176 @@
-/** The manager's steps of a month. All but the sending of bills are read from the ledger. */
-import type { Amount } from "concordat";
-import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
-import { monthsOfPeriod } from "../my/periods";
+/** The manager's next step, and where the period stands. */
+import { type ComponentChildren, createContext } from "preact";
+import { useContext } from "preact/hooks";
+import { hasStoredList } from "../directory/list";
+import { postOf } from "../letters/tasks";
 import { href } from "../shell/address";
-import * as format from "../shell/format";
 import { Badge, Card } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
-import { site } from "../shell/site";
-import { visit } from "../shell/visit";
-import { browserStorage } from "../shell/web-storage";
-import { t } from "../shell/words";
-import { todayIn } from "./calendar";
-import { balancesOf, type Community, rowsOf, total } from "./contract";
+import { Loaded, useLive } from "../shell/load";
+import { Problem } from "../shell/problem";
+import type { Task } from "../shell/task";
+import { language, t, type Word } from "../shell/words";
+import type { Community } from "./contract";
+import { openSteps, type Step, taskOf } from "./tasks";
+
+type Tasks = () => Promise<Promise<Task[]>[]>;
+
+/** The bank's screens use this folder, so the frame hands their tasks in. */
+export const BankTasks = createContext<Tasks>(() => Promise.reject(new Error("no BankTasks")));
 
 const TONES = { done: "good", open: "warn", later: "info" } as const;
-type Status = keyof typeof TONES;
-type Issued = { who?: string; payer?: string; due: string };
 
-/** What the parties that were billed in the period owe today. */
-async function debtsOf(of: Community, period: string) {
-  const first = [`${monthsOfPeriod(period)[0]}-01`];
-  const [own, sales, orders, reminders] = await Promise.all([
-    rowsOf<Issued>(of, "document", first),
-    of.hasKeys ? rowsOf<Issued>(of, "sale_document", first) : [],
-    rowsOf<{ who: string; amount: Amount }>(of, "bank_asked"),
-    rowsOf<{ who: string; pay_by: string }>(of, "reminder"),
+interface Item extends Partial<Task> {
+  title: string;
+  status: keyof typeof TONES;
+  /** The heading of the card on this page in which it is done. */
+  card?: string;
+}
+
+/** The cards of the tab Month. */
+const CARDS: Partial<Record<Step["name"], Word>> = {
+  settle: "community.unsettled",
+  coefficients: "community.coefficients",
+  close: "community.closing",
+  again: "community.closing",
+  write: "community.bills",
+  post: "letters.title",
+  remind: "community.afterwards",
+};
+
+interface Props {
+  of: Community;
+  month: string;
+  period: string;
+  isClosed: boolean;
+  /** The month is over, and no reading is missing. */
+  isComplete: boolean;
+}
+
+async function readSteps({ of, period }: Props, bankTasks: Tasks) {
+  const page = href("bank", of.name);
+  const isOurs = ({ href }: Task) =>
+    href.startsWith(page) && !/^[\w.-]/.test(href.slice(page.length));
+  const [own, bank, post, hasList] = await Promise.all([
+    Promise.allSettled(openSteps(of, period)),
+    bankTasks().then((parts) => Promise.allSettled(parts)),
+    postOf(of.name).catch(() => undefined), // it has failed among the steps too
+    hasStoredList(of.name).catch(() => false),
   ]);
-  const today = todayIn(of);
-  const documents = [...own, ...sales].sort((a, b) => a.due.localeCompare(b.due));
-  const dueBy = new Map(documents.map((one) => [`${one.who ?? one.payer}`, one.due]));
-  const asked = new Map(orders.map(({ who, amount }) => [who, amount]));
-  const reminded = new Set(reminders.filter((one) => one.pay_by >= today).map(({ who }) => who));
-  const balances = await balancesOf(visit().ledger, of.name, "wallet", [...dueBy.keys()]);
-  const debts = [...dueBy]
-    .map(([who, due], at) => ({
-      who,
-      due,
-      open: (balances[at] as Amount).add(asked.get(who) ?? "0 EUR").negate(),
-    }))
-    .filter(({ open }) => open.count > 0n);
-  const sum = (some: typeof debts) =>
-    total(
-      some.map(({ open }) => open),
-      "EUR",
-      2,
-    );
+  const valuesOf = <T,>(parts: PromiseSettledResult<T[]>[]) =>
+    parts.flatMap((part) => (part.status === "fulfilled" ? part.value : []));
   return {
-    documents: documents.length,
-    unordered: sum(debts),
-    ordered: total(
-      orders.filter(({ who }) => dueBy.has(who)).map(({ amount }) => amount),
-      "EUR",
-      2,
+    steps: valuesOf(own),
+    bank: valuesOf(bank).filter(isOurs),
+    hasArchive: post !== undefined,
+    hasList, // without it, nobody knows what is left to order
+    failures: [...own, ...bank].flatMap((part) =>
+      part.status === "rejected" ? [part.reason] : [],
     ),
-    overdue: sum(debts.filter(({ who, due }) => due < today && !reminded.has(who))),
   };
 }
 
-function Step(props: {
-  name: "readings" | "close" | "send" | "collect" | "book" | "remind";
-  status: Status;
-  /** An address, or the heading of a card on this page. */
-  target: string;
-  children?: ComponentChildren;
-}) {
-  const { name, status, target } = props;
-  const isAddress = target.startsWith("#");
+/** The period's steps in their order, whether open or not, and then the open ones of others. */
+function itemsOf(props: Props, found: Awaited<ReturnType<typeof readSteps>>): Item[] {
+  const { of, month, period, isClosed, isComplete } = props;
+  const isHere = (step: Step) =>
+    step.period === undefined || (step.period === period && (step.month ?? month) === month);
+  const here = found.steps.filter(isHere);
+  const importing = href("community", of.name, "import");
+  function openItem(step: Step): Item {
+    const [task, card] = [taskOf(of, step), CARDS[step.name]];
+    const address = step.name === "readings" ? importing : task.href;
+    return { ...task, href: address, subject: step.detail, card: card && t(card), status: "open" };
+  }
+  const open = (...names: Step["name"][]) =>
+    here.filter(({ name }) => names.includes(name)).map(openItem);
+  // Nothing is called done while a part of the steps is unknown.
+  const rest = (title: Word, isDone: boolean, address?: string): Item[] => [
+    { title: t(title), href: address, status: isDone && !found.failures.length ? "done" : "later" },
+  ];
+  const orElse = (items: Item[], other: Item[]) => (items.length > 0 ? items : other);
+  const bank = found.bank.map((task): Item => ({ ...task, subject: undefined, status: "open" }));
+  const isBilled = isClosed && open("settle", "again").length === 0;
+  const letters = [
+    ...orElse(open("write"), rest("community.step.write", isClosed)),
+    ...orElse(open("post"), rest("community.step.post", isClosed && open("write").length === 0)),
+  ];
+  return [
+    ...open("members"),
+    ...orElse(open("readings"), rest("community.step.readings", isComplete, importing)),
+    ...open("settle", "coefficients"),
+    ...orElse(open("close", "again"), rest("community.step.close", isBilled)),
+    ...(found.hasArchive ? letters : []),
+    ...orElse(bank, rest("community.step.bank", isClosed && found.hasList, href("bank", of.name))),
+    ...open("remind"),
+    ...found.steps
+      .filter((step) => !isHere(step))
+      .map((step): Item => ({ ...taskOf(of, step), status: "open" })),
+  ];
+}
+
+function Link({ item, kind }: { item: Item; kind?: string }) {
   function reveal(event: Event): void {
+    const heading = [...document.querySelectorAll("h2")].find((h) => h.textContent === item.card);
+    if (heading === undefined) return;
     event.preventDefault();
-    const heading = [...document.querySelectorAll("h2")].find((one) => one.textContent === target);
-    heading?.setAttribute("tabindex", "-1");
-    heading?.focus();
+    heading.setAttribute("tabindex", "-1");
+    heading.focus({ preventScroll: true });
+    heading.scrollIntoView();
   }
-  const label = t(`community.step.${name}`);
+  if (item.href === undefined) return <span>{item.title}</span>;
   return (
-    <li>
-      <div>
-        {status === "later" ? (
-          <span>{label}</span>
-        ) : (
-          <a href={isAddress ? target : location.hash} onClick={isAddress ? undefined : reveal}>
-            {label}
-          </a>
-        )}
-        <Badge tone={TONES[status]}>{t(`community.step.${status}`)}</Badge>
-      </div>
-      <div class="hint">{props.children}</div>
-    </li>
+    <a class={kind} href={item.href} onClick={reveal}>
+      {item.title}
+    </a>
   );
 }
 
-/** Per ledger, or a rehearsal's mark would show on the real ledger at the same address. */
-function sentItem(of: Community, period: string): string {
-  const withoutLedger = `community.sent/${of.name}/${period}`;
-  const item = `${withoutLedger}/${site().profile.ledger_id}`;
-  const stored = browserStorage.getItem(withoutLedger); // by release 0.4
-  if (stored !== null) {
-    browserStorage.setItem(item, stored);
-    browserStorage.removeItem(withoutLedger);
-  }
-  return item;
-}
+const detailOf = ({ subject, amount }: Item) => [amount, subject].filter(Boolean).join(" · ");
 
-/** A correction adds documents, which have to be sent too. */
-function Sending({ name, documents }: { name: string; documents: number }) {
-  const [sent, setSent] = useState(Number(browserStorage.getItem(name)));
-  function mark(count: number): void {
-    browserStorage.setItem(name, `${count}`);
-    setSent(count);
-  }
-  if (documents === 0) return <Step name="send" status="later" target="" />;
-  const isSent = sent === documents;
+function Next({ item, isSure }: { item: Item | undefined; isSure: boolean }) {
   return (
-    <Step name="send" status={isSent ? "done" : "open"} target={t("community.bills")}>
-      <label class="hint">
-        <input type="checkbox" checked={isSent} onChange={() => mark(isSent ? 0 : documents)} />
-        {t("community.step.sent")}
-      </label>
-    </Step>
+    <div class="community-next">
+      <h2>{t("community.next")}</h2>
+      {item ? (
+        <Link item={item} kind="button primary" />
+      ) : (
+        isSure && <p>{t("community.next.none")}</p>
+      )}
+    </div>
   );
 }
 
-export function Checklist(props: {
-  of: Community;
-  period: string;
-  /** Undefined without any reading. */
-  missing: number | undefined;
-  closing: Status;
-  /** Changes when the manager has recorded something. */
-  version: object;
-}) {
-  const { of, period, missing, closing } = props;
-  const load = useLoad(() => debtsOf(of, period), [period, props.version]);
-  const bank = href("bank", of.name);
-  function show({ documents, unordered, ordered, overdue }: Awaited<ReturnType<typeof debtsOf>>) {
-    const isPaid = documents > 0 && unordered.count + ordered.count === 0n;
-    const owing = (
-      name: "collect" | "book" | "remind",
-      sum: Amount,
-      isDone: boolean,
-      target: string,
-    ) => (
-      <Step
-        name={name}
-        status={sum.count > 0n ? "open" : isDone ? "done" : "later"}
-        target={target}
-      >
-        {sum.count > 0n && t(`community.step.${name}.sum`, { sum: format.amount(sum) })}
-      </Step>
-    );
+export function Checklist({ children, ...props }: Props & { children?: ComponentChildren }) {
+  const bankTasks = useContext(BankTasks);
+  const load = useLive(
+    () => readSteps(props, bankTasks),
+    [props.of.name, props.period, language()],
+  );
+  function show(found: Awaited<ReturnType<typeof readSteps>>) {
+    const items = itemsOf(props, found);
     return (
-      <ol class="community-steps">
-        <Step
-          name="readings"
-          status={missing === 0 ? "done" : "open"}
-          target={href("community", of.name, "import")}
-        >
-          {!!missing && t("community.step.missing", { number: format.number(missing) })}
-        </Step>
-        <Step name="close" status={closing} target={t("community.closing")} />
-        <Sending name={sentItem(of, period)} documents={documents} />
-        {owing("collect", unordered, documents > 0, bank)}
-        {owing("book", ordered, isPaid, bank)}
-        {owing("remind", overdue, isPaid, t("community.afterwards"))}
-      </ol>
+      <>
+        <Next
+          item={items.find(({ status }) => status === "open")}
+          isSure={!found.failures.length}
+        />
+        {found.failures.length > 0 && <Problem error={found.failures[0]} />}
+        <ol class="community-steps" aria-label={t("community.steps")}>
+          {items.map((item) => (
+            <li key={`${item.title} ${item.href}`} class={TONES[item.status]}>
+              <Link item={item} />
+              <Badge tone={TONES[item.status]}>{t(`community.step.${item.status}`)}</Badge>
+              <small>{detailOf(item)}</small>
+            </li>
+          ))}
+        </ol>
+      </>
     );
   }
   return (
-    <Card title={t("community.steps")}>
+    <Card>
       <Loaded load={load}>{show}</Loaded>
+      {children}
     </Card>
   );
 }

@@ -1,20 +1,18 @@
 /** The billed periods that a change of the past concerns. */
-import { periodOf, periodText } from "../my/periods";
+import { periodText } from "../my/periods";
 import { href } from "../shell/address";
 import { Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
-import { type Community, NEVER, rowsOf } from "./contract";
+import { type Community, NEVER } from "./contract";
+import { closedPeriods } from "./period";
 
 /** A month of each period, by the period's name. `until` is the first day that is not concerned. */
 export async function billedFrom(of: Community, since: string, until = NEVER) {
-  const rows = await rowsOf<{ period: string; months?: bigint }>(of, "closed");
-  const months = rows.filter(
-    ({ period }) => period.slice(0, 7) >= since.slice(0, 7) && period < until,
+  const months = (await closedPeriods(of)).filter(
+    ({ month }) => month >= since.slice(0, 7) && `${month}-01` < until,
   );
-  return new Map(
-    months.map(({ period, months }) => [periodOf(period, Number(months ?? 1)), period.slice(0, 7)]),
-  );
+  return new Map(months.map(({ period, month }) => [period, month]));
 }
 
 /** `only` narrows them down, where the command knows which ones change. */

@@ -1,11 +1,13 @@
-/** Which readings of a month are missing: a row a member, a square a day. */
+/** Which readings of a month are missing: a row for each incomplete meter, a square a day. */
 import type { Amount } from "concordat";
-import { Person } from "../jobs/parts";
+import { useState } from "preact/hooks";
+import { MemberLink } from "../jobs/parts";
 import { quartersOf } from "../my/calendar";
+import { current } from "../shell/cache";
 import * as format from "../shell/format";
 import { t } from "../shell/words";
 import { daysOf, ranges, todayIn } from "./calendar";
-import { type Community, type Member, takesPart } from "./contract";
+import { type Community, type Member, membersOf, rowsOf, takesPart } from "./contract";
 
 export interface Daily {
   meter: string;
@@ -25,8 +27,10 @@ export interface Strip {
   missing: number;
 }
 
-/** Those with gaps come first; who has no day in the month is left out. */
-export function stripsOf(of: Community, month: string, members: Member[], daily: Daily[]): Strip[] {
+const FIRST_METERS = 5;
+
+/** The longest gaps come first; who has no day in the month is left out. */
+function stripsOf(of: Community, month: string, members: Member[], daily: Daily[]): Strip[] {
   const slots = new Map(daily.map((row) => [`${row.meter} ${row.side} ${row.day}`, row.slots]));
   const today = todayIn(of);
   const all = daysOf(month);
@@ -41,7 +45,19 @@ export function stripsOf(of: Community, month: string, members: Member[], daily:
       return { member, days, missing: days.reduce((sum, { missing }) => sum + missing, 0) };
     })
     .filter(({ days }) => days.some(({ state }) => state !== "away"))
-    .sort((a, b) => Number(b.missing > 0) - Number(a.missing > 0));
+    .sort((a, b) => b.missing - a.missing);
+}
+
+export function readingsOf(of: Community, month: string) {
+  return current(["readings", of.name, month], async () => {
+    const [members, daily] = await Promise.all([
+      membersOf(of),
+      rowsOf<Daily>(of, "daily", [`${month}-01`]),
+    ]);
+    const strips = stripsOf(of, month, members, daily);
+    const missing = strips.reduce((sum, strip) => sum + strip.missing, 0);
+    return { month, members, daily, strips, missing };
+  });
 }
 
 function Row({ strip }: { strip: Strip }) {
@@ -49,22 +65,25 @@ function Row({ strip }: { strip: Strip }) {
   const lacking = ranges(days.filter((one) => one.missing > 0).map(({ day }) => day));
   return (
     <li>
-      <Person party={member.meter} name={t(`community.${member.side}`)} />
+      <span class="community-who">
+        <MemberLink party={member.meter} /> <small>{t(`community.${member.side}`)}</small>
+      </span>
       <span class="community-days" aria-hidden="true">
         {days.map(({ day, state }) => (
           <i key={day} class={state} title={`${format.day(day)}: ${t(`community.day.${state}`)}`} />
         ))}
       </span>
-      <span class={missing > 0 ? "community-lacks bad" : "community-lacks hint"}>
-        {missing > 0
-          ? t("community.lacks", { number: format.number(missing), days: lacking })
-          : t("community.day.whole")}
+      <span class="community-lacks bad">
+        {t("community.lacks", { number: format.number(missing), days: lacking })}
       </span>
     </li>
   );
 }
 
 export function Gaps({ month, strips }: { month: string; strips: Strip[] }) {
+  const [isWhole, setWhole] = useState(false);
+  const incomplete = strips.filter(({ missing }) => missing > 0);
+  const complete = strips.length - incomplete.length;
   return (
     <>
       <ul class="community-gaps" aria-label={t("community.gaps")}>
@@ -75,7 +94,7 @@ export function Gaps({ month, strips }: { month: string; strips: Strip[] }) {
             ))}
           </span>
         </li>
-        {strips.map((strip) => (
+        {(isWhole ? incomplete : incomplete.slice(0, FIRST_METERS)).map((strip) => (
           <Row key={`${strip.member.meter} ${strip.member.side}`} strip={strip} />
         ))}
       </ul>
@@ -86,6 +105,14 @@ export function Gaps({ month, strips }: { month: string; strips: Strip[] }) {
           </span>
         ))}
       </p>
+      {incomplete.length > FIRST_METERS && (
+        <div class="buttons">
+          <button type="button" aria-expanded={isWhole} onClick={() => setWhole(!isWhole)}>
+            {isWhole ? t("letters.fewer") : t("letters.all", { count: incomplete.length })}
+          </button>
+        </div>
+      )}
+      {complete > 0 && <p>{t("community.gaps.others", { count: format.number(complete) })}</p>}
     </>
   );
 }

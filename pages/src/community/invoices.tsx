@@ -5,7 +5,7 @@ import { runAndSeal } from "../jobs/job";
 import { Person, Said, shortDay, withName } from "../jobs/parts";
 import type { Bill } from "../my/bills";
 import { euros } from "../my/euros";
-import { linesOf } from "../outbox/requests";
+import { noteChange } from "../shell/cache";
 import { Action, Choice, save } from "../shell/controls";
 import type { Order, Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
@@ -27,6 +27,7 @@ async function filesFor(job: string, { options, files }: Order, parties: string[
     options: { ...options, member: parties.join("\n") },
     files,
   });
+  noteChange(); // the archive may have new letters to post
   if (work.exit !== 0) {
     const why = work.findings.map(translate).join(" · ");
     throw new UserError(`${t("community.bills.not")} ${why}`);
@@ -122,18 +123,43 @@ function ProducerFiles({ bills, order }: { bills: Bill[]; order: Order }) {
   );
 }
 
-export function Invoices(props: { work: Work; order: Order; onReissued(): Promise<void> }) {
-  const { work, order } = props;
+function rowsOf(bills: Bill[]) {
+  return bills.flatMap(({ party, name, bought, sold }) => [
+    ...bought.map((one) => ({ ...one, party, name, cents: one.gross_cents })),
+    ...sold.map((one) => ({ ...one, party, name, cents: -one.gross_cents })),
+  ]);
+}
+
+export function InvoiceFiles({ work, bills, order }: { work: Work; bills: Bill[]; order: Order }) {
   const { month, draft } = order.options ?? {};
-  const bills = linesOf(work.output).map((line): Bill => JSON.parse(line));
   // A producer gets her overview with the copies, even if she has no document of her own.
   const copies = bills.flatMap(({ party, sales }) =>
     (sales?.documents ?? []).map(({ issued }) => ({ party, issued })),
   );
-  const rows = bills.flatMap(({ party, name, bought, sold }) => [
-    ...bought.map((one) => ({ ...one, party, name, cents: one.gross_cents })),
-    ...sold.map((one) => ({ ...one, party, name, cents: -one.gross_cents })),
-  ]);
+  const rows = rowsOf(bills);
+  return (
+    <>
+      <Notice tone={draft ? "info" : "good"} focus>
+        {t(draft ? "community.drafts.files" : "community.bills.documents", { count: rows.length })}
+      </Notice>
+      <div class="buttons">
+        {work.files
+          .toSorted((a, b) => a.name.localeCompare(b.name))
+          .map(({ name, content }) => (
+            <button key={name} type="button" onClick={() => save(`${month}-${name}`, content)}>
+              {t(LABELS[name] ?? "community.bills.all")} {/\d+/.exec(name)?.[0]}
+            </button>
+          ))}
+      </div>
+      {!draft && <Mailing order={order} documents={[...rows, ...copies]} />}
+    </>
+  );
+}
+
+export function Invoices(props: { bills: Bill[]; order: Order; onReissued(): Promise<void> }) {
+  const { bills, order } = props;
+  const draft = order.options?.draft;
+  const rows = rowsOf(bills);
   const sellerColumn = {
     head: t("community.bills.seller"),
     cell: ({ seller }: (typeof rows)[0]) =>
@@ -157,36 +183,15 @@ export function Invoices(props: { work: Work; order: Order; onReissued(): Promis
 
   return (
     <>
-      <Notice tone={draft ? "info" : "good"} focus>
-        {draft
-          ? t("community.drafts.made")
-          : t("community.bills.documents", { count: rows.length })}
-      </Notice>
       {rows.some(({ archive }) => archive?.outdated) && (
         <Notice tone="warn">{t("archive.outdated")}</Notice>
       )}
-      {!draft && <Mailing order={order} documents={[...rows, ...copies]} />}
-      <div class="buttons">
-        {work.files
-          .toSorted((a, b) => a.name.localeCompare(b.name))
-          .map(({ name, content }) => (
-            <button key={name} type="button" onClick={() => save(`${month}-${name}`, content)}>
-              {t(LABELS[name] ?? "community.bills.all")} {/\d+/.exec(name)?.[0]}
-            </button>
-          ))}
-      </div>
       <Table
-        caption={t(draft ? "community.drafts" : "community.bills")}
+        caption={t("community.bills")}
         rows={rows}
         columns={[
           { head: t("community.member"), cell: (row) => <Person {...row} /> },
           ...(hasSellers ? [sellerColumn] : []),
-          {
-            head: t("community.pay_by"),
-            cell: ({ due, cents }) => due && cents > 0 && shortDay(due),
-          },
-          { head: t("community.amount"), cell: ({ cents }) => euros(cents), figures: true },
-          ...(hasSellers && !draft ? [payableColumn] : []),
           {
             head: t("community.bill"),
             cell: ({ party, number, file, archive }) => (
@@ -204,6 +209,12 @@ export function Invoices(props: { work: Work; order: Order; onReissued(): Promis
               </>
             ),
           },
+          {
+            head: t("community.pay_by"),
+            cell: ({ due, cents }) => due && cents > 0 && shortDay(due),
+          },
+          { head: t("community.amount"), cell: ({ cents }) => euros(cents), figures: true },
+          ...(hasSellers && !draft ? [payableColumn] : []),
         ]}
       />
       {hasSellers && <p class="hint">{t("community.bills.as_one")}</p>}

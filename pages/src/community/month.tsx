@@ -1,24 +1,29 @@
 /** A month: whether its readings are there, its closing, and what follows from that. */
 
 import type { Amount } from "concordat";
-import { useMemo, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { Form } from "../forms/form";
-import { Fold, shortDay, withName } from "../jobs/parts";
+import { Fold, MemberLink, shortDay } from "../jobs/parts";
+import { postOf } from "../letters/tasks";
+import { ToPost } from "../letters/to-post";
+import type { Bill } from "../my/bills";
 import { awaitsShares } from "../my/curves";
-import { monthsOfPeriod } from "../my/periods";
+import { euros } from "../my/euros";
+import { monthsOfPeriod, periodText } from "../my/periods";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
-import { Card, Figure, Notice, Table } from "../shell/layout";
-import { gather, Loaded, useLoad } from "../shell/load";
+import { Card, Figure, Notice, Table, Totals } from "../shell/layout";
+import { gather, Loaded, useLive, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { Bills } from "./bills";
+import { Bills, useBills } from "./bills";
 import { addMonths, todayIn } from "./calendar";
 import { Checklist } from "./checklist";
 import { Coefficients } from "./coefficients";
-import { type Community, membersOf, rowsOf, total } from "./contract";
-import { type Daily, Gaps, stripsOf } from "./gaps";
+import { type Community, rowsOf, total } from "./contract";
+import { type Daily, Gaps, readingsOf } from "./gaps";
 import { ClosePeriod, dryRun, periodAround } from "./period";
+import { isStale } from "./stale";
 import { Unsettled, unsettledOf } from "./unsettled";
 
 interface Of {
@@ -33,91 +38,109 @@ async function usualMonth(of: Community): Promise<string> {
   return last?.day.slice(0, 7) ?? addMonths(todayIn(of).slice(0, 7), -1);
 }
 
-type Share = { producer: string; member?: string; energy?: Amount };
-
-/** What only the organiser sees. A month is stale when its shares are not those that were billed. */
+/** Of the template `solar`. */
 async function billingOf({ of, month }: Of) {
   const rows = <T,>(table: string) => rowsOf<T>(of, table, [`${month}-01`]);
-  const [[closed], billed, ...shares] = await Promise.all([
+  const [[closed], billed] = await Promise.all([
     rows<{ first: Date }>("closed"),
     rows<{ total: Amount }>("billed"),
-    ...["supply", "surplus", "invoiced", "bought"].map((table) => rows<Share>(table)),
   ]);
-  const key = ({ producer, member }: Share) => `${producer} ${member}`;
-  const was = new Map(shares.slice(2).flatMap((all) => all.map((one) => [key(one), one.energy])));
-  const differs = (one: Share) =>
-    was.has(key(one))
-      ? was.get(key(one))?.equals(one.energy as Amount) === false
-      : one.energy?.count !== 0n;
   const sums = billed.map((row) => row.total);
-  return { closed, stale: shares.slice(0, 2).flat().some(differs), sum: total(sums, "EUR", 2) };
+  const stale = closed !== undefined && (await isStale(of, month));
+  return { closed, stale, sum: total(sums, "EUR", 2) };
 }
 
 async function stateOf({ of, month }: Of) {
   const isManager = visit().party === of.organiser;
-  const [members, daily, billing, around, unsettled] = await Promise.all([
-    membersOf(of),
-    rowsOf<Daily>(of, "daily", [`${month}-01`]),
+  const [readings, billing, around, unsettled] = await Promise.all([
+    readingsOf(of, month),
     isManager && !of.isSeller ? billingOf({ of, month }) : undefined,
     isManager && of.isSeller ? periodAround(of, month) : undefined,
     unsettledOf(of),
   ]);
-  const strips = stripsOf(of, month, members, daily);
-  const missing = strips.reduce((sum, strip) => sum + strip.missing, 0);
-  return { members, daily, billing, around, unsettled, isManager, strips, missing };
+  return { ...readings, billing, around, unsettled, isManager };
 }
 
 type State = Awaited<ReturnType<typeof stateOf>>;
 
-function Energy({ daily, isShared }: { daily: Daily[]; isShared: boolean }) {
+function Energy({ state: { month, daily, unsettled } }: { state: State }) {
+  const isShared = !unsettled.some(
+    ({ day, stage }) => day.startsWith(month) && awaitsShares(stage),
+  );
   const sum = (side: string, field: "energy" | "local") => {
     const amounts = daily.filter((row) => row.side === side).map((row) => row[field]);
     return format.energy(total(amounts, daily[0]?.energy.unit ?? "Wh"));
   };
   return (
-    <div class="grid">
+    <>
       <Figure label={t("community.sum.made")} value={sum("made", "energy")} />
       <Figure label={t("community.sum.used")} value={sum("used", "energy")} />
       <Figure
         label={t("community.sum.local")}
         value={isShared ? sum("used", "local") : t("my.pending")}
       />
-    </div>
+    </>
   );
 }
 
-function Recorded({ of, month, state }: Of & { state: State }) {
-  const { members, daily, strips, missing } = state;
-  const isShared = !state.unsettled.some(
-    ({ day, stage }) => day.startsWith(month) && awaitsShares(stage),
+function Money({ of, bills, note }: { of: Community; bills: Bill[]; note: string }) {
+  const sum = (side: "bought" | "sold") =>
+    bills.flatMap((bill) => bill[side]).reduce((cents, one) => cents + one.gross_cents, 0);
+  return (
+    <>
+      <Figure label={t("community.period.invoiced")} value={euros(sum("bought"))} note={note} />
+      {of.isSeller && sum("sold") !== 0 && (
+        <Figure label={t("community.period.credited")} value={euros(sum("sold"))} note={note} />
+      )}
+    </>
   );
-  const next = members.length === 0 && state.isManager ? "members" : "import";
+}
+
+/** One sentence, unless there are gaps to list. */
+function ReadingsNote({ state: { members, daily, strips, missing } }: { state: State }) {
+  if (members.length === 0) return <p>{t("community.no_members")}</p>;
+  if (daily.length === 0) return <p>{t("community.no_readings")}</p>;
+  if (missing > 0) return null;
+  return <p class="hint">{t("community.gaps.none", { count: format.number(strips.length) })}</p>;
+}
+
+function Incomplete({ state: { month, daily, strips, missing } }: { state: State }) {
+  if (daily.length === 0 || missing === 0) return null;
   return (
     <Card title={t("community.readings")}>
-      {daily.length === 0 ? (
-        <p>{t(members.length === 0 ? "community.no_members" : "community.no_readings")}</p>
-      ) : (
-        <>
-          <Energy daily={daily} isShared={isShared} />
-          <Notice tone={missing > 0 ? "warn" : "good"}>
-            <p>
-              {missing > 0
-                ? t("community.gaps.some", { number: format.number(missing) })
-                : t("community.gaps.none")}
-            </p>
-          </Notice>
-          <Gaps month={month} strips={strips} />
-        </>
-      )}
-      {(daily.length === 0 || missing > 0) && (
-        <p>
-          <a class="button" href={href("community", of.name, next)}>
-            {t(`community.go.${next}`)}
-          </a>
-        </p>
-      )}
+      <Notice tone="warn">
+        <p>{t("community.gaps.some", { number: format.number(missing) })}</p>
+      </Notice>
+      <Gaps month={month} strips={strips} />
     </Card>
   );
+}
+
+/** For the party that only signs the readings. */
+function Metered({ of, state, onChange }: { of: Community; state: State; onChange(): void }) {
+  return (
+    <>
+      {state.daily.length > 0 && (
+        <Totals>
+          <Energy state={state} />
+        </Totals>
+      )}
+      <Card>
+        <ReadingsNote state={state} />
+        <a class="button primary" href={href("community", of.name, "import")}>
+          {t("community.go.import")}
+        </a>
+      </Card>
+      <Unsettled asCard of={of} onDone={onChange} />
+      <Incomplete state={state} />
+    </>
+  );
+}
+
+/** The checklist reports it if they cannot be listed. */
+function LettersToPost({ of }: { of: Community }) {
+  const post = useLive(() => postOf(of.name), [of.name]).value;
+  return post && (post.letters.length > 0 || post.last_posted) ? <ToPost post={post} /> : null;
 }
 
 function Closing({ of, month, state, onDone }: Of & { state: State; onDone(): void }) {
@@ -152,7 +175,7 @@ function Closing({ of, month, state, onDone }: Of & { state: State; onDone(): vo
   );
 }
 
-function Afterwards({ of, month, onDone }: Of & { onDone(): void }) {
+function Afterwards({ of, month }: Of) {
   type Reminder = { who: string; day: string; overdue: Amount; pay_by: string };
   const fixed = { period: `${month}-01` };
   const load = useLoad(async () => {
@@ -163,11 +186,7 @@ function Afterwards({ of, month, onDone }: Of & { onDone(): void }) {
     const since = reminders.filter(({ day }) => day > fixed.period);
     return { vat, last: [...new Map(since.map((one) => [one.who, one])).values()] };
   }, [of.name, month]);
-  function done(): void {
-    load.again();
-    onDone();
-  }
-  const form = { contract: of.name, name: month, fixed, onDone: done };
+  const form = { contract: of.name, name: month, fixed, onDone: load.again };
   return (
     <Card title={t("community.afterwards")}>
       <Loaded load={load}>
@@ -191,7 +210,7 @@ function Afterwards({ of, month, onDone }: Of & { onDone(): void }) {
                 caption={t("community.reminders")}
                 rows={last}
                 columns={[
-                  { head: t("community.member"), cell: (one) => withName(one.who) },
+                  { head: t("community.member"), cell: (one) => <MemberLink party={one.who} /> },
                   { head: t("community.reminded"), cell: (one) => shortDay(one.day) },
                   { head: t("community.pay_by"), cell: (one) => shortDay(one.pay_by) },
                   {
@@ -212,7 +231,6 @@ function Afterwards({ of, month, onDone }: Of & { onDone(): void }) {
 function Managed({ of, month, state, onChange }: Of & { state: State; onChange(): void }) {
   const { around, billing, daily, missing } = state;
   const [chosen, setChosen] = useState<string>();
-  const [reminders, setReminders] = useState(0);
   const isClosed = around?.isClosed ?? billing?.closed !== undefined;
   const period = (isClosed ? undefined : chosen) ?? around?.period ?? month;
   const isBillable = daily.length > 0 || isClosed;
@@ -222,39 +240,51 @@ function Managed({ of, month, state, onChange }: Of & { state: State; onChange()
     async () => (around && isBillable && isSettled ? dryRun(of, period) : undefined),
     [period, state],
   );
-  const isDue = around
-    ? !!trial.value?.report?.documents
-    : isBillable && month < todayIn(of).slice(0, 7) && (!isClosed || billing?.stale);
+  const hasDrafts =
+    !!around && isBillable && isSettled && (!isClosed || !!trial.value?.report?.documents);
+  const billed = { of, period, isClosed, hasDrafts };
+  const listed = useBills(billed, state);
+  const bills = listed.value?.bills ?? [];
+  const note = [period !== month && periodText(period), hasDrafts && t("community.draft")];
+  const isComplete = daily.length > 0 && missing === 0 && month < todayIn(of).slice(0, 7);
+  // A period that is fully billed has nothing left in its card.
+  const { findings = [], report } = trial.value ?? {};
+  const isFinal = isClosed && report?.documents === 0 && findings.length === 0;
   return (
     <>
-      <Checklist
-        of={of}
-        period={period}
-        missing={daily.length > 0 ? missing : undefined}
-        closing={
-          isDue ? "open" : isClosed && isSettled && trial.state === "ready" ? "done" : "later"
-        }
-        version={useMemo(() => ({}), [state, reminders])}
-      />
-      <Recorded of={of} month={month} state={state} />
-      {isBillable && around && (
+      {isBillable && (
+        <Totals>
+          <Energy state={state} />
+          {bills.length > 0 && (
+            <Money of={of} bills={bills} note={note.filter(Boolean).join(", ")} />
+          )}
+        </Totals>
+      )}
+      <Checklist {...{ of, month, period, isClosed, isComplete }}>
+        <div class="community-notes">
+          <ReadingsNote state={state} />
+          {isFinal && (
+            <p class="hint" role="status">
+              {t("community.period.closed", { period: periodText(period) })}
+            </p>
+          )}
+        </div>
+      </Checklist>
+      <Unsettled asCard of={of} onDone={onChange} />
+      <Incomplete state={state} />
+      {isBillable && around && !isFinal && !(isClosed && trial.state === "loading") && (
         <ClosePeriod
           {...{ month, period, isClosed, isSettled, trial }}
-          hasGaps={missing > 0}
           onPeriod={setChosen}
           onDone={onChange}
         />
       )}
       {isBillable && billing && <Closing of={of} month={month} state={state} onDone={onChange} />}
       <div key={state}>
-        {isBillable && around && isSettled && (!isClosed || isDue) && (
-          <Bills key={period} of={of} month={period} isDraft />
-        )}
-        {isClosed && <Bills of={of} month={period} />}
-        {isClosed && (
-          <Afterwards of={of} month={month} onDone={() => setReminders(reminders + 1)} />
-        )}
+        {(isClosed || hasDrafts) && <Bills key={period} {...billed} listed={listed} />}
       </div>
+      <LettersToPost of={of} />
+      {isClosed && <Afterwards of={of} month={month} />}
     </>
   );
 }
@@ -275,13 +305,12 @@ function OneMonth({ of, month }: Of) {
         {link(-1)}
         {link(1)}
       </nav>
-      <Unsettled asCard of={of} onDone={load.again} />
       <Loaded load={load}>
         {(state) =>
           state.isManager ? (
             <Managed of={of} month={month} state={state} onChange={load.again} />
           ) : (
-            <Recorded of={of} month={month} state={state} />
+            <Metered of={of} state={state} onChange={load.again} />
           )
         }
       </Loaded>
@@ -292,5 +321,9 @@ function OneMonth({ of, month }: Of) {
 
 export function Month({ of, month }: { of: Community; month: string | undefined }) {
   const load = useLoad(async () => month ?? usualMonth(of), [of.name, month === undefined]);
-  return <Loaded load={load}>{(usual) => <OneMonth of={of} month={month ?? usual} />}</Loaded>;
+  return (
+    <Loaded load={load}>
+      {(usual) => <OneMonth key={month ?? usual} of={of} month={month ?? usual} />}
+    </Loaded>
+  );
 }

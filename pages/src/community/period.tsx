@@ -1,19 +1,23 @@
 /** Closing a month, quarter or year of a community that sells: a dry run, then an event a party. */
 
+import type { Values } from "../forms/draft";
+import { prepareUnsigned, trialOf } from "../forms/trial";
 import { type Job, runJob } from "../jobs/job";
-import { Said, shortDay, withName } from "../jobs/parts";
+import { MemberLink, Said, shortDay } from "../jobs/parts";
 import { euros } from "../my/euros";
 import { monthsOfPeriod, periodOf, periodText } from "../my/periods";
 import { Recording } from "../outbox/recording";
 import { insist } from "../outbox/requests";
+import { current } from "../shell/cache";
 import { Choice } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Facts, Notice, Table } from "../shell/layout";
-import { gather, type Load, Loaded } from "../shell/load";
+import { type Load, Loaded } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { todayIn } from "./calendar";
 import { type Community, rowsOf } from "./contract";
+import { withNames } from "./named-findings";
 
 interface ReadingIssue {
   meter: string;
@@ -33,21 +37,32 @@ type Report = {
 };
 type DryRun = Job<Report, { period: string; months: number }>;
 
+/** Each closed month with its period, oldest first. */
+export function closedPeriods(of: Community): Promise<{ month: string; period: string }[]> {
+  return current(["closed", of.name], async () => {
+    const rows = await rowsOf<{ period: string; months?: bigint }>(of, "closed");
+    return rows.map(({ period, months }) => ({
+      month: period.slice(0, 7),
+      period: periodOf(period, Number(months ?? 1)),
+    }));
+  });
+}
+
 /** An open month is proposed with the length of the last period. */
 export async function periodAround(of: Community, month: string) {
-  type Closed = { months: bigint };
-  const newest = visit().ledger.rows<Closed>(of.name, "closed", [], {
-    descending: true,
-    pageSize: 1,
-  });
-  const [[own], [last]] = await Promise.all([
-    rowsOf<Closed>(of, "closed", [`${month}-01`]),
-    gather(newest, 1),
-  ]);
-  return {
-    isClosed: own !== undefined,
-    period: periodOf(month, Number((own ?? last)?.months ?? 1)),
-  };
+  const closed = await closedPeriods(of);
+  const own = closed.find((one) => one.month === month);
+  const length = monthsOfPeriod(closed.at(-1)?.period ?? month).length;
+  return { isClosed: own !== undefined, period: own?.period ?? periodOf(month, length) };
+}
+
+/** What the event would do. Undefined if it would be rejected, or cannot be tried at present. */
+export async function tryEvent(of: Community, event: string, args: Values) {
+  const { signer } = visit();
+  if (signer === undefined) return undefined;
+  const request = await prepareUnsigned({ contract: of.name, event, args, signer });
+  const { told } = await trialOf(request, args);
+  return told?.end === "accepted" ? told : undefined;
 }
 
 /** Undefined while the period is not over. */
@@ -61,7 +76,7 @@ export async function dryRun(of: Community, period: string): Promise<DryRun | un
   for (const { args } of job.events) {
     insist(args.period === `${months[0]}-01` && +args.months === months.length, "another period");
   }
-  return job;
+  return { ...job, findings: withNames(of, job.findings) };
 }
 
 function ReadingIssues({ issues }: { issues: ReadingIssue[] }) {
@@ -75,7 +90,7 @@ function ReadingIssues({ issues }: { issues: ReadingIssue[] }) {
         caption={t("community.issues")}
         rows={issues}
         columns={[
-          { head: t("community.member"), cell: (one) => withName(one.meter) },
+          { head: t("community.member"), cell: (one) => <MemberLink party={one.meter} /> },
           { head: t("community.what"), cell: (one) => t(`community.issues.${one.issue}`) },
           { head: t("community.books.period"), cell: span },
           { head: t("community.issues.days"), cell: (one) => one.days, figures: true },
@@ -107,11 +122,12 @@ function Outcome({
 }) {
   const { report, findings, requests } = job;
   if (!report) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
-
+  // The card of the readings has one month's gaps already.
+  const isMonth = monthsOfPeriod(period).length === 1;
+  const issues = (report.readings ?? []).filter(({ issue }) => !isMonth || issue !== "gaps");
   return (
     <>
       {findings.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={findings} />}
-      <ReadingIssues issues={report.readings ?? []} />
       {report.documents === 0 ? (
         <Notice tone={isClosed ? "good" : "info"} live="status">
           {t(isClosed ? "community.period.closed" : "community.period.empty", {
@@ -141,6 +157,7 @@ function Outcome({
           />
         </>
       )}
+      <ReadingIssues issues={issues} />
     </>
   );
 }
@@ -149,7 +166,6 @@ export function ClosePeriod(props: {
   month: string;
   period: string;
   isClosed: boolean;
-  hasGaps: boolean;
   isSettled: boolean;
   trial: Load<DryRun | undefined>;
   onPeriod(period: string): void;
@@ -167,7 +183,6 @@ export function ClosePeriod(props: {
           onValue={props.onPeriod}
         />
       )}
-      {!isClosed && props.hasGaps && <Notice tone="warn">{t("community.close.gaps")}</Notice>}
       <Loaded load={props.trial}>
         {(job) =>
           job ? (

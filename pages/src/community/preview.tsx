@@ -1,10 +1,10 @@
 /** What `concordat community import readings --dry-run` shows, and whether the requests are what it shows. */
 import { Amount } from "concordat";
 import type { Job } from "../jobs/job";
-import { kwh, Said, shortDay, withName } from "../jobs/parts";
+import { Fold, kwh, Said, shortDay, withName } from "../jobs/parts";
 import { insist } from "../outbox/requests";
 import * as format from "../shell/format";
-import { Badge, Notice, Table } from "../shell/layout";
+import { Badge, Figure, Notice, Table } from "../shell/layout";
 import { t, type Word } from "../shell/words";
 import type { Community } from "./contract";
 
@@ -142,42 +142,98 @@ function remarkOf({ look_at }: Line) {
   return look_at && <Badge tone="warn">{known ? t(known) : look_at}</Badge>;
 }
 
-function Month({ month, lines }: { month: string; lines: Line[] }) {
+function Meters({ caption, lines }: { caption: string; lines: Line[] }) {
   const peak = { minimumFractionDigits: 1, maximumFractionDigits: 1 };
   const missing = ({ missing }: Line) =>
     missing > 0 ? <Badge tone="warn">{format.number(missing)}</Badge> : "0";
   return (
+    <Table
+      caption={caption}
+      rows={lines}
+      columns={[
+        { head: t("community.member"), cell: (line) => withName(line.member) },
+        {
+          head: t("community.does"),
+          cell: (line) => t(line.produces ? "community.made" : "community.used"),
+        },
+        { head: t("community.energy"), cell: (line) => kwh(line.mwh), figures: true },
+        {
+          head: t("community.peak"),
+          cell: (line) => `${format.number(line.peak_kw, peak)}\u00a0kW`,
+          figures: true,
+        },
+        {
+          head: t("community.readings"),
+          cell: (line) => format.number(line.readings),
+          figures: true,
+        },
+        { head: t("community.missing"), cell: missing, figures: true },
+        ...(lines.some((line) => line.look_at)
+          ? [{ head: t("community.remark"), cell: remarkOf }]
+          : []),
+      ]}
+    />
+  );
+}
+
+const linesOf = ({ members }: Report) =>
+  members.filter(({ readings, missing }) => readings + missing > 0);
+
+const needsLook = ({ missing, look_at }: Line) => missing > 0 || !!look_at;
+
+function Month({ month, lines }: { month: string; lines: Line[] }) {
+  const name = format.month(month);
+  const odd = lines.filter(needsLook);
+  const count = format.number(lines.length - odd.length);
+  return (
     <>
-      <h3>{format.month(month)}</h3>
-      <Table
-        caption={t("community.preview.table", { month: format.month(month) })}
-        rows={lines}
-        columns={[
-          { head: t("community.member"), cell: (line) => withName(line.member) },
-          {
-            head: t("community.does"),
-            cell: (line) => t(line.produces ? "community.made" : "community.used"),
-          },
-          { head: t("community.energy"), cell: (line) => kwh(line.mwh), figures: true },
-          {
-            head: t("community.peak"),
-            cell: (line) => `${format.number(line.peak_kw, peak)}\u00a0kW`,
-            figures: true,
-          },
-          {
-            head: t("community.readings"),
-            cell: (line) => format.number(line.readings),
-            figures: true,
-          },
-          { head: t("community.missing"), cell: missing, figures: true },
-          ...(lines.some((line) => line.look_at)
-            ? [{ head: t("community.remark"), cell: remarkOf }]
-            : []),
-        ]}
-      />
+      <h3>{name}</h3>
+      {odd.length > 0 && (
+        <Meters caption={t("community.preview.odd", { month: name })} lines={odd} />
+      )}
+      {odd.length < lines.length && (
+        <>
+          <p>{t(odd.length > 0 ? "community.gaps.others" : "community.gaps.none", { count })}</p>
+          <Fold title={t("community.preview.all")}>
+            <Meters caption={t("community.preview.table", { month: name })} lines={lines} />
+          </Fold>
+        </>
+      )}
     </>
   );
 }
+
+/** What stands above the button that signs. */
+export function Summary({ report }: { report: Report }) {
+  const lines = linesOf(report);
+  const sum = (field: "mwh" | "missing", some = lines) =>
+    some.reduce((all, line) => all + line[field], 0);
+  const energy = (produces: boolean) =>
+    kwh(
+      sum(
+        "mwh",
+        lines.filter((line) => line.produces === produces),
+      ),
+      1,
+    );
+  const hasRemarks =
+    lines.some(needsLook) ||
+    report.differ > 0 ||
+    report.allocation?.agrees === false ||
+    leftOut(report).length > 0;
+  return (
+    <>
+      <div class="totals">
+        <Figure label={t("community.sum.made")} value={energy(true)} />
+        <Figure label={t("community.sum.used")} value={energy(false)} />
+        <Figure label={t("community.preview.missing")} value={format.number(sum("missing"))} />
+      </div>
+      {hasRemarks && <Notice tone="warn">{t("community.preview.remarks")}</Notice>}
+    </>
+  );
+}
+
+const leftOut = (report: Report) => [...report.not_sent, ...report.waiting, ...report.reasons];
 
 function Changes({ of, report }: { of: Community; report: Report }) {
   const when = { dateStyle: "medium", timeStyle: "short", timeZone: of.zone } as const;
@@ -275,8 +331,7 @@ export function Allocated(job: ReadingsJob) {
 }
 
 export function Preview({ of, report }: { of: Community; report: Report }) {
-  const lines = report.members.filter(({ readings, missing }) => readings + missing > 0);
-  const left = [...report.not_sent, ...report.waiting, ...report.reasons];
+  const [lines, left] = [linesOf(report), leftOut(report)];
   const told = ({ count, clause, why }: Reason) => ({
     text: `${count} × ${clause && `clause ${clause}: `}${why}`,
   });

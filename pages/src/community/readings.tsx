@@ -17,6 +17,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import type { Community } from "./contract";
+import { withNames } from "./named-findings";
 import {
   Allocated,
   checkReadings,
@@ -25,6 +26,7 @@ import {
   quarterHoursOf,
   READING_ACTIONS,
   type ReadingsJob,
+  Summary,
 } from "./preview";
 import { Unsettled } from "./unsettled";
 
@@ -166,6 +168,16 @@ function Check(props: {
   if (columns.isOpen) return <Columns state={columns} />;
   return (
     <>
+      {!faulty && load.value?.report && <Summary report={load.value.report} />}
+      {!faulty && load.value?.report && isChecked && (
+        <ToRecord
+          key={load.value}
+          of={of}
+          as={as}
+          job={load.value}
+          onDone={() => columns.saveAnswers(options)}
+        />
+      )}
       <Columns state={columns} />
       {faulty && !asks && <Said tone="bad" title={t("community.faults")} lines={findings} />}
       {asks && (
@@ -173,7 +185,7 @@ function Check(props: {
           <p>{t("community.asks")}</p>
           <details>
             <summary>{t("community.taken_for")}</summary>
-            <Lines lines={findings} />
+            <Lines lines={withNames(of, findings)} />
           </details>
         </Notice>
       )}
@@ -209,20 +221,11 @@ function Check(props: {
             {!faulty && job.report && job.findings.length > 0 && (
               <>
                 <h3>{t("community.taken_for")}</h3>
-                <Lines lines={job.findings} />
+                <Lines lines={withNames(of, job.findings)} />
               </>
             )}
             {!faulty && !job.report && (
               <Said tone="bad" title={t("community.faults")} lines={job.findings} />
-            )}
-            {!faulty && job.report && isChecked && (
-              <ToRecord
-                key={job}
-                of={of}
-                as={as}
-                job={job}
-                onDone={() => columns.saveAnswers(options)}
-              />
             )}
           </>
         )}
@@ -259,7 +262,7 @@ export function Readings({ of }: { of: Community }) {
     );
   }
   return (
-    <>
+    <div class="community-import">
       <Card title={t("community.import.title")}>
         <Files
           multiple
@@ -313,6 +316,6 @@ export function Readings({ of }: { of: Community }) {
           <Check key={upload} of={of} as={visit()} {...upload} points={points} />
         </Card>
       )}
-    </>
+    </div>
   );
 }

@@ -12,6 +12,7 @@ import {
   submitAll,
   type Unsigned,
 } from "../outbox/requests";
+import { noteChange } from "../shell/cache";
 import { desk, type Order, type Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
 import { atThisGateway } from "../shell/names";
@@ -76,6 +77,7 @@ export async function runJob<Report, Args>(
   const { requests, ...work } = await runAndSeal<Args>(job.name, { ...order, options }, job.as);
   const events = requests.flatMap((request) => request.events);
   const { mapping, ...report } = JSON.parse(work.output.trim() || "{}");
+  if (report.issued > 0) noteChange(); // the archive has new letters to post
   const others = typeof job.others === "function" ? job.others(report) : (job.others ?? []);
   for (const { contract, action } of events) {
     insist(

@@ -2,6 +2,7 @@
 import { Choice, Field } from "../shell/controls";
 import { type Finding, suggestedValues, suggests } from "../shell/findings";
 import { isWord, t } from "../shell/words";
+import { withName } from "./parts";
 
 export interface Question {
   option: string;
@@ -84,7 +85,8 @@ export function Ambiguities(props: {
 export function Ask(props: { question: Question; value: string; onValue(value: string): void }) {
   const { question, ...answer } = props;
   const { option, about } = question;
-  const label = word(`community.ask.${option}`, option, { name: about });
+  const name = about && option === "without" ? withName(about) : about;
+  const label = word(`community.ask.${option}`, option, { name });
   const choices = CHOICES[option] ?? [];
   if (about !== undefined || choices.length === 1) {
     const yes = about ?? choices[0] ?? "";

@@ -118,6 +118,12 @@ class Mail:
     def status(self) -> Any:
         return json.loads((self.story.folder / "mail/status.json").read_text())
 
+    def unsent(self) -> list[str]:
+        """After a whole round: a service that was killed may not have stored its marks."""
+        self.once()
+        report = self.story.query("letter", "list-waiting", SOLAR, party=MANAGER)
+        return [letter["document"] for letter in report["letters"]]
+
     @contextlib.contextmanager
     def service(self) -> Iterator[None]:
         """It ends by SIGKILL."""
@@ -277,11 +283,13 @@ def invoices(mail: Mail) -> None:
         [item] = mail.by_post()
         equal((item["party"], item["reason"]), (f"{SOLAR}.m7", "the relay answered 550 5.1.1"),
               "the refused one is listed")
+        equal(mail.unsent(), [item["name"]], "only that one is among the office's letters to post")
         mail.run("--retry", item["id"])
         [message] = mail.once()
         check(attachment(message) == refused, "--retry sends it")
         equal([mail.status()[key] for key in ("waiting", "by_post", "failing_since", "interval_s")],
               [0, 0, None, 1], "the status file then reports nothing")
+        equal(mail.unsent(), [], "it is then no letter to post either")
 
 
 def paid_together(mail: Mail) -> None:

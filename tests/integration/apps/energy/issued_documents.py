@@ -95,6 +95,39 @@ def reissue(c: Office, sent: Files) -> None:
         path.write_bytes(intact)
 
 
+def unsent(c: Office, *more: str) -> list[str]:
+    [report] = c.lines("letter", "list-waiting", c.contract, *more)
+    return [letter["document"] for letter in report["letters"]]
+
+
+def to_post(c: Office) -> None:
+    [record], marks = c.issued.glob("*+2.json"), c.issued.with_name("sent.json")
+    latest, first = record.stem, record.stem.removesuffix("+2")
+    equal(unsent(c), [latest], "only an invoice's latest version waits, and no bank file")
+    [report] = c.lines("letter", "list-waiting", c.contract, first, "invoice-FA 9/9")
+    equal(report["unwritten"], ["invoice-FA 9/9"], "a number that the archive lacks is unwritten")
+    pdf = c.home / "post.pdf"
+    c.run("letter", "print", c.contract, latest, "--pdf", pdf)
+    equal(text_of(pdf.read_bytes()), text_of(next(c.issued.glob("*+2*.pdf")).read_bytes()),
+          "the printed pages are the archived ones")
+    said = c.run("letter", "print", c.contract, first, "--pdf", pdf, code=1).stderr
+    check("newer version" in said, "a version that was replaced is not printed")
+    c.run("letter", "mark-posted", c.contract, latest, "--dry-run")
+    c.run("letter", "mark-posted", c.contract, latest, "invoice-none", code=(1, 2))
+    check(not marks.exists(), "a dry run marks nothing, and nor does a list with a wrong name")
+    c.run("letter", "mark-posted", c.contract, latest)
+    equal(unsent(c), [], "a posted letter no longer waits")
+    c.run("letter", "mark-posted", c.contract, latest, "--undo")
+    equal(unsent(c), [latest], "--undo brings it back")
+    intact = json.loads(marks.read_bytes())
+    marks.write_text(json.dumps(intact | {"since": "9999-01-01"}))
+    equal(unsent(c), [], "a document from before the office's first marks does not wait")
+    marks.write_text(json.dumps(intact)[:-1])
+    said = c.run("letter", "list-waiting", c.contract, code=(1, 2)).stderr
+    check("sent.json is damaged" in said, "damaged marks are not taken for none")
+    marks.unlink()
+
+
 def same_number(c: Office) -> None:
     """Intact records, as another ledger or this one before a recovery would have left them."""
     [path] = c.issued.glob("*+2.json")
@@ -130,7 +163,8 @@ def sealed(c: Office) -> None:
 def run_job(c: Office, gateway: Gateway, name: str, caller: Headers, month: str,
             **options: str) -> Files:
     options = {key.replace("_", "-"): value for key, value in options.items()}
-    body = {"options": {"contract": c.contract, "month": month, "lang": "en", **options}}
+    options |= {"month": month} if month else {}
+    body = {"options": {"contract": c.contract, "lang": "en", **options}}
     reply = gateway.ask("POST", f"/desk/{name}", {"content-type": "application/json", **caller},
                         json.dumps(body)).json()
     assert reply.get("exit") == 0, reply
@@ -162,6 +196,10 @@ def downloads(c: Office, gateway: Gateway) -> None:
         check("no payment instructions" in text and not re.search("transfer|collect|IBAN", text),
               f"with {what}, her copy asks for no payment")
     first = only_pdf(job("bill", member, DECEMBER, list_of=c.manager))
+    [invoice] = unsent(c)
+    job("statement", member, "", list_of=c.manager)
+    equal(len([*c.issued.glob("statement-*.json")]), 1, "her statement is archived")
+    equal(unsent(c), [invoice], "the invoice that she downloads waits, but not her statement")
     split(c)
     c.edit("Huber 4", "Moser")
     c.run("directory", "store", c.list, "--contract", c.contract)
@@ -303,6 +341,7 @@ def main(bench: Any, _args: Any) -> None:
     closing(c)
     amounts(c)
     reissue(c, reprints(c))
+    to_post(c)
     same_number(c)
     with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
                  directory=str(c.directory), managers=[c.manager],

@@ -177,12 +177,16 @@ def retention(c):
     sold = c.write(YEAR, "--member", P)[P]["sales"]
     equal(len(sold["documents"]), 2, "so are a held producer's")
     before = archived()
+    folder = c.home / "directory" / c.contract
+    c.run("letter", "mark-posted", c.contract, *(p.stem for p in folder.rglob("invoice-*.json")))
 
     c.run("retention", "lift", B)
     c.run("row", "forget", c.contract)
     c.run("directory", "prune", c.contract)
     equal(sales(), [(B, P), (C, P)], "then only the held producer's stay")
     equal(before - archived(), 6, "her other invoices and their reissues leave the archive")
+    marks = json.loads((folder / "sent.json").read_bytes())["post"]
+    equal(len(marks), archived(), "and so do their marks as posted")
     c.books_agree("after `row forget`")
 
     c.run("retention", "lift", P)

@@ -1,0 +1,90 @@
+/** The documents that the ledger calls for. The archive says which of them are written. */
+import type { Key, RowsOptions } from "concordat";
+import { periodOf } from "../my/periods";
+import { rowsIn } from "../my/shapes";
+import { ledgerToday } from "../shell/live";
+import { addDays } from "../values/days";
+import type { Office } from "../view/offices";
+import { billsEnergy } from "./offices";
+
+export interface Due {
+  kind: "invoice" | "notice" | "reminder";
+  /** KIND-NUMBER, with the number that the archive uses. */
+  name: string;
+  day: string;
+  /** An invoice's period, or the bill of a notice or reminder. */
+  of: string;
+}
+
+/** These keep the home page cheap, and a job's values within the gateway's limit. */
+const DAYS_BACK = 90;
+const ROWS_MAX = 1000;
+const REMINDERS_MAX = 200;
+
+interface Invoice {
+  period: string;
+  issued: string;
+  months?: bigint;
+  /** The template `solar` has a serial number for each seller instead. */
+  number?: string;
+  seller?: string;
+  no?: bigint;
+}
+
+export async function invoicesOf(
+  { schema }: Office,
+  keys: Key[],
+  options: RowsOptions = {},
+  most = Infinity,
+): Promise<Due[]> {
+  const tables = ["document", "sale_document"];
+  const rows = await Promise.all(
+    tables.map((table) => rowsIn<Invoice>(schema, table, keys, options, most)),
+  );
+  return rows.flat().map(({ period, months, issued, number, seller, no }) => ({
+    kind: "invoice",
+    name: `invoice-${number ?? `${seller}-${no}`}`,
+    day: issued,
+    of: periodOf(period, Number(months ?? 1)),
+  }));
+}
+
+async function noticesOf({ schema }: Office, options: RowsOptions): Promise<Due[]> {
+  type Assessment = { id: string; issued: string };
+  const rows = await rowsIn<Assessment>(schema, "assessment", [], options, ROWS_MAX);
+  return rows.map(({ id, issued }) => ({
+    kind: "notice",
+    name: `notice-${id}`,
+    day: issued,
+    of: id,
+  }));
+}
+
+/** A bill has one letter, for its last missed instalment, as long as its deadline runs. */
+async function remindersOf({ schema }: Office, today: string): Promise<Due[]> {
+  type Dunning = { id: string; no: bigint; due: string };
+  const where = { pay_by: { ">=": today }, stage: "reminded" };
+  const rows = await rowsIn<Dunning>(schema, "dunning", [], { where }, REMINDERS_MAX);
+  if (rows.length === 0) return [];
+  const range = { from: rows[0]?.id, through: rows.at(-1)?.id };
+  const unpaid = { ...range, where: { status: ["reminded", "enforcement"] } };
+  const bills = await rowsIn<{ id: string }>(schema, "bill", [], unpaid, ROWS_MAX);
+  const last = new Map(rows.map((row) => [row.id, row]));
+  return bills.flatMap(({ id }) => {
+    const row = last.get(id);
+    return row ? { kind: "reminder", name: `reminder-${id}-${row.no}`, day: row.due, of: id } : [];
+  });
+}
+
+export function groupsOf<Key extends "kind" | "of">(due: Due[], key: Key): [Due[Key], Due[]][] {
+  const values = new Set(due.map((one) => one[key]));
+  return [...values].map((value) => [value, due.filter((one) => one[key] === value)]);
+}
+
+export async function dueIn(office: Office): Promise<Due[]> {
+  const today = await ledgerToday();
+  const recent = { descending: true, where: { issued: { ">=": addDays(today, -DAYS_BACK) } } };
+  if (billsEnergy(office)) return invoicesOf(office, [], recent, ROWS_MAX);
+  if (!office.schema.events.some(({ name }) => name === "assess")) return [];
+  return (await Promise.all([noticesOf(office, recent), remindersOf(office, today)])).flat();
+}

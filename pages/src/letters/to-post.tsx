@@ -1,0 +1,106 @@
+/** The letters that wait: one file to print, and the mark that they are posted. */
+import { useState } from "preact/hooks";
+import { shortDay } from "../jobs/parts";
+import { Action, save } from "../shell/controls";
+import * as format from "../shell/format";
+import { Badge, Card, Notice, Table } from "../shell/layout";
+import { FIRST_ROWS } from "../shell/list";
+import { PersonLink } from "../shell/names";
+import { t } from "../shell/words";
+import { type Letter, markPosted, printLetters } from "./jobs";
+import { countText, type Post } from "./tasks";
+
+const KINDS = ["invoice", "notice", "reminder", "statement", "remittance"] as const;
+
+function kindText({ kind }: Letter): string {
+  return t(`letters.kind.${KINDS.find((one) => one === kind) ?? "letter"}`);
+}
+
+/** A statement or an advice has no number, only a name made from its recipient's party. */
+function NumberOf({ number, who, revision }: Letter) {
+  return (
+    <>
+      {number.endsWith(`-${who}`) ? "" : number}{" "}
+      {revision > 1 && <Badge tone="info">{t("archive.reissued")}</Badge>}
+    </>
+  );
+}
+
+function Letters({ office: { contract }, letters }: Post) {
+  const [isWhole, setWhole] = useState(false);
+  const dayOf = ({ archived }: Letter) => new Date(archived).toLocaleDateString("sv");
+  return (
+    <>
+      <Table
+        caption={t("letters.title")}
+        rows={isWhole ? letters : letters.slice(0, FIRST_ROWS)}
+        columns={[
+          {
+            head: t("archive.recipient"),
+            cell: ({ who }) => <PersonLink contract={contract} party={who} />,
+          },
+          { head: t("letters.kind"), cell: kindText },
+          { head: t("letters.number"), cell: (letter) => <NumberOf {...letter} /> },
+          { head: t("letters.written"), cell: (letter) => shortDay(dayOf(letter)) },
+        ]}
+      />
+      {letters.length > FIRST_ROWS && (
+        <div class="buttons">
+          <button type="button" aria-expanded={isWhole} onClick={() => setWhole(!isWhole)}>
+            {isWhole ? t("letters.fewer") : t("letters.all", { count: letters.length })}
+          </button>
+        </div>
+      )}
+    </>
+  );
+}
+
+export function ToPost({ post }: { post: Post }) {
+  const { office, letters, last_posted: last } = post;
+  const waiting = letters.map(({ document }) => document);
+  // The list is live, and a letter that was written after she printed is not in her pile.
+  const [printed, setPrinted] = useState<string[]>();
+  const [hasMarked, setMarked] = useState(false);
+  const inPile = waiting.filter((document) => printed?.includes(document));
+  const pile = inPile.length > 0 ? inPile : waiting;
+  async function print(): Promise<void> {
+    save(`${office.contract}-letters.pdf`, await printLetters(office.contract, waiting));
+    setPrinted(waiting);
+  }
+  async function mark(): Promise<void> {
+    await markPosted(office.contract, pile);
+    setMarked(true);
+  }
+  return (
+    <Card title={t("letters.title")}>
+      {letters.length === 0 ? (
+        <p>{t("letters.none")}</p>
+      ) : (
+        <>
+          <p>
+            <strong>{countText(post)}.</strong> {t("letters.help")}
+          </p>
+          <div class="buttons">
+            <Action kind="primary" label={t("letters.print")} run={print} />
+            <Action label={t("letters.mark", { count: format.number(pile.length) })} run={mark} />
+          </div>
+          <Letters {...post} />
+        </>
+      )}
+      {last && (
+        <Notice key={last.time} tone="good" focus={hasMarked}>
+          <p>
+            {t("letters.posted", {
+              count: format.number(last.documents.length),
+              time: format.time(new Date(last.time)),
+            })}
+          </p>
+          <Action
+            label={t("letters.undo")}
+            run={() => markPosted(office.contract, last.documents, true)}
+          />
+        </Notice>
+      )}
+    </Card>
+  );
+}

@@ -1,0 +1,57 @@
+/** The documents that are due but not in the archive, and writing them. */
+import { useState } from "preact/hooks";
+import { filesOf, runAndSeal } from "../jobs/job";
+import { PeopleField, Said, useList } from "../jobs/parts";
+import { noteChange } from "../shell/cache";
+import { Action } from "../shell/controls";
+import type { Finding } from "../shell/findings";
+import * as format from "../shell/format";
+import { Card } from "../shell/layout";
+import { language, t } from "../shell/words";
+import { type Due, groupsOf } from "./due";
+import type { Post } from "./tasks";
+
+/** A run since a day also renews the notices that were paid since, so a few are written singly. */
+const SINGLY_MAX = 20;
+
+function runsFor(kind: Due["kind"], due: Due[]): [job: string, Record<string, string>][] {
+  const subjects = [...new Set(due.map(({ of }) => of))];
+  if (kind === "invoice") return subjects.map((month) => ["invoices", { month }]);
+  const first = due.map(({ day }) => day).sort()[0] ?? "";
+  const selections = due.length > SINGLY_MAX ? [first] : subjects.map((id) => `bill:${id}`);
+  return selections.map((selection) => ["letters", { kind: `tax-${kind}`, selection }]);
+}
+
+export function Unwritten({ post: { office, unwritten } }: { post: Post }) {
+  const list = `${office.contract} people`;
+  const [people] = useList(list);
+  const [findings, setFindings] = useState<Finding[]>([]);
+  async function write(kind: Due["kind"], due: Due[]): Promise<void> {
+    const said = new Map<string, Finding>();
+    for (const [job, chosen] of runsFor(kind, due)) {
+      const options = { ...chosen, contract: office.contract, lang: language() };
+      const work = await runAndSeal(job, { options, files: filesOf("people", [people]) });
+      for (const finding of work.findings) said.set(finding.text, finding);
+    }
+    setFindings([...said.values()]);
+    noteChange();
+  }
+  if (unwritten.length + findings.length === 0) return null;
+  return (
+    <Card title={t("letters.unwritten")}>
+      <p>{t("letters.unwritten.help", { count: format.number(unwritten.length) })}</p>
+      <div class="buttons">
+        {groupsOf(unwritten, "kind").map(([kind, due]) => (
+          <Action
+            key={kind}
+            kind="primary"
+            label={t(`letters.write.${kind}`)}
+            run={() => write(kind, due)}
+          />
+        ))}
+      </div>
+      <PeopleField name={list} />
+      {findings.length > 0 && <Said tone="warn" title={t("letters.remarks")} lines={findings} />}
+    </Card>
+  );
+}
