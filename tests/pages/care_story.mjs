@@ -314,9 +314,10 @@ async function listStaysAtItsInstitution(payer) {
 async function pay(bram, mother) {
   const payer = await enter("payer");
   await payer.go(`#/bank/${CARE}`);
-  await payer.sees(euros(300));
+  await payer.control("bank.do.pay.sum").waitFor();
   await look(payer, "19-payer");
   await payer.press("bank.do.pay.sum");
+  await payer.sees(euros(300));
   await listStaysAtItsInstitution(payer);
   await payer.press("community.orders.look");
   await payer.press("community.order");
