@@ -6,6 +6,7 @@ import { expect } from "./expect.mjs";
 import { signUp, step } from "./journey.mjs";
 
 const DESKTOP = { width: 1440, height: 900 };
+const [USED, MADE] = ["09900000000777", "09900000000778"];
 
 async function fill(page, fields) {
   for (const [field, text] of Object.entries(fields)) await page.enter(field, text);
@@ -102,24 +103,24 @@ export async function boardAdmitsResident(stage, page, contract) {
   stage.ok("a resident of another service is admitted under the name that she has");
 }
 
-/** The story's last four readings, with a column for her meter; and their day. */
-function lastHour(stage, meter) {
+/** An hour of the story's last day, with columns for her meters. */
+function lastHour(stage) {
   const [head, ...rows] = readFileSync(stage.path("readings.csv"), "utf8").trim().split("\n");
   const hour = rows.slice(-48, -44);
-  const lines = [`${head},${meter}`, ...hour.map((row) => `${row},250`)];
+  const lines = [`${head},${USED},${MADE}`, ...hour.map((row) => `${row},250,0`)];
   const day = new Date(Number.parseInt(hour[0], 10) * 1000).toISOString().slice(0, 10);
   return { day, file: stage.scratch("newcomer.csv", lines.join("\n")) };
 }
 
 export async function managerAdmits(stage, page, contract, number) {
   const party = `${contract}.m${number}`;
-  const { day, file } = lastHour(stage, "09900000000777");
+  const { day } = lastHour(stage);
   await page.setViewportSize(DESKTOP);
   await page.go(`#/people/add/${contract}`);
   await fill(page, {
     "directory.field.name": "Odile Cazal",
     "directory.field.street": "9 rue des Lilas",
-    "adding.meter.made": "09900000000778",
+    "adding.meter.made": MADE,
     "adding.price": "12",
     "community.first_day": day,
   });
@@ -139,14 +140,19 @@ export async function managerAdmits(stage, page, contract, number) {
   stage.ok("the manager adds and invites a member, who signs in with her letter");
 
   await page.go(`#/people/add/${contract}/${party}`);
-  await page.enter("adding.meter.used", "09900000000777");
+  await page.enter("adding.meter.used", USED);
   await page.enter("community.first_day", day);
   await page.press("forms.check");
   await page.press("confirm");
   await page.sees("adding.admitted");
+  await importReadings(stage, page, contract, party);
+}
+
+async function importReadings(stage, page, contract, party) {
+  const { day, file } = lastHour(stage);
   await page.go(`#/community/${contract}/import`);
   await page.upload("community.files", file);
-  await page.press("community.record");
+  await page.press("community.record.corrections");
   await page.sees("community.recorded");
   const ledger = await stage.ledger(stage.story.roles.manager.party);
   const read = [];

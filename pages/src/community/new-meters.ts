@@ -75,8 +75,9 @@ export async function meterRequests(
   );
   if (exit !== 0) {
     await loadMessages();
-    // Their places are in a file that she has never seen.
-    const reasons = findings.map(({ place, ...one }) =>
+    // She has never seen the file, so its places and the notice about its row would not help.
+    const ofValues = findings.filter(({ detail }) => detail !== number);
+    const reasons = (ofValues.length > 0 ? ofValues : findings).map(({ place, ...one }) =>
       translate({ ...one, text: one.text.replace(`${place}: `, "") }),
     );
     throw new UserError(t("adding.rejected", { why: reasons.join(" · ") }));
