@@ -16,6 +16,7 @@ extern const struct command BANK_LIST_DUE, BANK_LIST_FILES;
 
 extern const struct command RETENTION_HOLD, RETENTION_LIFT, RETENTION_HOLDS, RETENTION_SCHEDULE;
 extern const struct command RETENTION_RUN;
+extern const struct command DIRECTORY_LIST_DOCUMENTS;
 
 extern const struct command PARTY_REGISTER_INVITATIONS, DIRECTORY_CHECK_LISTED,
     DIRECTORY_PROPOSE_PARTY;

@@ -80,6 +80,18 @@ static const struct job JOBS[] = {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"reader", JOB_PARTY, JOB_NEEDED},
     }},
+    {"directory-documents", JOB_MANAGERS, "directory list-documents --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"who", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"owner", JOB_PARTY, JOB_NEEDED},
+        {"all", JOB_FLAG, 0},
+    }},
+    {"directory-document", JOB_MANAGERS, "directory list-documents --json --out out", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"who", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
+        {"owner", JOB_PARTY, JOB_NEEDED},
+        {"document", JOB_TEXT, JOB_NEEDED},
+    }},
     {"directory-get", JOB_MANAGERS, "directory check --copy-to out", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED | JOB_STORED | JOB_RETURNED},
         {"contract", JOB_WORD, JOB_NEEDED},

@@ -124,6 +124,25 @@ err archive_read_details(struct archive *a, const json_t *document, json_t **ret
 /* Deletes the files of one of those. Needs the folder's lock. IO. */
 err archive_remove(struct archive *a, const json_t *document) ERR_MUST_USE;
 
+/* Up to this many documents, reading every record is quick enough for a page that is opening. */
+enum { ARCHIVE_SMALL_DOCUMENTS = 1000 };
+
+struct archive_search {
+    const char *who;
+    const char *key; /* NULL, or only this revision */
+    bool exhaustive; /* read every record of a large archive too */
+};
+
+/* What the issuer and her predecessors have sent to one recipient, without bank files:
+ * {documents: [{kind, number, revision, who, archived, sha256, key, file}], complete, unreadable}.
+ * Only the ledger's seals are indexed by recipient. So in a large archive, a search that is not
+ * exhaustive finds only sealed documents, and is not `complete`. */
+err archive_list_to(struct archive *a, const struct archive_search *search,
+                    json_t **ret) ERR_MUST_USE;
+
+/* Replaces *ret by the file of one of those, and checks it against its seal. CORRUPT, IO. */
+err archive_read_file(struct archive *a, const json_t *document, struct buf *ret) ERR_MUST_USE;
+
 /* All revisions addressed to a party, whose right to them the caller has checked:
  * [{kind, number, revision, who, archived, sha256, path}]. CORRUPT, IO. */
 err archive_documents_of(const struct folder *folder, const char *who, json_t **ret,

@@ -14,7 +14,7 @@ struct audit {
     struct errtext *why;
     const char *wanted; /* a hash, a party or a day */
     json_t *seals, *results;
-    json_int_t documents, unsealed, lost;
+    json_int_t documents, unsealed, lost, unreadable;
 };
 
 /* The record is NULL if it is damaged; the audit's `why` then says so. */
@@ -291,6 +291,98 @@ err archive_read_details(struct archive *a, const json_t *document, json_t **ret
 err archive_remove(struct archive *a, const json_t *document)
 {
     return archive_record_remove(a->request.folder, document, &a->request.law->session->why);
+}
+
+/* ---- archive_list_to ---- */
+
+static bool count_record(void *count, const char *file)
+{
+    char key[NAME_MAX + 1];
+    *(size_t *)count += key_of(file, key);
+    return *(size_t *)count <= ARCHIVE_SMALL_DOCUMENTS;
+}
+
+/* Removes the document's seal, so that those of missing documents remain. */
+static err match_recipient(struct audit *audit, const char *key, const json_t *record)
+{
+    json_object_del(audit->seals, key);
+    if (archive_is_written_off(audit->folder, key)) {
+        return err_ok();
+    }
+    audit->unreadable += record == NULL;
+    if (record != NULL && strcmp(archive_record_text(record, "who"), audit->wanted) == 0 &&
+        strcmp(archive_record_text(record, "kind"), "bank") != 0 &&
+        is_owned(audit->archive, record) &&
+        archive_record_of_ledger(record, &audit->archive->request.law->session->profile)) {
+        json_t *found = summary(record);
+        json_object_update_new(
+            found, json_pack("{ss ss}", "key", key, "file", archive_record_text(record, "file")));
+        json_array_append_new(audit->results, found);
+    }
+    return err_ok();
+}
+
+static err match_key(struct audit *audit, const char *key)
+{
+    json_t *record = NULL;
+    err e = {ERR_NOT_FOUND};
+    if (strchr(key, '/') == NULL && strlen(key) < ARCHIVE_KEY_SIZE) {
+        e = archive_record_load(audit->folder, key, &record, audit->why);
+    }
+    if (!failed(e) || err_is(e, ERR_CORRUPT) || err_is(e, ERR_NOT_FOUND)) {
+        e = match_recipient(audit, key, record);
+    }
+    json_decref(record);
+    return e;
+}
+
+static err search_all(struct audit *audit, const struct archive_search *search, bool *ret_complete)
+{
+    size_t count = 0;
+    TRY(archive_seals_read_to(audit->archive, search->who, audit->seals));
+    if (!search->exhaustive) {
+        TRY(folder_archive_walk(audit->folder, &count, audit->why, count_record));
+    }
+    *ret_complete = count <= ARCHIVE_SMALL_DOCUMENTS;
+    if (*ret_complete) {
+        TRY(visit_all(audit, match_recipient));
+    }
+    json_t *left = json_copy(audit->seals);
+    err e = err_ok();
+    for (void *at = json_object_iter(left); at != NULL && !failed(e);
+         at = json_object_iter_next(left, at)) {
+        e = match_key(audit, json_object_iter_key(at));
+    }
+    json_decref(left);
+    return e;
+}
+
+err archive_list_to(struct archive *a, const struct archive_search *search, json_t **ret)
+{
+    struct audit audit = audit_of(a);
+    bool complete = true;
+    audit.wanted = search->who;
+    const err e = search->key != NULL ? match_key(&audit, search->key)
+                                      : search_all(&audit, search, &complete);
+    *ret = failed(e) ? NULL
+                     : json_pack("{sO sb sI}", "documents", audit.results, "complete", complete,
+                                 "unreadable", audit.unreadable);
+    audit_done(&audit);
+    return e;
+}
+
+err archive_read_file(struct archive *a, const json_t *document, struct buf *ret)
+{
+    struct audit audit = audit_of(a);
+    const char *key = archive_record_text(document, "key");
+    json_t *record = NULL;
+    err e = archive_seals_read(a, key, audit.seals);
+    e = failed(e) ? e : archive_record_load(audit.folder, key, &record, audit.why);
+    e = failed(e) ? e : check_document(&audit, key, record);
+    e = failed(e) ? e : archive_record_content(audit.folder, record, ret, audit.why);
+    json_decref(record);
+    audit_done(&audit);
+    return e;
 }
 
 /* ---- archive_documents_of ---- */

@@ -10,14 +10,19 @@
 #include "cli/common/unsigned.h"
 #include "clients/core/request.h"
 #include "clients/core/rows.h"
+#include "rules/host/row_filter.h"
 
 #define SEALS_CONTRACT "registry.directory"
 #define SEALS_EVENT "seal"
 
 enum { SEALS_PER_REQUEST = 500, NUMBER_KEY = 2 };
 
-static err read_owner(struct archive *a, const char *owner, const char *key, json_t *seals)
+/* `key` and `who` may each be NULL. */
+static err read_owner(struct archive *a, const char *owner, const char *key, const char *who,
+                      json_t *seals)
 {
+    struct bytes recipient = session_text(who);
+    struct condition to_her = {bytes_text("who"), ROW_ONE_OF, &recipient, 1};
     struct arena arena;
     struct rows rows;
     arena_init(&arena, ARCHIVE_FILE_MAX);
@@ -25,6 +30,8 @@ static err read_owner(struct archive *a, const char *owner, const char *key, jso
     struct rows_query query = {.request = {.contract = bytes_text(SEALS_CONTRACT),
                                            .place = bytes_text(arena_printf(&arena, "%s]", start)),
                                            .page_size = PAGE_SIZE_MAX,
+                                           .where = &to_her,
+                                           .where_count = who != NULL,
                                            .local = a->request.local},
                                .view = ROWS_VISIBLE};
     if (key != NULL) { /* ',' follows the '+' of a revision */
@@ -40,12 +47,23 @@ static err read_owner(struct archive *a, const char *owner, const char *key, jso
     return rows_close(&rows);
 }
 
-err archive_seals_read(struct archive *a, const char *key, json_t *seals)
+static err read_owners(struct archive *a, const char *key, const char *who, json_t *seals)
 {
     for (size_t i = 0; a->request.registered && i < json_array_size(a->owners); i++) {
-        TRY(read_owner(a, json_string_value(json_array_get(a->owners, i)), key, seals));
+        TRY(read_owner(a, json_string_value(json_array_get(a->owners, i)), key, who, seals));
     }
     return err_ok();
+}
+
+err archive_seals_read(struct archive *a, const char *key, json_t *seals)
+{
+    return read_owners(a, key, NULL, seals);
+}
+
+err archive_seals_read_to(struct archive *a, const char *who, json_t *seals)
+{
+    require(who != NULL);
+    return read_owners(a, NULL, who, seals);
 }
 
 err archive_seals_check_pause(struct archive *a)

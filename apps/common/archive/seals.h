@@ -8,6 +8,9 @@
  * documents if it is NULL. Adds nothing for an unregistered list. DENIED, TIMEOUT. */
 err archive_seals_read(struct archive *a, const char *key, json_t *seals) ERR_MUST_USE;
 
+/* The same for all documents to one recipient, which the node finds in its index. */
+err archive_seals_read_to(struct archive *a, const char *who, json_t *seals) ERR_MUST_USE;
+
 /* DENIED if a pause would keep a new document from getting its seal. TIMEOUT. */
 err archive_seals_check_pause(struct archive *a) ERR_MUST_USE;
 

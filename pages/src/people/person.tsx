@@ -10,6 +10,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { isPartyName, partyName } from "../shell/names";
 import { t } from "../shell/words";
 import type { Content } from "../view/content";
+import { Documents } from "./person-documents";
 import { History } from "./person-history";
 import { type OfficeRecord, personCase, recordOf } from "./person-record";
 
@@ -128,6 +129,7 @@ function Records({ onChange, ...props }: Props & { onChange(): void }) {
               onChange={onChange}
             />
           ))}
+          <Documents offices={records.map(({ office }) => office)} party={props.party} />
           <History entries={records.flatMap(({ history }) => history)} onChange={onChange} />
         </div>
         <div>
