@@ -1,7 +1,7 @@
 // The tutorial's contract gets its pages from the tutorial's presentation file.
 import { appendFileSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { link, signAndReturn, submit } from "./cases_steps.mjs";
+import { link, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
 
 const CONTRACT = "purse.village";
@@ -28,8 +28,8 @@ async function longList(stage, office) {
   stage.ok("a long list is paged, and searched to its end");
 }
 
-async function withView(page, view) {
-  const json = [{ name: "purse", local: true, match: { contracts: [CONTRACT] }, view }];
+async function withView(page, view, more = {}) {
+  const json = [{ name: "purse", local: true, match: { contracts: [CONTRACT] }, view, ...more }];
   await page.route("**/presentations.*.json", (route) => route.fulfill({ json }), { times: 1 });
   await page.reload();
 }
@@ -62,6 +62,11 @@ async function mistakes(stage, page) {
   await page.sees("view[purse].let.price: unknown field 'prize'; known: price");
   await page.sees("view[purse].actions[take_out].set: unknown argument 'sum'; known: amount");
   await page.sees("set.sum: Expected expression after +");
+  const person = [{ name: "a", extends: "b" }, { name: "c", rows: "notice.matching({whom: person})", happened: "until" }];
+  await withView(page, [], { person, staff: "clerk[me]" });
+  await page.sees("person[a].extends: unknown section 'b'");
+  await page.sees("person[c].rows: unknown field 'whom'");
+  await page.sees("staff: unknown name 'clerk'");
   stage.ok("a view's mistakes are listed with their places");
 }
 
@@ -96,6 +101,11 @@ export async function ownContract(stage) {
   await submit(ann);
   await office.sees("€7.50");
   stage.ok("the tutorial's contract has live pages from its presentation file alone");
+  await office.press(link(office, "ann"));
+  await expect(office.locator(".totals")).toContainText("€7.50");
+  await expect(rowsOf(office, "person.history")).toHaveText([/Withdrawal.*4\.50/, /Deposit.*12\.00/]);
+  await office.go(`#/cases/${CONTRACT}`);
+  stage.ok("a member's name leads to her page, with her balance and history");
   await longList(stage, office);
   await expressions(stage, ann);
   await mistakes(stage, ann);

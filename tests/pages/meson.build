@@ -23,6 +23,7 @@ foreach name : [
   'signin',
   'outbox',
   'own_community',
+  'person_size',
   'policies',
   'sensors',
   'tax',

@@ -1,5 +1,6 @@
 // A person's page in the story city: what each role does from it, and what it does not learn there.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { link, rowsOf, submit } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
@@ -50,6 +51,9 @@ async function taxClerk(stage, page) {
   await expect(owes).toContainText("€600.00");
   await rowsOf(page, "person.history").filter({ hasText: tax.id }).waitFor();
   await step(stage, page, "person-tax");
+  await expect(rowsOf(page, "person.documents")).toHaveText([new RegExp(tax.id)]);
+  const { path } = await page.saved("person.download");
+  assert.match(execFileSync("pdftotext", [path, "-"], { encoding: "utf8" }), /Samira de Vries.*620,00/s);
 
   await page.press("tax:event.assess");
   await page.enter("tax:arg.id", "TF-2001");

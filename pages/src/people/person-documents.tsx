@@ -72,14 +72,18 @@ function Listed({ documents, party }: { documents: Issued[]; party: string }) {
   const isReplaced = ({ contract, kind, number, revision }: Issued) =>
     documents.some(
       (one) =>
-        one.contract === contract && one.kind === kind && one.number === number && one.revision > revision,
+        one.contract === contract &&
+        one.kind === kind &&
+        one.number === number &&
+        one.revision > revision,
     );
   const columns: Column<Issued>[] = [
     {
       head: t("person.document"),
       cell: (one) => (
         <>
-          {titleOf(one)} {isReplaced(one) && <Badge tone="info">{t("person.document.replaced")}</Badge>}
+          {titleOf(one)}{" "}
+          {isReplaced(one) && <Badge tone="info">{t("person.document.replaced")}</Badge>}
         </>
       ),
     },

@@ -128,6 +128,35 @@ def to_post(c: Office) -> None:
     marks.unlink()
 
 
+def listed(c: Office, party: str, *more: object) -> Any:
+    return c.lines("directory", "list-documents", c.contract, party, *more)[0]
+
+
+def in_large_archive(c: Office, count: int, what: str) -> None:
+    others = [c.issued / f"invoice-other-{number}.json" for number in range(1001)]
+    for path in others:
+        path.touch()
+    quick, whole = listed(c, c.member), listed(c, c.member, "--all")
+    equal((len(quick["documents"]), quick["complete"]), (count, False), what)
+    equal((quick["unreadable"], whole["unreadable"]), (0, len(others)),
+          "only --all opens the other records")
+    equal((len(whole["documents"]), whole["complete"]), (2, True), "--all finds both versions")
+    for path in others:
+        path.unlink()
+
+
+def her_documents(c: Office) -> None:
+    out = c.home / "copies"
+    first, _ = sorted(listed(c, c.member, "--out", out)["documents"], key=lambda d: d["revision"])
+    equal({path.read_bytes() for path in out.iterdir()},
+          {path.read_bytes() for path in c.issued.glob("*.pdf")}, "the issuer saves her documents")
+    equal(listed(c, c.party(1))["documents"], [], "another member has none")
+    for party, key in (c.party(1), first["key"]), (c.member, f"../issued/{first['key']}"):
+        done = c.run("directory", "list-documents", c.contract, party, "--document", key, code=2)
+        check("has no intact" in done.stderr, f"{key} is no document of {party}")
+    in_large_archive(c, 0, "without seals, a large archive says that the list is incomplete")
+
+
 def same_number(c: Office) -> None:
     """Intact records, as another ledger or this one before a recovery would have left them."""
     [path] = c.issued.glob("*+2.json")
@@ -154,7 +183,9 @@ def sealed(c: Office) -> None:
     equal(c.seals(), 2, "both versions are sealed once the list is registered")
     c.run("directory", "verify", c.contract)
     c.run("directory", "verify", c.contract, "--file", *(c.home / "out").glob("*.pdf"))
+    in_large_archive(c, 2, "a large archive gives her sealed documents")
     shutil.rmtree(c.issued)
+    equal(listed(c, c.member)["unreadable"], 2, "her list counts what is sealed but lost")
     check(not c.write(NOVEMBER, code=1) and f"--reissue --member {c.member}" in c.messages,
           "a sealed invoice that is lost is not made again")
     c.run("directory", "verify", c.contract, code=1)
@@ -342,6 +373,7 @@ def main(bench: Any, _args: Any) -> None:
     amounts(c)
     reissue(c, reprints(c))
     to_post(c)
+    her_documents(c)
     same_number(c)
     with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
                  directory=str(c.directory), managers=[c.manager],
