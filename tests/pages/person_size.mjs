@@ -54,6 +54,7 @@ async function test(stage) {
       await page.go(`#/person/${partyOf(no)}`);
       await page.getByRole("heading", { name: nameOf(no) }).waitFor();
       await rowsOf(page, "tax:view.notices").filter({ hasText: `N-${no}` }).getByText("€310.00").first().waitFor();
+      await page.control("details.edit").waitFor();
     });
   }
   await measure(stage, page, "a form that finds a taxpayer by name", async () => {

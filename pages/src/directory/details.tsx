@@ -190,7 +190,8 @@ function Record(props: Shown & { onChanged(erased: boolean): void }) {
 }
 
 /** Renders nothing unless the visitor owns a list of this contract that has had the person. */
-export function Details({ contract, party }: { contract: string; party: string }) {
+export function Details(props: { contract: string; party: string; title?: string }) {
+  const { contract, party, title = t("details.title") } = props;
   const load = useLoad(() => findPerson(contract, party), [contract, party]);
   const [erased, setErased] = useState("");
   if (erased === party) {
@@ -203,7 +204,7 @@ export function Details({ contract, party }: { contract: string; party: string }
   if (load.state === "loading" || (load.state === "ready" && !load.value)) return null;
   const onChanged = (isErased: boolean) => (isErased ? setErased(party) : load.again());
   return (
-    <Card title={t("details.title")}>
+    <Card title={title}>
       <Loaded load={load}>
         {(person) => person && <Record key={party} {...{ contract, person, onChanged }} />}
       </Loaded>

@@ -1,4 +1,5 @@
 /** Reads what the visitor's offices record about one person. */
+import { ownsList } from "../directory/person";
 import { isNarrowed, listState } from "../shell/list";
 import { isPartyName, partyName } from "../shell/names";
 import { personSectionsOf } from "../shell/presentation";
@@ -16,6 +17,8 @@ export interface OfficeRecord {
   name: string | undefined;
   /** Its presentation file has errors. */
   isBroken: boolean;
+  /** The visitor owns a list of this contract, so she sees details. */
+  ownsList: boolean;
   contents: Content[];
   history: Entry[];
   parts: PersonPart[];
@@ -49,14 +52,16 @@ async function sectionsOf(of: Case) {
 
 async function officeRecord(office: Office, party: string): Promise<OfficeRecord> {
   const of = await personCase(office.contract, party);
-  const [name, sections, applying] = await Promise.all([
+  const [name, owns, sections, applying] = await Promise.all([
     partyName(office.contract, party),
+    ownsList(office.contract).catch(() => false), // the frame says that the lists are unavailable
     of ? sectionsOf(of) : { contents: [], history: [] },
     Promise.all(PERSON_PARTS.map((part) => part.appliesTo({ office, party }))),
   ]);
   return {
     ...sections,
     office,
+    ownsList: owns,
     name: name === party ? undefined : name,
     isBroken: of?.isBroken ?? false,
     parts: PERSON_PARTS.filter((_, at) => applying[at]),

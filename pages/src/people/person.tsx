@@ -3,11 +3,12 @@ import "./person.css";
 import { Errors } from "../cases";
 import { ActionPage, RowPage, useLiveLists } from "../cases/screens";
 import { Buttons, More, SectionCard } from "../cases/section-card";
+import { Details } from "../directory/details";
 import { href } from "../shell/address";
 import { Columns, Figure, Notice, Page, Totals } from "../shell/layout";
 import { isNarrowed } from "../shell/list";
 import { Loaded, useLoad } from "../shell/load";
-import { isPartyName, partyName } from "../shell/names";
+import { isPartyName, partyName, useNames } from "../shell/names";
 import { t } from "../shell/words";
 import type { Content } from "../view/content";
 import { Documents } from "./person-documents";
@@ -95,6 +96,11 @@ function Records({ onChange, ...props }: Props & { onChange(): void }) {
     (one) => ofTop(one).flatMap(({ figures }) => figures),
     ({ label }) => label,
   );
+  const lists = titled(
+    records,
+    ({ office, ownsList }) => (ownsList ? [office.contract] : []),
+    () => t("details.title"),
+  );
   const cards = titled(
     records,
     ({ contents }) => contents.flatMap(cardOf),
@@ -133,6 +139,9 @@ function Records({ onChange, ...props }: Props & { onChange(): void }) {
           <History entries={records.flatMap(({ history }) => history)} onChange={onChange} />
         </div>
         <div>
+          {lists.map(({ item: contract, title }) => (
+            <Details key={contract} {...{ contract, title }} party={props.party} />
+          ))}
           <Parts {...props} place="Side" />
         </div>
       </Columns>
@@ -151,8 +160,12 @@ function Unknown() {
 function Overview({ party }: { party: string }) {
   const load = useLiveLists(() => recordOf(party));
   const records = load.value;
+  const named = records?.find(({ name }) => name);
+  const nameOf = useNames(named?.office.contract);
   if (load.state === "ready" && !records) return <Unknown />;
-  const title = records ? (records.find(({ name }) => name)?.name ?? party) : t("person.title");
+  // An edit of an unregistered list changes her name, but not the ledger.
+  const latest = named ? nameOf(party) : party;
+  const title = !records ? t("person.title") : latest === party ? (named?.name ?? party) : latest;
   return (
     <Page title={title} actions={records && <Actions {...{ party, records }} />}>
       <Loaded load={load}>
