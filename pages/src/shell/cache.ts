@@ -45,9 +45,10 @@ export function cached<T>(key: Key, read: () => Promise<T>, staleTime = Infinity
 }
 
 /** Reads once for all callers, until the ledger changes. */
-export function current<T>(key: Key, read: () => Promise<T>): Promise<T> {
+export async function current<T>(key: Key, read: () => Promise<T>): Promise<T> {
   const queryKey = ["current", changes, ...key];
-  return cache.fetchQuery({ queryKey, queryFn: read, gcTime: CURRENT_KEPT_MS });
+  const queryFn = async () => ({ value: await read() }); // the cache refuses undefined
+  return (await cache.fetchQuery({ queryKey, queryFn, gcTime: CURRENT_KEPT_MS })).value;
 }
 
 /** Calls `changed` when an entry under this first key gets a value. Returns the way to stop. */
