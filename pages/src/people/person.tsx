@@ -16,7 +16,7 @@ import { History } from "./person-history";
 import { type OfficeRecord, personCase, recordOf } from "./person-record";
 
 /** Beside her name; the others are behind one more. */
-const BUTTONS_SHOWN = 3;
+const BUTTONS_SHOWN = 2;
 
 interface Props {
   party: string;
