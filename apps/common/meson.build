@@ -23,7 +23,7 @@ office_dep = declare_dependency(
       'bank/bank_returns.c', 'bank/bank_unsettled.c', 'bank/cmd_bank_list_waiting.c',
       'bank/cmd_bank_withdraw.c', 'bank/bank_files.c', 'bank/bank_kept.c', 'bank/bank_status.c',
       'directory/kept_entries.c', 'directory/cmd_directory_split.c',
-      'directory/cmd_directory_documents.c',
+      'letters/cmd_directory_documents.c',
       'directory/backup_age.c', 'directory/cmd_directory_owner.c',
       'directory/folder.c', 'directory/folder_ledger.c',
       'bank/bank_holds.c', 'letters/details.c', 'letters/issuing.c',
