@@ -298,7 +298,7 @@ err archive_remove(struct archive *a, const json_t *document)
 static bool count_record(void *count, const char *file)
 {
     char key[NAME_MAX + 1];
-    *(size_t *)count += key_of(file, key);
+    *(size_t *)count += archive_key_of_file(file, key);
     return *(size_t *)count <= ARCHIVE_SMALL_DOCUMENTS;
 }
 
@@ -312,7 +312,7 @@ static err match_recipient(struct audit *audit, const char *key, const json_t *r
     audit->unreadable += record == NULL;
     if (record != NULL && strcmp(archive_record_text(record, "who"), audit->wanted) == 0 &&
         strcmp(archive_record_text(record, "kind"), "bank") != 0 &&
-        is_owned(audit->archive, record) &&
+        archive_record_is_owned(audit->archive, record) &&
         archive_record_of_ledger(record, &audit->archive->request.law->session->profile)) {
         json_t *found = summary(record);
         json_object_update_new(
