@@ -128,7 +128,7 @@ async function admit(stage, page, data) {
   await page.press("community.go.members");
   await page.press("community.list");
   await page.upload("community.list.file", stage.scratch("bad.csv", "meter;price\np01;7 EUR/kWh\n"));
-  await page.sees(/bad\.csv:2: clause 1\s: prix hors des limites des statuts/);
+  await page.sees(/bad\.csv:2: .*prix hors des statuts/);
   await stage.run("import", "members", data.members, "--contract", TWIN, "--same-person", "*");
   await page.upload("community.list.file", data.members);
   await page.sees("community.taken");
@@ -377,7 +377,7 @@ async function register(stage) {
 }
 
 async function leave(stage, page) {
-  await page.press("community.tab.members");
+  await page.go(`#/community/${PAGE}/members`);
   await page.press(page.getByRole("link", { name: "c03", exact: true }));
   await page.press("member.leave");
   await page.enter("arg.last_day", dayAt(-5));

@@ -100,7 +100,7 @@ function editsOf(of: Community, { who, day, kind, reason, amount, rate }: Adjust
         <AdjustForm {...forms[edit]} of={of} who={who} />
       </>
     );
-    return { label, row, title: `${label}: ${row}`, form };
+    return { label, row, title: `${label} · ${row}`, form };
   });
 }
 

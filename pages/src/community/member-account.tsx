@@ -110,7 +110,7 @@ function actionsOf(
   const [name, day] = [nameOfMember(who), todayIn(of)];
   const action = (label: string, form: RecordAction["form"]) => ({
     label,
-    title: `${label}: ${name}`,
+    title: `${label} · ${name}`,
     form,
   });
   function adjustment(kind: "opening" | "write_off", without: string[], amount?: Amount) {

@@ -91,17 +91,17 @@ function Documents({ member, rows }: { member: Membership; rows: Row[] }) {
   const debtOf = (row: Row) => (isHerSale(row) ? row.gross.negate() : row.gross);
   const otherOf = (row: Row) => row.producer ?? (isHerSale(row) ? row.payer : row.seller);
   function kindOf(row: Row) {
-    const isInvoice = of.isSeller ? debtOf(row).count > 0n : row.gross.count > 0n;
+    const isInvoice = of.isSeller ? debtOf(row).count > 0n : row.gross.count >= 0n;
     const other = otherOf(row);
     return (
-      <>
+      <div>
         {t(isInvoice ? "my.bill.invoice" : "my.bill.credit_note")}
         {other && (
           <div class="hint">
             <PersonLink contract={of.name} party={other} />
           </div>
         )}
-      </>
+      </div>
     );
   }
   function download(row: Row) {

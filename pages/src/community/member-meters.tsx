@@ -89,7 +89,7 @@ function partText({ share, rank }: KeyPart): string {
   return parts.filter(Boolean).join(", ") || NOTHING;
 }
 
-function factsOf({ of, taxation, terms }: Records, meter: Meter) {
+function factsOf({ of, taxation, terms, sell }: Records, meter: Meter) {
   const today = todayIn(of);
   const general = (meter.side === "made" ? terms.producer_vat : terms.vat) as Amount | undefined;
   const shares = meter.parts.map((part) => ({ since: part.since, text: partText(part) }));
@@ -102,13 +102,15 @@ function factsOf({ of, taxation, terms }: Records, meter: Meter) {
     [t("community.presence"), spans.length > 0 ? lines(spans) : t("community.change.none")],
   ];
   const paysProducers = meter.side === "used" && (!of.isSeller || terms.seller === "producers");
-  const prices = <Timeline all={pricesOf(meter, today)} today={today} />;
+  // In a month in which the producers sell, the community has no price.
+  const usual = sell ? t("member.price.usual") : undefined;
+  const prices = <Timeline all={pricesOf(meter, today, usual)} today={today} />;
   facts.push([
     t("community.price"),
     paysProducers && meter.tariffs.length === 0 ? t("member.price.producers") : prices,
   ]);
   if (amended.length > 0) facts.push([t("member.price.amended"), lines(amended)]);
-  if (of.isSeller) {
+  if (of.isSeller && (!paysProducers || taxation.some(({ side }) => side === "used"))) {
     const all = taxesOf(meter, meter.taxes, taxation, general);
     facts.push([t("community.vat.title"), <Timeline key="taxes" all={all} today={today} />]);
   }

@@ -102,7 +102,13 @@ function List({ rows, general, today }: Listed & { today: string }) {
   const perMeter = (head: string, textOf: (meter: Priced) => string) => ({
     head,
     text: (row: Row) => shown(row).map(textOf).join("; "),
-    cell: (row: Row) => shown(row).map((one, at) => <div key={at}>{textOf(one)}</div>),
+    cell: (row: Row) => (
+      <div>
+        {shown(row).map((one, at) => (
+          <div key={at}>{textOf(one)}</div>
+        ))}
+      </div>
+    ),
   });
   const number = {
     head: t("member.number"),

@@ -48,14 +48,16 @@ export function Timeline({ all, today }: { all: Dated[]; today: string }) {
   );
 }
 
-/** Its prices since its first day. */
-export function pricesOf(meter: Priced, today: string): Dated[] {
+/** Its prices since its first day. `usual` replaces the text for a time without an own one. */
+export function pricesOf(meter: Priced, today: string, usual?: string): Dated[] {
   // Without a first day, a past own price may well have begun with the contract.
   const isOwnFromStart = isAlways(firstDayOf(meter)) && (meter.tariffs[0]?.since ?? NEVER) <= today;
   // In the template `community`, a producer's first price is a tariff like the later ones.
   const hasFirst = meter.side === "used" ? !isOwnFromStart : meter.price !== undefined;
   const rows = [...(hasFirst ? [{ since: ALWAYS, price: meter.price }] : []), ...meter.tariffs];
-  const texts = rows.map((row) => ({ since: row.since, text: priceText(meter, row) }));
+  const textOf = (row: Price) =>
+    usual && !row.price && !row.by_time ? usual : priceText(meter, row);
+  const texts = rows.map((row) => ({ since: row.since, text: textOf(row) }));
   return applyingFrom(texts, firstDayOf(meter));
 }
 

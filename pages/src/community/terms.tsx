@@ -101,7 +101,7 @@ function TermForm({ of, help, options: readOptions, ...form }: Term & { name: st
 /** `about` names the record in the heading. Without it, the heading is the event's title. */
 export function termAction(label: string, about: string, term: Term): RecordAction {
   const { of, event, fixed } = term;
-  const title = about ? `${label}: ${about}` : titleOf({ contract: of.name, event });
+  const title = about ? `${label} · ${about}` : titleOf({ contract: of.name, event });
   const name = JSON.stringify([title, fixed]);
   return { label, title, form: () => <TermForm {...term} name={name} /> };
 }
