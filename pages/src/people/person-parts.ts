@@ -3,7 +3,6 @@ import type { ComponentType } from "preact";
 import { MEMBER_PART } from "../community/member";
 import type { Office } from "../view/offices";
 import { NOT_ADMITTED, ONLINE_ACCOUNT } from "./add-parts";
-import { DETAILS_PART } from "./person-details";
 
 export interface PartProps {
   office: Office;
@@ -26,4 +25,4 @@ export interface PersonPart {
 }
 
 /** In the order in which they are shown. */
-export const PERSON_PARTS: PersonPart[] = [NOT_ADMITTED, DETAILS_PART, MEMBER_PART, ONLINE_ACCOUNT];
+export const PERSON_PARTS: PersonPart[] = [NOT_ADMITTED, MEMBER_PART, ONLINE_ACCOUNT];

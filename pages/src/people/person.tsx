@@ -41,10 +41,10 @@ function Parts({
 const ofTop = ({ contents }: OfficeRecord) => contents.filter(({ section }) => !section.rows);
 
 function cardOf(content: Content): Content[] {
-  const { section, facts, transfer, lines, list, points, buttons } = content;
+  const { section, facts, transfer, lines, list, points } = content;
   if (!section.rows)
     return facts.length > 0 || transfer ? [{ ...content, figures: [], buttons: [] }] : [];
-  const isShown = lines.length + points.length + buttons.length > 0 || isNarrowed(list.state);
+  const isShown = lines.length + points.length > 0 || isNarrowed(list.state);
   // The hint of a view's section speaks of its whole list.
   return isShown || list.more
     ? [{ ...content, hint: "extends" in section ? "" : content.hint }]
