@@ -6,6 +6,15 @@ import { step } from "./journey.mjs";
 
 const PARTY = "annecy.controle";
 
+/** axe-core takes a control that has scrolled under the header for a small one. */
+async function stepFromTop(stage, page, name) {
+  await page.evaluate(() => {
+    document.activeElement.blur();
+    scrollTo(0, 0);
+  });
+  await step(stage, page, name);
+}
+
 async function beginEdit(page) {
   await page.go(`#/person/${PARTY}`);
   await page.press("details.edit");
@@ -47,12 +56,12 @@ async function atOnce(stage, page, other) {
   await page.press("details.save");
   await expect(page.getByLabel("IBAN")).toHaveAttribute("aria-invalid", "true");
   await page.getByLabel("IBAN").fill("FR1420041010050500013M02606");
-  await step(stage, page, "details-edit");
+  await stepFromTop(stage, page, "details-edit");
   await save(page);
   await page.locator(".notice.warn").filter({ hasText: /\d{4}/ }).waitFor();
   await page.getByText(page.t("details.versions")).click();
   await page.getByText(page.t("details.leaving")).click();
-  await step(stage, page, "details");
+  await stepFromTop(stage, page, "details");
   stage.ok("an invalid IBAN is marked, and a valid one waits");
 }
 

@@ -1,5 +1,5 @@
 /** The card with a person's details in the visitor's own list, where she also edits them. */
-import { useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { Action, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
@@ -59,6 +59,16 @@ function Editing(props: Shown & { onSaved(edited: Edited): void; onCancel(): voi
     Object.fromEntries(changes.map((change) => [change.field, change[side]]));
   const ofAccount = values["account holder"] ? ACCOUNT : [...ACCOUNT, "name"];
   const changesAccount = values.iban && changes.some(({ field }) => ofAccount.includes(field));
+  const form = useRef<HTMLDivElement>(null);
+  useEffect(() => form.current?.querySelector("input")?.focus(), []);
+  useEffect(
+    () => form.current?.querySelector<HTMLElement>("[aria-invalid=true]")?.focus(),
+    [error],
+  );
+  function onValues(next: Values): void {
+    if (error && next[error.column] !== values[error.column]) setError(undefined);
+    setValues(next);
+  }
   async function save(): Promise<void> {
     if (changes.length === 0) return props.onCancel();
     setError(undefined);
@@ -77,7 +87,9 @@ function Editing(props: Shown & { onSaved(edited: Edited): void; onCancel(): voi
   );
   return (
     <Form label={t("details.save")} name="save-details" run={save} beside={cancel}>
-      <PersonFields values={values} onValues={setValues} error={error} />
+      <div ref={form}>
+        <PersonFields {...{ values, onValues, error }} />
+      </div>
       {changes.length > 0 && (
         <Notice tone={changesAccount ? "warn" : "info"}>
           <ChangedFields fields={changes} />
@@ -163,12 +175,14 @@ function Record(props: Shown & { onChanged(erased: boolean): void }) {
       <SharedAccounts shared={saved?.shared ?? []} />
       {person.listed ? (
         <>
-          <Facts
-            items={factsOf(person).map(([column, value]) => [
-              fieldLabel(column),
-              <FieldValue key={column} {...{ column, value }} />,
-            ])}
-          />
+          <div class="directory-facts">
+            <Facts
+              items={factsOf(person).map(([column, value]) => [
+                fieldLabel(column),
+                <FieldValue key={column} {...{ column, value }} />,
+              ])}
+            />
+          </div>
           <AccountState account={person.account} />
           <div class="buttons">
             <button type="button" data-action="edit-details" onClick={edit}>

@@ -20,6 +20,7 @@ const REPORTED_AS: Values = {
 
 const PERSON = ["name", "email", "address", "street", "postcode", "city", "country", "language"];
 const ACCOUNT = ["iban", "account holder", "mandate", "signed"];
+const SHORT = ["postcode", "city", "country", "language"];
 const FURTHER = ["bic", "vat", "register", "creditor", "note", "visible to"];
 
 export function fieldLabel(column: string): string {
@@ -39,7 +40,12 @@ export function ChangedFields({ fields }: Pick<Change, "fields">) {
     <>
       {fields.map(({ field, old, new: next }) => (
         <div key={field}>
-          {fieldLabel(field)}: <FieldValue column={field} value={old} /> →{" "}
+          {fieldLabel(field)}:{" "}
+          {old && (
+            <>
+              <FieldValue column={field} value={old} /> →{" "}
+            </>
+          )}
           <b>
             <FieldValue column={field} value={next} />
           </b>
@@ -91,7 +97,9 @@ export function PersonFields(props: Props) {
   const inputs = (columns: string[]) => (
     <div class="directory-fields">
       {columns.map((column) => (
-        <Input key={column} column={column} {...props} />
+        <div key={column} class={SHORT.includes(column) ? undefined : "directory-long"}>
+          <Input column={column} {...props} />
+        </div>
       ))}
     </div>
   );

@@ -88,7 +88,7 @@ async function refusal(work: Work): Promise<UserError> {
   const field = fieldLabel(column);
   const message =
     current === undefined
-      ? t("details.invalid", { field, why })
+      ? t("details.invalid", { field, why: why.replace(/^'.*': /s, "") })
       : t("details.conflict", { field, value: current || "–" });
   return new FieldError(message, column, current);
 }

@@ -129,6 +129,7 @@ def jobs(town):
     orders = {"key-add": {"options": {"key": "ed25519:" + b64(public(new)), "purpose": "paper"}},
               "key-revoke": {"options": {"key": "ed25519:" + b64(public(new))}},
               "directory-store": store,
+              "directory-edit": {"options": {"contract": MEALS, "who": "lea", "set": "city=Albi"}},
               "directory-forget": {"options": {"contract": MEALS, "who": "lea", "force": "true"}}}
     folder = os.path.join(bench.folder, "lists")
     with Gateway(bench, "social", desk=bench.cli, profile=bench.lab.profile, directory=folder,

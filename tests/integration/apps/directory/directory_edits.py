@@ -6,6 +6,7 @@ import json
 import random
 import shutil
 import sqlite3
+import subprocess
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
@@ -19,6 +20,7 @@ from directory_office import Office, sign
 from harness import check, equal
 
 CLUB = "solar.club"
+RELEASE, NO_HISTORY = "a8992262", 77
 
 
 def words(cells: dict[str, str], option: str = "--set") -> list[str]:
@@ -209,6 +211,34 @@ def absorbed(office: Office) -> None:
           ["After", "Before"], "a crash before it is emptied loses nothing")
 
 
+def released(office: Office) -> None:
+    """Release 0.4.0 registers the list, and uses the folder again after an edit."""
+    built = subprocess.run([f"{harness.ROOT}/tests/compat/released", RELEASE], check=False,
+                           capture_output=True, text=True)
+    if built.returncode == NO_HISTORY:
+        harness.skip_part("a folder of release 0.4.0", built.stderr)
+        office.store("--register")
+        return
+
+    def old(*words: object) -> Any:
+        return subprocess.run([f"{built.stdout.strip()}/cli/concordat", *map(str, words),
+                               "--directory", office.directory, "--profile", office.profiles[OWN]],
+                              capture_output=True, text=True, check=False)
+
+    def export() -> Any:
+        return old("bank", "export", SOLAR, "--due", office.desk.day, "--dry-run",
+                   "--out", office.desk.path("out"))
+
+    stored = old("directory", "store", office.file, "--contract", SOLAR, "--register")
+    equal(stored.returncode, 0, "release 0.4.0 stores the list")
+    as_released = office.files()
+    office.store()
+    equal(export().returncode, 0, "and reads it after this release has stored it again")
+    office.restore(as_released)
+    edit(office, "roof", note="Edited")
+    check("roof differ" in export().stderr, "it pays nobody from a list with edits")
+
+
 def member_list(office: Office) -> None:
     rules = Path(office.desk.path("club.rules"))
     text = Path(harness.ROOT, "contracts", "solar.rules").read_text("utf-8")
@@ -259,7 +289,7 @@ def main(bench: Any, _args: object) -> None:
     unregistered(office)
     numbers(office)
     shutil.rmtree(office.directory)
-    office.store("--register")
+    released(office)
     signing(office)
     accounts(office)
     uploads(office)
