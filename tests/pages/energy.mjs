@@ -35,6 +35,7 @@ async function manage(stage, announced) {
   }
   await step(stage, page, "manager-month");
   const debits = await collect(stage, page, announced);
+  await month(stage); // before the newcomer, whose readings change the last month too
   await managerAdmits(stage, page, "solar.roq", 135);
   await page.context().close();
   return debits;
@@ -68,8 +69,6 @@ await play(
     const hers = debits.find((debit) => debit.includes("Lea Martin"));
     assert.ok(hers.includes(`"EUR">${amount}<`), hers);
     stage.ok("the manager's bank file debits that amount, and all other households");
-
-    await month(stage);
 
     await operate(stage);
     stage.ok("the operator sees the nodes");
