@@ -376,10 +376,15 @@ async function register(stage) {
   await grid.submit("energy.certificates", "issue_made", made);
 }
 
+/** Each member is in the twin too, so her page has both communities. */
+const buttonIn = (page, word) =>
+  page.locator(`[data-community="${PAGE}"]`).getByRole("button", { name: page.t(word) });
+
 async function leave(stage, page) {
   await page.go(`#/community/${PAGE}/members`);
   await page.press(page.getByRole("link", { name: "c03", exact: true }));
-  await page.press("member.leave");
+  await page.getByRole("heading", { level: 2, name: `(${TWIN})` }).first().waitFor();
+  await page.press(buttonIn(page, "member.leave"));
   await page.enter("arg.last_day", dayAt(-5));
   await page.press("forms.check");
   await page.press("confirm");
@@ -455,7 +460,7 @@ async function smallForms(stage, page) {
   await stage.audit(page, "community-admit");
   await page.go("#/person/p01");
   const price = { "arg.period": `${MONTH}-01`, "arg.price": "0,11", "arg.reason": "typo" };
-  await fill("community.reprice", "correct_price", price);
+  await fill(buttonIn(page, "community.reprice"), "correct_price", price);
   await page.go(`#/bank/${PAGE}/pay`);
   await page.press("community.order");
   await page.control("bank.download").waitFor();

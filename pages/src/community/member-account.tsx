@@ -23,12 +23,12 @@ const OTHER_KINDS = ["donation", "sale", "purchase"] as const;
 
 const isPositive = (amount: Amount | undefined): amount is Amount => !!amount && amount.count > 0n;
 
-export function AccountFigures({ account }: { account: Account }) {
+export function AccountFigures({ account, note }: { account: Account; note: string | undefined }) {
   const figure = (label: Word, amount: Amount | undefined) =>
-    isPositive(amount) && <Figure label={t(label)} value={format.amount(amount)} />;
+    isPositive(amount) && <Figure label={t(label)} value={format.amount(amount)} note={note} />;
   return (
     <>
-      <Figure label={t("community.balance")} value={balanceText(account.debt)} />
+      <Figure label={t("community.balance")} value={balanceText(account.debt)} note={note} />
       {figure("member.collecting", account.collecting)}
       {figure("member.paying", account.paying)}
       {figure("community.overdue", account.overdue)}

@@ -2,7 +2,7 @@
 import "./community.css";
 import type { ComponentChildren } from "preact";
 import { Loaded, useLive } from "../shell/load";
-import type { Office } from "../view/offices";
+import { type Office, offices } from "../view/offices";
 import { AccountCard, AccountFigures } from "./member-account";
 import { MemberEnergy } from "./member-energy";
 import { MemberInvoices } from "./member-invoices";
@@ -11,30 +11,53 @@ import { accountOf, type Membership, membershipOf } from "./member-record";
 
 type Props = { office: Office; party: string };
 
-function partOf(show: (member: Membership) => ComponentChildren) {
-  return ({ office, party }: Props) => {
-    const load = useLive(() => membershipOf(office.schema, party), [office.contract, party]);
-    return <Loaded load={load}>{(member) => member && show(member)}</Loaded>;
+/** `label` names the community, if she is in several that the visitor manages. */
+async function labelled({ office, party }: Props) {
+  const served = await offices();
+  const all = await Promise.all(served.map(({ schema }) => membershipOf(schema, party)));
+  const hers = all.filter((one) => one !== undefined);
+  const member = hers.find(({ of }) => of.name === office.contract);
+  return { member, label: hers.length > 1 ? `${office.title()} (${office.contract})` : undefined };
+}
+
+function partOf(show: (member: Membership, label?: string) => ComponentChildren) {
+  return (props: Props) => {
+    const load = useLive(() => labelled(props), [props.office.contract, props.party]);
+    return <Loaded load={load}>{({ member, label }) => member && show(member, label)}</Loaded>;
   };
 }
 
-function Figures(member: Membership) {
+function cardsOf(show: (member: Membership) => ComponentChildren) {
+  return partOf((member, label) => {
+    const cards = show(member);
+    return (
+      cards && (
+        <div data-community={member.of.name}>
+          {label && <h2>{label}</h2>}
+          {cards}
+        </div>
+      )
+    );
+  });
+}
+
+function Figures({ member, note }: { member: Membership; note: string | undefined }) {
   const load = useLive(() => accountOf(member), [member.of.name, member.party]);
-  return <Loaded load={load}>{(account) => <AccountFigures account={account} />}</Loaded>;
+  return <Loaded load={load}>{(account) => <AccountFigures {...{ account, note }} />}</Loaded>;
 }
 
 export const MEMBER_PART = {
   appliesTo: async ({ office, party }: Props) => !!(await membershipOf(office.schema, party)),
   isProof: true,
-  Figures: partOf((member) => <Figures {...member} />),
-  Main: partOf((member) => (
+  Figures: partOf((member, label) => <Figures member={member} note={label} />),
+  Main: cardsOf((member) => (
     <>
       {member.of.isSeller && <AccountCard {...member} />}
       {member.meters.length > 0 && <Meters {...member} />}
       <MemberInvoices {...member} />
     </>
   )),
-  Side: partOf(
+  Side: cardsOf(
     (member) =>
       member.meters.length > 0 && (
         <>
