@@ -24,6 +24,21 @@ async function opened(page, party) {
   return { shown: await page.locator("main").innerText(), sent: (await Promise.all(bodies)).join("\n") };
 }
 
+/** Types into the search field that every page has, and opens the result with this text. */
+async function find(page, text, result) {
+  await page.enter("search.label", text);
+  await page.keyboard.press("Enter");
+  await page.sees("search.title", { text });
+  await page.press(link(page, result));
+}
+
+async function findsNothing(page, text) {
+  await page.enter("search.label", text);
+  await page.keyboard.press("Enter");
+  await page.sees("search.title", { text });
+  await page.sees("search.none");
+}
+
 function assertHidden({ shown, sent }, secrets) {
   for (const secret of secrets) {
     assert.ok(!shown.includes(secret), `the page shows ${secret}`);
@@ -56,6 +71,14 @@ async function taxClerk(stage, page) {
   const { path } = await page.saved("person.download");
   assert.match(execFileSync("pdftotext", [path, "-"], { encoding: "utf8" }), /Samira de Vries.*620,00/s);
 
+  await page.press(page.locator(".menu").getByText(page.t("people.title")));
+  await link(page, resident.name).waitFor();
+  await page.control("adding.title").waitFor();
+  await step(stage, page, "people");
+  await findsNothing(page, "Noor"); // she has a care budget, and pays no tax
+  await find(page, "tf 1001", tax.id);
+  await page.control("tax:event.relieve").waitFor();
+  await find(page, "VRIES sam", resident.name);
   await page.press("tax:event.assess");
   await page.enter("tax:arg.id", "TF-2001");
   await page.press("tax:choice.land");
@@ -68,7 +91,7 @@ async function taxClerk(stage, page) {
   await page.control("tax:event.relieve").waitFor();
   await page.press("shell.back");
   await expect(page.locator("h1")).toHaveText(resident.name);
-  stage.ok("a tax clerk assesses from a person's page, which has no care or energy data");
+  stage.ok("a tax clerk finds a person by name and assesses from her page, which has no care or energy data");
 
   await page.go(`#/person/p1/${stage.story.contracts.tax}/overdue/dunning!${tax.id}!1`);
   await page.sees("cases.gone");
@@ -85,6 +108,8 @@ async function careOfficer(stage) {
   const { child } = stage.story.timesheet;
   const page = await stage.signIn(OFFICER, { at: `#/care/client/${child}` });
   await expect(page.locator("h1")).toHaveText("Noor de Vries");
+  await page.go("#/");
+  await find(page, "noor", "Noor de Vries");
   await rowsOf(page, "care:view.funds").getByText("€18,000.00").waitFor();
   await step(stage, page, "person-client");
   await page.press("care:event.paper_claim");
@@ -101,7 +126,7 @@ async function careOfficer(stage) {
   await page.locator("[data-receipt]").waitFor();
   await page.press("shell.back");
   await rowsOf(page, "care:view.reports").getByText("One Saturday too many").waitFor();
-  stage.ok("a care officer acts from a client's page, and returns to it");
+  stage.ok("a care officer finds a client by name, acts from her page, and returns to it");
 
   const seen = await opened(page, CAREGIVER);
   assert.match(seen.shown, /Els Bakker.*Noor de Vries/s);
@@ -116,12 +141,19 @@ async function others(stage, resident) {
   const member = await opened(manager, stage.story.resident.party);
   assert.ok(member.shown.includes(stage.story.resident.name), member.shown);
   assertHidden(member, [...secrets.tax, ...secrets.care]);
+  const [number] = /FA-\d{4}-\d+/.exec(member.shown);
+  await find(manager, number.toLowerCase(), number);
+  await expect(manager.locator("h1")).toHaveText(stage.story.resident.name);
+  await manager.go("#/people?q=101");
+  await link(manager, stage.story.resident.name).waitFor();
+  await step(stage, manager, "search");
   await manager.context().close();
   stage.ok("the energy manager gets no tax or care data");
 
   const funder = await stage.signIn(CITY, { at: "#/" });
   assertHidden(await opened(funder, DAAN), ["Daan", "B-1042", "24000", "24,000"]);
   await funder.sees("person.unknown.help");
+  await findsNothing(funder, "Daan");
   await funder.context().close();
   stage.ok("a funder gets nothing of another's client");
 

@@ -144,6 +144,7 @@ class Stage extends Lab {
   /** axe-core comes in by the debugger, so the page's own policy stays as it is. */
   async audit(page, name) {
     if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
+    await page.evaluate(() => scrollTo(0, 0)); // what is under the fixed header would count as covered
     const viewport = page.viewportSize();
     if (viewport.width > PHONE.width) await this.#shoot(page, `${name}-${page.lang}-desktop`);
     const found = await page.evaluate(violations, RULES);

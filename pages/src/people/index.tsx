@@ -7,7 +7,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { knownPeople, listsOf, type Person } from "../shell/names";
 import { language, t } from "../shell/words";
 import { type Office, officesWithPeople } from "../view/offices";
-import { AddPerson } from "./add";
+import { AddPerson, officesThatAdd } from "./add";
 import { type Found, type FoundPerson, gatherPeople, search } from "./search";
 
 /** A longer list is only searched, since its names would be a large download. */
@@ -46,10 +46,27 @@ function PeopleTable({ people }: { people: FoundPerson[] }) {
   return <LoadedList name="people" title={t("people.title")} rows={people} columns={columns} />;
 }
 
+function AddButtons() {
+  const all = useLoad(officesThatAdd, []).value ?? [];
+  return (
+    <>
+      {all.map(({ contract, title }, at) => (
+        <a
+          key={contract}
+          class={at === 0 ? "button primary" : "button"}
+          href={href("people", "add", contract)}
+        >
+          {all.length === 1 ? t("adding.title") : `${t("adding.title")} · ${title()}`}
+        </a>
+      ))}
+    </>
+  );
+}
+
 function Everybody() {
   const load = useLoad(listPeople, []);
   return (
-    <Page title={t("people.title")}>
+    <Page title={t("people.title")} actions={<AddButtons />}>
       <Loaded load={load}>
         {({ count, people }) => (
           <Card>

@@ -1,5 +1,7 @@
 /** Finds people by name or number, and documents by number, in all offices of the visitor. */
 import { Amount } from "concordat";
+import { type Bank, bankHref, banks } from "../bank/contract";
+import { fileNamed } from "../bank/files";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { FIRST_ROWS } from "../shell/list";
@@ -115,6 +117,21 @@ async function invoicesIn({ contract, schema }: Office, search: string): Promise
   return Promise.all(found);
 }
 
+async function bankFilesOf(of: Bank, text: string): Promise<FoundDocument[]> {
+  const name = text.replace(/\.xml$/i, "").toUpperCase();
+  const file = /^[A-Z\d-]{1,30}$/.test(name) ? await fileNamed(of, name) : undefined;
+  if (file === undefined) return [];
+  const summary = [format.day(file.due), file.all && format.amount(file.all.sum)];
+  return [
+    {
+      href: bankHref(of, "file", name),
+      number: name,
+      kind: t("search.bank_file"),
+      summary: summary.filter(Boolean).join(" · "),
+    },
+  ];
+}
+
 async function documentsOf(text: string): Promise<FoundDocument[]> {
   // Every number has a digit. A search for a name is spared the scans of these tables.
   if (!/\d/.test(text)) return [];
@@ -124,6 +141,7 @@ async function documentsOf(text: string): Promise<FoundDocument[]> {
   );
   const parts = [
     ...own.map((of) => rowsIn(of, text)),
+    ...(await banks()).map((of) => bankFilesOf(of, text)),
     ...served.map((office) => invoicesIn(office, text)),
   ];
   return (await Promise.all(parts)).flat();
