@@ -10,7 +10,9 @@ foreach folder, parts : {
   'client': [['conditions', 'recovery'], [client_dep, ledger_world_dep], []],
   'config': [['yaml'], [server_dep, gateway_dep], []],
   'consensus': [['frame', 'driver'], [consensus_dep], files('../unit/consensus/lab.c')],
-  'crypto': [['cert', 'identity', 'receipt', 'tilepath', 'snapshot', 'statement'], [crypto_dep], []],
+  'crypto': [
+    ['cert', 'identity', 'proof', 'receipt', 'tilepath', 'snapshot', 'statement'], [crypto_dep], [],
+  ],
   'document': [['letter'], [document_dep], []],
   'gateway': [['json', 'http1', 'credential'], [gateway_dep], []],
   'ledger': [
