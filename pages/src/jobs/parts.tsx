@@ -45,9 +45,13 @@ export function NeedsUpgrade({ what }: { what: string }) {
   );
 }
 
+/** A job's path to a stored list. Staff know that list by the title of its page. */
+const STORED_PATH = /\.lists\/[^\s/]+\/[^\s:]+\.(csv|xlsx)/g;
+
 export function Message({ line }: { line: Finding }) {
   const text = translate(line);
-  return <span lang={text === line.text ? "en" : undefined}>{text}</span>;
+  const shown = text.replace(STORED_PATH, t("directory.title"));
+  return <span lang={text === line.text ? "en" : undefined}>{shown}</span>;
 }
 
 export function Lines({ lines }: { lines: Finding[] }) {
