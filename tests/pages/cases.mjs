@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { proposeValue } from "./cases_council.mjs";
-import { placeOrders, settle, useBank } from "./cases_market.mjs";
+import { admitTrader, placeOrders, settle, useBank } from "./cases_market.mjs";
 import { ownContract } from "./cases_tutorial.mjs";
 import { castBallot, outlastPause, putMotion, readResult } from "./cases_vote.mjs";
 import { expect } from "./expect.mjs";
@@ -63,6 +63,7 @@ async function test(stage) {
   await readResult(stage, member);
   await settle(stage, member, operator);
   await useBank(stage, operator);
+  await admitTrader(stage, operator);
   await deliveredViews(stage, member);
 }
 

@@ -1,9 +1,10 @@
 // A trader orders for a range of hours; the seller is paid for what her meter shows.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { link, rowsOf, signAndReturn } from "./cases_steps.mjs";
+import { link, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
-import { step } from "./journey.mjs";
+import { signUp, step } from "./journey.mjs";
+import { officeAdds } from "./newcomer.mjs";
 
 const MARKET = "marche.canal";
 
@@ -61,6 +62,29 @@ export async function useBank(stage, page) {
   assert.match(readFileSync(path, "utf8"), /<InstdAmt Ccy="EUR">9\.16<.*FR1420041010050500013M02606/s);
   await step(stage, page, "market-bank");
   stage.ok("the operator pays the withdrawal by a bank file, although a later version is voted");
+
+  await page.press("shell.back");
+  await page.press(rowsOf(page, "bank.files").first().getByRole("link").first());
+  await page.press("bank.book");
+  await page.enter("arg.ref", "VIR-1");
+  await step(stage, page, "market-book");
+  await submit(page);
+  await expect(rowsOf(page, "bank.orders")).toHaveText([/Inès Moreau.*9,16/]);
+  await expect(rowsOf(page, "bank.orders")).toContainText(page.t("bank.state.booked"));
+  await expect(page.control("bank.book")).toHaveCount(0);
+  await step(stage, page, "market-booked");
+  stage.ok("she books the transfer by hand, without a statement");
+}
+
+export async function admitTrader(stage, page) {
+  await page.go(`#/cases/${MARKET}/members`);
+  await page.press("market:event.admit");
+  const letter = await officeAdds(stage, page, "canal.m4", "adding.admitted");
+  await step(stage, page, "market-newcomer");
+  const trader = await signUp(stage, letter, { lang: "fr", at: `#/cases/${MARKET}` });
+  await trader.control("market:event.buy").waitFor();
+  await trader.context().close();
+  stage.ok("the operator adds, admits and invites a trader, who signs in and can buy");
 }
 
 export async function settle(stage, page, operator) {

@@ -331,7 +331,8 @@ async function bank(stage, page, data) {
   await decide(page, page.getByRole("row").filter({ hasText: returned }), { kind: `=${returned}` });
   await page.sees("community.equal");
   await page.press("community.book");
-  await receiptOf(stage, page, "bank_received");
+  await page.sees("community.recorded", { count: again.orders.length + 2, all: again.orders.length + 2 });
+  await receiptOf(stage, page, "bank_returned"); // each decided entry has a request of its own
   await stage.audit(page, "community-statement");
   const answers = ["--assign", `${ref}=c02`, "--assign", `${back}=${twin.orders[0].id}`];
   await stage.run("bank", "import", TWIN, other, ...common, ...answers, "--fees", OWN);
@@ -433,6 +434,26 @@ async function questions(stage, page, data) {
   stage.ok(`a list of meters, and the questions of ${[...asked].join(", ")} and missing members`);
 }
 
+/** Her people are only in a file, which she stores when the form tells her to. */
+async function addMember(stage, page) {
+  await page.go(`#/people/add/${PAGE}`);
+  await page.enter("directory.field.name", "Bäckerei Roth");
+  await page.enter("adding.meter.used", "09900000000555");
+  await page.press("forms.check");
+  await page.sees("adding.first");
+  await page.go(`#/bank/${PAGE}`);
+  await page.press("community.list.store");
+  await page.field("community.people").waitFor({ state: "detached" });
+  await page.go(`#/people/add/${PAGE}`);
+  await page.press("forms.check");
+  await page.sees("adding.unnumbered");
+  await page.press("confirm");
+  for (const text of ["adding.admitted", "invite.obstacle.off"]) await page.sees(text);
+  await stage.audit(page, "community-admit");
+  await page.press("adding.open");
+  await buttonIn(page, "member.leave").waitFor();
+}
+
 async function smallForms(stage, page) {
   const fill = async (fold, action, fields) => {
     await page.press(fold);
@@ -450,14 +471,7 @@ async function smallForms(stage, page) {
   await page.press("community.tab.month");
   await fill("community.vat", "pay_vat", { "arg.amount": "0,50" });
   await fill("community.remind", "remind", {});
-  await page.press("community.tab.members");
-  await page.go(`#/people/add/${PAGE}`);
-  await page.enter("directory.field.name", "Bäckerei Roth");
-  await page.enter("adding.meter.used", "09900000000555");
-  await page.press("forms.check");
-  await page.press("confirm");
-  for (const text of ["adding.admitted", "invite.obstacle.off"]) await page.sees(text);
-  await stage.audit(page, "community-admit");
+  await addMember(stage, page);
   await page.go("#/person/p01");
   const price = { "arg.period": `${MONTH}-01`, "arg.price": "0,11", "arg.reason": "typo" };
   await fill(buttonIn(page, "community.reprice"), "correct_price", price);

@@ -1,4 +1,4 @@
-// The form that adds, admits and invites a person, as the board and a community's manager use it.
+// The form that adds, admits and invites a person, as each kind of office uses it.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
@@ -101,6 +101,22 @@ export async function boardAdmitsResident(stage, page, contract) {
   await page.sees("adding.admitted");
   await (await stage.signIn("ville.r7", { lang: "fr" })).sees("till.top_up");
   stage.ok("a resident of another service is admitted under the name that she has");
+}
+
+/** Where the form asks only for her details. It ends on her page, and returns her invitation. */
+export async function officeAdds(stage, page, party, outcome) {
+  const name = "Nadia Perrin";
+  await fill(page, { "directory.field.name": name, "directory.field.street": "2 rue du Lac" });
+  await page.press("forms.check");
+  await page.sees(party);
+  await page.press("confirm");
+  await page.sees(outcome, { name });
+  const letter = await letterOf(stage, page, party);
+  assert.match(letter.text, /Nadia Perrin.*2 rue du Lac/s);
+  await page.press("adding.open");
+  await page.getByRole("heading", { level: 1, name }).waitFor();
+  await page.sees("invite.state.invited");
+  return letter;
 }
 
 /** An hour of the story's last day, with columns for her meters. */

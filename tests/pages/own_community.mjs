@@ -339,8 +339,11 @@ async function nextMonth(stage, first, slots) {
   await page.press("entry.code.go");
   await page.isSignedIn();
   await page.go(`#/community/${CONTRACT}/month/2022-10`);
-  await isAt(page, "book", "open");
+  await isAt(page, "post", "done");
   for (const text of ["community.list.stored", "Huber 2"]) await page.sees(text);
+  await page.go(`#/bank/${CONTRACT}`);
+  await page.sees("bank.state.sent");
+  await german(stage, page, "setup-bank");
   await page.context().close();
   stage.ok("the operator's shares are recorded, and the printed key finds the list elsewhere");
 }

@@ -7,6 +7,7 @@ import { decide } from "./bank_entries.mjs";
 import { choosePerson, cosign, link, rowLink, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
 import { signUp, step } from "./journey.mjs";
 import { ROOT, zoneFarFromMidnight } from "./lab.mjs";
+import { officeAdds } from "./newcomer.mjs";
 import { play } from "./stage.mjs";
 
 const HOME = "#/cases/taxes.annecy";
@@ -252,6 +253,14 @@ async function correctList(stage, office) {
   stage.ok("it reissues a notice to a corrected address; a taxpayer confirms her new mandate");
 }
 
+async function addTaxpayer(stage, office) {
+  await office.go("#/people");
+  await office.press("adding.title");
+  await officeAdds(stage, office, "annecy.c1004", "adding.listed");
+  await step(stage, office, "tax-newcomer");
+  stage.ok("the office adds and invites a taxpayer, who gets the next number");
+}
+
 await play(
   async (stage) => {
     const page = await signUp(stage, stage.story.roles.taxpayer, { ...FRENCH, at: "#/" });
@@ -265,6 +274,7 @@ await play(
     await writeOff(stage, office, page);
     await returnedDebit(stage, office);
     await post(stage, office);
+    await addTaxpayer(stage, office);
     await office.go(`${HOME}/check`);
     await office.sees("cases.valid");
   },
