@@ -14,6 +14,7 @@
 #include "gateway/response.h"
 #include "proto/methods.h"
 #include "storage/directory_backup.h"
+#include "storage/folder.h"
 
 static json_t *number_or_null(int64_t number)
 {
@@ -26,7 +27,7 @@ static bool is_empty(const char *directory)
     DIR *entries = opendir(directory);
     bool empty = entries != NULL;
     for (const struct dirent *at; empty && (at = readdir(entries)) != NULL;) {
-        empty = at->d_name[0] == '.';
+        empty = at->d_name[0] == '.' || strcmp(at->d_name, FOLDER_MAILED) == 0;
     }
     if (entries != NULL) {
         closedir(entries);

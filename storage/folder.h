@@ -14,6 +14,10 @@
 /* Files below this prefix are written once. folder_archive.h says where they lie. */
 #define FOLDER_ARCHIVE "issued/"
 
+/* Beside the contracts' folders. Its subfolders, one for each contract, are all that the mail
+ * service may write. */
+#define FOLDER_MAILED "@mailed"
+
 /* A job that may write inherits its folder as this descriptor. A lock on it lasts until the gateway
  * has committed the job's changes and closed its own copy. */
 enum { FOLDER_JOB_FD = 3 };

@@ -200,7 +200,7 @@ class Renderer:
         if mail := self.settings.mail:
             files["mail/mail.yaml"] = yaml_file(self.mail(mail))
             if (directory := str(self.mail(mail).get("directory", ""))).startswith("/"):
-                files |= self._drop_in("concordat-mail", f'ReadWritePaths="-{directory}"')
+                files |= self._drop_in("concordat-mail", f'ReadWritePaths="-{directory}/@mailed"')
             if "profile" not in mail:
                 files |= self._authorities("mail/")
                 files["mail/client.json"] = self._profile("", **CERTIFICATE)

@@ -4,7 +4,7 @@
 s/^Description=.*/& (%i)/
 s,/(etc|var/lib|var/cache)/concordat[a-z-]*,&@%i,g
 s/^(State|Cache)Directory=.*/&@%i/
-s/^(After=concordat-node)/\1@%i/
+s/^(After=concordat-(node|gateway))/\1@%i/
 s/^(User|Group)=concordat$/&-node/
 s/^(User|Group)=.*/&-%i/
 s/`systemctl [a-z -]*concordat-[a-z]*/&@NAME/

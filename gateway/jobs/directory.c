@@ -44,6 +44,9 @@ err directory_open(const char *root, struct errtext *reterr)
 {
     const err e = dir_make(root, reterr);
     TRY(failed(e) ? err_wrapf(reterr, e, "directory") : e);
+    char mailed[PATH_MAX];
+    snprintf(mailed, sizeof mailed, "%s/" FOLDER_MAILED, root);
+    (void)mkdir(mailed, 0700); /* the mail service cannot, and warns if it is missing */
     return access(root, R_OK | W_OK | X_OK) == 0
                ? err_ok()
                : err_fail(reterr, ERR_IO, "directory: %s: %s", root, strerror(errno));
@@ -65,6 +68,21 @@ static err allow_reading(struct directory_use *d, const char *contract, struct e
     }
     d->readable[d->readable_count++] = arena_text(d->arena, bytes_text(real));
     return err_ok();
+}
+
+/* The mail service owns that name, so it must not lead the job to another folder. */
+static void allow_reading_marks(struct directory_use *d, const char *contract)
+{
+    char root[PATH_MAX];
+    struct stat facts;
+    if (d->marks != NULL || realpath(d->root, root) == NULL) {
+        return;
+    }
+    const char *path = join(d, join(d, root, FOLDER_MAILED), contract);
+    if (lstat(path, &facts) == 0 && S_ISDIR(facts.st_mode) &&
+        symlink(path, work_path(d, DIRECTORY_LINKS "/" FOLDER_MAILED, contract)) == 0) {
+        d->marks = path;
+    }
 }
 
 static err allow_writing(struct directory_use *d, const char *contract, const char *prefix,
@@ -102,6 +120,9 @@ err directory_attach(struct directory_use *d, const char *contract, unsigned fla
     const err e = allow_reading(d, contract, reterr);
     if (err_is(e, ERR_NOT_FOUND)) {
         return err_ok();
+    }
+    if (!failed(e) && as_manager) {
+        allow_reading_marks(d, contract);
     }
     if (failed(e) || !writes) {
         return e;

@@ -30,6 +30,7 @@ struct directory_use {
 
     const char *readable[DIRECTORY_FOLDERS_MAX];
     size_t readable_count;
+    const char *marks;    /* the mail service's folder for its first contract, or NULL */
     const char *writable; /* a contract, or NULL */
     const char *prefix;   /* of the names that it may write there */
     int lock;             /* that folder, which the job inherits as FOLDER_JOB_FD */

@@ -146,6 +146,7 @@ static void list_readable(const struct job_process *w, struct arena *a, struct p
     for (size_t i = 0; i < w->order.directory->readable_count; i++) {
         add_path(ret, a, w->order.directory->readable[i]);
     }
+    add_path(ret, a, w->order.directory->marks);
     add_path(ret, a, json_string_value(json_object_get(profile, "cert")));
     add_path(ret, a, json_string_value(json_object_get(profile, "key")));
     for (size_t i = 0; i < json_array_size(cas); i++) {

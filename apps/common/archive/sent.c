@@ -1,11 +1,13 @@
 #include "apps/common/archive/sent.h"
 
+#include <libgen.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <time.h>
 
 #include "apps/common/archive/record.h"
+#include "base/hex.h"
 #include "base/mem.h"
 #include "base/require.h"
 #include "crypto/keyfile.h"
@@ -22,12 +24,14 @@ static struct errtext *why_of(const struct archive *a)
     return &a->request.law->session->why;
 }
 
-/* ---- the file ---- */
+/* ---- the files ---- */
 
+/* The office's marks, or the mail service's. */
 struct marks {
+    struct folder *folder;
     json_t *file;
-    json_t *post, *mail; /* parts of it: times by key */
-    int32_t since;       /* documents archived before this day, in UTC, never wait */
+    json_t *times; /* a part of it, by key */
+    int32_t since; /* documents archived before this day, in UTC, never wait */
 };
 
 static bool has_only_times(json_t *by_key)
@@ -39,33 +43,34 @@ static bool has_only_times(json_t *by_key)
     return valid;
 }
 
-static err check_marks(const struct archive *a, struct marks *m)
+static err check_marks(const struct archive *a, const char *channel, struct marks *m)
 {
     const json_t *since = json_object_get(m->file, "since");
     const json_int_t format = json_integer_value(json_object_get(m->file, "format"));
     if (format > FORMAT) {
-        return err_fail(why_of(a), ERR_UNSUPPORTED, "%s needs a newer release of concordat",
-                        MARKS_FILE);
+        return err_fail(why_of(a), ERR_UNSUPPORTED,
+                        "%s/" MARKS_FILE " needs a newer release of concordat", m->folder->path);
     }
-    m->post = json_object_get(m->file, "post");
-    m->mail = json_object_get(m->file, "mail");
-    if (format != FORMAT || !has_only_times(m->post) || !has_only_times(m->mail) ||
+    m->times = json_object_get(m->file, channel);
+    if (format != FORMAT || !has_only_times(m->times) ||
         (since != NULL &&
          civil_day_parse(bytes_text(archive_record_text(m->file, "since")), &m->since) != NUM_OK)) {
-        return err_fail(why_of(a), ERR_CORRUPT, "%s is damaged; restore it from the backup",
-                        MARKS_FILE);
+        return err_fail(why_of(a), ERR_CORRUPT,
+                        "%s/" MARKS_FILE " is damaged; restore it from the backup",
+                        m->folder->path);
     }
     return err_ok();
 }
 
 /* The caller frees ret->file either way. */
-static err read_marks(const struct archive *a, struct marks *ret)
+static err read_marks(const struct archive *a, struct folder *folder, const char *channel,
+                      struct marks *ret)
 {
     char path[PATH_MAX];
-    *ret = (struct marks){.since = (int32_t)(time(NULL) / DAY_S) - FIRST_DAYS};
-    if (!folder_find(a->request.folder, MARKS_FILE, path)) {
-        ret->file = json_pack("{si s{} s{}}", "format", FORMAT, "post", "mail");
-        return check_marks(a, ret);
+    *ret = (struct marks){.folder = folder, .since = (int32_t)(time(NULL) / DAY_S) - FIRST_DAYS};
+    if (!folder_find(folder, MARKS_FILE, path)) {
+        ret->file = json_pack("{si s{}}", "format", FORMAT, channel);
+        return check_marks(a, channel, ret);
     }
     struct buf text;
     buf_init(&text, ARCHIVE_FILE_MAX);
@@ -74,21 +79,41 @@ static err read_marks(const struct archive *a, struct marks *ret)
         ret->file = json_loadb((const char *)text.data, text.size, 0, NULL);
     }
     buf_done(&text);
-    return failed(e) ? e : check_marks(a, ret);
+    return failed(e) ? e : check_marks(a, channel, ret);
 }
 
 static err write_marks(struct archive *a, const struct marks *m)
 {
     char *text = json_dumps(m->file, JSON_COMPACT);
     require(text != NULL);
-    const err e = folder_put(a->request.folder, MARKS_FILE, bytes_text(text), why_of(a));
+    const err e = folder_put(m->folder, MARKS_FILE, bytes_text(text), why_of(a));
     free(text);
     return e;
 }
 
-static bool is_marked(const struct marks *m, const char *key)
+/* Its path is "" if the mail service has marked nothing. A link in its place is ignored, except
+ * the gateway's own in a job: the service must not redirect a write. */
+static void find_mail_folder(const struct archive *a, struct folder *ret)
 {
-    return json_object_get(m->post, key) != NULL || json_object_get(m->mail, key) != NULL;
+    char own[PATH_MAX];
+    struct stat facts;
+    *ret = (struct folder){.in_job = a->request.folder->in_job};
+    snprintf(own, sizeof own, "%s", a->request.folder->path);
+    if (own[0] == '\0' ||
+        snprintf(ret->path, sizeof ret->path, "%s/" FOLDER_MAILED "/%s", dirname(own),
+                 a->request.law->name) >= PATH_MAX ||
+        lstat(ret->path, &facts) != 0 || !(ret->in_job || S_ISDIR(facts.st_mode))) {
+        ret->path[0] = '\0';
+    }
+}
+
+/* A discarded rehearsal leaves its marks behind, and had the same invoice numbers. */
+static bool is_of_this_ledger(const struct archive *a, const struct marks *m)
+{
+    const struct profile *profile = &a->request.law->session->profile;
+    char ledger[FOLDER_LEDGER_SIZE];
+    hex_encode(bytes_of(profile->ledger_id, sizeof profile->ledger_id), ledger);
+    return strcmp(archive_record_text(m->file, "ledger"), ledger) == 0;
 }
 
 static json_t *day_json(int32_t day)
@@ -183,9 +208,15 @@ err sent_read_letter(struct archive *a, const char *key, struct buf *ret)
 
 struct listing {
     struct archive *archive;
-    struct marks marks;
+    struct marks posted, mailed;
     json_t *candidates; /* a set of keys */
 };
+
+static bool is_marked(const struct listing *l, const char *key)
+{
+    return json_object_get(l->posted.times, key) != NULL ||
+           json_object_get(l->mailed.times, key) != NULL;
+}
 
 /* A file is never older than its record says, so years of old records need not be read. */
 static bool note_candidate(void *ctx, const char *file)
@@ -194,9 +225,9 @@ static bool note_candidate(void *ctx, const char *file)
     char key[NAME_MAX + 1];
     char path[PATH_MAX];
     struct stat facts;
-    if (archive_key_of_file(file, key) && !is_marked(&l->marks, key) &&
+    if (archive_key_of_file(file, key) && !is_marked(l, key) &&
         find_record(l->archive, key, path) &&
-        (stat(path, &facts) != 0 || facts.st_mtime >= (time_t)l->marks.since * DAY_S)) {
+        (stat(path, &facts) != 0 || facts.st_mtime >= (time_t)l->posted.since * DAY_S)) {
         json_object_set_new_nocheck(l->candidates, key, json_true());
     }
     return true;
@@ -213,7 +244,7 @@ static bool calls_for_sending(const json_t *record)
 static bool is_recent(const struct listing *l, const json_t *record)
 {
     char since[CIVIL_DATE_TEXT_MAX];
-    civil_day_print(l->marks.since, since);
+    civil_day_print(l->posted.since, since);
     return strcmp(archive_record_text(record, "archived"), since) >= 0;
 }
 
@@ -235,8 +266,7 @@ static bool is_waiting(const struct listing *l, const json_t *latest)
         struct errtext ignored;
         json_t *earlier = NULL;
         archive_key(&id, revision - 1, key);
-        if (is_marked(&l->marks, key) ||
-            failed(archive_record_load(folder, key, &earlier, &ignored))) {
+        if (is_marked(l, key) || failed(archive_record_load(folder, key, &earlier, &ignored))) {
             break;
         }
         waits = is_recent(l, earlier) && calls_for_sending(earlier);
@@ -312,16 +342,23 @@ err sent_list_waiting(struct archive *a, size_t limit, json_t **ret)
 {
     struct listing l = {.archive = a, .candidates = json_object()};
     json_t *letters = json_array();
-    err e = read_marks(a, &l.marks);
+    struct folder mail;
+    find_mail_folder(a, &mail);
+    err e = read_marks(a, a->request.folder, "post", &l.posted);
+    e = failed(e) ? e : read_marks(a, &mail, "mail", &l.mailed);
+    if (!failed(e) && !is_of_this_ledger(a, &l.mailed)) {
+        json_object_clear(l.mailed.times);
+    }
     e = failed(e) ? e : find_waiting(&l, limit, letters);
     if (!failed(e)) {
         const bool more = json_array_remove(letters, limit) == 0;
-        *ret = json_pack("{so sb sO so}", "since", day_json(l.marks.since), "more", more, "letters",
-                         letters, "last_posted", last_posted(l.marks.post));
+        *ret = json_pack("{so sb sO so}", "since", day_json(l.posted.since), "more", more,
+                         "letters", letters, "last_posted", last_posted(l.posted.times));
     }
     json_decref(letters);
     json_decref(l.candidates);
-    json_decref(l.marks.file);
+    json_decref(l.posted.file);
+    json_decref(l.mailed.file);
     return e;
 }
 
@@ -349,9 +386,9 @@ static err change_marks(struct archive *a, const struct sent_change *change, str
         json_decref(record);
         TRY(e);
         if (change->undo) {
-            *changed += json_object_del(m->post, key) == 0;
-        } else if (json_object_get(m->post, key) == NULL) {
-            json_object_set_new(m->post, key, json_string(now));
+            *changed += json_object_del(m->times, key) == 0;
+        } else if (json_object_get(m->times, key) == NULL) {
+            json_object_set_new(m->times, key, json_string(now));
             (*changed)++;
         }
     }
@@ -365,7 +402,7 @@ err sent_mark_posted(struct archive *a, const struct sent_change *change, size_t
     struct marks m;
     size_t changed = 0;
     TRY(change->dry_run ? err_ok() : folder_lock(a->request.folder, why_of(a)));
-    err e = read_marks(a, &m);
+    err e = read_marks(a, a->request.folder, "post", &m);
     e = failed(e) ? e : change_marks(a, change, &m, &changed);
     json_decref(m.file);
     *ret_changed = changed;
@@ -386,13 +423,24 @@ static size_t drop_unarchived(const struct archive *a, json_t *by_key)
     return dropped;
 }
 
-err sent_prune(struct archive *a)
+static err prune_marks(struct archive *a, struct folder *folder, const char *channel)
 {
     struct marks m;
-    err e = read_marks(a, &m);
-    if (!failed(e) && drop_unarchived(a, m.post) + drop_unarchived(a, m.mail) > 0) {
+    TRY(folder_lock(folder, why_of(a)));
+    err e = read_marks(a, folder, channel, &m);
+    if (!failed(e) && drop_unarchived(a, m.times) > 0) {
         e = write_marks(a, &m);
     }
     json_decref(m.file);
+    return e;
+}
+
+err sent_prune(struct archive *a)
+{
+    struct folder mail;
+    TRY(prune_marks(a, a->request.folder, "post"));
+    find_mail_folder(a, &mail);
+    const err e = mail.path[0] == '\0' ? err_ok() : prune_marks(a, &mail, "mail");
+    folder_close(&mail);
     return e;
 }

@@ -1,5 +1,6 @@
 /* Which issued documents have been posted or e-mailed (docs/reference/archive.md, "Letters to
- * post"). The marks are one file beside the archive, which the mail service writes too.
+ * post"). The office's marks are a file beside the archive. The mail service has its own below
+ * FOLDER_MAILED, so that it needs no right to change the lists or the archive.
  *
  * A document is named by its key, such as "invoice-FA-1" or "invoice-FA-1+2". Reasons of failures
  * are in the session's `why`. */

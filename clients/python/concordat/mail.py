@@ -15,7 +15,8 @@ from .errors import BadArgument, ConcordatError, NotFound, ProfileError, Unavail
 from .ledger import Ledger
 from .mail_config import AN_ADDRESS, Config, is_address, read_config
 from .mail_directory import Contract
-from .mail_outbox import Outbox, outbox_path
+from .mail_marks import still_to_post
+from .mail_outbox import Item, Outbox, outbox_path
 from .mail_service import Service, log
 from .mail_smtp import Letter, RelayDown, Undeliverable, connection, send
 from .mail_sources import Tasks, table_of, tasks_of
@@ -113,11 +114,18 @@ def open_outbox(config: Config) -> Outbox:
     return Outbox(path)
 
 
-def list_post(outbox: Outbox, as_json: bool) -> None:
+def by_post(outbox: Outbox, config: Config) -> list[Item]:
+    items, errors = still_to_post(outbox, config.directory)
+    for error in errors:
+        print(f"warning: the office may have posted some of these: {error}", file=sys.stderr)
+    return items
+
+
+def list_post(items: list[Item], as_json: bool) -> None:
     writer = csv.writer(sys.stdout, lineterminator="\n")
     if not as_json:
         writer.writerow(POST_COLUMNS)
-    for item in outbox.items("post"):
+    for item in items:
         cells = [item.id, date.fromtimestamp(item.queued).isoformat(), item.contract, item.party,
                  item.kind, item.detail["name"], item.reason]
         if as_json:
@@ -126,8 +134,9 @@ def list_post(outbox: Outbox, as_json: bool) -> None:
             writer.writerow(cells)
 
 
-def change_post(outbox: Outbox, ids: list[str], again: bool) -> None:
-    ids = [item.id for item in outbox.items("post")] if ids == ["all"] else list(dict.fromkeys(ids))
+def change_post(config: Config, ids: list[str], again: bool) -> None:
+    outbox = open_outbox(config)
+    ids = [one.id for one in by_post(outbox, config)] if ids == ["all"] else [*dict.fromkeys(ids)]
     with outbox.db:
         for id_ in ids:
             if not (outbox.retry(id_) if again else outbox.finish_sent(id_, "post")):
@@ -151,7 +160,7 @@ def serve(ledger: Ledger, config: Config, once: bool) -> None:
     service = Service(ledger, config, outbox)
     service.run_once()
     log.info("messages waiting: %d; to send by post: %d", outbox.count("waiting"),
-             outbox.count("post"))
+             len(by_post(outbox, config)))
     while not once:
         time.sleep(config.interval_s)
         service.run_once()
@@ -169,9 +178,9 @@ def run_mail(args: argparse.Namespace) -> None:
         elif args.connect:
             try_relay(config)
         elif args.post:
-            list_post(open_outbox(config), args.json)
+            list_post(by_post(open_outbox(config), config), args.json)
         elif args.posted or args.retry:
-            change_post(open_outbox(config), args.posted or args.retry, bool(args.retry))
+            change_post(config, args.posted or args.retry, bool(args.retry))
         else:
             with Ledger(config.profile, timeout=args.deadline) as ledger:
                 if not args.check:

@@ -1,6 +1,7 @@
-"""Marks sent documents beside the archive, so that the office does not post them too.
+"""Which documents this service or the office has sent, so that the other does not send them too.
 
-apps/common/archive/sent.c reads and writes the same file (docs/reference/archive.md).
+The service writes only below MAILED, and reads the office's marks. apps/common/archive/sent.c reads
+both (docs/reference/archive.md).
 """
 import contextlib
 import json
@@ -11,9 +12,10 @@ from pathlib import Path
 from typing import Any
 
 from .mail_directory import Contract
-from .mail_outbox import Outbox
+from .mail_outbox import Item, Outbox
 
 FORMAT = 1
+MAILED, FILE = "@mailed", "sent.json"
 
 
 @contextlib.contextmanager
@@ -28,12 +30,12 @@ def locked(folder: Path) -> Iterator[int]:
         os.close(descriptor)
 
 
-def read_marks(path: Path) -> dict[str, Any]:
+def read_marks(path: Path, channel: str) -> dict[str, Any]:
     if not path.exists():
-        return {"format": FORMAT, "post": {}, "mail": {}}
+        return {"format": FORMAT, channel: {}}
     marks = json.loads(path.read_bytes())
     if not (isinstance(marks, dict) and marks.get("format") == FORMAT
-            and all(isinstance(marks.get(channel), dict) for channel in ("post", "mail"))):
+            and isinstance(marks.get(channel), dict)):
         raise ValueError(f"{path} is damaged or from a newer release")
     return marks
 
@@ -53,17 +55,38 @@ def write_marks(path: Path, marks: dict[str, Any]) -> None:
         scratch.rmdir()
 
 
-def store_marks(outbox: Outbox, contract: Contract) -> None:
-    """If the folder is busy, the next round does it. Raises OSError or ValueError."""
-    if not (sent := outbox.unmarked(contract.name)):
+def store_marks(outbox: Outbox, contract: Contract, ledger_id: bytes) -> None:
+    """The next round does it if the folder is busy, or the archive is lost: a restore needs an
+    empty directory. Raises OSError or ValueError."""
+    if not (sent := outbox.unmarked(contract.name)) or not (contract.folder / "issued").is_dir():
         return
-    path = contract.folder / "sent.json"
-    with contextlib.suppress(BlockingIOError), locked(contract.folder) as folder, outbox.db:
-        marks = read_marks(path)
-        for name, channel, at in sent:
+    path = contract.folder.parent / MAILED / contract.name / FILE
+    for level in path.parent.parent, path.parent:
+        level.mkdir(0o700, exist_ok=True)
+    with contextlib.suppress(BlockingIOError), locked(path.parent) as folder, outbox.db:
+        marks = read_marks(path, "mail")
+        if marks.get("ledger") != ledger_id.hex():  # a rehearsal had the same invoice numbers
+            marks |= {"ledger": ledger_id.hex(), "mail": {}}
+        for name, at in sent:
             if not contract.lacks_document(name):
                 time = datetime.fromtimestamp(at, timezone.utc).isoformat(timespec="milliseconds")
-                marks[channel].setdefault(name, time.replace("+00:00", "Z"))
+                marks["mail"].setdefault(name, time.replace("+00:00", "Z"))
             outbox.forget_unmarked(contract.name, name)
         write_marks(path, marks)
         os.fsync(folder)
+
+
+def still_to_post(outbox: Outbox, directory: str) -> tuple[list[Item], list[Exception]]:
+    """Without the documents that the office has marked as posted. They stay in the outbox, since
+    the office can undo a mark. Also returns why any marks could not be read."""
+    items = outbox.items("post")
+    posted: set[tuple[str, str]] = set()
+    errors: list[Exception] = []
+    for contract in {item.contract for item in items if item.kind == "document"}:
+        try:
+            marks = read_marks(Path(directory, contract, FILE), "post")
+            posted.update((contract, name) for name in marks["post"])
+        except (OSError, ValueError) as error:
+            errors.append(error)
+    return [item for item in items if item.kind != "document"
+            or (item.contract, item.detail["name"]) not in posted], errors

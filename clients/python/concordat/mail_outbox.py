@@ -23,8 +23,8 @@ CREATE INDEX IF NOT EXISTS by_state ON item (state, party);
 -- The commitments that were last seen on the ledger.
 CREATE TABLE IF NOT EXISTS person (source TEXT, party TEXT, details BLOB, iban BLOB,
     PRIMARY KEY (source, party));
--- Documents that were sent, until the directory has their marks. channel: mail or post.
-CREATE TABLE IF NOT EXISTS unmarked (contract TEXT, name TEXT, party TEXT, channel TEXT, at REAL,
+-- Documents that were sent, until the directory has their marks.
+CREATE TABLE IF NOT EXISTS unmarked (contract TEXT, name TEXT, party TEXT, at REAL,
     PRIMARY KEY (contract, name));
 CREATE TABLE IF NOT EXISTS notified (address_hash TEXT PRIMARY KEY, at REAL);
 """
@@ -156,20 +156,18 @@ class Outbox:
             "SELECT count(*), CAST(min(queued) AS INTEGER), "
             "CAST(min(CASE WHEN reason != '' THEN queued END) AS INTEGER) "
             "FROM item WHERE state = 'waiting'").fetchone()
-        return {"waiting": waiting, "oldest_queued": oldest, "retried_since": retried,
-                "by_post": self.count("post")}
+        return {"waiting": waiting, "oldest_queued": oldest, "retried_since": retried}
 
     def finish_sent(self, id_: str, state: str = "waiting") -> bool:
         """Like finish, for an item that has reached its recipient: by post if it was listed so."""
-        channel = "post" if state == "post" else "mail"
         for item in self._select("id = ? AND state = ? AND kind = 'document'", id_, state):
-            self.db.execute("REPLACE INTO unmarked VALUES (?, ?, ?, ?, ?)",
-                            (item.contract, item.detail["name"], item.party, channel, time.time()))
+            self.db.execute("REPLACE INTO unmarked VALUES (?, ?, ?, ?)",
+                            (item.contract, item.detail["name"], item.party, time.time()))
         return self.finish(id_, state)
 
-    def unmarked(self, contract: str) -> list[tuple[str, str, float]]:
-        """The name, channel and time of each."""
-        return self.db.execute("SELECT name, channel, at FROM unmarked WHERE contract = ?",
+    def unmarked(self, contract: str) -> list[tuple[str, float]]:
+        """The name and time of each."""
+        return self.db.execute("SELECT name, at FROM unmarked WHERE contract = ?",
                                (contract,)).fetchall()
 
     def forget_unmarked(self, contract: str, name: str) -> None:

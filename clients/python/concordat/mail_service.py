@@ -12,7 +12,7 @@ from .errors import ConcordatError, ProfileError, Unavailable
 from .ledger import Ledger
 from .mail_config import Config, is_address
 from .mail_directory import REGISTRY, Contract, Row, archived_at, committed
-from .mail_marks import store_marks
+from .mail_marks import still_to_post, store_marks
 from .mail_outbox import DAY_S, Item, Outbox
 from .mail_retention import Incomplete, follow_directory
 from .mail_smtp import Letter, RelayDown, Undeliverable, send
@@ -235,13 +235,13 @@ class Service:
                     self._to_post(item, "the relay was unavailable")
 
     def _store_marks(self, contract: Contract) -> None:
-        """Only a warning: the messages are sent, and a directory may be mounted read-only."""
+        """Only a warning: the messages are sent, and the folder may be read-only."""
         try:
-            store_marks(self._outbox, contract)
+            store_marks(self._outbox, contract, self._ledger._profile.ledger_id)
         except (OSError, ValueError) as error:
             if contract.name not in self._unwritable:
-                log.warning("%s: sent documents stay on the office's list of letters to post: %s",
-                            contract.name, error)
+                log.warning("%s: sent documents stay on the office's list of letters to post: %s; "
+                            "restart the gateway and then this service", contract.name, error)
             self._unwritable.add(contract.name)
         else:
             self._unwritable.discard(contract.name)
@@ -258,5 +258,6 @@ class Service:
         for contract in self._contracts.values():
             self._store_marks(contract)
         self._outbox.purge()
-        self._keep_status(lambda: self._status.end_round(self._outbox.summary(),
-                                                         bool(self.problems)))
+        by_post, _ = still_to_post(self._outbox, self._config.directory)
+        summary = self._outbox.summary() | {"by_post": len(by_post)}
+        self._keep_status(lambda: self._status.end_round(summary, bool(self.problems)))

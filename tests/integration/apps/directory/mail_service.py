@@ -250,6 +250,15 @@ def issue_invoices(story: Story) -> dict[str, bytes]:
             for bill in map(json.loads, lines.splitlines()) for invoice in bill["bought"]}
 
 
+def posted_by_office(mail: Mail, name: str) -> None:
+    check(not (mail.story.folder / "directory" / SOLAR / "sent.json").exists(),
+          "the service writes nothing beside the lists and the archive")
+    mail.story.run("letter", "mark-posted", SOLAR, name, party=MANAGER)
+    equal(mail.by_post(), [], "--post leaves out what the office has posted")
+    mail.story.run("letter", "mark-posted", SOLAR, name, "--undo", party=MANAGER)
+    equal(len(mail.by_post()), 1, "until it undoes that")
+
+
 def invoices(mail: Mail) -> None:
     relay, marker = mail.relay, mail.story.folder / "directory/.backup"
     marker.touch()
@@ -284,12 +293,23 @@ def invoices(mail: Mail) -> None:
         equal((item["party"], item["reason"]), (f"{SOLAR}.m7", "the relay answered 550 5.1.1"),
               "the refused one is listed")
         equal(mail.unsent(), [item["name"]], "only that one is among the office's letters to post")
+        posted_by_office(mail, item["name"])
         mail.run("--retry", item["id"])
+        marks = mail.story.folder / "directory/@mailed"
+        kept = marks.rename(marks.with_name("kept"))
+        marks.touch()  # unlike permissions, this also stops root
         [message] = mail.once()
-        check(attachment(message) == refused, "--retry sends it")
+        check(attachment(message) == refused, "--retry sends it, although it cannot be marked")
+        marks.unlink()
+        kept.rename(marks)
         equal([mail.status()[key] for key in ("waiting", "by_post", "failing_since", "interval_s")],
               [0, 0, None, 1], "the status file then reports nothing")
         equal(mail.unsent(), [], "it is then no letter to post either")
+        file = marks / SOLAR / "sent.json"
+        own = file.read_text()
+        file.write_text(json.dumps(json.loads(own) | {"ledger": "00" * 32}))
+        equal(len(mail.unsent()), MEMBERS, "the marks of another ledger hide no letter")
+        file.write_text(own)
 
 
 def paid_together(mail: Mail) -> None:

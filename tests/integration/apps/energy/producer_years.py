@@ -179,6 +179,9 @@ def retention(c):
     before = archived()
     folder = c.home / "directory" / c.contract
     c.run("letter", "mark-posted", c.contract, *(p.stem for p in folder.rglob("invoice-*.json")))
+    mailed = folder.parent / "@mailed" / c.contract / "sent.json"
+    mailed.parent.mkdir(parents=True)
+    mailed.write_text((folder / "sent.json").read_text().replace('"post"', '"mail"'))
 
     c.run("retention", "lift", B)
     c.run("row", "forget", c.contract)
@@ -187,6 +190,7 @@ def retention(c):
     equal(before - archived(), 6, "her other invoices and their reissues leave the archive")
     marks = json.loads((folder / "sent.json").read_bytes())["post"]
     equal(len(marks), archived(), "and so do their marks as posted")
+    equal(json.loads(mailed.read_bytes())["mail"], marks, "and the mail service's")
     c.books_agree("after `row forget`")
 
     c.run("retention", "lift", P)
