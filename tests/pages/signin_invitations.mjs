@@ -39,6 +39,7 @@ dorp.kas;Dorpskas;;;
   await step(stage, page, "invitations-review");
   await sign(stage, page, "invite.sign", "ville", ["invite.done", { count: 1 }]);
   await page.sees("invite.taken", { count: 1, names: "Dorpskas" });
+  assert.doesNotMatch(await page.locator("main").innerText(), /Dorpskas \(/);
   await step(stage, page, "invitations-done");
   const letter = await printed(page);
   for (const part of ["Daniël Öztürk", "Gouw 12", "Gemeente Zuiderwoude", "Dorpsstraat 1"]) {

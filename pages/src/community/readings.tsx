@@ -179,7 +179,9 @@ function Check(props: {
         />
       )}
       <Columns state={columns} />
-      {faulty && !asks && <Said tone="bad" title={t("community.faults")} lines={findings} />}
+      {faulty && !asks && (
+        <Said tone="bad" title={t("community.faults")} lines={withNames(of, findings)} />
+      )}
       {asks && (
         <Notice tone="warn" live="status">
           <p>{t("community.asks")}</p>
@@ -225,7 +227,7 @@ function Check(props: {
               </>
             )}
             {!faulty && !job.report && (
-              <Said tone="bad" title={t("community.faults")} lines={job.findings} />
+              <Said tone="bad" title={t("community.faults")} lines={withNames(of, job.findings)} />
             )}
           </>
         )}

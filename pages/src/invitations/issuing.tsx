@@ -20,10 +20,13 @@ const NAMES_SHOWN = 10;
 /** One print file, and a few minutes of signing. */
 const LETTERS_MAX = 1000;
 
-function someNames(people: Mailing["invitations"]): string {
-  const names = people
-    .slice(0, NAMES_SHOWN)
-    .map(({ party, name }) => (name ? `${name} (${party})` : party));
+/** A user name is shown only where it tells namesakes apart, or decides whose account changes. */
+function someNames(people: Mailing["invitations"], withUserNames = false): string {
+  const shown = people.slice(0, NAMES_SHOWN);
+  const isShared = (name?: string) => shown.filter((one) => one.name === name).length > 1;
+  const names = shown.map(({ party, name }) =>
+    name && (withUserNames || isShared(name)) ? `${name} (${party})` : name || party,
+  );
   return names.join(", ") + (people.length > NAMES_SHOWN ? ", …" : "");
 }
 
@@ -129,7 +132,10 @@ interface Signing {
 function Summary({ mailing }: { mailing: Mailing }) {
   const { invitations, mode } = mailing;
   const waiting = invitations.filter(({ state }) => !state);
-  const values = { count: format.number(waiting.length), names: someNames(waiting) };
+  const values = {
+    count: format.number(waiting.length),
+    names: someNames(waiting, mode !== "new"),
+  };
   const finished = invitations.length - waiting.length;
   return (
     <>

@@ -18,6 +18,9 @@ import { isDay } from "../view/values";
 /** The list's name in the address. */
 export const HISTORY = "history";
 
+/** Of a section that shows only some clauses. */
+const SEARCHED_POSTINGS = 1000;
+
 export interface Entry {
   day: string;
   text: string;
@@ -53,10 +56,11 @@ export async function entriesOf(outer: Scope, section: PersonSection, count: num
   if (!(await scope.holds(section.if))) return [];
   const { contract, schema } = scope.source;
   const [postings, found] = await Promise.all([
-    postingsOf(scope, section, count),
+    postingsOf(scope, section, section.clauses ? SEARCHED_POSTINGS : count),
     section.happened ? findRows(scope, section, { limit: Infinity }) : { matches: [] },
   ]);
-  const posted = postings.map(({ time, clause, amount }): Entry => {
+  const shown = postings.filter(({ clause }) => section.clauses?.includes(clause) ?? true);
+  const posted = shown.map(({ time, clause, amount }): Entry => {
     const text = contractLabel(contract, `history.${clause}`) ?? postingReason(schema, clause);
     return { day: dayOf(time), text, amount: showAmount(schema, amount) };
   });

@@ -62,7 +62,12 @@ const STRUCTURES: Record<string, Record<string, string>> = {
   payment: { name: "string!", iban: "string!", amount: "string!", reference: "string!" },
   plot: { x: "string!", y: "string[]!", lines: "string[]" },
 };
-STRUCTURES.person = { ...STRUCTURES.section, extends: "string", happened: "string" };
+STRUCTURES.person = {
+  ...STRUCTURES.section,
+  extends: "string",
+  happened: "string",
+  clauses: "string[]",
+};
 const ROW_KEYS = [
   "happened",
   "match",

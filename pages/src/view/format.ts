@@ -76,6 +76,8 @@ export interface Section {
 export interface PersonSection extends Section {
   extends?: string;
   happened?: Expression;
+  /** Of the postings of `statement`, only these are shown. */
+  clauses?: string[];
 }
 
 /** It has nothing but a hint, or names for others. */
