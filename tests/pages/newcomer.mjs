@@ -6,7 +6,7 @@ import { expect } from "./expect.mjs";
 import { signUp, step } from "./journey.mjs";
 
 const DESKTOP = { width: 1440, height: 900 };
-const [USED, MADE] = ["09900000000777", "09900000000778"];
+const [USED, MADE, MISTYPED] = ["09900000000777", "09900000000778", "09900000000787"];
 
 async function fill(page, fields) {
   for (const [field, text] of Object.entries(fields)) await page.enter(field, text);
@@ -20,7 +20,7 @@ async function letterOf(stage, page, party) {
 }
 
 /** The admission's request is refused once, after the list has been stored. */
-async function interrupted(stage, page, contract) {
+async function interrupted(stage, page, contract, notice = "adding.stored") {
   const refuse = (route) =>
     route.request().postDataBuffer() && isAdmission(route.request())
       ? route.fulfill({ status: 400, json: { code: "invalid_argument", message: "cut off" } })
@@ -32,7 +32,7 @@ async function interrupted(stage, page, contract) {
   };
   await page.route("**/Submit", refuse);
   await page.press("confirm");
-  await page.sees("adding.stored");
+  await page.sees(notice);
   await page.getByRole("alert").waitFor();
   await page.unroute("**/Submit", refuse);
 }
@@ -156,11 +156,18 @@ export async function managerAdmits(stage, page, contract, number) {
   stage.ok("the manager adds and invites a member, who signs in with her letter");
 
   await page.go(`#/people/add/${contract}/${party}`);
-  await page.enter("adding.meter.used", USED);
+  await page.enter("adding.meter.used", MISTYPED);
   await page.enter("community.first_day", day);
+  await page.press("forms.check");
+  await interrupted(stage, page, contract, "forms.review");
+  await page.press("forms.change");
+  await page.enter("adding.meter.used", USED);
   await page.press("forms.check");
   await page.press("confirm");
   await page.sees("adding.admitted");
+  await page.go("#/directory");
+  const list = readFileSync((await page.saved("directory.download")).path, "utf8");
+  assert.ok(list.includes(USED) && !list.includes(MISTYPED), "the list has the corrected meter");
   await importReadings(stage, page, contract, party);
 }
 

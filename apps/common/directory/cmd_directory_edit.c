@@ -13,8 +13,9 @@ static const struct option OPTIONS[] = {
     {"set", "COLUMN=VALUE", "a new value; \\n is a line break", true},
     {"was", "COLUMN=VALUE", "refuse the edit if somebody has changed this value", true},
     {"new", NULL, "add her; also begins a list", false},
-    {"next-number", NULL, "with --new: append the next unused number to PARTY", false},
+    {"register", NULL, "with --new: register the list if she is the first in it", false},
     {"remove", NULL, "take her out of the list; her earlier versions stay", false},
+    {"remove-meter", NULL, "take out the meter of --set, if an edit has added it", false},
     OWNER_OPTION,
     {"dry-run", NULL, "show the change without storing it", false},
     UNSIGNED_OPTION("out"),
@@ -46,11 +47,14 @@ static err read_options(struct directory_command *c, struct editing *x)
     if (given_has(g, "remove") && (given_has(g, "new") || given_has(g, "set"))) {
         return err_fail(&c->session.why, ERR_INVALID, "--remove takes neither --new nor --set");
     }
-    if (given_has(g, "next-number") && !given_has(g, "new")) {
-        return err_fail(&c->session.why, ERR_INVALID, "--next-number needs --new");
+    if (given_has(g, "register") && !given_has(g, "new")) {
+        return err_fail(&c->session.why, ERR_INVALID, "--register needs --new");
     }
     TRY(directory_command_check_party(c, g->arguments[1]));
     TRY(read_values(c, "set", &x->arena, &x->set));
+    if (given_has(g, "remove-meter") && x->set.meter == NULL) {
+        return err_fail(&c->session.why, ERR_INVALID, "--remove-meter needs --set meter=NUMBER");
+    }
     TRY(read_values(c, "was", &x->arena, &x->was));
     return directory_command_owner(c, x->owner);
 }
@@ -64,7 +68,7 @@ static const char *outcome_text(const struct directory_command *c, const struct 
         return "nothing was stored";
     }
     if (x->unsent.count > 0) {
-        return "sign the request, then run this again with her party and without --next-number";
+        return "sign the request, then run this again";
     }
     return x->edit.writer.requests > 0 ? "stored and signed" : "stored";
 }
@@ -74,9 +78,9 @@ static void report(const struct directory_command *c, const struct editing *x)
     const struct person_edit *e = &x->edit;
     const bool registered = e->list.registration.registered;
     if (c->given->json) {
-        show_json_line(json_pack("{ss sb sO sO sI sb}", "party", e->party, "registered", registered,
-                                 "changes", e->changes, "shared", e->shared, "requests",
-                                 (json_int_t)e->writer.requests, "done",
+        show_json_line(json_pack("{ss sb sO sO sI sb}", "party", e->party, "registered",
+                                 registered || e->opens, "changes", e->changes, "shared", e->shared,
+                                 "requests", (json_int_t)e->writer.requests, "done",
                                  x->unsent.count == 0 && !given_has(c->given, "dry-run")));
         return;
     }
@@ -104,7 +108,8 @@ static err edit_and_report(struct directory_command *c, struct editing *x)
                                                 .adds = given_has(g, "new"),
                                                 .removes = given_has(g, "remove"),
                                                 .dry_run = given_has(g, "dry-run"),
-                                                .takes_next_number = given_has(g, "next-number")};
+                                                .registers = given_has(g, "register"),
+                                                .removes_meter = given_has(g, "remove-meter")};
     const err e = person_edit_run(&request, &x->edit);
     const bool valid = findings_report(&x->edit.findings);
     if (g->json && x->edit.column != NULL) {
@@ -155,5 +160,5 @@ const struct command DIRECTORY_EDIT = {
     OPTIONS,
     "  concordat directory edit city.care p7k2 --set 'street=4 rue Basse' --set city=Millau\n"
     "  concordat directory edit city.care p7k2 --set name='Anne Martin' --was name='Anne Roux'\n"
-    "  concordat directory edit solar.roq solar.roq.m --new --next-number --set name=Els\n",
+    "  concordat directory edit solar.roq solar.roq.m18 --new --set name=Els\n",
     run};

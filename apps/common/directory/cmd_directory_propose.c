@@ -17,7 +17,7 @@
 static const struct option OPTIONS[] = {
     {"name", "TEXT", "list the people who have this name", false},
     {"iban", "IBAN", "list the people who have this account", false},
-    {"prefix", "TEXT", "what precedes the number; default: as for most people of the list", false},
+    {"prefix", "TEXT", "what precedes the number; default: the usual one in the list", false},
     OWNER_OPTION,
     DIRECTORY_OPTION,
     SESSION_OPTIONS,
@@ -31,11 +31,11 @@ struct proposal {
     struct list_in_force list;
     char owner[PARTY_SIZE], iban[IBAN_SIZE], party[PARTY_SIZE];
     struct name_words name;
-    json_t *series;  /* by prefix: [how many people have it, their highest number] */
+    json_t *series;  /* by prefix, how many people of a sample have it */
     json_t *similar; /* [{party, name, same_name, same_iban}] */
 };
 
-/* `town.c1001` has the prefix `town.c`, and `sun.m17a` the number 17. */
+/* `town.c1001` has the prefix `town.c`, and `sun.m17a` has `sun.m`. */
 static void count_name(void *context, const char *party)
 {
     const struct proposal *p = context;
@@ -45,12 +45,8 @@ static void count_name(void *context, const char *party)
         return;
     }
     const size_t size = (size_t)(number - party);
-    const json_t *known = json_object_getn(p->series, party, size);
-    const json_int_t highest = json_integer_value(json_array_get(known, 1));
-    const json_int_t own = strtoll(number, NULL, 10);
-    json_object_setn_new(p->series, party, size,
-                         json_pack("[II]", json_integer_value(json_array_get(known, 0)) + 1,
-                                   own > highest ? own : highest));
+    const json_int_t count = json_integer_value(json_object_getn(p->series, party, size));
+    json_object_setn_new(p->series, party, size, json_integer(count + 1));
 }
 
 static bool has_name(const struct proposal *p, const char *name)
@@ -59,12 +55,22 @@ static bool has_name(const struct proposal *p, const char *name)
            name_words_of_search(name).count == p->name.count;
 }
 
+static bool is_similar(const struct proposal *p, const char *party)
+{
+    bool found = false;
+    for (size_t i = 0; i < json_array_size(p->similar); i++) {
+        const json_t *one = json_object_get(json_array_get(p->similar, i), "party");
+        found |= strcmp(json_string_value(one), party) == 0;
+    }
+    return found;
+}
+
 static void compare_person(void *context, const char *party)
 {
     const struct proposal *p = context;
     const struct index_row *row = index_listed(index_versions(p->list.stored.index, party));
     char iban[IBAN_SIZE];
-    if (row == NULL || json_array_size(p->similar) == SIMILAR_MAX) {
+    if (row == NULL || json_array_size(p->similar) == SIMILAR_MAX || is_similar(p, party)) {
         return;
     }
     iban_compact(row->person.cells[PEOPLE_IBAN], iban);
@@ -76,6 +82,13 @@ static void compare_person(void *context, const char *party)
                                                     show_text(bytes_text(name)), "same_name",
                                                     same_name, "same_iban", same_iban));
     }
+}
+
+static bool compare_namesake(void *context, const char *party)
+{
+    const struct proposal *p = context;
+    compare_person(context, party);
+    return json_array_size(p->similar) < SIMILAR_MAX;
 }
 
 /* People who came from another service keep its names, and those must not be continued here. */
@@ -101,7 +114,7 @@ static err choose_prefix(const struct proposal *p, char ret[PARTY_SIZE])
     snprintf(ret, PARTY_SIZE, "%s.m", p->command->law.name);
     json_object_foreach(p->series, prefix, series)
     {
-        const json_int_t count = json_integer_value(json_array_get(series, 0));
+        const json_int_t count = json_integer_value(series);
         if (count > most && !is_foreign(p, contracts, prefix)) {
             most = count;
             snprintf(ret, PARTY_SIZE, "%s", prefix);
@@ -174,9 +187,7 @@ static err take_first_free(struct proposal *p, json_t *candidates)
 
 static err find_party(struct proposal *p, const char *prefix)
 {
-    json_int_t number = json_integer_value(json_array_get(json_object_get(p->series, prefix), 1));
-    const json_int_t ever = index_highest_number(p->list.stored.index, prefix);
-    number = ever > number ? ever : number;
+    int64_t number = index_highest_number(p->list.stored.index, prefix);
     /* The next number is usually free, and each candidate costs the node a search. */
     for (size_t round = 0, count = 1; round < ROUNDS_MAX; round++, count = CANDIDATES) {
         json_t *candidates = json_object();
@@ -205,9 +216,12 @@ static err survey(struct proposal *p)
     p->list.stored.quick = true;
     TRY(stored_list_open(&p->list.stored));
     TRY(p->list.registration.registered ? err_ok() : stored_list_refresh(&p->list.stored));
-    index_each_person(p->list.stored.index, count_name, p);
-    if (p->name.count > 0 || p->iban[0] != '\0') {
-        index_each_listed(p->list.stored.index, compare_person, p);
+    index_sample_people(p->list.stored.index, count_name, p);
+    if (p->iban[0] != '\0') {
+        index_each_with_iban(p->list.stored.index, p->iban, compare_person, p);
+    }
+    if (p->name.count > 0) {
+        index_search(p->list.stored.index, &p->name, compare_namesake, p);
     }
     TRY(stored_list_status(&p->list.stored));
     if (given_has(c->given, "prefix")) {

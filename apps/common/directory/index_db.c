@@ -89,6 +89,8 @@ static const char *const SQL[STATEMENTS] = {
     [HAS_LATER_EDITION] = "SELECT 1 FROM person WHERE line > 0 AND edition > ? LIMIT 1",
     [HAS_HIGHEST] = "SELECT 1 FROM sqlite_master WHERE name = ?",
     [GET_ANY_LISTED] = "SELECT party FROM person WHERE line > 0 LIMIT 1",
+    [GET_SAMPLE] = ("SELECT * FROM (SELECT party FROM person ORDER BY party LIMIT 500) UNION "
+                    "SELECT * FROM (SELECT party FROM person ORDER BY party DESC LIMIT 500)"),
     [GET_WITH_IBAN] = ("SELECT party FROM person WHERE iban <> '' AND " COMPACT_IBAN " = ? "
                        "AND line > 0 LIMIT 100"),
     [GET_HIGHEST] = "SELECT number FROM highest WHERE prefix = ?",

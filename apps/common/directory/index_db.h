@@ -49,6 +49,7 @@ enum statement {
     HAS_LATER_EDITION,
     HAS_HIGHEST,
     GET_ANY_LISTED,
+    GET_SAMPLE,
     GET_WITH_IBAN,
     GET_HIGHEST,
     FIND_HIGHEST,

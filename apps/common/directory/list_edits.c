@@ -144,6 +144,10 @@ static void apply_cells(json_t *record, struct people *people, struct person *p,
     for (enum people_column c = PEOPLE_NAME; c < PEOPLE_COLUMNS; c++) {
         const bool says_nothing = upload != NULL && upload->is_partial && p->cells[c][0] == '\0';
         verdicts[c] = says_nothing ? NOT_EDITED : judge(record, p, c);
+        if (verdicts[c] == REPLACED && group_of(c) == PEOPLE_IBAN &&
+            verdicts[PEOPLE_IBAN] == OUTDATED) {
+            verdicts[c] = OUTDATED; /* it describes the old account, which must not come back */
+        }
         replaced[group_of(c)] |= verdicts[c] == REPLACED;
         if (verdicts[c] == REPLACED && upload != NULL) {
             find_notice(upload->findings, &p->at, bytes_text(new_value(cell_of(record, c))),

@@ -170,6 +170,11 @@ void index_each_person(struct list_index *index, index_visitor *visit, void *con
     visit_parties(index, GET_PEOPLE, NULL, visit, context);
 }
 
+void index_sample_people(struct list_index *index, index_visitor *visit, void *context)
+{
+    visit_parties(index, GET_SAMPLE, NULL, visit, context);
+}
+
 void index_each_disclosed(struct list_index *index, const char *reader, index_visitor *visit,
                           void *context)
 {

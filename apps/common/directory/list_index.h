@@ -79,6 +79,9 @@ void index_each_listed(struct list_index *index, index_visitor *visit, void *con
 /* Also those who are no longer listed. */
 void index_each_person(struct list_index *index, index_visitor *visit, void *context);
 
+/* Of those, the first and the last few hundred by their party names. */
+void index_sample_people(struct list_index *index, index_visitor *visit, void *context);
+
 /* Those whose column "visible to" names this reader or everybody. */
 void index_each_disclosed(struct list_index *index, const char *reader, index_visitor *visit,
                           void *context);

@@ -12,7 +12,7 @@
 #include "rules/host/lookup.h"
 
 /* Of other people's edits that await a signature, each edit looks at the latest few. */
-enum { PENDING_CHECKED = 3, NUMBER_DIGITS_MAX = 12 };
+enum { PENDING_CHECKED = 3 };
 
 static struct errtext *why(const struct person_edit *e)
 {
@@ -43,7 +43,10 @@ static err open_list(struct person_edit *e)
     stored->quick = true;
     TRY(stored_list_open(stored));
     if (!e->list.registration.registered) {
-        return stored_list_refresh(stored);
+        TRY(stored_list_refresh(stored));
+        /* A first edit that was never signed has left a list without anybody. */
+        e->opens = r->registers && (!stored->has_file || index_source(stored->index).people == 0);
+        return err_ok();
     }
     if (!stored->is_indexed || e->list.registration.loading) {
         return err_fail(why(e), ERR_CONFLICT,
@@ -54,32 +57,8 @@ static err open_list(struct person_edit *e)
     return list_adopt_signed(&e->list, PENDING_CHECKED);
 }
 
-/* The ledger still knows the people of a lost folder. */
-static err take_next_number(struct person_edit *e)
-{
-    const char *given = e->request.party;
-    int size = (int)strlen(given);
-    while (size > 0 && strchr("0123456789", given[size - 1]) != NULL) {
-        size--;
-    }
-    const int digits = (int)strlen(given + size);
-    const char *prefix = arena_printf(&e->rows.arena, "%.*s", size, given);
-    const long long lowest = digits > NUMBER_DIGITS_MAX ? 0 : strtoll(given + size, NULL, 10);
-    long long number = index_highest_number(e->list.stored.index, prefix) + 1;
-    number = number < lowest ? lowest : number;
-    do {
-        if (snprintf(e->party, PARTY_SIZE, "%s%0*lld", prefix, digits, number++) >= PARTY_SIZE) {
-            return err_fail(why(e), ERR_INVALID, "'%s' leaves no room for a number", given);
-        }
-        TRY(in_force_read_entries(&e->list, e->party));
-    } while (index_versions(e->list.stored.index, e->party).count > 0 ||
-             registry_entries_find(&e->list.entries, e->party) != NULL);
-    return err_ok();
-}
-
 static err find_person(struct person_edit *e)
 {
-    TRY(e->request.takes_next_number ? take_next_number(e) : err_ok());
     TRY(list_adopt_if_signed(&e->list, e->party));
     const struct registry_entry *entry = registry_entries_find(&e->list.entries, e->party);
     const struct index_row *row =
@@ -88,6 +67,9 @@ static err find_person(struct person_edit *e)
         people_add(&e->rows, &row->person);
     }
     e->record = index_edit_of(e->list.stored.index, e->party);
+    if (row == NULL && e->request.adds) {
+        json_object_del(e->record, "meters"); /* of somebody whose addition was never signed */
+    }
     TRY(stored_list_status(&e->list.stored));
     if (entry != NULL && entry->erased) {
         return err_fail(why(e), ERR_CONFLICT, "%s was erased; use another number or party",
@@ -154,6 +136,8 @@ static err change_cells(struct person_edit *e)
             continue;
         }
         if (before != NULL && r->adds) {
+            e->column = was != NULL ? heading : NULL; /* she saw no such person */
+            e->current = was != NULL ? current : NULL;
             return err_fail(why(e), ERR_CONFLICT, "%s is in the list already", e->party);
         }
         e->next.cells[c] = wanted == NULL ? "" : wanted;
@@ -329,6 +313,24 @@ static err change_meters(struct person_edit *e, const struct people_table *table
     return found ? err_ok() : change_meter(e, NULL, meter, produces);
 }
 
+/* A row of the uploaded file stays: its readings may have to be corrected years later. */
+static void remove_added_meter(struct person_edit *e)
+{
+    const json_t *set = e->request.set->meter;
+    const bool produces = text_in(set, "price")[0] != '\0';
+    json_t *meters = json_object_get(e->record, "meters");
+    for (size_t i = json_array_size(meters); i-- > 0;) {
+        const json_t *one = json_array_get(meters, i);
+        if (json_is_true(json_object_get(one, "added")) &&
+            meter_number_equal(text_in(one, "meter"), text_in(set, "meter")) &&
+            (json_object_get(set, "price") == NULL ||
+             json_is_true(json_object_get(one, "produces")) == produces)) {
+            json_array_remove(meters, i);
+            e->changes_meter = true;
+        }
+    }
+}
+
 /* The index has no meters, so this reads the whole file. */
 static err edit_meters(struct person_edit *e)
 {
@@ -338,6 +340,10 @@ static err edit_meters(struct person_edit *e)
     }
     if (text_in(e->request.set->meter, "meter")[0] == '\0') {
         return err_fail(why(e), ERR_INVALID, "say which meter is meant, with --set meter=NUMBER");
+    }
+    if (e->request.removes_meter) {
+        remove_added_meter(e);
+        return err_ok();
     }
     err result = e->list.stored.has_file ? stored_list_table(&e->list.stored, &table) : err_ok();
     if (!failed(result) && ((table != NULL && !edited_table_has_member_numbers(table)) ||
@@ -401,13 +407,12 @@ static int64_t add_version(struct person_edit *e)
     return index_add_unsigned(target, &e->next);
 }
 
-static err sign(struct person_edit *e)
+static err add_entry(struct person_edit *e)
 {
     const char *contract = e->request.law->name;
     if (e->request.removes) {
-        TRY(registry_writer_add(&e->writer, "forget",
-                                json_pack("{ss s[s]}", "list_of", contract, "people", e->party)));
-        return registry_writer_flush(&e->writer);
+        return registry_writer_add(&e->writer, "forget",
+                                   json_pack("{ss s[s]}", "list_of", contract, "people", e->party));
     }
     const struct index_versions versions = index_versions(e->list.stored.index, e->party);
     TRY(stored_list_status(&e->list.stored));
@@ -415,11 +420,30 @@ static err sign(struct person_edit *e)
     const struct commitment c = commitment_of(contract, &e->next, versions.rows[0].salt);
     const struct registry_entry *entry = registry_entries_find(&e->list.entries, e->party);
     /* The owner's first entry must not hide the uploads so far; see in_force_edition. */
-    const struct registry_entry before_first = {.no = e->list.stored.edition - 1};
     const bool is_owners_first = entry == NULL && strcmp(e->party, e->request.owner) == 0;
-    return registry_writer_store(&e->writer, contract, e->party,
-                                 is_owners_first && before_first.no > 0 ? &before_first : entry,
-                                 &c);
+    const int64_t edition = e->list.stored.edition;
+    const int64_t no = is_owners_first && edition > 1 ? edition : registry_next_number(entry);
+    return registry_writer_add(
+        &e->writer, "store",
+        json_pack("{ss s[o]}", "list_of", contract, "entries", registry_item(e->party, no, &c)));
+}
+
+/* The first load ends at once, so that the next person's account waits. */
+static err sign_first_load(struct person_edit *e)
+{
+    const char *contract = e->request.law->name;
+    char code[COMMITMENT_TEXT_SIZE];
+    TRY(registration_code(e->request.law, &e->list.registration, code));
+    TRY(registry_writer_add(&e->writer, "open",
+                            json_pack("{ss ss}", "list_of", contract, "code", code)));
+    TRY(add_entry(e));
+    return registry_writer_add(&e->writer, "finish", json_pack("{ss}", "list_of", contract));
+}
+
+static err sign(struct person_edit *e)
+{
+    TRY(e->opens ? sign_first_load(e) : add_entry(e));
+    return registry_writer_flush(&e->writer);
 }
 
 /* The row and its salt are durable before the event is sent. */
@@ -429,6 +453,7 @@ static err store_registered(struct person_edit *e)
     struct stored_list *stored = &e->list.stored;
     TRY(check_no_unsigned_upload(e));
     TRY(registry_writer_open(r->law->session, r->owner, r->unsent, &e->writer));
+    TRY(stored->has_file ? err_ok() : create_list(e));
     const int64_t version = add_version(e);
     TRY(stored_list_save(stored));
     const err sent = sign(e);
@@ -460,7 +485,8 @@ static err store_unregistered(struct person_edit *e)
 static err store(struct person_edit *e)
 {
     if (json_array_size(e->changes) > 0) {
-        return e->list.registration.registered ? store_registered(e) : store_unregistered(e);
+        const bool signs = e->list.registration.registered || e->opens;
+        return signs ? store_registered(e) : store_unregistered(e);
     }
     if (e->changes_meter) {
         index_put_edit(index_begin_edit(e->list.stored.index, e->party), e->party, e->record);
@@ -471,7 +497,7 @@ static err store(struct person_edit *e)
 err person_edit_run(const struct person_edit_request *request, struct person_edit *ret)
 {
     require(!(request->adds && request->removes));
-    require(request->adds || !request->takes_next_number);
+    require(request->adds || !request->registers);
     *ret =
         (struct person_edit){.request = *request, .changes = json_array(), .shared = json_array()};
     people_init(&ret->rows);

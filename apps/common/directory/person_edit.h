@@ -18,7 +18,8 @@ struct person_edit_request {
     const struct edit_values *was;    /* what the editor saw */
     struct unsigned_requests *unsent; /* NULL: sign and submit */
     bool adds, removes, dry_run;
-    bool takes_next_number; /* `party` is a prefix, which may end in the lowest number wanted */
+    bool registers;     /* with `adds`: if the list has nobody yet, she is its first load */
+    bool removes_meter; /* the one of `set`, if an edit has added it */
 };
 
 struct person_edit {
@@ -29,6 +30,7 @@ struct person_edit {
     json_t *changes;          /* no or one item of list_changes.h */
     json_t *shared;           /* see shared_accounts_find */
     bool changes_meter;
+    bool opens; /* it registers the list */
     struct list_in_force list;
     struct registry_writer writer;
     /* Private. */

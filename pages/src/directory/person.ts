@@ -18,11 +18,12 @@ import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { fieldLabel, type Values } from "./fields";
 import { hasStoredList } from "./list";
-import { REGISTRY } from "./registry";
+import { hasRegistry, REGISTRY } from "./registry";
 import { type Change, translatedMessages } from "./store";
 
 /** The ledger rejects the later of two edits of one person, which then starts from the other. */
 const ATTEMPTS = 4;
+const FIRST_LOAD = "open,store,finish";
 
 export interface ListedPerson {
   party: string;
@@ -40,13 +41,11 @@ export interface ListedPerson {
 
 export interface Edit {
   contract: string;
-  /** With `nextNumber`, the beginning of it. */
   party: string;
   set: Values;
   /** What the editor saw. */
   was: Values;
   isNew?: boolean;
-  nextNumber?: boolean;
   /** Rows of a member list, each with `meter`, to change or add. */
   meters?: Values[];
 }
@@ -69,7 +68,7 @@ export class FieldError extends UserError {
   }
 }
 
-type Args = { list_of: string; entries?: { who: string }[]; people?: string[] };
+type Args = { list_of: string; checker?: string; entries?: { who: string }[]; people?: string[] };
 type Options = Record<string, string>;
 
 /** Asks the gateway nothing unless the contract names the visitor. */
@@ -119,13 +118,20 @@ function linesOption(name: string, values: Values): Options {
   return lines.length === 0 ? {} : { [name]: lines.join("\n") };
 }
 
-function checkedRequests(work: Work, contract: string, party: string, action: string): Unsigned[] {
+/** `actions` are the sequences of events that the request may have. */
+function checkedRequests(
+  work: Work,
+  contract: string,
+  party: string,
+  actions: string[],
+): Unsigned[] {
   const requests = requestsOf<Args>(work);
   const events = requests.flatMap(({ events }) => events);
-  insist(events.length <= 1, `${events.length} events`);
+  const found = events.map(({ action }) => action).join();
+  insist(requests.length <= 1 && ["", ...actions].includes(found), found);
   for (const { args, ...event } of events) {
-    const people = args.people ?? args.entries?.map(({ who }) => who) ?? [];
-    insist(event.contract === REGISTRY && event.action === action, event.action);
+    const people = args.people ?? args.entries?.map(({ who }) => who) ?? [party];
+    insist(event.contract === REGISTRY && !args.checker, event.action);
     insist(args.list_of === contract && people.join() === party, `an entry of ${people}`);
   }
   return requests;
@@ -138,10 +144,12 @@ async function storeAndSign(options: Options & { contract: string }): Promise<Ed
     const work = await run("directory-edit", options);
     if (work.exit !== 0) throw await refusal(work);
     const edited: Edited = JSON.parse(work.output);
-    const prefix = options["next-number"] && options.who?.replace(/\d+$/, "");
-    insist(prefix ? edited.party.startsWith(prefix) : edited.party === options.who, edited.party);
-    const action = options.remove ? "forget" : "store";
-    const [request] = checkedRequests(work, contract, edited.party, action);
+    insist(edited.party === options.who, edited.party);
+    const actions = [
+      options.remove ? "forget" : "store",
+      ...(options.register ? [FIRST_LOAD] : []),
+    ];
+    const [request] = checkedRequests(work, contract, edited.party, actions);
     if (request === undefined) return edited;
     const { outcomes } = await answerOf(visit(), await prepare(visit(), request));
     const rejected = outcomes.find(({ end }) => end !== "accepted");
@@ -161,17 +169,18 @@ async function showChange(contract: string): Promise<void> {
 
 /** Throws FieldError if a value is invalid or outdated, and otherwise UserError. */
 export async function editPerson(edit: Edit): Promise<Edited> {
-  const { contract, set, was, meters: [firstMeter, ...otherMeters] = [] } = edit;
+  const { contract, set, was, meters = [] } = edit;
   await confirmPresence(); // bank files take their account numbers from the list
   const edited = await storeAndSign({
     contract,
     who: edit.party,
-    ...linesOption("set", { ...set, ...firstMeter }),
+    ...linesOption("set", set),
     ...linesOption("was", was),
     ...(edit.isNew && { new: "true" }),
-    ...(edit.nextNumber && { "next-number": "true" }),
+    ...(edit.isNew && (await hasRegistry()) && { register: "true" }),
   });
-  for (const meter of otherMeters) {
+  // Only now is the party hers: a colleague may have added somebody under it at the same time.
+  for (const meter of meters) {
     await storeAndSign({ contract, who: edited.party, ...linesOption("set", meter) });
   }
   await showChange(contract);
@@ -188,6 +197,16 @@ export async function tryEdit({ contract, party, set, isNew, meters = [] }: Edit
   }
 }
 
+/** Takes out a row that an edit has added. */
+export async function removeMeter(contract: string, party: string, meter: Values): Promise<void> {
+  await storeAndSign({
+    contract,
+    who: party,
+    "remove-meter": "true",
+    ...linesOption("set", meter),
+  });
+}
+
 /** Her versions stay. */
 export async function removePerson(contract: string, party: string): Promise<void> {
   await confirmPresence();
@@ -200,7 +219,7 @@ export async function erasePerson(contract: string, party: string): Promise<void
   async function forget(): Promise<Unsigned[]> {
     const work = await run("directory-forget", { contract, who: party });
     if (work.exit !== 0) throw await refusal(work);
-    return checkedRequests(work, contract, party, "store");
+    return checkedRequests(work, contract, party, ["store"]);
   }
   await confirmPresence();
   const requests = await forget();

@@ -43,6 +43,7 @@ export interface Admission {
   /** Records nothing. Throws UserError if the contract would reject her. */
   attempt(party: string, values: Values): Promise<Tried>;
   isAdmitted(party: string): Promise<boolean>;
+  hasMeter?(party: string, row: MeterRow): Promise<boolean>;
 }
 
 function ofCommunity({ schema }: Office, of: Community): Admission {
@@ -56,6 +57,10 @@ function ofCommunity({ schema }: Office, of: Community): Admission {
       return { columns: {}, meters, requests: await meterRequests(of, party, meters) };
     },
     isAdmitted: async (party) => (await membershipOf(schema, party)) !== undefined,
+    async hasMeter(party, row) {
+      const events = (await meterRequests(of, party, [row])).flatMap((one) => one.events);
+      return !events.some(({ action }) => action === "admit");
+    },
   };
 }
 

@@ -4,8 +4,16 @@
  * has a page that says so, whereas somebody who is only admitted would have no name.
  */
 import { Persons } from "concordat/proto/persons";
+import type { MeterRow } from "../community/new-meters";
 import { hasStoredList } from "../directory/list";
-import { type Edit, editPerson, FieldError, showPerson, tryEdit } from "../directory/person";
+import {
+  type Edit,
+  editPerson,
+  FieldError,
+  removeMeter,
+  showPerson,
+  tryEdit,
+} from "../directory/person";
 import { translatedMessages } from "../directory/store";
 import { confirmPresence } from "../entry/passkey";
 import type { Values } from "../forms/draft";
@@ -31,6 +39,7 @@ export interface Begun {
   party: string;
   /** Of each attempt; the list may have any of them. */
   names: string[];
+  meters?: MeterRow[] | undefined;
   isOwn: boolean;
   isStored?: boolean | undefined;
 }
@@ -130,13 +139,30 @@ export async function planOf(entered: Entered): Promise<Plan> {
   }
 }
 
-async function store(plan: Plan): Promise<void> {
-  const stored = (await showPerson(plan.contract, plan.party))?.fields;
-  if (stored && !plan.stored && !hasOneOf([plan.details.name ?? ""], stored)) {
-    throw new UserError(t("adding.overtaken"));
+/** A colleague has added somebody under the planned party, perhaps a namesake. */
+export class Overtaken extends UserError {}
+
+/** Those of an earlier attempt, unless they were admitted before it was interrupted. */
+async function removeCorrectedMeters({ contract, party, begun, meters, admission }: Plan) {
+  const isSame = (a: MeterRow, b: MeterRow) => a.meter === b.meter && !a.price === !b.price;
+  for (const row of begun?.party === party ? (begun.meters ?? []) : []) {
+    if (meters.some((one) => isSame(one, row)) || (await admission.hasMeter?.(party, row)))
+      continue;
+    await removeMeter(contract, party, row);
   }
+}
+
+/** The list takes the same new person twice, so another value in it is somebody else's. */
+async function store(plan: Plan): Promise<void> {
+  const stored = plan.stored && (await showPerson(plan.contract, plan.party))?.fields;
   const edit = editOf(plan, stored);
-  await (edit ? editPerson(edit) : confirmPresence());
+  try {
+    await (edit ? editPerson(edit) : confirmPresence());
+  } catch (error) {
+    const isTaken = !stored && error instanceof FieldError && error.current !== undefined;
+    throw isTaken ? new Overtaken(t("adding.overtaken")) : error;
+  }
+  if (stored) await removeCorrectedMeters(plan);
 }
 
 /** It can be called again after any error. Returns her invitation, which may still need a signer. */

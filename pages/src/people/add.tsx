@@ -19,7 +19,7 @@ import { hasDirectory } from "../shell/names";
 import { t, UserError } from "../shell/words";
 import { offices } from "../view/offices";
 import { type Admission, admissionOf } from "./add-admission";
-import { type Begun, carryOut, type Details, type Plan, planOf } from "./add-steps";
+import { type Begun, carryOut, type Details, Overtaken, type Plan, planOf } from "./add-steps";
 
 export { officesThatAdd } from "./add-admission";
 
@@ -29,7 +29,7 @@ interface Typed {
   /** Her user name at another service. */
   own: string;
   invites: boolean;
-  begun: Begun;
+  begun: Begun | undefined;
 }
 
 interface Setting {
@@ -172,11 +172,15 @@ function Review(props: Step & { plan: Plan; onBack(): void; onDone(mailing?: Mai
   async function run(): Promise<void> {
     const before = draft.edits.begun?.party === plan.party ? draft.edits.begun : undefined;
     const names = [...(before?.names ?? []), name];
-    const begun = { ...before, party: plan.party, names, isOwn: plan.known?.is === "own" };
+    const meters = [...(before?.meters ?? []), ...plan.meters];
+    const begun = { ...before, party: plan.party, names, meters, isOwn: plan.known?.is === "own" };
     draft.edit({ begun });
     const mailing = await carryOut(plan, () => {
       draft.edit({ begun: { ...begun, isStored: true } });
       setStored(true);
+    }).catch((error) => {
+      if (error instanceof Overtaken) draft.edit({ begun: undefined });
+      throw error;
     });
     props.onDone(mailing);
   }

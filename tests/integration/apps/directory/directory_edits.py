@@ -19,7 +19,7 @@ from bank_desk import OWN, SOLAR
 from directory_office import Office, sign
 from harness import check, equal
 
-CLUB = "solar.club"
+CLUB, NEW = "solar.club", "solar.new"
 RELEASE, NO_HISTORY = "a8992262", 77
 
 
@@ -82,22 +82,56 @@ def unregistered(office: Office) -> None:
     office.stored.write_bytes(office.file.read_bytes())
     equal(office.paid()["roof"], iban, "the edit outlasts a file that an operator puts back")
     office.store("--overwrite")
+    edit(office, "roof", holder="First Holder")
+    office.store(file=office.variant(download(office)))
+    edit(office, "roof", iban=iban, holder="Second Holder")
+    office.store()
+    equal(office.paid()["roof"], iban, "a sheet with another holder does not restore the old IBAN")
+    office.store("--overwrite")
     equal(download(office), office.file.read_bytes(), "--overwrite leaves only the file")
 
 
+def propose(office: Office, prefix: str) -> str:
+    return str(office.json("directory", "propose-party", SOLAR, "--prefix", prefix)["party"])
+
+
 def numbers(office: Office) -> None:
-    def add() -> str:
-        return str(edit(office, "p", "--new", "--next-number", name="Numbered Nora")["party"])
+    def add(name: str) -> str:
+        for _ in range(4):
+            party = propose(office, "p")
+            if office.run("directory", "edit", SOLAR, party, "--new", "--set", f"name={name}",
+                          code=(0, 1)).returncode == 0:
+                return party
+        raise AssertionError(f"{name} got no number")
 
     with ThreadPoolExecutor(4) as pool:
-        parties = sorted(pool.map(lambda _: add(), range(4)))
+        parties = sorted(pool.map(add, (f"Nora {letter}" for letter in "ABCD")))
     equal(parties, ["p1", "p2", "p3", "p4"], "four who add at once get four numbers")
     edit(office, "p4", "--remove")
     for party in parties:
         office.run("directory", "forget", party, "--contract", SOLAR)
     check(not office.holds(b"Nora", b"nora"), "erasure leaves no trace of added people")
-    equal(edit(office, "p", "--new", "--next-number", "--dry-run", name="N")["party"], "p5",
-          "and their numbers are not used again")
+    equal(propose(office, "p"), "p5", "and their numbers are not used again")
+
+
+def first_edit(office: Office) -> None:
+    """A community that has no file yet."""
+    deploy(office, NEW)
+    first, second = f"{NEW}.m1", f"{NEW}.m2"
+    begin(office, first, "--new", "--register", of=NEW, name="Never Signed", meter="AT100")
+    requests = begin(office, first, "--new", "--register", of=NEW, name="Ida",
+                     iban=play_bank.iban("DE", 81))
+    equal(len(requests), 1, "one request registers the list, also after an unsigned attempt")
+    sign(office, requests)
+    edit(office, second, "--new", "--register", of=NEW, name="Max", iban=play_bank.iban("DE", 82))
+    equal([show(office, party, of=NEW)["account"]["state"] for party in (first, second)],
+          ["payable", "waiting"], "the first load ends with the first person")
+    for meter in "AT101", "AT110":
+        edit(office, first, of=NEW, meter=meter)
+    edit(office, first, "--remove-meter", of=NEW, meter="AT110")
+    equal(show(office, first, "--meters", of=NEW)["meters"], [{"meter": "AT101"}],
+          "she has neither a removed meter, nor that of the unsigned attempt")
+    office.run("directory", "verify", NEW)
 
 
 def signing(office: Office) -> None:
@@ -239,11 +273,15 @@ def released(office: Office) -> None:
     check("roof differ" in export().stderr, "it pays nobody from a list with edits")
 
 
-def member_list(office: Office) -> None:
+def deploy(office: Office, name: str) -> None:
     rules = Path(office.desk.path("club.rules"))
     text = Path(harness.ROOT, "contracts", "solar.rules").read_text("utf-8")
-    rules.write_text(text.replace(SOLAR, CLUB), "utf-8")
+    rules.write_text(text.replace(SOLAR, name), "utf-8")
     office.bench.run("contract", "deploy", str(rules))
+
+
+def member_list(office: Office) -> None:
+    deploy(office, CLUB)
     sheet = Path(office.desk.path("members.csv"))
     sheet.write_text("Mitgliedsnummer;Vorname;Name;Straße;Nr;Zählpunkt;Preis;Farbe\n"
                      "organiser;;Club;;;;;\n1;Ida;Alt;Weg;3;AT001;;rot\n"
@@ -251,7 +289,7 @@ def member_list(office: Office) -> None:
     office.json("community", "import", "members", CLUB, sheet, "--register")
     edit(office, f"{CLUB}.m1", of=CLUB, name="Ida Neu", street="Gasse 5")
     edit(office, OWN, of=CLUB, email="club@example.org")
-    added = edit(office, f"{CLUB}.m", "--new", "--next-number", of=CLUB, name="Eva", meter="AT004")
+    added = edit(office, f"{CLUB}.m3", "--new", of=CLUB, name="Eva", meter="AT004")
     edit(office, added["party"], of=CLUB, meter="AT005", price="0.12")
     table = [["organiser", "", "Club", "", "", "", "", "", "club@example.org"],
              ["1", "", "Ida Neu", "Gasse 5", "", "AT001", "", "rot", ""],
@@ -296,6 +334,7 @@ def main(bench: Any, _args: object) -> None:
     model(office, seed=1)
     absorbed(office)
     member_list(office)
+    first_edit(office)
 
 
 if __name__ == "__main__":
