@@ -66,8 +66,9 @@ static const struct job JOBS[] = {
         {"set", JOB_TEXT, JOB_MANY},
         {"was", JOB_TEXT, JOB_MANY},
         {"new", JOB_FLAG, 0},
-        {"next-number", JOB_FLAG, 0},
+        {"register", JOB_FLAG, 0},
         {"remove", JOB_FLAG, 0},
+        {"remove-meter", JOB_FLAG, 0},
         {"dry-run", JOB_FLAG, 0},
     }},
     {"directory-forget", JOB_MANAGERS, "directory forget --json --unsigned out/requests.jsonl", {
@@ -354,6 +355,10 @@ static const struct job JOBS[] = {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"people", JOB_FILE, JOB_NEEDED | JOB_STORED},
         {"with", JOB_WORD, JOB_READS | JOB_MANY},
+        {"max-bills", JOB_WORD, 0},
+    }},
+    {"bank-owed", JOB_MANAGERS, "bank list-due --json --without-list", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"max-bills", JOB_WORD, 0},
     }},
     {"bank-files", JOB_MANAGERS, "bank list-files --json", {

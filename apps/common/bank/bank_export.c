@@ -395,6 +395,9 @@ static err export_all(struct bank_export *x)
                         "docs/how-to/use/bank-files.md",
                         b->law.name);
     }
+    if (x->options->without_list) {
+        return bank_proposal_without_list(x);
+    }
     TRY(read_state(x));
     if (x->options->reprint) {
         TRY(make_output_folder(b, x->options->folder));

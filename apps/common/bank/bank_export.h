@@ -16,13 +16,15 @@ struct bank_export_options {
     struct option_values with;    /* related contracts; none: all with the same signer */
     enum pain_edition edition;
     int32_t due, today;
-    bool has_edition; /* otherwise `batch` keeps the one with which it was ordered or issued */
-    bool orders_only; /* write no files */
-    bool proposes;    /* order nothing, and fill the report's `proposals`; `due` is ignored */
-    bool reprint;     /* only copy executed files */
-    bool dry;         /* record no orders */
-    bool writes;      /* write the files of recorded orders, and that of --unsigned */
-    bool json;        /* the command's output is JSON */
+    bool has_edition;  /* otherwise `batch` keeps the one with which it was ordered or issued */
+    bool orders_only;  /* write no files */
+    bool without_list; /* with `proposes`: nobody is left out for her account */
+    bool is_large;     /* with `without_list`: see bank_proposal.h */
+    bool proposes;     /* order nothing, and fill the report's `proposals`; `due` is ignored */
+    bool reprint;      /* only copy executed files */
+    bool dry;          /* record no orders */
+    bool writes;       /* write the files of recorded orders, and that of --unsigned */
+    bool json;         /* the command's output is JSON */
 };
 
 struct bank_export_report {

@@ -173,3 +173,54 @@ err bank_tables_read_known(struct bank_tables *b, const struct holders *holders,
     map_done(&s.found);
     return e;
 }
+
+/* ---- payers with credit ---- */
+
+enum { CREDITS_PER_PAGE = ROW_CONDITION_VALUES_MAX, CREDITED_BILLS_MAX = 1000 };
+
+static err take_bill(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    add_known(b, ctx, text_in(json_array_get(key, 0)));
+    return err_ok();
+}
+
+/* Replaces *token by that of the next page, which is empty after the last. */
+static err read_credits(struct bank_tables *b, struct bytes *token, struct search *s)
+{
+    struct session *session = &b->session;
+    const struct accounts_request q = {.contract = bytes_text(b->law.name),
+                                       .family = bytes_text("excess"),
+                                       .page_size = CREDITS_PER_PAGE,
+                                       .page_token = *token};
+    struct accounts_reply *r = NULL;
+    struct bytes answer;
+    struct bytes payers[CREDITS_PER_PAGE];
+    size_t count = 0;
+    accounts_request_encode(&q, &session->request);
+    TRY(session_ask(session, METHOD_ACCOUNTS, &answer));
+    TRY(accounts_reply_decode(answer, &session->arena, &r, &session->why));
+    for (size_t i = 0; i < r->account_count && count < CREDITS_PER_PAGE; i++) {
+        if (r->accounts[i].quanta > 0 && r->accounts[i].place.size > q.family.size + strlen("[]")) {
+            payers[count++] = arena_copy(&b->arena, party_of(r->accounts[i].place, q.family));
+        }
+    }
+    *token = arena_copy(&b->arena, r->next_page_token);
+    struct rows_request bills = bank_tables_rows_of(b->law.name, "bill");
+    bills.where = &(struct condition){bytes_text("payer"), ROW_ONE_OF, payers, count};
+    bills.where_count = 1;
+    return count == 0 ? err_ok() : bank_tables_query(b, bills, take_bill, s);
+}
+
+err bank_tables_read_credited(struct bank_tables *b)
+{
+    struct search s;
+    struct bytes token = {0};
+    err e;
+    map_init(&s.found, 0, 0);
+    b->known_count = 0;
+    do {
+        e = read_credits(b, &token, &s);
+    } while (!failed(e) && token.size > 0 && b->known_count < CREDITED_BILLS_MAX);
+    map_done(&s.found);
+    return err_is(e, ERR_DENIED) || err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+}

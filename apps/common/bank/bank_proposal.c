@@ -2,8 +2,10 @@
 
 #include "apps/common/bank/bank_due.h"
 #include "apps/common/bank/bank_export_run.h"
+#include "base/mem.h"
 #include "base/require.h"
 #include "clients/core/rows.h"
+#include "clients/core/state_cache.h"
 #include "input/figures.h"
 
 enum {
@@ -33,7 +35,8 @@ static err try_day(struct bank_export *x, bool collects, int32_t day)
         .collects = collects, .due = day, .made_s = BANK_NOT_ORDERED};
     x->options->due = day;
     json_array_clear(x->report->left);
-    return bank_export_find_owed(x, &batch);
+    return x->options->without_list ? bank_export_try_all(x, collects)
+                                    : bank_export_find_owed(x, &batch);
 }
 
 /* Nobody is debited before her invoice's day, and nobody is paid after her credit note's. */
@@ -157,13 +160,18 @@ static err find_earlier_instalment(struct bank_tables *b, int32_t first, int32_t
     return rows_close(&rows);
 }
 
-err bank_proposal_if_large(struct bank_tables *b, uint64_t bills_max, json_t *proposals)
+err bank_proposal_is_large(struct bank_tables *b, uint64_t bills_max, bool *ret)
 {
     uint64_t bills = 0;
     TRY(bank_schema_has_bills(&b->schema) ? count_bills(b, &bills) : err_ok());
-    if (bills <= bills_max) {
-        return err_ok();
-    }
+    *ret = bills > bills_max;
+    return err_ok();
+}
+
+static err propose_days(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    json_t *proposals = x->report->proposals;
     const int32_t first = first_proposed_day(bank_today());
     const int32_t never = first + YEAR_DAYS;
     int32_t day = never;
@@ -174,6 +182,30 @@ err bank_proposal_if_large(struct bank_tables *b, uint64_t bills_max, json_t *pr
     const int32_t announced = day == never ? NO_DAY : day;
     const int32_t due = day == never ? first : sepa_business_day(day);
     json_object_set_new(proposals, bank_way(true), days_json(b, due, announced, true));
-    json_object_set_new(proposals, bank_way(false), days_json(b, first, NO_DAY, false));
+    json_t *refunds = days_json(b, first, NO_DAY, false);
+    json_object_set_new(proposals, bank_way(false), refunds);
+    TRY(bank_export_wants(x, false) ? try_day(x, false, first) : err_ok());
+    if (x->owed_count > 0) {
+        json_object_set_new(refunds, "has_orders", json_true());
+    }
     return err_ok();
+}
+
+static err read_small(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    if (b->schema.who_is_party) {
+        TRY(bank_window_set(b, x->options->today - BANK_WINDOW_DAYS));
+    }
+    TRY(bank_tables_read_known(b, &b->holders, false));
+    return bank_invoices_read(b, false, &x->invoices);
+}
+
+err bank_proposal_without_list(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    TRY(x->options->is_large ? bank_tables_read_credited(b) : read_small(x));
+    x->owed = mem_new(b->known_count + 1, sizeof *x->owed);
+    x->mirror = mirror_new(&b->session, b->law.programs[0]);
+    return x->options->is_large ? propose_days(x) : bank_proposal_make(x);
 }

@@ -13,9 +13,11 @@ struct bank_export;
 /* Fills the report's `proposals`, in place of ordering. */
 err bank_proposal_make(struct bank_export *x) ERR_MUST_USE;
 
-/* For a contract with more than `bills_max` bills, adds only the days to `proposals`, which needs
- * neither a people list nor its orders. Adds nothing for any other. TIMEOUT. */
-err bank_proposal_if_large(struct bank_tables *b, uint64_t bills_max,
-                           json_t *proposals) ERR_MUST_USE;
+/* The same by the ledger alone. With the option `is_large` it gives only the days, and
+ * `has_orders` if the contract would refund somebody, which needs only the bills of those payers. */
+err bank_proposal_without_list(struct bank_export *x) ERR_MUST_USE;
+
+/* TIMEOUT. */
+err bank_proposal_is_large(struct bank_tables *b, uint64_t bills_max, bool *ret) ERR_MUST_USE;
 
 #endif

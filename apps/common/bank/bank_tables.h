@@ -124,6 +124,9 @@ err bank_tables_read_bookings_of(struct bank_tables *b, const char *contract) ER
 err bank_tables_read_known(struct bank_tables *b, const struct holders *holders,
                            bool all) ERR_MUST_USE;
 
+/* For a contract with bills: only those of payers with credit are known, up to about a thousand. */
+err bank_tables_read_credited(struct bank_tables *b) ERR_MUST_USE;
+
 /* A row of bank_entry. INVALID: it is none. */
 err bank_tables_booking(struct bank_tables *b, const json_t *key, const json_t *row,
                         struct match_booking *ret) ERR_MUST_USE;

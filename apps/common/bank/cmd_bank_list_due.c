@@ -13,6 +13,7 @@ static const struct option OPTIONS[] = {
     BANK_PEOPLE_OPTIONS,
     {"with", "CONTRACT", "also check its holds and list; default: all with the same signer", true},
     {"max-bills", "N", "for a tax contract with more bills, show only the days", false},
+    {"without-list", NULL, "need no people list, and leave nobody out for her account", false},
     BANK_SIGNER_OPTION,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
@@ -35,6 +36,9 @@ static void print_proposal(const char *way, const json_t *one)
     if (text_of(one, "sum") != NULL) {
         printf(": %s in %lld order%s", text_of(one, "sum"), orders, orders == 1 ? "" : "s");
     }
+    if (json_is_true(json_object_get(one, "has_orders"))) {
+        printf(": at least one order");
+    }
     if (left > 0) {
         printf("; %lld not ordered, over %s", left, text_of(one, "left_sum"));
     }
@@ -56,20 +60,23 @@ static void report(json_t *proposals, json_t *related, bool json)
     }
 }
 
-static err propose(struct bank_tables *b, const struct given *g)
+static err propose(struct bank_tables *b, const struct given *g, bool is_large)
 {
     const int32_t today = bank_today();
     const struct bank_export_options options = {.with = given_all(g, "with"),
                                                 .due = today,
                                                 .today = today,
                                                 .proposes = true,
+                                                .is_large = is_large,
+                                                .without_list =
+                                                    is_large || given_has(g, "without-list"),
                                                 .dry = true,
                                                 .json = g->json};
     struct bank_export_report found;
-    TRY(bank_tables_load_people(b));
+    TRY(options.without_list ? err_ok() : bank_tables_load_people(b));
     const err e = bank_export_run(b, &options, &found);
     if (!failed(e)) {
-        report(found.proposals, found.related, g->json);
+        report(found.proposals, options.without_list ? NULL : found.related, g->json);
     }
     bank_export_report_done(&found);
     return e;
@@ -89,14 +96,9 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    json_t *days = json_object();
-    err e = given_has(g, "max-bills") ? bank_proposal_if_large(&b, bills_max, days) : err_ok();
-    if (!failed(e) && json_object_size(days) > 0) {
-        report(days, NULL, g->json);
-    } else if (!failed(e)) {
-        e = propose(&b, g);
-    }
-    json_decref(days);
+    bool is_large = false;
+    err e = given_has(g, "max-bills") ? bank_proposal_is_large(&b, bills_max, &is_large) : err_ok();
+    e = failed(e) ? e : propose(&b, g, is_large);
     return bank_tables_close(&b, e, EXIT_DONE);
 }
 

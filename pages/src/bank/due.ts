@@ -18,6 +18,8 @@ export interface Proposal {
   sum?: string;
   orders?: number;
   left?: number;
+  /** In their place: there is at least one. */
+  has_orders?: boolean;
 }
 
 type Report = Partial<Record<Way, Proposal>> & { related?: string[] };
@@ -43,6 +45,14 @@ export async function withRelated<T extends { report: { related?: string[] } | u
   return related.length > known.length ? run(related) : first;
 }
 
+async function askWithoutList(of: Bank): Promise<Due> {
+  const { report, exit, findings } = await runJob<Report, never>(
+    { name: "bank-owed", actions: [], of, as: visit() },
+    { options: { "max-bills": `${BILLS_MAX}` } },
+  );
+  return { ...report, exit, findings };
+}
+
 async function ask(of: Bank, people: File, known?: string[]): Promise<Due> {
   const run = (related: string[]): Promise<Job<Report, never>> =>
     runJob(
@@ -59,7 +69,7 @@ async function ask(of: Bank, people: File, known?: string[]): Promise<Due> {
 interface Run {
   result: Promise<Due>;
   related?: string[] | undefined;
-  people: File;
+  people: File | undefined;
   /** When it began: the changes of the ledger, and this page's own requests. */
   changes: number;
   requests: number;
@@ -70,12 +80,12 @@ interface Run {
 /** One at a time: a party may run only three jobs, and the screens have their own. */
 let queue: Promise<unknown> = Promise.resolve();
 
-function start(of: Bank, people: File, related?: string[]): Run {
+function start(of: Bank, people: File | undefined, related?: string[]): Run {
   async function timed(): Promise<Due> {
     const began = performance.now();
     run.restsUntil = Infinity;
     try {
-      const due = await ask(of, people, related);
+      const due = await (people ? ask(of, people, related) : askWithoutList(of));
       const now = performance.now();
       run.related = due.related;
       run.restsUntil = now + Math.max(REST_MIN_MS, REST_FACTOR * (now - began));
@@ -105,17 +115,19 @@ async function refreshAfterRest(run: Run): Promise<void> {
 }
 
 /**
- * Undefined without a people list. It follows the visitor's own requests at once, and the
- * changes of others after a rest, because the job examines every account.
+ * Without a people list, it also counts those who lack an account or a mandate.
+ * It follows the visitor's own requests at once, and the changes of others after a rest, because
+ * the job examines every account.
  */
 export async function dueOf(of: Bank): Promise<Due | undefined> {
-  const canRun = of.mayOrder && site().desk.includes("bank-due");
-  const people = canRun ? await peopleListOf(of.name) : undefined;
-  if (people === undefined) return undefined;
+  if (!of.mayOrder) return undefined;
+  const people = await peopleListOf(of.name);
+  if (!site().desk.includes(people ? "bank-due" : "bank-owed")) return undefined;
   const key = ["bank due", of.name];
   const last = cache.getQueryData<Run>(key);
   if (
-    last?.people === people &&
+    last !== undefined &&
+    last.people === people &&
     last.requests === sent.size &&
     performance.now() < last.restsUntil
   ) {

@@ -17,7 +17,7 @@ export interface BankSteps {
   book: Task[];
   /** The files that wait for a statement, whatever their day. */
   atBank: BankFile[];
-  /** Undefined without a people list: then nobody knows what is left to order. */
+  /** Undefined unless the visitor orders. */
   due: Due | undefined;
 }
 
@@ -34,6 +34,7 @@ function isToOrder(of: Bank, way: Way, due: Due | undefined, open: BankFile[]): 
   // A notice precedes its debit by months, in which the payer may still choose instalments.
   if (proposal === undefined || (!of.isByParty && proposal.upload_from)) return false;
   if (proposal.orders !== undefined) return proposal.orders > 0;
+  if (proposal.has_orders) return true;
   if (proposal.announced === undefined) return false;
   return !open.some((file) => file.way === way && file.due >= `${proposal.announced}`);
 }

@@ -37,6 +37,8 @@ def currency(bench):
     desk.bank.receive(desk.day, 2000, desk.ibans["ines"])
     desk.book(desk.statement(), profile=bank)
     desk.next_day()
+    owed = bench.json("bank", "list-due", desk.contract, "--without-list", profile=board)
+    equal(owed["pay"]["sum"], "20.00 EUR", "a refund is found without a people list")
     rejected_by_the_bank(desk, board, bank)
     desk.send(desk.export(profile=board))
     booked = desk.book(desk.statement(), profile=bank)["booked"]
@@ -70,6 +72,9 @@ def proposals(desk, collector):
     equal(listed("--max-bills=2")["collect"],
           {key: debits[key] for key in ("due", "announced", "upload_from")},
           "a larger one has only the days")
+    check("has_orders" not in listed("--max-bills=2")["pay"], "and no refund, as nobody has credit")
+    unlisted = desk.bench.json("bank", "list-due", TAX, "--without-list", profile=collector)
+    equal(unlisted["collect"], debits, "the ledger alone shows what is to collect")
 
 
 def set_off(desk, collector, submit):
@@ -82,6 +87,9 @@ def set_off(desk, collector, submit):
     check("50.00 EUR of the credit of ines, against her bill W-004" in said,
           "a set-off names the payer of the credit, and the bill")
     check("W-001 is owed 30.00 EUR: withheld" in said, "only the rest is reported as withheld")
+    submit("relieve", "tax.office", "audit.dam", id="W-002", amount="30 EUR", reason="Empty")
+    large = desk.bench.json("bank", "list-due", TAX, "--max-bills=2", profile=collector)
+    check(large["pay"].get("has_orders"), "a large contract shows that Omar's refund is due")
 
 
 def main(bench, _args):
