@@ -40,13 +40,22 @@ static char *work_path(const struct directory_use *d, const char *parent, const 
     return join(d, folder, name);
 }
 
+/* The mail service cannot, and warns if it is missing. A --check by root must not own it. */
+static void make_marks_folder(const char *root)
+{
+    char path[PATH_MAX];
+    struct stat facts;
+    if (stat(root, &facts) == 0 && facts.st_uid == geteuid() &&
+        snprintf(path, sizeof path, "%s/" FOLDER_MAILED, root) < PATH_MAX) {
+        (void)mkdir(path, 0700);
+    }
+}
+
 err directory_open(const char *root, struct errtext *reterr)
 {
     const err e = dir_make(root, reterr);
     TRY(failed(e) ? err_wrapf(reterr, e, "directory") : e);
-    char mailed[PATH_MAX];
-    snprintf(mailed, sizeof mailed, "%s/" FOLDER_MAILED, root);
-    (void)mkdir(mailed, 0700); /* the mail service cannot, and warns if it is missing */
+    make_marks_folder(root);
     return access(root, R_OK | W_OK | X_OK) == 0
                ? err_ok()
                : err_fail(reterr, ERR_IO, "directory: %s: %s", root, strerror(errno));

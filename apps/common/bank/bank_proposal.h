@@ -13,8 +13,8 @@ struct bank_export;
 /* Fills the report's `proposals`, in place of ordering. */
 err bank_proposal_make(struct bank_export *x) ERR_MUST_USE;
 
-/* The same by the ledger alone. With the option `is_large` it gives only the days, and
- * `has_orders` if the contract would refund somebody, which needs only the bills of those payers. */
+/* The same by the ledger alone. With the option `is_large` it gives only the days, and `has_orders`
+ * if the contract would refund somebody, which needs only the bills of payers with credit. */
 err bank_proposal_without_list(struct bank_export *x) ERR_MUST_USE;
 
 /* TIMEOUT. */
