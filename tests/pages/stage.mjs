@@ -146,7 +146,10 @@ class Stage extends Lab {
     if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
     await page.evaluate(() => scrollTo(0, 0)); // what is under the fixed header would count as covered
     const viewport = page.viewportSize();
-    if (viewport.width > PHONE.width) await this.#shoot(page, `${name}-${page.lang}-desktop`);
+    const isWide = viewport.width > PHONE.width;
+    const widens = !isWide && this.options.shots !== undefined && (await page.locator("header.office").count()) > 0;
+    if (widens) await page.setViewportSize(DESKTOP);
+    if (isWide || widens) await this.#shoot(page, `${name}-${page.lang}-desktop`);
     const found = await page.evaluate(violations, RULES);
     await page.setViewportSize(PHONE);
     const wide = await page.evaluate(tooWide);

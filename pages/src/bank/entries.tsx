@@ -95,7 +95,11 @@ export function EntryFigures({ of }: { of: Bank }) {
           key={kind}
           label={t(`bank.${kind}`)}
           value={figures?.[kind].sum ?? "…"}
-          note={figures && t("bank.entry.count", { count: figures[kind].count })}
+          note={
+            figures?.[kind].count
+              ? t("bank.entry.count", { count: figures[kind].count })
+              : undefined
+          }
         />
       ))}
     </>

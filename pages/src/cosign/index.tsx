@@ -14,7 +14,7 @@ import { subjectOfBody } from "../outbox/subject";
 import { href } from "../shell/address";
 import { Files } from "../shell/controls";
 import * as format from "../shell/format";
-import { Notice, Page } from "../shell/layout";
+import { Columns, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
 import { firstFailure, rejectionText } from "../shell/problem";
@@ -174,9 +174,13 @@ function Cosigning({ of }: { of: Inspected }) {
   return (
     <>
       <p>{t("cosign.signers", { parties: format.list(of.body.signers.map(nameOf)) })}</p>
-      {first && !second && <Case event={first} />}
-      <Events events={of.events} />
-      <NextStep of={of} />
+      <Columns>
+        <div>{first && !second && <Case event={first} />}</div>
+        <div>
+          <Events events={of.events} />
+          <NextStep of={of} />
+        </div>
+      </Columns>
     </>
   );
 }

@@ -42,7 +42,7 @@ function Remedy({ code, text }: { code: string; text: string }) {
     <>
       <p>
         <b>{t("operator.remedy")}</b> {language() !== "en" && gistOf(code)}{" "}
-        <span lang="en">
+        <span lang="en" class={language() === "en" ? undefined : "untranslated"}>
           <WithCode text={text} />
         </span>
       </p>

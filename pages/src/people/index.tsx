@@ -41,7 +41,9 @@ function PeopleTable({ people }: { people: FoundPerson[] }) {
       ),
     },
     { head: t("search.number"), text: numberOf },
-    { head: t("search.services"), text: servicesOf },
+    ...(new Set(people.map(servicesOf)).size > 1
+      ? [{ head: t("search.services"), text: servicesOf }]
+      : []),
   ];
   return <LoadedList name="people" title={t("people.title")} rows={people} columns={columns} />;
 }

@@ -89,7 +89,7 @@ function Listed({ documents, party }: { documents: Issued[]; party: string }) {
     },
     {
       head: t("person.document.issued"),
-      cell: ({ archived }) => format.time(new Date(archived), { dateStyle: "long" }),
+      cell: ({ archived }) => format.time(new Date(archived), { dateStyle: "medium" }),
     },
     {
       head: t("cases.actions"),

@@ -74,7 +74,7 @@ export function History({ entries, onChange }: { entries: Entry[]; onChange(): v
   const state = listState(HISTORY);
   const rows = entries.toSorted((a, b) => b.day.localeCompare(a.day)).slice(0, state.limit);
   const columns: Column<Entry>[] = [
-    { head: t("arg.day"), cell: ({ day }) => format.day(day) },
+    { head: t("arg.day"), cell: ({ day }) => format.day(day, { dateStyle: "medium" }) },
     { head: t("person.history.what"), cell: ({ text }) => text },
     { head: t("arg.amount"), cell: ({ amount }) => amount, figures: true },
   ];

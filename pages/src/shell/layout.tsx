@@ -30,12 +30,14 @@ export function Page(
   return (
     <>
       <div class="heading">
-        <h1 ref={heading} tabIndex={-1}>
-          {props.title}
-        </h1>
+        <div>
+          <h1 ref={heading} tabIndex={-1}>
+            {props.title}
+          </h1>
+          {props.lead && <p class="lead">{props.lead}</p>}
+        </div>
         {props.actions && <div class="buttons">{props.actions}</div>}
       </div>
-      {props.lead && <p class="lead">{props.lead}</p>}
       {props.children}
     </>
   );
