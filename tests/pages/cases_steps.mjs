@@ -40,6 +40,8 @@ export async function cosign(stage, page, party, name) {
   await step(stage, second, name);
   await second.press("confirm");
   await second.locator("[data-receipt]").waitFor();
+  await second.reload(); // as after closing the tab; a co-signer may not look the outcome up
+  await second.sees("outbox.recorded");
   await second.go("#/");
   await second.locator(".tasks").first().waitFor();
   await second.locator('.tasks a[href^="#/sign/waiting/"]').waitFor({ state: "detached" });

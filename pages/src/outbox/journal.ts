@@ -29,6 +29,8 @@ export interface Item {
   signed?: { bytes: Uint8Array; notAfter: bigint };
   /** It is certain that it was not recorded and never will be. */
   failed?: boolean;
+  /** Its outcome has arrived once, so sending it again can only fetch that. */
+  isRecorded?: boolean;
 }
 
 export type Result =
@@ -90,7 +92,7 @@ async function recorded(item: Item, request: Request, done: Done): Promise<Resul
     const duplicate = { id: `${done.position}`, time: new Date(+done.time) };
     await keep(name, { ...duplicate, name, fingerprint, storedAt: Date.now() } satisfies Accepted);
   }
-  if (fingerprint) await keep(item.name, rest);
+  if (!item.isRecorded) await keep(item.name, { ...rest, isRecorded: true });
   return { is: "recorded", done };
 }
 
@@ -129,11 +131,13 @@ export async function lookUp(item: Item): Promise<Result> {
   try {
     const done = await ledger.outcome(request.id, { as: request.party });
     if (done) return recorded(item, request, done);
+    if (item.isRecorded) return transmit(item);
     return expired ? failed(item) : { is: "pending" };
   } catch (error) {
     if (!(error instanceof Refused)) throw error;
-    // Staff may not read another institution's outcome. An expired copy can only fetch it.
-    return expired ? transmit(item) : { is: "pending" };
+    // A co-signer may not read the outcome, nor may staff of another institution. A copy that has
+    // expired or is recorded can only fetch it.
+    return expired || item.isRecorded ? transmit(item) : { is: "pending" };
   }
 }
 
