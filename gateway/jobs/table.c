@@ -383,6 +383,7 @@ static const struct job JOBS[] = {
         {"undo", JOB_TEXT, JOB_MANY},
         {"split", JOB_TEXT, JOB_MANY},
         {"distinct", JOB_TEXT, JOB_MANY},
+        {"no-keep", JOB_FLAG, 0},
         {"column", JOB_TEXT, JOB_MANY},
         {"dates", JOB_WORD, 0},
     }},

@@ -259,6 +259,8 @@ async function rejectedDebit(stage, page) {
 }
 
 async function waitingEntries(stage, page) {
+  await importStatement(stage, page, `${TODAY};200.00;Wrong file;;Never saved`);
+  await page.sees("bank.statement.keep.hint"); // it is not among the three that wait below
   const rows = [
     `${TODAY};14.40;MAIER Ben;AT026000000001349870;Thank you`,
     `${TODAY};9.00;Granny;AT483200000012345864;For both`,
@@ -267,9 +269,11 @@ async function waitingEntries(stage, page) {
   await importStatement(stage, page, ...rows);
   await shows(page, "bank.statement.undecided", "3");
   await step(stage, page, "books-statement");
+  await page.press("bank.statement.keep");
+  await page.sees("bank.statement.kept");
   await page.go("#/");
   await page.press(page.getByRole("link", { name: page.t("bank.task.unbooked", { count: 3 }) }));
-  await row(page, /MAIER Ben.*Thank you.*Perhaps Ben Maier.*€14\.40/);
+  await row(page, /MAIER Ben.*Thank you.*bank\.csv.*Perhaps Ben Maier.*€14\.40/);
   await page.sees("bank.failed.held");
   await step(stage, page, "books-waiting");
 

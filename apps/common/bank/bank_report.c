@@ -50,6 +50,15 @@ static json_t *tell_left(struct report *u, const struct match_booking *k,
     return j;
 }
 
+static json_t *with_file(json_t *entry, const struct movement *v)
+{
+    const char *file = v == NULL || v->statement == NULL ? NULL : camt_file_name(v->statement);
+    if (file != NULL) {
+        json_object_set_new(entry, "file", show_text(bytes_text(file)));
+    }
+    return entry;
+}
+
 /* Only with several floors: before all of them, nothing is matched. */
 static const char *with_expiry(struct report *u, const struct movement *v,
                                const struct camt_payment *p, const char *why)
@@ -71,7 +80,8 @@ static void tell_question(struct report *u, const struct match_left *left)
     for (size_t i = 0; i < MATCH_LIKELY_MAX && left->likely[i] != NULL; i++) {
         json_array_append_new(likely, json_string(left->likely[i]));
     }
-    json_object_update_new(tell_left(u, &left->booking, left->payment, why, left->kept),
+    json_t *entry = tell_left(u, &left->booking, left->payment, why, left->kept);
+    json_object_update_new(with_file(entry, left->movement),
                            json_pack("{s:s*,s:s*,s:s*,s:s*,s:s*,s:s*,s:o*,s:o}", "waits_for",
                                      left->waits_for, "duplicate_of", left->duplicate_of, "cause",
                                      left->cause, "debit_of", left->debit_of, "return_of",
@@ -85,7 +95,8 @@ static void tell_refusal(struct report *u, const struct match_step *s, const cha
     if (hint != NULL && s->booking.cents < 0 && s->batch == NULL && s->of == NULL) {
         why = arena_printf(&u->books->arena, "%s; %s", why, hint);
     }
-    tell_left(u, &s->booking, s->payment, with_expiry(u, s->movement, s->payment, why), s->kept);
+    why = with_expiry(u, s->movement, s->payment, why);
+    with_file(tell_left(u, &s->booking, s->payment, why, s->kept), s->movement);
 }
 
 static json_t *report_doubles(struct report *u)

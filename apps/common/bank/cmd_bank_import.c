@@ -41,6 +41,7 @@ static const struct option OPTIONS[] = {
     {"save-mapping", "FILE", "confirm the columns and save them for --mapping", false},
     {"dry-run", NULL, "show what would be booked without recording it", false},
     UNSIGNED_OPTION("out"),
+    {"no-keep", NULL, "with --out, keep nothing in the directory", false},
     BANK_SIGNER_OPTION,
     REGISTRY_OPTION,
     SESSION_OPTIONS,
@@ -58,6 +59,7 @@ struct importing {
     struct bank_status status;
     struct bank_tables_event *events; /* the withdrawals, then one for each step */
     bool dry;
+    bool keeps_nothing;
 };
 
 /* ---- what people have decided ---- */
@@ -287,7 +289,7 @@ static err book(struct importing *u)
     TRY(bank_mapping_confirm(b, &u->mapping, &u->columns, m->step_count > 0 && sends));
     const size_t count = u->status.event_count + m->step_count;
     u->events = arena_new(&b->arena, count + 1, sizeof *u->events);
-    if (sends) {
+    if (sends && !u->keeps_nothing) {
         bank_status_store(&u->status);
         bank_account_store_returns(&u->account, m);
         bank_origins_store(&u->account, m);
@@ -417,10 +419,14 @@ static int open_contracts(const struct given *g, struct bank_account *a, char ib
 
 static int run(const struct given *g)
 {
+    if (given_has(g, "no-keep") && !given_has(g, "out")) {
+        return complain(EXIT_USAGE, "--no-keep needs --out");
+    }
     struct bank_tables *tables = mem_new(MATCH_CONTRACTS_MAX, sizeof *tables);
     struct importing u = {.account = {.tables = tables},
                           .books = tables,
-                          .dry = given_has(g, "dry-run") || given_has(g, "out")};
+                          .dry = given_has(g, "dry-run") || given_has(g, "out"),
+                          .keeps_nothing = given_has(g, "no-keep")};
     char iban[SEPA_ID_SIZE];
     int code = open_contracts(g, &u.account, iban);
     const err e = code == EXIT_DONE ? import(g, &u, &code) : err_ok();

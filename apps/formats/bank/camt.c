@@ -333,6 +333,12 @@ void camt_finish(struct camt *c)
 
 /* An opening balance is dated the day before, or the first day: that day counts if it has an
  * entry. */
+const char *camt_file_name(const struct camt_statement *s)
+{
+    const char *slash = s->at.file == NULL ? NULL : strrchr(s->at.file, '/');
+    return slash == NULL ? s->at.file : slash + 1;
+}
+
 bool camt_covers(const struct camt *c, const struct camt_statement *s, int32_t day)
 {
     return !s->partial && ((s->count > 0 && c->entries[s->first].day == day) ||

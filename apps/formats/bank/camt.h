@@ -100,6 +100,9 @@ static inline size_t camt_read_count(const struct camt *c)
     return c->statement_count - c->kept_count;
 }
 
+/* The name of its file, without folders. NULL if it was kept without one. */
+const char *camt_file_name(const struct camt_statement *s);
+
 /* Whether the day is in the period of a statement that lists all entries. */
 bool camt_covers(const struct camt *c, const struct camt_statement *s, int32_t day);
 

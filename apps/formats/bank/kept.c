@@ -100,6 +100,9 @@ static json_t *statement_of(struct keeping *k, const struct camt_statement *s)
         statement =
             json_pack("{s:s,s:b,s:o,s:[],s:[]}", "format", FORMATS[s->format], "partial",
                       s->partial, "opening_day", day_json(first->opening_day), "peers", "entries");
+        if (camt_file_name(first) != NULL) {
+            json_object_set_new(statement, "file", text_json(camt_file_name(first)));
+        }
         json_array_append_new(k->statements, statement);
         map_put(&k->by_statement, ADDRESS(first), statement);
     }
@@ -327,6 +330,8 @@ bool kept_add_statement(struct camt *c, const json_t *statement)
                  read_day(statement, "closing_day", &s.closing_day) &&
                  read_cents(statement, "opening", &s.opening) &&
                  read_cents(statement, "closing", &s.closing) && json_array_size(entries) > 0;
+    const char *file = json_string_value(json_object_get(statement, "file"));
+    s.at.file = file == NULL ? NULL : arena_text(&c->names, bytes_text(file));
     s.peers = (const char **)arena_new(&c->names, s.peer_count + 1, sizeof *s.peers);
     for (size_t i = 0; i < s.peer_count && valid; i++) {
         const char *ref = json_string_value(json_array_get(peers, i));

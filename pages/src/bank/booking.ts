@@ -3,7 +3,11 @@ import { Amount } from "concordat";
 import { filesOf, type Job, runJob } from "../jobs/job";
 import { isCommunity } from "../my/shapes";
 import { type Event, insist } from "../outbox/requests";
+import { noteChange } from "../shell/cache";
+import type { Finding } from "../shell/findings";
+import { translateText } from "../shell/messages";
 import { visit } from "../shell/visit";
+import { UserError } from "../shell/words";
 import type { Bank } from "./contract";
 
 /** A bank account, as an import sees it. */
@@ -27,6 +31,8 @@ export interface Entry {
   name?: string;
   iban?: string;
   text?: string;
+  /** The name of the statement's file, for an entry that is not booked. */
+  file?: string;
 }
 
 export interface Unmatched extends Entry {
@@ -85,7 +91,11 @@ export interface Report {
 
 type Name = "ref" | "booked" | "amount" | "purpose" | "way" | "batch" | "who" | "return_code";
 export type Args = Partial<Record<Name | "paid_by", string>>;
-export type Booking = Job<Report, Args>;
+
+export interface Booking extends Job<Report, Args> {
+  /** Stores what the ledger does not get: unbooked entries, decisions, rejections and accounts. */
+  keep(): Promise<void>;
+}
 
 const BOOKINGS = ["bank_received", "bank_paid", "bank_returned", "bank_own"];
 const ACTIONS = [...BOOKINGS, "bank_withdraw", "assign_advance"];
@@ -138,25 +148,35 @@ function checkBookings(shown: Booked[], all: Event<Args>[], isShared: boolean): 
   insist(count === shown.length, "other bookings than those shown");
 }
 
-/** Without statements, it matches the kept entries again. */
+export const failureOf = (findings: Finding[]) =>
+  new UserError(findings.map(({ text }) => translateText(text)).join(" "));
+
+/** A preview, which stores nothing. Without statements, it matches the kept entries again. */
 export async function runImport(
   { of, people, others, organiser }: Account,
   options: Record<string, string> = {},
   statements: File[] = [],
 ): Promise<Booking> {
   const fees = of.booksOwn ? "@fees" : (organiser ?? "");
-  const job: Booking = await runJob(
-    { name: "bank-import", actions: ACTIONS, of, others, as: visit() },
-    {
-      options: { ...options, fees: of.mayBook ? fees : "", with: others.join("\n") },
-      files: [...filesOf("statement", statements), ...filesOf("people", [people])],
-    },
-  );
+  const run = (more: Record<string, string>) =>
+    runJob<Report, Args>(
+      { name: "bank-import", actions: ACTIONS, of, others, as: visit() },
+      {
+        options: { ...options, ...more, fees: of.mayBook ? fees : "", with: others.join("\n") },
+        files: [...filesOf("statement", statements), ...filesOf("people", [people])],
+      },
+    );
+  async function keep(): Promise<void> {
+    const { report, findings } = await run({});
+    if (!report) throw failureOf(findings);
+    noteChange(); // no record on the ledger tells the screens
+  }
+  const job = await run({ "no-keep": "true" });
   const withdrawals = job.events.filter(({ action }) => action === "bank_withdraw");
   const bookings = job.events.filter(({ action }) => action !== "bank_withdraw");
   checkWithdrawals(job.report?.rejections ?? [], withdrawals, others.length > 0);
   checkBookings(job.report?.booked ?? [], bookings, others.length > 0);
-  return job;
+  return { ...job, keep };
 }
 
 /** Whether a booking is of the payment: REF#s1 and REF#r1 are of REF, and REF#3s1 is of REF#3. */

@@ -2,7 +2,6 @@
 import { useState } from "preact/hooks";
 import { Said } from "../jobs/parts";
 import { BackLink } from "../shell/back";
-import { noteChange } from "../shell/cache";
 import { Card, Figure, Notice } from "../shell/layout";
 import { Loaded, useLive, useLoad } from "../shell/load";
 import { translateText } from "../shell/messages";
@@ -13,6 +12,7 @@ import {
   accountOf,
   type Booking,
   type Entry,
+  failureOf,
   isOf,
   type Report,
   runImport,
@@ -41,12 +41,14 @@ async function sharedAccountOf({ of, people }: Props): Promise<Account> {
 async function resultOf(account: Account, options?: Record<string, string>): Promise<Result> {
   const job = await runImport(account, options);
   if (job.report) return { job, report: job.report };
-  throw new UserError(job.findings.map(({ text }) => translateText(text)).join(" "));
+  throw failureOf(job.findings);
 }
 
 /** Matching again drops the entries that are booked now, which changes no record of the ledger. */
 function tidy(account: Account): void {
-  void runImport(account).then(noteChange, () => undefined);
+  void runImport(account)
+    .then((job) => job.keep())
+    .catch(() => undefined);
 }
 
 function EntryLink({ of, entry }: { of: Bank; entry: Entry }) {
@@ -113,6 +115,8 @@ export function WaitingEntries(props: Props) {
     const [account, waiting] = await Promise.all([sharedAccountOf(props), waitingOf(of)]);
     const withdraws = of.mayOrder && waiting.rejections.some(({ state }) => state === "open");
     const result = waiting.entries.length > 0 || withdraws ? await resultOf(account) : undefined;
+    // A tab may have closed between a booking and `tidy`, or a command may have made the booking.
+    if (result && result.report.kept.length < waiting.entries.length) await result.job.keep();
     return { account, result };
   }, [of.name, props.people]);
   return (
@@ -152,7 +156,8 @@ async function tryDecision(account: Account, decision: Decision): Promise<Result
   if ([...superfluous, ...notSkipped].includes(entry.ref)) {
     throw isBooked(entry) ? new UserError(t("bank.entry.unchanged")) : decidedMeanwhile();
   }
-  noteChange(); // what is left out is so at once
+  // A decision without a booking has nothing to sign, and its button says that it applies at once.
+  if (!result.report.booked.some(({ ref }) => isOf(entry.ref, ref))) await result.job.keep();
   return result;
 }
 

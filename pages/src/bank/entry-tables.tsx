@@ -56,8 +56,8 @@ function EntryList<T extends Entry>(
 export function Unbooked(props: Props<Unmatched> & { withoutWhy?: boolean }) {
   const other: ListColumn<Unmatched> = {
     head: t("bank.entry.party"),
-    text: ({ name, iban, text }) => [name, iban, text].filter(Boolean).join(" "),
-    cell: ({ ref, name, iban, text }) => (
+    text: ({ name, iban, text, file }) => [name, iban, text, file].filter(Boolean).join(" "),
+    cell: ({ ref, name, iban, text, file }) => (
       <div class="bank-lines">
         {name || !iban ? (
           <bdi translate={false}>{name || (!text && ref)}</bdi>
@@ -65,6 +65,7 @@ export function Unbooked(props: Props<Unmatched> & { withoutWhy?: boolean }) {
           <Iban value={iban} />
         )}
         <small translate={false}>{text}</small>
+        {file && <small>{t("bank.entry.file", { file })}</small>}
       </div>
     ),
   };
@@ -116,6 +117,8 @@ export function Signing(props: {
 }) {
   const claim = () => claimed(props.report, props.job.requests, waitingIn(props.decisions));
   const load = useLoad(claim, []);
+  // Keeping comes first: if the tab closes in between, no booked statement has lost an entry.
+  const prepare = () => claim().then(props.job.keep);
   if (props.job.requests.length === 0) return null;
   return (
     <Loaded load={load}>
@@ -124,7 +127,7 @@ export function Signing(props: {
           as={visit()}
           requests={requests}
           label={t("community.book")}
-          check={async () => void (await claim())}
+          check={prepare}
           onDone={props.onDone}
         />
       )}

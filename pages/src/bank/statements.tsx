@@ -5,8 +5,7 @@ import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Columns, useMapping } from "../jobs/mapping";
 import { Fold, money, Said } from "../jobs/parts";
 import { Ambiguities } from "../jobs/questions";
-import { noteChange } from "../shell/cache";
-import { Files } from "../shell/controls";
+import { Action as Button, Files } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Totals } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
@@ -99,6 +98,29 @@ function Earlier({
   );
 }
 
+/** For a statement that has nothing to sign. */
+function Keeping({ job, isDone, onDone }: { job: Booking; isDone: boolean; onDone(): void }) {
+  if (isDone) {
+    return (
+      <Notice tone="good" focus>
+        {t("bank.statement.kept")}
+      </Notice>
+    );
+  }
+  return (
+    <Card>
+      <p>{t("bank.statement.keep.hint")}</p>
+      <div class="buttons">
+        <Button
+          kind="primary"
+          label={t("bank.statement.keep")}
+          run={() => job.keep().then(onDone)}
+        />
+      </div>
+    </Card>
+  );
+}
+
 interface PreviewProps {
   account: Account;
   job: Booking;
@@ -119,6 +141,7 @@ function Preview(props: PreviewProps) {
   const isLeft = ({ ref }: Unmatched) => report.left.some((one) => one.ref === ref);
   const decided = decisions.map(({ entry }) => entry).filter((entry) => !isLeft(entry));
   const waiting = report.left.length + report.kept.length;
+  const hasNews = report.left.length + report.rejections.length + decisions.length > 0;
   function done(): void {
     setDone(true);
     props.onDone();
@@ -127,6 +150,7 @@ function Preview(props: PreviewProps) {
     <>
       {report.statements > 0 && <Sums report={report} />}
       <Remarks job={job} report={report} />
+      {job.requests.length === 0 && hasNews && <Keeping {...{ job, isDone }} onDone={done} />}
       {report.left.length > 0 && !isDone && (
         <Card title={titles.left}>
           <p class="hint">{t("bank.statement.undecided.hint")}</p>
@@ -213,7 +237,6 @@ function Check({ account, files, onOffer }: CheckProps) {
   }, [answers, columns.confirmed]);
   const load = useLoad(async () => {
     const job = await runImport(account, { ...options, ...optionsOf(decisions) }, files);
-    noteChange(); // even a preview keeps entries
     if (job.report) onOffer([...job.report.other_contracts, ...account.others]);
     await columns.offer(job);
     return job;

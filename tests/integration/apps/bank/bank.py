@@ -239,8 +239,14 @@ def without_statement(desk: Desk) -> None:
     gift = desk.bank.receive(desk.next_day(), 900, desk.ibans["home"], "bakery").ref
     other = desk.bank.receive(desk.day, 300, play_bank.iban("DE", 8), "rent", "Stranger").ref
     statement = desk.statement()
+    preview = ("--out", desk.path("preview.jsonl"), "--no-keep")
+    desk.book(statement, *preview, code=1)
+    equal(waiting(desk)["entries"], [], "a preview with --no-keep keeps no entry")
     desk.book(statement, code=1)
+    desk.book(f"--skip={other}", *preview, code=(0, 1))
     equal([one["ref"] for one in waiting(desk)["entries"]], [gift, other], "both entries wait")
+    equal({one["file"] for one in waiting(desk)["entries"] + desk.book(code=1)["kept"]},
+          {statement.rpartition("/")[2]}, "a kept entry names its statement")
     equal([one["likely"] for one in desk.book(code=1)["kept"]], [["bakery", "home"], []],
           "the text and the account each suggest somebody")
     desk.book(f"--assign={gift}=home", f"--skip={other}", "--out", desk.path("gift.jsonl"))
