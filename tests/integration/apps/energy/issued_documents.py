@@ -218,6 +218,23 @@ def split(c: Office) -> None:
     equal(sorted(path.name for path in c.issued.glob("??/*")), flat, "they are in the subfolders")
 
 
+def mailed(c: Office, gateway: Gateway) -> None:
+    def waiting() -> list[str]:
+        headers = {"content-type": "application/json", **sign_in(c, gateway, c.manager)}
+        reply = gateway.ask("POST", "/desk/directory-unsent", headers,
+                            json.dumps({"options": {"contract": c.contract}})).json()
+        return [letter["document"] for letter in json.loads(reply["output"])["letters"]]
+
+    first, *others = waiting()
+    folder = c.directory / "@mailed" / c.contract
+    folder.mkdir()  # the gateway has made its parent
+    ledger = c.issued.with_name(".ledger").read_text().strip()
+    marks = {"format": 1, "ledger": ledger, "mail": {first: "2026-01-01T00:00:00.000Z"}}
+    (folder / "sent.json").write_text(json.dumps(marks))
+    equal(waiting(), others, "a job sees what the mail service has marked in its own folder")
+    shutil.rmtree(folder)
+
+
 def downloads(c: Office, gateway: Gateway) -> None:
     job = functools.partial(run_job, c, gateway)
     member, manager = sign_in(c, gateway, c.member), sign_in(c, gateway, c.manager)
@@ -381,6 +398,7 @@ def main(bench: Any, _args: Any) -> None:
         replaced_by_operator(c, gateway)
         sealed(c)
         downloads(c, gateway)
+        mailed(c, gateway)
     written_off(c)
     closed_account(c)
     waiting_account(c)
