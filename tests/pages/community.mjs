@@ -331,7 +331,8 @@ async function bank(stage, page, data) {
   await decide(page, page.getByRole("row").filter({ hasText: returned }), { kind: `=${returned}` });
   await page.sees("community.equal");
   await page.press("community.book");
-  await page.sees("community.recorded", { count: again.orders.length + 2, all: again.orders.length + 2 });
+  const count = again.orders.length + 3; // with the transfer, the return and its fee
+  await page.sees("community.recorded", { count, all: count });
   await receiptOf(stage, page, "bank_returned"); // each decided entry has a request of its own
   await stage.audit(page, "community-statement");
   const answers = ["--assign", `${ref}=c02`, "--assign", `${back}=${twin.orders[0].id}`];

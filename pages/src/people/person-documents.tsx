@@ -99,7 +99,7 @@ function Listed({ documents, party }: { documents: Issued[]; party: string }) {
   const rows = isWhole ? documents : documents.slice(0, FIRST_ROWS);
   return (
     <>
-      <Table caption={t("person.documents")} columns={columns} rows={rows} />
+      <Table caption={t("person.documents")} columns={columns} rows={rows} isWide />
       {rows.length < documents.length && (
         <button type="button" onClick={() => setWhole(true)}>
           {t("list.more")}

@@ -154,11 +154,17 @@ export interface Column<T> {
 }
 
 /** The first column names the row. On a phone one of more than three columns becomes a list. */
-export function Table<T>(props: { caption: string; columns: Column<T>[]; rows: readonly T[] }) {
-  const { caption, columns, rows } = props;
+export function Table<T>(props: {
+  caption: string;
+  columns: Column<T>[];
+  rows: readonly T[];
+  /** On a phone, each row's cells are then stacked. */
+  isWide?: boolean;
+}) {
+  const { caption, columns, rows, isWide = columns.length > 3 } = props;
   const kind = (column: Column<T>) => (column.figures ? "figures" : undefined);
   return (
-    <table class={columns.length > 3 ? "wide" : undefined}>
+    <table class={isWide ? "wide" : undefined}>
       <caption class="unseen">{caption}</caption>
       <thead>
         <tr>
