@@ -180,7 +180,8 @@ class Service:
         if item.kind == "task" or (record and contract.sensitive):
             self._notify(item, address, language)
         elif not record:
-            self._transmit(item, Letter(item.id, address, language, item.kind))
+            text = item.detail.get("text", item.kind)
+            self._transmit(item, Letter(item.id, address, language, text))
         elif contract.is_backed_up(record):
             text = "invoice" if record["kind"] == "invoice" else "letter"
             enclosures = self._enclosures(contract, item, record)

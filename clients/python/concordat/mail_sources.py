@@ -52,8 +52,9 @@ def warnings(contract: str, people: PeopleList, entry: Row,
         else:
             kind = "address"
             versions = [] if before in ("", after) else [seen[0], new] if after else [seen[0]]
+    text = "first account" if kind == "account" and not (seen and seen[1]) else kind
     return [Item(digest(contract, party, entry["no"], new.hex(), details.hex()), kind, contract,
-                 party, {"version": details.hex(),
+                 party, {"version": details.hex(), "text": text,
                          "name": "current address" if details == new else "previous address"})
             for details in versions]
 

@@ -44,6 +44,20 @@ TEXTS = {
                "Ihre bei uns hinterlegte Bankverbindung wurde geändert.\nFalls Sie das nicht "
                "veranlasst haben, wenden Sie sich sofort an uns, oder melden Sie sich an und "
                "widersprechen Sie:")},
+    "first account": {
+        "en": ("Your bank details were recorded",
+               "We have recorded bank details for you.\nIf you did not give them to us, contact "
+               "us at once, or sign in and dispute them:"),
+        "fr": ("Vos coordonnées bancaires ont été enregistrées",
+               "Nous avons enregistré des coordonnées bancaires à votre nom.\nSi elles ne viennent "
+               "pas de vous, contactez-nous sans délai, ou connectez-vous pour les contester :"),
+        "nl": ("Uw bankgegevens zijn vastgelegd",
+               "Wij hebben bankgegevens voor u vastgelegd.\nHebt u die niet opgegeven? Neem dan "
+               "meteen contact met ons op, of log in en betwist ze:"),
+        "de": ("Ihre Bankverbindung wurde hinterlegt",
+               "Wir haben eine Bankverbindung für Sie hinterlegt.\nFalls sie nicht von Ihnen "
+               "stammt, wenden Sie sich sofort an uns, oder melden Sie sich an und widersprechen "
+               "Sie:")},
     "address": {
         "en": ("Your e-mail address was changed",
                "The e-mail address that we hold for you was changed.\nIf you did not ask for this, "

@@ -455,9 +455,13 @@ def warnings(mail: Mail) -> None:
     story.store_list(SOLAR, MANAGER, path)
     story.run("directory", "edit", SOLAR, f"{SOLAR}.m8", "--set", "email=new8@members.example",
               party=MANAGER)
+    story.run("directory", "edit", SOLAR, f"{SOLAR}.m900", "--new", "--set", "name=New Member",
+              "--set", "email=m900@members.example", "--set", "iban=DE89370400440532013000",
+              party=MANAGER)
     bank, address = "Your bank details were changed", "Your e-mail address was changed"
     equal(sorted((message["To"].split("@")[0], message["Subject"]) for message in mail.once()),
-          [("m12", bank), ("m4", bank), ("m8", address), ("new4", bank), ("new8", address)],
+          [("m12", bank), ("m4", bank), ("m8", address), ("m900", "Your bank details were recorded"),
+           ("new4", bank), ("new8", address)],
           "a changed account or address causes a warning, also to the previous address")
     [item] = mail.by_post()
     equal((item["party"], item["reason"]), (f"{SOLAR}.m12", "no e-mail address"), "one is listed")
