@@ -17,6 +17,9 @@ export interface Post extends Omit<Waiting, "unwritten"> {
   unwritten: Due[];
 }
 
+/** The mail service takes letters off the list without a record on the ledger. */
+const SHARED_MS = 500;
+
 async function readPost(office: Office): Promise<Post | undefined> {
   const { contract } = office;
   const [{ owners, registered }, due] = await Promise.all([listsOf(contract), dueIn(office)]);
@@ -42,7 +45,7 @@ export function postOf(contract: string): Promise<Post | undefined> {
       throw error;
     }
   };
-  return current(["post", contract], read).then(({ post }) => post);
+  return current(["post", contract], read, SHARED_MS).then(({ post }) => post);
 }
 
 export function countText({ letters, more }: Post): string {

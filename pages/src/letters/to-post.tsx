@@ -1,13 +1,14 @@
 /** The letters that wait: one file to print, and the mark that they are posted. */
 import { useState } from "preact/hooks";
 import { shortDay } from "../jobs/parts";
+import { noteChange } from "../shell/cache";
 import { Action, save } from "../shell/controls";
 import * as format from "../shell/format";
 import { Badge, Card, Notice, Table } from "../shell/layout";
 import { FIRST_ROWS } from "../shell/list";
 import { PersonLink } from "../shell/names";
-import { t } from "../shell/words";
-import { type Letter, markPosted, printLetters } from "./jobs";
+import { t, UserError } from "../shell/words";
+import { type Letter, listWaiting, markPosted, printLetters } from "./jobs";
 import { countText, type Post } from "./tasks";
 
 const KINDS = ["invoice", "notice", "reminder", "statement", "remittance"] as const;
@@ -63,12 +64,23 @@ export function ToPost({ post }: { post: Post }) {
   const [hasMarked, setMarked] = useState(false);
   const inPile = waiting.filter((document) => printed?.includes(document));
   const pile = inPile.length > 0 ? inPile : waiting;
+  /** The mail service may have sent some since the list was read. */
+  async function stillWaiting(documents: string[]): Promise<string[]> {
+    const now = new Set(
+      (await listWaiting(office.contract)).letters.map(({ document }) => document),
+    );
+    const left = documents.filter((document) => now.has(document));
+    if (left.length < documents.length) noteChange();
+    if (left.length === 0) throw new UserError(t("letters.none"));
+    return left;
+  }
   async function print(): Promise<void> {
-    save(`${office.contract}-letters.pdf`, await printLetters(office.contract, waiting));
-    setPrinted(waiting);
+    const documents = await stillWaiting(waiting);
+    save(`${office.contract}-letters.pdf`, await printLetters(office.contract, documents));
+    setPrinted(documents);
   }
   async function mark(): Promise<void> {
-    await markPosted(office.contract, pile);
+    await markPosted(office.contract, await stillWaiting(pile));
     setMarked(true);
   }
   return (

@@ -44,11 +44,15 @@ export function cached<T>(key: Key, read: () => Promise<T>, staleTime = Infinity
   return cache.fetchQuery({ queryKey: key, queryFn: read, staleTime });
 }
 
-/** Reads once for all callers, until the ledger changes. */
-export async function current<T>(key: Key, read: () => Promise<T>): Promise<T> {
+/** Reads once for all callers, until the ledger changes or for `staleTime` milliseconds. */
+export async function current<T>(
+  key: Key,
+  read: () => Promise<T>,
+  staleTime = Infinity,
+): Promise<T> {
   const queryKey = ["current", changes, ...key];
   const queryFn = async () => ({ value: await read() }); // the cache refuses undefined
-  return (await cache.fetchQuery({ queryKey, queryFn, gcTime: CURRENT_KEPT_MS })).value;
+  return (await cache.fetchQuery({ queryKey, queryFn, staleTime, gcTime: CURRENT_KEPT_MS })).value;
 }
 
 /** Calls `changed` when an entry under this first key gets a value. Returns the way to stop. */
