@@ -41,6 +41,7 @@ office_dep = declare_dependency(
       'directory/cmd_directory_forget.c', 'directory/cmd_directory_names.c',
       'directory/cmd_directory_store.c', 'directory/commitment.c', 'directory/directory_command.c',
       'directory/issuer_list.c', 'directory/list_changes.c', 'directory/list_in_force.c',
+      'directory/lost_change.c',
       'directory/list_index.c', 'directory/list_store.c', 'directory/list_verify.c',
       'directory/personal_files.c', 'directory/registry.c', 'directory/registry_writer.c',
       'directory/stored_list.c', 'directory/open_amounts.c', 'people/row_copy.c',

@@ -51,6 +51,7 @@ static const struct job JOBS[] = {
         {"merge", JOB_FLAG, 0},
         {"remove-missing", JOB_FLAG, 0},
         {"lost", JOB_FLAG, 0},
+        {"revert-account", JOB_FLAG, 0},
         {"overwrite", JOB_FLAG, 0},
     }},
     {"directory-show", JOB_MANAGERS, "directory show --json", {
@@ -69,6 +70,7 @@ static const struct job JOBS[] = {
         {"register", JOB_FLAG, 0},
         {"remove", JOB_FLAG, 0},
         {"remove-meter", JOB_FLAG, 0},
+        {"revert-account", JOB_FLAG, 0},
         {"dry-run", JOB_FLAG, 0},
     }},
     {"directory-forget", JOB_MANAGERS, "directory forget --json --unsigned out/requests.jsonl", {
@@ -230,6 +232,7 @@ static const struct job JOBS[] = {
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
+        {"as-issued", JOB_FLAG, 0},
         {"strict", JOB_FLAG, 0},
         {"draft", JOB_FLAG, 0},
         {"member", JOB_WORD, JOB_MANY},
@@ -243,6 +246,7 @@ static const struct job JOBS[] = {
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
         {"people", JOB_FILE, JOB_STORED},
         {"lang", JOB_WORD, 0},
+        {"as-issued", JOB_FLAG, 0},
         {"strict", JOB_FLAG, 0},
         {"draft", JOB_FLAG, 0},
         {"member", JOB_WORD, JOB_MANY},

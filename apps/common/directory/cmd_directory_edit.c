@@ -5,6 +5,8 @@
 
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_changes.h"
+#include "apps/common/directory/lost_change.h"
+#include "apps/common/directory/open_amounts.h"
 #include "apps/common/directory/person_edit.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
@@ -16,6 +18,7 @@ static const struct option OPTIONS[] = {
     {"register", NULL, "with --new: register the list if she is the first in it", false},
     {"remove", NULL, "take her out of the list; her earlier versions stay", false},
     {"remove-meter", NULL, "take out the meter of --set, if an edit has added it", false},
+    REVERT_ACCOUNT_OPTION,
     OWNER_OPTION,
     {"dry-run", NULL, "show the change without storing it", false},
     UNSIGNED_OPTION("out"),
@@ -30,6 +33,7 @@ struct editing {
     struct edit_values set, was;
     struct unsigned_requests unsent;
     struct person_edit edit;
+    bool is_admitted; /* only known for a removal */
 };
 
 static err read_values(struct directory_command *c, const char *option, struct arena *a,
@@ -65,7 +69,11 @@ static const char *outcome_text(const struct directory_command *c, const struct 
         return "nothing to change";
     }
     if (given_has(c->given, "dry-run")) {
-        return "nothing was stored";
+        return x->edit.matches_entry ? "this is the lost change; nothing was stored"
+                                     : "nothing was stored";
+    }
+    if (x->edit.matches_entry) {
+        return "stored; this is the lost change, so nothing needs signing";
     }
     if (x->unsent.count > 0) {
         return "sign the request, then run this again";
@@ -78,10 +86,11 @@ static void report(const struct directory_command *c, const struct editing *x)
     const struct person_edit *e = &x->edit;
     const bool registered = e->list.registration.registered;
     if (c->given->json) {
-        show_json_line(json_pack("{ss sb sO sO sI sb}", "party", e->party, "registered",
-                                 registered || e->opens, "changes", e->changes, "shared", e->shared,
-                                 "requests", (json_int_t)e->writer.requests, "done",
-                                 x->unsent.count == 0 && !given_has(c->given, "dry-run")));
+        show_json_line(json_pack("{ss sb so* sO sO sI sb}", "party", e->party, "registered",
+                                 registered || e->opens, "admitted",
+                                 x->is_admitted ? json_true() : NULL, "changes", e->changes,
+                                 "shared", e->shared, "requests", (json_int_t)e->writer.requests,
+                                 "done", x->unsent.count == 0 && !given_has(c->given, "dry-run")));
         return;
     }
     show_plain_output();
@@ -98,6 +107,9 @@ static err edit_and_report(struct directory_command *c, struct editing *x)
 {
     const struct given *g = c->given;
     TRY(read_options(c, x));
+    if (given_has(g, "remove")) {
+        TRY(open_amounts_warn_if_admitted(&c->law, g->arguments[1], &x->is_admitted));
+    }
     const struct person_edit_request request = {.law = &c->law,
                                                 .folder = &c->folder,
                                                 .owner = x->owner,
@@ -108,6 +120,7 @@ static err edit_and_report(struct directory_command *c, struct editing *x)
                                                 .adds = given_has(g, "new"),
                                                 .removes = given_has(g, "remove"),
                                                 .dry_run = given_has(g, "dry-run"),
+                                                .reverts_account = given_has(g, "revert-account"),
                                                 .registers = given_has(g, "register"),
                                                 .removes_meter = given_has(g, "remove-meter")};
     const err e = person_edit_run(&request, &x->edit);
@@ -117,6 +130,9 @@ static err edit_and_report(struct directory_command *c, struct editing *x)
         show_json_line(json_pack("{ss ss so*}", "party", x->edit.party, "column", x->edit.column,
                                  "current",
                                  current == NULL ? NULL : show_text(bytes_text(current))));
+    }
+    if (g->json && x->edit.needs_revert_account) {
+        show_json_line(json_pack("{ss sb}", "party", x->edit.party, "needs_revert_account", true));
     }
     TRY(e);
     if (!valid) {

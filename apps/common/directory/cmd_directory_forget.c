@@ -30,6 +30,7 @@ struct erasure {
     struct registry_writer writer;
     struct unsigned_requests unsent;
     size_t versions;
+    bool is_admitted;
 };
 
 static err record_erasure(struct directory_command *c, struct erasure *x)
@@ -68,6 +69,7 @@ static err erase(struct directory_command *c, struct erasure *x)
                          "nothing was erased; settle this first, or give --force");
     }
     TRY(owed);
+    TRY(open_amounts_warn_if_admitted(&c->law, x->who, &x->is_admitted));
     TRY(hold_check_released(&c->session, given_value(c->given, "register"), x->who));
     TRY(folder_lock(&c->folder, &c->session.why));
     TRY(in_force_find(&c->law, &c->folder, x->owner, &x->list));
@@ -93,7 +95,8 @@ static err erase(struct directory_command *c, struct erasure *x)
 static void report(const struct erasure *x, bool json)
 {
     if (json) {
-        show_json_line(json_pack("{ss sI sI sb}", "party", x->who, "versions",
+        show_json_line(json_pack("{ss so* sI sI sb}", "party", x->who, "admitted",
+                                 x->is_admitted ? json_true() : NULL, "versions",
                                  (json_int_t)x->versions, "requests",
                                  (json_int_t)x->writer.requests, "done", x->unsent.count == 0));
     } else if (x->unsent.count > 0) {

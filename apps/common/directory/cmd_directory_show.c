@@ -7,6 +7,7 @@
 #include "apps/common/directory/edit_values.h"
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/directory/list_store.h"
+#include "apps/common/directory/lost_change.h"
 #include "cli/common/show.h"
 
 static const struct option OPTIONS[] = {
@@ -88,23 +89,24 @@ static err describe(struct directory_command *c, struct list_in_force *list, jso
     TRY(stored_list_open(&list->stored));
     TRY(list->registration.registered ? in_force_read_entries(list, party)
                                       : stored_list_refresh(&list->stored));
+    const bool is_lost = lost_change_exists(list, party);
+    if (is_lost) {
+        TRY(in_force_read_entries(list, list->stored.owner));
+        json_object_set_new(person, "lost", lost_change_json(list, party));
+    }
     const struct index_versions versions = index_versions(list->stored.index, party);
-    const struct index_row *row = in_force_row(list, versions);
+    const struct index_row *row =
+        is_lost ? lost_change_last_row(list, versions) : in_force_row(list, versions);
     const struct index_row *last = row != NULL ? row : versions.rows;
     while (row == NULL && versions.count > 0 && last < versions.rows + versions.count &&
            last->abandoned) {
         last++;
     }
     TRY(stored_list_status(&list->stored));
-    if (row == NULL && registry_entries_listed(&list->entries, party) != NULL) {
-        return err_fail(&c->session.why, ERR_CONFLICT,
-                        "this folder lacks the signed row of %s; store the current list again",
-                        party);
-    }
     json_object_update_new(
         person,
         json_pack("{ss ss sb sb so so}", "party", party, "owner", list->stored.owner, "registered",
-                  list->registration.registered, "listed", row != NULL, "fields",
+                  list->registration.registered, "listed", row != NULL || is_lost, "fields",
                   fields_json(row, &c->session.arena), "versions",
                   versions.count == 0 ? json_array() : versions_json(&c->law, versions, last)));
     json_object_update_new(person, json_pack("{so*}", "account", account_json(list, party)));
@@ -135,6 +137,7 @@ static void print_values(json_t *values)
 static void print_person(const json_t *person)
 {
     const json_t *account = json_object_get(person, "account");
+    const json_t *lost = json_object_get(person, "lost");
     const json_t *meters = json_object_get(person, "meters");
     const json_t *versions = json_object_get(person, "versions");
     const char *until = json_string_value(json_object_get(account, "payable"));
@@ -143,6 +146,10 @@ static void print_person(const json_t *person)
     printf("%s %s the list of %s\n", json_string_value(json_object_get(person, "party")),
            json_is_true(json_object_get(person, "listed")) ? "is in" : "is not in",
            json_string_value(json_object_get(person, "owner")));
+    if (lost != NULL) {
+        printf("%s\nher last known row, which is outdated:\n",
+               json_string_value(json_object_get(lost, "text")));
+    }
     print_values(json_object_get(person, "fields"));
     for (size_t i = 0; i < json_array_size(meters); i++) {
         print_values(json_array_get(meters, i));
@@ -177,7 +184,9 @@ static err show(struct directory_command *c)
     } else if (!failed(e)) {
         print_person(person);
     }
-    c->code = json_is_true(json_object_get(person, "listed")) ? EXIT_DONE : EXIT_REFUSED;
+    const bool is_current =
+        json_is_true(json_object_get(person, "listed")) && json_object_get(person, "lost") == NULL;
+    c->code = is_current ? EXIT_DONE : EXIT_REFUSED;
     json_decref(person);
     in_force_done(&list);
     return e;
@@ -194,7 +203,8 @@ const struct command DIRECTORY_SHOW = {
     2,
     2,
     "Show one person of a stored list, with her account's state and her versions\n\n"
-    "Of a registered list, it shows what is signed. Exits with 1 if she is not in the list.",
+    "Of a registered list, it shows what is signed. Exits with 1 if she is not in the list,\n"
+    "or if her row is outdated because a restored backup lacks a change.",
     OPTIONS,
     "  concordat directory show solar.roq solar.roq.m17\n"
     "  concordat directory show solar.roq solar.roq.m17 --meters --json\n",

@@ -4,6 +4,7 @@
 #include "apps/common/directory/backup_age.h"
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_store.h"
+#include "apps/common/directory/lost_change.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 
@@ -17,6 +18,7 @@ static const struct option OPTIONS[] = {
     {"remove-missing", NULL, "accept a list that lacks most people or accounts", false},
     OVERWRITE_OPTION,
     {"lost", NULL, "replace a registered list whose folder is lost; its accounts wait", false},
+    REVERT_ACCOUNT_OPTION,
     {"readmit", NULL, "accept people who were erased from this registered list", false},
     UNSIGNED_OPTION("out"),
     DIRECTORY_OPTION,
@@ -29,7 +31,8 @@ static err store_and_report(struct directory_command *c, const struct list_store
 {
     const err prepared = list_store_prepare(request, store);
     const bool valid = findings_report(&store->findings);
-    if (c->given->json && (store->needs_lost || store->needs_remove_missing)) {
+    if (c->given->json &&
+        (store->needs_lost || store->needs_remove_missing || store->needs_revert_account)) {
         show_json_line(list_store_json(store));
     }
     TRY(prepared);
@@ -76,6 +79,7 @@ static err store_list(struct directory_command *c)
         .remove_missing = given_has(g, "remove-missing"),
         .overwrite = given_has(g, "overwrite"),
         .lost = given_has(g, "lost"),
+        .reverts_accounts = given_has(g, "revert-account"),
         /* The web UI shows the notice before anything is stored. */
         .readmit = given_has(g, "readmit") || c->folder.in_job,
         /* The job of release 0.3.0 accepts such lists; the web UI checks first. */

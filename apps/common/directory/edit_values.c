@@ -4,6 +4,8 @@
 
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/directory/list_store.h"
+#include "apps/formats/document/contact.h"
+#include "apps/formats/document/mail.h"
 
 static enum people_column column_named(const char *name)
 {
@@ -82,6 +84,15 @@ const char *edit_values_heading(enum people_column column, struct arena *a)
                                             : arena_text(a, people_heading(column));
 }
 
+static bool is_country(const char *value)
+{
+    struct arena arena;
+    arena_init(&arena, (size_t)PEOPLE_CELL_MAX * PEOPLE_CELL_MAX);
+    const bool known = contact_country(&arena, &(struct contact){.country = value})[0] != '\0';
+    arena_done(&arena);
+    return known;
+}
+
 void edit_values_check(enum people_column column, const char *value, struct findings *f)
 {
     int32_t day = 0;
@@ -94,6 +105,12 @@ void edit_values_check(enum people_column column, const char *value, struct find
     } else if (column == PEOPLE_SIGNED && value[0] != '\0' &&
                civil_day_parse(bytes_text(value), &day) != NUM_OK) {
         find_fault(f, NULL, bytes_text(value), "write the mandate's day as YYYY-MM-DD");
+    } else if (column == PEOPLE_EMAIL && value[0] != '\0' && !mail_address_valid(value)) {
+        find_fault(f, NULL, bytes_text(value),
+                   "write one e-mail address, such as anne@example.org");
+    } else if (column == PEOPLE_COUNTRY && value[0] != '\0' && !is_country(value)) {
+        find_fault(f, NULL, bytes_text(value),
+                   "write the country's code of two letters, such as AT");
     } else {
         list_check_people(&(struct people){.list = &alone, .count = 1}, true, f);
     }

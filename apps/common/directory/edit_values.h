@@ -20,7 +20,7 @@ err edit_values_add(struct edit_values *v, const char *text, struct arena *a,
 /* As the manual spells it. */
 const char *edit_values_heading(enum people_column column, struct arena *a);
 
-/* The checks of an upload, for one new value. */
+/* For one new value: the checks of an upload, and those that only documents would make later. */
 void edit_values_check(enum people_column column, const char *value, struct findings *f);
 
 #endif

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "apps/common/directory/list_changes.h"
-#include "apps/common/directory/list_in_force.h"
+#include "apps/common/directory/lost_change.h"
 #include "base/mem.h"
 #include "base/name.h"
 #include "cli/common/command.h"
@@ -282,10 +282,20 @@ static json_t *load_signed_rows(struct loading *l)
 static err refuse_differences(const struct loading *l, const json_t *parties)
 {
     const size_t count = json_array_size(parties);
+    bool all_lost = count > 0;
+    for (size_t i = 0; i < count && all_lost; i++) {
+        all_lost = lost_change_exists(&l->list, json_string_value(json_array_get(parties, i)));
+    }
     TRY(stored_list_status(&l->list.stored));
     for (size_t i = 0; i < count && i < NAMED_MAX; i++) {
         complain(EXIT_DONE, "the details of %s differ from those signed on the ledger",
                  json_string_value(json_array_get(parties, i)));
+    }
+    if (all_lost) {
+        return err_fail(l->why, ERR_CONFLICT,
+                        "the people list is outdated: changes made after its backup are lost "
+                        "(people: %zu); `concordat directory verify` says what to enter again",
+                        count);
     }
     return count == 0 ? err_ok()
                       : err_fail(l->why, ERR_CONFLICT,

@@ -59,12 +59,26 @@ json_t *list_changes_item(const struct person *before, const struct person *afte
                      rank_of(before, after) != RANK_OTHER, "fields", changed_fields(before, after));
 }
 
-static void add_item(json_t *ranked[RANKS], const struct person *before, const struct person *after)
+void list_changes_mark_lost(json_t *item, bool changes_account)
 {
-    json_t *items = ranked[rank_of(before, after)];
-    if (json_array_size(items) < LIST_CHANGES_SHOWN_MAX) {
-        json_array_append_new(items, list_changes_item(before, after));
+    json_object_set_new(item, "lost", json_true());
+    json_object_set_new(item, "account", json_boolean(changes_account));
+}
+
+/* `lost` is her value in the argument of list_changes_find, or NULL. */
+static void add_item(json_t *ranked[RANKS], const struct person *before, const struct person *after,
+                     const json_t *lost)
+{
+    const enum rank if_lost = json_is_true(lost) ? RANK_CHANGED_ACCOUNT : RANK_OTHER;
+    json_t *items = ranked[lost != NULL ? if_lost : rank_of(before, after)];
+    if (json_array_size(items) >= LIST_CHANGES_SHOWN_MAX) {
+        return;
     }
+    json_t *item = list_changes_item(before, after);
+    if (lost != NULL) {
+        list_changes_mark_lost(item, json_is_true(lost));
+    }
+    json_array_append_new(items, item);
 }
 
 /* Frees the parts. */
@@ -81,7 +95,8 @@ static json_t *concatenate(json_t *ranked[RANKS])
     return items;
 }
 
-struct list_changes list_changes_find(const struct people *before, const struct people *after)
+struct list_changes list_changes_find(const struct people *before, const struct people *after,
+                                      const json_t *lost)
 {
     if (before->count == 0) {
         return (struct list_changes){.added = after->count, .items = json_array()};
@@ -91,21 +106,22 @@ struct list_changes list_changes_find(const struct people *before, const struct 
     for (size_t i = 0; i < before->count; i++) {
         const struct person *was = &before->list[i];
         const struct person *is = people_find(after, was->cells[PEOPLE_PARTY]);
+        const json_t *her_loss = json_object_get(lost, was->cells[PEOPLE_PARTY]);
         changes.accounts_before += has_account(was);
         changes.accounts_lost += has_account(was) && !has_account(is);
         if (is == NULL) {
             changes.removed++;
-            add_item(ranked, was, NULL);
-        } else if (!committed_row_equal(was, is)) {
+            add_item(ranked, was, NULL, her_loss);
+        } else if (her_loss != NULL || !committed_row_equal(was, is)) {
             changes.changed++;
-            add_item(ranked, was, is);
+            add_item(ranked, was, is, her_loss);
         }
     }
     for (size_t i = 0; i < after->count; i++) {
         const struct person *is = &after->list[i];
         if (people_find(before, is->cells[PEOPLE_PARTY]) == NULL) {
             changes.added++;
-            add_item(ranked, NULL, is);
+            add_item(ranked, NULL, is, NULL);
         }
     }
     changes.items = concatenate(ranked);
@@ -132,6 +148,10 @@ void list_changes_print(const json_t *items)
         const bool account = json_is_true(json_object_get(item, "account"));
         printf("%s %s ", text_of(item, "kind"), text_of(item, "party"));
         print_quoted(item, "name", account ? ": new bank details\n" : "\n");
+        if (json_is_true(json_object_get(item, "lost"))) {
+            puts(
+                "  compared with her last known row; this discards a change made after the backup");
+        }
         for (size_t k = 0; k < json_array_size(fields); k++) {
             const json_t *field = json_array_get(fields, k);
             printf("  %-8s ", text_of(field, "field"));

@@ -11,15 +11,21 @@ enum { LIST_CHANGES_SHOWN_MAX = 10000 }; /* a job's response holds them; the cou
 struct list_changes {
     size_t added, changed, removed;
     size_t accounts_before, accounts_lost;
-    /* Owned. [{party, name, kind, account, fields: [{field, old, new}]}], changed accounts first.
-     * Empty if there was nobody before. */
+    /* Owned. [{party, name, kind, account, lost?, fields: [{field, old, new}]}], changed accounts
+     * first. Empty if there was nobody before. */
     json_t *items;
 };
 
-struct list_changes list_changes_find(const struct people *before, const struct people *after);
+/* `lost` has the parties whose row in `before` is only the last known one (lost_change.h), so that
+ * they change in any case. Each value says whether `after` gives her new bank details. */
+struct list_changes list_changes_find(const struct people *before, const struct people *after,
+                                      const json_t *lost);
 
 /* One of those items, as a new object. NULL for one of the two: she is added or removed. */
 json_t *list_changes_item(const struct person *before, const struct person *after);
+
+/* For an item that replaces a signed row which the folder lacks. */
+void list_changes_mark_lost(json_t *item, bool changes_account);
 
 void list_changes_print(const json_t *items);
 

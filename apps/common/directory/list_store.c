@@ -6,6 +6,7 @@
 
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/directory/list_adoption.h"
+#include "apps/common/directory/lost_change.h"
 #include "apps/common/people/contacts.h"
 #include "apps/common/people/people_merge.h"
 #include "apps/formats/bank/sepa.h"
@@ -178,19 +179,55 @@ static void check_erased(struct list_store *s)
 }
 
 /* After a restore, the ledger has entries whose rows the folder lacks. The file may supply them;
- * otherwise their values are unknown. Returns how many those are. */
-static size_t add_missing(const struct list_store *s, const json_t *missing, struct people *before)
+ * otherwise only their last known values can be compared. Returns how many those are. */
+static size_t add_missing(struct list_store *s, const json_t *missing, struct people *before)
 {
-    size_t count = 0;
     for (size_t i = 0; i < json_array_size(missing); i++) {
         const char *party = json_string_value(json_array_get(missing, i));
         const struct person *p = people_find(&s->people, party);
+        if (p != NULL && in_force_is_signed(&s->list, p)) {
+            people_add(before, p);
+            continue;
+        }
         const struct person unknown = people_blank(party);
-        const bool supplied = p != NULL && in_force_is_signed(&s->list, p);
-        people_add(before, supplied ? p : &unknown);
-        count += !supplied;
+        const struct index_row *last =
+            lost_change_last_row(&s->list, index_versions(s->list.stored.index, party));
+        people_add(before, last != NULL ? &last->person : &unknown);
+        const bool changes_account = p != NULL && p->cells[PEOPLE_IBAN][0] != '\0' &&
+                                     !lost_change_keeps_account(&s->list, p);
+        json_object_set_new(s->lost, party, json_boolean(changes_account));
+        if (changes_account && lost_change_reverts_account(&s->list, p)) {
+            json_array_append_new(s->reverted, json_string(party));
+            find_notice(&s->findings, &p->at, bytes_of(NULL, 0),
+                        "the account of %s changed after the backup, and this row has an older one",
+                        party);
+        }
     }
-    return count;
+    return json_object_size(s->lost);
+}
+
+/* The older account comes first, so that nobody follows the advice of --lost without knowing. */
+static err check_lost_rows(struct list_store *s, size_t people_before)
+{
+    const size_t unknown = json_object_size(s->lost);
+    const size_t reverted = json_array_size(s->reverted);
+    s->needs_lost = !s->request.lost && unknown > people_before / 2;
+    s->needs_revert_account = !s->request.lost && !s->request.reverts_accounts && reverted > 0;
+    if (s->needs_revert_account) {
+        return err_fail(
+            why(s), ERR_CONFLICT,
+            "this list would put older accounts back in force (people: %zu), so nothing "
+            "was stored; enter the new ones, or use `directory store --revert-account`",
+            reverted);
+    }
+    if (s->needs_lost) {
+        return err_fail(why(s), ERR_CONFLICT,
+                        "'%s' lacks the signed rows of %zu people; restore that folder, or name "
+                        "the right one with --directory. If it is lost, use `directory store "
+                        "--lost`: their accounts then wait like new ones",
+                        s->request.folder->path, unknown);
+    }
+    return err_ok();
 }
 
 static bool has_edited_meters(json_t *edits)
@@ -294,7 +331,7 @@ static err compare(struct list_store *s, struct people *before, json_t *missing)
     TRY(stored_list_status(&s->list.stored));
     s->first = before->count == 0;
     TRY(s->request.merge ? merge(s, before, unknown) : err_ok());
-    s->changes = list_changes_find(before, &s->people);
+    s->changes = list_changes_find(before, &s->people, s->lost);
     s->shared = shared_accounts_find(&s->people);
     check_erased(s);
     list_check_people(&s->people, s->signs, &s->findings);
@@ -307,14 +344,7 @@ static err compare(struct list_store *s, struct people *before, json_t *missing)
     if (s->findings.fault_count > 0) {
         return err_ok();
     }
-    if (unknown > before->count / 2 && !s->request.lost) {
-        s->needs_lost = true;
-        return err_fail(why(s), ERR_CONFLICT,
-                        "'%s' lacks the signed rows of %zu people; restore that folder, or name "
-                        "the right one with --directory. If it is lost, use `directory store "
-                        "--lost`: their accounts then wait like new ones",
-                        s->request.folder->path, unknown);
-    }
+    TRY(check_lost_rows(s, before->count));
     return check_losses(s, before->count);
 }
 
@@ -362,7 +392,8 @@ static err open_current(struct list_store *s)
 
 err list_store_prepare(const struct list_store_request *request, struct list_store *ret)
 {
-    *ret = (struct list_store){.request = *request};
+    *ret =
+        (struct list_store){.request = *request, .lost = json_object(), .reverted = json_array()};
     ret->upload = (struct edits_upload){
         .is_partial = request->merge, .findings = &ret->findings, .kept = json_array()};
     buf_init(&ret->content, (size_t)2 * STORED_LIST_BYTES_MAX);
@@ -529,6 +560,9 @@ err list_store_commit(struct list_store *store)
     }
     list_edits_retain(store->edits, &store->people, store->request.merge);
     index_replace_edits(list->stored.index, store->edits);
+    if (store->request.overwrite && json_object_size(store->edits) == 0) {
+        index_drop_edits(list->stored.index);
+    }
     if (store->signs) {
         const int64_t least =
             registry_next_number(registry_entries_find(&list->entries, store->request.owner));
@@ -553,7 +587,7 @@ json_t *list_store_json(const struct list_store *store)
 {
     const struct list_changes *c = &store->changes;
     const bool keeps = json_array_size(store->upload.kept) > 0;
-    return json_pack("{sO* sI sb sb sI sI sI sI sO sO sO* so* so* so*}", "people",
+    return json_pack("{sO* sI sb sb sI sI sI sI sO sO sO* so* so* so* sO* so*}", "people",
                      store->request.names_max > 0 ? store->as_written : NULL, "count",
                      (json_int_t)store->people.count, "registered", store->signs, "first",
                      store->first, "added", (json_int_t)c->added, "changed", (json_int_t)c->changed,
@@ -562,7 +596,9 @@ json_t *list_store_json(const struct list_store *store)
                      store->shared, "kept", keeps ? store->upload.kept : NULL, "keeps_edits",
                      keeps || store->keeps_meters ? json_true() : NULL, "needs_remove_missing",
                      store->needs_remove_missing ? json_true() : NULL, "needs_lost",
-                     store->needs_lost ? json_true() : NULL);
+                     store->needs_lost ? json_true() : NULL, "reverted",
+                     json_array_size(store->reverted) > 0 ? store->reverted : NULL,
+                     "needs_revert_account", store->needs_revert_account ? json_true() : NULL);
 }
 
 static const char *outcome_text(const struct list_store *s)
@@ -617,6 +653,8 @@ void list_store_done(struct list_store *store)
     registry_writer_done(&store->writer);
     json_decref(store->changes.items);
     json_decref(store->shared);
+    json_decref(store->lost);
+    json_decref(store->reverted);
     json_decref(store->as_written);
     json_decref(store->edits);
     json_decref(store->upload.kept);

@@ -29,19 +29,20 @@ struct list_store_request {
     struct unsigned_requests *unsent; /* NULL: sign and submit */
     size_t names_max;                 /* in the JSON report */
     bool registers, check;
-    bool merge;          /* keep the people whom the file lacks; see people_merge */
-    bool keeps_stored;   /* with `merge`: a stored value outranks the file's */
-    bool remove_missing; /* accept a list without most people or accounts */
-    bool overwrite;      /* discard the edits of single people that the file lacks */
-    bool lost;           /* accept a folder without most salts */
-    bool readmit;        /* an erased person only gets a notice */
-    bool lenient;        /* an unregistered list that may be partial only gets a warning */
+    bool merge;            /* keep the people whom the file lacks; see people_merge */
+    bool keeps_stored;     /* with `merge`: a stored value outranks the file's */
+    bool remove_missing;   /* accept a list without most people or accounts */
+    bool overwrite;        /* discard the edits of single people that the file lacks */
+    bool lost;             /* accept a folder without most salts */
+    bool reverts_accounts; /* see lost_change.h; `lost` includes it */
+    bool readmit;          /* an erased person only gets a notice */
+    bool lenient;          /* an unregistered list that may be partial only gets a warning */
 };
 
 struct list_store {
     struct people people;
     struct findings findings; /* the caller reports them; with an error, nothing may be stored */
-    bool needs_remove_missing, needs_lost; /* why list_store_prepare failed */
+    bool needs_remove_missing, needs_lost, needs_revert_account; /* why list_store_prepare failed */
     /* Private. */
     struct list_store_request request;
     struct buf content;
@@ -49,6 +50,8 @@ struct list_store {
     struct list_changes changes;
     struct registry_writer writer;
     json_t *shared;
+    json_t *lost;       /* see list_changes_find */
+    json_t *reverted;   /* the parties whose lost account an older one replaces */
     json_t *as_written; /* the people, before roles are bound */
     json_t *edits;      /* of single people, since earlier uploads */
     struct edits_upload upload;

@@ -1,6 +1,7 @@
 #include "apps/common/directory/list_verify.h"
 
 #include "apps/common/directory/list_adoption.h"
+#include "apps/common/directory/lost_change.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 
@@ -86,20 +87,15 @@ static err adopt_edits(struct verifying *v)
     return stored_list_save(stored);
 }
 
-static bool lacks_signed_row(const struct list_in_force *list, const char *party)
-{
-    return registry_entries_listed(&list->entries, party) != NULL &&
-           in_force_row(list, index_versions(list->stored.index, party)) == NULL;
-}
-
 static void check_entries(struct verifying *v)
 {
     for (size_t i = 0; i < v->list->entries.count; i++) {
         const struct registry_entry *entry = v->list->entries.list[i];
         v->people += !entry->erased;
-        if (lacks_signed_row(v->list, entry->party)) {
-            add_problem(v, entry->party, "outdated",
-                        "this folder lacks her signed row; store the current list again");
+        if (lost_change_exists(v->list, entry->party)) {
+            json_t *problem = json_pack("{ss ss}", "party", entry->party, "problem", "outdated");
+            json_object_update_new(problem, lost_change_json(v->list, entry->party));
+            json_array_append_new(v->problems, problem);
         }
     }
 }
@@ -118,7 +114,7 @@ static void check_file(struct verifying *v)
     }
     for (size_t i = 0; i < json_array_size(parties); i++) {
         json_t *party = json_array_get(parties, i);
-        if (lacks_signed_row(v->list, json_string_value(party))) {
+        if (lost_change_exists(v->list, json_string_value(party))) {
             continue;
         }
         if (stored->is_indexed) {

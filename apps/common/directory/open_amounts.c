@@ -1,5 +1,9 @@
 #include "apps/common/directory/open_amounts.h"
 
+#include <time.h>
+
+#include "apps/common/directory/registry.h"
+#include "cli/common/command.h"
 #include "clients/core/rows.h"
 #include "proto/service.h"
 #include "rules/host/lookup.h"
@@ -67,4 +71,48 @@ err open_amounts_check(const struct law *law, const char *party)
     struct rows rows;
     TRY(rows_for_each(s, &scan, false, &rows));
     return failed(search.found) ? err_fail(&s->why, ERR_CONFLICT, "%s", order.text) : err_ok();
+}
+
+struct meter_search {
+    const char *party, *column;
+    int32_t today;
+    bool found;
+};
+
+static void check_meter(void *context, struct table_row *row)
+{
+    struct meter_search *search = context;
+    search->found |= strcmp(field_text(row, search->column), search->party) == 0 &&
+                     field_day(row, "until") > search->today;
+}
+
+err open_amounts_warn_if_admitted(const struct law *law, const char *party, bool *ret)
+{
+    /* Of the templates `community` and `solar`. */
+    static const struct {
+        const char *table, *column;
+    } METERS[] = {{"point", "owner"}, {"seat", "meter"}};
+    struct meter_search search = {.party = party, .today = registry_day(law, time(NULL))};
+    for (size_t i = 0; i < sizeof METERS / sizeof *METERS; i++) {
+        const struct table_scan scan = {.program = law->programs[0],
+                                        .table = METERS[i].table,
+                                        .view = ROWS_OPTIONAL,
+                                        .on_row = check_meter,
+                                        .ctx = &search};
+        struct rows rows;
+        search.column = METERS[i].column;
+        if (program_has_field(scan.program, scan.table, search.column) &&
+            program_has_field(scan.program, scan.table, "until") &&
+            program_has_field(scan.program, scan.table, "meter")) {
+            TRY(rows_for_each(law->session, &scan, false, &rows));
+        }
+    }
+    if (search.found) {
+        complain(EXIT_DONE,
+                 "warning: %s still has a running meter, and cannot be billed without a name; set "
+                 "the meter's last day",
+                 party);
+    }
+    *ret = search.found;
+    return err_ok();
 }

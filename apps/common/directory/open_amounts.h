@@ -1,4 +1,4 @@
-/* Whether a contract still needs a person's bank details. */
+/* Whether a contract still needs a person's details. */
 #ifndef APPS_COMMON_DIRECTORY_OPEN_AMOUNTS_H
 #define APPS_COMMON_DIRECTORY_OPEN_AMOUNTS_H
 
@@ -10,5 +10,8 @@ err open_amounts_check(const struct law *law, const char *party) ERR_MUST_USE;
 
 /* The same for her accounts alone. */
 err open_amounts_check_balances(const struct law *law, const char *party) ERR_MUST_USE;
+
+/* Warns if she has a meter in an energy community whose last day has not passed. */
+err open_amounts_warn_if_admitted(const struct law *law, const char *party, bool *ret) ERR_MUST_USE;
 
 #endif

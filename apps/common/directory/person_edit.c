@@ -7,6 +7,7 @@
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/directory/list_adoption.h"
 #include "apps/common/directory/list_store.h"
+#include "apps/common/directory/lost_change.h"
 #include "apps/formats/table/meter_number.h"
 #include "base/require.h"
 #include "rules/host/lookup.h"
@@ -22,6 +23,21 @@ static struct errtext *why(const struct person_edit *e)
 static const struct person *row_before(const struct person_edit *e)
 {
     return people_find(&e->rows, e->party);
+}
+
+/* She is new, or was added after the backup that this folder comes from. */
+static bool has_no_values(const struct person_edit *e)
+{
+    return row_before(e) == NULL || (e->has_lost_change && *row_before(e)->cells[PEOPLE_NAME] == 0);
+}
+
+static bool sets_cells(const struct person_edit_request *r)
+{
+    bool sets = false;
+    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
+        sets |= r->set->cells[c] != NULL;
+    }
+    return sets;
 }
 
 static const char *text_in(const json_t *object, const char *key)
@@ -60,11 +76,15 @@ static err open_list(struct person_edit *e)
 static err find_person(struct person_edit *e)
 {
     TRY(list_adopt_if_signed(&e->list, e->party));
+    e->has_lost_change = lost_change_exists(&e->list, e->party);
+    TRY(e->has_lost_change ? in_force_read_entries(&e->list, e->request.owner) : err_ok());
     const struct registry_entry *entry = registry_entries_find(&e->list.entries, e->party);
-    const struct index_row *row =
-        in_force_row(&e->list, index_versions(e->list.stored.index, e->party));
-    if (row != NULL) {
-        people_add(&e->rows, &row->person);
+    const struct index_versions versions = index_versions(e->list.stored.index, e->party);
+    const struct index_row *row = e->has_lost_change ? lost_change_last_row(&e->list, versions)
+                                                     : in_force_row(&e->list, versions);
+    if (row != NULL || e->has_lost_change) {
+        const struct person unknown = people_blank(e->party);
+        people_add(&e->rows, row != NULL ? &row->person : &unknown);
     }
     e->record = index_edit_of(e->list.stored.index, e->party);
     if (row == NULL && e->request.adds) {
@@ -73,11 +93,6 @@ static err find_person(struct person_edit *e)
     TRY(stored_list_status(&e->list.stored));
     if (entry != NULL && entry->erased) {
         return err_fail(why(e), ERR_CONFLICT, "%s was erased; use another number or party",
-                        e->party);
-    }
-    if (entry != NULL && row == NULL) {
-        return err_fail(why(e), ERR_CONFLICT,
-                        "this folder lacks the signed row of %s; store the current list again",
                         e->party);
     }
     return err_ok();
@@ -98,20 +113,35 @@ static err refuse_outdated(struct person_edit *e, const char *column, const char
 static err check_presence(struct person_edit *e)
 {
     const struct person_edit_request *r = &e->request;
-    bool sets = r->set->meter != NULL;
-    for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
-        sets |= r->set->cells[c] != NULL;
-    }
+    const bool sets = r->set->meter != NULL || sets_cells(r);
     if (row_before(e) == NULL && sets && !r->adds) {
         return err_fail(why(e), ERR_CONFLICT, "%s is not in the list of %s", e->party, r->owner);
     }
     if (r->removes && row_before(e) != NULL && strcmp(e->party, r->owner) == 0) {
         return err_fail(why(e), ERR_CONFLICT, "the list's owner cannot be removed from it");
     }
-    if (r->removes && index_versions(e->list.stored.index, e->party).count == 0) {
+    if (r->removes && !e->has_lost_change &&
+        index_versions(e->list.stored.index, e->party).count == 0) {
         return err_fail(why(e), ERR_CONFLICT, "%s is not in the list of %s", e->party, r->owner);
     }
     return err_ok();
+}
+
+static bool is_filled(const char *cell)
+{
+    return cell != NULL && cell[0] != '\0';
+}
+
+/* Documents print `address` and `street` together. So an address in the form that she does not have
+ * yet replaces the whole earlier one, as in people_merge. */
+static bool replaces_address(const struct edit_values *set, const struct person *before)
+{
+    const char *const *had = before->cells;
+    const bool had_parts = is_filled(had[PEOPLE_STREET]) || is_filled(had[PEOPLE_POSTCODE]) ||
+                           is_filled(had[PEOPLE_CITY]);
+    return is_filled(had[PEOPLE_ADDRESS])
+               ? is_filled(set->cells[PEOPLE_STREET]) && !is_filled(had[PEOPLE_STREET])
+               : is_filled(set->cells[PEOPLE_ADDRESS]) && had_parts;
 }
 
 /* A cell that has the new value already is no conflict, so that an edit can be repeated. */
@@ -120,12 +150,15 @@ static err change_cells(struct person_edit *e)
     const struct person_edit_request *r = &e->request;
     const struct person *before = row_before(e);
     e->next = before != NULL ? *before : people_blank(e->party);
+    const bool moves = replaces_address(r->set, &e->next);
+    const bool needs_name = has_no_values(e) && (r->adds || sets_cells(r));
     for (enum people_column c = PEOPLE_NAME; c < PEOPLE_COLUMNS; c++) {
         const char *current = e->next.cells[c];
-        const char *wanted = r->set->cells[c];
+        const bool is_replaced = moves && c >= PEOPLE_ADDRESS && c <= PEOPLE_COUNTRY;
+        const char *wanted = r->set->cells[c] == NULL && is_replaced ? "" : r->set->cells[c];
         const char *was = r->was->cells[c];
         const char *heading = edit_values_heading(c, &e->rows.arena);
-        const bool lacks_name = before == NULL && r->adds && c == PEOPLE_NAME;
+        const bool lacks_name = needs_name && c == PEOPLE_NAME;
         if (wanted != NULL && list_edits_same(c, current, wanted) && !lacks_name) {
             continue;
         }
@@ -179,14 +212,38 @@ static void find_changes(struct person_edit *e)
 {
     const struct person *before = row_before(e);
     const bool stays = !e->request.removes && (before != NULL || e->request.adds);
-    if (stays ? before != NULL && committed_row_equal(before, &e->next) : before == NULL) {
+    const bool replaces_lost = e->has_lost_change && (!stays || sets_cells(&e->request));
+    if (!replaces_lost &&
+        (stays ? before != NULL && committed_row_equal(before, &e->next) : before == NULL)) {
         return;
     }
     json_t *item = list_changes_item(before, stays ? &e->next : NULL);
+    if (replaces_lost) {
+        e->matches_entry = stays && in_force_is_signed(&e->list, &e->next);
+        list_changes_mark_lost(item, stays && is_filled(e->next.cells[PEOPLE_IBAN]) &&
+                                         !lost_change_keeps_account(&e->list, &e->next));
+    }
+    if (e->matches_entry) {
+        json_object_del(item, "lost");
+    }
     json_array_append_new(e->changes, item);
     if (json_is_true(json_object_get(item, "account"))) {
         find_shared_account(e);
     }
+}
+
+static err check_lost_account(struct person_edit *e)
+{
+    e->needs_revert_account = e->has_lost_change && json_array_size(e->changes) > 0 &&
+                              !e->request.removes && !e->request.reverts_account &&
+                              lost_change_reverts_account(&e->list, &e->next);
+    return e->needs_revert_account
+               ? err_fail(why(e), ERR_CONFLICT,
+                          "the account of %s changed after the backup, and this edit would put an "
+                          "older one back in force; enter the new account, or give "
+                          "--revert-account",
+                          e->party)
+               : err_ok();
 }
 
 /* ---- member lists ---- */
@@ -226,7 +283,7 @@ static err find_role(struct person_edit *e)
     static const char *const ROLES[] = {"organiser", "supplier", "tax_office"};
     const struct law *law = e->request.law;
     bool needs_role = e->next.is_role;
-    if (row_before(e) == NULL && people_member_number(law->name, e->party) == NULL) {
+    if (has_no_values(e) && people_member_number(law->name, e->party) == NULL) {
         TRY(find_if_numbered(e, &needs_role));
     }
     for (size_t i = 0; needs_role && i < sizeof ROLES / sizeof *ROLES; i++) {
@@ -451,6 +508,10 @@ static err store_registered(struct person_edit *e)
 {
     const struct person_edit_request *r = &e->request;
     struct stored_list *stored = &e->list.stored;
+    if (e->matches_entry) {
+        list_adopt(stored->index, e->party, add_version(e));
+        return stored_list_save(stored);
+    }
     TRY(check_no_unsigned_upload(e));
     TRY(registry_writer_open(r->law->session, r->owner, r->unsent, &e->writer));
     TRY(stored->has_file ? err_ok() : create_list(e));
@@ -469,14 +530,13 @@ static err store_registered(struct person_edit *e)
 }
 
 /* Releases up to 0.4 pay from the file of an unregistered list, whatever its index says. So the
- * file itself must lose an account that no longer counts. */
+ * file itself must lose an account, with its mandate and holder, that no longer counts. */
 static err store_unregistered(struct person_edit *e)
 {
     const struct person *before = row_before(e);
     const bool ends_account =
-        before != NULL && before->cells[PEOPLE_IBAN][0] != '\0' &&
-        (e->request.removes ||
-         !list_edits_same(PEOPLE_IBAN, before->cells[PEOPLE_IBAN], e->next.cells[PEOPLE_IBAN]));
+        before != NULL && (e->request.removes || (is_filled(before->cells[PEOPLE_IBAN]) &&
+                                                  !committed_account_equal(before, &e->next)));
     TRY(e->list.stored.has_file ? err_ok() : create_list(e));
     list_adopt(e->list.stored.index, e->party, add_version(e));
     return ends_account ? stored_list_rewrite(&e->list.stored) : stored_list_save(&e->list.stored);
@@ -514,6 +574,7 @@ err person_edit_run(const struct person_edit_request *request, struct person_edi
         return err_fail(why(ret), ERR_LIMIT, "a list has at most %d people", PEOPLE_MAX);
     }
     find_changes(ret);
+    TRY(check_lost_account(ret));
     TRY(json_array_size(ret->changes) > 0 ? find_role(ret) : err_ok());
     TRY(edit_meters(ret));
     return request->dry_run ? stored_list_status(&ret->list.stored) : store(ret);

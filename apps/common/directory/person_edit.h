@@ -18,8 +18,9 @@ struct person_edit_request {
     const struct edit_values *was;    /* what the editor saw */
     struct unsigned_requests *unsent; /* NULL: sign and submit */
     bool adds, removes, dry_run;
-    bool registers;     /* with `adds`: if the list has nobody yet, she is its first load */
-    bool removes_meter; /* the one of `set`, if an edit has added it */
+    bool registers;       /* with `adds`: if the list has nobody yet, she is its first load */
+    bool removes_meter;   /* the one of `set`, if an edit has added it */
+    bool reverts_account; /* see lost_change.h */
 };
 
 struct person_edit {
@@ -30,7 +31,10 @@ struct person_edit {
     json_t *changes;          /* no or one item of list_changes.h */
     json_t *shared;           /* see shared_accounts_find */
     bool changes_meter;
-    bool opens; /* it registers the list */
+    bool opens;                /* it registers the list */
+    bool has_lost_change;      /* so the edit starts from her last known row */
+    bool matches_entry;        /* it enters exactly the lost change, and needs no signature */
+    bool needs_revert_account; /* why it was refused */
     struct list_in_force list;
     struct registry_writer writer;
     /* Private. */

@@ -14,7 +14,9 @@ import {
   erasePerson,
   FieldError,
   findPerson,
+  isAdmitted,
   type ListedPerson,
+  OlderAccountError,
   removePerson,
 } from "./person";
 
@@ -47,12 +49,30 @@ function AccountState({ account }: Pick<ListedPerson, "account">) {
   return <Notice tone="warn">{t("accounts.state.waiting", { time })}</Notice>;
 }
 
+function LostChange({ lost }: Pick<ListedPerson, "lost">) {
+  if (lost === undefined) return null;
+  const day = lost.account_changed;
+  return (
+    <Notice tone="bad">
+      <p>
+        {t("details.lost")} {t(`details.lost.${lost.concerns}`)}{" "}
+        {day && t("details.lost.day", { day: format.day(day) })}
+      </p>
+      <p>{t("details.lost.help")}</p>
+    </Notice>
+  );
+}
+
 function Editing(props: Shown & { onSaved(edited: Edited): void; onCancel(): void }) {
   const { contract, person } = props;
   const [seen, setSeen] = useState(person.fields);
   const [values, setValues] = useState(person.fields);
   const [error, setError] = useState<FieldError>();
-  const changes = Object.entries(values)
+  const [isOlderAccount, setOlderAccount] = useState(false);
+  // A first street replaces an address in one field.
+  const moves = Boolean(seen.address && !seen.street && values.street?.trim());
+  const entered: Values = moves ? { ...values, address: "" } : values;
+  const changes = Object.entries(entered)
     .map(([field, text]) => ({ field, old: seen[field] ?? "", new: text.trim() }))
     .filter((change) => change.old !== change.new);
   const by = (side: "old" | "new"): Values =>
@@ -67,13 +87,21 @@ function Editing(props: Shown & { onSaved(edited: Edited): void; onCancel(): voi
   );
   function onValues(next: Values): void {
     if (error && next[error.column] !== values[error.column]) setError(undefined);
+    setOlderAccount(false);
     setValues(next);
   }
-  async function save(): Promise<void> {
-    if (changes.length === 0) return props.onCancel();
+  async function save(revertsAccount = false): Promise<void> {
+    if (changes.length === 0 && !person.lost) return props.onCancel();
     setError(undefined);
-    const edit = { contract, party: person.party, set: by("new"), was: by("old") };
+    // Giving her name accepts the last known row, even if nothing else changes.
+    const repeated = [...(moves ? ADDRESS : []), ...(person.lost ? ["name"] : [])];
+    const set = {
+      ...Object.fromEntries(repeated.map((one) => [one, entered[one] ?? ""])),
+      ...by("new"),
+    };
+    const edit = { contract, party: person.party, set, was: by("old"), revertsAccount };
     await editPerson(edit).then(props.onSaved, (cause) => {
+      if (cause instanceof OlderAccountError) return setOlderAccount(true);
       if (!(cause instanceof FieldError)) throw cause;
       setError(cause);
       // She has now seen the other value, so saving again replaces it.
@@ -86,14 +114,23 @@ function Editing(props: Shown & { onSaved(edited: Edited): void; onCancel(): voi
     </button>
   );
   return (
-    <Form label={t("details.save")} name="save-details" run={save} beside={cancel}>
+    <Form label={t("details.save")} name="save-details" run={() => save()} beside={cancel}>
+      <LostChange lost={person.lost} />
       <div ref={form}>
         <PersonFields {...{ values, onValues, error }} />
       </div>
       {changes.length > 0 && (
         <Notice tone={changesAccount ? "warn" : "info"}>
           <ChangedFields fields={changes} />
-          {changesAccount && <p>{t(person.registered ? "details.waits" : "details.at_once")}</p>}
+          {changesAccount && !person.lost && (
+            <p>{t(person.registered ? "details.waits" : "details.at_once")}</p>
+          )}
+        </Notice>
+      )}
+      {isOlderAccount && (
+        <Notice tone="bad" focus>
+          <p>{t("details.revert.help")}</p>
+          <Action kind="danger" label={t("details.revert.yes")} run={() => save(true)} />
         </Notice>
       )}
     </Form>
@@ -123,28 +160,34 @@ function Versions({ versions }: Pick<ListedPerson, "versions">) {
 
 function Leaving({ contract, person, onDone }: Shown & { onDone(erased: boolean): void }) {
   const { party, listed } = person;
-  const [asks, setAsks] = useState(false);
+  const [asked, setAsked] = useState<{ erases: boolean; isMember: boolean }>();
   const erase = () => erasePerson(contract, party).then(() => onDone(true));
   const remove = () => removePerson(contract, party).then(() => onDone(false));
+  async function ask(erases: boolean): Promise<void> {
+    const isMember = await isAdmitted(contract, party);
+    return erases || isMember ? setAsked({ erases, isMember }) : remove();
+  }
   return (
-    <details onToggle={() => setAsks(false)}>
+    <details onToggle={() => setAsked(undefined)}>
       <summary>{t(listed ? "details.leaving" : "details.erase")}</summary>
       <p class="hint">
         {listed && t("details.remove.help")} {t("details.erase.help")}
       </p>
-      {asks && (
-        <Notice tone="warn" focus>
-          {t("details.erase.sure", { name: person.versions[0]?.name ?? party })}
+      {asked && (
+        <Notice tone={asked.isMember ? "bad" : "warn"} focus>
+          {asked.isMember && <p>{t("details.admitted")}</p>}
+          {asked.erases && t("details.erase.sure", { name: person.versions[0]?.name ?? party })}
         </Notice>
       )}
       <div class="buttons">
-        {listed && !asks && <Action label={t("details.remove")} run={remove} />}
-        {asks ? (
-          <Action kind="danger" label={t("details.erase.yes")} run={erase} />
-        ) : (
-          <button type="button" onClick={() => setAsks(true)}>
-            {t("details.erase")}
-          </button>
+        {listed && !asked && <Action label={t("details.remove")} run={() => ask(false)} />}
+        {!asked && <Action label={t("details.erase")} run={() => ask(true)} />}
+        {asked && (
+          <Action
+            kind="danger"
+            label={t(asked.erases ? "details.erase.yes" : "details.remove.yes")}
+            run={asked.erases ? erase : remove}
+          />
         )}
       </div>
     </details>
@@ -175,6 +218,7 @@ function Record(props: Shown & { onChanged(erased: boolean): void }) {
       <SharedAccounts shared={saved?.shared ?? []} />
       {person.listed ? (
         <>
+          <LostChange lost={person.lost} />
           <div class="directory-facts">
             <Facts
               items={factsOf(person).map(([column, value]) => [

@@ -33,6 +33,8 @@ export interface ListedPerson {
   /** Without the empty ones. */
   fields: Values;
   account?: { state: "payable" | "waiting" | "disputed"; payable_at?: string; old_iban?: string };
+  /** A restored backup lacks her signed row, so `fields` is the last known one. */
+  lost?: { concerns: "account" | "details" | "all"; account_changed?: string };
   /** Newest first. */
   versions: (Change & { day: string })[];
   /** Her rows in a member list, if they were asked for. */
@@ -46,6 +48,8 @@ export interface Edit {
   /** What the editor saw. */
   was: Values;
   isNew?: boolean;
+  /** An older account may replace one that was lost with a restore. */
+  revertsAccount?: boolean;
   /** Rows of a member list, each with `meter`, to change or add. */
   meters?: Values[];
 }
@@ -68,6 +72,9 @@ export class FieldError extends UserError {
   }
 }
 
+/** The edit needs `revertsAccount`. */
+export class OlderAccountError extends UserError {}
+
 type Args = { list_of: string; checker?: string; entries?: { who: string }[]; people?: string[] };
 type Options = Record<string, string>;
 
@@ -82,7 +89,8 @@ const run = (job: string, options: Options) => desk(job, { options }, atThisGate
 
 async function refusal(work: Work): Promise<UserError> {
   const why = (await translatedMessages(work)).join(" · ");
-  const { column, current } = JSON.parse(work.output || "{}");
+  const { column, current, needs_revert_account } = JSON.parse(work.output || "{}");
+  if (needs_revert_account) return new OlderAccountError(t("details.revert.help"));
   if (column === undefined) return new UserError(t("details.refused", { why }));
   const field = fieldLabel(column);
   const message =
@@ -98,12 +106,13 @@ export async function findPerson(contract: string, party: string, { meters = fal
   const work = await run("directory-show", { contract, who: party, meters: `${meters}` });
   if (!work.output) throw new UserError(t("directory.unavailable"), { cause: work.messages });
   const person: ListedPerson = JSON.parse(work.output);
-  return person.versions.length > 0 ? person : undefined;
+  return person.versions.length > 0 || person.lost ? person : undefined;
 }
 
 /** `meters` makes the gateway read the whole list. */
 export async function showPerson(contract: string, party: string, wanted = { meters: false }) {
   const person = await findPerson(contract, party, wanted);
+  if (person?.lost) throw new UserError(t("details.lost"));
   return person?.listed ? person : undefined;
 }
 
@@ -178,6 +187,7 @@ export async function editPerson(edit: Edit): Promise<Edited> {
     ...linesOption("was", was),
     ...(edit.isNew && { new: "true" }),
     ...(edit.isNew && (await hasRegistry()) && { register: "true" }),
+    ...(edit.revertsAccount && { "revert-account": "true" }),
   });
   // Only now is the party hers: a colleague may have added somebody under it at the same time.
   for (const meter of meters) {
@@ -205,6 +215,17 @@ export async function removeMeter(contract: string, party: string, meter: Values
     "remove-meter": "true",
     ...linesOption("set", meter),
   });
+}
+
+/** Whether she still has a meter in an energy community, so that her bills need her name. */
+export async function isAdmitted(contract: string, party: string): Promise<boolean> {
+  const work = await run("directory-edit", {
+    contract,
+    who: party,
+    remove: "true",
+    "dry-run": "true",
+  });
+  return JSON.parse(work.output || "{}").admitted === true;
 }
 
 /** Her versions stay. */

@@ -18,6 +18,8 @@ export interface Change {
   name: string;
   kind: "added" | "changed" | "removed";
   account: boolean;
+  /** It discards a change that a restored backup lacks; `old` is the last known value. */
+  lost?: boolean;
   fields: { field: string; old: string; new: string }[];
 }
 
@@ -32,6 +34,8 @@ interface Report {
   /** Later edits of single people that the file lacks, and that stay. */
   kept?: Change[];
   keeps_edits?: boolean;
+  /** The people whose lost account the file replaces by an older one. */
+  reverted?: string[];
 }
 
 interface Upload {
@@ -83,7 +87,7 @@ async function runStore(upload: Upload, more: Record<string, string>) {
 /** Throws UserError if the file has errors. */
 export async function previewList(upload: Upload): Promise<Preview> {
   const { contract } = upload;
-  const { report, notices } = await runStore(upload, { check: "true" });
+  const { report, notices } = await runStore(upload, { check: "true", "revert-account": "true" });
   const [registration] = await registryRows<Registration>("register", [visit().party, contract]);
   const keepsEdits = report.keeps_edits === true;
   return { ...upload, report, notices, keepsEdits, isSigned: await hasRegistry(), registration };
@@ -113,9 +117,13 @@ export async function storeList(
   preview: Preview,
   checker = "",
   onProgress?: (fraction: number) => void,
+  revertsAccounts = false,
 ): Promise<void> {
   await confirmPresence(); // bank files take their account numbers from the list
-  const { requests } = await runStore(preview, checker ? { checker } : {});
+  const { requests } = await runStore(preview, {
+    ...(checker && { checker }),
+    ...(revertsAccounts && { "revert-account": "true" }),
+  });
   await checkRequests(preview, checker, requests);
   await submitAll(requests, onProgress);
   await reloadNames(preview.contract);

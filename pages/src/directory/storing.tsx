@@ -12,6 +12,7 @@ function ChangeTable({ caption, changes }: { caption: string; changes: Change[] 
   const difference = (change: Change) => (
     <>
       <Badge tone={change.account ? "warn" : "info"}>{t(`directory.${change.kind}`)}</Badge>
+      {change.lost && <div>{t("details.lost.discarded")}</div>}
       <ChangedFields fields={change.fields} />
     </>
   );
@@ -49,7 +50,8 @@ function Review(props: { preview: Preview; onStored(): void; onOverwrites(is: bo
   const { report, notices, isSigned, registration } = preview;
   const [checker, setChecker] = useState("");
   const [progress, setProgress] = useState<number>();
-  const run = () => storeList(preview, checker.trim(), setProgress).then(onStored);
+  const [reverts, setReverts] = useState(false);
+  const run = () => storeList(preview, checker.trim(), setProgress, reverts).then(onStored);
   return (
     <Form label={t(isSigned ? "directory.sign" : "directory.store")} run={run}>
       <Changes report={report} />
@@ -69,6 +71,20 @@ function Review(props: { preview: Preview; onStored(): void; onOverwrites(is: bo
           value={`${preview.overwrites}`}
           onValue={(text) => props.onOverwrites(text === "true")}
         />
+      )}
+      {report.reverted && (
+        <>
+          <Notice tone="bad">{t("details.revert.help")}</Notice>
+          <Choice
+            label={t("details.revert")}
+            options={[
+              ["false", t("details.revert.no")],
+              ["true", t("details.revert.yes")],
+            ]}
+            value={`${reverts}`}
+            onValue={(text) => setReverts(text === "true")}
+          />
+        </>
       )}
       {notices.map((line) => (
         <p key={line}>{line}</p>

@@ -68,9 +68,15 @@ def unregistered(office: Office) -> None:
     equal(show(office, "home")["fields"]["street"], "Flat 2\n4 rue Basse", "and counts at once")
     equal(edit(office, "home", "--was", "city=Rodez", city="Albi", code=1),
           {"party": "home", "column": "city", "current": "Millau"}, "a stale value is refused")
-    for column, value in ("iban", "DE00123"), ("language", "xx"), ("name", ""), ("signed", "1/2/3"):
+    for column, value in (("iban", "DE00123"), ("language", "xx"), ("name", ""),
+                          ("signed", "1/2/3"), ("email", "no-at"), ("country", "Atlantis")):
         equal(edit(office, "home", code=2, **{column: value})["column"], column,
               f"an invalid {column} is named")
+    for cells in {"address": "1 Ring, Wien"}, {"street": "2 Gasse", "city": "Graz"}:
+        edit(office, "home", **cells)
+        equal({column: value for column, value in show(office, "home")["fields"].items()
+               if column in ("address", "street", "city")}, cells,
+              "an address in the other form replaces the whole one")
     check("not in the list" in edit(office, "mistyped", city="Albi", code=1), "--new is needed")
     check("already" in edit(office, "home", "--new", name="Other", code=1), "and replaces nobody")
     shared = edit(office, "roof", iban=office.desk.ibans["home"])["shared"]
@@ -79,6 +85,10 @@ def unregistered(office: Office) -> None:
     equal(office.paid()["roof"], iban, "an edited account is paid")
     check(office.desk.ibans["roof"].encode() not in office.stored.read_bytes(),
           "and the file, from which release 0.4 pays, has lost the old one")
+    for column, value in (("mandate", "M-EDITED"), ("signed", "2021-03-04"), ("bic", "GENODEF1S04"),
+                          ("name", "Stands For Holder"), ("account holder", "Other Holder")):
+        edit(office, "home", **{column: value})
+        check(value.encode() in office.stored.read_bytes(), f"the file also gets a new {column}")
     office.stored.write_bytes(office.file.read_bytes())
     equal(office.paid()["roof"], iban, "the edit outlasts a file that an operator puts back")
     office.store("--overwrite")
@@ -107,7 +117,7 @@ def numbers(office: Office) -> None:
     with ThreadPoolExecutor(4) as pool:
         parties = sorted(pool.map(add, (f"Nora {letter}" for letter in "ABCD")))
     equal(parties, ["p1", "p2", "p3", "p4"], "four who add at once get four numbers")
-    edit(office, "p4", "--remove")
+    check("admitted" not in edit(office, "p4", "--remove"), "she has no meter to warn of")
     for party in parties:
         office.run("directory", "forget", party, "--contract", SOLAR)
     check(not office.holds(b"Nora", b"nora"), "erasure leaves no trace of added people")
@@ -168,13 +178,42 @@ def accounts(office: Office) -> None:
     account = show(office, "roof")["account"]
     equal((account["state"], account["old_iban"]), ("waiting", old), "an edited account waits")
     check("roof" not in office.paid(), "and is left out of bank files")
+    due = office.json("bank", "list-due", SOLAR)["pay"]
+    equal((due["blocked"], due["blocked_sum"]), (2, due["left_sum"]),
+          "and is reported as blocked, like that of bakery, which has a new holder")
     office.run("directory", "confirm", SOLAR, "roof", "--iban", iban, "--as", "roof", by="roof")
     equal(office.paid()["roof"], iban, "until she confirms it")
-    current = office.files()
+    edit(office, "home", street="Later 3")
+    edit(office, "late", "--new", name="Added Later")
     office.restore(backup)
-    check("roof" in office.export(code=1).stderr, "a backup from before the edit pays nobody")
-    office.restore(current)
-    equal(office.verify()["problems"], [], "a later one is sound")
+    restored(office, old, iban)
+
+
+def restored(office: Office, old: str, iban: str) -> None:
+    """The folder lacks the account of roof, the street of home, and all of late."""
+    check("are lost" in office.export(code=1).stderr, "a backup from before the edits pays nobody")
+    equal({one["party"]: one["concerns"] for one in office.verify(code=1)["problems"]},
+          {"roof": "account", "home": "details", "late": "all"}, "verify says what is lost")
+    person = show(office, "roof", code=1)
+    equal((person["fields"]["iban"], "account_changed" in person["lost"]), (old, True),
+          "show gives her last known row, and when the account changed")
+    equal(edit(office, "late", name="Added Later")["requests"], 1, "a lost salt needs a signature")
+    edit(office, "late", "--remove")
+    sheet = office.variant(download(office))
+    check("--revert-account" in office.refusal(sheet, code=1), "an upload revives no old account")
+    for option in "--revert-account", "--lost":
+        changes = office.store(option, "--dry-run", file=sheet)["changes"]
+        equal([(one["party"], one["account"], one["lost"], one["fields"]) for one in changes],
+              [("roof", True, True, []), ("home", False, True, [])],
+              f"except with {option}, which compares with the last known rows")
+    check(edit(office, "roof", code=1, name="Renamed")["needs_revert_account"], "nor does an edit")
+    check(edit(office, "roof", "--revert-account", "--dry-run", iban=old)["changes"][0]["account"],
+          "unless it asks for that")
+    equal([edit(office, "roof", iban=iban)["requests"],
+           edit(office, "home", street="Later 3")["requests"]], [0, 0],
+          "the lost values need no signature")
+    equal((office.verify()["unsigned"], office.paid()["roof"]), ([], iban),
+          "and her confirmed account is paid at once")
 
 
 def uploads(office: Office) -> None:
@@ -190,7 +229,8 @@ def uploads(office: Office) -> None:
     equal((report["changes"], "kept" in report), ([], False), "a download has all edits")
     edit(office, "home", city="Secretville")
     begin(office, "home", city="Unsignedville")
-    office.run("directory", "forget", "home", "--contract", SOLAR, "--force")
+    done = office.run("directory", "forget", "home", "--contract", SOLAR, "--force")
+    check("running meter" in done.stderr, "erasing an active member gives a warning")
     check(not office.holds(b"Secretville", b"Unsignedville", b"Albi", b"Holder home"),
           "erasure leaves no trace of edits")
     check("erased" in edit(office, "home", "--new", name="Back", code=1), "and is not undone")
@@ -267,10 +307,17 @@ def released(office: Office) -> None:
     equal(stored.returncode, 0, "release 0.4.0 stores the list")
     as_released = office.files()
     office.store()
-    equal(export().returncode, 0, "and reads it after this release has stored it again")
+    edit(office, "roof", name=show(office, "roof")["fields"]["name"])
+    office.verify()
+    equal(export().returncode, 0, "and reads it as long as this release has edited nobody")
     office.restore(as_released)
     edit(office, "roof", note="Edited")
     check("roof differ" in export().stderr, "it pays nobody from a list with edits")
+    with_edit = office.files()
+    office.store("--overwrite", file=office.variant(download(office)))
+    equal(export().returncode, 0, "until its download is stored with --overwrite")
+    equal(old("directory", "verify", SOLAR).returncode, 0, "which it also verifies")
+    office.restore(with_edit)
 
 
 def deploy(office: Office, name: str) -> None:
