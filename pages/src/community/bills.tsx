@@ -123,7 +123,7 @@ export function Bills({ listed, ...billing }: Billing & { listed: Listed }) {
   });
   async function make(isDraft: boolean, strict = !isDraft): Promise<void> {
     const { options, files } = orderOf(isDraft);
-    const order = { options: { ...options, strict: `${strict}` }, files };
+    const order = { options: { ...options, strict: `${strict}`, "as-issued": "true" }, files };
     setLast({ people, isDraft, work: await runAndSeal(of.isSeller ? "invoices" : "bills", order) });
     noteChange(); // the archive has new letters to post
   }

@@ -73,7 +73,13 @@ async function saveFile(
   stemOf: (bill: Bill) => string | undefined,
 ) {
   const { of, party } = member;
-  const options = { contract: of.name, month, member: party, lang: language() };
+  const options = {
+    contract: of.name,
+    month,
+    member: party,
+    lang: language(),
+    "as-issued": "true",
+  };
   const files = filesOf("people", [await peopleListOf(of.name)]);
   const [work] = await Promise.all([runAndSeal("bills", { options, files }), loadMessages()]);
   const [line] = linesOf(work.output);
