@@ -73,12 +73,24 @@ static err day_of_instalments(struct bank_export *x, int32_t none, int32_t *ret)
     return err_ok();
 }
 
-static json_t *amounts_json(struct bank_export *x)
+/* Nobody need act on an amount that waits by rule, or on a debtor who pays by transfer. */
+static bool is_blocked(const json_t *left, bool collects)
+{
+    const char *cause = json_string_value(json_object_get(left, "cause"));
+    const bool pays_by_transfer =
+        collects && (strcmp(cause, "no_iban") == 0 || strcmp(cause, "no_mandate") == 0 ||
+                     strcmp(cause, "mandate_later") == 0);
+    return !pays_by_transfer && strcmp(cause, "minimum") != 0 && strcmp(cause, "withheld") != 0;
+}
+
+static json_t *amounts_json(struct bank_export *x, bool collects)
 {
     struct bank_tables *b = x->tables;
     const json_t *left = x->report->left;
     int64_t ordered_cents = 0;
     int64_t left_cents = 0;
+    int64_t blocked_cents = 0;
+    json_int_t blocked = 0;
     for (size_t i = 0; i < x->owed_count; i++) {
         ordered_cents += x->owed[i].cents;
     }
@@ -86,11 +98,16 @@ static json_t *amounts_json(struct bank_export *x)
         int64_t cents = 0;
         (void)bank_tables_cents(json_object_get(json_array_get(left, i), "amount"), &cents);
         left_cents += cents;
+        if (is_blocked(json_array_get(left, i), collects)) {
+            blocked++;
+            blocked_cents += cents;
+        }
     }
-    return json_pack("{s:I,s:s,s:I,s:s}", "orders", (json_int_t)x->owed_count, "sum",
+    return json_pack("{s:I,s:s,s:I,s:s,s:I,s:s}", "orders", (json_int_t)x->owed_count, "sum",
                      bank_tables_amount(b, ordered_cents), "left",
                      (json_int_t)json_array_size(left), "left_sum",
-                     bank_tables_amount(b, left_cents));
+                     bank_tables_amount(b, left_cents), "blocked", blocked, "blocked_sum",
+                     bank_tables_amount(b, blocked_cents));
 }
 
 static err propose(struct bank_export *x, bool collects)
@@ -112,7 +129,7 @@ static err propose(struct bank_export *x, bool collects)
     TRY(x->options->due == due ? err_ok() : try_day(x, collects, due));
 
     json_t *proposal = days_json(b, due, announced, collects);
-    json_object_update_new(proposal, amounts_json(x));
+    json_object_update_new(proposal, amounts_json(x, collects));
     json_object_set_new(x->report->proposals, bank_way(collects), proposal);
     return err_ok();
 }

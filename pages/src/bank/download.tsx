@@ -1,14 +1,14 @@
 /** A file is written only when it is downloaded, so the archive knows whether it ever was. */
 import { useState } from "preact/hooks";
 import { type Job, runJob } from "../jobs/job";
-import { Lines, peopleListOf } from "../jobs/parts";
+import { peopleListOf } from "../jobs/parts";
 import { Action, save } from "../shell/controls";
 import { Notice } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import type { Bank } from "./contract";
 import { type BankFile, noteDownload } from "./files";
-import { Holder, type Obstacle, Reason, withNames } from "./payees";
+import { Holder, NamedLines, type Obstacle, Reason } from "./payees";
 
 type Written = { source?: string; blocked?: Obstacle[] };
 type Result = Job<{ batches: Written[]; open: Written[] }, never>;
@@ -24,7 +24,7 @@ function Outcome({ of, job, isNew }: { of: Bank; job: Result; isNew: boolean }) 
     return (
       <Notice tone="bad" live="alert">
         <p>{t("bank.blocked")}</p>
-        {blocked.length === 0 && <Lines lines={job.findings} />}
+        {blocked.length === 0 && <NamedLines of={of} lines={job.findings} />}
         {blocked.slice(0, 20).map((one) => (
           <p key={one.who}>
             {one.who && <Holder of={of} who={one.who} />} <Reason {...one} />
@@ -39,7 +39,7 @@ function Outcome({ of, job, isNew }: { of: Bank; job: Result; isNew: boolean }) 
     <Notice tone={isFirst && findings.length === 0 ? "good" : "warn"} live="status">
       <p>{t(isFirst ? "bank.saved" : "bank.saved.again")}</p>
       {written.source === "derived" && <p>{t("bank.saved.derived")}</p>}
-      <Lines lines={withNames(of, findings)} />
+      <NamedLines of={of} lines={findings} />
     </Notice>
   );
 }

@@ -20,6 +20,10 @@ export interface Proposal {
   left?: number;
   /** In their place: there is at least one. */
   has_orders?: boolean;
+  left_sum?: string;
+  /** Those of them that somebody can help, as by confirming an account. */
+  blocked?: number;
+  blocked_sum?: string;
 }
 
 type Report = Partial<Record<Way, Proposal>> & { related?: string[] };

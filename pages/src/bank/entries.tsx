@@ -1,6 +1,5 @@
 /** The entries that wait to be booked, and the bookings that can be corrected. They need no file. */
 import { useState } from "preact/hooks";
-import { Said } from "../jobs/parts";
 import { BackLink } from "../shell/back";
 import { Card, Figure, Notice } from "../shell/layout";
 import { Loaded, useLive, useLoad } from "../shell/load";
@@ -22,6 +21,7 @@ import { decidedMeanwhile } from "./claims";
 import { type Bank, bankHref } from "./contract";
 import { Decide, type Decision, isBooked, optionsOf } from "./decisions";
 import { About, Bookings, Signing, Unbooked } from "./entry-tables";
+import { NamedSaid } from "./payees";
 import { Rejections, Unsettled } from "./rejections";
 import { savedSharing } from "./sharing";
 import { entryFigures, waitingOf } from "./waiting";
@@ -69,7 +69,12 @@ function Preview(props: Result & { account: Account; decisions: Decision[]; onDo
   return (
     <>
       {job.findings.length > 0 && (
-        <Said tone="warn" title={t("community.warnings")} lines={job.findings} />
+        <NamedSaid
+          of={props.account.of}
+          tone="warn"
+          title={t("community.warnings")}
+          lines={job.findings}
+        />
       )}
       <Bookings
         account={account}

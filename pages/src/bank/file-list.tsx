@@ -8,7 +8,7 @@ import { Loaded, useLive } from "../shell/load";
 import { t } from "../shell/words";
 import { type Bank, bankHref } from "./contract";
 import { isDownloadable, useDownload } from "./download";
-import { type BankFile, batchesOf, type FileState, filesOf, hasAny } from "./files";
+import { type BankFile, batchesOf, type FileState, filesOf, hasAny, type Tally } from "./files";
 
 const TONES: Record<FileState, Tone> = {
   to_download: "warn",
@@ -24,10 +24,19 @@ export function FileBadge({ state }: Pick<BankFile, "state">) {
   return <Badge tone={TONES[state]}>{t(`bank.state.${state}`)}</Badge>;
 }
 
-/** The total includes withdrawn orders, so a file that lacks some says how much. */
-function State({ file }: { file: BankFile }) {
+/** Undefined unless other orders remain. */
+function withdrawnPartOf(file: BankFile): Tally | undefined {
   const isPartly = hasAny(file.open) || hasAny(file.booked);
-  const withdrawn = isPartly && hasAny(file.withdrawn) ? file.withdrawn : undefined;
+  return isPartly && hasAny(file.withdrawn) ? file.withdrawn : undefined;
+}
+
+function remainderOf(file: BankFile): Tally | undefined {
+  const [all, less] = [file.all, withdrawnPartOf(file)];
+  return all && less ? { count: all.count - less.count, sum: all.sum.add(less.sum.negate()) } : all;
+}
+
+function State({ file }: { file: BankFile }) {
+  const withdrawn = withdrawnPartOf(file);
   return (
     <span>
       <FileBadge state={file.state} />{" "}
@@ -60,7 +69,8 @@ export function FileList({ of }: { of: Bank }) {
   const download = useDownload(of);
   const load = useLive(async () => {
     const all = await batchesOf(of);
-    return { count: all.length, files: await filesOf(of, all.slice(first, first + FIRST_ROWS)) };
+    const files = await filesOf(of, all.slice(first, first + FIRST_ROWS));
+    return { count: all.length, files: files.map((file) => ({ ...file, all: remainderOf(file) })) };
   }, [first]);
   const columns = [
     {

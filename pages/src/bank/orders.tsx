@@ -1,7 +1,7 @@
 /** The preview of direct debits or transfers, which are ordered in the ledger before their file. */
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
-import { Fold, money, Said } from "../jobs/parts";
+import { Fold, money } from "../jobs/parts";
 import { Recording } from "../outbox/recording";
 import { BackLink } from "../shell/back";
 import { Action, Choice, Field } from "../shell/controls";
@@ -19,7 +19,7 @@ import { dueOf, type Proposal } from "./due";
 import { type Export, exportOf, type Planned, preparesOrders, type Report } from "./export";
 import { sumOf } from "./files";
 import { usePeople } from "./list";
-import { Holder, PayeeAccount, Reason, withNames } from "./payees";
+import { Holder, NamedSaid, PayeeAccount, Reason } from "./payees";
 
 type Line = { who: string; name?: string; amount: string };
 type Settings = Record<"due" | "text" | "edition", string>;
@@ -127,10 +127,12 @@ function Signing(props: SigningProps) {
         <DayWarning way={way} proposal={proposal} due={report.due} />
       )}
       {job.findings.length > 0 && !isOrdered && (
-        <Said
+        <NamedSaid
+          of={of}
           tone="warn"
           title={t("community.warnings")}
-          lines={withNames(of, job.findings, names)}
+          lines={job.findings}
+          names={names}
         />
       )}
       {report.set_off?.map(({ who, payer, amount, no }) => (
@@ -266,7 +268,7 @@ function Preview({ of, way, people, proposal, related }: PreviewProps) {
         onOrdered={() => setOrdered(true)}
       />
     ) : (
-      <Said tone="bad" title={t("community.faults")} lines={job.findings} />
+      <NamedSaid of={of} tone="bad" title={t("community.faults")} lines={job.findings} />
     );
   return (
     <>
@@ -307,7 +309,8 @@ function Proposed({ of, way, people }: Pick<PreviewProps, "of" | "way" | "people
         return proposal ? (
           <Preview {...{ of, way, people, proposal }} related={due.related} />
         ) : (
-          <Said
+          <NamedSaid
+            of={of}
             tone="bad"
             title={t("community.faults")}
             lines={due?.findings ?? [{ text: t("problem.no_desk") }]}

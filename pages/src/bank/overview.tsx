@@ -1,5 +1,5 @@
 /** A contract's totals and next action, the entries that wait to be booked, and its files. */
-import { money, NOTHING, Said, shortDay } from "../jobs/parts";
+import { money, NOTHING, shortDay } from "../jobs/parts";
 import * as format from "../shell/format";
 import { Figure, Page, Totals } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
@@ -10,14 +10,17 @@ import { EntryFigures, WaitingEntries } from "./entries";
 import { FileList } from "./file-list";
 import { openSumOf } from "./files";
 import { usePeople } from "./list";
+import { NamedSaid } from "./payees";
 import { type BankSteps, bankSteps } from "./tasks";
 
 function DueFigure({ way, proposal }: { way: Way; proposal: Proposal | undefined }) {
-  const { sum, orders: count, left = 0, due = "" } = proposal ?? {};
+  const { sum, orders: count, left = 0, left_sum, due = "" } = proposal ?? {};
   const notes = [
     count ? t(`bank.count.${way}`, { count, number: format.number(count) }) : [],
     count || (count === undefined && proposal?.announced) ? shortDay(due) : [],
-    left > 0 ? t("bank.left", { number: format.number(left) }) : [],
+    left > 0 && left_sum
+      ? t("bank.left", { number: format.number(left), sum: money(left_sum) })
+      : [],
   ];
   return (
     <Figure
@@ -28,14 +31,16 @@ function DueFigure({ way, proposal }: { way: Way; proposal: Proposal | undefined
   );
 }
 
-function AtBank({ atBank }: BankSteps) {
-  const sum = openSumOf(atBank);
-  const count = atBank.length;
+function AtBank({ way, atBank }: BankSteps & { way: Way }) {
+  const files = atBank.filter((file) => file.way === way);
+  const sum = openSumOf(files);
+  const count = files.length;
+  if (count === 0) return null;
   return (
     <Figure
-      label={t("bank.at_bank")}
+      label={t(`bank.at_bank.${way}`)}
       value={sum ? format.amount(sum) : NOTHING}
-      note={count > 0 ? t("bank.count.files", { count }) : undefined}
+      note={t("bank.count.files", { count })}
     />
   );
 }
@@ -79,13 +84,15 @@ export function Overview({ of }: { of: Bank }) {
           <Totals>
             {of.mayOrder &&
               of.ways.map((way) => <DueFigure key={way} way={way} proposal={due?.[way]} />)}
-            <AtBank {...steps} />
+            {of.ways.map((way) => (
+              <AtBank key={way} way={way} {...steps} />
+            ))}
             <EntryFigures of={of} />
           </Totals>
         )}
       </Loaded>
       {due && due.exit !== 0 && (
-        <Said tone="bad" title={t("bank.task.stuck")} lines={due.findings} />
+        <NamedSaid of={of} tone="bad" title={t("bank.task.stuck")} lines={due.findings} />
       )}
       {field}
       {people && <WaitingEntries of={of} people={people} />}

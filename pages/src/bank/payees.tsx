@@ -1,12 +1,12 @@
 /** Whom an order is for, her account, and why somebody is left out. */
 import { groupedIban, Iban } from "../directory/iban";
-import { Message } from "../jobs/parts";
+import { Lines, Message, Said } from "../jobs/parts";
 import { href } from "../shell/address";
 import type { Finding } from "../shell/findings";
 import * as format from "../shell/format";
-import { Badge } from "../shell/layout";
+import { Badge, type Tone } from "../shell/layout";
 import { useLoad } from "../shell/load";
-import { knownName, useNames } from "../shell/names";
+import { useNames } from "../shell/names";
 import { isWord, t } from "../shell/words";
 import type { Bank } from "./contract";
 import { billOf } from "./who";
@@ -44,18 +44,34 @@ export function Holder(props: { of: Bank; who: string; holder?: string; name?: s
   );
 }
 
-/** The command's warnings name parties. `names` serves for those that were not looked up. */
-export function withNames(of: Bank, findings: Finding[], names = new Map<string, string>()) {
+interface Named {
+  of: Pick<Bank, "name">;
+  lines: Finding[];
+  /** Serves if the list is not stored. */
+  names?: Map<string, string>;
+}
+
+/** The command's warnings name parties. */
+function useNamed({ of, lines, names }: Named): Finding[] {
+  const listedName = useNames(of.name);
   function nameOf(party: string): string {
-    const known = knownName(party, of.name);
-    return known === party ? (names.get(party) ?? party) : known;
+    const known = /^[a-z]/.test(party) ? listedName(party) : party;
+    return known === party ? (names?.get(party) ?? party) : known;
   }
   const named = (text: string) => text.replace(/[\w-]+(?:[.:][\w-]+)+|\bp-\w+/g, nameOf);
-  return findings.map((one) => ({
+  return lines.map((one) => ({
     ...one,
     text: named(one.text),
     arguments: one.arguments?.map(named),
   }));
+}
+
+export function NamedLines(props: Named) {
+  return <Lines lines={useNamed(props)} />;
+}
+
+export function NamedSaid(props: Named & { tone: Tone; title: string }) {
+  return <Said {...props} lines={useNamed(props)} />;
 }
 
 export function PayeeAccount(props: Payee & { of: Bank }) {

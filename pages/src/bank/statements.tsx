@@ -3,7 +3,7 @@ import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Columns, useMapping } from "../jobs/mapping";
-import { Fold, money, Said } from "../jobs/parts";
+import { Fold, money } from "../jobs/parts";
 import { Ambiguities } from "../jobs/questions";
 import { Action as Button, Files } from "../shell/controls";
 import * as format from "../shell/format";
@@ -21,6 +21,7 @@ import {
 import { type Bank, bankHref } from "./contract";
 import { Decide, type Decision, isBooked, optionsOf } from "./decisions";
 import { About, Bookings, Signing, Unbooked } from "./entry-tables";
+import { NamedSaid } from "./payees";
 import { Rejections } from "./rejections";
 import { Sharing, useSharing } from "./sharing";
 
@@ -54,15 +55,17 @@ function Sums({ report }: { report: Report }) {
   );
 }
 
-function Remarks({ job, report: { notes } }: { job: Booking; report: Report }) {
+function Remarks({ of, job, report: { notes } }: { of: Bank; job: Booking; report: Report }) {
   const lines = notes.map(({ who, why }) => ({ text: who ? `${who}: ${why}` : why }));
   const tone = notes.every(({ kind }) => kind === "progress") ? "info" : "warn";
   return (
     <>
       {job.findings.length > 0 && (
-        <Said tone="warn" title={t("community.warnings")} lines={job.findings} />
+        <NamedSaid of={of} tone="warn" title={t("community.warnings")} lines={job.findings} />
       )}
-      {lines.length > 0 && <Said tone={tone} title={t("community.status_reports")} lines={lines} />}
+      {lines.length > 0 && (
+        <NamedSaid of={of} tone={tone} title={t("community.status_reports")} lines={lines} />
+      )}
     </>
   );
 }
@@ -149,7 +152,7 @@ function Preview(props: PreviewProps) {
   return (
     <>
       {report.statements > 0 && <Sums report={report} />}
-      <Remarks job={job} report={report} />
+      <Remarks of={account.of} job={job} report={report} />
       {job.requests.length === 0 && hasNews && <Keeping {...{ job, isDone }} onDone={done} />}
       {report.left.length > 0 && !isDone && (
         <Card title={titles.left}>
@@ -282,7 +285,12 @@ function Check({ account, files, onOffer }: CheckProps) {
             />
           ) : (
             <>
-              <Said tone="bad" title={t("community.faults")} lines={job.findings} />
+              <NamedSaid
+                of={account.of}
+                tone="bad"
+                title={t("community.faults")}
+                lines={job.findings}
+              />
               {decisions.length > 0 && (
                 <Decided {...{ account, action }} rows={decisions.map(({ entry }) => entry)} />
               )}

@@ -80,11 +80,31 @@ export async function bankSteps(of: Bank): Promise<BankSteps> {
   };
 }
 
+function blockedTasks(of: Bank, due: Due | undefined): Task[] {
+  return of.ways.flatMap((way) => {
+    const { blocked, blocked_sum: sum } = due?.[way] ?? {};
+    if (!blocked || !sum) return [];
+    const title = t(`bank.task.blocked.${way}`);
+    return {
+      href: bankHref(of, way),
+      title,
+      subject: subjectOf(of, way, blocked),
+      amount: money(sum),
+    };
+  });
+}
+
 async function tasksOf(of: Bank): Promise<Task[]> {
   const { collect, pay, book, due } = await bankSteps(of);
   // As when the list differs from the ledger. A list without accounts is a usage error instead.
   const stuck = { href: bankHref(of), title: t("bank.task.stuck"), subject: of.title() };
-  return [...collect, ...pay, ...book, ...(due?.exit === EXIT_REFUSED ? [stuck] : [])];
+  return [
+    ...collect,
+    ...pay,
+    ...book,
+    ...blockedTasks(of, due),
+    ...(due?.exit === EXIT_REFUSED ? [stuck] : []),
+  ];
 }
 
 export async function bankTasks(): Promise<Promise<Task[]>[]> {

@@ -1,7 +1,7 @@
 /** Takes back a whole file, or one order, with one review and one signature. */
 import { useState } from "preact/hooks";
 import { type Job, runJob } from "../jobs/job";
-import { money, Said } from "../jobs/parts";
+import { money } from "../jobs/parts";
 import { Recording } from "../outbox/recording";
 import { insist } from "../outbox/requests";
 import { BackLink } from "../shell/back";
@@ -13,7 +13,7 @@ import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { type Bank, bankHref } from "./contract";
 import { type BankFile, fileNamed, fileNameOf, hasAny } from "./files";
-import { Holder } from "./payees";
+import { Holder, NamedSaid } from "./payees";
 
 type Withdrawal = Job<
   { withdrawn: number; sum: string },
@@ -81,7 +81,14 @@ function Review(props: Props) {
       <Loaded load={load} waiting={t("shell.working")}>
         {(job) => {
           if (job.exit !== 0)
-            return <Said tone="bad" title={t("community.faults")} lines={job.findings} />;
+            return (
+              <NamedSaid
+                of={props.of}
+                tone="bad"
+                title={t("community.faults")}
+                lines={job.findings}
+              />
+            );
           if (count === 0) return <p>{t("bank.withdraw.none")}</p>;
           return (
             !isTyping && (

@@ -68,6 +68,7 @@ def proposals(desk, collector):
     equal(debits["announced"], str(desk.day), "the notices' day is found")
     equal([debits["due"], debits["sum"]], [batch["due"], batch["sum"]],
           "the proposal is what an export for that day orders")
+    equal(debits["blocked"], 0, "no debit waits for somebody to act")
     equal(listed("--max-bills=3")["collect"], debits, "a contract within the limit has amounts")
     equal(listed("--max-bills=2")["collect"],
           {key: debits[key] for key in ("due", "announced", "upload_from")},
