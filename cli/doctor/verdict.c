@@ -72,18 +72,26 @@ struct verified_backup verdict_backup_of(const struct status_reply *r, const str
 }
 
 /* Each node holds the whole ledger, so one backup saves it. A node whose own backups are set up
- * and fail raises `backup-old`. */
+ * and fail raises `backup-old`, which then says it all. */
 static void check_ledger_backup(struct subject s, const struct status_reply *r)
 {
+    bool is_set_up = false;
+    for (size_t i = 0; i < r->alarm_count; i++) {
+        if (bytes_equal(r->alarms[i].code, bytes_text("backup-old"))) {
+            return;
+        }
+    }
     for (size_t i = 0; i < r->node_count; i++) {
         const uint64_t time_ns = verdict_backup_of(r, &r->nodes[i]).time_ns;
         if (time_ns != 0 && (time_ns > r->clock_ns || r->clock_ns - time_ns < BACKUP_OLD_NS)) {
             return;
         }
+        is_set_up |= time_ns != 0;
     }
     add(s, "backup-missing",
-        "set `backups` in node.yaml, then run `systemctl start concordat-backup`; see "
-        "docs/how-to/operate/backup-restore.md",
+        is_set_up ? "on a node that takes backups, run `systemctl start concordat-backup`"
+                  : "run `systemctl start concordat-backup` on a node whose node.yaml has "
+                    "`backups`; see docs/how-to/operate/backup-restore.md",
         "no node reports a verified backup of the last %d days",
         (int)(BACKUP_OLD_NS / NS_PER_S / DAY_S));
 }

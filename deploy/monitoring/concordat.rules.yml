@@ -163,7 +163,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}backup-old: the `backups` directory holds no verified backup with data of the last three days"
-          remedy: "check `systemctl status concordat-backup`, then run `concordat backup new` and `concordat backup verify`"
+          remedy: "run `systemctl start concordat-backup`; if that fails, `journalctl -u concordat-backup` names the cause"
       - alert: ConcordatDiskLow
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='disk-low'}) == 1"
         for: 0s

@@ -84,8 +84,8 @@
       "new node update NODE --peer HOST:PORT`")                                                    \
     X(BACKUP, "backup-old", CAUSE,                                                                 \
       "the `backups` directory holds no verified backup with data of the last three days",         \
-      "check `systemctl status concordat-backup`, then run `concordat backup new` and `concordat " \
-      "backup verify`")                                                                            \
+      "run `systemctl start concordat-backup`; if that fails, `journalctl -u concordat-backup` "   \
+      "names the cause")                                                                           \
     X(DISK_LOW, "disk-low", FIGURES, "a node has less free disk space than its `disk_low_mib`",    \
       "free or add disk space for its data directory")                                             \
     X(WORK_NEEDS_SPACE, "work-needs-space", CAUSE,                                                 \

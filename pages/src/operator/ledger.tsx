@@ -69,7 +69,7 @@ export function Elections({ status: { elections, commit_latency } }: { status: S
           caption={t("operator.elections")}
           rows={elections}
           columns={[
-            { head: t("operator.time"), cell: ({ time }) => moment(time) },
+            { head: t("operator.elections.seen"), cell: ({ time }) => moment(time) },
             { head: t("operator.elections.leader"), cell: ({ leader }) => leader },
             { head: t("operator.term"), cell: ({ term }) => format.number(term), figures: true },
           ]}

@@ -43,9 +43,13 @@ export function Gateways({ gateways, old }: { gateways: Gateway[]; old: boolean 
 
 export function MailServices({ gateways }: { gateways: Gateway[] }) {
   const services = gateways.flatMap(({ node, mail }) => (mail ? [{ node, ...mail }] : []));
+  const silent = gateways.filter(({ withheld }) => withheld).map(({ node }) => node);
   return (
     <Card title={t("operator.mail")}>
-      {services.length === 0 && <p class="hint">{t("operator.mail.none")}</p>}
+      {silent.length > 0 && (
+        <p class="hint">{t("operator.mail.unknown", { nodes: format.list(silent) })}</p>
+      )}
+      {services.length + silent.length === 0 && <p class="hint">{t("operator.mail.none")}</p>}
       {services.map(({ node, round_age_s, waiting, oldest_age_s, by_post }) => (
         <div key={node}>
           {services.length > 1 && <h3>{node}</h3>}

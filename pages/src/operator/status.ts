@@ -55,6 +55,8 @@ export interface Gateway {
   state: "serving" | "isolated" | "unreachable";
   version: string | null;
   certificate_days_left: number | null;
+  /** Why it does not tell the visitor about the following two. */
+  withheld: string | null;
   directory: Directory | null;
   mail: Mail | null;
 }
