@@ -26,7 +26,7 @@ const struct index_row *lost_change_last_row(const struct list_in_force *list,
 {
     for (size_t i = 0; i < versions.count; i++) {
         if (was_signed(list, &versions.rows[i])) {
-            return &versions.rows[i];
+            return versions.rows + i;
         }
     }
     return NULL;

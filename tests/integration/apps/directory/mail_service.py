@@ -460,8 +460,8 @@ def warnings(mail: Mail) -> None:
               party=MANAGER)
     bank, address = "Your bank details were changed", "Your e-mail address was changed"
     equal(sorted((message["To"].split("@")[0], message["Subject"]) for message in mail.once()),
-          [("m12", bank), ("m4", bank), ("m8", address), ("m900", "Your bank details were recorded"),
-           ("new4", bank), ("new8", address)],
+          [("m12", bank), ("m4", bank), ("m8", address),
+           ("m900", "Your bank details were recorded"), ("new4", bank), ("new8", address)],
           "a changed account or address causes a warning, also to the previous address")
     [item] = mail.by_post()
     equal((item["party"], item["reason"]), (f"{SOLAR}.m12", "no e-mail address"), "one is listed")
