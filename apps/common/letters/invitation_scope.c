@@ -38,6 +38,13 @@ static bool is_numbered(const char *party, const char *prefix, const char *separ
            is_number(party + size + strlen(separator));
 }
 
+/* `town.c` grants `town.c17`, but not `town.clerk1`. */
+static bool continues_word(const char *party, const char *prefix)
+{
+    const size_t size = strlen(prefix);
+    return isalpha((unsigned char)prefix[size - 1]) && isalpha((unsigned char)party[size]);
+}
+
 bool invitation_scope_grants(const char *grant, const char *contract, const char *party)
 {
     const size_t size = strcspn(grant, "=");
@@ -45,7 +52,8 @@ bool invitation_scope_grants(const char *grant, const char *contract, const char
         return false;
     }
     return is_numbered(party, contract, ".") ||
-           (grant[size] == '=' && is_numbered(party, grant + size + 1, ""));
+           (grant[size] == '=' && is_numbered(party, grant + size + 1, "") &&
+            !continues_word(party, grant + size + 1));
 }
 
 static void add_header(const struct rules_program *program, json_t *parties)

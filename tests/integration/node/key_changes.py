@@ -202,7 +202,7 @@ def list_newcomers(town, manager):
         source = f.read().replace(PAY, "club.cash").replace("pmo.roquefort", "club.m8")
     town.bench.run("contract", "deploy", manager.gateway.write("cash.rules", source))
     names = [f"{PAY}.m1", *(f"club.m{n}" for n in range(1, 10)), "club.office", "club.a.m1",
-             "town.m1", "mia"]
+             "town.m1", "town.clerk1", "mia"]
     people = "party,name,iban\nlea,Léa Roux,NL91ABNA0417164300\n" + "".join(
         f"{party},Member {party},\n" for party in names)
     file = {"name": "list.csv", "role": "list", "content": b64(people.encode())}
@@ -233,7 +233,7 @@ def invitation_scope(town, manager):
     equal(manager.status("club.m1"), "new", "none of these has registered her")
     many = {f"club.m{n}": code["club.m1"] for n in range(101)}
     equal(manager.send(many).status, 413, "a job takes 100 people")
-    for party in ("town.m1", "mia", "club.office", "club.a.m1"):
+    for party in ("town.m1", "town.clerk1", "mia", "club.office", "club.a.m1"):
         equal(manager.invite(party), "outside", f"{party} is no member number of hers")
     equal(manager.invite("club.m8"), "role", "a party of any contract's header is not invited")
     equal(manager.invite("club.m9"), "role", "nor is a manager")
@@ -273,8 +273,8 @@ def invitations_by_managers(town):
                 "managers": ["pmo.roquefort", "club.m9"]}
     with Gateway(bench, **settings) as gateway:
         equal(Manager(town, gateway).post("invite").status, 404, "a registrar alone invites nobody")
-    with Gateway(bench, **settings, invitations=[f"{PAY}=club."], invitations_per_day=4,
-                 invitations_only=True) as gateway:
+    with Gateway(bench, **settings, invitations=[f"{PAY}=club.", f"{PAY}=town.c"],
+                 invitations_per_day=4, invitations_only=True) as gateway:
         manager = Manager(town, gateway)
         equal(manager.post("key-add").status, 404, "it can be kept from changing other keys")
         for part in (list_newcomers, proposals, invitation_scope, invitation_states):
