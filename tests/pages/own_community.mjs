@@ -340,7 +340,9 @@ async function nextMonth(stage, first, slots) {
   await page.isSignedIn();
   await page.go(`#/community/${CONTRACT}/month/2022-10`);
   await isAt(page, "post", "done");
-  for (const text of ["community.list.stored", "Huber 2"]) await page.sees(text);
+  await page.sees("Huber 2");
+  await page.control("community.bills.make").waitFor();
+  await expect(page.field("community.people"), "the stored list serves").toHaveCount(0);
   await page.go(`#/bank/${CONTRACT}`);
   await page.sees("bank.state.sent");
   await german(stage, page, "setup-bank");
