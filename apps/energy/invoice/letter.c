@@ -186,12 +186,20 @@ static void put_line(struct document *d, const struct invoice *in, const struct 
                  locale_money(locale, l->net));
 }
 
+/* A producer's correction takes money back. Its offset is positive in her column, and would read
+ * as a gain if it were called her credit. */
+static bool lowers_credit(const struct invoice *in)
+{
+    return in->self_billed && in->net + in->tax < 0 && in->carried > 0 && invoice_payable(in) >= 0;
+}
+
 static void put_carried(struct document *d, const struct invoice *in)
 {
     const struct locale *locale = &d->locale;
     const int64_t payable = invoice_payable(in);
     const struct translation *const result = payable > 0 ? SAY_TO_PAY : SAY_IN_CREDIT;
-    const enum phrase balance = in->carried > 0 ? PHRASE_CARRIED_CREDIT : PHRASE_CARRIED_DEBT;
+    const enum phrase credit = lowers_credit(in) ? PHRASE_FROM_CREDIT : PHRASE_CARRIED_CREDIT;
+    const enum phrase balance = in->carried > 0 ? credit : PHRASE_CARRIED_DEBT;
     DOCUMENT_ROW(d, STYLE_NORMAL,
                  in->agent != NULL || ((in->replaced_on != 0 || in->general) && in->carried > 0)
                      ? word(d, SAY_COVERED)
@@ -295,6 +303,8 @@ static void put_payment(struct document *d, const struct invoice *in)
                         locale_money(&d->locale, -payable));
     } else if (payable < 0 && !in->keeps_credit) {
         payment_put_payout(d, &(struct payment){-payable, NO_DAY, NULL});
+    } else if (payable == 0 && lowers_credit(in)) {
+        sentence = PHRASE_WITH(d, PHRASE_CREDIT_LOWERED, locale_money(&d->locale, in->carried));
     } else {
         sentence = PHRASE_WITH(d, payable < 0 ? PHRASE_CREDIT_KEPT : PHRASE_NOTHING_TO_PAY,
                                locale_money(&d->locale, -payable));
@@ -308,10 +318,14 @@ static void put_payment(struct document *d, const struct invoice *in)
 static void put_earlier(struct document *d, const struct invoice *in)
 {
     const bool debited = payment_has_mandate(d) && !d->no_payment;
-    const enum phrase debt = debited ? PHRASE_EARLIER_DEBIT : PHRASE_EARLIER_DEBT;
+    /* One direct debit collects all that she owes, so "the next" would be the announced one. */
+    const int64_t requested = invoice_requested(in);
+    const enum phrase debit = requested > 0 ? PHRASE_EARLIER_WITH_DEBIT : PHRASE_EARLIER_DEBIT;
+    const enum phrase debt = debited ? debit : PHRASE_EARLIER_DEBT;
     document_text(d, STYLE_NORMAL,
                   PHRASE_WITH(d, in->earlier > 0 ? PHRASE_EARLIER_CREDIT : debt,
-                              locale_money(&d->locale, llabs(in->earlier))));
+                              locale_money(&d->locale, llabs(in->earlier)),
+                              locale_money(&d->locale, requested - in->earlier)));
 }
 
 static void put_usage(struct document *d, const struct invoice *in)

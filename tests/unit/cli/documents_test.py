@@ -189,6 +189,16 @@ class Invoices(Documents):
         self.has(pages(file_of(6))[0], "Self-billing", "Reverse charge", "DE123456789")
         self.has(pages(file_of(7))[0], "Please transfer €13.56")
 
+    def test_a_correction_lowers_a_producers_credit(self):
+        bill([INVOICES[6] | dict(carried=1356, earlier=5000)], "--pdf", "lower.pdf")
+        [page] = pages("lower.pdf")
+        self.has(page, "Deducted from your credit", "€13.56 is deducted from your credit")
+        self.assertNotIn("Credit on your account", page)
+
+    def test_a_debit_is_announced_with_the_earlier_debt(self):
+        bill([INVOICES[0] | dict(earlier=-1313)], "--pdf", "both.pdf")
+        self.has(pages("both.pdf")[0], "insgesamt 25,23 €")
+
     def test_e_invoices(self):
         fields = ["ExchangedDocument/TypeCode", "SellerTradeParty/ID", "GrandTotalAmount",
                   "DuePayableAmount", "SpecifiedTradeSettlementPaymentMeans/TypeCode",

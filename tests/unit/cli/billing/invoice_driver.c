@@ -58,6 +58,7 @@ static struct invoice read_invoice(const json_t *j, const struct people *people,
                          .net = NUMBER("net"),
                          .tax = NUMBER("tax"),
                          .carried = NUMBER("carried"),
+                         .earlier = NUMBER("earlier"),
                          .reference = TEXT("reference"),
                          .settled_with = TEXT("settled_with"),
                          .keeps_credit = FLAG("keeps_credit")};
