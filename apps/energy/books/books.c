@@ -76,6 +76,22 @@ int32_t books_oldest_debt(struct journal_entries hers)
     return day;
 }
 
+int64_t books_failed_debit(const struct books_party *p)
+{
+    int32_t day = p->rejected_batch != NULL ? p->rejected_day : NO_DAY;
+    int64_t cents = p->rejected_cents;
+    for (size_t i = 0; i < p->entries.count; i++) {
+        const struct journal_payment *x = p->entries.list[i].payment;
+        if (x != NULL && x->reversal && x->ordered && x->cents < 0 && !journal_is_correction(x) &&
+            x->day >= day) {
+            day = x->day;
+            cents = -x->cents;
+        }
+    }
+    const int32_t debt = books_oldest_debt(p->entries);
+    return debt != NO_DAY && debt <= day ? cents : 0;
+}
+
 static void add_balances(struct books_report *r, const struct books *b, struct arena *a)
 {
     r->balances = arena_new(a, b->party_count + 1, sizeof *r->balances);
@@ -182,7 +198,10 @@ static void add_flows(struct books_report *r, struct journal_entries all)
         const struct journal_entry *entry = &all.list[i];
         const bool in_range = entry->day >= r->range.first;
         const int64_t received = entry->received;
-        add_flow(&r->bank, in_range, received > 0 ? received : 0, received < 0 ? -received : 0);
+        /* A correction lowers the total that its booking has raised. */
+        const bool corrects = entry->payment != NULL && journal_is_correction(entry->payment);
+        const bool is_in = (received > 0) != corrects;
+        add_flow(&r->bank, in_range, is_in ? received : 0, is_in ? 0 : -received);
         add_flow(&r->vat_due, in_range, entry->tax,
                  entry->role == ROLE_TAX_OFFICE ? entry->owed : 0);
     }

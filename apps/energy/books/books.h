@@ -25,6 +25,10 @@ struct books_party {
     /* Orders that no statement has shown yet, as of today. They are not paid. */
     int64_t being_collected, being_paid;
     int32_t reminded, pay_by; /* of her last reminder, or NO_DAY */
+    /* Her last direct debit that the bank has rejected before booking it. */
+    const char *rejected_batch; /* NULL: there is none */
+    int32_t rejected_day;
+    int64_t rejected_cents;
 };
 
 struct books {
@@ -94,6 +98,10 @@ struct books_request books_request(const struct books_party *p, int32_t today);
 
 /* The day of her oldest entry that is not yet paid in full, or NO_DAY. */
 int32_t books_oldest_debt(struct journal_entries hers);
+
+/* The amount of her last direct debit that the bank has rejected or returned, while a debt of that
+ * time is unpaid; otherwise 0. */
+int64_t books_failed_debit(const struct books_party *p);
 
 /* The documents in the range need their lines. The result is in the arena. */
 struct books_report books_report(const struct books *b, struct books_range range, struct arena *a);

@@ -227,6 +227,17 @@ static void on_taxation(void *ctx, struct table_row *row)
     }
 }
 
+/* `bank export` begins the name of a batch of direct debits with DD. */
+static void on_rejection(void *ctx, struct table_row *row)
+{
+    struct books_party *p = party_of(ctx, row);
+    if (p != NULL && strncmp(field_text(row, "batch"), "DD", 2) == 0 &&
+        (p->rejected_batch == NULL || field_day(row, "day") >= p->rejected_day)) {
+        p->rejected_batch = copy_field(ctx, row, "batch");
+        p->rejected_day = field_day(row, "day");
+    }
+}
+
 /* Only a batch has the direction of its orders, and a member does not read it. So transfers are
  * her open orders less her direct debits. */
 static void on_order(void *ctx, struct table_row *row)
@@ -234,6 +245,10 @@ static void on_order(void *ctx, struct table_row *row)
     struct books_party *p = party_of(ctx, row);
     if (p != NULL && strcmp(field_text(row, "state"), "open") == 0) {
         p->being_paid += field_money(row, "amount");
+    }
+    if (p != NULL && p->rejected_batch != NULL &&
+        strcmp(field_text(row, "batch"), p->rejected_batch) == 0) {
+        p->rejected_cents = field_money(row, "amount");
     }
 }
 
@@ -360,6 +375,9 @@ static err read_tables(struct fetch *f)
     }
     if (program_has_field(f->source.newest, "deposit", "held")) {
         TRY(read_rows(f, "deposit", NULL, on_deposit));
+    }
+    if (program_has_field(f->source.newest, "bank_rejection", "day")) {
+        TRY(read_rows(f, "bank_rejection", NULL, on_rejection));
     }
     TRY(read_rows(f, "bank_item", NULL, on_order));
     TRY(read_rows(f, "bank_asked", NULL, on_pending_debit));

@@ -15,6 +15,7 @@ struct statement {
     int64_t deposit;     /* today */
     int32_t balance_day; /* today, unless an entry is dated later */
     struct books_request request;
+    int64_t failed_debit; /* 0 unless she is asked to pay after one */
     bool is_reminder;
 };
 
@@ -24,16 +25,15 @@ static const char *day_text(struct arena *a, int32_t day)
     return arena_text(a, bytes_of(text, civil_day_print(day, text)));
 }
 
-/* Whether the office took that payment out of her account again, as REF#u1 or REF#v1. */
+/* Whether the office took that payment out of her account again. */
 static bool is_taken_out_by(const struct journal_entry *booked, const struct journal_entry *undo)
 {
     if (booked->payment == NULL || undo->payment == NULL || !booked->payment->undone ||
         booked->payment->reversal || !undo->payment->reversal || booked->owed != -undo->owed) {
         return false;
     }
-    const char *mark = strrchr(undo->payment->reference, '#');
     const size_t size = strcspn(undo->payment->reference, "#");
-    return mark != NULL && (mark[1] == 'u' || mark[1] == 'v') &&
+    return journal_is_correction(undo->payment) &&
            strcspn(booked->payment->reference, "#") == size &&
            strncmp(booked->payment->reference, undo->payment->reference, size) == 0;
 }
@@ -82,6 +82,7 @@ static struct statement statement_of(const struct books_party *p, const struct b
     st.balance_day = latest > today ? latest : today;
     st.deposit = books_deposit(p->entries, today);
     st.request = books_request(p, today);
+    st.failed_debit = st.request.overdue + st.request.not_due > 0 ? books_failed_debit(p) : 0;
     return st;
 }
 
@@ -180,7 +181,9 @@ static void put_payment(struct document *d, const struct statement *st)
                       SAID(locale, SAY_REMINDED, locale_day(locale, p->reminded),
                            locale_day(locale, request->pay_by)));
     }
-    put_amount(d, SAY_NOT_DUE, request->not_due);
+    if (st->failed_debit == 0 || request->overdue > 0) {
+        put_amount(d, SAY_NOT_DUE, request->not_due);
+    }
     if (requested(st) > 0 && payment_has_mandate(d)) {
         /* One direct debit collects all that she owes. */
         d->smallest_debit -= request->overdue + request->not_due - requested(st);
@@ -201,6 +204,7 @@ static void compose(struct document *d, const struct statement *st)
     const struct locale *locale = &d->locale;
     document_title(d, word(d, st->is_reminder ? SAY_REMINDER : SAY_STATEMENT));
     document_fact(d, document_phrase(d, PHRASE_MEMBER), st->party->party);
+    put_amount(d, SAY_DEBIT_FAILED, st->failed_debit);
     if (st->is_reminder) {
         put_amount(d, SAY_REMINDER_LEAD, st->request.overdue);
     }
@@ -231,6 +235,9 @@ static const char *state_of(struct arena *a, const struct statement *st)
     }
     if (st->deposit != 0) {
         buf_printf(&state, "; held %lld", (long long)st->deposit);
+    }
+    if (st->failed_debit != 0) {
+        buf_printf(&state, "; failed %lld", (long long)st->failed_debit);
     }
     return arena_text(a, buf_bytes(&state));
 }

@@ -186,6 +186,13 @@ static enum journal_kind payment_kind(const struct journal_payment *p)
     return payment_account(p) == JOURNAL_EXPENSES ? ENTRY_EXPENSE : ENTRY_PAYOUT;
 }
 
+/* `bank import` ends its reference with u1, v1 or d (apps/formats/bank/match.h). */
+bool journal_is_correction(const struct journal_payment *p)
+{
+    const char *marks = strchr(p->reference, '#');
+    return p->undone && marks != NULL && strpbrk(marks, "uvd") != NULL;
+}
+
 static struct journal_entry payment_entry(const struct journal_payment *p)
 {
     return (struct journal_entry){.kind = payment_kind(p),

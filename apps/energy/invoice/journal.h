@@ -61,6 +61,9 @@ struct journal_payment {
     bool reversal;         /* it is a return */
 };
 
+/* Whether the office took a booking back, while no money moved at the bank. */
+bool journal_is_correction(const struct journal_payment *p);
+
 /* The reason of the events that a member list causes. An opening balance is found again by it, so
  * it must not change. */
 #define MEMBER_LIST_REASON "member list"

@@ -73,6 +73,9 @@ def bank_entries(c):
           "it can be assigned again")
     equal(accounts(books(c, "2023-02")), {"bank": 4209, "expenses": 791, "own-money": -5000},
           "a month with only payments has a journal, and own money is not the members'")
+    moved = books(c, "2023-02")["bank"]
+    equal((moved["in_cents"], moved["out_cents"]), (5000, 791),
+          "corrected bookings are no movements at the bank")
 
 
 def adjustments(c):
