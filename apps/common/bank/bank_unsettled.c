@@ -4,6 +4,7 @@
 
 #include "apps/common/bank/bank_export_run.h"
 #include "apps/common/bank/bank_history.h"
+#include "apps/common/bank/bank_obstacle.h"
 #include "apps/common/bank/bank_returns.h"
 #include "clients/core/state_cache.h"
 #include "rules/host/lookup.h"
@@ -294,6 +295,7 @@ static err mark_hold(struct bank_tables *b, struct archive *archive, struct bank
                      json_t *one)
 {
     const struct bank_tables_batch next = {.collects = strcmp(field(one, "way"), "collect") == 0,
+                                           .due = INT32_MAX,
                                            .made_s = BANK_NOT_ORDERED};
     const struct sepa_holder *account = holders_find(&b->holders, field(one, "holder"));
     struct bank_past past = {0};
@@ -302,6 +304,11 @@ static err mark_hold(struct bank_tables *b, struct archive *archive, struct bank
         TRY(bank_history_of(history, account, &next, &past));
     }
     json_object_set_new(one, "held", json_boolean(past.hold != NULL));
+    const struct bank_obstacle obstacle =
+        bank_obstacle_to_order(b, &next, &(struct match_order){.holder = field(one, "holder")});
+    if (obstacle.cause != NULL) {
+        json_object_set_new(one, "obstacle", bank_obstacle_json(field(one, "who"), obstacle));
+    }
     return err_ok();
 }
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "apps/common/bank/bank_advances.h"
+#include "apps/common/bank/bank_due.h"
 #include "apps/common/bank/bank_files.h"
 #include "apps/common/bank/bank_mapping.h"
 #include "apps/common/bank/bank_options.h"
@@ -270,6 +271,22 @@ static bool corrects_from_ledger(const struct match *m)
     return found;
 }
 
+/* Banks give what arrives in the evening or on a holiday the date of the next business day. */
+static void warn_of_future_entries(struct bank_tables *b, const struct match *m)
+{
+    const int32_t plausible = sepa_business_day(bank_today() + 1);
+    int32_t last = plausible;
+    for (size_t i = 0; i < m->step_count; i++) {
+        last = m->steps[i].booking.day > last ? m->steps[i].booking.day : last;
+    }
+    if (last > plausible) {
+        complain(EXIT_DONE,
+                 "warning: entries are dated in the future, up to %s; check that the file is a "
+                 "statement and not a forecast, and that day and month are not swapped",
+                 bank_tables_day(b, last));
+    }
+}
+
 static err book(struct importing *u)
 {
     struct bank_tables *b = u->books;
@@ -286,6 +303,7 @@ static err book(struct importing *u)
     bank_status_apply(&u->account, m, &u->status);
     match_run(m);
     TRY(check_words(u));
+    warn_of_future_entries(b, m);
     TRY(bank_mapping_confirm(b, &u->mapping, &u->columns, m->step_count > 0 && sends));
     const size_t count = u->status.event_count + m->step_count;
     u->events = arena_new(&b->arena, count + 1, sizeof *u->events);

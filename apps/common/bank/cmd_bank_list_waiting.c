@@ -37,9 +37,11 @@ static const char *next_step(const json_t *rejection)
     if (strcmp(state, "ordered") == 0) {
         return "it is ordered again";
     }
-    return json_is_true(json_object_get(rejection, "held"))
-               ? "on hold; store a new account or mandate, or export with --release"
-               : "it is due again";
+    if (json_is_true(json_object_get(rejection, "held"))) {
+        return "on hold; store a new account or mandate, or export with --release";
+    }
+    const json_t *obstacle = json_object_get(rejection, "obstacle");
+    return obstacle != NULL ? field(obstacle, "why") : "it is due again";
 }
 
 static void print_rejection(const json_t *one)

@@ -275,7 +275,12 @@ def closed_account(c: Office) -> None:
     bank = play_bank.Bank(ACCOUNT)
     [debit] = (p for p in bank.take(c.debits["file"]) if p.iban == play_bank.iban("FR", 4))
     bank.give_back(debit, DUE + datetime.timedelta(7), "AC04")
-    c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt")))
+    said = c.run("bank", "import", c.contract, bank.write(str(c.home / "bank.camt"))).stderr
+    check("dated in the future" in said, "entries of days to come are booked with a warning")
+    c.run("letter", "write", "statement", c.contract, "--member", c.member, "--lang=en", "--pdf",
+          c.home / "returned.pdf")
+    check(f"returned our direct debit of €{debit.cents / 100:,.2f}"
+          in text_of((c.home / "returned.pdf").read_bytes()), "her statement names the return")
     c.submit("charge", who=c.member, period="2023-01-01", text="Fee", amount="10 EUR")
     c.close("2023-01")
     text = text_of(only_pdf(c.write("2023-01", "--lang=en")))
@@ -285,6 +290,10 @@ def closed_account(c: Office) -> None:
           "--arg=ref=cash", f"--arg=amount={debit.cents / 100:.2f} EUR", "--arg=booked=2023-02-01")
     check("Nothing remains to be paid" in text_of(only_pdf(c.write(DECEMBER, "--reissue"))),
           "a paid invoice is reissued as paid, although a later one is open")
+    c.edit(debit.iban, play_bank.iban("FR", 44))
+    c.run("directory", "store", c.list, "--contract", c.contract)
+    [failed] = c.lines("bank", "list-waiting", c.contract)[0]["rejections"]
+    equal(failed["obstacle"]["cause"], "waiting", "the return says that her new account waits")
 
 
 def waiting_account(c: Office) -> None:
