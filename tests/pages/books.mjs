@@ -239,11 +239,34 @@ async function takeOut(stage, page) {
   stage.ok("a booked payment is taken out again, without its statement");
 }
 
+function submit(stage, event, ...values) {
+  const profile = stage.scratch("office/profile.json");
+  const args = values.map((one) => `--arg=${one}`);
+  return stage.run("submit", CONTRACT, event, "--as", MANAGER, ...args, { profile });
+}
+
+async function returnedPayment(stage, page) {
+  const returned = ["ref=back", "of=debit", `booked=${TODAY}`, "return_code=AM04"];
+  await submit(stage, "bank_received", "ref=debit", `who=${BEN}`, "amount=7 EUR", `booked=${TODAY}`);
+  await submit(stage, "bank_returned", ...returned);
+  await page.go(`#/person/${BEN}`);
+  await row(page, /Returned by the bank.*Not enough money.*-€7\.00/);
+  await row(page, /Received €7\.00/);
+  await step(stage, page, "books-returned-person");
+  stage.ok("a payment and its return are one row each, with the reason in words");
+
+  const ben = await stage.signIn(BEN, { at: "#/" });
+  await ben.sees("my.returned");
+  await step(stage, ben, "books-returned-home");
+  await ben.go("#/my/account");
+  await ben.sees("my.why.debit_returned", { reason: ben.t("bank.reason.AM04") });
+  await ben.context().close();
+  stage.ok("his own pages say that it came back");
+}
+
 async function rejectedDebit(stage, page) {
   const order = [`batch=${BATCH}`, "way=collect", `due=${TODAY}`, `whom=["${BEN}"]`];
-  const profile = stage.scratch("office/profile.json");
-  const args = order.map((one) => `--arg=${one}`);
-  await stage.run("submit", CONTRACT, "bank_order", "--as", MANAGER, ...args, { profile });
+  await submit(stage, "bank_order", ...order);
   await page.go(`#/bank/${CONTRACT}/statement`);
   await page.upload("community.statement", stage.scratch("status.xml", REJECTION));
   await row(page, /Ben Maier.*The account is closed.*will be withdrawn/);
@@ -254,8 +277,12 @@ async function rejectedDebit(stage, page) {
   await row(page, /Ben Maier.*The account is closed.*On hold.*€14\.40.*another account/);
   const correct = page.control("bank.failed.correct");
   await expect(correct).toHaveAttribute("href", `#/person/${BEN}`);
-  assert.match(pdfText(await page.saved("bank.failed.letter")), /14[.,]40.*AT61/s);
-  stage.ok("a rejected debit is a task and a record, with its reason and a letter");
+  await page.press(correct);
+  await row(page, /The account is closed.*On hold.*€14\.40.*another account/);
+  await step(stage, page, "books-rejected-person");
+  const letter = pdfText(await page.saved("bank.failed.letter"));
+  assert.match(letter, /returned our direct debit of €14\.40.*AT61/s);
+  stage.ok("a rejected debit is a task and a record on his page, with its reason and a letter");
 }
 
 async function waitingEntries(stage, page) {
@@ -295,14 +322,24 @@ async function waitingEntries(stage, page) {
   await decide(page, /€3\.00/, { kind: "community.decide.skip" });
   await page.sees("bank.entry.left_out");
   await page.press("shell.back");
-  const audit = () => step(stage, page, "books-split");
-  await decide(page, /€9\.00/, { shares: [["Anna", "4"], ["Ben", "5"]], audit });
+  async function audit() {
+    await step(stage, page, "books-split");
+    await page.enter(page.getByRole("searchbox", { name: page.t("community.split.who", { number: 2 }) }), "135");
+    await page.sees("list.none"); // nobody has this number, unlike Anna's 01
+  }
+  await decide(page, /€9\.00/, { shares: [["01", "4"], ["Ben", "5"]], audit });
   await page.press("community.book");
   await page.sees("community.recorded", { count: 2, all: 2 });
   await page.press("shell.back");
   await shows(page, "bank.unbooked", "€0.00");
   await shows(page, "bank.failed", "€0.00");
   stage.ok("his transfer settles the rejected debit; other entries are split and left out");
+
+  assert.equal(await balanceOf(stage, BEN), "5.00 EUR");
+  await page.go(`#/letters/${CONTRACT}`);
+  await row(page, /Ben Maier.*Statement or reminder.*Outdated/);
+  await step(stage, page, "books-outdated");
+  stage.ok("the letter that asked him to pay is outdated");
 
   await importStatement(stage, page, ...rows);
   await page.sees("community.booked.there", { count: 2 });
@@ -420,6 +457,7 @@ await play(async (stage) => {
   for (const task of [...year, correctPrices, leave, cancel, closeBooks]) {
     await task(stage, page);
   }
+  await returnedPayment(stage, page);
   await rejectedDebit(stage, page);
   await waitingEntries(stage, page);
   await firstVersion(stage);

@@ -8,10 +8,10 @@ import { Loaded, useLoad } from "../shell/load";
 import { knownName } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { reasonOf } from "../values/return-reason";
 import type { Account, Booked, Booking, Entry, Report, Unmatched } from "./booking";
 import { claimed } from "./claims";
 import { BookedFor, type Decision, likelyOf, Why, waitingIn } from "./decisions";
-import { reasonOf } from "./reasons";
 import { partsOf, Who } from "./who";
 
 interface Props<T> {

@@ -11,10 +11,11 @@ import { translateText } from "../shell/messages";
 import { knownName } from "../shell/names";
 import { visit } from "../shell/visit";
 import { language, t, UserError } from "../shell/words";
+import { reasonOf } from "../values/return-reason";
 import { maySign } from "../view/offices";
 import type { Account, Rejection } from "./booking";
 import { type Bank, bankHref } from "./contract";
-import { reasonOf } from "./reasons";
+import { Reason } from "./payees";
 import { type Failure, listWaiting, waitingOf } from "./waiting";
 import { Who } from "./who";
 
@@ -66,23 +67,39 @@ function adviceOf({ state, way, held, return_code: code = "" }: Failure): string
   return t(code.startsWith("A") ? "bank.failed.held.account" : "bank.failed.held.mandate");
 }
 
-/** Her page has her account and mandate, and the write-off. */
-function NextStep({ account, failure }: { account: Account; failure: Failure }) {
+function Advice({ failure }: { failure: Failure }) {
+  const { state, held, obstacle } = failure;
+  if (state !== "due" || held || !obstacle) return <span>{adviceOf(failure)}</span>;
+  return (
+    <span>
+      <Reason {...obstacle} /> {obstacle.cause === "waiting" && t("bank.failed.confirm")}
+    </span>
+  );
+}
+
+/** Her page has her account and mandate, and the write-off. `isHers`: this is that page. */
+function NextStep(props: { account: Account; failure: Failure; isHers: boolean }) {
+  const { account, failure, isHers } = props;
   const { of } = account;
-  const { state, way, held, holder } = failure;
+  const { state, way, held, holder, obstacle } = failure;
   const letter = way === "collect" && letterOf(of, failure);
   const person = href("person", holder);
+  const mayAct = state === "due" && of.mayOrder;
+  const needsEdit = held || (obstacle && !obstacle.cause?.endsWith("waiting"));
   return (
     <div class="bank-lines">
-      <span>{adviceOf(failure)}</span>
-      {state === "due" && of.mayOrder && (
+      <Advice failure={failure} />
+      {mayAct && needsEdit && isHers && (
+        <span>{t("bank.failed.correct.here", { edit: t("details.edit") })}</span>
+      )}
+      {mayAct && (
         <div class="bank-actions">
-          {held && (
+          {needsEdit && !isHers && (
             <a class="button" href={person}>
               {t("bank.failed.correct")}
             </a>
           )}
-          {!held && (
+          {!held && !obstacle && (
             <a class="button" href={bankHref(of, way)}>
               {t(`bank.failed.again.${way}`)}
             </a>
@@ -91,14 +108,14 @@ function NextStep({ account, failure }: { account: Account; failure: Failure }) 
             <Action label={t("bank.failed.letter")} run={() => saveLetter(account, letter)} />
           )}
           {held && <a href={bankHref(of, way)}>{t("bank.release")}</a>}
-          {way === "collect" && <a href={person}>{t("bank.failed.write_off")}</a>}
+          {way === "collect" && !isHers && <a href={person}>{t("bank.failed.write_off")}</a>}
         </div>
       )}
     </div>
   );
 }
 
-function columnsOf(account: Account): ListColumn<Failure>[] {
+function columnsOf(account: Account, isHers: boolean): ListColumn<Failure>[] {
   const alone = { ...account, others: [] };
   return [
     {
@@ -131,26 +148,31 @@ function columnsOf(account: Account): ListColumn<Failure>[] {
     },
     {
       head: t("bank.failed.next"),
-      cell: (failure) => <NextStep account={account} failure={failure} />,
+      cell: (failure) => <NextStep {...{ account, failure, isHers }} />,
     },
   ];
 }
 
-/** Holds need the people list and the archive, which are those of the party that orders. */
-export function Unsettled({ account }: { account: Account }) {
+/**
+ * With `party`, only hers. Holds need the people list and the archive, which are those of the party
+ * that orders.
+ */
+export function Unsettled({ account, party }: { account: Account; party?: string }) {
   const { of, people } = account;
   const load = useLive(async () => {
-    const { rejections } = await waitingOf(of);
+    const isShown = ({ holder }: Failure) => party === undefined || holder === party;
+    const rejections = (await waitingOf(of)).rejections.filter(isShown);
     const needsHolds = of.mayOrder && rejections.some(({ state }) => state === "due");
-    return needsHolds ? (await listWaiting(of, people)).rejections : rejections;
-  }, [of.name, people]);
+    return needsHolds ? (await listWaiting(of, people)).rejections.filter(isShown) : rejections;
+  }, [of.name, people, party]);
+  const columns = columnsOf(account, party !== undefined);
   const title = t("bank.failed");
   return (
     <Loaded load={load}>
       {(rows) =>
         rows.length > 0 && (
           <Card title={title}>
-            <LoadedList name="failed" title={title} rows={rows} columns={columnsOf(account)} />
+            <LoadedList name="failed" {...{ title, rows, columns }} />
           </Card>
         )
       }

@@ -9,6 +9,7 @@ import type { Task } from "../shell/task";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { type Bank, bankHref, type Way } from "./contract";
+import type { Obstacle } from "./payees";
 
 /** An order that the bank has rejected or returned. */
 export interface Failure {
@@ -24,6 +25,8 @@ export interface Failure {
   fee?: string;
   /** Known only with the people list. */
   held?: boolean;
+  /** What else in that list stops the next order. */
+  obstacle?: Obstacle;
 }
 
 interface Waiting {

@@ -1,15 +1,19 @@
 /** Whom money is booked for: a person, a bill or the office itself. */
+
+import { SchemaType_Kind as Kind, type SchemaFamily } from "concordat/proto/contracts";
 import { useEffect, useId, useState } from "preact/hooks";
-import { stored } from "../directory/list";
+import { findPeople, partiesMeantBy } from "../directory/find";
+import { rowsIn } from "../my/shapes";
 import { current } from "../shell/cache";
 import { Field } from "../shell/controls";
 import { gather, useLoad } from "../shell/load";
-import { Name, PersonLink, searchPeople } from "../shell/names";
+import { isPartyName, Name, PersonLink } from "../shell/names";
 import { Problem } from "../shell/problem";
+import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import type { Account } from "./booking";
-import type { Bank } from "./contract";
+import { type Bank, banks } from "./contract";
 
 export const PURPOSES = ["funding", "treasury", "fees"] as const;
 const FOUND_MAX = 8;
@@ -78,22 +82,45 @@ async function billsFound(of: Bank, parties: string[], text: string): Promise<st
   return [...(named ? [named] : []), ...unpaidFirst].map(({ id }) => id);
 }
 
-/** An identifier that cannot be searched for is offered as typed, and the command checks it. */
-async function search({ of, others, people }: Account, text: string): Promise<string[]> {
-  const inList = async (contract: string) => (await searchPeople(contract, text)).parties;
+/** For somebody who is in no stored list: she has a role, a row or a posting in the contract. */
+async function isKnownTo({ name, schema }: Bank, party: string): Promise<boolean> {
+  if (Object.values(await headerParties(schema)).includes(party)) return true;
+  const isByParty = ({ keys }: Pick<SchemaFamily, "keys">) => keys[0]?.type?.kind === Kind.PARTY;
+  const tables = schema.tables.filter((table) => !table.owner && isByParty(table));
+  const families = schema.families.filter((one) => one.keys.length === 1 && isByParty(one));
+  const reads = [
+    ...tables.map((table) => rowsIn(schema, table.name, [party], {}, 1)),
+    ...families.map((one) =>
+      gather(visit().ledger.statement(name, one.name, [party], { pageSize: 1 }), 1),
+    ),
+  ];
+  const results = await Promise.allSettled(reads); // the visitor may not read them all
+  return results.some((one) => one.status === "fulfilled" && one.value.length > 0);
+}
+
+async function foundIn(of: Bank, listed: string[], text: string): Promise<string[]> {
+  if (hasBills(of)) return billsFound(of, listed, text);
+  // Only the command can check such a contract's own identifiers.
+  if (!of.isByParty) return /^\S+$/.test(text) ? [text] : [];
+  if (listed.length > 0) return listed;
+  const meant = [...new Set([text, ...partiesMeantBy(text, of.name)])].filter(isPartyName);
+  const known = await Promise.all(meant.map((party) => isKnownTo(of, party)));
+  return meant.filter((_, at) => known[at]);
+}
+
+async function search({ of, others }: Account, text: string): Promise<string[]> {
+  const inList = async (contract: string) =>
+    (await findPeople(contract, text)).people.map(({ party }) => party);
   const listed = await inList(of.name);
-  const isSearchable = stored.has(people) && (of.isByParty || hasBills(of));
-  const mayBeId = (isSearchable ? /^\S*[\d.-]\S*$/ : /^\S+$/).test(text);
-  const typed = (found: string[]) => (found.length === 0 && mayBeId ? [text] : found);
-  const own = typed(of.isByParty ? listed : await billsFound(of, listed, text));
-  if (others.length === 0) return own;
-  // A contract without a people list of its own uses that of the first.
-  const elsewhere = others.map(async (other) => {
-    const found = await inList(other);
-    return typed(found.length > 0 ? found : listed).map((party) => `${other}/${party}`);
+  if (others.length === 0) return foundIn(of, listed, text);
+  const sharing = (await banks()).filter(({ name }) => others.includes(name));
+  const lists = [of, ...sharing].map(async (one) => {
+    // A contract without a people list of its own uses that of the first.
+    const own = await inList(one.name);
+    const found = await foundIn(one, own.length > 0 ? own : listed, text);
+    return found.slice(0, FOUND_MAX).map((who) => `${one.name}/${who}`);
   });
-  const lists = [own.map((who) => `${of.name}/${who}`), ...(await Promise.all(elsewhere))];
-  return lists.flatMap((list) => list.slice(0, FOUND_MAX));
+  return (await Promise.all(lists)).flat();
 }
 
 /** A search field, and a choice among the likely and the found. */

@@ -6,9 +6,11 @@ import { Action, save } from "../shell/controls";
 import * as format from "../shell/format";
 import { Badge, Card, Notice, Table } from "../shell/layout";
 import { FIRST_ROWS } from "../shell/list";
+import { useLive } from "../shell/load";
 import { PersonLink } from "../shell/names";
 import { t, UserError } from "../shell/words";
 import { type Letter, listWaiting, markPosted, printLetters } from "./jobs";
+import { outdatedOf } from "./outdated";
 import { countText, type Post } from "./tasks";
 
 const KINDS = ["invoice", "notice", "reminder", "statement", "remittance"] as const;
@@ -27,7 +29,7 @@ function NumberOf({ number, who, revision }: Letter) {
   );
 }
 
-function Letters({ office: { contract }, letters }: Post) {
+function Letters({ office: { contract }, letters, outdated }: Post & { outdated: string[] }) {
   const [isWhole, setWhole] = useState(false);
   const dayOf = ({ archived }: Letter) => new Date(archived).toLocaleDateString("sv");
   return (
@@ -40,7 +42,17 @@ function Letters({ office: { contract }, letters }: Post) {
             head: t("archive.recipient"),
             cell: ({ who }) => <PersonLink contract={contract} party={who} />,
           },
-          { head: t("letters.kind"), cell: kindText },
+          {
+            head: t("letters.kind"),
+            cell: (letter) => (
+              <>
+                {kindText(letter)}{" "}
+                {outdated.includes(letter.document) && (
+                  <Badge tone="warn">{t("letters.outdated")}</Badge>
+                )}
+              </>
+            ),
+          },
           { head: t("letters.number"), cell: (letter) => <NumberOf {...letter} /> },
           { head: t("letters.written"), cell: (letter) => shortDay(dayOf(letter)) },
         ]}
@@ -58,11 +70,13 @@ function Letters({ office: { contract }, letters }: Post) {
 
 export function ToPost({ post }: { post: Post }) {
   const { office, letters, last_posted: last } = post;
-  const waiting = letters.map(({ document }) => document);
+  const all = letters.map(({ document }) => document);
+  const outdated = useLive(() => outdatedOf(office, letters), [all.join()]).value ?? [];
+  const waiting = all.filter((document) => !outdated.includes(document));
   // The list is live, and a letter that was written after she printed is not in her pile.
   const [printed, setPrinted] = useState<string[]>();
   const [hasMarked, setMarked] = useState(false);
-  const inPile = waiting.filter((document) => printed?.includes(document));
+  const inPile = all.filter((document) => printed?.includes(document));
   const pile = inPile.length > 0 ? inPile : waiting;
   /** The mail service may have sent some since the list was read. */
   async function stillWaiting(documents: string[]): Promise<string[]> {
@@ -75,7 +89,10 @@ export function ToPost({ post }: { post: Post }) {
     return left;
   }
   async function print(): Promise<void> {
-    const documents = await stillWaiting(waiting);
+    const overtaken = await outdatedOf(office, letters); // the screen may still be finding them
+    const current = all.filter((document) => !overtaken.includes(document));
+    if (current.length === 0) throw new UserError(t("letters.outdated.help"));
+    const documents = await stillWaiting(current);
     save(`${office.contract}-letters.pdf`, await printLetters(office.contract, documents));
     setPrinted(documents);
   }
@@ -92,11 +109,22 @@ export function ToPost({ post }: { post: Post }) {
           <p>
             <strong>{countText(post)}.</strong> {t("letters.help")}
           </p>
-          <div class="buttons">
-            <Action kind="primary" label={t("letters.print")} run={print} />
-            <Action label={t("letters.mark", { count: format.number(pile.length) })} run={mark} />
-          </div>
-          <Letters {...post} />
+          {waiting.length > 0 && (
+            <div class="buttons">
+              <Action kind="primary" label={t("letters.print")} run={print} />
+              <Action label={t("letters.mark", { count: format.number(pile.length) })} run={mark} />
+            </div>
+          )}
+          {outdated.length > 0 && (
+            <Notice tone="warn">
+              <p>{t("letters.outdated.help")}</p>
+              <Action
+                label={t("letters.outdated.remove", { count: format.number(outdated.length) })}
+                run={() => markPosted(office.contract, outdated)}
+              />
+            </Notice>
+          )}
+          <Letters {...post} outdated={outdated} />
         </>
       )}
       {last && (

@@ -11,7 +11,7 @@ import { taskRows } from "../view/tasks";
 import { type Holdings, holdings, type Side } from "./holdings";
 import { isAmongMembers } from "./payment";
 import { periodOf, periodText } from "./periods";
-import { nameOf } from "./shapes";
+import { nameOf, rowsIn } from "./shapes";
 
 /** Named after what she has. */
 export function titleOf({ meters, billers, ways }: Holdings): string {
@@ -52,6 +52,27 @@ async function toPay(schema: SchemaReply, reminders: Reminder[]): Promise<Task[]
   return [{ href: href("my", "bills"), title: t("my.reminded"), amount, due: last.pay_by }];
 }
 
+type Payment = { amount: Amount; booked: string; undone: boolean; return_code?: string };
+
+/** Until she has paid its amount, owes nothing, or the debt is being collected again. */
+async function returnedDebit(schema: SchemaReply, recent: Payment[]): Promise<Task[]> {
+  const { ledger, party } = visit();
+  const received = recent.filter(({ amount }) => amount.count > 0n);
+  const returned = received.filter(({ return_code: code }) => code !== undefined);
+  const last = returned.toSorted((a, b) => a.booked.localeCompare(b.booked)).at(-1);
+  if (last === undefined) return [];
+  const paid = received.filter(({ undone, booked }) => !undone && booked >= last.booked);
+  const unpaid = paid.reduce((rest, { amount }) => rest.subtract(amount), last.amount);
+  const [balance, [asked]] = await Promise.all([
+    ledger.balance(nameOf(schema), "wallet", party),
+    rowsIn<{ amount: Amount }>(schema, "bank_asked", [party]),
+  ]);
+  const owed = (asked ? balance.add(asked.amount) : balance).negate();
+  if (unpaid.count <= 0n || owed.count <= 0n) return [];
+  const [title, subject] = [t("my.returned"), t("my.returned.help")];
+  return [{ href: href("my", "bills"), title, subject, amount: format.amount(owed) }];
+}
+
 /** A period's documents of one day are one amount, whoever has issued them. */
 async function newInvoices(schema: SchemaReply): Promise<Issued[]> {
   const [own, bought, sold] = await Promise.all([
@@ -73,9 +94,10 @@ async function newInvoices(schema: SchemaReply): Promise<Issued[]> {
 
 export async function myTasks(): Promise<Promise<Task[]>[]> {
   return (await holdings()).billers.map(async (schema) => {
-    const [invoices, reminders] = await Promise.all([
+    const [invoices, reminders, payments] = await Promise.all([
       newInvoices(schema),
       taskRows<Reminder>(schema, "reminder"),
+      taskRows<Payment>(schema, "payment"),
     ]);
     const issued = invoices.map(({ period, months, issued, gross, side, is }): Task => {
       const billed = periodOf(period, Number(months));
@@ -87,6 +109,7 @@ export async function myTasks(): Promise<Promise<Task[]>[]> {
         decided: issued,
       };
     });
-    return [...issued, ...(await toPay(schema, reminders))];
+    const open = await Promise.all([returnedDebit(schema, payments), toPay(schema, reminders)]);
+    return [...issued, ...open.flat()];
   });
 }

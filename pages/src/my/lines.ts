@@ -11,6 +11,7 @@ import { type Proof, prove } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 import { choiceOf, postingTitle } from "../values/labels";
+import { reasonOf as returnReason } from "../values/return-reason";
 import type { Account } from "./holdings";
 import { periodOf, periodText } from "./periods";
 import { isSeller, nameOf } from "./shapes";
@@ -119,11 +120,20 @@ async function adjustmentTitle(line: Line): Promise<Line["title"]> {
   return () => t(word, { kind: choiceOf(contract, "kind", kind), reason });
 }
 
+/** The bank's reason is on the entry that it has returned. A correction has none. */
+async function returnTitle(line: Line): Promise<Line["title"]> {
+  const entries = (await effectsOn("bank_entry", line)).map(([, , , , fields]) => fields);
+  const code = (entries as { return_code?: string }[]).find((one) => one?.return_code)?.return_code;
+  if (code === undefined || line.amount.count >= 0n) return undefined;
+  return () => t("my.why.debit_returned", { reason: returnReason(code) });
+}
+
 function titleOf(line: Line, event: SchemaEvent | undefined): Promise<Line["title"]> {
   const { schema } = line.account;
   if (isSeller(schema) && event?.name === "adjust") return adjustmentTitle(line);
   if (isSeller(schema) && event?.name === "close_sale") return saleTitle(line);
   if (isSeller(schema) && event?.name === "close_part") return partTitle(line);
+  if (isSeller(schema) && event?.name === "bank_returned") return returnTitle(line);
   return careTitle(nameOf(schema), line.position);
 }
 

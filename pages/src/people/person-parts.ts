@@ -1,5 +1,6 @@
 /** The parts of a person's page that a presentation file cannot declare. */
 import type { ComponentType } from "preact";
+import { FAILED_ORDERS } from "../bank/person";
 import { MEMBER_PART } from "../community/member";
 import type { Office } from "../view/offices";
 import { NOT_ADMITTED, ONLINE_ACCOUNT } from "./add-parts";
@@ -18,6 +19,8 @@ export interface PersonPart {
   Figures?: ComponentType<PartProps>;
   /** Buttons beside her name, before the declared ones. */
   Actions?: ComponentType<PartProps>;
+  /** What needs attention, across the page and below the figures. */
+  Top?: ComponentType<PartProps>;
   /** Cards on the left, before the declared sections. */
   Main?: ComponentType<PartProps>;
   /** Cards on the right. */
@@ -25,4 +28,9 @@ export interface PersonPart {
 }
 
 /** In the order in which they are shown. */
-export const PERSON_PARTS: PersonPart[] = [NOT_ADMITTED, MEMBER_PART, ONLINE_ACCOUNT];
+export const PERSON_PARTS: PersonPart[] = [
+  NOT_ADMITTED,
+  FAILED_ORDERS,
+  MEMBER_PART,
+  ONLINE_ACCOUNT,
+];

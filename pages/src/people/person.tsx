@@ -27,7 +27,7 @@ function Parts({
   party,
   records,
   place,
-}: Props & { place: "Figures" | "Actions" | "Main" | "Side" }) {
+}: Props & { place: "Figures" | "Actions" | "Top" | "Main" | "Side" }) {
   const shown = records.flatMap(({ office, parts }) =>
     parts.map(
       ({ [place]: Part }, at) =>
@@ -124,6 +124,7 @@ function Records({ onChange, ...props }: Props & { onChange(): void }) {
         ))}
         <Parts {...props} place="Figures" />
       </Totals>
+      <Parts {...props} place="Top" />
       <Columns>
         <div>
           <Parts {...props} place="Main" />

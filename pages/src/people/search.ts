@@ -2,10 +2,11 @@
 import { Amount } from "concordat";
 import { type Bank, bankHref, banks } from "../bank/contract";
 import { fileNamed } from "../bank/files";
+import { findPeople } from "../directory/find";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { FIRST_ROWS } from "../shell/list";
-import { isPartyName, type Person, partyName, searchPeople } from "../shell/names";
+import { type Person, partyName } from "../shell/names";
 import { headerParties } from "../shell/roles";
 import { locale, t } from "../shell/words";
 import { allCases, type Case, rootScope } from "../view/cases";
@@ -52,20 +53,8 @@ export async function gatherPeople(lists: [Office, Person[]][]): Promise<FoundPe
   return [...all.values()].sort((a, b) => compare(a.name, b.name));
 }
 
-/** A word with a digit or a dot may be a party's name, or a member number. */
-function partiesMeantBy(text: string, contract: string): string[] {
-  const word = text.toLowerCase();
-  if (!/[\d.]/.test(word)) return [];
-  return [word, `${contract}.m${word.replace(/^m?0*(?=\d)/, "")}`].filter(isPartyName);
-}
-
 async function peopleIn(office: Office, text: string) {
-  const { contract } = office;
-  const { parties, more } = await searchPeople(contract, text);
-  const named = [...new Set([...parties, ...partiesMeantBy(text, contract)])].map(
-    async (party) => ({ party, name: await partyName(contract, party) }),
-  );
-  const people = (await Promise.all(named)).filter(({ party, name }) => name !== party);
+  const { people, more } = await findPeople(office.contract, text);
   return { list: [office, people] as [Office, Person[]], more };
 }
 

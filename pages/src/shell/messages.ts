@@ -1,4 +1,5 @@
 /** Translates a command's messages with the formats in pages/messages. For display only. */
+import { Amount } from "concordat";
 import { LANGUAGES } from "../gen/words";
 import type { Finding } from "./findings";
 import * as format from "./format";
@@ -55,7 +56,10 @@ function fill(entry: Format, values: string[]): string {
     // In three of the languages, 12.000 kWh would be twelve thousand.
     if (literals[index + 1]?.startsWith(" kWh"))
       return given.replace(".", format.number(0.5).charAt(1));
-    return literals[index]?.endsWith("'") ? given : translateText(given);
+    if (literals[index]?.endsWith("'")) return given;
+    return /^-?\d+\.\d\d EUR$/.test(given)
+      ? format.amount(new Amount(given))
+      : translateText(given);
   };
   const text = textOf(entry) ?? "";
   return text.replace(/\{(\d+)\}/g, (_, number) => value(number - 1));

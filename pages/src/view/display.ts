@@ -8,6 +8,7 @@ import { t } from "../shell/words";
 import { showAmount } from "../values/codecs";
 import { writtenDuration } from "../values/days";
 import { choiceOf, firstLabel, labelOf, readable } from "../values/labels";
+import { reasonOf } from "../values/return-reason";
 import type { Scope } from "./scope";
 import type { Source } from "./source";
 import { arrayOf, isDay, isList, textOf } from "./values";
@@ -38,6 +39,7 @@ export function fieldLabel(contract: string, section: string, name: string): str
 /** A computed text has no type; it is recognized by its form or by where it was read. */
 function showText(source: Source, name: string, text: string, type?: Partial<SchemaType>) {
   const { contract, parties } = source;
+  if (name.endsWith("return_code")) return reasonOf(text);
   if (type?.kind === Kind.STRING) return type.words?.length ? choiceOf(contract, name, text) : text;
   if (type?.kind === Kind.PARTY) return partyName(contract, text);
   if (isDay(text)) return format.day(text);
