@@ -9,6 +9,7 @@
 #include "apps/energy/import/import.h"
 #include "apps/energy/import/import_settling.h"
 #include "apps/energy/import/mapping_file.h"
+#include "apps/energy/import/member_list.h"
 #include "apps/energy/import/meter_options.h"
 #include "apps/energy/import/operator_shares.h"
 #include "cli/common/pipeline.h"
@@ -143,6 +144,11 @@ static void report_json(const struct import *im, double seconds)
     json_object_set_new(all, "stopped", json_boolean(im->plan->fault_count > 0));
     json_object_set_new(all, "shares", json_string(im->by_operator ? "operator" : "ledger"));
     json_object_set_new(all, "missing", missing);
+    if (im->plan->missing_count > 0) {
+        json_object_set_new(all, "missing_from", member_list_day_json(im->plan->missing_from));
+        json_object_set_new(all, "missing_through",
+                            member_list_day_json(im->plan->missing_through));
+    }
     json_object_set_new(all, "members", summary_json(&im->summary));
     if (im->allocation.members != NULL) {
         json_object_set_new(all, "allocation", allocation_json(&im->allocation, im->plan));

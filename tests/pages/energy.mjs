@@ -5,6 +5,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { collect } from "./energy_bank.mjs";
+import { meters } from "./energy_meters.mjs";
 import { month } from "./energy_month.mjs";
 import { signUp, step } from "./journey.mjs";
 import { managerAdmits } from "./newcomer.mjs";
@@ -37,6 +38,7 @@ async function manage(stage, announced) {
   const debits = await collect(stage, page, announced);
   await month(stage); // before the newcomer, whose readings change the last month too
   await managerAdmits(stage, page, "solar.roq", 135);
+  await meters(stage, page);
   await page.context().close();
   return debits;
 }

@@ -72,6 +72,7 @@ async function closeAgain(stage, page) {
   await expect(task(page, "community.step.again")).toHaveCount(1);
   await expect(task(page, "community.step.again")).toHaveAttribute("href", new RegExp(`${monthOf(stage, 0)}$`));
   await expect(task(page, "community.step.post"), "another browser has posted them").toHaveCount(0);
+  await expect(page.locator(".tasks a").first(), "it precedes the bank").toContainText(page.t("community.step.again"));
   await step(stage, page, "month-home");
   await page.press(task(page, "community.step.again"));
   await expect(page.locator(".community-next a")).toHaveText(page.t("community.step.again"));

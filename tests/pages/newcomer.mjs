@@ -152,7 +152,10 @@ export async function managerAdmits(stage, page, contract, number) {
   await page.press("confirm");
   const letter = await letterOf(stage, page, party);
   assert.match(letter.text, /Odile Cazal.*9 rue des Lilas/s);
-  await (await signUp(stage, letter)).context().close();
+  assert.match(letter.text, /Soleil de Roquefort/);
+  const member = await signUp(stage, letter);
+  await member.control("my.title.energy").first().waitFor();
+  await member.context().close();
   stage.ok("the manager adds and invites a member, who signs in with her letter");
 
   await page.go(`#/people/add/${contract}/${party}`);

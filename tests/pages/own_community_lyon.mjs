@@ -198,7 +198,7 @@ async function correctKey(stage, page) {
   await page.sees("community.unsettled.none");
   await expect(page.getByText(page.t("receipt.proved")), "also of a spare settle_day").toHaveCount(2);
   await page.sees("community.valid.open");
-  await page.sees("community.list.follow");
+  await page.sees("community.list.updated");
   await page.press(page.getByRole("link", { name: "octobre 2022" }));
   await expect(fact(page, "community.period.invoiced.producers")).toHaveText(/^-1,33/);
   await page.press("community.period.close");

@@ -17,7 +17,7 @@ static const struct option OPTIONS[] = {
     {"new", NULL, "add her; also begins a list", false},
     {"register", NULL, "with --new: register the list if she is the first in it", false},
     {"remove", NULL, "take her out of the list; her earlier versions stay", false},
-    {"remove-meter", NULL, "take out the meter of --set, if an edit has added it", false},
+    {"remove-meter", NULL, "take out the meter of --set; she stays", false},
     REVERT_ACCOUNT_OPTION,
     OWNER_OPTION,
     {"dry-run", NULL, "show the change without storing it", false},

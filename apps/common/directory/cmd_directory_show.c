@@ -117,6 +117,7 @@ static err describe(struct directory_command *c, struct list_in_force *list, jso
     const err e = stored_list_table(&list->stored, &table);
     if (!failed(e)) {
         json_object_set_new(person, "meters", edited_table_meters(table, party));
+        json_object_set_new(person, "meter_columns", edited_table_meter_columns(table));
     }
     edited_table_free(table);
     return e;

@@ -19,7 +19,8 @@ static const char *const HEADINGS[] = {
     "markup", "lowest price", "highest price", "invoice prefix", "first number"};
 /* clang-format on */
 
-enum { METER, PRICE, LAST_DAY = 4, FIRST_TERM = 10, METER_COLUMNS = FIRST_TERM + MEMBER_TERMS };
+enum { METER, PRICE, SIDE, SINCE, LAST_DAY };
+enum { FIRST_TERM = 10, METER_COLUMNS = FIRST_TERM + MEMBER_TERMS };
 
 static_assert(sizeof HEADINGS / sizeof *HEADINGS == METER_COLUMNS, "one for each column");
 
@@ -92,17 +93,27 @@ static bool had_value(const json_t *cell, struct bytes text)
     return false;
 }
 
-/* The row of this meter, else one of hers without a meter, else SIZE_MAX. */
+static size_t row_at(const json_t *rows, size_t i)
+{
+    return (size_t)json_integer_value(json_array_get(rows, i));
+}
+
+static bool is_row_of(const struct patching *p, size_t row, const json_t *meter)
+{
+    return has_meter(&p->table->list.rows[row], &p->columns,
+                     json_string_value(json_object_get(meter, "meter")),
+                     json_is_true(json_object_get(meter, "produces")));
+}
+
+/* The last row of this meter, else one of hers without a meter, else SIZE_MAX. */
 static size_t find_row(const struct patching *p, const json_t *rows, const json_t *meter,
                        bool *ret_has_meter)
 {
     size_t vacant = SIZE_MAX;
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const size_t at = (size_t)json_integer_value(json_array_get(rows, i));
+    for (size_t i = json_array_size(rows); i-- > 0;) {
+        const size_t at = row_at(rows, i);
         const struct row *row = &p->table->list.rows[at];
-        *ret_has_meter =
-            has_meter(row, &p->columns, json_string_value(json_object_get(meter, "meter")),
-                      json_is_true(json_object_get(meter, "produces")));
+        *ret_has_meter = is_row_of(p, at, meter);
         if (*ret_has_meter) {
             return at;
         }
@@ -112,8 +123,58 @@ static size_t find_row(const struct patching *p, const json_t *rows, const json_
     return vacant;
 }
 
+/* The row may be the only one that has her name and address. */
+static void hand_over_cells(struct patching *p, size_t from, size_t to)
+{
+    struct list *l = &p->table->list;
+    for (uint32_t i = 0; i < l->rows[from].count; i++) {
+        const struct bytes text = list_text(&l->rows[from], i);
+        if (text.size > 0 && list_text(&l->rows[to], i).size == 0) {
+            people_table_copy(p->table, from, to, i);
+        }
+    }
+}
+
+/* She keeps one row, if need be without a meter. */
+static void remove_meter(struct patching *p, json_t *rows, json_t *meter)
+{
+    for (size_t i = json_array_size(rows); i-- > 0;) {
+        const size_t row = row_at(rows, i);
+        if (!is_row_of(p, row, meter)) {
+            continue;
+        }
+        list_edits_mark(meter);
+        for (size_t k = 0; k < METER_COLUMNS; k++) {
+            if (p->columns.at[k] != NO_COLUMN) {
+                set_meter_cell(p, row, k, "");
+            }
+        }
+        if (json_array_size(rows) > 1) {
+            json_array_remove(rows, i);
+            hand_over_cells(p, row, row_at(rows, 0));
+            p->table->parties[row] = ""; /* nobody's, so people_table_keep drops it */
+        }
+    }
+}
+
+static void apply_cell(struct patching *p, size_t row, size_t column, json_t *meter, bool is_new)
+{
+    json_t *cell = json_object_get(json_object_get(meter, "cells"), HEADINGS[column]);
+    const char *is = json_string_value(json_object_get(cell, "is"));
+    const struct bytes text = list_text(&p->table->list.rows[row], p->columns.at[column]);
+    if (is != NULL && !bytes_equal(text, bytes_text(is)) && (is_new || had_value(cell, text))) {
+        set_meter_cell(p, row, column, is);
+        list_edits_mark(cell);
+    }
+}
+
+/* A meter that has returned has a row for each span. They differ only in their days. */
 static void apply_meter(struct patching *p, const char *name, json_t *rows, json_t *meter)
 {
+    if (json_is_true(json_object_get(meter, "removed"))) {
+        remove_meter(p, rows, meter);
+        return;
+    }
     bool is_there = false;
     size_t row = find_row(p, rows, meter, &is_there);
     if (!is_there && !json_is_true(json_object_get(meter, "added"))) {
@@ -127,14 +188,12 @@ static void apply_meter(struct patching *p, const char *name, json_t *rows, json
         set_meter_cell(p, row, METER, json_string_value(json_object_get(meter, "meter")));
         list_edits_mark(meter);
     }
-    for (size_t i = METER + 1; i < METER_COLUMNS; i++) {
-        json_t *cell = json_object_get(json_object_get(meter, "cells"), HEADINGS[i]);
-        const char *is = json_string_value(json_object_get(cell, "is"));
-        const struct bytes text = list_text(&p->table->list.rows[row], p->columns.at[i]);
-        if (is != NULL && !bytes_equal(text, bytes_text(is)) &&
-            (!is_there || had_value(cell, text))) {
-            set_meter_cell(p, row, i, is);
-            list_edits_mark(cell);
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const size_t at = row_at(rows, i);
+        for (size_t k = METER + 1; k < METER_COLUMNS; k++) {
+            if (at == row || (k != SINCE && k != LAST_DAY && is_row_of(p, at, meter))) {
+                apply_cell(p, at, k, meter, !is_there);
+            }
         }
     }
 }
@@ -150,8 +209,7 @@ static void apply_person(struct patching *p, const struct person *was, const str
         json_array_append_new(rows, json_integer((json_int_t)row));
     }
     for (size_t i = 0; i < json_array_size(rows); i++) {
-        people_table_set_person(p->table, (size_t)json_integer_value(json_array_get(rows, i)),
-                                was != NULL ? was : &nobody, is);
+        people_table_set_person(p->table, row_at(rows, i), was != NULL ? was : &nobody, is);
     }
     for (size_t i = 0; i < json_array_size(meters) && p->table->numbered; i++) {
         apply_meter(p, name, rows, json_array_get(meters, i));
@@ -189,6 +247,7 @@ static void apply(struct patching *p, json_t *edits, struct people *people)
             apply_person(p, people_find(&in_file, name), is, json_object_get(rows, name), record);
         }
     }
+    people_table_keep(p->table, people);
     people_done(&in_file);
     json_decref(rows);
 }
@@ -230,9 +289,9 @@ bool edited_table_has_member_numbers(const struct people_table *t)
     return t->numbered;
 }
 
-bool edited_table_report_kept(json_t *edits, struct findings *f)
+json_t *edited_table_report_kept(json_t *edits, struct findings *f)
 {
-    bool keeps_any = false;
+    json_t *numbers = json_array();
     const char *party;
     const json_t *record;
     json_object_foreach(edits, party, record)
@@ -245,14 +304,14 @@ bool edited_table_report_kept(json_t *edits, struct findings *f)
                 is_kept |= list_edits_is_marked(
                     json_object_get(json_object_get(meter, "cells"), HEADINGS[k]));
             }
-            keeps_any |= is_kept;
             if (is_kept) {
+                json_array_append(numbers, json_object_get(meter, "meter"));
                 find_notice(f, NULL, bytes_text(json_string_value(json_object_get(meter, "meter"))),
                             "the file lacks a later edit of this meter, which stays in the list");
             }
         }
     }
-    return keeps_any;
+    return numbers;
 }
 
 /* ---- queries ---- */
@@ -280,14 +339,45 @@ json_t *edited_table_meters(const struct people_table *t, const char *name)
     return meters;
 }
 
+json_t *edited_table_meter_columns(const struct people_table *t)
+{
+    const struct meter_columns c = find_columns(&t->list.header);
+    json_t *headings = json_array();
+    for (size_t i = 0; i < METER_COLUMNS && t->numbered; i++) {
+        if (c.at[i] != NO_COLUMN) {
+            json_array_append_new(headings, json_string(HEADINGS[i]));
+        }
+    }
+    return headings;
+}
+
+/* Days in another notation than YYYY-MM-DD are left to the import of the list. */
+static bool holds_from(const struct row *row, const struct meter_columns *c, const char *since)
+{
+    const struct bytes end = list_text(row, c->at[LAST_DAY]);
+    int32_t first = CIVIL_DAY_MIN;
+    int32_t last = 0;
+    int32_t day = 0;
+    if (end.size == 0) {
+        return true;
+    }
+    if (civil_day_parse(end, &last) != NUM_OK ||
+        civil_day_parse(bytes_text(since), &day) != NUM_OK) {
+        return false;
+    }
+    const bool is_cancelled =
+        civil_day_parse(list_text(row, c->at[SINCE]), &first) == NUM_OK && last < first;
+    return day <= last && !is_cancelled;
+}
+
 const char *edited_table_other_holder(const struct people_table *t, const char *name,
-                                      const char *meter, bool produces)
+                                      const char *meter, bool produces, const char *since)
 {
     const struct meter_columns c = find_columns(&t->list.header);
     for (size_t i = 0; i < t->list.count; i++) {
         const struct row *row = &t->list.rows[i];
         if (t->parties[i] != NULL && strcmp(t->parties[i], name) != 0 &&
-            has_meter(row, &c, meter, produces) && list_text(row, c.at[LAST_DAY]).size == 0) {
+            has_meter(row, &c, meter, produces) && holds_from(row, &c, since)) {
             return t->parties[i];
         }
     }

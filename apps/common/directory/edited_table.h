@@ -22,8 +22,8 @@ void edited_table_write(const struct people_table *t, struct buf *out);
 bool edited_table_has_member_numbers(const struct people_table *t);
 
 /* After that, for an upload: adds a notice for each meter whose edits the file lacks, and
- * returns whether there is one. */
-bool edited_table_report_kept(json_t *edits, struct findings *f);
+ * returns their numbers as a new array. */
+json_t *edited_table_report_kept(json_t *edits, struct findings *f);
 
 /* The English heading of a member list's column that describes a meter, given any of its headings.
  * NULL if it is none. */
@@ -32,8 +32,11 @@ const char *edited_table_meter_heading(const char *heading);
 /* Her rows that have a meter, as a new array of objects by English heading. */
 json_t *edited_table_meters(const struct people_table *t, const char *name);
 
-/* Another member who has this meter without a last day, or NULL. */
+/* The English headings of the columns that describe a meter, as a new array. */
+json_t *edited_table_meter_columns(const struct people_table *t);
+
+/* Another member who has this meter without a last day, or until `since` or later; else NULL. */
 const char *edited_table_other_holder(const struct people_table *t, const char *name,
-                                      const char *meter, bool produces);
+                                      const char *meter, bool produces, const char *since);
 
 #endif

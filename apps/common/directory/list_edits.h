@@ -6,7 +6,7 @@
  *   added     the file may lack her
  *   removed   the file may still have her
  *   cells     {COLUMN: {is: TEXT, was: [TEXT]}}
- *   meters    [{meter, produces, added, cells}]: her rows in a member list; see edited_table.h
+ *   meters    [{meter, produces, added, removed, cells}]: her rows in a member list
  *   pending   the Unix time of an edit that awaits its signature, and is not in the record yet
  *   removing  that edit removes her
  *

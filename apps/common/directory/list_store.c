@@ -255,7 +255,7 @@ static void keep_edits(struct list_store *s)
         struct findings reported = {0};
         edited_table_free(
             edited_table_read(s->request.path, s->request.law->name, s->edits, &reported));
-        s->keeps_meters = edited_table_report_kept(s->edits, &s->findings);
+        s->kept_meters = edited_table_report_kept(s->edits, &s->findings);
         findings_done(&reported);
     }
 }
@@ -587,18 +587,18 @@ json_t *list_store_json(const struct list_store *store)
 {
     const struct list_changes *c = &store->changes;
     const bool keeps = json_array_size(store->upload.kept) > 0;
-    return json_pack("{sO* sI sb sb sI sI sI sI sO sO sO* so* so* so* sO* so*}", "people",
-                     store->request.names_max > 0 ? store->as_written : NULL, "count",
-                     (json_int_t)store->people.count, "registered", store->signs, "first",
-                     store->first, "added", (json_int_t)c->added, "changed", (json_int_t)c->changed,
-                     "removed", (json_int_t)c->removed, "requests",
-                     (json_int_t)store->writer.requests, "changes", c->items, "shared",
-                     store->shared, "kept", keeps ? store->upload.kept : NULL, "keeps_edits",
-                     keeps || store->keeps_meters ? json_true() : NULL, "needs_remove_missing",
-                     store->needs_remove_missing ? json_true() : NULL, "needs_lost",
-                     store->needs_lost ? json_true() : NULL, "reverted",
-                     json_array_size(store->reverted) > 0 ? store->reverted : NULL,
-                     "needs_revert_account", store->needs_revert_account ? json_true() : NULL);
+    return json_pack(
+        "{sO* sI sb sb sI sI sI sI sO sO sO* so* so* so* sO* so* sO*}", "people",
+        store->request.names_max > 0 ? store->as_written : NULL, "count",
+        (json_int_t)store->people.count, "registered", store->signs, "first", store->first, "added",
+        (json_int_t)c->added, "changed", (json_int_t)c->changed, "removed", (json_int_t)c->removed,
+        "requests", (json_int_t)store->writer.requests, "changes", c->items, "shared",
+        store->shared, "kept", keeps ? store->upload.kept : NULL, "keeps_edits",
+        keeps || json_array_size(store->kept_meters) > 0 ? json_true() : NULL,
+        "needs_remove_missing", store->needs_remove_missing ? json_true() : NULL, "needs_lost",
+        store->needs_lost ? json_true() : NULL, "reverted",
+        json_array_size(store->reverted) > 0 ? store->reverted : NULL, "needs_revert_account",
+        store->needs_revert_account ? json_true() : NULL, "kept_meters", store->kept_meters);
 }
 
 static const char *outcome_text(const struct list_store *s)
@@ -657,5 +657,6 @@ void list_store_done(struct list_store *store)
     json_decref(store->reverted);
     json_decref(store->as_written);
     json_decref(store->edits);
+    json_decref(store->kept_meters);
     json_decref(store->upload.kept);
 }

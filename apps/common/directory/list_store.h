@@ -55,7 +55,8 @@ struct list_store {
     json_t *as_written; /* the people, before roles are bound */
     json_t *edits;      /* of single people, since earlier uploads */
     struct edits_upload upload;
-    bool signs, first, keeps_meters;
+    json_t *kept_meters; /* the numbers of those whose edits the file lacks, or NULL */
+    bool signs, first;
 };
 
 /* DENIED unless the contract version in force names her. */

@@ -323,6 +323,7 @@ static err change_meter(struct person_edit *e, const json_t *row, const char *me
     const json_t *value;
     json_t *record = meter_record(e, meter, produces);
     if (row == NULL) {
+        json_object_del(record, "removed");
         json_object_set_new(record, "added", json_true());
         e->changes_meter = true;
     }
@@ -343,6 +344,22 @@ static err change_meter(struct person_edit *e, const json_t *row, const char *me
     return err_ok();
 }
 
+/* It empties every cell, so that the old row yields to the new one if the meter is added again. */
+static void remove_meter(struct person_edit *e, const json_t *row, bool produces)
+{
+    const char *heading;
+    const json_t *value;
+    json_t *record = meter_record(e, text_in(row, "meter"), produces);
+    json_object_foreach((json_t *)row, heading, value)
+    {
+        list_edits_note_cell(json_object_get(record, "cells"), heading, json_string_value(value),
+                             "");
+    }
+    json_object_del(record, "added");
+    json_object_set_new(record, "removed", json_true());
+    e->changes_meter = true;
+}
+
 /* A meter has a row for each direction, and the producing one has a price. */
 static err change_meters(struct person_edit *e, const struct people_table *table,
                          const json_t *rows)
@@ -356,36 +373,27 @@ static err change_meters(struct person_edit *e, const struct people_table *table
         const bool has_price = json_object_get(row, "price") != NULL;
         if (meter_number_equal(text_in(row, "meter"), meter) &&
             (json_object_get(set, "price") == NULL || has_price == produces)) {
-            TRY(change_meter(e, row, text_in(row, "meter"), has_price));
+            if (e->request.removes_meter) {
+                remove_meter(e, row, has_price);
+            } else {
+                TRY(change_meter(e, row, text_in(row, "meter"), has_price));
+            }
             found = true;
         }
     }
+    if (e->request.removes_meter) {
+        return err_ok();
+    }
     const char *holder =
-        found || table == NULL ? NULL : edited_table_other_holder(table, e->party, meter, produces);
+        found || table == NULL
+            ? NULL
+            : edited_table_other_holder(table, e->party, meter, produces, text_in(set, "since"));
     if (holder != NULL) {
         e->column = "meter";
         return err_fail(why(e), ERR_CONFLICT, "%s has the meter %s; first set her last day", holder,
                         meter);
     }
     return found ? err_ok() : change_meter(e, NULL, meter, produces);
-}
-
-/* A row of the uploaded file stays: its readings may have to be corrected years later. */
-static void remove_added_meter(struct person_edit *e)
-{
-    const json_t *set = e->request.set->meter;
-    const bool produces = text_in(set, "price")[0] != '\0';
-    json_t *meters = json_object_get(e->record, "meters");
-    for (size_t i = json_array_size(meters); i-- > 0;) {
-        const json_t *one = json_array_get(meters, i);
-        if (json_is_true(json_object_get(one, "added")) &&
-            meter_number_equal(text_in(one, "meter"), text_in(set, "meter")) &&
-            (json_object_get(set, "price") == NULL ||
-             json_is_true(json_object_get(one, "produces")) == produces)) {
-            json_array_remove(meters, i);
-            e->changes_meter = true;
-        }
-    }
 }
 
 /* The index has no meters, so this reads the whole file. */
@@ -397,10 +405,6 @@ static err edit_meters(struct person_edit *e)
     }
     if (text_in(e->request.set->meter, "meter")[0] == '\0') {
         return err_fail(why(e), ERR_INVALID, "say which meter is meant, with --set meter=NUMBER");
-    }
-    if (e->request.removes_meter) {
-        remove_added_meter(e);
-        return err_ok();
     }
     err result = e->list.stored.has_file ? stored_list_table(&e->list.stored, &table) : err_ok();
     if (!failed(result) && ((table != NULL && !edited_table_has_member_numbers(table)) ||

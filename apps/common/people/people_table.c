@@ -62,6 +62,13 @@ void people_table_set(struct people_table *t, size_t row, uint32_t column, const
     set_cell(&t->list.arena, &t->list.rows[row], column, bytes_text(text));
 }
 
+void people_table_copy(struct people_table *t, size_t from, size_t to, uint32_t column)
+{
+    require(from < t->list.count && column < t->list.rows[from].count);
+    people_table_set(t, to, column, "");
+    ((struct cell *)t->list.rows[to].cells)[column] = t->list.rows[from].cells[column];
+}
+
 size_t people_table_add_row(struct people_table *t, const char *contract, const char *party)
 {
     struct list *l = &t->list;

@@ -26,6 +26,9 @@ size_t people_table_add_row(struct people_table *t, const char *contract, const 
 /* Copies the text. */
 void people_table_set(struct people_table *t, size_t row, uint32_t column, const char *text);
 
+/* Copies a cell to another row, with the type that it has in a workbook. */
+void people_table_copy(struct people_table *t, size_t from, size_t to, uint32_t column);
+
 /* Changes one of her rows so that it reads as `is` instead of `was`. Adds the missing columns. */
 void people_table_set_person(struct people_table *t, size_t row, const struct person *was,
                              const struct person *is);

@@ -437,6 +437,8 @@ static bool ever_counts(const struct roster *r, size_t member, int32_t first, in
 static void find_missing(struct plan *p, int32_t first, int32_t last)
 {
     p->missing = arena_new(&p->arena, p->known_count + 1, sizeof *p->missing);
+    p->missing_from = first;
+    p->missing_through = last;
     for (size_t i = 0; i < p->inlet_count; i++) {
         const struct plan_inlet *inlet = &p->inlets[i];
         for (size_t k = 0; k < inlet->roster.count; k++) {

@@ -67,6 +67,7 @@ struct plan {
     size_t known_count;
     const char **missing; /* members that the files lack altogether, not named by --without */
     size_t missing_count;
+    int32_t missing_from, missing_through; /* the days of the files */
     struct plan_messages faults, notices;
     size_t fault_count;
     bool rejected; /* a fault is one for which the ledger would reject the readings: exit code 1 */

@@ -26,10 +26,15 @@ async function loadTasks() {
     JSON.stringify([href, title, subject, row]);
   const distinct = [...new Map(all.map((task) => [keyOf(task), task])).values()];
   const moreLast = (a: Task, b: Task) => +!!a.isMore - +!!b.isMore;
+  function urgencyOf(task: Task): number {
+    const { precedes } = task;
+    const later = distinct.filter(({ href }) => precedes && `${href}/`.startsWith(`${precedes}/`));
+    return Math.min(...[task, ...later].map(deadlineOf));
+  }
   return {
     waiting: distinct
       .filter(({ decided }) => !decided)
-      .sort((a, b) => moreLast(a, b) || deadlineOf(a) - deadlineOf(b)),
+      .sort((a, b) => moreLast(a, b) || urgencyOf(a) - urgencyOf(b)),
     decided: distinct
       .filter(({ decided }) => decided)
       .sort((a, b) => moreLast(a, b) || `${b.decided}`.localeCompare(`${a.decided}`)),

@@ -1,6 +1,7 @@
 /** The preview of direct debits or transfers, which are ordered in the ledger before their file. */
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
+import { Unbilled } from "../community/unbilled";
 import { Fold, money } from "../jobs/parts";
 import { Recording } from "../outbox/recording";
 import { BackLink } from "../shell/back";
@@ -325,6 +326,7 @@ export function OrderingPage({ of, way }: { of: Bank; way: Way }) {
   const { people, field } = usePeople(of);
   return (
     <Page title={t(`bank.do.${way}`)} lead={of.title()}>
+      {way === "collect" && <Unbilled contract={of.name} />}
       {field}
       {people && <Proposed key={people} {...{ of, way, people }} />}
       <BackLink href={bankHref(of)} />

@@ -2,7 +2,7 @@
 import { prepareNames } from "../shell/names";
 import "./community.css";
 import { useEffect } from "preact/hooks";
-import { restoreList } from "../jobs/parts";
+import { peopleListOf } from "../jobs/parts";
 import { go, href } from "../shell/address";
 import { Choice } from "../shell/controls";
 import { Page, Tabs } from "../shell/layout";
@@ -52,7 +52,7 @@ const titleOf = ({ name, title }: Community) => phraseOf(name, title) || name;
 
 /** If the stored list cannot be fetched, the screens ask for the file. */
 async function loadList(of: Community): Promise<void> {
-  await Promise.all([restoreList(of.name), prepareNames(of.name)]);
+  await Promise.all([peopleListOf(of.name), prepareNames(of.name)]);
   await loadMeterNumbers(of);
 }
 

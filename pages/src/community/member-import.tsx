@@ -1,6 +1,7 @@
 /** Importing a member list: what it changes, signing that, and storing the list. */
 
 import { useState } from "preact/hooks";
+import { previewList } from "../directory/store";
 import { filesOf, runJob } from "../jobs/job";
 import {
   adoptMemberList,
@@ -36,6 +37,7 @@ import {
 } from "./changes";
 import { CloseAgain } from "./close-again";
 import { type Community, membersOf, NEVER, ownersOf, takesPart } from "./contract";
+import { plainNotices } from "./list-notices";
 import { SamePerson } from "./names";
 import { ConfirmPast } from "./past-changes";
 import { perKwh } from "./price-text";
@@ -65,18 +67,27 @@ function Taken({ names, onConfirmed }: { names: string[]; onConfirmed(names: str
 
 /**
  * What the stored list has and a new one lacks: a count of people, and the numbers of the other
- * people's meters. The new list may hold only newcomers, or predate a meter that was added since.
+ * people's meters. The new list may hold only newcomers. What was added by a form since stays.
  */
-async function droppedBy(of: Community, { people = [], meters = [] }: Partial<Report>) {
+async function droppedBy(of: Community, file: File, { people = [], meters = [] }: Partial<Report>) {
   const listed = new Set([...people, ...meters].map(({ party }) => party));
   const [known, members] = await Promise.all([knownPeople(of.name), membersOf(of)]);
   const stored = new Set(known.map(({ party }) => party));
   const lacking = members.filter(
     (one) => listed.has(one.owner) && !listed.has(one.meter) && takesPart(one, NEVER),
   );
+  const absent = ownersOf(members).filter((party) => stored.has(party) && !listed.has(party));
+  const meterNumbers = lacking.flatMap(({ meter }) => meterNumberOf(meter) ?? []);
+  const upload = { contract: of.name, file, merges: false, overwrites: false };
+  // If the file cannot be stored, the step that stores it says why.
+  const preview =
+    people.length > 0 && absent.length + meterNumbers.length > 0
+      ? await previewList(upload).catch(() => undefined)
+      : undefined;
+  const { kept = [], kept_meters: keptMeters = [] } = preview?.report ?? {};
   return {
-    dropped: ownersOf(members).filter((party) => stored.has(party) && !listed.has(party)).length,
-    droppedMeters: lacking.flatMap(({ meter }) => meterNumberOf(meter) ?? []),
+    dropped: absent.filter((party) => !kept.some((one) => one.party === party)).length,
+    droppedMeters: meterNumbers.filter((number) => !keptMeters.includes(number)),
   };
 }
 
@@ -103,8 +114,8 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
     const done = await runJob<Report, ListArgs>(job, { files: filesOf("list", [file]), options });
     checkAmounts(done.report?.changes ?? [], done.events);
     const people = done.report?.people ?? [];
-    const lost = await droppedBy(of, done.report ?? {});
-    if (people.length > 0 && lost.dropped === 0) adoptMemberList(of.name, file, people);
+    const lost = await droppedBy(of, file, done.report ?? {});
+    if (people.length > 0 && lost.dropped === 0) await adoptMemberList(of.name, file, people);
     adoptMeterNumbers(done.report?.meters ?? []);
     return { ...done, ...lost, hasNames: people.some(({ name }) => name) };
   }, [file, same, answers]);
@@ -143,10 +154,11 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
           const changes = report.changes ?? [];
           const admitted = admissionsOf(changes, events);
           const since = firstDayBilled(changes);
+          const notices = plainNotices(findings);
           return (
             <>
-              {findings.length > 0 && (
-                <Said tone="warn" title={t("community.warnings")} lines={findings} />
+              {notices.length > 0 && (
+                <Said tone="warn" title={t("community.warnings")} lines={notices} />
               )}
               <Notice tone="info" live="status">
                 <p>

@@ -2,14 +2,22 @@
 import type { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
 import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
 import type { Values } from "../forms/draft";
-import { memberNumberOf, meterNumberOf, NOTHING, nameOfMember, withName } from "../jobs/parts";
+import {
+  forgetMeterNumber,
+  memberNumberOf,
+  meterNumberOf,
+  NOTHING,
+  nameOfMember,
+  withName,
+} from "../jobs/parts";
 import { type KeyPart, percentText } from "../my/allocation";
 import { rowsIn } from "../my/shapes";
 import { href } from "../shell/address";
 import { current } from "../shell/cache";
 import * as format from "../shell/format";
-import { Badge, Card, Facts } from "../shell/layout";
+import { Badge, Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLive, useLoad } from "../shell/load";
 import { hasDirectory, partyName, useNames } from "../shell/names";
 import { t } from "../shell/words";
@@ -18,13 +26,16 @@ import { termsOn } from "../view/functions";
 import { Source } from "../view/source";
 import { Actions, useActions } from "./actions";
 import { nextFirstIn, todayIn } from "./calendar";
+import { CloseAgain } from "./close-again";
 import { applyingFrom, firstDayOf, type Member, membersOf, ownersOf, rowsOf } from "./contract";
 import { type Membership, membershipOf } from "./member-record";
-import { loadMeterNumbers } from "./meter-numbers";
+import { MeterMistake } from "./meter-mistake";
+import { isRemoved, loadMeterNumbers } from "./meter-numbers";
 import { type MeterTax, type Taxation, taxesOf } from "./meter-taxes";
-import { lastDayOf, priceOn, pricesOf, spansText, Timeline } from "./meter-text";
+import { lastDayOf, priceOn, pricesOf, spansOf, spansText, Timeline } from "./meter-text";
 import { type PriceRow, perKwh } from "./price-text";
 import { optionsOf, type Term, termAction } from "./terms";
+import { Unsettled } from "./unsettled";
 
 /** Older shares are on the tab of the allocation key. */
 const KEYS_SHOWN = 6;
@@ -201,6 +212,8 @@ function actionsOf(records: Records, meter: Meter) {
     without: ["price", "vat_rate"],
     help: t("member.resume.help"),
   };
+  const takesPart = spansOf(meter).length > 0;
+  if (of.isSeller && !takesPart) return [action(t("member.resume"), resume)];
   return [
     ...priceActions(records, meter, action),
     isProducer && of.hasKeys && action(t("member.taxes"), { event: "set_meter_tax", given: taxes }),
@@ -209,7 +222,31 @@ function actionsOf(records: Records, meter: Meter) {
   ];
 }
 
-function MeterRecord({ records, meter }: { records: Records; meter: Meter }) {
+type MeterProps = { records: Records; meter: Meter; onRemoved(meter: Meter): void };
+
+/** In the template `solar`, a meter has no record of its own that could be cancelled. */
+function mistakeActions({ records, meter, onRemoved }: MeterProps) {
+  const number = meterNumberOf(meter.meter);
+  if (!records.of.isSeller || !hasDirectory() || number === undefined) return [];
+  const action = (label: string, corrects: boolean) => ({
+    label,
+    title: `${label} · ${withName(meter.meter)}`,
+    form: () => (
+      <MeterMistake
+        member={records}
+        {...{ meter, number, corrects }}
+        onDone={() => onRemoved(meter)}
+      />
+    ),
+  });
+  return [
+    spansOf(meter).length > 0 && action(t("member.meter.correct"), true),
+    action(t("member.meter.remove"), false),
+  ];
+}
+
+function MeterRecord(props: MeterProps) {
+  const { records, meter } = props;
   const { of, party } = records;
   const isPseudonym = meter.meter === party || meter.meter.startsWith(`${party}.`);
   const name = meterNumberOf(meter.meter) ?? (isPseudonym ? t("arg.meter") : meter.meter);
@@ -222,7 +259,7 @@ function MeterRecord({ records, meter }: { records: Records; meter: Meter }) {
         {hasLeft && <Badge tone="warn">{t("member.has_left")}</Badge>}
       </h3>
       <Facts items={factsOf(records, meter)} />
-      <Actions all={actionsOf(records, meter)} />
+      <Actions all={[...actionsOf(records, meter), ...mistakeActions(props)]} />
     </div>
   );
 }
@@ -258,7 +295,8 @@ function Shared({ of, party, meters, numbers, sell }: Records) {
     without: ["meter"],
     help: t("community.leave.help"),
   };
-  const leaves = meters.filter((meter) => !lastDayOf(meter)).length > 1;
+  const leaves =
+    meters.filter((meter) => spansOf(meter).length > 0 && !lastDayOf(meter)).length > 1;
   if (!of.isSeller && facts.length === 0) return null;
   return (
     <Card title={t("member.title")}>
@@ -286,6 +324,11 @@ export function Meters(member: Membership) {
   // Without the numbers, the meters are still shown.
   const numbers = useLoad(() => loadMeterNumbers(of, party), [of.name, party, held]);
   const load = useLive(() => recordsOf(member), [of.name, party]);
+  const [removed, setRemoved] = useState<Meter>();
+  function onRemoved(meter: Meter): void {
+    forgetMeterNumber(meter.meter);
+    setRemoved(meter);
+  }
   useNames(of.name);
   const records = numbers.state === "loading" ? { ...load, state: numbers.state } : load;
   return (
@@ -298,11 +341,22 @@ export function Meters(member: Membership) {
           </a>
         )}
       </div>
+      {removed && (
+        <div key={removed.meter}>
+          <Notice tone="good" live="status" focus>
+            {t("member.meter.done")}
+          </Notice>
+          <Unsettled of={of} />
+          {spansOf(removed).length > 0 && <CloseAgain of={of} since={firstDayOf(removed)} />}
+        </div>
+      )}
       <Loaded load={records}>
         {(all) =>
-          all.meters.map((meter) => (
-            <MeterRecord key={meter.side + meter.meter} records={all} meter={meter} />
-          ))
+          all.meters
+            .filter((meter) => !isRemoved(meter))
+            .map((meter) => (
+              <MeterRecord key={meter.side + meter.meter} records={all} {...{ meter, onRemoved }} />
+            ))
         }
       </Loaded>
     </Card>

@@ -28,6 +28,7 @@ import {
   total,
 } from "./contract";
 import { MemberImport } from "./member-import";
+import { isRemoved } from "./meter-numbers";
 import { lastDayOf, type Priced, presenceText, priceOn, priceText } from "./meter-text";
 import { type PriceRow, perKwh } from "./price-text";
 import { termsOf } from "./prices";
@@ -50,7 +51,7 @@ async function listOf(of: Community) {
       { party, meters: [], debt: (balances[at] as Amount).negate() },
     ]),
   );
-  for (const member of members) {
+  for (const member of members.filter((one) => !isRemoved(one))) {
     const tariffs = { made, used }[member.side].filter(({ meter }) => meter === member.meter);
     rows.get(member.owner)?.meters.push({ ...member, tariffs });
   }

@@ -1,17 +1,30 @@
 /** The real numbers of meters, which only the member list has. */
 import { stored } from "../directory/list";
-import { adoptMeterNumbers, peopleListOf } from "../jobs/parts";
+import { adoptMeterNumbers, meterNumberOf, ownerOf, peopleListOf } from "../jobs/parts";
 import { desk } from "../shell/desk";
 import { atThisGateway } from "../shell/names";
-import type { Community } from "./contract";
+import type { Community, Member } from "./contract";
 
-/** Those of one member, or of all. Without them, screens show the member's number. */
-export async function loadMeterNumbers(of: Community, member?: string): Promise<void> {
+type Numbered = { member: string; party: string; meter: string };
+
+/** Those of one member, or of all. None if the list has none. */
+export async function readMeterNumbers(of: Community, member?: string): Promise<Numbered[]> {
   const file = await peopleListOf(of.name);
-  if (file === undefined) return;
+  if (file === undefined) return [];
   const options = { contract: of.name, ...(member && { member }) };
   const { exit, output } = await (stored.has(file)
     ? desk("community-meters", { options }, atThisGateway())
     : desk("community-meters", { options, files: [{ role: "points", file }] }));
-  if (exit === 0) adoptMeterNumbers(JSON.parse(output).meters);
+  return exit === 0 ? JSON.parse(output).meters : [];
+}
+
+/** Without them, screens show the member's number. */
+export async function loadMeterNumbers(of: Community, member?: string): Promise<void> {
+  adoptMeterNumbers(await readMeterNumbers(of, member));
+}
+
+/** The ledger deletes no meter. A removed one never takes part, and is not in the list. */
+export function isRemoved({ meter, presence }: Member): boolean {
+  const isPseudonym = ownerOf(meter) !== meter;
+  return isPseudonym && !meterNumberOf(meter) && presence.every(({ inside }) => !inside);
 }

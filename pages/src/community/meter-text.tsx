@@ -84,21 +84,23 @@ export function presenceText(member: Member, today: string): string {
   return t("community.has_left", before(last.since));
 }
 
-/** Each span in which it takes part. */
-export function spansText({ presence }: Member): string[] {
+/** Each span in which it takes part. An open end has no day. */
+export function spansOf({ presence }: Member) {
   const all = isAlways(presence[0]?.since ?? "")
     ? presence
     : [{ since: ALWAYS, inside: true }, ...presence];
   const changes = all.filter(({ inside }, at) => inside !== all[at - 1]?.inside);
   return changes.flatMap(({ since, inside }, at) => {
-    if (!inside) return [];
     const end = changes[at + 1]?.since;
-    if (end === undefined) {
-      return isAlways(since)
-        ? t("community.inside")
-        : t("community.joins", { day: shortDay(since) });
-    }
-    const last = shortDay(addDays(end, -1));
-    return isAlways(since) ? t("community.leaves", { day: last }) : `${shortDay(since)} – ${last}`;
+    const span = { first: isAlways(since) ? undefined : since, last: end && addDays(end, -1) };
+    return inside ? [span] : [];
+  });
+}
+
+export function spansText(member: Member): string[] {
+  return spansOf(member).map(({ first, last }) => {
+    if (first && last) return `${shortDay(first)} – ${shortDay(last)}`;
+    if (last) return t("community.leaves", { day: shortDay(last) });
+    return first ? t("community.joins", { day: shortDay(first) }) : t("community.inside");
   });
 }

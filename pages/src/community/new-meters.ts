@@ -55,24 +55,29 @@ export function meterRows(values: Values): MeterRow[] {
   ];
 }
 
-/** Tries the admissions. A meter that is admitted already needs none. Throws UserError. */
-export async function meterRequests(
+type Args = ListArgs & { owner?: string; who?: string };
+
+/** Previews a member list with only these rows, which have the same columns. Throws UserError. */
+export async function importRows(
   of: Community,
   party: string,
-  rows: MeterRow[],
-): Promise<Unsigned[]> {
+  rows: Record<string, string>[],
+  further: string[] = [],
+) {
   if (!party.startsWith(memberPrefix(of))) throw new UserError(t("adding.no_number"));
   const number = party.slice(memberPrefix(of).length);
   const lines = [
     ["member number", ...Object.keys(rows[0] ?? {})],
     ...rows.map((row) => [number, ...Object.values(row)]),
   ];
-  const job = { name: "import-members", actions: ["admit", "settle_day"], of, as: visit() };
+  const job = {
+    name: "import-members",
+    actions: ["admit", "settle_day", ...further],
+    of,
+    as: visit(),
+  };
   const files = filesOf("list", [new File([csv(lines)], "member.csv")]);
-  const { exit, findings, events, requests } = await runJob<unknown, ListArgs & { owner?: string }>(
-    job,
-    { files },
-  );
+  const { exit, findings, events, requests } = await runJob<unknown, Args>(job, { files });
   if (exit !== 0) {
     await loadMessages();
     // She has never seen the file, so its places and the notice about its row would not help.
@@ -82,6 +87,16 @@ export async function meterRequests(
     );
     throw new UserError(t("adding.rejected", { why: reasons.join(" · ") }));
   }
+  return { events, requests };
+}
+
+/** Tries the admissions. A meter that is admitted already needs none. Throws UserError. */
+export async function meterRequests(
+  of: Community,
+  party: string,
+  rows: MeterRow[],
+): Promise<Unsigned[]> {
+  const { events, requests } = await importRows(of, party, rows);
   const admissions = events.filter(({ action }) => action === "admit");
   insist(admissions.length <= rows.length, "more meters than were entered");
   for (const { args } of admissions) {

@@ -35,6 +35,9 @@ export interface Report {
   differ: number;
   members: Line[];
   missing: string[];
+  /** The days of the files, if they lack a meter. */
+  missing_from?: string;
+  missing_through?: string;
   /** A fault keeps the files from being recorded. */
   stopped?: boolean;
   changes: { start: string; member: string; before_mwh: number | null; after_mwh: number }[];

@@ -3,7 +3,7 @@ import { useMemo, useState } from "preact/hooks";
 import { stored } from "../directory/list";
 import { filesOf, runJob } from "../jobs/job";
 import { Columns, useMapping } from "../jobs/mapping";
-import { Fold, Lines, ListField, Said, useList } from "../jobs/parts";
+import { Fold, hasMeterNumbers, Lines, ListField, Said, useList } from "../jobs/parts";
 import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "../jobs/questions";
 import { Recording } from "../outbox/recording";
 import type { Actor } from "../outbox/requests";
@@ -16,6 +16,7 @@ import { Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { completeMeters } from "./complete-meters";
 import type { Community } from "./contract";
 import { withNames } from "./named-findings";
 import {
@@ -73,6 +74,15 @@ async function readFiles(
   return suggests(without.findings, "points")
     ? { ...without, findings: [...job.findings, ...without.findings] }
     : without;
+}
+
+/** Nobody is asked about a meter that has its readings already. */
+async function readLacking(of: Community, options: Answers, files: File[], points?: File) {
+  const job = await readFiles(of, options, files, points);
+  const complete = await completeMeters(of, job.report);
+  if (complete.length === 0) return job;
+  const without = [options.without ?? [], complete].flat().join("\n");
+  return readFiles(of, { ...options, without }, files, points);
 }
 
 function askedIn(job: ReadingsJob): Question[] {
@@ -148,7 +158,7 @@ function Check(props: {
   const [shares, setShares] = useState("");
   const options = { shares, ...sharing, ...columns.options, ...optionsOf(questions, given) };
   const load = useLoad(async () => {
-    const job = await readFiles(of, options, files, points);
+    const job = await readLacking(of, options, files, points);
     checkReadings(job);
     const isRepeated = await columns.offer(job);
     const fresh = isRepeated ? [] : askedIn(job);
@@ -255,6 +265,8 @@ export function Readings({ of }: { of: Community }) {
   }
   const shareNames = Object.values(separate).flatMap((some) => some.map(({ name }) => name));
   const [points] = useList(`${of.name} points`);
+  // A stored list of people need not have meters.
+  const [asksForPoints] = useState(!(points && stored.has(points) && hasMeterNumbers(of.name)));
   if (visit().party !== of.grid) {
     return (
       <Card title={t("community.import.title")}>
@@ -272,15 +284,21 @@ export function Readings({ of }: { of: Community }) {
           hint={t("community.files.hint")}
           onFiles={setMetered}
         />
-        <Fold
-          title={points ? `${t("community.points")}: ${points.name}` : t("community.points.if")}
-        >
-          <ListField
-            name={`${of.name} points`}
-            label={t("community.points")}
-            hint={t("community.points.hint")}
-          />
-        </Fold>
+        {asksForPoints && (
+          <Fold
+            title={
+              points && !stored.has(points)
+                ? `${t("community.points")}: ${points.name}`
+                : t("community.points.if")
+            }
+          >
+            <ListField
+              name={`${of.name} points`}
+              label={t("community.points")}
+              hint={t("community.points.hint")}
+            />
+          </Fold>
+        )}
         {of.isSeller && (
           <Fold
             title={t(

@@ -84,6 +84,21 @@ async function stepsToClose(of: Community, period: string, unsettled: string[]):
   return isReady ? [...steps, { name: "close", period }] : steps;
 }
 
+/** Other gaps were accepted at the closing, but a meter without any reading may have joined since. */
+async function newcomerSteps(of: Community, period: string): Promise<Step[]> {
+  const readings = await Promise.all(monthsOfPeriod(period).map((month) => readingsOf(of, month)));
+  return readings.flatMap(({ month, strips }) => {
+    const unread = strips.filter(({ days }) =>
+      days.every(({ state }) => ["none", "away"].includes(state)),
+    );
+    const detail = t("community.step.meters", { count: format.number(unread.length) });
+    return unread.length > 0 ? [{ name: "readings", period, month, detail }] : [];
+  });
+}
+
+/** As on the checklist. */
+const ORDER: Step["name"][] = ["readings", "settle", "coefficients", "again", "close"];
+
 async function billingSteps(of: Community, shown: string | undefined): Promise<Step[]> {
   if ((await membersOf(of)).length === 0) return [{ name: "members" }];
   const [closed, next, days] = await Promise.all([
@@ -100,13 +115,18 @@ async function billingSteps(of: Community, shown: string | undefined): Promise<S
     stalePeriods(of, unsettled, shown),
     ...(isCovered ? open : [next, ...open]).map((period) => stepsToClose(of, period, unsettled)),
   ]);
+  const billed = closed.map(({ period }) => period);
+  const watched = billed.filter((one) => [billed.at(-1), shown, ...stale].includes(one));
+  const late = await Promise.all([...new Set(watched)].map((period) => newcomerSteps(of, period)));
   const past = unsettled.filter((day) => day < todayIn(of));
   const detail = t("community.step.days", { count: format.number(past.length) });
-  return [
+  const steps: Step[] = [
+    ...late.flat(),
     ...(past.length > 0 ? [{ name: "settle", month: past[0]?.slice(0, 7), detail } as const] : []),
     ...stale.map((period) => ({ name: "again", period }) as const),
     ...toClose.flat(),
   ];
+  return steps.sort((a, b) => ORDER.indexOf(a.name) - ORDER.indexOf(b.name));
 }
 
 async function letterSteps(of: Community): Promise<Step[]> {
@@ -146,6 +166,12 @@ export function openSteps(of: Community, shown?: string): Promise<Step[]>[] {
   return [billingSteps(of, shown), letterSteps(of), reminderSteps(of)];
 }
 
+/** Those that come before a direct debit. */
+export async function unbilledSteps(of: Community): Promise<Step[]> {
+  const parts = await Promise.all([billingSteps(of, undefined), letterSteps(of)]);
+  return parts.flat().filter(({ name }) => name === "again" || name === "write");
+}
+
 export function taskOf(of: Community, step: Step): Task {
   const { name, period, detail, amount } = step;
   const month = step.month ?? (period && monthsOfPeriod(period)[0]);
@@ -156,6 +182,7 @@ export function taskOf(of: Community, step: Step): Task {
     title: t(name === "members" ? "community.go.members" : `community.step.${name}`),
     subject: [when, detail].filter(Boolean).join(" · "),
     amount,
+    precedes: name === "remind" ? undefined : href("bank", of.name),
   };
 }
 

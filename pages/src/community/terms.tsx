@@ -13,21 +13,9 @@ import { titleOf } from "../values/labels";
 import type { RecordAction } from "./actions";
 import { CloseAgain } from "./close-again";
 import type { Community } from "./contract";
+import { isListed, updateList } from "./list-rows";
 import { Unsettled } from "./unsettled";
 import { CloseWhileValid, Validity } from "./validity";
-
-/** Events whose values the member list states too, so that its next import would undo them. */
-const LISTED = [
-  "admit",
-  "leave",
-  "set_key",
-  "withdraw_key",
-  "set_meter_tax",
-  "set_vat",
-  "correct_price",
-  "set_meter_price",
-  "set_time_price",
-];
 
 /** The arguments that name a member or a meter. */
 const PARTIES = ["who", "owner", "producer", "meter"];
@@ -48,6 +36,20 @@ export interface Term extends Pick<FormProps, "event" | "given" | "fixed" | "wit
   options?(): Promise<FormProps["options"]>;
   /** Replaces the event's own. */
   help?: string;
+}
+
+/** Without a stored list that has the meter, she must correct her own file. */
+function ListUpdate({ of, event, args }: { of: Community; event: string; args: Values }) {
+  const load = useLoad(() => updateList(of, event, args), [args]);
+  const follow = <Notice tone="info">{t("community.list.follow")}</Notice>;
+  return (
+    <>
+      <Loaded load={load} waiting={t("shell.working")}>
+        {(isUpdated) => (isUpdated ? <p role="status">{t("community.list.updated")}</p> : follow)}
+      </Loaded>
+      {load.state === "failed" && follow}
+    </>
+  );
 }
 
 /** After a dated change, it offers to settle its days and names the periods to close again. */
@@ -86,9 +88,7 @@ function TermForm({ of, help, options: readOptions, ...form }: Term & { name: st
           />
         )}
       </Loaded>
-      {recorded && LISTED.includes(event) && (
-        <Notice tone="info">{t("community.list.follow")}</Notice>
-      )}
+      {recorded && isListed(event) && <ListUpdate of={of} event={event} args={recorded} />}
       {!!(since ?? period) && <Unsettled of={of} />}
       {recorded && setsValue && !!since && (
         <CloseWhileValid of={of} event={event} args={recorded} />

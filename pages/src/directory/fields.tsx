@@ -3,6 +3,7 @@ import "./directory.css";
 import { useState } from "preact/hooks";
 import { LANGUAGES } from "../gen/words";
 import { Choice, Field, TextArea } from "../shell/controls";
+import * as format from "../shell/format";
 import { isWord, t } from "../shell/words";
 import { Iban } from "./iban";
 import type { Change } from "./store";
@@ -23,6 +24,9 @@ const ACCOUNT = ["iban", "account holder", "mandate", "signed"];
 const SHORT = ["postcode", "city", "country", "language"];
 const FURTHER = ["bic", "vat", "register", "creditor", "note", "visible to"];
 
+export const isPersonColumn = (heading: string): boolean =>
+  [...PERSON, ...ACCOUNT, ...FURTHER].includes(heading);
+
 export function fieldLabel(column: string): string {
   if (column === "previous iban") return t("accounts.previous");
   const word = `directory.field.${REPORTED_AS[column] ?? column.replaceAll(" ", "_")}`;
@@ -31,6 +35,7 @@ export function fieldLabel(column: string): string {
 
 export function FieldValue({ column, value }: { column: string; value: string }) {
   if (value && column.endsWith("iban")) return <Iban value={value} />;
+  if (column === "signed" && /^\d{4}-\d\d-\d\d$/.test(value)) return <>{format.day(value)}</>;
   return <bdi class="directory-value">{value || "–"}</bdi>;
 }
 

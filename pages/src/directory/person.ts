@@ -39,6 +39,8 @@ export interface ListedPerson {
   versions: (Change & { day: string })[];
   /** Her rows in a member list, if they were asked for. */
   meters?: Values[];
+  /** The list's columns that describe a meter. */
+  meter_columns?: string[];
 }
 
 export interface Edit {
@@ -207,7 +209,7 @@ export async function tryEdit({ contract, party, set, isNew, meters = [] }: Edit
   }
 }
 
-/** Takes out a row that an edit has added. */
+/** Takes its rows out of the list. The ledger does not change. */
 export async function removeMeter(contract: string, party: string, meter: Values): Promise<void> {
   await storeAndSign({
     contract,

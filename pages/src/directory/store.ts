@@ -34,6 +34,8 @@ interface Report {
   /** Later edits of single people that the file lacks, and that stay. */
   kept?: Change[];
   keeps_edits?: boolean;
+  /** The numbers of the meters among them. */
+  kept_meters?: string[];
   /** The people whose lost account the file replaces by an older one. */
   reverted?: string[];
 }

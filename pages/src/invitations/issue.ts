@@ -1,9 +1,12 @@
 /** Registers invitation codes with an officer's key, as `concordat party invite` does. */
 
 import { NotFound, OthersData, Refused, Rejected, type Request, type Signer } from "concordat";
+import type { Values } from "../directory/fields";
+import { showPerson } from "../directory/person";
 import { translatedMessages } from "../directory/store";
 import { newCode } from "../entry/code";
 import { attributesOf, bytesOfKey, heldKeys, KEYS_MAX, SPARE_KEYS } from "../entry/registry";
+import { isCommunity } from "../my/shapes";
 import { nextExpiry } from "../outbox/clock";
 import { href } from "../shell/address";
 import { csv, escapeFormula } from "../shell/csv";
@@ -149,10 +152,19 @@ export async function readList(source: Pick<Mailing, "people" | "contract">): Pr
   return { ...source, mode: "new", invitations: people.filter(({ role }) => !role), registrar };
 }
 
+/** An energy community writes in its own name, whoever runs the gateway. */
+async function senderOf({ contract }: Mailing): Promise<string[]> {
+  const schema = (await visit().schemas()).find((one) => one.contract?.name === contract);
+  const own =
+    contract && schema && isCommunity(schema) && (await showPerson(contract, visit().party));
+  const { name, address, street, postcode, city } = own ? own.fields : ({} as Values);
+  if (!name) return [senderName(), ...(institution().address ?? "").split(/\n|, /)];
+  return [name, address ?? "", street ?? "", [postcode, city].filter(Boolean).join(" ")];
+}
+
 /** PDF files with one letter per page. */
 export async function lettersOf(mailing: Mailing) {
-  const { address = "" } = institution();
-  const from = [senderName(), ...address.split(/\n|, /)].filter(Boolean).join("\n");
+  const from = (await senderOf(mailing)).filter(Boolean).join("\n");
   const files = [{ role: "codes", file: new File([codesOf(mailing)], "invitation-codes.csv") }];
   const order = { options: { from, lang: language() }, files };
   return (await run("invitation-letters", order, "people", mailing)).files;

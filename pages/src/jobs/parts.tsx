@@ -67,7 +67,7 @@ export function Lines({ lines }: { lines: Finding[] }) {
   );
 }
 
-/** In the cache: the files that the manager has chosen in this visit, so that she is asked once. */
+/** In the cache: the stored list, or else the file that the manager has chosen in this visit. */
 const CHOSEN = "chosen list";
 
 function choose(name: string, file: File | undefined): void {
@@ -75,44 +75,42 @@ function choose(name: string, file: File | undefined): void {
 }
 
 /** A member list also serves as the list of meters and of people. */
-export function adoptMemberList(
-  contract: string,
-  file: File,
-  people: { party: string; name: string }[],
-): void {
+function chooseForBoth(contract: string, file: File): void {
   for (const role of ["points", "people"]) choose(`${contract} ${role}`, file);
-  for (const { party, name } of people) cache.setQueryData(["listed name", party], name);
-}
-
-// The list may have been replaced there, and bank files must not use the old one.
-addEventListener("hashchange", () => {
-  if (currentPath()[0] === "directory") cache.removeQueries({ queryKey: [CHOSEN] });
-});
-
-/** The stored list serves as that of meters and of people. */
-export async function restoreList(contract: string): Promise<void> {
-  if (!(await hasStoredList(contract))) return;
-  const file = new File([], `${contract}.csv`);
-  stored.add(file);
-  adoptMemberList(contract, file, []);
-}
-
-/** The list that she has chosen in this visit, or else the stored one, which jobs read in place. */
-export async function peopleListOf(contract: string): Promise<File | undefined> {
-  const chosen = () => cache.getQueryData<File | null>([CHOSEN, `${contract} people`]) ?? undefined;
-  if (!chosen() && (await hasStoredList(contract)) && !chosen()) {
-    markStored(contract, new File([], `${contract}.csv`));
-  }
-  return chosen();
 }
 
 function markStored(contract: string, file: File): void {
   stored.add(file);
-  choose(`${contract} people`, file);
+  chooseForBoth(contract, file);
+}
+
+/** A file that was only previewed never replaces the stored list. */
+export async function adoptMemberList(
+  contract: string,
+  file: File,
+  people: { party: string; name: string }[],
+): Promise<void> {
+  for (const { party, name } of people) cache.setQueryData(["listed name", party], name);
+  if (!(await hasStoredList(contract))) chooseForBoth(contract, file);
+}
+
+// A list may have been stored there, and bank files must not use an earlier file.
+addEventListener("hashchange", () => {
+  if (currentPath()[0] === "directory") cache.removeQueries({ queryKey: [CHOSEN] });
+});
+
+/** The stored list, which jobs read in place. Without one, the file that she has chosen. */
+export async function peopleListOf(contract: string): Promise<File | undefined> {
+  const isStored = await hasStoredList(contract);
+  const chosen = () => cache.getQueryData<File | null>([CHOSEN, `${contract} people`]) ?? undefined;
+  const file = chosen();
+  if (isStored && !(file && stored.has(file)))
+    markStored(contract, new File([], `${contract}.csv`));
+  return chosen();
 }
 
 /** A meter's pseudonym extends that of its owner. */
-const ownerOf = (party: string) => party.replace(/(?<=\.m[^.]+)\.[0-9a-f]{6,}$/, "");
+export const ownerOf = (party: string) => party.replace(/(?<=\.m[^.]+)\.[0-9a-f]{6,}$/, "");
 
 /** A member list makes the party `CONTRACT.m17_2` of the number 17/2. */
 export function memberNumberOf(party: string): string | undefined {
@@ -133,10 +131,20 @@ export function adoptMeterNumbers(meters: { party: string; meter: string }[]): v
 
 export const meterNumberOf = (meter: string) => cache.getQueryData<string>(["meter number", meter]);
 
+export function hasMeterNumbers(contract: string): boolean {
+  const all = cache.getQueriesData({ queryKey: ["meter number"] });
+  return all.some(([[, meter]]) => `${meter}`.startsWith(`${contract}.m`));
+}
+
+export function forgetMeterNumber(meter: string): void {
+  cache.removeQueries({ queryKey: ["meter number", meter] });
+}
+
 /** Her name alone, or else her member number. */
 export function nameOfMember(party: string): string {
   const owner = ownerOf(party);
-  const name = cache.getQueryData<string>(["listed name", owner]) || knownName(owner);
+  const known = knownName(owner);
+  const name = (known === owner && cache.getQueryData<string>(["listed name", owner])) || known;
   const number = memberNumberOf(owner);
   return name === owner && number ? t("member.unnamed", { number }) : name;
 }

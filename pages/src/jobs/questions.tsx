@@ -1,12 +1,13 @@
 /** Where files can be read in two ways, the command's finding suggests the option that settles it. */
 import { Choice, Field } from "../shell/controls";
 import { type Finding, suggestedValues, suggests } from "../shell/findings";
+import * as format from "../shell/format";
 import { isWord, t } from "../shell/words";
 import { withName } from "./parts";
 
 export interface Question {
   option: string;
-  /** The meter or member that a repeated option is asked about. */
+  /** The meter or member that a repeated option is asked about; several are on a line each. */
   about?: string;
 }
 
@@ -35,7 +36,7 @@ export function questionsOf(findings: Finding[], missing: string[]): Question[] 
       .filter((option) => suggests(findings, option))
       .map((option) => ({ option })),
     ...suggestedValues(findings, "leave-out").map((about) => ({ option: "leave-out", about })),
-    ...missing.map((about) => ({ option: "without", about })),
+    ...(missing.length > 0 ? [{ option: "without", about: missing.join("\n") }] : []),
   ];
 }
 
@@ -85,7 +86,7 @@ export function Ambiguities(props: {
 export function Ask(props: { question: Question; value: string; onValue(value: string): void }) {
   const { question, ...answer } = props;
   const { option, about } = question;
-  const name = about && option === "without" ? withName(about) : about;
+  const name = about && option === "without" ? format.list(about.split("\n").map(withName)) : about;
   const label = word(`community.ask.${option}`, option, { name });
   const choices = CHOICES[option] ?? [];
   if (about !== undefined || choices.length === 1) {

@@ -11,7 +11,7 @@ import { taskRows } from "../view/tasks";
 import { type Holdings, holdings, type Side } from "./holdings";
 import { isAmongMembers } from "./payment";
 import { periodOf, periodText } from "./periods";
-import { nameOf, rowsIn } from "./shapes";
+import { isCommunity, isSeller, nameOf, rowsIn } from "./shapes";
 
 /** Named after what she has. */
 export function titleOf({ meters, billers, ways }: Holdings): string {
@@ -20,10 +20,25 @@ export function titleOf({ meters, billers, ways }: Holdings): string {
   return t(hasEnergy ? "my.title.energy" : "my.title");
 }
 
+/** The communities that have a meter of hers, which a newcomer has before any reading. */
+async function admittedTo(): Promise<string[]> {
+  const { party } = visit();
+  const found = (await visit().schemas()).filter(isCommunity).map(async (schema) => {
+    const tables = isSeller(schema) ? ["holding"] : ["member", "producer"];
+    const rows = await Promise.all(tables.map((table) => rowsIn(schema, table, [party], {}, 1)));
+    return rows.flat().length > 0 ? [nameOf(schema)] : [];
+  });
+  return (await Promise.all(found)).flat();
+}
+
 export async function myServices(): Promise<Service[]> {
   const held = await holdings();
   const all = [...held.meters, ...held.accounts, ...held.ways];
-  if (all.length === 0) return [];
+  if (all.length === 0) {
+    const contracts = await admittedTo();
+    const title = () => t("my.title.energy");
+    return contracts.length > 0 ? [{ href: href("my"), title, contracts }] : [];
+  }
   const scan = { href: href("my", "scan"), title: () => t("my.scan.pay") };
   const contracts = all.map(({ schema }) => nameOf(schema));
   const shortcut = held.ways.some(isAmongMembers) ? scan : undefined;

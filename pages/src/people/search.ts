@@ -1,13 +1,17 @@
-/** Finds people by name or number, and documents by number, in all offices of the visitor. */
+/** Finds people by name or number, and documents and meters by number, in all offices of the visitor. */
 import { Amount } from "concordat";
 import { type Bank, bankHref, banks } from "../bank/contract";
 import { fileNamed } from "../bank/files";
+import { communitiesOf } from "../community/contract";
+import { readMeterNumbers } from "../community/meter-numbers";
 import { findPeople } from "../directory/find";
 import { href } from "../shell/address";
+import { current } from "../shell/cache";
 import * as format from "../shell/format";
 import { FIRST_ROWS } from "../shell/list";
 import { type Person, partyName } from "../shell/names";
 import { headerParties } from "../shell/roles";
+import { visit } from "../shell/visit";
 import { locale, t } from "../shell/words";
 import { allCases, type Case, rootScope } from "../view/cases";
 import { lineOf } from "../view/content";
@@ -121,6 +125,29 @@ async function bankFilesOf(of: Bank, text: string): Promise<FoundDocument[]> {
   ];
 }
 
+/** A shorter text must be a meter's whole number, since it may be a member's. */
+const METER_PART_MIN = 5;
+
+async function metersIn({ contract }: Office, text: string): Promise<FoundDocument[]> {
+  const of = (await communitiesOf(visit())).find(({ name }) => name === contract);
+  if (of?.organiser !== visit().party) return [];
+  const plain = (number: string) => number.toLowerCase().replace(/[\s.-]/g, "");
+  const wanted = plain(text);
+  const fits = (number: string) =>
+    wanted.length < METER_PART_MIN ? number === wanted : number.includes(wanted);
+  const all = await current(["listed meters", contract], () => readMeterNumbers(of));
+  const found = all
+    .filter(({ meter }) => fits(plain(meter)))
+    .slice(0, FIRST_ROWS)
+    .map(async ({ member, meter }) => ({
+      href: href("person", member),
+      number: meter,
+      kind: t("arg.meter"),
+      summary: await partyName(contract, member),
+    }));
+  return Promise.all(found);
+}
+
 async function documentsOf(text: string): Promise<FoundDocument[]> {
   // Every number has a digit. A search for a name is spared the scans of these tables.
   if (!/\d/.test(text)) return [];
@@ -132,6 +159,7 @@ async function documentsOf(text: string): Promise<FoundDocument[]> {
     ...own.map((of) => rowsIn(of, text)),
     ...(await banks()).map((of) => bankFilesOf(of, text)),
     ...served.map((office) => invoicesIn(office, text)),
+    ...served.map((office) => metersIn(office, text)),
   ];
   return (await Promise.all(parts)).flat();
 }

@@ -13,6 +13,8 @@ export interface Task {
   due?: Date | string | undefined;
   /** The day of a decision, which asks for no action. */
   decided?: string | undefined;
+  /** It comes before the tasks at or below this address, whatever their deadlines. */
+  precedes?: string | undefined;
   /** It leads to the rest of a long list. */
   isMore?: boolean;
 }

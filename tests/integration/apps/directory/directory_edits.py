@@ -363,6 +363,30 @@ def member_list(office: Office) -> None:
                             "--points", str(office.directory / CLUB / f"{OWN}.csv"), "--json",
                             profile=office.profiles[OWN], code=(0, 1, 2))
     check(added["party"] in done.stdout + done.stderr, "--points knows an added meter")
+    meters_change_hands(office)
+
+
+def meters_change_hands(office: Office) -> None:
+    def held() -> list[list[str]]:
+        table = [list(row.values()) for row in rows(download(office, CLUB))]
+        return [[row[0], row[2], row[5]] for row in table if row[0] in ("1", "2")]
+
+    ida, max_ = f"{CLUB}.m1", f"{CLUB}.m2"
+    edit(office, max_, "--set", "last day=2026-08-31", of=CLUB, meter="AT003")
+    edit(office, ida, of=CLUB, meter="AT003", since="2026-08-31", code=1)
+    edit(office, ida, of=CLUB, meter="AT003", since="2026-09-01")
+    check("last day" in show(office, ida, "--meters", of=CLUB)["meter_columns"],
+          "show names the list's columns")
+    before = office.variant(download(office, CLUB))
+    for party, meter in (ida, "AT001"), (ida, "AT002"), (max_, "AT003"):
+        edit(office, party, "--remove-meter", of=CLUB, meter=meter)
+    left = [["2", "Bleibt", ""], ["1", "Ida Neu", "AT003"]]
+    equal(held(), left, "a removed meter's row goes, and her name stays")
+    office.json("directory", "store", CLUB, before)
+    equal(held(), left, "an older file does not bring it back")
+    edit(office, max_, of=CLUB, meter="AT003", since="2026-01-01", code=1)
+    edit(office, max_, of=CLUB, meter="AT001")
+    equal(held()[0], ["2", "Bleibt", "AT001"], "another member can have it")
 
 
 def main(bench: Any, _args: object) -> None:
