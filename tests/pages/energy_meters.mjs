@@ -76,6 +76,8 @@ async function readings(stage, page, month) {
 async function uploads(stage, page) {
   await open(page, 129, "p01", "member.price.change");
   await page.enter(page.locator(".community-panel").getByLabel(/^Price/), "0.095");
+  const later = new Date(Date.parse(stage.story.months.at(-1)) + 100 * 86_400_000).toISOString().slice(0, 7);
+  await page.enter(page.locator(".community-panel input").first(), `${later}-01`);
   await page.enter("arg.reason", "Assembly");
   await sign(page);
   await page.go("#/directory");
@@ -89,7 +91,7 @@ async function uploads(stage, page) {
   stage.ok("an unedited download proposes no change");
 
   await page.upload("community.list.file", join(stage.story.documents, "members.csv"));
-  await page.sees("community.list.says", { fresh: 1 });
+  await page.sees(/members\.csv:1/);
   await expect(page.getByText(/This file lacks/)).toHaveCount(0);
   await page.go(`#/bank/${CONTRACT}/collect`);
   await page.sees("community.unbilled");

@@ -27,6 +27,7 @@ struct import_row {
     bool replaces;        /* it does not count in addition to an earlier row */
     bool rejected;        /* by this import, or its dry run */
     bool amends;          /* it changes what an earlier event has admitted */
+    bool keeps_price;     /* its price is recorded already, for a later month */
     bool there;           /* already recorded */
     uint64_t recorded_ns; /* when; 0 if it was compared with the state, or pruned */
 };

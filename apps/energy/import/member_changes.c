@@ -24,6 +24,7 @@ struct held_meter {
     const char *price;  /* a producer's, which every admission must repeat; else NULL */
     const char *number; /* NULL: unknown */
     const char *prices; /* its recorded prices as text, for a notice */
+    const char *coming_price, *last_price, *last_price_day; /* a producer's recorded ones */
     bool recorded, cancelled, has_dated_price;
     size_t row_count; /* in the list */
     struct place at;
@@ -42,6 +43,7 @@ struct comparison {
     struct list_import *import;
     struct arena *arena;
     bool per_meter, dated, remove_missing;
+    int32_t coming_month; /* from which an admission changes a price */
     const struct option_values *withdrawn_keys;
     json_t *rates; /* see member_taxes_prepare */
     struct held_meter *first, *last;
@@ -131,8 +133,14 @@ static void on_tariff(void *ctx, struct table_row *row)
 {
     struct comparison *c = ctx;
     on_price(c, row);
-    meter_named(c, field_text(row, "meter"))->price =
-        arena_text(c->arena, bytes_text(field_text(row, "price")));
+    struct held_meter *meter = meter_named(c, field_text(row, "meter"));
+    meter->price = arena_text(c->arena, bytes_text(field_text(row, "price")));
+    if (field_day(row, "since") <= c->coming_month) {
+        meter->coming_price = meter->price;
+    } else {
+        meter->last_price = meter->price;
+        meter->last_price_day = arena_text(c->arena, bytes_text(field_text(row, "since")));
+    }
 }
 
 static void on_admitted(void *ctx, struct table_row *row)
@@ -250,6 +258,26 @@ static err use_recorded_name(struct comparison *c, struct import_row *row)
                : list_import_replace(c->import, row, "meter", name);
 }
 
+/* The row's admission would bring forward a price that is recorded for its later day. */
+static err keep_later_price(struct comparison *c, const struct held_meter *meter,
+                            struct import_row *row)
+{
+    const char *day = text_of(row->extra, "price_since");
+    if (day == NULL || meter->coming_price == NULL || meter->last_price_day == NULL ||
+        strcmp(day, meter->last_price_day) != 0) {
+        return err_ok();
+    }
+    json_t *listed = member_list_price(c->import, row, json_object_get(row->args, "price"));
+    const bool is_same =
+        json_is_string(listed) && strcmp(json_string_value(listed), meter->last_price) == 0;
+    json_decref(listed);
+    if (!is_same) {
+        return err_ok();
+    }
+    row->keeps_price = true;
+    return list_import_replace(c->import, row, "price", meter->coming_price);
+}
+
 static err read_row(struct comparison *c, struct import_row *row)
 {
     TRY(use_recorded_name(c, row));
@@ -265,6 +293,7 @@ static err read_row(struct comparison *c, struct import_row *row)
         text_of(row->args, "price") != NULL) {
         report_consumer_with_price(c, &row->at, meter->name);
     }
+    TRY(keep_later_price(c, meter, row));
     meter->at = row->at;
     meter->owner = c->per_meter ? text_of(row->args, "owner") : meter->name;
     meter->price = text_of(row->args, "price");
@@ -507,6 +536,9 @@ static err plan_amounts(struct comparison *c, json_t *changes)
 static err plan_changes(struct comparison *c, json_t *changes)
 {
     struct list_import *m = c->import;
+    int32_t today = 0;
+    TRY(member_list_today(m, &today));
+    c->coming_month = civil_day_month(civil_day_month(today - 1) + 31);
     TRY(read_ledger(c));
     for (size_t i = 0; i < m->row_count; i++) {
         TRY(read_row(c, &m->rows[i]));

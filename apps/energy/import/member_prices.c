@@ -160,7 +160,7 @@ static err correct(struct pricing *p, const struct import_row *row, const char *
 static err correct_history(struct pricing *p, const struct import_row *row)
 {
     const json_t *cell = json_object_get(row->extra, "price_since");
-    if (member_list_day(p->import, row, cell, NO_DAY) == NO_DAY) {
+    if (member_list_day(p->import, row, cell, NO_DAY) == NO_DAY || row->keeps_price) {
         return err_ok();
     }
     const char *first = json_string_value(cell);

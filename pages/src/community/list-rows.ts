@@ -25,6 +25,8 @@ type Source = { of: Community; schema: SchemaReply };
 /** The cells that state what is recorded. `row` has the listed ones. */
 type Reader = (source: Source, meter: Member, row: Cells) => Promise<Cells>;
 
+const KEY_SINCE = "key since";
+
 const text = (value: unknown) => `${value ?? ""}`;
 
 /** A last day before the first says that the meter never takes part. */
@@ -37,14 +39,17 @@ const days: Reader = async ({ of }, meter) => {
   return span ? { since: span.first ?? "", "last day": span.last ?? "" } : cancelledDays(of);
 };
 
-/** The latest ones. Without a day, an import leaves the earlier ones alone. */
-export async function priceCells({ schema }: Source, meter: Member): Promise<Cells> {
+/** Without its day, an import could bring a future value forward. A past one needs none. */
+const ifFuture = (of: Community, day = "") => (of.isSeller && day > todayIn(of) ? day : "");
+
+/** The latest ones. */
+export async function priceCells({ of, schema }: Source, meter: Member): Promise<Cells> {
   const isProducer = meter.side === "made";
   const all = await rowsIn<PriceRow>(schema, isProducer ? "tariff" : "meter_price", [meter.meter]);
-  const { price = meter.price, by_time } = all.at(-1) ?? {};
+  const { price = meter.price, by_time, since } = all.at(-1) ?? {};
   return {
     [isProducer ? "price" : "consumer price"]: text(price),
-    "price since": "",
+    "price since": ifFuture(of, since),
     schedule: text(by_time?.prices),
     markup: text(by_time?.markup),
     "lowest price": text(by_time?.lowest),
@@ -52,7 +57,7 @@ export async function priceCells({ schema }: Source, meter: Member): Promise<Cel
   };
 }
 
-const taxes: Reader = async ({ schema }, { side, meter, owner }): Promise<Cells> => {
+const taxes: Reader = async ({ of, schema }, { side, meter, owner }): Promise<Cells> => {
   if (side === "used") return {};
   const tax = (await rowsIn<MeterTax>(schema, "meter_tax", [meter])).at(-1);
   const hers = (await rowsIn<Taxation>(schema, "taxation", [owner, side])).at(-1);
@@ -60,7 +65,7 @@ const taxes: Reader = async ({ schema }, { side, meter, owner }): Promise<Cells>
     "VAT rate": text(tax?.rate ?? (hers?.general ? undefined : hers?.rate)),
     "VAT exemption": text(tax?.exemption),
     excise: text(tax?.excise),
-    "tax since": "",
+    "tax since": ifFuture(of, [tax?.since ?? "", hers?.since ?? ""].sort().at(-1)),
   };
 };
 
@@ -77,7 +82,7 @@ const share: Reader = async ({ schema }, { side, meter }, row) => {
   );
   const latest = parts.at(-1) ?? { share: "", rank: "", rounds: "" };
   const differs = (part: Cells) => JSON.stringify(part) !== JSON.stringify(latest);
-  return { ...latest, "key since": keys[parts.findLastIndex(differs) + 1]?.since ?? "" };
+  return { ...latest, [KEY_SINCE]: keys[parts.findLastIndex(differs) + 1]?.since ?? "" };
 };
 
 /** By the events whose values a member list states too. */
@@ -108,7 +113,7 @@ async function updateMember(source: Source, party: string, readers: Reader[]) {
   const { meters: rows = [], meter_columns: columns = [] } = person ?? {};
   if (rows.length === 0) return undefined;
   // Without it, "share" may be her share in a cooperative.
-  if (readers.includes(share) && !columns.includes("key since")) return columns;
+  if (readers.includes(share) && !columns.includes(KEY_SINCE)) return columns;
   const [meters, numbers] = await Promise.all([membersOf(of, party), readMeterNumbers(of, party)]);
   const edits: Cells[] = [];
   for (const meter of meters) {
@@ -119,7 +124,13 @@ async function updateMember(source: Source, party: string, readers: Reader[]) {
     if (row === undefined) continue;
     const all = await Promise.all(readers.map((read) => read(source, meter, row)));
     // Without a column of first days, an import takes the recorded one.
-    const writable = ["last day", ...(spansOf(meter).length === 0 ? ["since"] : []), ...columns];
+    const writable = [
+      "last day",
+      "price since",
+      "tax since",
+      ...(spansOf(meter).length === 0 ? ["since"] : []),
+      ...columns,
+    ];
     const changed = all
       .flatMap((cells) => Object.entries(cells))
       .filter(([column]) => writable.includes(column))
@@ -146,7 +157,7 @@ export async function updateList(of: Community, event: string, args: Values): Pr
   for (const party of parties) {
     const columns = await updateMember(source, party, readers);
     isFound ||= columns !== undefined;
-    if (columns && !columns.includes("key since")) break; // no other row states a share either
+    if (columns && !columns.includes(KEY_SINCE)) break; // no other row states a share either
   }
   return isFound;
 }
