@@ -216,12 +216,17 @@ async function newcomer(stage, page) {
   await page.go("#/person/galet.m17");
   await page.getByRole("heading", { name: "Mamie Rey" }).waitFor();
   await page.go(`#/cases/${CONTRACT}/statements/-/bank-import`); // the address in release 0.4
-  const statement = "Date;Montant;Nom;Libellé\n2026-01-15;50,00;Mamie;galet.m17\n";
+  const statement = "Date;Montant;Nom;Libellé\n2026-01-15;50,00;Mamie;galet.m17\n2026-01-16;9000,00;Mamie;galet.m17\n";
   await page.upload("community.statement", stage.scratch("releve.csv", statement));
   await page.press("community.mapping.confirm");
+  await page.sees("bank.entry.unexchanged", { name: "Mamie Rey" });
   await page.press("community.book");
-  await page.sees("community.recorded", { count: 1, all: 1 });
+  await page.sees("community.recorded", { count: 2, all: 2 });
   await step(stage, page, "currency-statement");
+  await page.go("#/person/galet.m17");
+  await page.sees("local:history.22.1.payable");
+  await page.go("#/people?q=17");
+  await page.getByRole("link", { name: "Mamie Rey" }).waitFor();
   await (await stage.signIn("galet.m17", FRENCH)).sees("50,00 GAL");
   stage.ok("a member is admitted from a list, and her transfer is found by its reference");
 }

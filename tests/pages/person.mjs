@@ -65,7 +65,7 @@ async function taxClerk(stage, page) {
   const owes = page.locator(".totals .figure", { hasText: page.t("bank:field.owes") });
   await expect(owes).toContainText("€600.00");
   await rowsOf(page, "person.history").filter({ hasText: tax.id }).waitFor();
-  await rowsOf(page, "person.history").filter({ hasText: /Tax reduced.*€20\.00/ }).waitFor();
+  await rowsOf(page, "person.history").filter({ hasText: /Tax reduced.*-€20\.00/ }).waitFor();
   await page.sees("13 rue du Moulin");
   await step(stage, page, "person-tax");
   await expect(rowsOf(page, "person.documents")).toHaveText([new RegExp(tax.id)]);

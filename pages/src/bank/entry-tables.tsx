@@ -12,6 +12,7 @@ import { reasonOf } from "../values/return-reason";
 import type { Account, Booked, Booking, Entry, Report, Unmatched } from "./booking";
 import { claimed } from "./claims";
 import { BookedFor, type Decision, likelyOf, Why, waitingIn } from "./decisions";
+import { Unexchanged } from "./unexchanged";
 import { partsOf, Who } from "./who";
 
 interface Props<T> {
@@ -110,6 +111,7 @@ export function Bookings(props: Props<Entry & Partial<Booked>>) {
 
 /** It belongs to one job: give it that as its key. */
 export function Signing(props: {
+  account: Account;
   job: Booking;
   report: Report;
   decisions: Decision[];
@@ -123,13 +125,14 @@ export function Signing(props: {
   return (
     <Loaded load={load}>
       {(requests) => (
-        <Recording
+        <><Unexchanged of={props.account.of} job={props.job} />
+<Recording
           as={visit()}
           requests={requests}
           label={t("community.book")}
           check={prepare}
           onDone={props.onDone}
-        />
+        /></>
       )}
     </Loaded>
   );

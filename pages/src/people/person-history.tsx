@@ -59,10 +59,16 @@ export async function entriesOf(outer: Scope, section: PersonSection, count: num
     postingsOf(scope, section, section.clauses ? SEARCHED_POSTINGS : count),
     section.happened ? findRows(scope, section, { limit: Infinity }) : { matches: [] },
   ]);
-  const shown = postings.filter(({ clause }) => section.clauses?.includes(clause) ?? true);
-  const posted = shown.map(({ time, clause, amount }): Entry => {
-    const text = contractLabel(contract, `history.${clause}`) ?? postingReason(schema, clause);
-    return { day: dayOf(time), text, amount: showAmount(schema, amount) };
+  const { clauses, debt } = section;
+  const shown = postings
+    .filter(({ clause }) => clauses?.includes(clause) ?? true)
+    .filter(({ counter }) => !debt?.some((family) => counter.startsWith(`${family}[`)));
+  const posted = shown.map(({ time, clause, family, amount }): Entry => {
+    const text =
+      contractLabel(contract, `history.${clause}.${family}`) ??
+      contractLabel(contract, `history.${clause}`) ??
+      postingReason(schema, clause);
+    return { day: dayOf(time), text, amount: showAmount(schema, debt ? amount.negate() : amount) };
   });
   const dated = await Promise.all(found.matches.map((match) => entryOf(section, match)));
   return [...posted, ...dated.flat()];

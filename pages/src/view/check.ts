@@ -67,6 +67,7 @@ STRUCTURES.person = {
   extends: "string",
   happened: "string",
   clauses: "string[]",
+  debt: "string[]",
 };
 const ROW_KEYS = [
   "happened",

@@ -132,9 +132,10 @@ export async function postingsOf(scope: Scope, section: Section, count: number) 
   const each = (isList(value) ? await arrayOf(value) : [value]).map(async (place) => {
     if (!(place instanceof Place)) return [];
     const all = visit().ledger.statement(scope.source.contract, place.family, place.keys, options);
-    return (await gather(all, count).catch(unlessHidden)) ?? [];
+    const found = (await gather(all, count).catch(unlessHidden)) ?? [];
+    return found.map((posting) => ({ ...posting, family: place.family }));
   });
-  const postings: Posting[] = (await Promise.all(each)).flat();
+  const postings: (Posting & { family: string })[] = (await Promise.all(each)).flat();
   return postings.sort((a, b) => Number(b.position - a.position)).slice(0, count);
 }
 

@@ -78,6 +78,8 @@ export interface PersonSection extends Section {
   happened?: Expression;
   /** Of the postings of `statement`, only these are shown. */
   clauses?: string[];
+  /** The account families that make up her debt. Postings show its change, so none between them. */
+  debt?: string[];
 }
 
 /** It has nothing but a hint, or names for others. */
