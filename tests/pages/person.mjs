@@ -79,6 +79,7 @@ async function taxClerk(stage, page) {
   await findsNothing(page, "Noor"); // she has a care budget, and pays no tax
   await find(page, "tf 1001", tax.id);
   await page.control("tax:event.relieve").waitFor();
+  await find(page, "1002", "Omar Benali");
   await find(page, "VRIES sam", resident.name);
   await page.press("tax:event.assess");
   await page.enter("tax:arg.id", "TF-2001");
@@ -110,6 +111,8 @@ async function careOfficer(stage) {
   const page = await stage.signIn(OFFICER, { at: `#/care/client/${child}` });
   await expect(page.locator("h1")).toHaveText("Noor de Vries");
   await page.go("#/");
+  await find(page, "b-1041", "B-1041");
+  await expect(page.locator("h1")).toHaveText("Noor de Vries");
   await find(page, "noor", "Noor de Vries");
   await rowsOf(page, "care:view.funds").getByText("€18,000.00").waitFor();
   await step(stage, page, "person-client");
@@ -155,6 +158,7 @@ async function others(stage, resident) {
   assertHidden(await opened(funder, DAAN), ["Daan", "B-1042", "24000", "24,000"]);
   await funder.sees("person.unknown.help");
   await findsNothing(funder, "Daan");
+  await findsNothing(funder, "B-1042");
   await funder.context().close();
   stage.ok("a funder gets nothing of another's client");
 

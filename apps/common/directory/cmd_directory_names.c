@@ -1,6 +1,7 @@
 /* concordat directory list-names: who sees which name (docs/reference/directory.md). */
 #include "apps/common/commands.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -23,6 +24,8 @@ static const struct option OPTIONS[] = {
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
+
+#define DIGITS "0123456789"
 
 enum { BATCH_PARTIES = 100, SEARCH_RESULTS_MAX = 100 };
 
@@ -188,6 +191,7 @@ struct selection {
     struct lookup *lookup;
     const struct open_list *list;   /* that is being searched */
     const struct name_words *words; /* NULL: no search */
+    const char *number;             /* the search, if it may be somebody's number; else NULL */
     json_t *batch;                  /* parties whose rows are still to be looked for */
     err failure;
 };
@@ -234,15 +238,43 @@ static bool select_party(struct selection *s, const char *party)
     return !failed(s->failure);
 }
 
-static void keep_matches(struct lookup *l, const struct name_words *words, size_t most)
+/* NULL unless the text has a digit and can be the end of a party's name. */
+static const char *number_in(const char *text, char ret[PARTY_SIZE])
 {
+    if (text == NULL || strlen(text) >= PARTY_SIZE || strpbrk(text, DIGITS) == NULL) {
+        return NULL;
+    }
+    for (size_t i = 0; i <= strlen(text); i++) {
+        ret[i] = (char)tolower((unsigned char)text[i]);
+    }
+    return name_party_valid(bytes_text(ret)) ? ret : NULL;
+}
+
+/* `town.c0104` has the numbers c0104, 0104 and 104. */
+static bool has_number(const char *party, const char *number)
+{
+    const char *dot = strrchr(party, '.');
+    const char *last = dot == NULL ? party : dot + 1;
+    const char *digits = last + strcspn(last, DIGITS);
+    return strcmp(last, number) == 0 || strcmp(digits, number) == 0 ||
+           strcmp(digits + strspn(digits, "0"), number) == 0;
+}
+
+static bool is_match(const struct selection *s, const char *party, const char *name)
+{
+    return name_words_match(s->words, name) || (s->number != NULL && has_number(party, s->number));
+}
+
+static void keep_matches(const struct selection *s, size_t most)
+{
+    struct lookup *l = s->lookup;
     const char *party;
     json_t *name;
     void *next;
     size_t kept = 0;
     json_object_foreach_safe(l->names, next, party, name)
     {
-        if (!name_words_match(words, json_string_value(name)) || ++kept > most) {
+        if (!is_match(s, party, json_string_value(name)) || ++kept > most) {
             json_object_del(l->names, party);
         }
     }
@@ -253,7 +285,7 @@ static bool select_match(void *context, const char *party)
 {
     struct selection *s = context;
     const struct index_row *row = row_in(s->list, party);
-    if (row == NULL || !name_words_match(s->words, row->person.cells[PEOPLE_NAME])) {
+    if (row == NULL || !is_match(s, party, row->person.cells[PEOPLE_NAME])) {
         return true;
     }
     return select_party(s, party) && json_object_size(s->lookup->names) <= SEARCH_RESULTS_MAX;
@@ -263,14 +295,19 @@ static err select_names(struct lookup *l, const struct given *g)
 {
     const char *text = given_value(g, "search");
     const struct name_words words = name_words_of_search(text == NULL ? "" : text);
-    struct selection s = {.lookup = l, .words = &words, .batch = json_object()};
+    char number[PARTY_SIZE];
+    struct selection s = {
+        .lookup = l, .words = &words, .number = number_in(text, number), .batch = json_object()};
     bool asks = text != NULL && l->list_count > 0;
     if (text != NULL) {
-        keep_matches(l, &words, SIZE_MAX);
+        keep_matches(&s, SIZE_MAX);
     }
     for (size_t i = 0; words.count > 0 && i < l->list_count && !failed(s.failure); i++) {
         s.list = &l->lists[i];
         index_search(s.list->index, &words, select_match, &s);
+        if (s.number != NULL && !failed(s.failure)) {
+            index_search_ending(s.list->index, s.number, select_match, &s);
+        }
         asks = asks && !s.list->is_readers;
     }
     for (size_t i = 0; l->list_count > 0 && given_each(g, "party", i) != NULL &&
@@ -281,7 +318,7 @@ static err select_names(struct lookup *l, const struct given *g)
         s.failure = reveal_batch(&s);
     }
     if (text != NULL) {
-        keep_matches(l, &words, SEARCH_RESULTS_MAX);
+        keep_matches(&s, SEARCH_RESULTS_MAX);
     }
     json_decref(s.batch);
     return s.failure;

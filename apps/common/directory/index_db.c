@@ -77,6 +77,7 @@ static const char *const SQL[STATEMENTS] = {
     [GET_PEOPLE] = "SELECT DISTINCT party FROM person ORDER BY party",
     [GET_DISCLOSED] = "SELECT party FROM disclosure WHERE reader IN ('', ?)",
     [GET_NAMED] = ("SELECT party " WORD_BEGINS),
+    [GET_ENDING_IN] = "SELECT DISTINCT party FROM person WHERE substr(party, -length(?1)) = ?1",
     [COUNT_NAMED] = ("SELECT count(*) FROM (SELECT 1 " WORD_BEGINS " LIMIT 5000)"),
     [ADD_WORD] = "INSERT OR IGNORE INTO name VALUES (?, ?)",
     [DELETE_WORDS] = "DELETE FROM name WHERE party = ?",

@@ -30,6 +30,7 @@ enum statement {
     GET_PEOPLE,
     GET_DISCLOSED,
     GET_NAMED,
+    GET_ENDING_IN,
     COUNT_NAMED,
     ADD_WORD,
     DELETE_WORDS,

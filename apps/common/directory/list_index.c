@@ -214,20 +214,32 @@ static const char *rarest_word(struct list_index *index, const struct name_words
     return rarest;
 }
 
-void index_search(struct list_index *index, const struct name_words *search, index_searcher *visit,
-                  void *context)
+static void search_by(struct list_index *index, enum statement which, const char *word,
+                      index_searcher *visit, void *context)
 {
-    require(search->count > 0);
-    const char *word = rarest_word(index, search);
     bool wants_more = true;
     for (struct list_index *one = index; one != NULL && wants_more; one = db_recent(one)) {
-        sqlite3_stmt *query = db_prepare(one, GET_NAMED);
+        sqlite3_stmt *query = db_prepare(one, which);
         db_bind_text(query, 1, word);
         while (wants_more && db_next_row(one, query)) {
             wants_more = visit(context, db_column_text(query, 0));
         }
         sqlite3_reset(query);
     }
+}
+
+void index_search(struct list_index *index, const struct name_words *search, index_searcher *visit,
+                  void *context)
+{
+    require(search->count > 0);
+    search_by(index, GET_NAMED, rarest_word(index, search), visit, context);
+}
+
+void index_search_ending(struct list_index *index, const char *text, index_searcher *visit,
+                         void *context)
+{
+    require(text[0] != '\0');
+    search_by(index, GET_ENDING_IN, text, visit, context);
 }
 
 /* ---- changes ---- */

@@ -99,6 +99,10 @@ typedef bool index_searcher(void *context, const char *party);
 void index_search(struct list_index *index, const struct name_words *search, index_searcher *visit,
                   void *context);
 
+/* The same for the parties whose own name ends in this text. It scans the list. */
+void index_search_ending(struct list_index *index, const char *text, index_searcher *visit,
+                         void *context);
+
 /* Adds a version for each new or changed person. With a source, they become the listed rows. */
 void index_add(struct list_index *index, const struct people *people,
                const struct index_source *source);

@@ -17,7 +17,7 @@ import { allCases, type Case, rootScope } from "../view/cases";
 import { lineOf } from "../view/content";
 import { heading } from "../view/display";
 import type { Section } from "../view/format";
-import { findRows } from "../view/matches";
+import { findRows, spellings } from "../view/matches";
 import { type Office, offices, officesWithPeople } from "../view/offices";
 import { Scope } from "../view/scope";
 import { Source } from "../view/source";
@@ -110,6 +110,21 @@ async function invoicesIn({ contract, schema }: Office, search: string): Promise
   return Promise.all(found);
 }
 
+/** A care budget is on the page of its holder. */
+async function budgetsIn({ contract, schema }: Office, text: string): Promise<FoundDocument[]> {
+  const source = new Source(schema);
+  const isOwn = schema.tables.some(({ name, owner }) => name === "budget" && !owner);
+  if (!isOwn || !source.rows("budget")?.declared("holder")) return [];
+  const ids = spellings(text, []).filter((id) => /^[ -~]{1,32}$/.test(id));
+  const found = ids.map(async (id) => {
+    const holder = await new Scope(source).with({ id }).value("table.budget[id].holder");
+    if (holder === undefined) return [];
+    const summary = await partyName(contract, `${holder}`);
+    return [{ href: href("person", `${holder}`), number: id, kind: t("search.budget"), summary }];
+  });
+  return (await Promise.all(found)).flat();
+}
+
 async function bankFilesOf(of: Bank, text: string): Promise<FoundDocument[]> {
   const name = text.replace(/\.xml$/i, "").toUpperCase();
   const file = /^[A-Z\d-]{1,30}$/.test(name) ? await fileNamed(of, name) : undefined;
@@ -160,6 +175,7 @@ async function documentsOf(text: string): Promise<FoundDocument[]> {
     ...(await banks()).map((of) => bankFilesOf(of, text)),
     ...served.map((office) => invoicesIn(office, text)),
     ...served.map((office) => metersIn(office, text)),
+    ...served.map((office) => budgetsIn(office, text)),
   ];
   return (await Promise.all(parts)).flat();
 }

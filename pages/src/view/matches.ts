@@ -44,7 +44,7 @@ interface Found {
 }
 
 /** "tf 1001", "1001" and the payment reference "RF86 TF10 01" all mean TF-1001, in a list of TF-. */
-function spellings(text: string, examples: unknown[]): string[] {
+export function spellings(text: string, examples: unknown[]): string[] {
   const compact = text
     .toUpperCase()
     .replace(/[\s./-]/g, "")

@@ -306,6 +306,7 @@ def people(north, south):
           "an officer sees clients and caregivers before any claim")
     equal({party for party in seen if party.startswith(north.party)},
           {f"{north.party}.c1005", f"{north.party}.z5005"}, "of another funder, only who has moved")
+    equal(set(names(officer, "--search", "5001")), {f"{south.party}.z5001"}, "a number is found")
     equal(set(names(officer, "--search", "Joost Amrani")), {f"{south.party}.z5001"},
           "a search finds only her own funder's caregiver")
     client, caregiver, parent = (f"{north.party}.{who}" for who in ("c1005", "z5005", "r3010"))
