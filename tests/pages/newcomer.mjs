@@ -92,13 +92,19 @@ export async function boardAdmitsResident(stage, page, contract) {
   await stage.party("ville.r7");
   await page.go(`#/people/add/${contract}`);
   await fill(page, { "directory.field.name": "Rose Vidal", "adding.own": "ville.r8" });
+  await page.enter("adding.own.again", "ville.r8");
   await page.press("forms.check");
   await page.sees("adding.own.unknown");
   await page.enter("adding.own", "ville.r7");
   await page.press("forms.check");
+  await page.sees("adding.own.differs");
+  await page.enter("adding.own.again", "ville.r7");
+  await page.press("forms.check");
   await page.sees("adding.own.warning");
   await page.press("confirm");
   await page.sees("adding.admitted");
+  await page.press("adding.open");
+  await page.sees("invite.elsewhere", { party: "ville.r7" });
   await (await stage.signIn("ville.r7", { lang: "fr" })).sees("till.top_up");
   stage.ok("a resident of another service is admitted under the name that she has");
 }

@@ -9,21 +9,31 @@ import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
 import { type Mailing, mailingTo } from "./issue";
 import { Issuing } from "./issuing";
-import { issueByRegistrar, type Standing, standingOf } from "./registrar";
+import { issueByRegistrar, ownPrefix, prefixOf, type Standing, standingOf } from "./registrar";
 
 const TONES = { new: "info", invited: "info", expired: "warn", "signed-up": "good" } as const;
 
 const isKnown = (standing: Standing): standing is keyof typeof TONES => standing in TONES;
 
+interface Found {
+  contract: string;
+  standing: Standing;
+  /** Her user name is of another service. */
+  isElsewhere?: boolean;
+}
+
 /** The first of the visitor's lists through which she can be invited, or else any that has her. */
-async function accountOf(contracts: string[], party: string) {
-  let found: { contract: string; standing: Standing } | undefined;
+async function accountOf(contracts: string[], party: string): Promise<Found | undefined> {
+  let found: Found | undefined;
   for (const contract of contracts) {
     const standing = await standingOf(contract, party);
     if (standing && isKnown(standing)) return { contract, standing };
     found ??= standing && { contract, standing };
   }
-  return found;
+  if (found?.standing !== "outside") return found;
+  const own = await ownPrefix(found.contract);
+  // A name without a prefix is from the list itself.
+  return { ...found, isElsewhere: own !== undefined && ![own, ""].includes(prefixOf(party)) };
 }
 
 /** `contracts`: those in whose stored list the visitor has her. */
@@ -50,7 +60,7 @@ export function Account({ contracts, party }: { contracts(): Promise<string[]>; 
         <Issuing mailing={mailing} onClose={close} isPersonal />
       ) : (
         <Loaded load={load}>
-          {(account) => account && <State {...account} invite={() => invite(account.contract)} />}
+          {(account) => account?.isElsewhere ? <p>{t("invite.elsewhere", { party })}</p> : account && <State {...account} invite={() => invite(account.contract)} />}
         </Loaded>
       )}
     </Card>

@@ -8,13 +8,14 @@ import { confirmPresence } from "../entry/passkey";
 import { Action, Field, Form, save } from "../shell/controls";
 import * as format from "../shell/format";
 import { Notice } from "../shell/layout";
+import { useLoad } from "../shell/load";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { browserStorage } from "../shell/web-storage";
 import { t, UserError } from "../shell/words";
 import { codesOf, type Invitation, invited, issue, lettersOf, type Mailing } from "./issue";
 import { InvitationButtons, InvitationCode } from "./link";
-import { hasRegistrar, issueByRegistrar, PARTIES_MAX } from "./registrar";
+import { hasRegistrar, issueByRegistrar, ownPrefix, PARTIES_MAX, prefixOf } from "./registrar";
 
 const NAMES_SHOWN = 10;
 /** One print file, and a few minutes of signing. */
@@ -105,8 +106,13 @@ function Obstacles({ mailing, due }: { mailing: Mailing; due: Invitation[] }) {
   const found = hasRegistrar()
     ? due.map(({ obstacle }) => obstacle ?? "unlisted")
     : ["off" as const];
-  const prefix = due.find(({ obstacle }) => obstacle === "outside")?.party.replace(/[^.]*$/, "");
-  const setting = [mailing.contract || "CONTRACT", prefix].filter(Boolean).join("=");
+  // With another service's prefix, the visitor could take over that service's accounts.
+  const { contract } = mailing;
+  const outside = due.filter(({ obstacle }) => obstacle === "outside");
+  const asks = outside.length > 0;
+  const own = useLoad(async () => (asks && contract ? ownPrefix(contract) : undefined), [asks]).value;
+  const prefix = outside.map(({ party }) => prefixOf(party)).find((one) => one === own);
+  const setting = [contract || "CONTRACT", prefix].filter(Boolean).join("=");
   if (visit().signer === undefined) return null;
   return (
     <Notice tone="info">

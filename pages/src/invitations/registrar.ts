@@ -40,6 +40,15 @@ export async function standingOf(contract: string, party: string): Promise<Stand
   return (await run("invitation-status", { contract, party }))?.people[0]?.state;
 }
 
+export const prefixOf = (party: string) => party.replace(/[^.]*$/, "");
+
+/** That of the names which the visitor's list gives to newcomers. Undefined without a list. */
+export async function ownPrefix(contract: string): Promise<string | undefined> {
+  if (!site().desk.includes("directory-propose")) return undefined;
+  const work = await desk("directory-propose", { options: { contract } }, atThisGateway());
+  return work.exit === 0 ? prefixOf(JSON.parse(work.output).party) : undefined;
+}
+
 async function reportOf(job: string, contract: string, some: Invitation[], more = {}) {
   const party = some.map((one) => one.party).join("\n");
   const report = await run(job, { contract, party, ...more });

@@ -28,6 +28,8 @@ interface Typed {
   admission: Draft;
   /** Her user name at another service. */
   own: string;
+  /** The same, typed again: the page cannot show whose it is, and a neighbour's differs by a digit. */
+  ownAgain: string;
   invites: boolean;
   begun: Begun | undefined;
 }
@@ -54,7 +56,7 @@ function Invite({ draft }: Step) {
 
 function Entry({ onPlan, ...step }: Step & { onPlan(plan: Plan): void }) {
   const { contract, admission, shape, listed, draft } = step;
-  const { details = {}, own = "", invites = true, begun } = draft.edits;
+  const { details = {}, own = "", ownAgain = "", invites = true, begun } = draft.edits;
   const typed = draft.edits.admission ?? draftOf(shape, step.given);
   const [faults, setFaults] = useState<Faults>(new Map());
   const [error, setError] = useState<FieldError>();
@@ -64,6 +66,9 @@ function Entry({ onPlan, ...step }: Step & { onPlan(plan: Plan): void }) {
     setFaults(found);
     if (found.size > 0) return;
     const brought = own.trim() ? ({ is: "own", party: partyOf(own) } as const) : undefined;
+    if (brought && own.trim().toLowerCase() !== ownAgain.trim().toLowerCase()) {
+      throw new UserError(t("adding.own.differs"));
+    }
     const known = listed ? ({ is: "listed", party: listed.party } as const) : brought;
     const trimmed = Object.entries(details).map(([column, text]) => [column, text.trim()]);
     const entered = { contract, admission, values, known, begun, invites: invites && !known };
@@ -114,6 +119,15 @@ function Entry({ onPlan, ...step }: Step & { onPlan(plan: Plan): void }) {
                   autocapitalize="off"
                   value={own}
                   onValue={(text) => draft.edit({ own: text })}
+                />
+              )}
+              {own.trim() !== "" && (
+                <Field
+                  label={t("adding.own.again")}
+                  autocomplete="off"
+                  autocapitalize="off"
+                  value={ownAgain}
+                  onValue={(text) => draft.edit({ ownAgain: text })}
                 />
               )}
             </Card>
