@@ -140,7 +140,22 @@ async function bank(stage, office, page) {
   await office.go(`${HOME}/bank/-/export`); // the address in release 0.4
   await office.press("bank.do.collect.sum");
   await office.control("community.order").waitFor();
-  await office.enter("community.due", new Date(Date.now() + 50 * 864e5).toISOString().slice(0, 10));
+  const day = (ahead) => new Date(Date.now() + ahead * 864e5).toISOString().slice(0, 10);
+  await office.enter("community.due", day(50));
+  await office.press("community.orders.look");
+  await office.press("community.order");
+  await office.saved("bank.download");
+  await office.press("shell.back");
+  await office.press("bank.withdraw");
+  await office.press("confirm");
+  await office.sees("community.recorded");
+  await office.go("#/");
+  await office.press(office.locator(".tasks a", { hasText: office.t("bank.do.collect") }));
+  await office.control("community.order").waitFor();
+  await office.enter("community.due", day(5));
+  await office.press("community.orders.look");
+  await office.sees("bank.day.not_due");
+  await office.enter("community.due", day(50));
   await office.press("community.orders.look");
   await office.press("community.order");
   const { path } = await office.saved("bank.download");
@@ -179,6 +194,10 @@ async function correctTax(stage, office, page) {
   await rowsOf(page, "tax:view.corrections").filter({ hasText: /Surface mesurée.*538,00/ }).waitFor();
   await page.sees("454,66 €");
   await step(stage, page, "tax-corrected");
+  await office.go("#/letters");
+  await office.press("letters.write.notice");
+  await office.control("letters.write.notice").waitFor({ state: "detached" });
+  await office.getByRole("cell", { name: "TF-1001" }).waitFor();
   stage.ok("the taxpayer reports a mistake, and sees the corrected tax with its reason");
 }
 

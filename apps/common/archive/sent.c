@@ -165,6 +165,28 @@ static err load_letter(struct archive *a, const char *key, json_t **ret)
     return e;
 }
 
+/* A record that cannot be read counts as stating it, since writing again would not help. */
+static bool latest_states(const struct archive *a, const struct archive_id *id, const char *word)
+{
+    char key[ARCHIVE_KEY_SIZE];
+    char path[PATH_MAX];
+    struct errtext ignored;
+    json_t *record = NULL;
+    uint32_t revision = 1;
+    do {
+        archive_key(id, ++revision, key);
+    } while (find_record(a, key, path) || archive_is_written_off(a->request.folder, key));
+    archive_key(id, revision - 1, key);
+    bool found = failed(archive_record_load(a->request.folder, key, &record, &ignored));
+    const char *at = archive_record_text(json_object_get(record, "details"), "state");
+    for (size_t size = 0; *at != '\0' && !found; at += size + (at[size] == ' ')) {
+        size = strcspn(at, " ");
+        found = bytes_equal(bytes_of(at, size), bytes_text(word));
+    }
+    json_decref(record);
+    return found;
+}
+
 bool sent_is_unwritten(const struct archive *a, const char *name)
 {
     char kind[ARCHIVE_KEY_SIZE / 8];
@@ -175,8 +197,19 @@ bool sent_is_unwritten(const struct archive *a, const char *name)
         return true;
     }
     snprintf(kind, sizeof kind, "%.*s", (int)size, name);
-    archive_key(&(struct archive_id){.kind = kind, .number = name + size + 1}, 1, key);
-    return !find_record(a, key, path) && !archive_is_written_off(a->request.folder, key);
+    char number[PATH_MAX];
+    snprintf(number, sizeof number, "%s", name + size + 1);
+    char *state = strrchr(number, '@');
+    const bool has_state = state != NULL && strchr(state, '=') != NULL;
+    if (has_state) {
+        *state++ = '\0';
+    }
+    const struct archive_id id = {.kind = kind, .number = number};
+    archive_key(&id, 1, key);
+    if (!find_record(a, key, path) && !archive_is_written_off(a->request.folder, key)) {
+        return true;
+    }
+    return has_state && !latest_states(a, &id, state);
 }
 
 static err read_latest(struct archive *a, const json_t *record, struct buf *ret)

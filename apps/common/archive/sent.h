@@ -14,7 +14,8 @@
  *  last_posted: {time, documents} or null}. CORRUPT, UNSUPPORTED, IO. */
 err sent_list_waiting(struct archive *a, size_t limit, json_t **ret) ERR_MUST_USE;
 
-/* Whether the archive has no record of KIND-NUMBER, where the number is not encoded. */
+/* Whether the archive has no record of KIND-NUMBER, where the number is not encoded. With
+ * KIND-NUMBER@NAME=VALUE, also whether the state of its latest version lacks that word. */
 bool sent_is_unwritten(const struct archive *a, const char *name);
 
 /* Replaces *ret by the issued file. NOT_FOUND; CONFLICT if a later version replaces it; CORRUPT. */

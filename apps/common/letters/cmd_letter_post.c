@@ -127,7 +127,8 @@ const struct command LETTER_LIST_WAITING = {
     ARGUMENTS_MAX,
     "List the issued documents that are neither posted nor e-mailed\n\n"
     "Documents issued more than 30 days before the first `letter mark-posted` count as sent.\n"
-    "Also says which of the documents that you name are not written yet.",
+    "Also says which of the documents that you name are not written yet.\n"
+    "notice-NUMBER@relieved=CENTS names the version of a tax notice that shows this relief.",
     LIST_OPTIONS,
     "  concordat letter list-waiting solar.roq\n"
     "  concordat letter list-waiting city.tax notice-TF-1001 notice-TF-1002\n",

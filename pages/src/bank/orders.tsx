@@ -123,7 +123,13 @@ function Signing(props: SigningProps) {
   const uploadFrom = batches[0]?.upload_from;
   return (
     <Card>
-      {batches.length === 0 && <p role="status">{t("community.order.none")}</p>}
+      {batches.length === 0 && (
+        <p role="status">
+          {t("community.order.none")}{" "}
+          {!of.isByParty && way === "collect" && report.due < proposal.due && proposal.orders !== 0 &&
+            t("bank.day.not_due", { day: format.day(proposal.due) })}
+        </p>
+      )}
       {batches.length > 0 && !isOrdered && (
         <DayWarning way={way} proposal={proposal} due={report.due} />
       )}

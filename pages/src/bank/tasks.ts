@@ -5,7 +5,7 @@ import type { Task } from "../shell/task";
 import { t } from "../shell/words";
 import { type Bank, bankHref, banks, bankToday, type Way } from "./contract";
 import { type Due, dueOf } from "./due";
-import { type BankFile, openFiles } from "./files";
+import { type BankFile, batchesOf, filesOf, hasAny, openFiles } from "./files";
 import { entryTasks } from "./waiting";
 
 /** A step is done when it has no task. */
@@ -29,14 +29,23 @@ const subjectOf = (of: Bank, way: Way, count: number | undefined) =>
     .join(" · ");
 
 /** Without amounts, direct debits are due if the notices' day has no file. */
-function isToOrder(of: Bank, way: Way, due: Due | undefined, open: BankFile[]): boolean {
+function isToOrder(way: Way, due: Due | undefined, open: BankFile[]): boolean {
   const proposal = due?.[way];
-  // A notice precedes its debit by months, in which the payer may still choose instalments.
-  if (proposal === undefined || (!of.isByParty && proposal.upload_from)) return false;
+  if (proposal === undefined) return false;
   if (proposal.orders !== undefined) return proposal.orders > 0;
   if (proposal.has_orders) return true;
   if (proposal.announced === undefined) return false;
   return !open.some((file) => file.way === way && file.due >= `${proposal.announced}`);
+}
+
+/**
+ * A notice precedes its debit by months, in which the payer may still choose instalments. But an
+ * office that has withdrawn early orders must not forget to replace them.
+ */
+async function isTooEarly(of: Bank, way: Way, due: Due | undefined): Promise<boolean> {
+  if (of.isByParty || !due?.[way]?.upload_from) return false;
+  const coming = (await batchesOf(of)).filter((one) => one.way === way && one.due >= bankToday());
+  return !(await filesOf(of, coming)).some(({ withdrawn }) => hasAny(withdrawn));
 }
 
 function fileTask(of: Bank, file: BankFile, title: string, href: string): Task {
@@ -50,12 +59,12 @@ function fileTask(of: Bank, file: BankFile, title: string, href: string): Task {
   };
 }
 
-function wayTasks(of: Bank, way: Way, due: Due | undefined, open: BankFile[]) {
+async function wayTasks(of: Bank, way: Way, due: Due | undefined, open: BankFile[]) {
   const tasks = open
     .filter((file) => of.mayOrder && file.way === way && file.state === "to_download")
     .map((file) => fileTask(of, file, t("bank.task.download"), bankHref(of, "file", file.name)));
   const proposal = due?.[way];
-  if (proposal && isToOrder(of, way, due, open)) {
+  if (proposal && isToOrder(way, due, open) && !(await isTooEarly(of, way, due))) {
     tasks.push({
       href: bankHref(of, way),
       title: t(`bank.do.${way}`),
@@ -72,8 +81,8 @@ export async function bankSteps(of: Bank): Promise<BankSteps> {
   const atBank = open.filter(({ state }) => state !== "to_download");
   const late = atBank.filter((file) => of.mayBook && file.due < bankToday());
   return {
-    collect: wayTasks(of, "collect", due, open),
-    pay: wayTasks(of, "pay", due, open),
+    collect: await wayTasks(of, "collect", due, open),
+    pay: await wayTasks(of, "pay", due, open),
     book: late.map((file) => fileTask(of, file, t("bank.import"), bankHref(of, "statement"))),
     atBank,
     due,

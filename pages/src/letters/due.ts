@@ -1,18 +1,18 @@
 /** The documents that the ledger calls for. The archive says which of them are written. */
-import type { Key, RowsOptions } from "concordat";
+import type { Amount, Key, RowsOptions } from "concordat";
 import { periodOf } from "../my/periods";
-import { rowsIn } from "../my/shapes";
+import { declaresTable, rowsIn } from "../my/shapes";
 import { ledgerToday } from "../shell/live";
 import { addDays } from "../values/days";
 import type { Office } from "../view/offices";
 import { billsEnergy } from "./offices";
 
 export interface Due {
-  kind: "invoice" | "notice" | "reminder";
-  /** KIND-NUMBER, with the number that the archive uses. */
+  kind: "invoice" | "notice" | "reminder" | "remittance";
+  /** KIND-NUMBER, with the number that the archive uses, and perhaps @STATE of a version. */
   name: string;
   day: string;
-  /** An invoice's period, or the bill of a notice or reminder. */
+  /** An invoice's period, the bill of a notice or reminder, or an advice's bank file. */
   of: string;
 }
 
@@ -60,6 +60,36 @@ async function noticesOf({ schema }: Office, options: RowsOptions): Promise<Due[
   }));
 }
 
+/** After a relief or a correction, the notice is due again with its lower amount. */
+async function reliefsOf({ schema }: Office, since: string): Promise<Due[]> {
+  const recent = { where: { day: { ">=": since } } };
+  const rows = await rowsIn<{ id: string; day: string }>(schema, "last_change", [], recent, ROWS_MAX);
+  if (rows.length === 0) return [];
+  const lowered = { from: rows[0]?.id, through: rows.at(-1)?.id, where: { relieved: { ">": "0 EUR" } } };
+  const bills = await rowsIn<{ id: string; relieved: Amount }>(schema, "bill", [], lowered, ROWS_MAX);
+  const days = new Map(rows.map(({ id, day }) => [id, day]));
+  return bills.flatMap(({ id, relieved }) => {
+    const day = days.get(id);
+    return day ? { kind: "notice", name: `notice-${id}@relieved=${relieved.count}`, day, of: id } : [];
+  });
+}
+
+/** Of the transfers that the bank has made and not returned. */
+async function advicesOf({ schema }: Office, since: string): Promise<Due[]> {
+  const made = { where: { state: "paid", day: { ">=": since } }, descending: true };
+  const payouts = await rowsIn<{ no: bigint; day: string }>(schema, "payout", [], made, ROWS_MAX);
+  const oldest = payouts.at(-1);
+  if (oldest === undefined) return [];
+  type Item = { batch: string; who: string; payout: bigint };
+  const booked = { where: { state: "booked", payout: { ">=": oldest.no } }, descending: true };
+  const items = await rowsIn<Item>(schema, "bank_item", [], booked, ROWS_MAX);
+  const days = new Map(payouts.map(({ no, day }) => [no, day]));
+  return items.flatMap(({ batch, who, payout }) => {
+    const [day, file] = [days.get(payout), batch.replace(/~.*/, "")];
+    return day ? { kind: "remittance", name: `remittance-${file}-${who}`, day, of: file } : [];
+  });
+}
+
 /** A bill has one letter, for its last missed instalment, as long as its deadline runs. */
 async function remindersOf({ schema }: Office, today: string): Promise<Due[]> {
   type Dunning = { id: string; no: bigint; due: string };
@@ -83,8 +113,16 @@ export function groupsOf<Key extends "kind" | "of">(due: Due[], key: Key): [Due[
 
 export async function dueIn(office: Office): Promise<Due[]> {
   const today = await ledgerToday();
-  const recent = { descending: true, where: { issued: { ">=": addDays(today, -DAYS_BACK) } } };
+  const since = addDays(today, -DAYS_BACK);
+  const recent = { descending: true, where: { issued: { ">=": since } } };
   if (billsEnergy(office)) return invoicesOf(office, [], recent, ROWS_MAX);
+  if (declaresTable(office.schema, "payout")) return advicesOf(office, since);
   if (!office.schema.events.some(({ name }) => name === "assess")) return [];
-  return (await Promise.all([noticesOf(office, recent), remindersOf(office, today)])).flat();
+  const [notices, reliefs, reminders] = await Promise.all([
+    noticesOf(office, recent),
+    reliefsOf(office, since),
+    remindersOf(office, today),
+  ]);
+  const relieved = new Set(reliefs.map(({ of }) => of));
+  return [...notices.filter(({ of }) => !relieved.has(of)), ...reliefs, ...reminders];
 }

@@ -17,8 +17,13 @@ const SINGLY_MAX = 20;
 function runsFor(kind: Due["kind"], due: Due[]): [job: string, Record<string, string>][] {
   const subjects = [...new Set(due.map(({ of }) => of))];
   if (kind === "invoice") return subjects.map((month) => ["invoices", { month }]);
-  const first = due.map(({ day }) => day).sort()[0] ?? "";
-  const selections = due.length > SINGLY_MAX ? [first] : subjects.map((id) => `bill:${id}`);
+  if (kind === "remittance") return subjects.map((selection) => ["letters", { kind, selection }]);
+  // A relieved notice may have been issued long before its day.
+  const fresh = due.filter(({ name, of }) => !name.startsWith(`notice-${of}@`));
+  const inOneRun = fresh.length > SINGLY_MAX ? fresh : [];
+  const first = inOneRun.map(({ day }) => day).sort().slice(0, 1);
+  const singly = due.filter((one) => !inOneRun.includes(one)).map(({ of }) => `bill:${of}`);
+  const selections = [...first, ...singly];
   return selections.map((selection) => ["letters", { kind: `tax-${kind}`, selection }]);
 }
 
