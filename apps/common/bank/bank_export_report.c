@@ -34,6 +34,7 @@ static err describe_order(struct bank_export *x, const struct bank_tables_batch 
         json_object_set_new(order, "current_iban", json_string(listed->iban));
         return err_ok();
     }
+    holders_warn_of_lost_text(&b->holders, listed->party);
     struct bank_past past;
     TRY(bank_history_of(&x->history, account, batch, &past));
     json_object_update_new(order, json_pack("{s:s*,s:o*}", "previous_iban", past.previous_iban,
@@ -50,6 +51,10 @@ err bank_export_describe(struct bank_export *x, const struct bank_tables_batch *
                          const struct match_order *orders, const struct bank_file *file,
                          json_t *list)
 {
+    if (x->tables->own != NULL &&
+        holders_find(&x->tables->holders, x->tables->own->party) != NULL) {
+        holders_warn_of_lost_text(&x->tables->holders, x->tables->own->party);
+    }
     json_t *open = json_array();
     int64_t sum = 0;
     err e = err_ok();

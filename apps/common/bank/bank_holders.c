@@ -27,25 +27,26 @@ static void take(struct findings *f, const struct person *p, enum people_column 
     }
 }
 
-/* Banks verify the payee's name, so the user must know if part of it is lost. */
-static void take_text(struct findings *f, const struct person *p, enum people_column c, char *ret,
-                      size_t size)
+/* `losses` is NULL, or gets a notice if part of the text is lost. */
+static void take_text(struct findings *losses, const struct person *p, enum people_column c,
+                      char *ret, size_t size)
 {
-    if (!sepa_text(p->cells[c], ret, size)) {
-        find_notice(f, &p->at, bytes_text(p->cells[c]),
+    if (!sepa_text(p->cells[c], ret, size) && losses != NULL) {
+        find_notice(losses, &p->at, bytes_text(p->cells[c]),
                     "bank files have only '%s' for %s, which the bank may reject; use Latin "
                     "letters and at most %zu characters",
                     ret, p->cells[PEOPLE_PARTY], size - 1);
     }
 }
 
-static void take_address(struct findings *f, const struct person *p, struct sepa_holder *h)
+static void take_address(struct findings *f, struct findings *losses, const struct person *p,
+                         struct sepa_holder *h)
 {
     char country[SEPA_ID_SIZE];
     const bool has_street = p->cells[PEOPLE_STREET][0] != '\0';
-    take_text(f, p, has_street ? PEOPLE_STREET : PEOPLE_ADDRESS, h->street, sizeof h->street);
-    take_text(f, p, PEOPLE_POSTCODE, h->postcode, sizeof h->postcode);
-    take_text(f, p, PEOPLE_CITY, h->city, sizeof h->city);
+    take_text(losses, p, has_street ? PEOPLE_STREET : PEOPLE_ADDRESS, h->street, sizeof h->street);
+    take_text(losses, p, PEOPLE_POSTCODE, h->postcode, sizeof h->postcode);
+    take_text(losses, p, PEOPLE_CITY, h->city, sizeof h->city);
     iban_compact(p->cells[PEOPLE_COUNTRY], country);
     if (h->city[0] == '\0' || strlen(country) != 2 ||
         strspn(country, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != 2) {
@@ -57,10 +58,12 @@ static void take_address(struct findings *f, const struct person *p, struct sepa
     memcpy(h->country, country, sizeof h->country);
 }
 
-static void take_person(struct findings *f, const struct person *p, struct sepa_holder *h)
+static void take_person(struct findings *f, struct findings *losses, const struct person *p,
+                        struct sepa_holder *h)
 {
     size_t faults = f->fault_count;
     h->party = p->cells[PEOPLE_PARTY];
+    h->person = p->cells[PEOPLE_NAME];
     if (!name_party_valid(bytes_text(h->party))) {
         fault(f, p, PEOPLE_PARTY, "no name of a party, which has a-z 0-9 . _ : - and no blank");
     }
@@ -69,13 +72,13 @@ static void take_person(struct findings *f, const struct person *p, struct sepa_
     }
     take(f, p, PEOPLE_IBAN, iban_parse, h->iban);
     if (f->fault_count == faults && !iban_in_eea(h->iban)) {
-        take_address(f, p, h);
+        take_address(f, losses, p, h);
     }
     take(f, p, PEOPLE_BIC, sepa_bic, h->bic);
     take(f, p, PEOPLE_CREDITOR, sepa_creditor, h->creditor);
     take(f, p, PEOPLE_MANDATE, sepa_mandate, h->mandate);
     const bool has_holder = p->cells[PEOPLE_HOLDER][0] != '\0';
-    take_text(f, p, has_holder ? PEOPLE_HOLDER : PEOPLE_NAME, h->name, sizeof h->name);
+    take_text(losses, p, has_holder ? PEOPLE_HOLDER : PEOPLE_NAME, h->name, sizeof h->name);
     if (h->name[0] == '\0') {
         fault(f, p, PEOPLE_NAME, "an IBAN needs its holder's name, in Latin letters");
     }
@@ -91,9 +94,19 @@ struct sepa_holder holders_account(const struct person *person)
 {
     struct sepa_holder account = {0};
     struct findings unused = {0};
-    take_person(&unused, person, &account);
+    take_person(&unused, NULL, person, &account);
     findings_done(&unused);
     return account;
+}
+
+void holders_warn_of_lost_text(const struct holders *h, const char *party)
+{
+    const struct person *person = people_find(&h->source.people, party);
+    struct sepa_holder unused = {0};
+    struct findings f = {0};
+    require(person != NULL);
+    take_person(&f, &f, person, &unused);
+    (void)findings_report(&f); /* holders_load has refused faults */
 }
 
 bool holders_with_address(const struct holders *h, const struct sepa_holder *account,
@@ -103,7 +116,7 @@ bool holders_with_address(const struct holders *h, const struct sepa_holder *acc
     struct findings unused = {0};
     require(person != NULL);
     *ret = *account;
-    take_address(&unused, person, ret);
+    take_address(&unused, NULL, person, ret);
     findings_done(&unused);
     return ret->country[0] != '\0';
 }
@@ -147,7 +160,7 @@ int holders_load(const struct issuer_list_request *request, struct holders *ret)
                    "no column 'iban'");
     }
     for (size_t i = 0; i < people->count; i++) {
-        take_person(&f, &people->list[i], &ret->list[i]);
+        take_person(&f, NULL, &people->list[i], &ret->list[i]);
     }
     index_by(ret->source.changed, "party", &ret->changes);
     index_by(ret->source.shared, "iban", &ret->sharers);

@@ -18,8 +18,10 @@ static int by_text(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* "MARTIN, Léa" and "Lea Martin" both become "lea martin ". */
-static struct bytes name_key(const char *name, char ret[SEPA_NAME_SIZE + 1])
+/* "MARTIN, Léa" and "Lea Martin" both become "lea martin ". Of three words or more, the one at
+ * `omitted` is left out, since banks drop middle names; WORDS_MAX omits none. The result is empty if
+ * there is no such word. */
+static struct bytes name_key(const char *name, size_t omitted, char ret[SEPA_NAME_SIZE + 1])
 {
     char plain[SEPA_NAME_SIZE];
     const char *words[WORDS_MAX];
@@ -31,6 +33,12 @@ static struct bytes name_key(const char *name, char ret[SEPA_NAME_SIZE + 1])
         if (*at != '\0' && (at == plain || at[-1] == '\0')) {
             words[count++] = at;
         }
+    }
+    if (omitted < WORDS_MAX) {
+        if (count < 3 || omitted >= count) {
+            return bytes_of(ret, 0);
+        }
+        words[omitted] = words[--count];
     }
     qsort((void *)words, count, sizeof *words, by_text);
     for (size_t i = 0; i < count; i++) {
@@ -63,10 +71,28 @@ static void index_left(struct match *m, struct map *index, struct bytes key,
     }
 }
 
+static void suggest_to_all(struct match *m, const struct match_contract *c, const struct sharing *s,
+                           const char *who)
+{
+    for (; s != NULL; s = s->next) {
+        suggest(s->left,
+                m->contract_count == 1 ? who : arena_printf(&m->arena, "%s/%s", c->name, who));
+    }
+}
+
+static void suggest_by_name(struct match *m, const struct match_contract *c,
+                            const struct map *index, const char *name, const char *who)
+{
+    char text[SEPA_NAME_SIZE + 1];
+    struct bytes key = name_key(name, WORDS_MAX, text);
+    for (size_t omitted = 0; key.size > 0; key = name_key(name, omitted++, text)) {
+        suggest_to_all(m, c, map_get(index, key), who);
+    }
+}
+
 static void suggest_holders(struct match *m, const struct match_contract *c,
                             const struct map *index, bool by_name)
 {
-    char key[SEPA_NAME_SIZE + 1];
     for (size_t i = 0; i < (c->holders_pay ? c->holder_count : c->document_count); i++) {
         const char *holder = c->holders_pay ? c->holders[i].party : c->documents[i].holder;
         const char *who = c->holders_pay ? holder : c->documents[i].who;
@@ -75,12 +101,12 @@ static void suggest_holders(struct match *m, const struct match_contract *c,
         if (h == NULL) {
             continue;
         }
-        const struct sharing *s =
-            map_get(index, by_name ? name_key(h->name, key) : bytes_text(h->iban));
-        for (; s != NULL; s = s->next) {
-            suggest(s->left,
-                    m->contract_count == 1 ? who : arena_printf(&m->arena, "%s/%s", c->name, who));
+        if (!by_name) {
+            suggest_to_all(m, c, map_get(index, bytes_text(h->iban)), who);
+            continue;
         }
+        suggest_by_name(m, c, index, h->name, who);
+        suggest_by_name(m, c, index, h->person == NULL ? "" : h->person, who);
     }
 }
 
@@ -100,7 +126,7 @@ void match_likely_mark(struct match *m)
             suggest(left, named);
         }
         index_left(m, &by_iban, bytes_text(left->payment->iban), left);
-        index_left(m, &by_name, name_key(left->payment->name, key), left);
+        index_left(m, &by_name, name_key(left->payment->name, WORDS_MAX, key), left);
     }
     for (size_t i = 0; i < m->contract_count && by_iban.count > 0; i++) {
         suggest_holders(m, &m->contracts[i], &by_iban, false);

@@ -25,6 +25,7 @@ struct sepa_holder {
     char mandate[SEPA_ID_SIZE];
     int32_t signed_day; /* of the mandate */
     char creditor[SEPA_ID_SIZE];
+    const char *person; /* her name in the list, even without an account; not owned, or NULL */
 };
 
 /* Each of these reads what people type and gives NULL, or what is wrong with it (static). */

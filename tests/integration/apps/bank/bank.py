@@ -52,6 +52,8 @@ def lists(desk: Desk) -> None:
         f.write(re.sub("(?m)^home,[^,]*", "home,Nguyễn 紅", text))
     done = desk.run("export", "--due", str(desk.day), "--dry-run", people=other)
     check("bank files have only 'Nguyen' for home" in done.stderr, "an incomplete name is reported")
+    done = desk.run("export", "--due", str(desk.day), "--dry-run", "--except=home", people=other)
+    check("bank files have only" not in done.stderr, "but only for a file that has her")
     for arguments, said in [(["--due", "2026-07-01"], "the first day for direct debits"),
                             (["--due", str(desk.day), "--except", "hmoe"], "knows it"),
                             (["--due", str(desk.day), "--out", desk.people], "Not a directory")]:
@@ -237,7 +239,7 @@ def without_statement(desk: Desk) -> None:
         return [now - was for now, was in zip(wallets(desk, "bakery", "home"), before)]
 
     gift = desk.bank.receive(desk.next_day(), 900, desk.ibans["home"], "bakery").ref
-    other = desk.bank.receive(desk.day, 300, play_bank.iban("DE", 8), "rent", "Stranger").ref
+    other = desk.bank.receive(desk.day, 300, play_bank.iban("DE", 8), "rent", "STRANGER Kim").ref
     statement = desk.statement()
     preview = ("--out", desk.path("preview.jsonl"), "--no-keep")
     desk.book(statement, *preview, code=1)
@@ -249,6 +251,10 @@ def without_statement(desk: Desk) -> None:
           {statement.rpartition("/")[2]}, "a kept entry names its statement")
     equal([one["likely"] for one in desk.book(code=1)["kept"]], [["bakery", "home"], []],
           "the text and the account each suggest somebody")
+    with open(desk.path("unbanked.csv"), "w", encoding="utf-8") as f:
+        f.write(read(desk.people).decode() + "newcomer,Kim Lee Stranger\n")
+    equal(desk.book("--dry-run", people=f.name, code=1)["kept"][1]["likely"], ["newcomer"],
+          "a name suggests somebody without an account, whose middle name it lacks")
     desk.book(f"--assign={gift}=home", f"--skip={other}", "--out", desk.path("gift.jsonl"))
     equal(len(waiting(desk)["entries"]), 1, "an entry waits until its booking is signed")
     sign(desk, desk.path("gift.jsonl"))
