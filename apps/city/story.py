@@ -47,8 +47,10 @@ def write_list(path: Path, text: str, only: Collection[str]) -> None:
     rows = [row | PERSON if row["party"] == RESIDENT else row
             for row in csv.DictReader(text.splitlines(), delimiter=delimiter)
             if not only or row["party"] in only]
+    rows = [row | {"language": "fr"} if row["party"] == tax.OFFICE else row for row in rows]
+    columns = dict.fromkeys(column for row in (*rows, PERSON) for column in row)
     with path.open("w", encoding="utf-8", newline="") as file:
-        writer = csv.DictWriter(file, list(rows[0] | PERSON), delimiter=delimiter)
+        writer = csv.DictWriter(file, list(columns), delimiter=delimiter)
         writer.writeheader()
         writer.writerows(rows)
 
@@ -121,6 +123,9 @@ def invite(story: Story) -> None:
     story.invite("resident", RESIDENT,
                  hint=f"{PERSON['name']} approves her child's hours, and sees what she has to pay")
     story.invite("caregiver", care.ELS, hint="Els sends a month's hours for Samira to approve")
+    story.invite("care officer", care.OFFICER, hint="enters a paper claim on Noor's page")
+    story.invite("second officer", care.CITY_OFFICER, hint="confirms that claim")
+    story.invite("payer", care.PAYER, hint="pays the approved claims, and books the statement")
     story.invite("tax office", tax.OFFICE,
                  hint="assesses a tax, and answers Samira's objection")
     story.invite("controller", tax.CONTROLLER, hint="co-signs relief that the tax office grants")

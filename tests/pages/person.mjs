@@ -116,7 +116,11 @@ async function careOfficer(stage) {
   await find(page, "noor", "Noor de Vries");
   await rowsOf(page, "care:view.funds").getByText("€18,000.00").waitFor();
   await step(stage, page, "person-client");
+  await expect(page.locator("a.primary").first()).toHaveText(page.t("care:event.paper_claim"));
   await page.press("care:event.paper_claim");
+  await page.sees("care.entry.whose");
+  await step(stage, page, "person-paper");
+  await page.press(link(page, /Tilleuls/));
   await page.control("forms.check").waitFor();
   await page.press("shell.back");
   await page.press("care:event.read");

@@ -24,6 +24,7 @@ import {
   Withdrawal,
 } from "./filing";
 import { Hours, PaperClaim } from "./hours";
+import { PaperClaimFor } from "./paper-for";
 import { Letter } from "./letter";
 import { End, Give, Mandates } from "./mandates";
 import { Overview } from "./overview";
@@ -69,6 +70,7 @@ const SCREENS: ScreensByName = new Map<string, ComponentType<Screen>>([
   ["reword", Reword],
   ["client", Client],
   ["paper", PaperClaim],
+  ["paper_for", PaperClaimFor],
   ["disown", Disowning],
   ["enter_objection", ObjectionByLetter],
   ["enter_report", MistakeByLetter],

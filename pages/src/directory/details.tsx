@@ -247,9 +247,22 @@ function Record(props: Shown & { onChanged(erased: boolean): void }) {
   );
 }
 
+async function isSameIn(contracts: string[], party: string): Promise<boolean> {
+  const [one, other] = await Promise.all(contracts.map((contract) => findPerson(contract, party)));
+  const shown = (person: ListedPerson) => JSON.stringify([factsOf(person), person.account?.state]);
+  return !!one?.listed && !!other?.listed && shown(one) === shown(other);
+}
+
 /** Renders nothing unless the visitor owns a list of this contract that has had the person. */
-export function Details(props: { contract: string; party: string; title?: string }) {
-  const { contract, party, title = t("details.title") } = props;
+export function Details(props: {
+  contract: string;
+  party: string;
+  title?: string;
+  /** A contract whose card is shown above. If both say the same, this one is folded. */
+  below?: string | undefined;
+}) {
+  const { contract, party, below, title = t("details.title") } = props;
+  const repeats = useLoad(async () => below && isSameIn([contract, below], party), [below, party]);
   const load = useLoad(() => findPerson(contract, party), [contract, party]);
   const [erased, setErased] = useState("");
   if (erased === party) {
@@ -259,13 +272,24 @@ export function Details(props: { contract: string; party: string; title?: string
       </Notice>
     );
   }
+  if (below && repeats.state === "loading") return null;
   if (load.state === "loading" || (load.state === "ready" && !load.value)) return null;
   const onChanged = (isErased: boolean) => (isErased ? setErased(party) : load.again());
+  const record = (
+    <Loaded load={load}>
+      {(person) => person && <Record key={party} {...{ contract, person, onChanged }} />}
+    </Loaded>
+  );
   return (
     <Card title={title}>
-      <Loaded load={load}>
-        {(person) => person && <Record key={party} {...{ contract, person, onChanged }} />}
-      </Loaded>
+      {repeats.value ? (
+        <details>
+          <summary>{t("details.same")}</summary>
+          {record}
+        </details>
+      ) : (
+        record
+      )}
     </Card>
   );
 }

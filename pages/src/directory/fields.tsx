@@ -4,6 +4,7 @@ import { useState } from "preact/hooks";
 import { LANGUAGES } from "../gen/words";
 import { Choice, Field, TextArea } from "../shell/controls";
 import * as format from "../shell/format";
+import { useNames } from "../shell/names";
 import { isWord, t } from "../shell/words";
 import { Iban } from "./iban";
 import type { Change } from "./store";
@@ -33,9 +34,21 @@ export function fieldLabel(column: string): string {
   return isWord(word) ? t(word) : column.toUpperCase();
 }
 
+/** The words that `people_is_everybody` accepts. */
+const EVERYBODY = /^(everybody|everyone|all|public|tous|tout le monde|iedereen|alle)$/i;
+
+function Readers({ value }: { value: string }) {
+  const nameOf = useNames();
+  const text = EVERYBODY.test(value)
+    ? t("directory.everybody")
+    : format.list(value.split(/[\s,;]+/).filter(Boolean).map((party) => nameOf(party)));
+  return <bdi class="directory-value">{text}</bdi>;
+}
+
 export function FieldValue({ column, value }: { column: string; value: string }) {
   if (value && column.endsWith("iban")) return <Iban value={value} />;
   if (column === "signed" && /^\d{4}-\d\d-\d\d$/.test(value)) return <>{format.day(value)}</>;
+  if (value && ["visible", "visible to"].includes(column)) return <Readers value={value} />;
   return <bdi class="directory-value">{value || "–"}</bdi>;
 }
 

@@ -1,8 +1,10 @@
 /** What a job of the desk has found, and the requests that it gives to be signed. */
 
 import { stored } from "../directory/list";
+import { showPerson } from "../directory/person";
 import { REGISTRY } from "../directory/registry";
 import { confirmPresence } from "../entry/passkey";
+import { LANGUAGES } from "../gen/words";
 import {
   type Actor,
   type Event,
@@ -44,9 +46,18 @@ function runWithStoredList(name: string, { options, files = [] }: Order): Promis
   return desk(name, { options, files: uploads }, where);
 }
 
+/** A letter to somebody without a language is in her office's, whichever the clerk's screen has. */
+async function inOfficeLanguage(name: string, order: Order, { party }: Actor): Promise<Order> {
+  const { contract, lang } = order.options ?? {};
+  if (!["letters", "invoices", "bills"].includes(name) || !contract || !lang) return order;
+  const language = (await showPerson(contract, party))?.fields.language;
+  const known = LANGUAGES.find((one) => one === language?.slice(0, 2).toLowerCase());
+  return { ...order, options: { ...order.options, lang: known ?? lang } };
+}
+
 /** Records the documents that a job issues before they can be saved. Returns its other requests. */
 export async function runAndSeal<Args>(name: string, order: Order, as: Actor = visit()) {
-  const work = await runWithStoredList(name, order);
+  const work = await runWithStoredList(name, await inOfficeLanguage(name, order, as));
   const all = requestsOf<Args & { list_of?: string }>(work, as.party);
   const isSeal = ({ contract, action, args }: Event<{ list_of?: string }>) =>
     contract === REGISTRY && action === "seal" && args.list_of === order.options?.contract;

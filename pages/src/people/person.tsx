@@ -140,8 +140,8 @@ function Records({ onChange, ...props }: Props & { onChange(): void }) {
           <History entries={records.flatMap(({ history }) => history)} onChange={onChange} />
         </div>
         <div>
-          {lists.map(({ item: contract, title }) => (
-            <Details key={contract} {...{ contract, title }} party={props.party} />
+          {lists.map(({ item: contract, title }, at) => (
+            <Details key={contract} {...{ contract, title }} party={props.party} below={at > 0 ? lists[0]?.item : undefined} />
           ))}
           <Parts {...props} place="Side" />
         </div>

@@ -32,7 +32,8 @@ def check_city(bench):
     check(done.returncode == 0, f"the city demo exits with {done.returncode}")
     story = json.loads(done.stdout)
     equal([role for role, entry in story["roles"].items() if entry["hint"]],
-          ["resident", "caregiver", "tax office", "controller", "shop", "board"],
+          ["resident", "caregiver", "care officer", "second officer", "payer", "tax office",
+           "controller", "shop", "board"],
           "each role has a hint")
     resident, contracts = story["resident"], story["contracts"]
 
