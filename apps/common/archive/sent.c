@@ -178,7 +178,8 @@ static bool latest_states(const struct archive *a, const struct archive_id *id, 
     } while (find_record(a, key, path) || archive_is_written_off(a->request.folder, key));
     archive_key(id, revision - 1, key);
     bool found = failed(archive_record_load(a->request.folder, key, &record, &ignored));
-    const char *at = archive_record_text(json_object_get(record, "details"), "state");
+    const json_t *state = json_object_get(json_object_get(record, "details"), "state");
+    const char *at = archive_record_text(state, "ledger");
     for (size_t size = 0; *at != '\0' && !found; at += size + (at[size] == ' ')) {
         size = strcspn(at, " ");
         found = bytes_equal(bytes_of(at, size), bytes_text(word));

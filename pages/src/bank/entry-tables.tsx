@@ -125,14 +125,16 @@ export function Signing(props: {
   return (
     <Loaded load={load}>
       {(requests) => (
-        <><Unexchanged of={props.account.of} job={props.job} />
-<Recording
-          as={visit()}
-          requests={requests}
-          label={t("community.book")}
-          check={prepare}
-          onDone={props.onDone}
-        /></>
+        <>
+          <Unexchanged of={props.account.of} job={props.job} />
+          <Recording
+            as={visit()}
+            requests={requests}
+            label={t("community.book")}
+            check={prepare}
+            onDone={props.onDone}
+          />
+        </>
       )}
     </Loaded>
   );

@@ -126,7 +126,10 @@ function Signing(props: SigningProps) {
       {batches.length === 0 && (
         <p role="status">
           {t("community.order.none")}{" "}
-          {!of.isByParty && way === "collect" && report.due < proposal.due && proposal.orders !== 0 &&
+          {!of.isByParty &&
+            way === "collect" &&
+            report.due < proposal.due &&
+            proposal.orders !== 0 &&
             t("bank.day.not_due", { day: format.day(proposal.due) })}
         </p>
       )}

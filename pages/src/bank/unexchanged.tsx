@@ -25,7 +25,9 @@ async function unexchangedIn(of: Bank, job: Booking): Promise<{ who: string; amo
   const { each } = await trialOf(await prepareUnsigned({ ...last, preceding: events, signer }), {});
   return each
     .flatMap(({ effects }) => effects)
-    .filter(([kind, clause, , , , to]) => kind === "transfer" && clause === EXCHANGE && to === "payable")
+    .filter(
+      ([kind, clause, , , , to]) => kind === "transfer" && clause === EXCHANGE && to === "payable",
+    )
     .map(([, , , , , , keys, amount]) => ({ who: `${keys}`, amount: `${amount}` }))
     .filter(({ amount }) => Number.parseFloat(amount) > 0);
 }

@@ -24,10 +24,10 @@ import {
   Withdrawal,
 } from "./filing";
 import { Hours, PaperClaim } from "./hours";
-import { PaperClaimFor } from "./paper-for";
 import { Letter } from "./letter";
 import { End, Give, Mandates } from "./mandates";
 import { Overview } from "./overview";
+import { PaperClaimFor } from "./paper-for";
 import type { Screen } from "./parts";
 import { Contest } from "./recoveries";
 import { Recover } from "./recovering";

@@ -1,12 +1,12 @@
 /** An officer chooses the agreement of a client's paper claim. */
 import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
+import * as format from "../shell/format";
 import { Card, Page } from "../shell/layout";
+import { gather } from "../shell/load";
 import { Name } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import * as format from "../shell/format";
-import { gather } from "../shell/load";
 import { scheme } from "./contracts";
 import { PaperClaim } from "./hours";
 import { Asked, type Screen } from "./parts";
@@ -17,12 +17,11 @@ const CHOICES_MAX = 200;
 
 export function PaperClaimFor({ standing, path: [holder = ""] }: Screen) {
   const { care, documents } = scheme();
-  async function ask(): Promise<Choice[]> {
-    const rows = visit().ledger.rows<Choice>(documents, "agreement", [], { where: { holder } });
-    // An agreement has a row for each of its wordings.
-    const all = (await gather(rows, CHOICES_MAX)).reverse();
-    return [...new Map(all.map((one) => [one.id, one])).values()].reverse();
-  }
+  const ask = () =>
+    gather(
+      visit().ledger.rows<Choice>(documents, "agreement", [], { where: { holder } }),
+      CHOICES_MAX,
+    );
   return (
     <Asked ask={ask}>
       {(all) =>

@@ -41,7 +41,12 @@ function Readers({ value }: { value: string }) {
   const nameOf = useNames();
   const text = EVERYBODY.test(value)
     ? t("directory.everybody")
-    : format.list(value.split(/[\s,;]+/).filter(Boolean).map((party) => nameOf(party)));
+    : format.list(
+        value
+          .split(/[\s,;]+/)
+          .filter(Boolean)
+          .map((party) => nameOf(party)),
+      );
   return <bdi class="directory-value">{text}</bdi>;
 }
 

@@ -60,7 +60,13 @@ export function Account({ contracts, party }: { contracts(): Promise<string[]>; 
         <Issuing mailing={mailing} onClose={close} isPersonal />
       ) : (
         <Loaded load={load}>
-          {(account) => account?.isElsewhere ? <p>{t("invite.elsewhere", { party })}</p> : account && <State {...account} invite={() => invite(account.contract)} />}
+          {(account) =>
+            account?.isElsewhere ? (
+              <p>{t("invite.elsewhere", { party })}</p>
+            ) : (
+              account && <State {...account} invite={() => invite(account.contract)} />
+            )
+          }
         </Loaded>
       )}
     </Card>

@@ -110,7 +110,10 @@ function Obstacles({ mailing, due }: { mailing: Mailing; due: Invitation[] }) {
   const { contract } = mailing;
   const outside = due.filter(({ obstacle }) => obstacle === "outside");
   const asks = outside.length > 0;
-  const own = useLoad(async () => (asks && contract ? ownPrefix(contract) : undefined), [asks]).value;
+  const own = useLoad(
+    async () => (asks && contract ? ownPrefix(contract) : undefined),
+    [asks],
+  ).value;
   const prefix = outside.map(({ party }) => prefixOf(party)).find((one) => one === own);
   const setting = [contract || "CONTRACT", prefix].filter(Boolean).join("=");
   if (visit().signer === undefined) return null;

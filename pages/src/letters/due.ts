@@ -63,14 +63,32 @@ async function noticesOf({ schema }: Office, options: RowsOptions): Promise<Due[
 /** After a relief or a correction, the notice is due again with its lower amount. */
 async function reliefsOf({ schema }: Office, since: string): Promise<Due[]> {
   const recent = { where: { day: { ">=": since } } };
-  const rows = await rowsIn<{ id: string; day: string }>(schema, "last_change", [], recent, ROWS_MAX);
+  const rows = await rowsIn<{ id: string; day: string }>(
+    schema,
+    "last_change",
+    [],
+    recent,
+    ROWS_MAX,
+  );
   if (rows.length === 0) return [];
-  const lowered = { from: rows[0]?.id, through: rows.at(-1)?.id, where: { relieved: { ">": "0 EUR" } } };
-  const bills = await rowsIn<{ id: string; relieved: Amount }>(schema, "bill", [], lowered, ROWS_MAX);
+  const lowered = {
+    from: rows[0]?.id,
+    through: rows.at(-1)?.id,
+    where: { relieved: { ">": "0 EUR" } },
+  };
+  const bills = await rowsIn<{ id: string; relieved: Amount }>(
+    schema,
+    "bill",
+    [],
+    lowered,
+    ROWS_MAX,
+  );
   const days = new Map(rows.map(({ id, day }) => [id, day]));
   return bills.flatMap(({ id, relieved }) => {
     const day = days.get(id);
-    return day ? { kind: "notice", name: `notice-${id}@relieved=${relieved.count}`, day, of: id } : [];
+    return day
+      ? { kind: "notice", name: `notice-${id}@relieved=${relieved.count}`, day, of: id }
+      : [];
   });
 }
 

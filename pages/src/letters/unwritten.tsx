@@ -21,7 +21,10 @@ function runsFor(kind: Due["kind"], due: Due[]): [job: string, Record<string, st
   // A relieved notice may have been issued long before its day.
   const fresh = due.filter(({ name, of }) => !name.startsWith(`notice-${of}@`));
   const inOneRun = fresh.length > SINGLY_MAX ? fresh : [];
-  const first = inOneRun.map(({ day }) => day).sort().slice(0, 1);
+  const first = inOneRun
+    .map(({ day }) => day)
+    .sort()
+    .slice(0, 1);
   const singly = due.filter((one) => !inOneRun.includes(one)).map(({ of }) => `bill:${of}`);
   const selections = [...first, ...singly];
   return selections.map((selection) => ["letters", { kind: `tax-${kind}`, selection }]);

@@ -141,7 +141,12 @@ function Records({ onChange, ...props }: Props & { onChange(): void }) {
         </div>
         <div>
           {lists.map(({ item: contract, title }, at) => (
-            <Details key={contract} {...{ contract, title }} party={props.party} below={at > 0 ? lists[0]?.item : undefined} />
+            <Details
+              key={contract}
+              {...{ contract, title }}
+              party={props.party}
+              below={at > 0 ? lists[0]?.item : undefined}
+            />
           ))}
           <Parts {...props} place="Side" />
         </div>
