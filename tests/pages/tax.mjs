@@ -99,7 +99,7 @@ async function post(stage, office) {
   await office.sees("OM-1: incomplet"); // the list lacks its payer
   await office.sees("letters.unwritten.help", { count: 1 });
   await step(stage, office, "tax-letters");
-  assert.match(await printed(office, "letters.print"), /OM-2.*85,00.*TF-1001/);
+  assert.match(await printed(office, "letters.print"), /OM-2.*85,00.*TF-1001.*Surface mesurée/); // as corrected
   await office.press("letters.mark");
   await office.sees("letters.none");
   await step(stage, office, "tax-posted");
@@ -194,10 +194,6 @@ async function correctTax(stage, office, page) {
   await rowsOf(page, "tax:view.corrections").filter({ hasText: /Surface mesurée.*538,00/ }).waitFor();
   await page.sees("454,66 €");
   await step(stage, page, "tax-corrected");
-  await office.go("#/letters");
-  await office.press("letters.write.notice");
-  await office.control("letters.write.notice").waitFor({ state: "detached" });
-  await office.getByRole("cell", { name: "TF-1001" }).waitFor();
   stage.ok("the taxpayer reports a mistake, and sees the corrected tax with its reason");
 }
 
