@@ -21,8 +21,8 @@ void holders_check(const struct people *people, struct findings *f);
 /* One person's account; holders_check reports what is invalid. */
 struct sepa_holder holders_account(const struct person *person);
 
-/* Banks verify the payee's name, so the user must know if a file loses part of it or of the address.
- * The party is in the list. */
+/* Banks verify the payee's name, so the user must know if a file loses part of it or of the
+ * address. The party is in the list. */
 void holders_warn_of_lost_text(const struct holders *h, const char *party);
 
 /* NULL: not in the list, or without an IBAN. */

@@ -19,8 +19,8 @@ static int by_text(const void *a, const void *b)
 }
 
 /* "MARTIN, Léa" and "Lea Martin" both become "lea martin ". Of three words or more, the one at
- * `omitted` is left out, since banks drop middle names; WORDS_MAX omits none. The result is empty if
- * there is no such word. */
+ * `omitted` is left out, since banks drop middle names; WORDS_MAX omits none. The result is empty
+ * if there is no such word. */
 static struct bytes name_key(const char *name, size_t omitted, char ret[SEPA_NAME_SIZE + 1])
 {
     char plain[SEPA_NAME_SIZE];
