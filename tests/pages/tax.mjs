@@ -155,6 +155,8 @@ async function bank(stage, office, page) {
   await office.enter("community.due", day(5));
   await office.press("community.orders.look");
   await office.sees("bank.day.not_due");
+  await office.reload();
+  await office.control("community.order").waitFor();
   await office.enter("community.due", day(50));
   await office.press("community.orders.look");
   await office.press("community.order");
