@@ -93,10 +93,9 @@ async function uploads(stage, page) {
   await page.upload("community.list.file", join(stage.story.documents, "members.csv"));
   await page.sees(/members\.csv:1/);
   await expect(page.getByText(/This file lacks/)).toHaveCount(0);
-  await page.go(`#/bank/${CONTRACT}/collect`);
-  await page.sees("community.unbilled");
+  await page.go(`#/bank/${CONTRACT}/statement`);
+  await page.locator("input[type=file]").first().waitFor({ state: "attached" });
   await expect(page.field("community.people")).toHaveCount(0);
-  await step(stage, page, "meter-collect");
   stage.ok("an old list would keep the newcomers, and its preview does not replace the stored one");
 }
 

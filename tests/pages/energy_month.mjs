@@ -74,6 +74,9 @@ async function closeAgain(stage, page) {
   await expect(task(page, "community.step.post"), "another browser has posted them").toHaveCount(0);
   await expect(page.locator(".tasks a").first(), "it precedes the bank").toContainText(page.t("community.step.again"));
   await step(stage, page, "month-home");
+  await page.go(`#/bank/${CONTRACT}/collect`);
+  await page.sees("community.unbilled");
+  await page.go("#/");
   await page.press(task(page, "community.step.again"));
   await expect(page.locator(".community-next a")).toHaveText(page.t("community.step.again"));
   await page.control("community.period.close").waitFor();

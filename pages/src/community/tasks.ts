@@ -169,7 +169,7 @@ export function openSteps(of: Community, shown?: string): Promise<Step[]>[] {
 /** Those that come before a direct debit. */
 export async function unbilledSteps(of: Community): Promise<Step[]> {
   const parts = await Promise.all([billingSteps(of, undefined), letterSteps(of)]);
-  return parts.flat().filter(({ name }) => name === "again" || name === "write");
+  return parts.flat().filter(({ name }) => ["settle", "again", "write"].includes(name));
 }
 
 export function taskOf(of: Community, step: Step): Task {
