@@ -1,6 +1,7 @@
 // Two clerks edit one person of their list at once; then an older sheet and an erasure.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
 
@@ -65,6 +66,27 @@ async function atOnce(stage, page, other) {
   stage.ok("an invalid IBAN is marked, and a valid one waits");
 }
 
+async function afterRestore(stage, page) {
+  const [folder, backup] = [join(stage.path("directory"), stage.story.contracts.tax), stage.path("copy")];
+  async function enterAccount() {
+    await page.press("details.edit");
+    await page.getByLabel("IBAN").fill("DE89370400440532013000");
+    await save(page);
+  }
+  cpSync(folder, backup, { recursive: true });
+  await page.go("#/person/annecy.c1003");
+  await page.sees("Inès Favre");
+  await enterAccount();
+  rmSync(folder, { recursive: true });
+  cpSync(backup, folder, { recursive: true });
+  await page.reload();
+  await page.sees("details.lost.account");
+  await stepFromTop(stage, page, "details-lost");
+  await enterAccount();
+  await expect(page.getByText(page.t("details.lost.account"))).toHaveCount(0);
+  stage.ok("after a restore, her page names the lost change and takes it again");
+}
+
 export async function editDetails(stage, page, owner) {
   const other = await stage.signIn(owner, { at: "#/directory" });
   const sheet = readFileSync((await other.saved("directory.download")).path, "utf8");
@@ -82,4 +104,5 @@ export async function editDetails(stage, page, owner) {
   await page.press("details.erase.yes");
   await page.getByText(page.t("details.erased")).or(page.getByText(page.t("person.unknown.help"))).waitFor();
   stage.ok("a person is erased from her page");
+  await afterRestore(stage, page);
 }

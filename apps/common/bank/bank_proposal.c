@@ -53,21 +53,32 @@ static int32_t day_of_documents(struct bank_export *x, bool collects)
     return found;
 }
 
+static bool orders_any(const struct bank_export *x)
+{
+    return x->owed_count > 0;
+}
+
+static bool leaves_any(const struct bank_export *x)
+{
+    return json_array_size(x->report->left) > 0;
+}
+
 /* A bill is collected as its instalments fall due, so the contract is asked for the first day on
- * which it orders anything. It orders nothing on `none`. */
-static err day_of_instalments(struct bank_export *x, int32_t none, int32_t *ret)
+ * which the condition holds. It does not hold on `none`. */
+static err day_of_instalments(struct bank_export *x, bool (*holds)(const struct bank_export *),
+                              int32_t none, int32_t *ret)
 {
     int32_t some = x->options->today + YEAR_DAYS - NOTICE_DAYS;
     require(none < some);
     TRY(try_day(x, true, some));
-    if (x->owed_count == 0) {
+    if (!holds(x)) {
         *ret = NO_DAY;
         return err_ok();
     }
     while (some - none > 1) {
         const int32_t middle = none + (some - none) / 2;
         TRY(try_day(x, true, middle));
-        *(x->owed_count > 0 ? &some : &none) = middle;
+        *(holds(x) ? &some : &none) = middle;
     }
     *ret = some;
     return err_ok();
@@ -119,7 +130,11 @@ static err propose(struct bank_export *x, bool collects)
     TRY(try_day(x, collects, due));
     int32_t announced = day_of_documents(x, collects);
     if (by_instalments && x->owed_count == 0) {
-        TRY(day_of_instalments(x, due, &announced));
+        const bool leaves_now = leaves_any(x);
+        TRY(day_of_instalments(x, orders_any, due, &announced));
+        if (announced == NO_DAY && !leaves_now && leaves_any(x)) { /* so that it is reported */
+            TRY(day_of_instalments(x, leaves_any, due, &announced));
+        }
     }
     if (announced != NO_DAY && announced > due) {
         due = sepa_business_day(announced);

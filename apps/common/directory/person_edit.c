@@ -390,7 +390,8 @@ static err change_meters(struct person_edit *e, const struct people_table *table
             : edited_table_other_holder(table, e->party, meter, produces, text_in(set, "since"));
     if (holder != NULL) {
         e->column = "meter";
-        return err_fail(why(e), ERR_CONFLICT, "%s has the meter %s; first set her last day", holder,
+        return err_fail(why(e), ERR_CONFLICT,
+                        "%s has the meter %s on that day; set her last day before it", holder,
                         meter);
     }
     return found ? err_ok() : change_meter(e, NULL, meter, produces);

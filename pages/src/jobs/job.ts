@@ -1,7 +1,7 @@
 /** What a job of the desk has found, and the requests that it gives to be signed. */
 
 import { stored } from "../directory/list";
-import { showPerson } from "../directory/person";
+import { findPerson } from "../directory/person";
 import { REGISTRY } from "../directory/registry";
 import { confirmPresence } from "../entry/passkey";
 import { LANGUAGES } from "../gen/words";
@@ -50,7 +50,7 @@ function runWithStoredList(name: string, { options, files = [] }: Order): Promis
 async function inOfficeLanguage(name: string, order: Order, { party }: Actor): Promise<Order> {
   const { contract, lang } = order.options ?? {};
   if (!["letters", "invoices", "bills"].includes(name) || !contract || !lang) return order;
-  const language = (await showPerson(contract, party))?.fields.language;
+  const language = (await findPerson(contract, party))?.fields.language;
   const known = LANGUAGES.find((one) => one === language?.slice(0, 2).toLowerCase());
   return { ...order, options: { ...order.options, lang: known ?? lang } };
 }

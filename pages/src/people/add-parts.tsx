@@ -1,6 +1,5 @@
 /** What a person's page says about her admission and her invitation. */
-import { hasStoredList } from "../directory/list";
-import { showPerson } from "../directory/person";
+import { findPerson } from "../directory/person";
 import { Account } from "../invitations/account";
 import { href } from "../shell/address";
 import { Notice } from "../shell/layout";
@@ -13,8 +12,8 @@ import type { PartProps, PersonPart } from "./person-parts";
 /** The header's parties are in the list too, but they are no members. */
 async function isListedMember({ office, party }: PartProps): Promise<boolean> {
   if (Object.values(await headerParties(office.schema)).includes(party)) return false;
-  const { contract } = office;
-  return (await hasStoredList(contract)) && (await showPerson(contract, party)) !== undefined;
+  // Also with outdated details, which are entered again on this very page.
+  return (await findPerson(office.contract, party))?.listed ?? false;
 }
 
 export const NOT_ADMITTED: PersonPart = {

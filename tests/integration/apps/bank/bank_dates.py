@@ -69,6 +69,13 @@ def proposals(desk, collector):
     equal([debits["due"], debits["sum"]], [batch["due"], batch["sum"]],
           "the proposal is what an export for that day orders")
     equal(debits["blocked"], 0, "no debit waits for somebody to act")
+    with open(desk.people, encoding="utf-8") as whole:
+        heading, *rows = whole.readlines()
+    with open(desk.path("office-only.csv"), "w", encoding="utf-8") as short:
+        short.writelines([heading, *(row for row in rows if desk.own in row)])
+    alone = json.loads(desk.run("list-due", "--json", people=short.name, profile=collector).stdout)
+    equal([alone["collect"][key] for key in ("orders", "left_sum", "due")],
+          [0, debits["sum"], debits["due"]], "what cannot be ordered has the notices' day")
     equal(listed("--max-bills=3")["collect"], debits, "a contract within the limit has amounts")
     equal(listed("--max-bills=2")["collect"],
           {key: debits[key] for key in ("due", "announced", "upload_from")},
