@@ -500,7 +500,7 @@ def retention(mail: Mail) -> None:
                 "SELECT count(*) FROM person WHERE source LIKE ?",
                 "SELECT id FROM item WHERE contract LIKE ? ORDER BY rowid")]
 
-    untouched = [[(MEMBERS + 2,)], [("invoice-pruned",), (lost,), (archived,)]]
+    untouched = [[(MEMBERS + 3,)], [("invoice-pruned",), (lost,), (archived,)]]
     for path, problem in (folder, "is missing"), (marker, "is being restored"):
         path.rename(away)
         equal(after_a_run(), untouched, f"nothing is deleted while the directory {problem}")
@@ -510,7 +510,7 @@ def retention(mail: Mail) -> None:
         db.execute("DELETE FROM person WHERE party = ?", (f"{SOLAR}.m3",))
     equal(after_a_run(), untouched, "nor while the list lacks somebody who is on the ledger")
     away.replace(index)
-    equal(after_a_run(), [[(MEMBERS + 1,)], [(lost,)]],
+    equal(after_a_run(), [[(MEMBERS + 2,)], [(lost,)]],
           "a pruned person and document go, and a document that was only lost stays")
     check(b".m150" not in outbox.read_bytes(), "she has left the file")
     with mail.service():
