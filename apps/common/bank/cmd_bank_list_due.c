@@ -107,7 +107,7 @@ const struct command BANK_LIST_DUE = {
     "CONTRACT",
     1,
     1,
-    "Show what the next export would collect and pay out, and on which day\n\n"
+    "Show what the next export would order, and for which day\n\n"
     "The day is the one that the invoices or notices have announced, if a bank can\n"
     "still meet it. The amounts are those of `bank export` with that day as --due.\n"
     "Nothing is recorded or written.",

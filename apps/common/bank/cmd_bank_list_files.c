@@ -123,7 +123,7 @@ const struct command BANK_LIST_FILES = {
     "CONTRACT [BATCH...]",
     1,
     ARGUMENTS_MAX,
-    "List the ordered batches, and whether their files were written\n\n"
+    "List the ordered batches, and which files were written\n\n"
     "written: the file is in the archive, or sealed on the ledger. pending: the batch\n"
     "was ordered from this directory, and `bank export --batch` has yet to write its\n"
     "file. unknown: it was ordered elsewhere. No order is read, so this is fast for\n"

@@ -203,7 +203,7 @@ const struct command DIRECTORY_SHOW = {
     "CONTRACT PARTY",
     2,
     2,
-    "Show one person of a stored list, with her account's state and her versions\n\n"
+    "Show one person of a list, with her account and versions\n\n"
     "Of a registered list, it shows what is signed. Exits with 1 if she is not in the list,\n"
     "or if her row is outdated because a restored backup lacks a change.",
     OPTIONS,

@@ -127,7 +127,7 @@ const struct command DIRECTORY_LIST_DOCUMENTS = {
     "CONTRACT PARTY",
     2,
     2,
-    "List or save the invoices, notices and letters issued to one person\n\n"
+    "List or save the documents that were issued to one person\n\n"
     "Run it as their issuer. In an archive of more than 1,000 documents it finds only the\n"
     "sealed ones, unless you give --all, which reads every record.",
     OPTIONS,

@@ -125,7 +125,7 @@ const struct command LETTER_LIST_WAITING = {
     "CONTRACT [KIND-NUMBER...]",
     1,
     ARGUMENTS_MAX,
-    "List the issued documents that are neither posted nor e-mailed\n\n"
+    "List the documents that are neither posted nor e-mailed\n\n"
     "Documents issued more than 30 days before the first `letter mark-posted` count as sent.\n"
     "Also says which of the documents that you name are not written yet.\n"
     "notice-NUMBER@relieved=CENTS names the version of a tax notice that shows this relief.",
