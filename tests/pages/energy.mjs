@@ -29,6 +29,21 @@ async function download(stage, page, role) {
   return execFileSync("pdftotext", ["-layout", path, "-"], { encoding: "utf8" });
 }
 
+async function changeAddress(stage, page) {
+  await page.enter("search.label", "haddad");
+  await page.keyboard.press("Enter");
+  await page.sees("search.title", { text: "haddad" });
+  await page.press(page.getByRole("link", { name: "Noor Haddad" }));
+  await page.press("details.edit");
+  await page.enter("directory.field.street", "7 impasse des Caves");
+  await page.press("details.save");
+  await page.sees("details.saved");
+  await page.go("#/directory");
+  const list = readFileSync((await page.saved("directory.download")).path, "utf8");
+  assert.match(list, /Noor Haddad.*7 impasse des Caves/);
+  stage.ok("the manager changes a member's address on her page");
+}
+
 async function manage(stage, announced) {
   const page = await signUp(stage, stage.story.roles.manager, { viewport: { width: 1440, height: 900 } });
   for (const way of ["collect", "pay"]) {
@@ -39,6 +54,7 @@ async function manage(stage, announced) {
   await month(stage); // before the newcomer, whose readings change the last month too
   await managerAdmits(stage, page, "solar.roq", 135);
   await meters(stage, page);
+  await changeAddress(stage, page);
   await page.context().close();
   return debits;
 }
