@@ -163,10 +163,12 @@ async function bill(stage, page) {
   assert.equal(readFileSync(own.path, "utf8"), `${prm(1)}=50,0\r\n${prm(2)}=20,0\r\n`);
 
   await page.press("community.drafts.make");
+  await page.sees("community.drafts.files");
   await row(page, /École.*Grange.*2,30/);
   await page.press("community.period.close");
   await page.sees("community.period.closed");
   await page.press("community.bills.make");
+  await page.sees("community.bills.documents"); // it takes the focus
   await row(page, /École.*La communauté.*2,00\s€ 4,66\s€/);
   await step(stage, page, "lyon-invoices");
   const invoice = await page.saved(page.getByRole("button", { name: /^GR-\d{4}-0041/ }));

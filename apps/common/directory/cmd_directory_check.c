@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "apps/common/directory/list_store.h"
+#include "base/require.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
@@ -60,6 +61,7 @@ static int copy(const char *path, const char *contract, const char *folder)
     char target[PATH_MAX];
     struct errtext why;
     struct buf content;
+    require(path != NULL);
     const char *slash = strrchr(path, '/');
     snprintf(target, sizeof target, "%s/%s", folder, slash == NULL ? path : slash + 1);
     if (strcmp(path, target) == 0) {
