@@ -71,7 +71,9 @@ const person = {
   field(target) {
     if (typeof target !== "string") return target;
     const label = new RegExp(`^\\s*${pattern(this.t(target))}`);
-    return this.getByLabel(label).and(this.locator("input, select, textarea")).first();
+    // In Dutch and German, the label of the search on every page begins with "Person".
+    const input = target === "search.label" ? "input" : "input:not(.find *)";
+    return this.getByLabel(label).and(this.locator(`${input}, select, textarea`)).first();
   },
 
   async reach(target) {
