@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-r"""catalog.py WORDS.tsv OUTPUT: checks a translation catalog and writes it as C (.h) or TypeScript.
-An OUTPUT named NAME.LANGUAGE.json gets the texts of that language.
+r"""catalog.py WORDS.tsv... OUTPUT: checks a translation catalog and writes it as C (.h) or
+TypeScript. An OUTPUT named NAME.LANGUAGE.json gets the texts of that language.
 
 The first line is `key` and the language codes, separated by tabs. Every other line is a key and one
 text per language, or a # comment. All texts of a row have the same {placeholders}.
@@ -64,6 +64,18 @@ def read(path: Path, for_c: bool) -> tuple[list[str], Rows]:
     return languages, rows
 
 
+def read_all(paths: list[Path], for_c: bool) -> tuple[list[str], Rows]:
+    languages, rows = read(paths[0], for_c)
+    for path in paths[1:]:
+        own_languages, own_rows = read(path, for_c)
+        if own_languages != languages:
+            sys.exit(f"{path}:1: expected the columns of {paths[0]}")
+        if duplicates := sorted(own_rows.keys() & rows.keys()):
+            sys.exit(f"{path}: another file has {', '.join(duplicates)} too")
+        rows |= own_rows
+    return languages, rows
+
+
 def as_c(rows: Rows) -> str:
     groups: Rows = {}
     for key, texts in rows.items():
@@ -82,11 +94,11 @@ def as_typescript(languages: list[str], rows: Rows) -> str:
 
 
 def main() -> None:
-    if len(sys.argv) != 3:
+    if len(sys.argv) < 3:
         sys.exit(__doc__)
-    source, output = map(Path, sys.argv[1:])
+    *sources, output = map(Path, sys.argv[1:])
     for_c = output.suffix == ".h"
-    languages, rows = read(source, for_c)
+    languages, rows = read_all(sources, for_c)
     if output.suffix == ".json":
         column = languages.index(output.suffixes[-2][1:])
         text = json.dumps({key: texts[column] for key, texts in rows.items()}, ensure_ascii=False)

@@ -8,7 +8,7 @@ import subprocess
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 SOURCES = ["pages/*", "pages/src/**", "clients/typescript/*", "clients/typescript/src/**",
-           "proto/**/*.proto", "pages/messages/*", "contracts/*.ui.json",
+           "proto/**/*.proto", "pages/messages/*", "pages/words/*", "contracts/*.ui.json",
            "apps/energy/bill/words.tsv"]
 
 

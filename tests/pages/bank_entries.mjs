@@ -9,7 +9,7 @@ async function pick(page, label, text, option) {
 }
 
 /**
- * `row` is a row, or its name. `kind` is a key of words.tsv, or "=ORDER". Without `kind`, `who` and
+ * `row` is a row, or its name. `kind` is a key of pages/words, or "=ORDER". Without `kind`, `who` and
  * `shares`, the suggestion stands. `audit` runs when the form is filled in.
  */
 export async function decide(page, row, { kind, who, option, shares, audit }) {

@@ -67,7 +67,7 @@ async function balances(expected) {
   assert.deepEqual(found, expected);
 }
 
-/** Each word of words.tsv stands beside exactly this amount, as the page's language writes it. */
+/** Each word of pages/words stands beside exactly this amount, as the page's language writes it. */
 async function shows(page, amounts) {
   for (const [key, digits] of Object.entries(amounts)) {
     const money = new Intl.NumberFormat(page.lang, { style: "currency", currency: "EUR" });

@@ -1,16 +1,15 @@
-// What a person does with a page, by keyboard alone. A target is a Locator, a key of words.tsv,
+// What a person does with a page, by keyboard alone. A target is a Locator, a key of pages/words,
 // TEMPLATE:KEY for a label of a presentation file, or "confirm" for the button that ends a review.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "./expect.mjs";
-import { ROOT } from "./lab.mjs";
+import { CATALOGS, ROOT } from "./lab.mjs";
 
 const TABS_MAX = 400;
 const IN_ACCOUNT_MENU = ["shell.sign_out", "keys.title", "accounts.title", "looks.title", "forms.title"];
-const [HEADING, ...ROWS] = readFileSync(join(ROOT, "pages/words.tsv"), "utf8")
-  .split("\n")
+const [HEADING, ...ROWS] = CATALOGS.flatMap((path) => readFileSync(path, "utf8").split("\n"))
   .filter((line) => line !== "" && !line.startsWith("#"))
   .map((line) => line.split("\t"));
 const WORDS = new Map(ROWS.map((row) => [row[0], row]));
@@ -54,7 +53,7 @@ function digitsOf(_, text) {
 
 const person = {
   t(key, values = {}) {
-    assert.ok(WORDS.has(key), `words.tsv has no ${key}`);
+    assert.ok(WORDS.has(key), `pages/words has no ${key}`);
     const text = WORDS.get(key)[HEADING.indexOf(this.lang)];
     return text.replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
   },

@@ -1,6 +1,6 @@
 // A lab of three nodes whose gateways serve the pages, and the command beside it.
 import { spawn } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,6 +8,7 @@ import { Ledger } from "concordat";
 
 export const PATIENCE_MS = Number(process.env.PATIENCE_MS ?? 120_000);
 export const { CONCORDAT_ROOT: ROOT, CONCORDAT_BUILD: BUILD, CONCORDAT_PAGES: PAGES } = process.env;
+export const CATALOGS = readdirSync(join(ROOT, "pages/words")).map((name) => join(ROOT, "pages/words", name));
 
 const read = (path) => readFileSync(path, "utf8");
 

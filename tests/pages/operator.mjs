@@ -15,11 +15,11 @@ function everyAlarmHasATitle(stage) {
   const read = (path) => readFileSync(join(stage.root, path), "utf8");
   const names = (text, pattern) => new Set([...text.matchAll(pattern)].map(([, name]) => name));
   assert.deepEqual(
-    names(read("pages/words.tsv"), /^operator\.alarm\.([a-z-]+)\t/gm),
+    names(read("pages/words/operator.tsv"), /^operator\.alarm\.([a-z-]+)\t/gm),
     names(read("server/monitor/alarm_list.h"), /X\(\w+, "([a-z-]+)"/g),
   );
   assert.deepEqual(
-    names(read("pages/words.tsv"), /^operator\.finding\.([a-z-]+)\t/gm),
+    names(read("pages/words/operator.tsv"), /^operator\.finding\.([a-z-]+)\t/gm),
     names(read("cli/doctor/verdict.c"), /add\(s, "([a-z-]+)"/g),
   );
 }

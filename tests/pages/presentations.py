@@ -8,7 +8,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 FILES = {path.name.split(".")[0]: json.loads(path.read_text())
          for path in ROOT.glob("contracts/*.ui.json")}
-HEAD, *ROWS = [line.split("\t") for line in (ROOT / "pages/words.tsv").read_text().splitlines()]
+HEAD, *ROWS = [line.split("\t") for path in sorted(ROOT.glob("pages/words/*.tsv"))
+               for line in path.read_text().splitlines()]
 LANGUAGES = set(HEAD[1:])
 
 

@@ -4,14 +4,14 @@ import { cpSync, mkdirSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
-import { ROOT } from "./lab.mjs";
+import { CATALOGS, ROOT } from "./lab.mjs";
 
 // A copy, because another test may be rebuilding the site's own.
 process.chdir(tmpdir());
 cpSync(join(ROOT, "pages/src"), "src", { recursive: true });
 mkdirSync("src/gen");
 for (const output of ["src/gen/words.ts", "words.en.json", "words.fr.json"]) {
-  execFileSync("python3", [join(ROOT, "lib/base/catalog.py"), join(ROOT, "pages/words.tsv"), output]);
+  execFileSync("python3", [join(ROOT, "lib/base/catalog.py"), ...CATALOGS, output]);
 }
 
 const tests = readdirSync("tests/unit").filter((name) => name.endsWith(".test.mjs"));

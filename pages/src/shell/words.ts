@@ -1,4 +1,4 @@
-/** The reader's language, and the texts of words.tsv in it. */
+/** The reader's language, and the texts of pages/words in it. */
 
 import { LANGUAGES, type WORDS } from "../gen/words";
 import { fetchJson } from "./site";

@@ -1,4 +1,4 @@
-/** What a contract's names are called: by its presentation file, else by words.tsv, else as is. */
+/** What a contract's names are called: by its presentation file, else by pages/words, else as is. */
 
 import {
   type SchemaEvent,
@@ -18,7 +18,7 @@ export function firstLabel(contract: string, keys: string[]): string | undefined
   return keys.map((key) => contractLabel(contract, key)).find(Boolean);
 }
 
-/** words.tsv has common argument names and the ledger's own actions. */
+/** pages/words has common argument names and the ledger's own actions. */
 function common(...keys: string[]): string | undefined {
   const key = keys.find(isWord);
   return key && t(key);
