@@ -16,9 +16,10 @@ from .ledger import Ledger
 from .mail_config import AN_ADDRESS, Config, is_address, read_config
 from .mail_directory import Contract
 from .mail_marks import still_to_post
+from .mail_message import Letter
 from .mail_outbox import Item, Outbox, outbox_path
 from .mail_service import Service, log
-from .mail_smtp import Letter, RelayDown, Undeliverable, connection, send
+from .mail_smtp import RelayDown, Undeliverable, connection, send
 from .mail_sources import Tasks, table_of, tasks_of
 from .profile import Profile
 

@@ -6,26 +6,22 @@ any moment. A repeat has the same Message-ID.
 import contextlib
 import logging
 import time
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Iterator
 
 from .errors import ConcordatError, ProfileError, Unavailable
 from .ledger import Ledger
-from .mail_config import Config, is_address
-from .mail_directory import REGISTRY, Contract, Row, archived_at, committed
+from .mail_config import Config
+from .mail_directory import REGISTRY, Contract
+from .mail_letters import letter_for
 from .mail_marks import still_to_post, store_marks
+from .mail_message import Letter
 from .mail_outbox import DAY_S, Item, Outbox
 from .mail_retention import Incomplete, follow_directory
-from .mail_smtp import Letter, RelayDown, Undeliverable, send
+from .mail_smtp import RelayDown, Undeliverable, send
 from .mail_sources import Tasks, queue_documents, queue_warnings, tasks_of
 from .mail_status import StatusFile
-from .mail_texts import language_of
 
 log = logging.getLogger("concordat.mail")
-
-
-def paid_with(record: Row) -> str:
-    """The number of the invoice that requests one amount for this one and others, or ""."""
-    return str(record.get("details", {}).get("state", {}).get("paid_with", ""))
 
 
 class Service:
@@ -114,83 +110,34 @@ class Service:
                     tasks.queue(self._outbox, task)
         self._follow_directory(contract)
 
-    def _recipient(self, contract: Contract, item: Item) -> tuple[str, str]:
-        """The address and language."""
-        row: Row | None
-        if "version" in item.detail:
-            details = bytes.fromhex(item.detail["version"])
-            row = next(filter(None, (people.version(item.party, details)
-                                     for people in contract.lists)), None)
-        else:
-            roles = [role for role, party in contract.roles.items() if party == item.party]
-            for name in item.party, *roles:
-                if name in self._config.mailboxes and (name in roles or name not in contract.roles):
-                    return self._config.mailboxes[name], self._config.language
-            row = contract.person(item.party)
-        if row is None or not (address := committed(row, "email")):
-            raise Undeliverable("no e-mail address", permanent=True)
-        if not is_address(address):
-            raise Undeliverable("the e-mail address is not valid", permanent=True)
-        return address, language_of(row["language"], self._config.language)
-
-    def _transmit(self, item: Item, letter: Letter, enclosed: Collection[str] = ()) -> None:
+    def _transmit(self, item: Item, letter: Letter) -> None:
         send(self._config, letter)
-        self._enclosed.update(enclosed)
+        self._enclosed.update(letter.covers)
         with self._outbox.db:
-            for id_ in item.id, *enclosed:
+            for id_ in item.id, *letter.covers:
                 self._outbox.finish_sent(id_)
             if letter.text == "task":
                 self._outbox.note_notice(letter.address)
         log.info("sent %s %s", "notice" if letter.text == "task" else item.kind, letter.id)
 
-    def _notify(self, item: Item, address: str, language: str) -> None:
+    def _notify(self, item: Item, letter: Letter) -> None:
         """One notice covers all items that were queued before it."""
-        if not (last := self._outbox.last_notice(address)):
-            id_ = item.detail.get("message", item.id)
-            self._transmit(item, Letter(id_, address, language, "task"))
+        if not (last := self._outbox.last_notice(letter.address)):
+            self._transmit(item, letter)
         elif item.queued > last:
             self._outbox.postpone(item, last + DAY_S)
         else:
             self._outbox.finish_sent(item.id)
 
-    def _enclosures(self, contract: Contract, item: Item,
-                    record: Row) -> dict[str, tuple[str, bytes]]:
-        """By item, her other invoices that are paid with this one. One that cannot be sent now
-        has its own turn."""
-        found = {}
-        for other in self._outbox.items("waiting") if paid_with(record) else ():
-            if other.id != item.id and (other.kind, other.contract, other.party) == (
-                    "document", item.contract, item.party):
-                with contextlib.suppress(ConcordatError, Undeliverable):
-                    its = contract.record(other.detail["name"], other.detail["seal"])
-                    if (paid_with(its) == paid_with(record) and contract.is_backed_up(its)
-                            and archived_at(its) >= other.detail["not_before"]):
-                        found[other.id] = its["number"], contract.content(its)
-        return found
-
     def _send(self, item: Item) -> None:
-        contract, record = self._contract(item.contract), {}
-        if item.kind == "document":
-            record = contract.record(item.detail["name"], item.detail["seal"])
-            if archived_at(record) < item.detail["not_before"]:
-                log.info("skipped %s: it was issued before the first run", item.detail["name"])
-                self._outbox.finish(item.id)
-                return
-        address, language = self._recipient(contract, item)
-        if item.kind == "task" or (record and contract.sensitive):
-            self._notify(item, address, language)
-        elif not record:
-            text = item.detail.get("text", item.kind)
-            self._transmit(item, Letter(item.id, address, language, text))
-        elif contract.is_backed_up(record):
-            text = "invoice" if record["kind"] == "invoice" else "letter"
-            enclosures = self._enclosures(contract, item, record)
-            self._transmit(item, Letter(item.id, address, language, text, record["number"],
-                                        contract.content(record), tuple(enclosures.values())),
-                           enclosures)
+        letter = letter_for(self._config, self._outbox, self._contract(item.contract), item)
+        if letter is None:
+            log.info("skipped %s: it was issued before the first run", item.detail["name"])
+            self._outbox.finish(item.id)
+        elif letter.text == "task":
+            self._notify(item, letter)
         else:
-            raise Undeliverable("no backup has the document yet; if this lasts, see `journalctl -u "
-                                "concordat-directory-backup`", permanent=False)
+            self._transmit(item, letter)
 
     def _is_overdue(self, item: Item) -> bool:
         return bool(time.time() - item.queued >= self._config.give_up_days * DAY_S)

@@ -1,20 +1,14 @@
-"""Composes messages, and hands them to the relay."""
+"""Hands messages to the relay."""
 import contextlib
-import email.policy
-import email.utils
 import re
 import smtplib
 import ssl
 from collections.abc import Iterator
-from dataclasses import dataclass
-from email.headerregistry import Address
-from email.message import EmailMessage
 
 from .mail_config import Config
-from .mail_texts import FRAMES, TEXTS
+from .mail_message import Letter, compose, header_text
 
 TIMEOUT_S = 60
-POLICY = email.policy.SMTP.clone(cte_type="7bit")
 CLOSING, LOGIN_REQUIRED, TOO_LARGE = 421, 530, 552
 
 
@@ -28,39 +22,6 @@ class Undeliverable(Exception):
     def __init__(self, reason: str, permanent: bool) -> None:
         super().__init__(reason)
         self.permanent = permanent
-
-
-@dataclass(frozen=True)
-class Letter:
-    id: str
-    address: str
-    language: str
-    text: str  # a key of TEXTS
-    number: str = ""
-    pdf: bytes = b""
-    enclosures: tuple[tuple[str, bytes], ...] = ()  # further numbers with their PDFs
-
-
-def header_text(text: str) -> str:
-    """Neither a line break nor an encoded word, which the email package would decode."""
-    return "".join(c if c.isprintable() else " " for c in text).replace("=?", "= ?")
-
-
-def compose(config: Config, letter: Letter) -> bytes:
-    subject, body = TEXTS[letter.text][letter.language]
-    message = EmailMessage(POLICY)
-    message["From"] = Address(header_text(config.name), addr_spec=config.sender)
-    message["To"] = letter.address
-    message["Subject"] = header_text(subject.format(letter.number))
-    message["Date"] = email.utils.formatdate(localtime=True)
-    message["Message-ID"] = f"<{letter.id}@{config.sender.partition('@')[2]}>"
-    message["Auto-Submitted"] = "auto-generated"  # RFC 3834: no out-of-office replies
-    message.set_content(FRAMES[letter.language].format(f"{body}\n\n{config.gateway}", config.name))
-    for number, pdf in ((letter.number, letter.pdf), *letter.enclosures) if letter.pdf else ():
-        name = re.sub(r"[^A-Za-z0-9._-]", "_", number)[:60]
-        message.add_attachment(pdf, maintype="application", subtype="pdf", filename=f"{name}.pdf")
-    message["Content-Language"] = letter.language
-    return message.as_bytes()
 
 
 def cause(error: OSError) -> str:
