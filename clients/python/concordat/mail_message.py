@@ -3,13 +3,13 @@ import email.policy
 import email.utils
 import re
 from dataclasses import dataclass
-from email.headerregistry import Address
+from email.header import Header
 from email.message import EmailMessage
 
 from .mail_config import Config
 from .mail_texts import FRAMES, TEXTS
 
-POLICY = email.policy.SMTP.clone(cte_type="7bit")
+POLICY = email.policy.SMTP.clone(cte_type="7bit", refold_source="none")
 
 
 @dataclass(frozen=True)
@@ -29,10 +29,19 @@ def header_text(text: str) -> str:
     return "".join(c if c.isprintable() else " " for c in text).replace("=?", "= ?")
 
 
+def mailbox(name: str, address: str) -> str:
+    """Already folded: when Python 3.11 folds a long name it drops the quotes, and each comma
+    then starts another address."""
+    name = header_text(name)
+    if name.isascii():
+        return email.utils.formataddr((name, address))
+    return f"{Header(name, 'utf-8', header_name='From').encode()}\n <{address}>"
+
+
 def compose(config: Config, letter: Letter) -> bytes:
     subject, body = TEXTS[letter.text][letter.language]
     message = EmailMessage(POLICY)
-    message["From"] = Address(header_text(config.name), addr_spec=config.sender)
+    message.set_raw("From", mailbox(config.name, config.sender))
     message["To"] = letter.address
     message["Subject"] = header_text(subject.format(letter.number))
     message["Date"] = email.utils.formatdate(localtime=True)
