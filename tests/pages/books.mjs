@@ -76,7 +76,7 @@ async function moveIn(stage, page) {
   await page.press("community.list");
   await page.upload("community.list.file", stage.scratch("members.csv", LIST));
   await row(page, /Anna Huber.*the community’s price.*own price: 0\.08/);
-  await row(page, /Anna Huber.*nothing open.*owes €31\.20.*30 Sept? 2022/);
+  await row(page, /Anna Huber.*nothing to pay.*owes €31\.20.*30 Sept? 2022/);
   const admissions = page.getByRole("table", { name: page.t("community.list.table") });
   await expect(admissions.locator("tbody tr")).toHaveCount(3);
   await step(stage, page, "books-list");
@@ -230,7 +230,7 @@ async function takeOut(stage, page) {
   await row(page, /Ben Maier.*€14\.40/);
   await step(stage, page, "books-bookings");
   await decide(page, /€14\.40/, { kind: "community.decide.undo" });
-  await row(page, /Ben Maier.*booking undone/);
+  await row(page, /Ben Maier.*booking reversed/);
   await page.press("community.book");
   await page.sees("community.recorded", { count: 1, all: 1 });
   await page.go(`#/community/${CONTRACT}/members`);
@@ -300,7 +300,7 @@ async function waitingEntries(stage, page) {
   await page.sees("bank.statement.kept");
   await page.go("#/");
   await page.press(page.getByRole("link", { name: page.t("bank.task.unbooked", { count: 3 }) }));
-  await row(page, /MAIER Ben.*Thank you.*bank\.csv.*Perhaps Ben Maier.*€14\.40/);
+  await row(page, /MAIER Ben.*Thank you.*bank\.csv.*Possibly Ben Maier.*€14\.40/);
   await page.sees("bank.failed.held");
   await step(stage, page, "books-waiting");
 

@@ -67,7 +67,7 @@ async function readings(stage, page, month) {
   const rows = ["00", "15"].map((minute) => `${month}-10T11:${minute}:00Z,${RIGHT},100`);
   await page.go(`#/community/${CONTRACT}/import`);
   await page.upload("community.files", stage.scratch("maelle.csv", ["start,meter,consumption (Wh)", ...rows].join("\n")));
-  await page.getByRole("button", { name: /^Sign and record/ }).waitFor();
+  await page.getByRole("button", { name: /^Confirm the (readings|corrections)/ }).waitFor();
   await expect(page.getByRole("checkbox")).toHaveCount(0);
   await expect(page.getByText(page.t("community.points.if"))).toHaveCount(0);
   stage.ok("a newcomer's file raises no question about the meters that are complete");
@@ -92,7 +92,7 @@ async function uploads(stage, page) {
 
   await page.upload("community.list.file", join(stage.story.documents, "members.csv"));
   await page.sees(/members\.csv:1/);
-  await expect(page.getByText(/This file lacks/)).toHaveCount(0);
+  await expect(page.getByText(/This file is missing|but not in this file/)).toHaveCount(0);
   await page.go(`#/bank/${CONTRACT}/statement`);
   await page.locator("input[type=file]").first().waitFor({ state: "attached" });
   await expect(page.field("community.people")).toHaveCount(0);

@@ -215,7 +215,7 @@ async function outdatedList(stage, page) {
   await page.press("community.tab.members");
   await page.press("community.list");
   await page.upload("community.list.file", stage.scratch("ancienne.csv", LIST));
-  await row(page, /École.*25\s%.*50\s%.*dans le passé/);
+  await row(page, /École.*25\s%.*50\s%.*rétroactif/);
   await page.sees("community.past.billed", { periods: "octobre 2022" });
   await expect(page.control("community.change.sign")).toHaveCount(0);
   await step(stage, page, "lyon-outdated-list");

@@ -228,7 +228,7 @@ async function returnedDebit(stage, office) {
   await office.press("community.book");
   await office.sees("community.recorded");
   await office.press("shell.back");
-  await row(/Omar Benali TF-1002.*Le compte est clôturé.*Suspendu.*996,81/).waitFor();
+  await row(/Omar Benali TF-1002.*Le compte est clôturé.*Bloqué.*996,81/).waitFor();
   await row(/BENALI Omar.*Peut-être Omar Benali TF-1002/).waitFor();
   await step(stage, office, "tax-waiting");
   const { path } = await office.saved("bank.failed.letter");
