@@ -115,7 +115,7 @@ export async function anyEvent(stage, page, party) {
   await fill(page, field);
   await page.sees("forms.would_pass");
   await page.sees("<b>é</b>");
-  await page.sees(/Applies to the day\s*4 March 2026/);
+  await page.sees(/Rules as of\s*4 March 2026/);
   const isBlank = ({ envelope }) => Buffer.from(envelope, "base64").includes(Buffer.alloc(64));
   assert.ok(bodies.length > 0 && bodies.every(isBlank));
   await page.sees("1 h 30 min");
