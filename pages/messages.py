@@ -2,7 +2,7 @@
 """messages.py OUTPUT: checks messages/*.tsv and joins them into one JSON file.
 
 A row has a command's printf format and its translations, in which {1} is the first conversion.
-One more cell is the English for the pages, where the format names a command that has a button.
+One more cell is the English for the pages, where the format is cryptic or names a command.
 The output has the format with %s for a text and %d for a number.
 """
 import json

@@ -10,6 +10,7 @@ import { CATALOGS, ROOT } from "./lab.mjs";
 process.chdir(tmpdir());
 cpSync(join(ROOT, "pages/src"), "src", { recursive: true });
 mkdirSync("src/gen");
+execFileSync("python3", [join(ROOT, "pages/messages.py"), "messages.json"]);
 for (const output of ["src/gen/words.ts", "words.en.json", "words.fr.json"]) {
   execFileSync("python3", [join(ROOT, "lib/base/catalog.py"), ...CATALOGS, output]);
 }

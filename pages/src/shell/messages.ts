@@ -12,11 +12,17 @@ interface Format {
   literals: string[];
   /** Captures what precedes the message, each conversion, and what follows. */
   pattern: RegExp;
-  /** By language, and last the pages' own English, if the command's names a command. */
+  /** By language, and last the pages' own English, where the command's does not suit them. */
   texts: string[];
 }
 
 const LINE_LENGTH_MAX = 2000;
+/** The notice around a message already shows that it is a warning. */
+const WARNING = /^warning: /;
+/** A month, a day, or a day with a time. */
+const DATE = /(\d{4}-\d\d)(?:(-\d\d)(?:[T ](\d\d:\d\d(?::\d\d)?)(Z| ?[+-]\d\d:\d\d| UTC)?)?)?/g;
+/** Within other text, what looks like a date may be part of a file name or a reference. */
+const ONLY_DATES = new RegExp(`^(?:${DATE.source}(?:, | to |: |$))+$`);
 /** Longest first, so that a message wins over a phrase within it. */
 let formats: Format[] = [];
 /** By the format of a finding. */
@@ -44,8 +50,19 @@ export async function loadMessages(): Promise<void> {
   for (const entry of formats) catalog.set(entry.literals.join("%s"), entry);
 }
 
-function textOf({ texts }: Format): string | undefined {
-  return texts[language() === "en" ? LANGUAGES.length : LANGUAGES.indexOf(language())];
+function textOf({ literals, texts }: Format): string {
+  const own = texts[language() === "en" ? LANGUAGES.length : LANGUAGES.indexOf(language())];
+  if (own !== undefined) return own;
+  const english = literals.reduce((text, literal, index) => `${text}{${index}}${literal}`);
+  return english.replace(WARNING, "");
+}
+
+/** The time stays in the command's zone, in which the reader finds it in her file. */
+function localDate(given: string, month: string, day?: string, time?: string, zone = ""): string {
+  const iso = month + (day ?? "-01");
+  if (!new Date(iso).toJSON()?.startsWith(iso)) return given;
+  if (day === undefined) return format.month(iso);
+  return [format.day(iso), time, zone.trim().replace("Z", "UTC")].filter(Boolean).join(" ");
 }
 
 /** Quoted values come from the user's file and stay as they are. Others may be messages. */
@@ -61,8 +78,7 @@ function fill(entry: Format, values: string[]): string {
       ? format.amount(new Amount(given))
       : translateText(given);
   };
-  const text = textOf(entry) ?? "";
-  return text.replace(/\{(\d+)\}/g, (_, number) => value(number - 1));
+  return textOf(entry).replace(/\{(\d+)\}/g, (_, number) => value(number - 1));
 }
 
 function translateFormat(english: string, values: string[]): string {
@@ -94,9 +110,10 @@ export function translate(finding: Finding): string {
  */
 export function translateText(line: string): string {
   if (line === "" || line.length > LINE_LENGTH_MAX) return line;
+  if (ONLY_DATES.test(line)) return line.replaceAll(" to ", " – ").replace(DATE, localDate);
   const phrase = phraseOf(undefined, line);
   if (phrase !== line) return phrase;
-  for (const entry of formats.filter(textOf)) {
+  for (const entry of formats) {
     const found = entry.literals.every((part) => line.includes(part)) && entry.pattern.exec(line);
     if (!found) continue;
     const [, before = "", ...values] = found;
@@ -104,7 +121,7 @@ export function translateText(line: string): string {
     const [, place = "", cell = ""] = /^(.*?)('.*': )?$/.exec(before) ?? [];
     return translateText(place) + cell + fill(entry, values) + translateText(after);
   }
-  return line;
+  return line.replace(WARNING, "");
 }
 
 /** A gateway of 0.3 or earlier sends only text, which is shown but raises no questions. */
