@@ -77,7 +77,7 @@ async function setting(stage) {
   const args = ["--arg", "name=agree_contract_deploy", "--arg", "value=two_thirds"];
   const number = await propose(stage, "action", "setting_change", ...args);
   const page = await stage.staff({ lang: "en", at: `#/council/${number}` });
-  await page.sees("A setting changes: who has to agree to a contract");
+  await page.sees("A setting changes: who must approve new or amended rules");
   await page.sees("council.today", { value: "a majority" });
   await page.sees("council.value.two_thirds");
   await stage.audit(page, "council-setting");
@@ -127,7 +127,7 @@ async function readAndTry(stage, page, number) {
   await page.sees("council.missing");
   await page.sees(NOTE);
   await stage.audit(page, "council-open");
-  await page.press(page.getByRole("link", { name: /version 2 du contrat solar\.roquefort/ }));
+  await page.press(page.getByRole("link", { name: /version 2 des règles de solar\.roquefort/ }));
   await page.sees("council.term", { before: "0,005 €/kWh", after: "0,08 €/kWh" });
   await page.press("council.source");
   await page.sees("council.part.term", { name: "member_fee" });
@@ -196,7 +196,7 @@ export async function council(stage) {
   await page.sees("council.open.none");
   await page.press("council.decided");
   await page.sees("council.why.refused");
-  await expect(page.locator(".deed").first()).toHaveText(/^Version 2 of the contract/);
+  await expect(page.locator(".deed").first()).toHaveText(/^Version 2 of the rules/);
   await stage.audit(page, "council-decided");
   await page.go("#/council/99");
   await page.sees("council.none", { number: 99 });
