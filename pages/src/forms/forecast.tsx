@@ -21,10 +21,11 @@ export function Words({
   declared,
   tell,
 }: Wording & { told: Told; all?: Told[] }) {
+  const ownWords = tell?.(told);
   return (
     <>
-      {tell?.(told) || <Why told={told} declared={declared} />}
-      {told.end === "accepted" && <Money all={all} />}
+      {ownWords || <Why told={told} declared={declared} />}
+      {told.end === "accepted" && <Money all={all} onlyNamed={Boolean(ownWords)} />}
       <Account told={told} />
     </>
   );

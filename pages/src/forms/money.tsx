@@ -46,7 +46,8 @@ function explained(changes: Change[]): [string, string][] {
   return [...sums].map(([label, sum]) => [label, format.amount(sum)]);
 }
 
-export function Money({ all }: { all: Told[] }) {
+/** `onlyNamed`: a screen states its own amounts, which a bare total of transfers may contradict. */
+export function Money({ all, onlyNamed }: { all: Told[]; onlyNamed: boolean }) {
   const changes = changesOf(all);
   const totals = new Map<string, Amount>();
   for (const { amount } of changes.filter((one) => one.amount.count > 0n)) {
@@ -61,5 +62,6 @@ export function Money({ all }: { all: Told[] }) {
   const moved = [...totals.values()].map((amount) => format.amount(amount));
   if (moved.length === 0) return null;
   const named = [...own, ...explained(changes.filter(({ isOwn }) => !isOwn))];
+  if (onlyNamed && named.length === 0) return null;
   return <Facts items={named.length > 0 ? named : [[t("forms.money"), format.list(moved)]]} />;
 }
