@@ -170,8 +170,8 @@ async function correction(stage, page, send) {
   await expect(figure(page, "my.bill.owed")).toHaveText("€0.00");
   await page.sees("my.debit.excess", { amount: "€1.53" });
   const note = page.locator(".my-paper").filter({ hasText: "Credit note from barn" });
-  await expect(note).toContainText("This corrects the VAT rate.");
-  await expect(note).toContainText(/as billed before\s*21\.000\skWh/);
+  await expect(note).toContainText("This document corrects the VAT rate.");
+  await expect(note).toContainText(/already billed\s*21\.000\skWh/);
   await expect(note).toContainText(/VAT at 10% on €3\.36 €0\.34VAT at 20% on -€3\.36 -€0\.67/);
   await stage.audit(page, "my-correction");
   const used = [{ meter: "school.in", energy: Array(96).fill(1000) }];

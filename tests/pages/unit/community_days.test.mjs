@@ -82,11 +82,11 @@ test("quarter-hours are counted by how much of them was local", () => {
 
 const share = new Amount("12.5000 pct");
 for (const [rounds, ranks, part, sentences] of [
-  [0n, 0n, {}, /^Each quarter-hour, the local production is divided in proportion/],
+  [0n, 0n, {}, /^Every quarter-hour, local production is shared in proportion/],
   [1n, 0n, { share }, /^Your share is 12\.5%:[^.]*\. What is left after that is the producers’ surplus\.$/],
-  [3n, 2n, { share, rank: 1n }, /in 3 rounds in all\. .* goes by rank\. Your rank is 1 of 2\./],
-  [3n, 2n, {}, /^The production first goes .* You have none\. What is left .* only to members with a rank/],
-  [0n, 2n, {}, /goes by rank.* You have no rank, so you share what the ranks leave/],
+  [3n, 2n, { share, rank: 1n }, /in 3 rounds altogether\. .* in order of priority\. Your rank is 1 of 2\./],
+  [3n, 2n, {}, /^Local production goes first .* You do not have one\. What is left .* only to members with a priority rank/],
+  [0n, 2n, {}, /in order of priority.* You have no priority rank, so you share what is left/],
 ]) {
   test(`a key of ${rounds} rounds and ${ranks} ranks is explained for [${Object.keys(part)}]`, () => {
     assert.match(keySentences({ rounds, ranks }, part).join(" "), sentences);
