@@ -19,6 +19,16 @@ export interface Task {
   isMore?: boolean;
 }
 
+/** The one number that a service's card shows, with all texts in the reader's language. */
+export interface Figure {
+  label: string;
+  value: string;
+  /** One short line below the value, such as when and how it is paid. */
+  note?: string | undefined;
+  /** Becomes the `data-*` attributes of the figure's element; keys are without that prefix. */
+  data?: Record<string, string> | undefined;
+}
+
 /** An entry of the main menu. Titles are functions, so that they follow the language. */
 export interface Service {
   href: string;
@@ -27,6 +37,10 @@ export interface Service {
   contracts?: string[];
   /** What she most often comes for. */
   shortcut?: { href: string; title(): string } | undefined;
+  /** Read again whenever the ledger changes. Resolves to undefined if there is nothing to show. */
+  figure?(): Promise<Figure | undefined>;
+  /** Replace this entry on a resident's home page, if it stands for several services. */
+  cards?: Service[] | undefined;
 }
 
 /** In milliseconds; tasks without a deadline come last. */
