@@ -90,7 +90,7 @@ class Stage extends Lab {
     context.on("weberror", (error) => this.#faults.push(`uncaught: ${error.error().stack}`));
     context.on("console", (message) => {
       // Chromium itself reports each call that is refused or finds no node.
-      const call = /\/(concordat\.v1\.|grpc\.health\.|desk\b|manager\/|health$)/.test(message.location().url);
+      const call = /\/(concordat\.v1\.|grpc\.health\.|desk\b|manager\/|health$|profile\.json$)/.test(message.location().url);
       const missed = call && message.text().startsWith("Failed to load resource");
       if (message.type() !== "error" || missed) return;
       this.#faults.push(`console: ${message.text()} (${message.location().url})`);

@@ -9,6 +9,7 @@ import { currentPath } from "../shell/address";
 import { cache } from "../shell/cache";
 import { purgeDrafts } from "../shell/drafts";
 import { applyColor, Contact, LegalLinks } from "../shell/institution";
+import { INSTITUTION_NAMES } from "../shell/institution-names";
 import { Notice, Nowhere } from "../shell/layout";
 import { OUTAGE } from "../shell/live";
 import { type Load, Loaded, useLoad, useUpdates } from "../shell/load";
@@ -128,6 +129,7 @@ export function App({ started }: { started: Promise<void> }) {
     for (const event of ["hashchange", "visit"]) addEventListener(event, () => render({}));
     for (const event of ["dragover", "drop"] as const) addEventListener(event, refuseStrayFile);
   }, []);
+  useUpdates(INSTITUTION_NAMES);
   const start = useLoad(() => started, []);
   const visitor = currentVisit();
   const isAdmitted = !!visitor && !lacksPasskey(visitor);
