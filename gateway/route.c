@@ -356,11 +356,12 @@ static void serve_manager(struct call *c, struct bytes path)
     }
 }
 
-/* False: no page has that path. */
-static bool serve_page(struct call *c, struct bytes path)
+/* False: no page has that path. `target` includes the query, which may select a file's form. */
+static bool serve_page(struct call *c, struct bytes path, struct bytes target)
 {
     const struct gateway *g = c->gateway;
-    const struct site_file *file = site_find(g->site, path);
+    const struct site_file *form = site_find(g->site, target);
+    const struct site_file *file = form != NULL ? form : site_find(g->site, path);
     const bool health = bytes_equal(path, bytes_text("/health"));
     const bool status = bytes_equal(path, bytes_text(GATEWAY_STATUS_PATH));
     const bool profile = bytes_equal(path, bytes_text("/profile.json"));
@@ -486,15 +487,16 @@ static void serve_options(struct call *c)
     }
 }
 
-static void serve(struct call *c, struct bytes query)
+static void serve(struct call *c, struct bytes target)
 {
+    struct bytes query = target;
     const struct bytes path = web_text_take(&query, '?');
     c->method = descriptor_find_method(path);
     if (web_method(c->exchange) == WEB_OPTIONS) {
         serve_options(c);
     } else if (bytes_has_prefix(path, bytes_text("/manager/"))) {
         serve_manager(c, path);
-    } else if (c->method == NULL && (serve_tree(c, path) || serve_page(c, path))) {
+    } else if (c->method == NULL && (serve_tree(c, path) || serve_page(c, path, target))) {
         return;
     } else if (c->method == NULL || c->method->client_streams) {
         response_refuse(c, 404, REASON_MALFORMED,

@@ -103,11 +103,18 @@ static err add_presentations(struct site *site, const char *folder, const char *
     }
     const struct bytes joined = buf_bytes(&site_find(site, bytes_text(NAME))->identity.content);
     for (size_t i = 0; i < sizeof LANGUAGES / sizeof *LANGUAGES; i++) {
-        char name[sizeof "/presentations.en.json"];
+        char name[sizeof "/presentations.en.json?brief"];
         (void)snprintf(name, sizeof name, "/presentations.%s.json", LANGUAGES[i]);
         if (site_find(site, bytes_text(name)) == NULL) {
             struct site_file *f = new_file(site, name);
             presentations_in_language(joined, LANGUAGES[i], &f->identity.content);
+            TRY(finish_file(site, f, name, reterr));
+        }
+        const struct site_file *whole = site_find(site, bytes_text(name));
+        (void)snprintf(name, sizeof name, "/presentations.%s.json?brief", LANGUAGES[i]);
+        if (site_find(site, bytes_text(name)) == NULL) {
+            struct site_file *f = new_file(site, name);
+            presentations_in_brief(buf_bytes(&whole->identity.content), &f->identity.content);
             TRY(finish_file(site, f, name, reterr));
         }
     }

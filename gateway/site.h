@@ -21,7 +21,8 @@ struct site_file {
 
 /* Reads the regular files below a folder, but for links and what begins with a dot. IO; NOT_FOUND:
  * there is no index.html; LIMIT; INVALID. Adds /presentations.json from the presentation files in
- * the folder and in `presentations`, which may be NULL. */
+ * the folder and in `presentations`, which may be NULL; also /presentations.LANGUAGE.json, and its
+ * shorter form under that name with the query `?brief`. */
 err site_read(const char *folder, const char *presentations, struct site **ret,
               struct errtext *reterr) ERR_MUST_USE;
 

@@ -170,6 +170,14 @@ static void keep_language(json_t *section, const char *language)
     }
 }
 
+static void put_and_free(json_t *files, struct buf *out)
+{
+    char *compact = json_dumps(files, JSON_COMPACT);
+    buf_put_text(out, compact != NULL ? compact : "[]");
+    free(compact);
+    json_decref(files);
+}
+
 void presentations_in_language(struct bytes joined, const char *language, struct buf *out)
 {
     json_t *files = json_loadb((const char *)joined.data, joined.size, 0, NULL);
@@ -177,8 +185,17 @@ void presentations_in_language(struct bytes joined, const char *language, struct
         keep_language(json_object_get(json_array_get(files, i), "labels"), language);
         keep_language(json_object_get(json_array_get(files, i), "phrases"), language);
     }
-    char *compact = json_dumps(files, JSON_COMPACT);
-    buf_put_text(out, compact != NULL ? compact : "[]");
-    free(compact);
-    json_decref(files);
+    put_and_free(files, out);
+}
+
+void presentations_in_brief(struct bytes joined, struct buf *out)
+{
+    json_t *files = json_loadb((const char *)joined.data, joined.size, 0, NULL);
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        json_t *file = json_array_get(files, i);
+        if (json_is_false(json_object_get(file, "local"))) {
+            json_object_del(file, "phrases");
+        }
+    }
+    put_and_free(files, out);
 }

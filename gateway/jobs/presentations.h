@@ -14,4 +14,7 @@ err presentations_join(const char *delivered, const char *local, struct buf *out
 /* The result of presentations_join without the texts of other languages. */
 void presentations_in_language(struct bytes joined, const char *language, struct buf *out);
 
+/* The same without the phrases of delivered files, which are half of it. */
+void presentations_in_brief(struct bytes joined, struct buf *out);
+
 #endif

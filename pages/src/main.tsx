@@ -7,12 +7,12 @@ import { App, start } from "./app/app";
 import { guardVisits } from "./entry/guard";
 import { followVisits } from "./shell/live";
 import { survivePageTranslation } from "./shell/translated";
-import { language, loadWords } from "./shell/words";
+import { language, loadFirstWords } from "./shell/words";
 
 guardVisits();
 followVisits();
 survivePageTranslation();
-const words = loadWords(language());
+const words = loadFirstWords(language());
 const started = start(words);
 started.catch(() => undefined); // the page shows why
 words.then(

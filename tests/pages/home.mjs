@@ -22,13 +22,13 @@ async function firstLoad(stage, page) {
   await expect(tasksOf(page)).toHaveCount(2);
   await expect(tasksOf(page, "home.services")).toHaveCount(3);
   for (const { amount } of [tax, timesheet]) await tasksOf(page).getByText(euros(amount)).waitFor();
-  // The other screens are fetched in the background, after ten seconds or her first input.
-  const sizes = await page.evaluate(() =>
-    performance
-      .getEntriesByType("resource")
-      .filter(({ name }) => !/Health|screens\.js/.test(name))
-      .map(({ transferSize }) => transferSize),
-  );
+  // The other screens and their texts come in the background, after ten seconds or her first input.
+  const sizes = await page.evaluate(() => {
+    const all = performance.getEntriesByType("resource");
+    const later = all.find(({ name }) => name.endsWith("screens.js"))?.startTime ?? Infinity;
+    const isLater = ({ name, startTime }) => startTime > later - 100 && /\.(js|json)$/.test(name);
+    return all.filter((one) => !/Health/.test(one.name) && !isLater(one)).map((one) => one.transferSize);
+  });
   const kB = Math.round(sizes.reduce((sum, size) => sum + size) / 1000);
   assert.ok(kB <= 350 && sizes.length <= 35, `${kB} kB in ${sizes.length} requests`);
   await expect(page.locator("header")).toHaveCSS("border-top-color", "rgb(0, 85, 164)");

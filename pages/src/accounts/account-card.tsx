@@ -80,7 +80,7 @@ export function AccountCard(props: { list: List; who: string; details: Details |
   }
   const person = who === visit().party ? "" : `${details?.name ?? ""} (${who}) · `;
   return (
-    <Card title={person + list.title}>
+    <Card title={person + list.title()}>
       <Loaded load={load}>
         {(account) => account && <Status {...{ account, onAnswered }} isAnswered={answers > 0} />}
       </Loaded>

@@ -11,7 +11,7 @@ import { t, UserError } from "../shell/words";
 
 const COMMITMENT_TAG = "concordat directory account 1";
 
-export type List = Registration & { title: string };
+export type List = Registration & { title(): string };
 
 /** The ledger's row. `payable` is absent once the account is confirmed. */
 export interface Entry {
@@ -45,7 +45,7 @@ async function trusted(row: Registration): Promise<List[]> {
   const counts =
     Object.values(await headerParties(schema)).includes(row.owner) ||
     (await listsOf(row.list_of)).registered.includes(row.owner);
-  return counts ? [{ ...row, title: contractTitle(schema) || row.list_of }] : [];
+  return counts ? [{ ...row, title: () => contractTitle(schema) || row.list_of }] : [];
 }
 
 export async function listsInForce(): Promise<List[]> {

@@ -10,11 +10,11 @@ async function loadAlerts(): Promise<{ word: Word; service: string }[]> {
   const alerts: { word: Word; service: string }[] = [];
   for (const { list, entry } of await ownEntries(lists)) {
     const word = entry.disputed ? "accounts.alert.disputed" : "accounts.alert.changed";
-    if (entry.disputed || entry.payable) alerts.push({ word, service: list.title });
+    if (entry.disputed || entry.payable) alerts.push({ word, service: list.title() });
   }
   for (const list of lists.filter(({ checker }) => checker === visit().party)) {
     const pending = await pendingIn(list).catch(() => []);
-    if (pending.length > 0) alerts.push({ word: "accounts.alert.checker", service: list.title });
+    if (pending.length > 0) alerts.push({ word: "accounts.alert.checker", service: list.title() });
   }
   return alerts;
 }

@@ -14,30 +14,21 @@ import { Notice, Nowhere } from "../shell/layout";
 import { OUTAGE } from "../shell/live";
 import { type Load, Loaded, useLoad, useUpdates } from "../shell/load";
 import { useNamesUnavailable } from "../shell/names";
-import { loadPresentations } from "../shell/presentation";
+import { loadFirstPresentations, PHRASES } from "../shell/presentation";
 import { Problem } from "../shell/problem";
 import { institution, loadSite, site } from "../shell/site";
 import { currentVisit, resume, type Visit } from "../shell/visit";
-import { chooseLanguage, type Language, language, loadWords, t, UserError } from "../shell/words";
+import { chooseLanguage, type Language, language, t, UserError } from "../shell/words";
 import { AREAS, type Area, admits, type Menu, menuOf, NO_MENU, servicesAt } from "./areas";
 import { Header, Links } from "./header";
 import { Home } from "./home";
+import { loadScreens, loadTexts, prefetchScreens } from "./later";
 import { PausedServices } from "./paused";
-
-const PREFETCH_MS = 10_000;
-const loadScreens = () => import("./screens");
-
-/** An open page must outlast its gateway, so the other screens come before she needs them. */
-function prefetchScreens(): void {
-  const prefetch = () => void loadScreens().catch(() => undefined);
-  setTimeout(prefetch, PREFETCH_MS);
-  for (const input of ["pointerdown", "keydown"]) addEventListener(input, prefetch, { once: true });
-}
 
 /** It begins while the words are still loading. */
 export async function start(words: Promise<void>): Promise<void> {
   if (!isSecureContext) throw await words.then(() => new UserError(t("shell.insecure")));
-  await Promise.all([loadSite(), loadPresentations(language()), words]);
+  await Promise.all([loadSite(), loadFirstPresentations(language()), words]);
   applyColor();
   prefetchScreens();
   await resume();
@@ -130,6 +121,7 @@ export function App({ started }: { started: Promise<void> }) {
     for (const event of ["dragover", "drop"] as const) addEventListener(event, refuseStrayFile);
   }, []);
   useUpdates(INSTITUTION_NAMES);
+  useUpdates(PHRASES);
   const start = useLoad(() => started, []);
   const visitor = currentVisit();
   const isAdmitted = !!visitor && !lacksPasskey(visitor);
@@ -139,10 +131,7 @@ export function App({ started }: { started: Promise<void> }) {
     if (menu.value && currentPath().length === 0) menu.again();
   }, [currentPath().length === 0]);
   async function translate(tag: Language): Promise<void> {
-    await Promise.all([loadWords(tag), loadPresentations(tag)]).then(
-      () => chooseLanguage(tag),
-      String,
-    );
+    await loadTexts(tag).then(() => chooseLanguage(tag), String);
     render({});
   }
   document.documentElement.lang = language();

@@ -8,10 +8,11 @@ import { deadlineOf, type Service, type Task } from "../shell/task";
 import { language, t } from "../shell/words";
 import { offices } from "../view/offices";
 import { AREAS, type Menu } from "./areas";
+import { loadScreens } from "./later";
 
 async function officeTasks(): Promise<Promise<Task[]>[]> {
   if ((await offices()).length === 0) return [];
-  const { OFFICE_TASKS } = await import("./screens");
+  const { OFFICE_TASKS } = await loadScreens();
   return (await Promise.all(OFFICE_TASKS.map((tasks) => tasks()))).flat();
 }
 

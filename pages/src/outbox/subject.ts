@@ -5,9 +5,11 @@ import type { SchemaReply } from "concordat/proto/contracts";
 import type { Body } from "concordat/proto/ledger";
 import { ArgsSchema } from "concordat/proto/rules";
 import * as format from "../shell/format";
-import { isWord, t } from "../shell/words";
+import { t } from "../shell/words";
 import { showAmount } from "../values/codecs";
 import { labelOf, titleOf, type Where } from "../values/labels";
+
+const BALLOTS = ["council.yes", "council.no", "council.abstain"] as const;
 
 export interface Subject extends Where {
   facts: { name: string; text: string; isAmount: boolean }[];
@@ -42,8 +44,8 @@ export function describe(
 ): { title: string; facts: [string, string][] } {
   const schema = schemas.find(({ contract }) => contract?.name === subject.contract);
   function show({ name, text, isAmount }: Subject["facts"][number]): string {
-    const ballot = `council.${text}`;
-    if (name === "vote" && isWord(ballot)) return t(ballot);
+    const ballot = BALLOTS.find((word) => word.split(".")[1] === text);
+    if (name === "vote" && ballot) return t(ballot);
     if (!isAmount) return nameOf(text);
     return schema ? showAmount(schema, new Amount(text)) : format.amount(new Amount(text));
   }

@@ -1,6 +1,7 @@
 /** Translations and views of contracts, from presentation files (docs/reference/presentation.md). */
 import type { SchemaReply } from "concordat/proto/contracts";
-import { fetchJson } from "./site";
+import { cache, LIVE, noteChange } from "./cache";
+import { fetchJsonOnce } from "./site";
 import { type Language, language } from "./words";
 
 type Texts = Record<string, Partial<Record<Language, string>>>;
@@ -23,14 +24,13 @@ interface Presentation {
 let files: Presentation[] = [];
 const byContract = new Map<string, Presentation[]>();
 
-const languages = new Set<Language>();
+/** In the cache: it gets a value when the delivered files' phrases have arrived. */
+export const PHRASES = "phrases";
 
-/** Adds the texts of one language to the files. */
-export async function loadPresentations(tag: Language): Promise<void> {
-  if (languages.has(tag)) return;
-  const loaded = await fetchJson<Presentation[]>(`presentations.${tag}.json`);
-  languages.add(tag);
-  const precision = ({ match }: Presentation) => match.events?.length ?? Number.MAX_SAFE_INTEGER;
+const precision = ({ match }: Presentation) => match.events?.length ?? Number.MAX_SAFE_INTEGER;
+
+async function addPresentations(address: string): Promise<void> {
+  const loaded = await fetchJsonOnce<Presentation[]>(address);
   if (files.length === 0) {
     files = loaded.sort((a, b) => +b.local - +a.local || precision(b) - precision(a));
     return;
@@ -38,11 +38,44 @@ export async function loadPresentations(tag: Language): Promise<void> {
   for (const file of files) {
     const same = loaded.find(({ name, local }) => name === file.name && local === file.local);
     for (const section of ["labels", "phrases"] as const) {
-      for (const [key, texts] of Object.entries(file[section] ?? {})) {
-        Object.assign(texts, same?.[section]?.[key]);
-      }
+      const added = Object.entries(same?.[section] ?? {});
+      file[section] = Object.fromEntries(
+        added.map(([key, texts]) => [key, { ...file[section]?.[key], ...texts }]),
+      );
     }
   }
+}
+
+/** Without the phrases of delivered files, which the home page rarely needs. */
+export function loadFirstPresentations(tag: Language): Promise<void> {
+  return addPresentations(`presentations.${tag}.json?brief`);
+}
+
+const complete = new Set<Language>();
+
+/** Adds all texts of one language to the files. */
+export async function loadPresentations(tag: Language): Promise<void> {
+  if (complete.has(tag)) return;
+  await addPresentations(`presentations.${tag}.json`);
+  complete.add(tag);
+}
+
+let isAwaitingPhrases = false;
+
+/** For a phrase that is wanted early: what was made with its English text is made again. */
+function fetchPhrases(): void {
+  if (complete.has(language()) || files.length === 0 || isAwaitingPhrases) return;
+  isAwaitingPhrases = true;
+  loadPresentations(language())
+    .then(() => {
+      cache.setQueryData([PHRASES], true);
+      noteChange();
+      return cache.refetchQueries({ queryKey: LIVE });
+    })
+    .catch(() => undefined) // the next phrase tries again
+    .finally(() => {
+      isAwaitingPhrases = false;
+    });
 }
 
 /** Finds a contract's files. Until then it has no translations. */
@@ -113,6 +146,7 @@ export function templateLabel(template: string, key: string): string | undefined
 /** A title or reason from a contract's source; unchanged if it has no translation. */
 export function phraseOf(contract: string | undefined, text = ""): string {
   const among = contract === undefined ? files : (byContract.get(contract) ?? []);
+  fetchPhrases();
   return lookUp(among, "phrases", text) ?? text;
 }
 

@@ -55,6 +55,16 @@ export async function fetchJson<T>(name: string): Promise<T> {
   return (await fetchOk(name)).json();
 }
 
+const fetched = new Map<string, Promise<unknown>>();
+
+/** All callers share one request, unless it fails. */
+export function fetchJsonOnce<T>(name: string): Promise<T> {
+  const request = fetched.get(name) ?? fetchJson(name);
+  fetched.set(name, request);
+  request.catch(() => fetched.delete(name));
+  return request as Promise<T>;
+}
+
 export async function loadSite(): Promise<Site> {
   const response = await fetchOk("profile.json");
   const staff = response.headers.get("concordat-staff") ?? undefined;

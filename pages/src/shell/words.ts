@@ -1,7 +1,7 @@
 /** The reader's language, and the texts of pages/words in it. */
 
 import { LANGUAGES, type WORDS } from "../gen/words";
-import { fetchJson } from "./site";
+import { fetchJsonOnce } from "./site";
 import { browserStorage } from "./web-storage";
 
 export type Word = keyof typeof WORDS;
@@ -15,9 +15,14 @@ let chosen: Language =
 
 const catalogs: Partial<Record<Language, Record<string, string>>> = {};
 
-export async function loadWords(tag: Language): Promise<void> {
-  catalogs[tag] ??= await fetchJson<Record<string, string>>(`words.${tag}.json`);
+/** `first` has only the texts that the code of the first load names (pages/first_words.py). */
+async function addWords(file: "first" | "words", tag: Language): Promise<void> {
+  const texts = await fetchJsonOnce<Record<string, string>>(`${file}.${tag}.json`);
+  catalogs[tag] = Object.assign(catalogs[tag] ?? {}, texts);
 }
+
+export const loadFirstWords = (tag: Language) => addWords("first", tag);
+export const loadWords = (tag: Language) => addWords("words", tag);
 
 export function language(): Language {
   return chosen;
@@ -51,6 +56,8 @@ export function t(key: Word, values: Record<string, string | number | bigint> = 
   const one = `${key}.one`;
   const singular =
     isWord(one) && new Intl.PluralRules(chosen).select(Number(values.count)) === "one";
+  // Browser tests fail on it.
+  if (!isWord(key)) console.error(`the text ${key} is not loaded`);
   const text = catalogs[chosen]?.[singular ? one : key] ?? key;
   return text.replace(/\{(\w+)\}/g, (hole, name) => `${values[name] ?? hole}`);
 }
