@@ -19,43 +19,47 @@ static const char *state_of(struct arena *a, const struct tax_bill *b)
 {
     const char *state = arena_printf(
         a, "relieved=%lld fees=%lld penalties=%lld open=%lld debited=%lld objected=%d answered=%d",
-        (long long)b->relieved, (long long)b->fees, (long long)b->penalties, (long long)b->open,
-        (long long)b->being_debited, b->objected, b->answered);
-    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
+        (long long)b->relieved, (long long)b->fees, (long long)b->penalties,
+        (long long)b->debt.open, (long long)b->debt.being_debited, b->objected, b->answered);
+    for (const struct dues_instalment *i = b->debt.instalments; i != NULL; i = i->next) {
         state = arena_printf(a, "%s %d=%lld", state, i->due, (long long)i->amount);
     }
     for (const struct tax_correction *c = b->corrections; c != NULL; c = c->next) {
         state = arena_printf(a, "%s corrected=%d", state, c->day);
     }
-    return b->written_off == 0
+    return b->debt.written_off == 0
                ? state
-               : arena_printf(a, "%s written_off=%lld", state, (long long)b->written_off);
+               : arena_printf(a, "%s written_off=%lld", state, (long long)b->debt.written_off);
 }
 
 /* `reminded` is the last instalment of a reminder, or NULL for a notice. */
 static struct letter letter_of(struct arena *a, const struct tax_bill *b,
-                               const struct tax_instalment *reminded)
+                               const struct dues_instalment *reminded)
 {
     const char *facts = arena_printf(a, "year=%lld amount=%lld issued=%d", (long long)b->year,
                                      (long long)b->amount, b->issued);
-    struct letter letter = {
-        .id = {"notice", b->id, b->payer, facts}, .state = state_of(a, b), .asks_payment = true};
+    struct letter letter = {.id = {"notice", b->debt.id, b->debt.payer, facts},
+                            .state = state_of(a, b),
+                            .asks_payment = true};
     if (reminded != NULL) {
         letter.id.kind = "reminder";
-        letter.id.number = arena_printf(a, "%s-%lld", b->id, (long long)reminded->no);
+        letter.id.number = arena_printf(a, "%s-%lld", b->debt.id, (long long)reminded->no);
     }
     return letter;
 }
 
-static err begin(struct letters *l, const struct tax_bill *b, const struct tax_instalment *reminded)
+static err begin(struct letters *l, const struct tax_bill *b,
+                 const struct dues_instalment *reminded, struct dues_case *ret)
 {
     struct document *d = &l->document;
     const enum phrase title = reminded == NULL ? PHRASE_TAX_NOTICE : PHRASE_TAX_REMINDER;
-    const struct letter letter = letter_of(&l->arena, b, reminded);
+    struct letter letter = letter_of(&l->arena, b, reminded);
+    TRY(dues_of_bill(issuing_dues(&l->issuing, l->date), &b->debt, &l->arena, ret));
+    letter.dues = ret;
     TRY(letters_begin(l, &letter));
     const char *year = locale_digits(d->locale.arena, b->year, 0, 0);
     document_title(d, PHRASE_WITH(d, title, kind_of(d, b), year));
-    document_fact(d, document_phrase(d, PHRASE_TAX_NUMBER), b->id);
+    document_fact(d, document_phrase(d, PHRASE_TAX_NUMBER), b->debt.id);
     if (b->issued != NO_DAY && b->issued != letters_date(l)) {
         document_fact(d, document_phrase(d, PHRASE_TAX_ISSUED), locale_date(&d->locale, b->issued));
     }
@@ -72,58 +76,27 @@ static void put_amount(struct document *d, enum document_style style, enum phras
     }
 }
 
-static void put_changes(struct document *d, const struct tax_bill *b)
+static int64_t left_to_pay(const struct dues_case *dues)
 {
-    const int64_t paid = b->amount - b->relieved + b->fees + b->penalties - b->open;
+    return dues->open > 0 ? dues->open : 0;
+}
+
+static void put_changes(struct document *d, const struct tax_bill *b, const struct dues_case *dues)
+{
+    const int64_t paid = b->amount - b->relieved + b->fees + b->penalties - b->debt.open;
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_AMOUNT, b->amount);
     put_amount(d, STYLE_NORMAL, b->corrections == NULL ? PHRASE_TAX_RELIEF : PHRASE_TAX_CORRECTION,
                -b->relieved);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_FEES, b->fees);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_PENALTIES, b->penalties);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_PAID, -paid);
-    put_amount(d, STYLE_NORMAL, PHRASE_TAX_DEBITED, -b->being_debited);
-    put_amount(d, STYLE_NORMAL, PHRASE_TAX_WRITTEN_OFF, -b->written_off);
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_WRITTEN_OFF, -b->debt.written_off);
+    put_amount(d, STYLE_NORMAL, PHRASE_CARRIED_CREDIT,
+               left_to_pay(dues) - (b->debt.open - b->debt.written_off));
 }
 
-static int64_t left_to_pay(const struct tax_bill *b)
-{
-    return b->open - b->being_debited - b->written_off;
-}
-
-/* What is unpaid up to this instalment, as in the contract's clause 20; NULL: of the whole bill. */
-static int64_t due_through(const struct tax_bill *b, const struct tax_instalment *last)
-{
-    int64_t cents = b->open - b->being_debited;
-    for (const struct tax_instalment *i = last == NULL ? NULL : last->next; i != NULL;
-         i = i->next) {
-        cents -= i->amount;
-    }
-    cents = cents < left_to_pay(b) ? cents : left_to_pay(b);
-    return cents > 0 ? cents : 0;
-}
-
-static const char *in_fours(struct arena *a, const char *text)
-{
-    const char *groups = "";
-    for (size_t i = 0; i < strlen(text); i += 4) {
-        groups = arena_printf(a, "%s%s%.4s", groups, i == 0 ? "" : " ", text + i);
-    }
-    return groups;
-}
-
-static void put_payment(struct document *d, const struct tax_bill *b, struct payment p, bool debit)
-{
-    char reference[SEPA_ID_SIZE];
-    p.reference = sepa_reference(b->id, reference) ? in_fours(d->locale.arena, reference) : b->id;
-    if (debit) {
-        p.due = sepa_business_day(p.due);
-        payment_put_debit(d, &p);
-    } else {
-        payment_put_transfer(d, &p);
-    }
-}
-
-static void put_calculation(struct document *d, const struct tax_bill *b)
+static void put_calculation(struct document *d, const struct tax_bill *b,
+                            const struct dues_case *dues)
 {
     const struct locale *locale = &d->locale;
     if (b->supplements != NULL) {
@@ -139,9 +112,9 @@ static void put_calculation(struct document *d, const struct tax_bill *b)
         DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_RATE),
                      arena_printf(locale->arena, "× %s", locale_rate(locale, b->rate)));
     }
-    put_changes(d, b);
-    put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, left_to_pay(b));
-    if (b->written_off > 0) {
+    put_changes(d, b, dues);
+    put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, left_to_pay(dues));
+    if (b->debt.written_off > 0) {
         document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_NOT_COLLECTED));
     }
 }
@@ -164,46 +137,44 @@ static void put_corrections(struct document *d, const struct tax_bill *b)
                                       locale_rate(locale, c->rate),
                                       locale_money(locale, c->relief)));
         }
-        if (c->supplement != NULL && strcmp(c->supplement, b->id) != 0) {
+        if (c->supplement != NULL && strcmp(c->supplement, b->debt.id) != 0) {
             document_text(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_TAX_BILLED_APART, c->supplement));
         }
     }
-    if (lowered && b->open <= b->being_debited) {
+    if (lowered && b->debt.open <= b->debt.being_debited) {
         document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_EXCESS));
     }
 }
 
-static void put_schedule(struct document *d, const struct tax_bill *b)
+/* The index of the first payment that is not ordered, or else their number. */
+static size_t next_payment(const struct dues_case *dues)
 {
-    int64_t earlier = 0;
+    size_t i = 0;
+    while (i < dues->count && dues->payments[i].ordered) {
+        i++;
+    }
+    return i;
+}
+
+/* The schedule has the later instalments. */
+static void put_payments(struct document *d, const struct tax_bill *b, const struct dues_case *dues)
+{
+    const size_t next = next_payment(dues);
+    const bool has_schedule = b->debt.instalments != NULL && b->debt.instalments->next != NULL &&
+                              next < dues->count && dues->payments[next].cents > 0;
+    payment_put(d, dues->payments, has_schedule ? next + 1 : dues->count);
+    if (!has_schedule) {
+        return;
+    }
     document_table(d, "lr");
     DOCUMENT_ROW(d, STYLE_HEADING, document_phrase(d, PHRASE_TAX_INSTALMENT),
                  document_phrase(d, PHRASE_TAX_OPEN));
-    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
-        const int64_t cents = due_through(b, i) - earlier;
-        if (cents > 0) {
-            DOCUMENT_ROW(d, STYLE_NORMAL, locale_day(&d->locale, i->due),
-                         locale_money(&d->locale, cents));
+    for (const struct payment *p = dues->payments; p < dues->payments + dues->count; p++) {
+        const int32_t day = p->day != NO_DAY ? p->day : p->due;
+        if (p->cents > 0) {
+            DOCUMENT_ROW(d, STYLE_NORMAL, day == NO_DAY ? "" : locale_day(&d->locale, day),
+                         locale_money(&d->locale, p->cents));
         }
-        earlier += cents;
-    }
-}
-
-static void put_next_payment(struct document *d, const struct tax_bill *b, int32_t today)
-{
-    const struct tax_instalment *i = b->instalments;
-    while (i != NULL && (due_through(b, i) == 0 || (i->next != NULL && i->next->due < today))) {
-        i = i->next;
-    }
-    if (i == NULL) {
-        return;
-    }
-    const bool overdue = i->due < today;
-    put_payment(d, b,
-                (struct payment){.cents = due_through(b, i), .due = overdue ? NO_DAY : i->due},
-                !overdue && payment_has_mandate(d));
-    if (b->instalments->next != NULL) {
-        put_schedule(d, b);
     }
 }
 
@@ -226,61 +197,58 @@ static void put_objection(struct document *d, const struct tax_bill *b, int32_t 
 static err write_notice(struct letters *l, const struct tax_bill *b)
 {
     struct document *d = &l->document;
-    TRY(begin(l, b, NULL));
-    put_calculation(d, b);
+    struct dues_case dues;
+    TRY(begin(l, b, NULL, &dues));
+    put_calculation(d, b, &dues);
     put_corrections(d, b);
-    put_next_payment(d, b, letters_date(l));
+    put_payments(d, b, &dues);
     put_objection(d, b, letters_date(l));
-    l->total_cents += due_through(b, NULL);
-    return letters_end(l, arena_printf(d->locale.arena, "notice-%s", b->id));
+    l->total_cents += dues_bill_fallen_due(&b->debt, INT32_MAX);
+    return letters_end(l, arena_printf(d->locale.arena, "notice-%s", b->debt.id));
 }
 
-static bool is_reminded(const struct tax_bill *b, const struct tax_instalment *i)
+static bool is_reminded(const struct tax_bill *b, const struct dues_instalment *i)
 {
-    return i->pay_by != NO_DAY && due_through(b, i) > 0;
-}
-
-static int32_t next_deadline(const struct tax_bill *b, int32_t today)
-{
-    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
-        if (is_reminded(b, i) && i->pay_by >= today) {
-            return i->pay_by;
-        }
-    }
-    return NO_DAY;
+    return i->pay_by != NO_DAY && dues_bill_fallen_due(&b->debt, i->due) > 0;
 }
 
 static err write_reminder(struct letters *l, const struct tax_bill *b)
 {
     struct document *d = &l->document;
-    const struct tax_instalment *missed = NULL;
-    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
+    const struct dues_instalment *missed = NULL;
+    for (const struct dues_instalment *i = b->debt.instalments; i != NULL; i = i->next) {
         missed = is_reminded(b, i) ? i : missed;
     }
     if (missed == NULL) {
         return err_ok();
     }
-    TRY(begin(l, b, missed));
-    const struct payment p = {.cents = due_through(b, missed),
-                              .due = next_deadline(b, letters_date(l))};
+    struct dues_case dues;
+    TRY(begin(l, b, missed, &dues));
+    const size_t next = next_payment(&dues);
+    const size_t shown = next < dues.count ? next + 1 : next;
+    int64_t cents = 0;
+    for (size_t i = 0; i < shown; i++) {
+        cents += dues.payments[i].cents;
+    }
+    cents = cents > 0 ? cents : 0;
     document_text(d, STYLE_NORMAL,
                   PHRASE_WITH(d, PHRASE_TAX_MISSED, locale_day(&d->locale, missed->due)));
     document_table(d, "lr");
-    put_changes(d, b);
-    put_amount(d, STYLE_NORMAL, PHRASE_TAX_LATER, p.cents - due_through(b, NULL));
-    put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, p.cents);
+    put_changes(d, b, &dues);
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_LATER, cents - left_to_pay(&dues));
+    put_amount(d, STYLE_STRONG, PHRASE_TAX_OPEN, cents);
     put_corrections(d, b);
-    put_payment(d, b, p, false);
+    payment_put(d, dues.payments, shown);
     document_text(d, STYLE_NORMAL, document_phrase(d, PHRASE_TAX_CONSEQUENCES));
     put_objection(d, b, letters_date(l));
-    l->total_cents += p.cents;
-    return letters_end(l, arena_printf(d->locale.arena, "reminder-%s", b->id));
+    l->total_cents += cents;
+    return letters_end(l, arena_printf(d->locale.arena, "reminder-%s", b->debt.id));
 }
 
 /* Also those that have been paid since. The archive supplies their content. */
 static err copy_reminders(struct letters *l, const struct tax_bill *b)
 {
-    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
+    for (const struct dues_instalment *i = b->debt.instalments; i != NULL; i = i->next) {
         const struct letter letter = letter_of(&l->arena, b, i);
         bool archived = false;
         TRY(letters_is_archived(l, &letter.id, &archived));

@@ -2,17 +2,12 @@
 
 #include <stdlib.h>
 
-#include "base/limits.h"
 #include "clients/core/rows.h"
-#include "proto/service.h"
 
 #define ROLL_BYTES_MAX ((size_t)8 << 30) /* over 1 KiB for each timer that a contract can have */
 #define DIGITS "0123456789"
 #define PLAIN_KEY DIGITS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_.:+-"
 #define BILL_PREFIX "bill:"
-
-enum part { PRINCIPAL, COSTS, PENALTY, PARTS };
-enum { BILLS_PER_READ = BALANCES_MAX / PARTS };
 
 struct roll {
     struct letters *letters;
@@ -62,17 +57,15 @@ static void take_bill(void *ctx, struct table_row *row)
         return;
     }
     struct tax_bill *b = arena_new(&r->arena, 1, sizeof *b);
-    *b = (struct tax_bill){.id = text_of(r, row, "id"),
-                           .payer = text_of(r, row, "payer"),
+    *b = (struct tax_bill){.debt = dues_bill_from_row(row, &r->arena),
                            .kind = text_of(r, row, "kind"),
                            .year = field_int(row, "year"),
                            .amount = field_money(row, "amount"),
                            .relieved = money_or_zero(row, "relieved"),
-                           .written_off = money_or_zero(row, "written_off"),
                            .fees = money_or_zero(row, "costs_paid"),
                            .penalties = money_or_zero(row, "penalty_paid")};
     b->issued = b->object_by = b->base_day = b->objected = b->answered = NO_DAY;
-    map_put(&r->by_id, bytes_text(b->id), b);
+    map_put(&r->by_id, bytes_text(b->debt.id), b);
     *r->end = b;
     r->end = &b->next;
 }
@@ -108,27 +101,16 @@ static void take_instalment(void *ctx, struct table_row *row)
 {
     struct roll *r = ctx;
     struct tax_bill *b = bill_of(r, row, "id");
-    if (b == NULL || field_money(row, "amount") == 0) { /* replaced by the office */
-        return;
+    if (b != NULL) {
+        dues_bill_add_instalment(&b->debt, row, &r->arena);
     }
-    struct tax_instalment **end = &b->instalments;
-    while (*end != NULL) {
-        end = &(*end)->next;
-    }
-    *end = arena_new(&r->arena, 1, sizeof **end);
-    **end = (struct tax_instalment){.no = field_int(row, "no"),
-                                    .amount = field_money(row, "amount"),
-                                    .due = field_day(row, "due"),
-                                    .pay_by = NO_DAY};
 }
 
 static void take_dunning(void *ctx, struct table_row *row)
 {
     struct tax_bill *b = bill_of(ctx, row, "id");
-    for (struct tax_instalment *i = b == NULL ? NULL : b->instalments; i != NULL; i = i->next) {
-        if (i->no == field_int(row, "no")) {
-            i->pay_by = field_day(row, "pay_by");
-        }
+    if (b != NULL) {
+        dues_bill_add_dunning(&b->debt, row);
     }
 }
 
@@ -209,7 +191,7 @@ static void take_debit(void *ctx, struct table_row *row)
 {
     struct tax_bill *b = bill_of(ctx, row, "who");
     if (b != NULL) {
-        b->being_debited = field_money(row, "amount");
+        b->debt.being_debited = field_money(row, "amount");
     }
 }
 
@@ -236,7 +218,7 @@ static err read_tables(struct roll *r)
     };
     struct letters *l = r->letters;
     const struct rules_program *program = l->law.programs[0];
-    if (!program_has_field(program, "assessment", "object_by")) {
+    if (!program_has_field(program, "assessment", "object_by") || !dues_supports(&l->law)) {
         return err_fail(&l->session.why, ERR_INVALID,
                         "%s is not made from the template tax, version 3 or later", l->contract);
     }
@@ -272,7 +254,7 @@ static bool is_selected(const struct roll *r, const struct tax_bill *b, bool rem
         civil_day_add_months(r->since, 1, CIVIL_MISSING_DOWN, &month_later) != NUM_OK) {
         return false;
     }
-    for (const struct tax_instalment *i = b->instalments; i != NULL; i = i->next) {
+    for (const struct dues_instalment *i = b->debt.instalments; i != NULL; i = i->next) {
         if (i->pay_by != NO_DAY && i->pay_by + 1 >= month_later) {
             return true;
         }
@@ -282,31 +264,14 @@ static bool is_selected(const struct roll *r, const struct tax_bill *b, bool rem
 
 static err read_debts(struct letters *l, struct tax_bill **bills, size_t count)
 {
-    static const char *const NAMES[PARTS] = {"principal", "costs", "penalty"};
-    struct session *s = &l->session;
-    struct account accounts[BALANCES_MAX];
-    struct bytes keys[BALANCES_MAX][2];
-    struct balances_request q = {.accounts = accounts, .account_count = count * PARTS};
-    for (size_t i = 0; i < q.account_count; i++) {
-        keys[i][0] = bytes_text(bills[i / PARTS]->id);
-        keys[i][1] = bytes_text(NAMES[i % PARTS]);
-        accounts[i] = (struct account){bytes_text(l->contract), bytes_text("owed"), keys[i], 2};
+    struct dues_bill *debts[DUES_BILLS_PER_READ] = {0};
+    for (size_t i = 0; i < count; i++) {
+        debts[i] = &bills[i]->debt;
     }
-    struct bytes answer;
-    struct balances_reply *reply;
-    balances_request_encode(&q, &s->request);
-    TRY(session_ask(s, METHOD_BALANCES, &answer));
-    TRY(balances_reply_decode(answer, &s->arena, &reply, &s->why));
-    for (size_t i = 0; i < q.account_count; i++) {
-        struct tax_bill *b = bills[i / PARTS];
-        if (i >= reply->balance_count || num_abs(reply->balances[i].quanta) >= FIGURE_MAX) {
-            return err_fail(&s->why, ERR_INVALID, "the debt of bill '%s' is missing or too large",
-                            b->id);
-        }
-        const int64_t debt = -reply->balances[i].quanta;
-        b->open += debt;
-        b->fees += i % PARTS == COSTS ? debt : 0;
-        b->penalties += i % PARTS == PENALTY ? debt : 0;
+    TRY(dues_read_balances(&l->law, debts, count, l->local));
+    for (size_t i = 0; i < count; i++) {
+        bills[i]->fees += debts[i]->fees_open;
+        bills[i]->penalties += debts[i]->penalties_open;
     }
     return err_ok();
 }
@@ -317,9 +282,9 @@ static err write_all(struct roll *r, bool reminded,
     TRY(parse_selection(r));
     TRY(read_tables(r));
     for (struct tax_bill *b = r->first; b != NULL;) {
-        struct tax_bill *batch[BILLS_PER_READ];
+        struct tax_bill *batch[DUES_BILLS_PER_READ];
         size_t count = 0;
-        for (; b != NULL && count < BILLS_PER_READ; b = b->next) {
+        for (; b != NULL && count < DUES_BILLS_PER_READ; b = b->next) {
             if (is_selected(r, b, reminded)) {
                 batch[count++] = b;
             }

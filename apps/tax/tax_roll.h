@@ -5,13 +5,6 @@
 
 #include "apps/common/letters/letters.h"
 
-struct tax_instalment {
-    struct tax_instalment *next;
-    int64_t no, amount;
-    int32_t due;
-    int32_t pay_by; /* the last day without a penalty; NO_DAY unless it was reminded */
-};
-
 /* A correction of the tax, with its supplements, or else of a waiver. */
 struct tax_correction {
     struct tax_correction *next;
@@ -26,13 +19,10 @@ struct tax_correction {
 /* Days and texts that the ledger does not have are NO_DAY and NULL. */
 struct tax_bill {
     struct tax_bill *next;
-    const char *id, *payer, *kind;
+    struct dues_bill debt;
+    const char *kind;
     int64_t year, amount, relieved;
     int64_t fees, penalties; /* charged, whether paid or not */
-    int64_t open;            /* with fees and penalties */
-    int64_t being_debited;
-    int64_t written_off; /* the part of `open` that is not collected */
-    struct tax_instalment *instalments;
     int32_t issued, object_by, base_day;
     int64_t base, allowance, rate; /* only with base_day */
     const char *object;

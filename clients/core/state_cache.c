@@ -62,6 +62,7 @@ struct mirror {
     const char *signer;
     err failure;
     bool sifted;
+    bool uses_visible, local; /* see mirror_use_visible */
 };
 
 static int order(struct bytes a, struct bytes b)
@@ -112,13 +113,14 @@ static err fetch(struct mirror *m, size_t table, struct bytes from, struct page 
     struct rows_request q = {.contract = f->contract,
                              .place = rules_program_table(m->program, table)->name,
                              .page_size = m->page_size,
-                             .page_token = from};
+                             .page_token = from,
+                             .local = m->local};
     arena_reset(&page->arena);
     page->table = table;
     page->from = arena_copy(&page->arena, from);
     struct rows_reply none = {.sifted = true};
     const err e = rows_fetch_page(m->session, &q, &page->arena, &r);
-    if (is_secret(m, table, e)) {
+    if (is_secret(m, table, e) || (m->uses_visible && session_is_hidden(m->session, e))) {
         r = &none;
     } else {
         TRY(e);
@@ -332,10 +334,14 @@ static err ask_balance(struct mirror *m, struct bytes place, int64_t *ret)
     struct bytes answer;
     struct balance_reply *r;
     struct balance_request q = {
-        .account = {.contract = rules_program_facts(m->program)->contract, .place = place}};
+        .account = {.contract = rules_program_facts(m->program)->contract, .place = place},
+        .local = m->local};
     buf_clear(&s->request);
     balance_request_encode(&q, &s->request);
     err e = session_ask_into(s, METHOD_BALANCE, &m->balance_arena, &answer);
+    if (m->uses_visible && session_is_hidden(s, e) && memchr(place.data, '[', place.size) == NULL) {
+        return err_ok();
+    }
     TRY(e);
     TRY(balance_reply_decode(answer, &m->balance_arena, &r, &s->why));
     *ret = r->quanta;
@@ -455,6 +461,13 @@ struct mirror *mirror_new(struct session *s, const struct rules_program *program
 void mirror_set_signer(struct mirror *m, const char *party)
 {
     m->signer = party;
+}
+
+void mirror_use_visible(struct mirror *m, uint32_t page_size, bool local)
+{
+    m->uses_visible = true;
+    m->page_size = page_size;
+    m->local = local;
 }
 
 void mirror_forget(struct mirror *m)

@@ -18,6 +18,11 @@ struct mirror *mirror_new(struct session *s, const struct rules_program *program
 /* The party that signs events which anyone may sign; it outlives the mirror. Accepts NULL. */
 void mirror_set_signer(struct mirror *m, const char *party);
 
+/* For an event whose result depends only on one party's rows and accounts: a table or an account
+ * without keys that the profile may not read counts as empty. With `local`, a follower may answer.
+ */
+void mirror_use_visible(struct mirror *m, uint32_t page_size, bool local);
+
 /* Accepts NULL. */
 void mirror_free(struct mirror *m);
 

@@ -347,6 +347,7 @@ static const struct job JOBS[] = {
         {"release", JOB_TEXT, JOB_MANY},
         {"text", JOB_TEXT, 0},
         {"orders-only", JOB_FLAG, 0},
+        {"as-announced", JOB_FLAG, 0},
     }},
     {"bank-file", JOB_MANAGERS, "bank export --json --out out --unsigned out/requests.jsonl", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_WRITES},
@@ -364,6 +365,15 @@ static const struct job JOBS[] = {
     {"bank-owed", JOB_MANAGERS, "bank list-due --json --without-list", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"max-bills", JOB_WORD, 0},
+    }},
+    {"dues", JOB_ANYBODY, "dues show --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"party", JOB_PARTY, JOB_ARGUMENT | JOB_NEEDED},
+        {"list-of", JOB_OWNER, 0},
+    }},
+    {"dues-of", JOB_MANAGERS, "dues show --json", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"party", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
     }},
     {"bank-files", JOB_MANAGERS, "bank list-files --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},

@@ -54,36 +54,36 @@ int32_t bank_today(void)
     return today;
 }
 
-int32_t *bank_announced_days(struct bank_tables *b, const struct bank_invoices *invoices,
-                             const struct match_order *orders, size_t count, bool collects)
+int32_t bank_debit_day(int32_t due, int32_t today)
 {
-    int32_t *days = arena_new(&b->arena, count + 1, sizeof *days);
-    struct map by_party;
-    map_init(&by_party, 0, 0);
-    for (size_t i = 0; i < count; i++) {
-        days[i] = NO_DAY;
-        (void)map_put(&by_party, bytes_text(orders[i].who), &days[i]);
+    const int32_t day = due == NO_DAY ? NO_DAY : sepa_business_day(due);
+    return day >= bank_first_day(today, true) ? day : NO_DAY;
+}
+
+/* Before the bank module, which has `smallest_order`, `smallest_debt` limited only reminders. */
+int64_t bank_smallest_debit(const struct law *law, int32_t day)
+{
+    const int64_t order = rules_term_number(law_today(law), bytes_text("smallest_order"), day);
+    const int64_t debt = rules_term_number(law_today(law), bytes_text("smallest_debt"), day);
+    return order == 0 || order > debt ? order : debt;
+}
+
+int32_t bank_announced_day(const struct bank_invoices *invoices, const char *party, bool collects)
+{
+    const struct bank_charge *c = bank_invoices_charges(invoices, party);
+    while (c != NULL && (c->cents == 0 || (c->cents > 0) != collects)) {
+        c = c->earlier;
     }
-    for (size_t i = 0; i < invoices->count; i++) {
-        const struct bank_invoice *invoice = &invoices->list[i];
-        const char *party = (invoice->cents > 0) == collects ? invoice->payer : invoice->payee;
-        int32_t *day = map_get(&by_party, session_text(party));
-        if (day != NULL && invoice->cents != 0 && (*day == NO_DAY || invoice->due > *day)) {
-            *day = invoice->due;
-        }
-    }
-    map_done(&by_party);
-    return days;
+    return c == NULL ? NO_DAY : c->due;
 }
 
 void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices,
                      const struct match_order *debits, size_t count, int32_t day)
 {
-    const int32_t *days = bank_announced_days(b, invoices, debits, count, true);
     struct debtor *list = arena_new(&b->arena, count + 1, sizeof *list);
     for (size_t i = 0; i < count; i++) {
-        list[i] =
-            (struct debtor){debits[i].who, days[i] != NO_DAY && days[i] > day ? days[i] : day};
+        const int32_t due = bank_announced_day(invoices, debits[i].who, true);
+        list[i] = (struct debtor){debits[i].who, due > day ? due : day};
     }
     report(b, list, count, day);
 }

@@ -11,10 +11,16 @@ int32_t bank_first_day(int32_t today, bool collects);
 /* Today by the clock of TARGET. */
 int32_t bank_today(void);
 
-/* For each order, the last due date among its party's documents: those that she owes if `collects`,
- * otherwise those in her favour. NO_DAY if she has none. The array is in the arena. */
-int32_t *bank_announced_days(struct bank_tables *b, const struct bank_invoices *invoices,
-                             const struct match_order *orders, size_t count, bool collects);
+/* The day on which an amount with that due date is debited; NO_DAY if a bank can no longer meet
+ * it, or it has none. */
+int32_t bank_debit_day(int32_t due, int32_t today);
+
+/* In cents; less waits for a later direct debit. 0 if the contract collects any amount. */
+int64_t bank_smallest_debit(const struct law *law, int32_t day);
+
+/* The last due date among her charges: those that she owes if `collects`, otherwise those in her
+ * favour. NO_DAY if she has none. */
+int32_t bank_announced_day(const struct bank_invoices *invoices, const char *party, bool collects);
 
 /* Warns of debits before an invoice's due date, on standard error, one line per due date. */
 void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices,

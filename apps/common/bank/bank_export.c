@@ -106,7 +106,25 @@ err bank_export_find_owed(struct bank_export *x, const struct bank_tables_batch 
         }
     }
     x->owed_count = kept;
+    bank_export_drop_later(x, batch->collects);
     return err_ok();
+}
+
+void bank_export_drop_later(struct bank_export *x, bool collects)
+{
+    size_t kept = 0;
+    x->later_count = 0;
+    x->later_cents = 0;
+    for (size_t i = 0; i < x->owed_count; i++) {
+        if (collects && x->options->as_announced &&
+            bank_announced_day(&x->invoices, x->owed[i].who, true) > x->options->due) {
+            x->later_count++;
+            x->later_cents += x->owed[i].cents;
+        } else {
+            x->owed[kept++] = x->owed[i];
+        }
+    }
+    x->owed_count = kept;
 }
 
 /* ---- ordering ---- */
@@ -415,7 +433,7 @@ static err export_all(struct bank_export *x)
     }
     TRY(check_names(b, "except", &x->options->except));
     TRY(check_names(b, "release", &x->options->release));
-    TRY(bank_invoices_read(b, false, &x->invoices));
+    TRY(bank_invoices_read_with_charges(b, &x->invoices));
     TRY(check_recovery(x));
     x->owed = mem_new(b->known_count + 1, sizeof *x->owed);
     x->mirror = mirror_new(&b->session, b->law.programs[0]);

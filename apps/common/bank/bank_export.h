@@ -17,6 +17,7 @@ struct bank_export_options {
     enum pain_edition edition;
     int32_t due, today;
     bool has_edition;  /* otherwise `batch` keeps the one with which it was ordered or issued */
+    bool as_announced; /* debit nobody before the day that her documents have announced */
     bool orders_only;  /* write no files */
     bool without_list; /* with `proposes`: nobody is left out for her account */
     bool is_large;     /* with `without_list`: see bank_proposal.h */
@@ -46,5 +47,17 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
                     struct bank_export_report *ret) ERR_MUST_USE;
 
 void bank_export_report_done(struct bank_export_report *report);
+
+/* ---- trials of bank_order ---- */
+
+#define BANK_TRIAL_BATCH "trial"
+
+/* DENIED if the contract would refuse it. */
+err bank_export_check_trial(struct bank_tables *b, const struct rules_out *out) ERR_MUST_USE;
+
+/* The order that a tried event has written with this change; `who` is NULL if the change is none.
+ * Its texts live in b's arena, and `a` is for scratch. INVALID. */
+err bank_export_tried_item(struct bank_tables *b, const struct rules_row_change *c, struct arena *a,
+                           struct match_order *ret) ERR_MUST_USE;
 
 #endif

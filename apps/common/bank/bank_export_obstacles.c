@@ -28,28 +28,6 @@ static struct bank_obstacle on_hold(struct bank_tables *b, const struct match_or
     return held;
 }
 
-static err check_hold(struct bank_export *x, const struct bank_tables_batch *batch,
-                      const struct match_order *o, struct bank_obstacle *ret)
-{
-    struct bank_tables *b = x->tables;
-    const struct sepa_holder *account = holders_find(&b->holders, o->holder);
-    struct bank_past past;
-    TRY(bank_history_of(&x->history, account, batch, &past));
-    if (past.hold == NULL) {
-        bank_related_warn(x->related, account);
-        TRY(bank_related_hold(x->related, account, batch->collects, &past.hold, &b->session.why));
-    }
-    if (past.hold != NULL) {
-        *ret = on_hold(b, past.hold, o->holder);
-    } else if (past.unexplained != NULL) {
-        complain(EXIT_DONE,
-                 "warning: the order %s for %s came back for a reason that is not known here; the "
-                 "account may be closed, so import that statement again first",
-                 past.unexplained->id, o->who);
-    }
-    return err_ok();
-}
-
 static struct bank_obstacle lapsed(struct bank_tables *b, const struct mandate_life *life,
                                    const char *holder)
 {
@@ -64,20 +42,29 @@ static struct bank_obstacle lapsed(struct bank_tables *b, const struct mandate_l
                             SEPA_MANDATE_IDLE_MONTHS_MAX, use, holder)};
 }
 
-static err check_lapse(struct bank_export *x, const struct bank_tables_batch *batch,
-                       const struct match_order *o, struct bank_obstacle *ret)
+static err check_history(struct bank_export *x, const struct bank_tables_batch *batch,
+                         const struct match_order *o, struct bank_obstacle *ret)
 {
     struct bank_tables *b = x->tables;
     const struct sepa_holder *account = holders_find(&b->holders, o->holder);
-    struct mandate_life life;
-    if (batch->due <= sepa_mandate_last_day(account->signed_day)) {
+    struct bank_stop stop;
+    TRY(bank_related_find_stop(&x->history, x->related, account, batch, &stop));
+    if (!stop.held_here) {
+        bank_related_warn(x->related, account);
+    }
+    if (stop.hold != NULL) {
+        *ret = on_hold(b, stop.hold, o->holder);
         return err_ok();
     }
-    TRY(bank_mandate_life(&x->history, account, batch, &life));
-    TRY(bank_related_add_uses(x->related, account, &life, &b->session.why));
-    if (batch->due > life.last_day) {
-        *ret = lapsed(b, &life, o->holder);
-    } else if (life.last_used == NO_DAY) {
+    if (stop.unexplained != NULL) {
+        complain(EXIT_DONE,
+                 "warning: the order %s for %s came back for a reason that is not known here; the "
+                 "account may be closed, so import that statement again first",
+                 stop.unexplained->id, o->who);
+    }
+    if (stop.lapsed) {
+        *ret = lapsed(b, &stop.life, o->holder);
+    } else if (stop.is_old && stop.life.last_used == NO_DAY) {
         name_list_add(&x->old_mandates, o->holder, &b->arena);
     }
     return err_ok();
@@ -96,8 +83,7 @@ err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_ba
     if (ret->cause != NULL || bank_export_names(&x->options->release, o)) {
         return err_ok();
     }
-    TRY(check_hold(x, batch, o, ret));
-    return ret->cause == NULL && batch->collects ? check_lapse(x, batch, o, ret) : err_ok();
+    return check_history(x, batch, o, ret);
 }
 
 void bank_export_warn_old_mandates(const struct bank_export *x)

@@ -29,6 +29,8 @@ struct bank_export {
     struct name_list untraced_mandates; /* likewise; their amendments may be missing */
     struct match_order *owed;           /* owned; for the current direction */
     size_t owed_count;
+    size_t later_count; /* the debits that `as_announced` has left out of it */
+    int64_t later_cents;
     json_t *fresh;          /* names of the batches of this run */
     json_t *lost;           /* names of archived batches that the ledger lost in a recovery */
     json_t *set_offs;       /* cents by party, as the trials have found them */
@@ -51,6 +53,9 @@ bool bank_export_names(const struct option_values *names, const struct match_ord
 err bank_export_find_owed(struct bank_export *x,
                           const struct bank_tables_batch *batch) ERR_MUST_USE;
 
+/* With the option `as_announced`, takes the debits that are not due yet out of `owed`. */
+void bank_export_drop_later(struct bank_export *x, bool collects);
+
 /* New arguments of bank_order; they take the reference to `whom`. */
 json_t *bank_export_order_arguments(struct bank_export *x, const char *name, bool collects,
                                     json_t *whom);
@@ -60,11 +65,6 @@ json_t *bank_export_order_arguments(struct bank_export *x, const char *name, boo
 /* Tries an event of b's contract. Takes the reference to `args`. *ret lives in the arena. */
 err bank_export_try(struct bank_tables *b, struct mirror *mirror, struct bank_tables_event event,
                     struct arena *a, struct rules_out *ret) ERR_MUST_USE;
-
-/* The order that a tried event has written with this change; `who` is NULL if the change is none.
- * Its texts live in b's arena, and `a` is for scratch. INVALID. */
-err bank_export_tried_item(struct bank_tables *b, const struct rules_row_change *c, struct arena *a,
-                           struct match_order *ret) ERR_MUST_USE;
 
 /* Fills `owed` for one direction, and notes what the contract lets wait or sets off. */
 err bank_export_try_all(struct bank_export *x, bool collects) ERR_MUST_USE;

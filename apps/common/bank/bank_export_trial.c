@@ -5,8 +5,6 @@
 #include "base/progress.h"
 #include "clients/core/state_cache.h"
 
-#define TRIAL_BATCH "trial"
-
 err bank_export_try(struct bank_tables *b, struct mirror *mirror, struct bank_tables_event event,
                     struct arena *a, struct rules_out *ret)
 {
@@ -27,10 +25,20 @@ static struct bank_tables_event trial_order(struct bank_export *x, bool collects
     }
     return (struct bank_tables_event){
         .action = "bank_order",
-        .args = bank_export_order_arguments(x, TRIAL_BATCH, collects, list)};
+        .args = bank_export_order_arguments(x, BANK_TRIAL_BATCH, collects, list)};
 }
 
 /* ---- what is due ---- */
+
+err bank_export_check_trial(struct bank_tables *b, const struct rules_out *out)
+{
+    return out->end == RULES_ACCEPTED
+               ? err_ok()
+               : err_fail(&b->session.why, ERR_DENIED,
+                          "%s would refuse the order by clause %s: %s%s", b->law.name,
+                          arena_text(&b->arena, out->clause), arena_text(&b->arena, out->why),
+                          rules_fault_name(out->fault));
+}
 
 err bank_export_tried_item(struct bank_tables *b, const struct rules_row_change *c, struct arena *a,
                            struct match_order *ret)
@@ -125,11 +133,7 @@ static err try_order(struct bank_export *x, bool collects, const char *const *wh
     struct arena a;
     arena_init(&a, RULES_APPLY_ARENA_MAX);
     err e = bank_export_try(b, x->mirror, trial_order(x, collects, whom, count), &a, &out);
-    if (!failed(e) && out.end != RULES_ACCEPTED) {
-        e = err_fail(&b->session.why, ERR_DENIED, "%s would refuse the order by clause %s: %s%s",
-                     b->law.name, arena_text(&a, out.clause), arena_text(&a, out.why),
-                     rules_fault_name(out.fault));
-    }
+    e = failed(e) ? e : bank_export_check_trial(b, &out);
     for (size_t i = 0; i < out.row_count && !failed(e); i++) {
         e = take_change(x, &out.rows[i], &a);
     }
@@ -189,9 +193,9 @@ static err try_booking(struct bank_export *x, bool collects, const struct match_
     arena_reset(a);
     const struct bank_tables_event booking = {
         .action = collects ? "bank_received" : "bank_paid",
-        .args = json_pack("{s:s,s:s,s:s,s:s,s:s}", "ref", TRIAL_BATCH, "who", o->who, "amount",
+        .args = json_pack("{s:s,s:s,s:s,s:s,s:s}", "ref", BANK_TRIAL_BATCH, "who", o->who, "amount",
                           bank_tables_amount(b, o->cents), "booked",
-                          bank_tables_day(b, x->options->today), "batch", TRIAL_BATCH)};
+                          bank_tables_day(b, x->options->today), "batch", BANK_TRIAL_BATCH)};
     return bank_export_try(b, mirror, booking, a, ret);
 }
 

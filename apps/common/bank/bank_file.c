@@ -198,7 +198,7 @@ err bank_file_find(struct bank_tables *b, struct archive *archive,
     *ret = (struct bank_file){.batch = batch};
     map_init(&ret->by_id, 0, 0);
     TRY(find_signer(b, batch, &ret->signer));
-    if (!archive->as_issuer) {
+    if (!archive->as_issuer && !b->reads_visible) {
         return err_ok();
     }
     const struct archive_id id = id_of(b, ret);
@@ -219,6 +219,9 @@ const struct bank_payment *bank_file_payment(const struct bank_file *file,
                                              const struct match_order *order)
 {
     const struct bank_payment *p = map_get(&file->by_id, bytes_text(order->id));
+    for (size_t i = 0; i < file->count && p == NULL && order->id[0] == '\0'; i++) {
+        p = strcmp(file->payments[i].who, order->who) == 0 ? &file->payments[i] : NULL;
+    }
     if (p == NULL || strcmp(p->who, order->who) != 0 || p->pain.cents != llabs(order->cents)) {
         return NULL;
     }

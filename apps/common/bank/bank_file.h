@@ -32,7 +32,8 @@ struct bank_file {
     struct map by_id;
 };
 
-/* See archive_find. Anybody but the issuer finds nothing. The caller frees *ret either way. */
+/* See archive_find. Anybody but the issuer finds nothing, except to judge her own orders
+ * (bank_visible.h). The caller frees *ret either way. */
 err bank_file_find(struct bank_tables *b, struct archive *archive,
                    const struct bank_tables_batch *batch, struct bank_file *ret) ERR_MUST_USE;
 

@@ -55,13 +55,10 @@ static void note_undone(struct bank_history *h, const struct match_booking *k)
     total->last_day = k->day > total->last_day ? k->day : total->last_day;
 }
 
-/* After the bookings. */
-static err read_orders(struct bank_tables *b, struct archive *archive, struct bank_history *ret)
+void bank_history_index(struct bank_tables *b, struct archive *archive, struct bank_history *ret)
 {
     *ret = (struct bank_history){.tables = b, .archive = archive};
     map_init(&ret->by_holder, 0, 0);
-    TRY(bank_tables_read_orders(b));
-    TRY(bank_returns_read(b));
     map_init(&ret->undone, 0, 0);
     map_init(&ret->undone_by_party, 0, 0);
     for (size_t i = 0; i < b->booking_count; i++) {
@@ -80,6 +77,15 @@ static err read_orders(struct bank_tables *b, struct archive *archive, struct ba
             }
         }
     }
+}
+
+/* After the bookings. */
+static err read_orders(struct bank_tables *b, struct archive *archive, struct bank_history *ret)
+{
+    *ret = (struct bank_history){.tables = b, .archive = archive};
+    TRY(bank_tables_read_orders(b));
+    TRY(bank_returns_read(b));
+    bank_history_index(b, archive, ret);
     return err_ok();
 }
 
@@ -279,11 +285,14 @@ static err find_holds(struct bank_history *h, const struct past_order *newest,
         struct account_difference d;
         bool released = false;
         TRY(bank_history_compare(h, p, account, &d));
-        TRY(find_release(h, newest, p, &released));
         /* She has objected to the mandate, whatever account it names. */
         const bool moved =
             d.old_iban != NULL && sepa_hold_of(p->order->return_code) != SEPA_HOLD_MANDATE;
-        if (!released && !moved && !d.new_mandate) {
+        if (moved || d.new_mandate) {
+            continue;
+        }
+        TRY(find_release(h, newest, p, &released));
+        if (!released) {
             add_hold(h, p, past);
         }
     }

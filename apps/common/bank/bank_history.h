@@ -44,6 +44,9 @@ struct account_difference {
 err bank_history_read(struct bank_tables *b, struct archive *archive,
                       struct bank_history *ret) ERR_MUST_USE;
 
+/* The same from the orders, bookings and returns that the tables have. */
+void bank_history_index(struct bank_tables *b, struct archive *archive, struct bank_history *ret);
+
 /* After the caller has recorded orders for covered holders. */
 err bank_history_read_new_orders(struct bank_history *h) ERR_MUST_USE;
 

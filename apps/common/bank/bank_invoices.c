@@ -5,6 +5,7 @@
 
 #include "apps/common/people/contacts.h"
 #include "base/mem.h"
+#include "input/figures.h"
 
 enum { GROWTH = 1024, SKIPPED_DOCUMENTS_MAX = 64 };
 
@@ -18,6 +19,7 @@ struct item {
 struct reader {
     struct bank_invoices *invoices;
     size_t payer_key, seller_key, side_key;
+    bool as_seller; /* settings.only is looked for among the sellers */
 };
 
 static struct bytes field_text(const json_t *row, const char *name)
@@ -78,6 +80,10 @@ static err take_invoice(struct bank_tables *b, void *ctx, const json_t *key, con
     const char *side = json_string_value(json_array_get(key, r->side_key));
     const char *party =
         arena_text(&b->arena, session_text(json_string_value(json_array_get(key, r->payer_key))));
+    const char *only = b->settings.only;
+    if (only != NULL && (strcmp(party, only) == 0) == r->as_seller) {
+        return err_ok(); /* an older node does not filter */
+    }
     struct bank_invoice one = numbered(b, row, seller);
     if (!bank_tables_cents(json_object_get(row, "gross"), &one.cents) ||
         !rules_day_parse(field_text(row, "due"), &one.due)) {
@@ -121,6 +127,35 @@ static void post_all(struct bank_invoices *all, bool of_organiser, struct arena 
     }
 }
 
+/* A producer has many sales, and owes only on those that were corrected downwards. */
+static err query_hers(struct bank_tables *b, struct rows_request q, const char *table,
+                      struct reader *r)
+{
+    const struct bytes name = bytes_text(table);
+    const char *payer = bank_schema_key(&b->schema, name, "payer") != SIZE_MAX ? "payer" : "who";
+    const char *seller =
+        bank_schema_key(&b->schema, name, "seller") != SIZE_MAX ? "seller" : "producer";
+    const char *only = b->settings.only;
+    TRY(bank_tables_query(b, bank_tables_where(b, q, payer, ROW_ONE_OF, only), take_invoice, r));
+    if (r->seller_key == SIZE_MAX) {
+        return err_ok();
+    }
+    r->as_seller = true;
+    q = bank_tables_where(b, q, seller, ROW_ONE_OF, only);
+    return bank_tables_query(b, bank_tables_where(b, q, "gross", ROW_BELOW, "0.00 EUR"),
+                             take_invoice, r);
+}
+
+static err query(struct bank_tables *b, struct rows_request q, const char *table, struct reader *r)
+{
+    const char *only = b->settings.only;
+    if (strcmp(table, "doc_head") == 0) {
+        q = only == NULL ? q : bank_tables_where(b, q, "who", ROW_ONE_OF, only);
+        return bank_tables_query(b, q, take_document, r);
+    }
+    return only == NULL ? bank_tables_query(b, q, take_invoice, r) : query_hers(b, q, table, r);
+}
+
 err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *ret)
 {
     const struct rules_program *p = b->schema.program;
@@ -145,7 +180,7 @@ err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *re
         if (!all && bank_schema_has_date(&b->schema, table, date)) {
             q = bank_window_since(b, q, date);
         }
-        const err e = bank_tables_query(b, q, is_interface ? take_document : take_invoice, &r);
+        const err e = query(b, q, table, &r);
         if (failed(e) && !session_is_hidden(&b->session, e)) {
             return e;
         }
@@ -156,6 +191,70 @@ err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *re
     post_all(ret, true, &b->arena);
     return err_ok();
 }
+
+/* ---- charges ---- */
+
+static void charge(struct bank_invoices *all, const char *party, struct bank_charge one,
+                   struct arena *a)
+{
+    if (party == NULL) {
+        return;
+    }
+    struct bank_charge *last = map_get(&all->charges, bytes_text(party));
+    struct bank_charge **place = &last;
+    while (*place != NULL && (*place)->due > one.due) {
+        place = &(*place)->earlier;
+    }
+    one.earlier = *place;
+    *place = arena_new(a, 1, sizeof one);
+    **place = one;
+    (void)map_put(&all->charges, bytes_text(party), last);
+}
+
+/* A row of `adjustment` or `deposit` in a community. */
+static err take_charge(struct bank_tables *b, void *all, const json_t *key, const json_t *row)
+{
+    struct bank_charge one = {.cents = cents_if(row, "owed") + cents_if(row, "change"),
+                              .issued = NO_DAY};
+    if (one.cents > 0 && rules_day_parse(field_text(row, "due"), &one.due)) {
+        charge(all, json_string_value(json_array_get(key, 0)), one, &b->arena);
+    }
+    return err_ok();
+}
+
+err bank_invoices_read_with_charges(struct bank_tables *b, struct bank_invoices *ret)
+{
+    static const char *const TABLES[] = {"adjustment", "deposit"};
+    const struct bytes only = session_text(b->settings.only);
+    TRY(bank_invoices_read(b, false, ret));
+    ret->is_read = true;
+    for (size_t i = 0; i < ret->count; i++) {
+        const struct bank_invoice *in = &ret->list[i];
+        charge(ret, in->payer, (struct bank_charge){in->cents, in->issued, in->due, NULL},
+               &b->arena);
+        charge(ret, in->payee, (struct bank_charge){-in->cents, in->issued, in->due, NULL},
+               &b->arena);
+    }
+    for (size_t i = 0; i < sizeof TABLES / sizeof *TABLES; i++) {
+        if (bank_schema_table(&b->schema, TABLES[i]) != NULL &&
+            bank_schema_key(&b->schema, bytes_text(TABLES[i]), "who") == 0) {
+            struct rows_request q = bank_tables_rows_of(b->law.name, TABLES[i]);
+            q.keys = &only;
+            q.key_count = only.size > 0;
+            const err e = bank_tables_query(b, q, take_charge, ret);
+            TRY(session_is_hidden(&b->session, e) ? err_ok() : e);
+        }
+    }
+    return err_ok();
+}
+
+const struct bank_charge *bank_invoices_charges(const struct bank_invoices *invoices,
+                                                const char *party)
+{
+    return map_get(&invoices->charges, bytes_text(party));
+}
+
+/* ---- remittance texts ---- */
 
 /* Consecutive items; `end` is not included. */
 struct run {
@@ -234,5 +333,6 @@ void bank_invoices_done(struct bank_invoices *invoices)
 {
     free(invoices->list);
     map_done(&invoices->by_party);
+    map_done(&invoices->charges);
     *invoices = (struct bank_invoices){0};
 }

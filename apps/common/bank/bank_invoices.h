@@ -14,16 +14,32 @@ struct bank_invoice {
     int32_t issued, due;
 };
 
+/* One party's side of an invoice, or of another change of her account that has a due date. */
+struct bank_charge {
+    int64_t cents;  /* negative in her favour */
+    int32_t issued; /* NO_DAY: it is no invoice */
+    int32_t due;
+    struct bank_charge *earlier; /* by due date */
+};
+
 /* The texts are in the arena of the tables. */
 struct bank_invoices {
     struct bank_invoice *list; /* owned; in the order of the tables' keys */
     size_t count;
-    struct map by_party;
+    struct map by_party, charges;
+    bool is_read;
 };
 
 /* Reads those that the profile may see: `all`, or those of the window.
  * The caller frees *ret either way. TIMEOUT. */
 err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *ret) ERR_MUST_USE;
+
+/* The same for the window, or for settings.only, and also indexes each party's charges. */
+err bank_invoices_read_with_charges(struct bank_tables *b, struct bank_invoices *ret) ERR_MUST_USE;
+
+/* Her charge that falls due last, or NULL. */
+const struct bank_charge *bank_invoices_charges(const struct bank_invoices *invoices,
+                                                const char *party);
 
 /* Appends to `text` the numbers of the documents, issued by `day`, that an order settles. It ends
  * in "..." if not all fit. */

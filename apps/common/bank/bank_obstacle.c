@@ -30,12 +30,11 @@ static struct bank_obstacle unconfirmed(struct bank_tables *b, const char *party
         .payable = day};
 }
 
-struct bank_obstacle bank_obstacle_to_order(struct bank_tables *b,
-                                            const struct bank_tables_batch *batch,
-                                            const struct match_order *order)
+struct bank_obstacle bank_obstacle_in_list(const struct bank_tables *b,
+                                           const struct bank_tables_batch *batch,
+                                           const struct sepa_holder *h)
 {
-    const struct sepa_holder *h = holders_find(&b->holders, order->holder);
-    if (h == NULL) {
+    if (h == NULL || h->iban[0] == '\0') {
         return input_error("no_iban", "no IBAN in the list");
     }
     if (strcmp(h->iban, b->own->iban) == 0) {
@@ -46,6 +45,18 @@ struct bank_obstacle bank_obstacle_to_order(struct bank_tables *b,
     }
     if (batch->collects && h->signed_day > batch->due) {
         return input_error("mandate_later", "the mandate is signed after that day");
+    }
+    return (struct bank_obstacle){0};
+}
+
+struct bank_obstacle bank_obstacle_to_order(struct bank_tables *b,
+                                            const struct bank_tables_batch *batch,
+                                            const struct match_order *order)
+{
+    const struct bank_obstacle listed =
+        bank_obstacle_in_list(b, batch, holders_find(&b->holders, order->holder));
+    if (listed.cause != NULL) {
+        return listed;
     }
     if (llabs(order->cents) > SEPA_CENTS_MAX) {
         return input_error("too_large", "more than SEPA takes at once");

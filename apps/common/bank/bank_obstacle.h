@@ -13,7 +13,12 @@ struct bank_obstacle {
     bool is_input_error;     /* rather than a refusal; it decides the exit code */
 };
 
-/* What the people list says against ordering it. */
+/* What her row in the people list lacks for an order. The account may be NULL. */
+struct bank_obstacle bank_obstacle_in_list(const struct bank_tables *b,
+                                           const struct bank_tables_batch *batch,
+                                           const struct sepa_holder *h);
+
+/* All that the people list says against ordering it. */
 struct bank_obstacle bank_obstacle_to_order(struct bank_tables *b,
                                             const struct bank_tables_batch *batch,
                                             const struct match_order *order);

@@ -35,19 +35,22 @@ static err try_day(struct bank_export *x, bool collects, int32_t day)
         .collects = collects, .due = day, .made_s = BANK_NOT_ORDERED};
     x->options->due = day;
     json_array_clear(x->report->left);
-    return x->options->without_list ? bank_export_try_all(x, collects)
-                                    : bank_export_find_owed(x, &batch);
+    if (!x->options->without_list) {
+        return bank_export_find_owed(x, &batch);
+    }
+    TRY(bank_export_try_all(x, collects));
+    bank_export_drop_later(x, collects);
+    return err_ok();
 }
 
-/* Nobody is debited before her invoice's day, and nobody is paid after her credit note's. */
+/* The earliest, so that nobody is debited or paid after her day. Later debits get a later file. */
 static int32_t day_of_documents(struct bank_export *x, bool collects)
 {
-    const int32_t *days =
-        bank_announced_days(x->tables, &x->invoices, x->owed, x->owed_count, collects);
     int32_t found = NO_DAY;
     for (size_t i = 0; i < x->owed_count; i++) {
-        if (days[i] != NO_DAY && (found == NO_DAY || (days[i] > found) == collects)) {
-            found = days[i];
+        const int32_t day = bank_announced_day(&x->invoices, x->owed[i].who, collects);
+        if (day != NO_DAY && (found == NO_DAY || day < found)) {
+            found = day;
         }
     }
     return found;
@@ -127,6 +130,7 @@ static err propose(struct bank_export *x, bool collects)
     const int32_t today = x->options->today;
     const bool by_instalments = collects && bank_schema_has_bills(&b->schema);
     int32_t due = first_proposed_day(today);
+    x->options->as_announced = false;
     TRY(try_day(x, collects, due));
     int32_t announced = day_of_documents(x, collects);
     if (by_instalments && x->owed_count == 0) {
@@ -141,10 +145,20 @@ static err propose(struct bank_export *x, bool collects)
     } else if (announced == NO_DAY && collects && !by_instalments) {
         due = sepa_business_day(today + NOTICE_DAYS);
     }
-    TRY(x->options->due == due ? err_ok() : try_day(x, collects, due));
+    x->options->as_announced = true;
+    if (x->options->due == due) {
+        bank_export_drop_later(x, collects);
+    } else {
+        TRY(try_day(x, collects, due));
+    }
 
     json_t *proposal = days_json(b, due, announced, collects);
     json_object_update_new(proposal, amounts_json(x, collects));
+    if (x->later_count > 0) {
+        json_object_update_new(proposal,
+                               json_pack("{s:I,s:s}", "later", (json_int_t)x->later_count,
+                                         "later_sum", bank_tables_amount(b, x->later_cents)));
+    }
     json_object_set_new(x->report->proposals, bank_way(collects), proposal);
     return err_ok();
 }
@@ -230,7 +244,7 @@ static err read_small(struct bank_export *x)
         TRY(bank_window_set(b, x->options->today - BANK_WINDOW_DAYS));
     }
     TRY(bank_tables_read_known(b, &b->holders, false));
-    return bank_invoices_read(b, false, &x->invoices);
+    return bank_invoices_read_with_charges(b, &x->invoices);
 }
 
 err bank_proposal_without_list(struct bank_export *x)

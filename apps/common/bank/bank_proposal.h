@@ -1,6 +1,7 @@
 /* The day for the next export, and what it would order (docs/reference/bank-export.md):
  *
- *   {WAY: {due, announced?, upload_from?, orders, sum, left, left_sum, blocked, blocked_sum}}
+ *   {WAY: {due, announced?, upload_from?, orders, sum, left, left_sum, blocked, blocked_sum,
+ *          later?, later_sum?}}
  *
  * `announced` is the day that the documents name; `due` differs if a bank cannot meet it. */
 #ifndef APPS_COMMON_BANK_BANK_PROPOSAL_H

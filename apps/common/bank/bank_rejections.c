@@ -53,7 +53,12 @@ err bank_rejections_read(struct bank_tables *b)
 {
     json_t *file = NULL;
     json_t *recorded = json_object();
-    err e = bank_tables_each_row(b, "bank_rejection", take_row, recorded);
+    bool has_withdrawn = false;
+    for (size_t i = 0; i < b->order_count; i++) {
+        has_withdrawn |= b->orders[i].state == MATCH_WITHDRAWN;
+    }
+    err e =
+        has_withdrawn ? bank_tables_each_row(b, "bank_rejection", take_row, recorded) : err_ok();
     if (!failed(e) || err_is(e, ERR_DENIED)) { /* it may be closed to the party that only books */
         e = load(b, &file);
     }

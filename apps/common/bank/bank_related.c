@@ -131,8 +131,10 @@ static err find_hold(struct bank_related *r, const struct sepa_holder *account, 
     return err_ok();
 }
 
-err bank_related_hold(struct bank_related *first, const struct sepa_holder *account, bool collects,
-                      const struct match_order **ret, struct errtext *reterr)
+/* Sets *ret if a return or rejection has ended this account or, for a direct debit, stops this
+ * mandate. */
+static err add_holds(struct bank_related *first, const struct sepa_holder *account, bool collects,
+                     const struct match_order **ret, struct errtext *reterr)
 {
     for (struct bank_related *r = first; r != NULL && *ret == NULL; r = r->next) {
         const err e = find_hold(r, account, collects, ret);
@@ -144,8 +146,9 @@ err bank_related_hold(struct bank_related *first, const struct sepa_holder *acco
     return err_ok();
 }
 
-err bank_related_add_uses(struct bank_related *first, const struct sepa_holder *account,
-                          struct mandate_life *life, struct errtext *reterr)
+/* Counts their direct debits under this mandate. */
+static err add_uses(struct bank_related *first, const struct sepa_holder *account,
+                    struct mandate_life *life, struct errtext *reterr)
 {
     for (struct bank_related *r = first; r != NULL; r = r->next) {
         const err e = bank_mandate_add_use(&r->history, account, life);
@@ -153,6 +156,26 @@ err bank_related_add_uses(struct bank_related *first, const struct sepa_holder *
             *reterr = r->tables.session.why;
             return e;
         }
+    }
+    return err_ok();
+}
+
+err bank_related_find_stop(struct bank_history *h, struct bank_related *first,
+                           const struct sepa_holder *account, const struct bank_tables_batch *batch,
+                           struct bank_stop *ret)
+{
+    struct errtext *why = &h->tables->session.why;
+    struct bank_past past;
+    TRY(bank_history_of(h, account, batch, &past));
+    *ret = (struct bank_stop){
+        .hold = past.hold, .held_here = past.hold != NULL, .unexplained = past.unexplained};
+    TRY(add_holds(first, account, batch->collects, &ret->hold, why));
+    ret->is_old = ret->hold == NULL && batch->collects &&
+                  batch->due > sepa_mandate_last_day(account->signed_day);
+    if (ret->is_old) {
+        TRY(bank_mandate_life(h, account, batch, &ret->life));
+        TRY(add_uses(first, account, &ret->life, why));
+        ret->lapsed = batch->due > ret->life.last_day;
     }
     return err_ok();
 }

@@ -21,14 +21,20 @@ struct bank_related *bank_related_open(struct bank_tables *b, const json_t *name
 /* Warns if another list has a different IBAN for her. */
 void bank_related_warn(const struct bank_related *first, const struct sepa_holder *account);
 
-/* Sets *ret if a return or rejection has ended this account or, for a direct debit, stops this
- * mandate. */
-err bank_related_hold(struct bank_related *first, const struct sepa_holder *account, bool collects,
-                      const struct match_order **ret, struct errtext *reterr) ERR_MUST_USE;
+/* What her earlier orders, here and in the related contracts, mean for a new one. */
+struct bank_stop {
+    const struct match_order *hold;        /* whose return or rejection stops it, or NULL */
+    bool held_here;                        /* by this contract */
+    const struct match_order *unexplained; /* see bank_past */
+    bool is_old;                           /* the mandate needs a recent use; only then: */
+    struct mandate_life life;
+    bool lapsed;
+};
 
-/* Counts their direct debits under this mandate. */
-err bank_related_add_uses(struct bank_related *first, const struct sepa_holder *account,
-                          struct mandate_life *life, struct errtext *reterr) ERR_MUST_USE;
+/* The reason of a failure is in the session of the history's tables. */
+err bank_related_find_stop(struct bank_history *h, struct bank_related *first,
+                           const struct sepa_holder *account, const struct bank_tables_batch *batch,
+                           struct bank_stop *ret) ERR_MUST_USE;
 
 void bank_related_free(struct bank_related *first);
 

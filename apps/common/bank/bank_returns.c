@@ -16,7 +16,7 @@ static err read_stored(struct bank_tables *b, struct match_order *o)
 {
     char path[PATH_MAX];
     char code[RETURN_CODE_LENGTH + 1];
-    if (!folder_find(&b->folder, file_name(b, o->id), path)) {
+    if (o->id[0] == '\0' || !folder_find(&b->folder, file_name(b, o->id), path)) {
         return err_ok();
     }
     FILE *file = fopen(path, "re");

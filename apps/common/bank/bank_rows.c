@@ -40,7 +40,10 @@ err bank_tables_query(struct bank_tables *b, struct rows_request request, bank_t
 {
     struct rows_query query = {.request = request, .view = ROWS_VISIBLE};
     query.request.page_size = PAGE_SIZE_MAX;
-    if (bytes_has_prefix(query.request.place, bytes_text("bank_"))) {
+    query.request.local = b->settings.local;
+    if (b->reads_visible) {
+        query.view = ROWS_OPTIONAL;
+    } else if (bytes_has_prefix(query.request.place, bytes_text("bank_"))) {
         query.view = ROWS_ALL; /* a file or a match from some of the orders would look complete */
         query.remedy = "use one of the party that signs the bank events, or of its institution";
     }
@@ -58,6 +61,20 @@ err bank_tables_query(struct bank_tables *b, struct rows_request request, bank_t
 struct rows_request bank_tables_rows_of(const char *contract, const char *table)
 {
     return (struct rows_request){.contract = bytes_text(contract), .place = bytes_text(table)};
+}
+
+struct rows_request bank_tables_where(struct bank_tables *b, struct rows_request q,
+                                      const char *field, enum row_test test, const char *value)
+{
+    struct condition *all = arena_new(&b->arena, q.where_count + 1, sizeof *all);
+    struct bytes *text = arena_new(&b->arena, 1, sizeof *text);
+    for (size_t i = 0; i < q.where_count; i++) {
+        all[i] = q.where[i];
+    }
+    *text = session_text(value);
+    all[q.where_count++] = (struct condition){bytes_text(field), test, text, value != NULL};
+    q.where = all;
+    return q;
 }
 
 err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_on_row *take,
@@ -91,17 +108,21 @@ err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row
     return fits && ret->cents > 0 ? err_ok() : misfit(b, "bank_item");
 }
 
+void bank_tables_append_order(struct bank_tables *b, struct match_order one)
+{
+    b->orders = grown(b->orders, b->order_count, sizeof one);
+    b->orders[b->order_count++] = one;
+}
+
 static err take_item(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     struct match_order o;
     TRY(bank_tables_item(b, key, row, &o));
-    b->orders = grown(b->orders, b->order_count, sizeof o);
-    b->orders[b->order_count++] = o;
+    bank_tables_append_order(b, o);
     return err_ok();
 }
 
-/* Removes the suffix of a part from the name and returns its number; 0 if there is none. */
-static uint32_t cut_part(char *name)
+uint32_t bank_tables_cut_part(char *name)
 {
     char *mark = strchr(name, '~');
     if (mark == NULL || strspn(mark + 1, "0123456789") != 4 || mark[5] != '\0') {
@@ -115,7 +136,7 @@ static err note_if_open(struct bank_tables *b, void *ctx, const json_t *key, con
 {
     if (bytes_equal(text_in(json_object_get(row, "state")), bytes_text("open"))) {
         char *name = arena_text(&b->arena, text_in(json_array_get(key, 0)));
-        (void)cut_part(name);
+        (void)bank_tables_cut_part(name);
         (void)map_put(&b->window.open_batches, bytes_text(name), b);
     }
     return err_ok();
@@ -144,7 +165,7 @@ static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const
     struct civil_time made;
     const char *part = arena_text(&b->arena, text_in(json_array_get(key, 0)));
     char *name = arena_text(&b->arena, bytes_text(part));
-    const uint32_t first_no = cut_part(name) * BANK_PART_ORDERS_MAX;
+    const uint32_t first_no = bank_tables_cut_part(name) * BANK_PART_ORDERS_MAX;
     struct bank_tables_batch one = {
         .name = name,
         .collects = bytes_equal(text_in(json_object_get(row, "way")), bytes_text("collect")),
@@ -249,7 +270,7 @@ err bank_tables_booking(struct bank_tables *b, const json_t *key, const json_t *
     return err_ok();
 }
 
-static void append_booking(struct bank_tables *b, struct match_booking one)
+void bank_tables_append_booking(struct bank_tables *b, struct match_booking one)
 {
     b->bookings = grown(b->bookings, b->booking_count, sizeof one);
     b->bookings[b->booking_count++] = one;
@@ -260,7 +281,7 @@ static err take_booking(struct bank_tables *b, void *ctx, const json_t *key, con
     struct match_booking one;
     TRY(bank_tables_booking(b, key, row, &one));
     if (!b->window.is_set || one.day >= b->window.start) { /* an older node does not filter */
-        append_booking(b, one);
+        bank_tables_append_booking(b, one);
     }
     return err_ok();
 }
@@ -281,7 +302,7 @@ err bank_tables_read_bookings(struct bank_tables *b)
 {
     TRY(bank_tables_read_bookings_of(b, b->law.name));
     for (size_t i = 0; i < b->window.namesake_count; i++) {
-        append_booking(b, b->window.namesakes[i]);
+        bank_tables_append_booking(b, b->window.namesakes[i]);
     }
     if (b->window.namesake_count > 0) {
         qsort(b->bookings, b->booking_count, sizeof *b->bookings, by_ref);

@@ -127,6 +127,11 @@ bool bank_schema_payer_key(const struct bank_schema *s, struct bytes table, size
            has_kind(find_field(fields, field_count, "gross"), TYPE_AMOUNT);
 }
 
+const struct table *bank_schema_table(const struct bank_schema *s, const char *name)
+{
+    return program_table(s->program, bytes_text(name));
+}
+
 size_t bank_schema_key(const struct bank_schema *s, struct bytes table, const char *name)
 {
     const struct table *t = program_table(s->program, table);

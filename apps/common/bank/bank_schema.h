@@ -7,6 +7,7 @@
 enum { BANK_EVENT_COUNT = 4 };
 extern const char *const BANK_EVENTS[BANK_EVENT_COUNT];
 
+struct table;
 struct type;
 
 /* It refers to the program and the arena. */
@@ -43,6 +44,9 @@ bool bank_schema_name_columns(const struct bank_schema *s, struct bytes table, s
 
 /* The position of `payer` or `who` among the keys of a table of invoices; false for others. */
 bool bank_schema_payer_key(const struct bank_schema *s, struct bytes table, size_t *ret);
+
+/* NULL if there is none. */
+const struct table *bank_schema_table(const struct bank_schema *s, const char *name);
 
 /* The position of a key; SIZE_MAX if the table has none of that name. */
 size_t bank_schema_key(const struct bank_schema *s, struct bytes table, const char *name);

@@ -42,6 +42,8 @@ struct bank_settings {
     const char *directory; /* see folder_open */
     const char *own;       /* whose row has the contract's account; default: the signer */
     const char *signer;    /* default: the party that the contract names */
+    const char *only;      /* the one party whose orders and invoices are needed */
+    bool local;            /* a follower may answer */
     bool needs_people;
     bool shares_account;  /* with another contract, so its list and `own` may be missing */
     bool for_orders;      /* only the list of the party that signs orders will do */
@@ -69,6 +71,7 @@ struct bank_tables {
     struct match_booking *bookings;
     const char **known;
     size_t batch_count, order_count, booking_count, known_count;
+    bool reads_visible;    /* see bank_visible.h */
     bool knows_all;        /* otherwise `known` has only the current ones */
     bool sifted;           /* `known` may lack names from rows that the profile may not read */
     bool has_closed_table; /* or from a whole table */
@@ -111,6 +114,16 @@ err bank_tables_each_row(struct bank_tables *b, const char *table, bank_tables_o
 struct rows_request bank_tables_rows_of(const char *contract, const char *table);
 err bank_tables_query(struct bank_tables *b, struct rows_request request, bank_tables_on_row *take,
                       void *ctx) ERR_MUST_USE;
+
+/* Adds a condition. `value` may be NULL. An older node ignores it. */
+struct rows_request bank_tables_where(struct bank_tables *b, struct rows_request q,
+                                      const char *field, enum row_test test, const char *value);
+
+/* Removes the suffix of a part from the name and returns its number; 0 if there is none. */
+uint32_t bank_tables_cut_part(char *name);
+
+void bank_tables_append_order(struct bank_tables *b, struct match_order one);
+void bank_tables_append_booking(struct bank_tables *b, struct match_booking one);
 
 /* Each call reads again, within any window. A batch that is left out has no orders. */
 err bank_tables_read_orders(struct bank_tables *b) ERR_MUST_USE;

@@ -29,14 +29,7 @@ err bank_window_set(struct bank_tables *b, int32_t start)
 struct rows_request bank_window_where(struct bank_tables *b, struct rows_request q,
                                       const char *field, enum row_test test, const char *value)
 {
-    if (b->window.is_set) {
-        struct bytes *text = arena_new(&b->arena, 1, sizeof *text);
-        *text = session_text(value);
-        q.where = arena_new(&b->arena, 1, sizeof *q.where);
-        *q.where = (struct condition){bytes_text(field), test, text, value != NULL};
-        q.where_count = 1;
-    }
-    return q;
+    return b->window.is_set ? bank_tables_where(b, q, field, test, value) : q;
 }
 
 struct rows_request bank_window_since(struct bank_tables *b, struct rows_request q,

@@ -16,6 +16,7 @@ static const struct option EXPORT_OPTIONS[] = {
      "execution date; a bank holiday or weekend moves it to the next\n"
      "business day",
      false},
+    {"as-announced", NULL, "debit nobody before the day that `dues show` states", false},
     {"out", "DIR", "output directory; default: the current directory", false},
     {"only", "collect|pay", "export only direct debits or only transfers", false},
     {"except", "WHO", "create no order for this party", true},
@@ -41,8 +42,8 @@ static const struct option EXPORT_OPTIONS[] = {
 
 static bool selects_orders(const struct given *g)
 {
-    static const char *const NAMES[] = {"due",     "only",    "except",     "release",
-                                        "reprint", "dry-run", "orders-only"};
+    static const char *const NAMES[] = {"due",     "only",    "except",      "release",
+                                        "reprint", "dry-run", "orders-only", "as-announced"};
     bool found = false;
     for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
         found |= given_has(g, NAMES[i]);
@@ -61,6 +62,7 @@ static bool take_options(const struct given *g, struct bank_export_options *x)
                                       .reprint = given_has(g, "reprint"),
                                       .batch = given_value(g, "batch"),
                                       .orders_only = given_has(g, "orders-only"),
+                                      .as_announced = given_has(g, "as-announced"),
                                       .has_edition = edition != NULL,
                                       .today = bank_today(),
                                       .only = only,

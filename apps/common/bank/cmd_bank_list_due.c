@@ -42,6 +42,10 @@ static void print_proposal(const char *way, const json_t *one)
     if (left > 0) {
         printf("; %lld not ordered, over %s", left, text_of(one, "left_sum"));
     }
+    if (text_of(one, "later_sum") != NULL) {
+        printf("; %s is announced for later days, so export with --as-announced",
+               text_of(one, "later_sum"));
+    }
     printf("\n");
 }
 
@@ -108,9 +112,9 @@ const struct command BANK_LIST_DUE = {
     1,
     1,
     "Show what the next export would order, and for which day\n\n"
-    "The day is the one that the invoices or notices have announced, if a bank can\n"
-    "still meet it. The amounts are those of `bank export` with that day as --due.\n"
-    "Nothing is recorded or written.",
+    "The day is the first that the invoices or notices have announced, if a bank can\n"
+    "still meet it. The amounts are those of `bank export --as-announced` with that\n"
+    "day as --due. Nothing is recorded or written.",
     OPTIONS,
     "  concordat bank list-due solar.roq\n",
     run};

@@ -151,7 +151,7 @@ err issuing_finish(struct issuing *run)
 
 void issuing_done(struct issuing *run)
 {
-    bank_holds_done(&run->holds);
+    dues_free(run->dues);
     archive_done(&run->archive);
     issuer_list_done(&run->list);
     folder_close(&run->folder);
@@ -170,10 +170,10 @@ static void note(struct issuing *run, enum issuing_notice notice, const struct i
 }
 
 /* The right to read a document's row is not enough: the row has no address. */
-static bool may_use_archive(const struct issuing *run, const struct archive_id *id)
+bool issuing_is_own(const struct issuing *run, const char *recipient)
 {
     const char *reader = session_of(run)->profile.party;
-    return run->archive.as_issuer || (reader != NULL && strcmp(reader, id->who) == 0);
+    return run->archive.as_issuer || (reader != NULL && strcmp(reader, recipient) == 0);
 }
 
 static bool is_lost(const struct issuing_plan *plan)
@@ -186,7 +186,7 @@ err issuing_find(struct issuing *run, const struct archive_id *id, struct issuin
     struct errtext *why = &session_of(run)->why;
     *ret = (struct issuing_plan){
         .id = *id, .details = {json_object(), json_object()}, .language = run->request.language};
-    if (!may_use_archive(run, id)) {
+    if (!issuing_is_own(run, id->who)) {
         note(run, ISSUING_FOREIGN, ret);
         return err_ok();
     }
@@ -213,23 +213,31 @@ err issuing_find(struct issuing *run, const struct archive_id *id, struct issuin
     return err_ok();
 }
 
+struct dues *issuing_dues(struct issuing *run, int32_t today)
+{
+    if (run->dues == NULL && dues_supports(run->request.law)) {
+        run->dues = dues_new(&(struct dues_request){.archive = &run->archive,
+                                                    .list = &run->list,
+                                                    .directory = run->request.directory,
+                                                    .only = run->request.only,
+                                                    .today = today});
+    }
+    return run->dues;
+}
+
 err issuing_check_mandate(struct issuing *run, struct issuing_plan *plan, int32_t debit_day,
                           struct contact *recipient)
 {
+    struct dues_means means;
     if (recipient->mandate == NULL || recipient->mandate[0] == '\0' ||
-        !may_use_archive(run, &plan->id)) {
+        !issuing_is_own(run, plan->id.who) || issuing_dues(run, run->today) == NULL) {
         return err_ok();
     }
-    if (run->holds.parties == NULL) {
-        const struct bank_holds_request request = {&run->archive, &run->list.people,
-                                                   run->request.directory, run->today};
-        TRY(bank_holds_read(&request, &run->holds));
-    }
-    plan->undecided = run->holds.unknown && !run->archive.as_issuer;
-    plan->held = json_object_get(run->holds.parties, plan->id.who) != NULL;
-    plan->lapsed = bank_holds_lapsed(&run->holds, plan->id.who,
-                                     debit_day > run->today ? debit_day : run->today);
-    if (plan->held || plan->lapsed) {
+    TRY(dues_means_of_debt(run->dues, plan->id.who, debit_day > run->today ? debit_day : run->today,
+                           &means));
+    if (means.method == PAYMENT_TRANSFER) {
+        plan->held = means.reason == PAYMENT_RETURNED;
+        plan->lapsed = means.reason == PAYMENT_LAPSED;
         recipient->mandate = "";
     }
     return err_ok();
@@ -272,8 +280,8 @@ void issuing_decide(struct issuing *run, struct issuing_plan *plan)
 {
     const struct issuer_list *list = &run->list;
     const bool unconfirmed = plan->payee != NULL && issuing_is_unconfirmed(run, plan->payee);
-    const bool may_issue = run->archive.request.issuing && may_use_archive(run, &plan->id) &&
-                           plan->complete && !plan->undecided && !unconfirmed &&
+    const bool may_issue = run->archive.request.issuing && issuing_is_own(run, plan->id.who) &&
+                           plan->complete && !unconfirmed &&
                            (!is_lost(plan) || run->request.reissue);
     if (plan->entry.state == ARCHIVE_FOUND && keep_archived(run, plan, may_issue)) {
         plan->action = ISSUING_REPRINT;
@@ -290,7 +298,7 @@ void issuing_decide(struct issuing *run, struct issuing_plan *plan)
     }
     /* Without her row, nothing tells whether she pays by direct debit. */
     plan->no_payment =
-        !list->found || unconfirmed || plan->undecided || is_lost(plan) ||
+        !list->found || unconfirmed || is_lost(plan) ||
         (!run->archive.as_issuer && people_find(&list->people, plan->id.who) == NULL);
     if (unconfirmed || (list->found && !plan->complete)) {
         note(run, unconfirmed ? ISSUING_UNCONFIRMED : ISSUING_INCOMPLETE, plan);

@@ -8,9 +8,9 @@
 #define APPS_COMMON_LETTERS_ISSUING_H
 
 #include "apps/common/archive/archive.h"
-#include "apps/common/bank/bank_holds.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
+#include "apps/common/dues/dues.h"
 #include "apps/formats/document/document.h"
 #include "apps/formats/text/name_list.h"
 
@@ -54,7 +54,7 @@ struct issuing {
     /* Private. */
     struct folder folder;
     struct archive archive;
-    struct bank_holds holds; /* read when first needed */
+    struct dues *dues; /* owned; see issuing_dues */
     struct arena arena;
     struct buf pdf;
 };
@@ -73,7 +73,6 @@ struct issuing_plan {
     struct archive_entry entry;
     struct issuing_details archived; /* part of the entry; NULL unless found */
     bool held, lapsed;               /* set by issuing_check_mandate */
-    bool undecided;                  /* only the issuer can tell either */
     /* The caller then fills these in as of today. */
     struct issuing_details details; /* owned; issuing_decide makes them those to print */
     bool complete;
@@ -96,8 +95,14 @@ int issuing_open(const struct issuing_request *request, struct issuing *ret);
 err issuing_find(struct issuing *run, const struct archive_id *id,
                  struct issuing_plan *ret) ERR_MUST_USE;
 
-/* Removes a mandate that is on hold, or lapses before the debit's day, so that the document asks
- * for a transfer. */
+/* What its recipients owe; NULL if the contract has no bank orders. The first call sets the day. */
+struct dues *issuing_dues(struct issuing *run, int32_t today);
+
+/* Whether the profile is that of the issuer or of this recipient. */
+bool issuing_is_own(const struct issuing *run, const char *recipient);
+
+/* Removes a mandate that `bank export` would not use on that day, so that the document asks for a
+ * transfer. */
 err issuing_check_mandate(struct issuing *run, struct issuing_plan *plan, int32_t debit_day,
                           struct contact *recipient) ERR_MUST_USE;
 

@@ -54,6 +54,35 @@ static void save_names(struct letters *l)
     }
 }
 
+/* A stored format. NULL if a method is unknown. */
+static const char *payments_text(const struct dues_case *c, struct arena *a)
+{
+    const char *text = "open";
+    for (size_t i = 0; i < c->count; i++) {
+        const struct payment *p = &c->payments[i];
+        if (p->method == PAYMENT_UNKNOWN) {
+            return NULL;
+        }
+        text = arena_printf(a, "%s; %lld %d %d", text, (long long)p->cents, p->day, (int)p->method);
+    }
+    return text;
+}
+
+/* A letter from before they were stored gets no new version for that alone, nor does any for a
+ * reader who lacks the list. */
+static void save_payments(struct letters *l, const struct dues_case *c)
+{
+    const struct issuing_plan *plan = &l->plan;
+    const char *text = payments_text(c, &l->arena);
+    const char *archived = NULL;
+    details_text((struct details){plan->archived.state, true}, "payments", &archived);
+    if (text == NULL ||
+        (archived == NULL && json_equal(plan->details.state, plan->archived.state))) {
+        text = archived;
+    }
+    details_text((struct details){plan->details.state, false}, "payments", &text);
+}
+
 /* Today's details. Whoever has left the list keeps her archived ones. */
 static err save_details(struct letters *l, const struct letter *letter)
 {
@@ -67,6 +96,9 @@ static err save_details(struct letters *l, const struct letter *letter)
     char iban[SEPA_ID_SIZE];
     plan->follows_state = state != NULL;
     details_text((struct details){plan->details.state, false}, "ledger", &state);
+    if (letter->dues != NULL) {
+        save_payments(l, letter->dues);
+    }
     if (archived.object != NULL && !is_listed(l, letter->id.who)) {
         details_contact(archived, "recipient", &recipient);
         recipient = contact_clean(&l->arena, &recipient);
@@ -107,7 +139,6 @@ err letters_begin(struct letters *l, const struct letter *letter)
     details_contact((struct details){plan->details.listed, true}, "sender", &sender);
     details_contact((struct details){plan->details.listed, true}, "recipient", &recipient);
     document_init(d, &(struct locale){plan->language, &l->arena}, &sender, &recipient);
-    d->smallest_debit = bank_smallest_debit(l->issuing.request.law, letters_date(l));
     if (plan->no_payment) {
         document_withhold_payment(d);
     }

@@ -52,6 +52,7 @@ struct letter {
     /* What else it shows of the ledger, or NULL. Each change makes a new version of the letter. */
     const char *state;
     bool asks_payment;
+    const struct dues_case *dues; /* or NULL. Other payments also make a new version */
 };
 
 /* Starts l->document with letterhead, address and date, which are the archived ones for a reprint.

@@ -141,7 +141,6 @@ static void allocate_debt(const struct bill_member *buyer, int64_t debt, struct 
         require(invoice_payable(in) >= 0);
         require(invoice_payable(in) <= gross);
         requested += invoice_payable(in);
-        in->other_debt = debt - invoice_payable(in);
     }
     require(requested == 0 || requested <= debt);
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "apps/common/archive/series.h"
+#include "apps/common/bank/bank_due.h"
 #include "apps/common/letters/details.h"
 #include "apps/energy/billing/invoice_checks.h"
 #include "apps/energy/invoice/profile.h"
@@ -46,6 +47,31 @@ static void copy_payment(struct details d, struct invoice *in)
         details_text(d, "paid_with", &last); /* the mail service groups by it */
         details_number(d, "joint_payable", &in->joint.payable);
     }
+}
+
+/* A record without them announces only its own amount. */
+static void copy_dues(struct details d, struct invoice *in, struct arena *a)
+{
+    if (!d.restoring && in->payment_count == 0) {
+        return;
+    }
+    const struct details list = details_part(d, "payments");
+    const size_t count = d.restoring ? json_object_size(list.object) : in->payment_count;
+    struct payment *payments = arena_new(a, count + 1, sizeof *payments);
+    for (size_t i = 0; i < count; i++) {
+        struct payment *p = &payments[i];
+        *p = d.restoring ? (struct payment){0} : in->payments[i];
+        int64_t method = p->method;
+        int64_t reason = p->reason;
+        details_number(item(list, i), "cents", &p->cents);
+        details_day(item(list, i), "day", &p->day);
+        details_number(item(list, i), "method", &method);
+        details_number(item(list, i), "reason", &reason);
+        p->method = (enum payment_method)method;
+        p->reason = (enum payment_reason)reason;
+    }
+    in->payments = payments;
+    in->payment_count = count;
 }
 
 /* A record without it has false. */
@@ -152,6 +178,39 @@ static err find_invoice(struct issuing *run, const struct invoice *in, struct ar
     return issuing_find(run, &id, plan);
 }
 
+/* The bank moves her whole account at once, so her newest documents announce that. A transfer is
+ * asked for by each document alone, or she might pay an earlier invoice twice. */
+static err announce_dues(struct issuing *run, struct invoice *in, struct arena *a)
+{
+    const char *party = invoice_recipient(in)->party;
+    struct dues *dues = issuing_dues(run, run->today);
+    struct dues_cases cases = {0};
+    in->smallest_debit = bank_smallest_debit(run->request.law, run->today);
+    if (dues == NULL || !run->request.writes || !issuing_is_own(run, party)) {
+        return err_ok();
+    }
+    const err e = dues_of_party(dues, party, a, &cases);
+    if (failed(e) || cases.count != 1) {
+        return err_is(e, ERR_DENIED) ? err_ok() : e;
+    }
+    const struct dues_case *c = cases.list;
+    const bool has_payout = invoice_requested(in) < 0 && !in->keeps_credit;
+    bool is_moved = false;
+    for (size_t i = 0; i < c->count; i++) {
+        const struct payment *p = &c->payments[i];
+        if (p->method == PAYMENT_TRANSFER || p->method == PAYMENT_UNKNOWN) {
+            return err_ok();
+        }
+        in->smallest_debit = p->method == PAYMENT_DEBIT ? 0 : in->smallest_debit;
+        is_moved |= p->cents > 0 || (has_payout && p->method == PAYMENT_PAYOUT);
+    }
+    if (is_moved && in->issued >= c->last_issued) {
+        in->payments = c->payments;
+        in->payment_count = c->count;
+    }
+    return err_ok();
+}
+
 static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a,
                         struct issuing_plan *plan)
 {
@@ -170,14 +229,13 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
         json_object_clear(plan->details.state);
         in->carried += plan->replaced_on != 0 ? in->paid_since : 0;
         in->joint.payable -= plan->replaced_on != 0 ? in->joint.paid_since : 0;
-        /* One direct debit collects all that she owes. */
-        in->smallest_debit = bank_smallest_debit(run->request.law, run->today) - in->other_debt +
-                             (in->earlier < 0 ? in->earlier : 0);
+        TRY(announce_dues(run, in, a));
     }
     copy_usage((struct details){plan->details.state, in->archived}, in, a);
     copy_own_days((struct details){plan->details.state, in->archived}, in, a);
     copy_line_details((struct details){plan->details.state, in->archived}, in, a);
     copy_payment((struct details){plan->details.state, in->archived}, in);
+    copy_dues((struct details){plan->details.state, in->archived}, in, a);
     copy_profile((struct details){plan->details.state, in->archived}, in, a);
     if (number != NULL) {
         details_text((struct details){plan->details.state, in->archived}, SERIES_ARCHIVED_NUMBER,

@@ -15,6 +15,7 @@ struct statement {
     int64_t deposit;     /* today */
     int32_t balance_day; /* today, unless an entry is dated later */
     struct books_request request;
+    struct dues_case dues;
     int64_t failed_debit; /* 0 unless she is asked to pay after one */
     bool is_reminder;
 };
@@ -170,8 +171,6 @@ static void put_payment(struct document *d, const struct statement *st)
     const struct locale *locale = &d->locale;
     const struct books_party *p = st->party;
     const struct books_request *request = &st->request;
-    put_amount(d, SAY_COLLECTED, p->being_collected);
-    put_amount(d, SAY_BEING_PAID, p->being_paid);
     /* A mandate that `bank export` would not use is blank here. */
     if (request->pay_by != NO_DAY && payment_has_mandate(d) && !d->no_payment) {
         document_text(d, STYLE_NORMAL,
@@ -184,16 +183,10 @@ static void put_payment(struct document *d, const struct statement *st)
     if (st->failed_debit == 0 || request->overdue > 0) {
         put_amount(d, SAY_NOT_DUE, request->not_due);
     }
-    if (requested(st) > 0 && payment_has_mandate(d)) {
-        /* One direct debit collects all that she owes. */
-        d->smallest_debit -= request->overdue + request->not_due - requested(st);
-        payment_put_debit(d, &(struct payment){requested(st), NO_DAY, NULL});
-    } else if (requested(st) > 0) {
-        const int32_t due = request->pay_by >= st->today ? request->pay_by : NO_DAY;
-        payment_put_transfer(d, &(struct payment){requested(st), due, p->party});
-    } else if (p->being_collected == 0) {
+    if (st->dues.count == 0) {
         document_text(d, STYLE_STRONG, document_phrase(d, PHRASE_NOTHING_TO_PAY));
     }
+    payment_put(d, st->dues.payments, st->dues.count);
     if (requested(st) > 0) {
         document_text(d, STYLE_SMALL, word(d, SAY_PAID_MEANWHILE));
     }
@@ -243,16 +236,26 @@ static const char *state_of(struct arena *a, const struct statement *st)
 }
 
 /* Each day's letter is a document of its own, since a later one does not replace it. */
-static err write_statement(struct letters *l, const struct statement *st, const char *period)
+static err write_statement(struct letters *l, struct statement *st, const char *period)
 {
     struct arena *a = &l->arena;
     const char *party = st->party->party;
     const char *name =
         arena_printf(a, "%s-%s%s%s-%s", day_text(a, l->date), period, period[0] == '\0' ? "" : "-",
                      st->is_reminder ? "reminder" : "statement", party);
+    struct dues_cases cases = {0};
+    struct dues *dues = issuing_dues(&l->issuing, st->today);
+    if (dues == NULL) {
+        return err_fail(&l->session.why, ERR_INVALID,
+                        "%s has no bank_order; see docs/reference/bank.md", l->contract);
+    }
+    TRY(dues_of_party(dues, party, a, &cases));
+    st->dues = cases.list[0];
     const struct letter letter = {.id = {"statement", name, party, ""},
                                   .state = state_of(a, st),
-                                  .asks_payment = requested(st) > 0};
+                                  .asks_payment =
+                                      requested(st) > 0 || st->party->being_collected > 0,
+                                  .dues = &st->dues};
     TRY(letters_begin(l, &letter));
     compose(&l->document, st);
     l->total_cents += requested(st);

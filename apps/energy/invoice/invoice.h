@@ -10,7 +10,7 @@
 #define APPS_ENERGY_INVOICE_INVOICE_H
 
 #include "apps/energy/bill/text.h"
-#include "apps/formats/document/document.h"
+#include "apps/formats/document/payment.h"
 
 enum invoice_item {
     ITEM_ENERGY,     /* shared within the community */
@@ -96,9 +96,12 @@ struct invoice {
     const char *settled_with; /* optional: the number of the document that asks for payment */
     bool keeps_credit;        /* a remaining credit is carried forward, not paid out */
     int32_t debit_day;        /* optional: of the direct debit; default: the due date */
-    int64_t other_debt;       /* optional: of her other invoices, apart from `earlier` */
-    int64_t smallest_debit;   /* optional: if it requests less, that waits for a later debit */
-    const char *reference;    /* for transfers; default: the member's party and the number */
+    /* Optional: the dues of her whole account, where the bank moves it in one amount. They replace
+     * what this document alone would announce. */
+    const struct payment *payments;
+    size_t payment_count;
+    int64_t smallest_debit; /* optional: if it requests less, that waits for a later debit */
+    const char *reference;  /* for transfers; default: the member's party and the number */
     const struct invoice_usage *usage;
     size_t usage_count;
     const char *contract; /* optional */

@@ -277,6 +277,35 @@ static void put_joint(struct document *d, const struct invoice_joint *joint)
                  locale_money(locale, llabs(joint->payable)));
 }
 
+static void put_own_debt(struct document *d, const struct invoice *in)
+{
+    struct payment p = {.cents = invoice_requested(in),
+                        .day = in->due,
+                        .method = PAYMENT_TRANSFER,
+                        .reference = invoice_reference(d->locale.arena, in)};
+    if (payment_has_mandate(d)) {
+        const bool waits = p.cents < in->smallest_debit;
+        p.day = invoice_debit_day(in);
+        p.method = waits ? PAYMENT_CARRIED : PAYMENT_DEBIT;
+        p.reason = waits ? PAYMENT_MINIMUM : PAYMENT_USUAL;
+    }
+    payment_put(d, &p, 1);
+}
+
+/* Why the account's payments differ from what the document itself requests. */
+static void put_difference(struct document *d, const struct invoice *in)
+{
+    int64_t cents = -invoice_requested(in);
+    for (size_t i = 0; i < in->payment_count; i++) {
+        cents += in->payments[i].cents;
+    }
+    if (cents != 0) {
+        document_text(d, STYLE_NORMAL,
+                      PHRASE_WITH(d, cents > 0 ? PHRASE_WITH_OTHER_DEBT : PHRASE_WITH_OTHER_CREDIT,
+                                  locale_money(&d->locale, llabs(cents))));
+    }
+}
+
 static void put_payment(struct document *d, const struct invoice *in)
 {
     const int64_t payable = invoice_requested(in);
@@ -290,19 +319,18 @@ static void put_payment(struct document *d, const struct invoice *in)
             SAID(&d->locale, SAY_JOINT_PART, locale_money(&d->locale, in->joint.payable), other);
     } else if (other != NULL) {
         sentence = PHRASE_WITH(d, PHRASE_SETTLED_WITH, other);
-    } else if (payable > 0 && payment_has_mandate(d)) {
-        d->smallest_debit = in->smallest_debit;
-        payment_put_debit(d, &(struct payment){payable, invoice_debit_day(in), NULL});
+    } else if (in->payment_count > 0) {
+        payment_put(d, in->payments, in->payment_count);
+        put_difference(d, in);
     } else if (payable > 0) {
-        const char *reference = invoice_reference(d->locale.arena, in);
-        payment_put_transfer(d, &(struct payment){payable, in->due, reference});
+        put_own_debt(d, in);
     } else if ((in->agent != NULL && !in->passes_through) || in->earlier < 0 ||
                (payable == 0 && in->replaced_on != 0)) {
         /* she may owe on other invoices */
         sentence = SAID(&d->locale, payable < 0 ? SAY_CREDITED : SAY_NOTHING_LEFT,
                         locale_money(&d->locale, -payable));
     } else if (payable < 0 && !in->keeps_credit) {
-        payment_put_payout(d, &(struct payment){-payable, NO_DAY, NULL});
+        payment_put(d, &(struct payment){.cents = payable, .day = NO_DAY}, 1);
     } else if (payable == 0 && lowers_credit(in)) {
         sentence = PHRASE_WITH(d, PHRASE_CREDIT_LOWERED, locale_money(&d->locale, in->carried));
     } else {
@@ -391,10 +419,10 @@ void invoice_letter(const struct invoice *in, const struct locale *locale, struc
     if (!in->draft && !in->sellers_copy && !in->unfinished) {
         put_payment(ret, in);
     }
-    if (in->earlier != 0 && in->replaced_on == 0) {
+    if (in->earlier != 0 && in->replaced_on == 0 && in->payment_count == 0) {
         put_earlier(ret, in);
     }
-    if (in->kept > 0 && in->replaced_on == 0) {
+    if (in->kept > 0 && in->replaced_on == 0 && in->payment_count == 0) {
         document_text(ret, STYLE_NORMAL,
                       SAID(&ret->locale, SAY_KEPT_TOO, locale_money(&ret->locale, in->kept)));
     }

@@ -73,7 +73,6 @@ struct document {
     const char *factur_x_date; /* YYYYMMDD */
     struct bytes pdf;          /* the file as it was issued, or empty */
     bool numbered;             /* an earlier file of it may have been sent */
-    int64_t smallest_debit;    /* in cents; less is announced for a later direct debit */
     bool enclosed;   /* it goes in the e-mail of the next document, to the same recipient */
     bool no_payment; /* see document_withhold_payment */
 };

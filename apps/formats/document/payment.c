@@ -1,5 +1,7 @@
 #include "apps/formats/document/payment.h"
 
+#include <stdlib.h>
+
 #include "apps/formats/bank/sepa.h"
 
 enum { RF_HEAD_SIZE = 4, IBAN_SHOWN = 4 };
@@ -69,14 +71,6 @@ static void put_recipient_account(struct document *d)
     }
 }
 
-static void put_sentence(struct document *d, const struct payment *p, enum phrase dated,
-                         enum phrase undated)
-{
-    DOCUMENT_ROW(d, STYLE_STRONG,
-                 PHRASE_WITH(d, p->due == NO_DAY ? undated : dated,
-                             locale_money(&d->locale, p->cents), locale_day(&d->locale, p->due)));
-}
-
 static void put_withheld(struct document *d, const struct payment *p)
 {
     document_text(d, STYLE_NOTICE,
@@ -89,42 +83,91 @@ bool payment_has_mandate(const struct document *d)
            d->sender.creditor[0] != '\0';
 }
 
-void payment_put_debit(struct document *d, const struct payment *p)
+static enum payment_method method_of(const struct document *d, const struct payment *p)
 {
-    if (d->no_payment) {
-        put_withheld(d, p);
-        return;
+    if (p->method != PAYMENT_UNKNOWN) {
+        return p->method;
     }
-    document_panel(d, NULL, NULL);
-    if (p->cents < d->smallest_debit) {
-        put_sentence(d, p, PHRASE_DEBIT_LATER, PHRASE_DEBIT_LATER);
-    } else {
-        put_sentence(d, p, PHRASE_DEBIT_ON, PHRASE_DEBIT);
+    if (p->cents < 0) {
+        return PAYMENT_PAYOUT;
     }
-    put_recipient_account(d);
-    put_detail(d, locale_word(&d->locale, LABEL_MANDATE), d->recipient.mandate);
-    put_detail(d, locale_word(&d->locale, LABEL_CREDITOR_ID), d->sender.creditor);
-    DOCUMENT_ROW(d, STYLE_SMALL, document_phrase(d, PHRASE_DEBIT_ADVICE));
+    return payment_has_mandate(d) ? PAYMENT_DEBIT : PAYMENT_TRANSFER;
 }
 
-void payment_put_transfer(struct document *d, const struct payment *p)
+static bool waits_for_debit(const struct payment *p)
 {
-    if (d->no_payment) {
-        put_withheld(d, p);
-        return;
-    }
-    document_panel(d, epc_payload(d, p), document_phrase(d, PHRASE_SCAN_TO_PAY));
-    put_sentence(d, p, PHRASE_TRANSFER_BY, PHRASE_TRANSFER);
-    put_detail(d, document_phrase(d, PHRASE_PAYEE), d->sender.holder);
-    put_detail(d, "IBAN", contact_iban(d->locale.arena, &d->sender));
-    put_detail(d, "BIC", d->sender.bic);
-    put_detail(d, document_phrase(d, PHRASE_PAYMENT_REFERENCE), p->reference);
+    return p->method == PAYMENT_CARRIED && p->cents > 0 && p->reason == PAYMENT_MINIMUM;
 }
 
-void payment_put_payout(struct document *d, const struct payment *p)
+static enum phrase carried_phrase(const struct payment *p, bool is_only)
 {
-    document_panel(d, NULL, NULL);
-    put_sentence(d, p, PHRASE_PAYOUT_BY, PHRASE_PAYOUT);
-    put_recipient_account(d);
-    put_detail(d, document_phrase(d, PHRASE_PAYMENT_REFERENCE), p->reference);
+    if (p->cents > 0) {
+        return waits_for_debit(p) ? PHRASE_DEBIT_LATER : PHRASE_DEBT_WAITS;
+    }
+    if (p->reason == PAYMENT_OVERPAID) {
+        return PHRASE_OVERPAID;
+    }
+    if (p->reason == PAYMENT_NO_ACCOUNT || p->reason == PAYMENT_RETURNED) {
+        return PHRASE_CREDIT_NEEDS_ACCOUNT;
+    }
+    return is_only ? PHRASE_CREDIT_KEPT : PHRASE_CREDIT_STAYS;
+}
+
+static const char *sentence(const struct document *d, const struct payment *p, bool is_only)
+{
+    const enum payment_method method = method_of(d, p);
+    const bool dated = p->day != NO_DAY;
+    enum phrase phrase = carried_phrase(p, is_only);
+    if (method == PAYMENT_DEBIT) {
+        phrase = dated ? PHRASE_DEBIT_ON : PHRASE_DEBIT;
+    } else if (method == PAYMENT_TRANSFER) {
+        phrase = dated ? PHRASE_TRANSFER_BY : PHRASE_TRANSFER;
+    } else if (method == PAYMENT_PAYOUT) {
+        phrase = dated ? PHRASE_PAYOUT_BY : PHRASE_PAYOUT;
+    }
+    return PHRASE_WITH(d, phrase, locale_money(&d->locale, llabs(p->cents)),
+                       locale_day(&d->locale, p->day));
+}
+
+static void put_details(struct document *d, const struct payment *p)
+{
+    const enum payment_method method = method_of(d, p);
+    if (method == PAYMENT_DEBIT || waits_for_debit(p)) {
+        put_recipient_account(d);
+        put_detail(d, locale_word(&d->locale, LABEL_MANDATE), d->recipient.mandate);
+        put_detail(d, locale_word(&d->locale, LABEL_CREDITOR_ID), d->sender.creditor);
+        DOCUMENT_ROW(d, STYLE_SMALL, document_phrase(d, PHRASE_DEBIT_ADVICE));
+    } else if (method == PAYMENT_TRANSFER) {
+        put_detail(d, document_phrase(d, PHRASE_PAYEE), d->sender.holder);
+        put_detail(d, "IBAN", contact_iban(d->locale.arena, &d->sender));
+        put_detail(d, "BIC", d->sender.bic);
+        put_detail(d, document_phrase(d, PHRASE_PAYMENT_REFERENCE), p->reference);
+    } else if (method == PAYMENT_PAYOUT) {
+        put_recipient_account(d);
+        put_detail(d, document_phrase(d, PHRASE_PAYMENT_REFERENCE), p->reference);
+    }
+}
+
+/* What is carried needs no details of its own, so it joins the panel before it. */
+void payment_put(struct document *d, const struct payment *payments, size_t count)
+{
+    for (size_t first = 0, end = 0; first < count; first = end) {
+        const struct payment *p = &payments[first];
+        const enum payment_method method = method_of(d, p);
+        end = first + 1;
+        if (d->no_payment && p->cents > 0 && !p->ordered) {
+            put_withheld(d, p);
+            continue;
+        }
+        const bool is_transfer = method == PAYMENT_TRANSFER;
+        document_panel(d, is_transfer ? epc_payload(d, p) : NULL,
+                       is_transfer ? document_phrase(d, PHRASE_SCAN_TO_PAY) : NULL);
+        DOCUMENT_ROW(d, STYLE_STRONG, sentence(d, p, count == 1));
+        for (; end < count &&
+               (payments[end].method == p->method || payments[end].method == PAYMENT_CARRIED);
+             end++) {
+            DOCUMENT_ROW(d, STYLE_NORMAL, sentence(d, &payments[end], false));
+        }
+        put_details(d, p);
+    }
 }

@@ -4,22 +4,47 @@
 
 #include "apps/formats/document/document.h"
 
+/* Archives store these numbers. docs/reference/dues.md explains them. */
+enum payment_method {
+    PAYMENT_UNKNOWN,
+    PAYMENT_DEBIT,
+    PAYMENT_TRANSFER,
+    PAYMENT_PAYOUT,
+    PAYMENT_CARRIED,
+    PAYMENT_METHODS,
+};
+
+enum payment_reason {
+    PAYMENT_USUAL,
+    PAYMENT_RETURNED,
+    PAYMENT_LAPSED,
+    PAYMENT_DISPUTED,
+    PAYMENT_WAITING,
+    PAYMENT_PAUSED,
+    PAYMENT_MINIMUM,
+    PAYMENT_NO_ACCOUNT,
+    PAYMENT_WITHHELD,
+    PAYMENT_OVERPAID,
+    PAYMENT_KEPT,
+    PAYMENT_REASONS,
+};
+
 struct payment {
-    int64_t cents;         /* above zero */
-    int32_t due;           /* or NO_DAY */
+    int64_t cents; /* negative: the recipient gets it */
+    int32_t day;   /* of a debit or payout, or the last one for a transfer; or NO_DAY */
+    int32_t due;   /* of its newest part, or NO_DAY; it is not printed */
+    enum payment_method method; /* unknown: a debt goes by the recipient's mandate */
+    enum payment_reason reason;
+    bool ordered, overdue;
     const char *reference; /* free text, or an ISO 11649 creditor reference (RF...) */
 };
 
 /* Whether the recipient has a mandate and an IBAN, and the sender a creditor identifier. */
 bool payment_has_mandate(const struct document *d);
 
-/* Adds a SEPA pre-notification: amount, collection date, mandate and creditor identifier. */
-void payment_put_debit(struct document *d, const struct payment *p);
-
-/* Asks for a credit transfer, with an EPC QR code if the sender's IBAN is valid. */
-void payment_put_transfer(struct document *d, const struct payment *p);
-
-/* Announces a credit transfer to the recipient. */
-void payment_put_payout(struct document *d, const struct payment *p);
+/* Adds a panel for each run of payments with one method. That of a debit is a SEPA
+ * pre-notification, with mandate and creditor identifier. That of a transfer has an EPC QR code
+ * for its first payment, if the sender's IBAN is valid. */
+void payment_put(struct document *d, const struct payment *payments, size_t count);
 
 #endif

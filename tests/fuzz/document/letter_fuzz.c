@@ -27,11 +27,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                .country = text,
                                .email = mail_address_valid(text) ? text : from.email,
                                .iban = text};
-    const struct payment payment = {.cents = 1, .due = NO_DAY, .reference = text};
+    const struct payment payments[] = {
+        {.cents = 1, .day = NO_DAY, .method = PAYMENT_TRANSFER, .reference = text},
+        {.cents = 1, .day = NO_DAY, .method = PAYMENT_DEBIT, .reference = text}};
     document_init(&d, &(struct locale){RULES_ENGLISH, &a}, &from, &to);
     document_title(&d, text);
-    payment_put_transfer(&d, &payment);
-    payment_put_debit(&d, &payment);
+    payment_put(&d, payments, sizeof payments / sizeof *payments);
     mail_put(&d, &(struct mail){.file_name = "a.pdf"}, &out);
     for (size_t i = 1; i < out.size; i++) {
         require(out.data[i] < 0x7f && (out.data[i] == '\n') == (out.data[i - 1] == '\r'));

@@ -1,5 +1,6 @@
 """A tax year of the demo's city, by the commands of the guide and with the office's key alone."""
 import datetime
+import json
 import os
 import re
 import shutil
@@ -14,7 +15,7 @@ from wall_clock import Clock
 
 from apps.common.demo import Story
 
-TAX, OFFICE, LEA = "taxes.annecy", "annecy.fisc", "annecy.c1001"
+TAX, OFFICE, LEA, OMAR = "taxes.annecy", "annecy.fisc", "annecy.c1001", "annecy.c1002"
 CONTROLLER = "annecy.controle"
 YEAR = datetime.date.today().year + 1
 GUIDE = Path(harness.ROOT, "docs/how-to/use/taxes.md").read_text("utf-8").replace("\\\n", "")
@@ -27,7 +28,7 @@ class City:
         bench.up(3, election_ms=3000, options=["--directory"])
         files = Path(harness.ROOT, "apps/tax/demo")
         self.story = Story(files, Path(bench.lab.folder), Path(bench.build).resolve(), [])
-        self.story.register(OFFICE, LEA, "annecy.conseil", "annecy.controle")
+        self.story.register(OFFICE, LEA, OMAR, "annecy.conseil", "annecy.controle")
         self.story.deploy("tax")
         self.work = Path(shutil.copytree(files, f"{bench.folder}/office"))
         self.bank = play_bank.Bank(play_bank.iban("FR", 1))
@@ -63,6 +64,22 @@ class City:
                  party=party)
         return self.pages("some.pdf") if (self.work / "some.pdf").exists() else []
 
+    def dues(self, party, reader=OFFICE):
+        """By bill: the amount, day and method of each payment, and what is special about it."""
+        answer = json.loads(self.run(f"dues show {TAX} {party} --json", party=reader))
+        for case in answer["cases"]:
+            assert sum(one["cents"] for one in case["payments"]) == case["open_cents"], case
+        return {case["id"]: [(one["cents"], one["day"], one["method"],
+                              *(flag for flag in ("ordered", "overdue") if one[flag]),
+                              *([one["reason"]] if "reason" in one else []))
+                             for one in case["payments"]] for case in answer["cases"]}
+
+
+def debit_day(day):
+    """The year's TARGET holidays are all before May or in late December."""
+    date = datetime.date.fromisoformat(f"{YEAR}-{day}")
+    return date + datetime.timedelta(7 - date.weekday() if date.weekday() > 4 else 0)
+
 
 def says(page, *phrases):
     for phrase in phrases:
@@ -82,7 +99,13 @@ def spring(city):
     city.guide("letter write tax-notice")
     lea, omar, _, _ = city.pages("notices.pdf")
     says(lea, "Léa Martin", "2 200,00", "Abattement -200,00", "31 %", "À payer 620,00", "juin")
-    says(omar, "À payer 996,81", "RUM-1002")
+    says(omar, "À payer 996,81", "RUM-1002", "Nous prélèverons 996,81")
+    for reader in OFFICE, OMAR:
+        equal(city.dues(OMAR, reader), {"TF-1002": [(99681, str(debit_day("05-29")), "debit")]},
+              f"{reader} learns that the tax is debited, and when")
+    equal(city.dues(LEA, LEA), {"TF-1001": [(62000, f"{YEAR}-05-29", "transfer")]},
+          "without a mandate she transfers")
+    city.run(f"dues show {TAX} {OMAR}", 1, LEA)  # a neighbour is refused, and is not told "nothing"
     equal(city.letters("tax-notice", YEAR, LEA), [lea], "a taxpayer prints only her own notice")
     says(city.run(f"letters tax-notice {TAX} bill:TF-1002 --pdf x.pdf", 2, LEA), "no bill")
     says(city.run(f"letters tax-notice {TAX} TF-1002 --pdf x.pdf", 2), "bill:NUMBER")
@@ -119,6 +142,8 @@ def corrections(city):
                  upholds=True)
     says(*city.letters("tax-notice", "bill:TF-1001"), "À payer 600,00", f"29 mai {YEAR} 186,67",
          f"29 juillet {YEAR} 206,66", f"dégrèvement le 4 mai {YEAR} : <b>Cave")
+    equal([cents for cents, *_ in city.dues(LEA, LEA)["TF-1001"]], [18667, 20667, 20666],
+          "relief lowers the first instalment")
     story.submit(both, TAX, "supplement", id="TF10", of="TF-1002", amount="40 EUR", reason="Abri")
     [supplement] = city.letters("tax-notice", f"{YEAR}-05-04")
     says(supplement, "complète l’avis TF-1002", "À payer 40,00")
@@ -130,12 +155,17 @@ def summer(city, reference):
     equal([debit.cents for debit in city.bank.take(str(order))], [99681, 48980, 7905],
           "one file debits what is due from those with a mandate")
     [debited] = city.letters("tax-notice", "bill:TF-1002")
-    says(debited, "-996,81", "À payer 0,00")
-    check("RUM-1002" not in debited and debited.count("996,81") == 2,  # the tax, and its debit
-          "a notice does not ask again for what is being debited")
+    says(debited, "À payer 996,81", "Nous prélèverons 996,81", "RUM-1002")
+    [(cents, ordered_for, *how)] = city.dues(OMAR, OMAR)["TF-1002"]
+    equal([cents, *how], [99681, "debit", "ordered"], "an open order is what he pays")
+    check(f"<ReqdColltnDt>{ordered_for}<" in order.read_text("utf-8"), "on the day of the file")
+    says(city.run(f"submit {TAX} spread --as {OMAR} --arg id=TF-1002 "
+                  """--arg 'parts=[{"no":1},{"no":2}]'""", 1, OMAR), "already on its way")
     city.story.submit([OFFICE, CONTROLLER], TAX, "relieve", id="TF-1004", amount="9.05 EUR",
                       reason="Remise")
     says(city.guide("bank export"), "collects 79.05 EUR from TF-1004, who now owes 70.00 EUR")
+    says(*city.letters("tax-notice", "bill:TF-1004"), "À payer 70,00", "Nous prélèverons 79,05",
+         "9,05 € de plus")
     city.go("06-04")
     day, account = datetime.date(YEAR, 5, 28), play_bank.iban("FR", 9)
     city.bank.receive(day, 10000, account, f"taxe {reference[:4].lower()} tf10 01 merci")
@@ -148,6 +178,8 @@ def summer(city, reference):
     [reminder] = city.pages("reminders.pdf")
     says(reminder, "Léa Martin", "Frais de relance 7,50", "Déjà payé -100,00",
          "Échéances suivantes -413,33", "À payer 94,17")
+    equal(city.dues(LEA, LEA)["TF-1001"][0], (9417, f"{YEAR}-07-05", "transfer", "overdue"),
+          "what is overdue has the reminder's deadline")
     city.run(f"letters tax-reminder {TAX} --original --out sent")
     equal(city.pages("sent/reminder-TF-1001-1.pdf"), [reminder], "the archive has the reminder")
     check(not city.letters("tax-reminder", f"{YEAR}-06-07"), "a later run does not repeat it")
