@@ -259,10 +259,9 @@ function Preview({ of, way, people, proposal, related }: PreviewProps) {
   const [asked, setAsked] = useState({ settings: typed, released: [] as string[] });
   const [isOrdered, setOrdered] = useState(false);
   const { settings, released } = asked;
-  const load = useLoad(
-    () => exportOf(of, { options: { ...settings, only: way }, people, released, related }),
-    [asked],
-  );
+  // Only an earlier day than the proposed one is meant to debit people before theirs.
+  const options = { ...settings, only: way, "as-announced": `${settings.due >= proposal.due}` };
+  const load = useLoad(() => exportOf(of, { options, people, released, related }), [asked]);
   function ask(released: string[]): void {
     draft.edit({ text: typed.text, edition: typed.edition });
     setAsked({ settings: typed, released });

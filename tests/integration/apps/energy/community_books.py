@@ -41,6 +41,11 @@ def letters(c, *more):
     return {path.stem.rsplit("-", 1)[1]: path.read_bytes() for path in out.glob("*.pdf")}
 
 
+def dues(c, party):
+    [answer] = c.lines("dues", "show", c.contract, party, "--people", c.list)
+    return answer["cases"][0]
+
+
 def bank_entries(c):
     bank = play_bank.Bank(play_bank.iban("FR", 99))
     bank.receive(day("2023-01-31"), 3000, "", c.party(5))
@@ -165,8 +170,13 @@ def statements(c):
     check("01/10/2022 – 31/12/2022" in text, "an invoice's line has its period")
     check(letters(c, "--overdue") == reminders, "it is reprinted from the archive")
     text = text_of(letters(c, "--member", c.party(4))[c.party(4)])
-    check("is under way" in text and "Please transfer" not in text
-          and "We will collect" not in text, "what is being collected is not requested")
+    [order] = dues(c, c.party(4))["payments"]
+    due = day(order["day"])
+    check(order["ordered"] and "Please transfer" not in text and text.count("We will collect") == 1
+          and f"collect €{order['cents'] / 100:.2f} by SEPA direct debit on {due.day} {due:%B %Y}"
+          in text, "what is being collected is announced as it was ordered")
+    equal([(one["cents"], one["method"], one["overdue"]) for one in dues(c, late)["payments"]][0],
+          (5800, "transfer", True), "her dues are what the reminder asks for")
     text = text_of(letters(c, "2023", "--member", late)[late])
     check("Opening balance €100.00" in text and "Balance on 31 December 2023 €58.00" in text,
           "a year's statement has both balances")
@@ -244,12 +254,19 @@ def deposit(c):
 
 
 def at_the_gateway(c, gateway):
-    def job(name, caller, **options):
-        body = {"options": {"contract": c.contract, "lang": "en", **options}}
+    def ask(name, caller, **options):
+        body = {"options": {"contract": c.contract, **options}}
         reply = gateway.ask("POST", f"/desk/{name}", {"content-type": "application/json", **caller},
                             json.dumps(body)).json()
         assert reply.get("exit") == 0, reply
-        return {file["name"]: base64.b64decode(file["content"]) for file in reply["files"]}
+        return reply
+
+    def job(name, caller, **options):
+        return {file["name"]: base64.b64decode(file["content"])
+                for file in ask(name, caller, lang="en", **options)["files"]}
+
+    def case_of(name, caller, **options):
+        return json.loads(ask(name, caller, **options)["output"])["cases"][0]
 
     late = c.party(5)
     c.run("directory", "store", c.list, "--contract", c.contract)
@@ -263,6 +280,14 @@ def at_the_gateway(c, gateway):
     own = only_pdf(job("statement", member, selection="2024", **{"list-of": c.manager}))
     check("01/01/2024 Your payment (bank date: 30/12/2023)" in text_of(own),
           "it has both dates of a late entry")
+    producer = next(p["party"] for p in books(c)["parties"] if p["being_paid_cents"])
+    for party in late, c.party(4), producer:
+        session = member if party == late else sign_in(c, gateway, party)
+        equal(case_of("dues", session, **{"list-of": c.manager}), dues(c, party),
+              f"{party} gets the answer of the office")
+        equal(case_of("dues-of", manager, party=party), dues(c, party), "and so does the manager")
+    equal({one["method"] for one in case_of("dues", member)["payments"]}, {"unknown"},
+          "without the list, the method is not guessed")
     home = c.home / "member"
     c.bench.run("party", "write-profile", late, "--dir", str(home))
     shutil.copy(c.home / f"{late}.key", home)
@@ -287,6 +312,8 @@ def first_version(bench):
     equal(json.loads(run("letter", "write", "statement", "solar.community",
                          "--json"))["total_cents"], 1200,
           "and statements")
+    equal(json.loads(run("dues", "show", "solar.community", "ann", "--json"))["cases"][0][
+        "open_cents"], 1200, "and dues")
 
 
 def main(bench, _args):
