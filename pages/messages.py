@@ -12,7 +12,8 @@ from collections.abc import Iterator
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-CONVERSION = re.compile(r"%[-.*\dlz]*([a-z])")
+# A finding has %% as an argument too (lib/input/message.c).
+CONVERSION = re.compile(r"%[-.*\dlz]*([a-z%])")
 
 
 def command_rows(path: Path) -> Iterator[list[str]]:

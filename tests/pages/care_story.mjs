@@ -105,7 +105,7 @@ async function report(parent, text) {
   await parent.enter("care:arg.report_mistake.grounds", text);
   await parent.press("forms.check");
   await parent.press("care.report.sign");
-  await parent.sees("care.report.next");
+  await parent.sees("care:event.report_mistake.next");
   await look(parent, "report");
 }
 

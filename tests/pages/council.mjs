@@ -177,7 +177,7 @@ async function contract(stage) {
   await fill(stage, dutch, "social", "yes");
   await stage.withoutLeader(async () => {
     await dutch.press("council.vote.send");
-    await dutch.sees("receipt.proved");
+    await dutch.locator("[data-receipt]").waitFor();
     await dutch.sees("council.why.executed", { yes: 2, needed: 2 });
   });
   await counted(stage, dutch, number, "social", "yes"); // the officer's watch needs ville's node

@@ -74,7 +74,7 @@ async function signUp(stage) {
   assert.ok([paper, LEA, stage.url()].every((part) => printed.includes(part)), printed);
   assert.ok(!printed.includes(page.t("keys.paper.print")), printed);
   await page.emulateMedia({ media: "screen" });
-  await page.press("receipt.proved");
+  await page.press("receipt.title");
   const saved = [await page.saved("receipt.save"), await page.saved("receipt.save_policy")];
   await page.press("keys.paper.done");
   stage.ok("a code admits a browser while the leader is killed; its second key is printed");
@@ -157,7 +157,7 @@ async function whoLooked(stage, page) {
     const told = await page.getByRole("listitem").filter({ hasText: "366" }).count();
     return told === 2 || page.press("looks.again");
   });
-  await page.sees("looks.lacking", { institutions: "social" });
+  await page.sees("looks.lacking", { institutions: "Social" });
   await expect(page.locator("tbody tr")).toHaveCount(1);
   const rows = await page.locator("tbody tr").allInnerTexts();
   assert.ok(rows[0].includes(page.t("looks.kind.balance")) && rows[0].includes("ville"), rows[0]);

@@ -6,6 +6,7 @@ import { editDetails } from "./details.mjs";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
 import { personPages } from "./person.mjs";
+import { recovers } from "./recovery.mjs";
 import { PHONE, play } from "./stage.mjs";
 
 const HOME = { at: "#/", viewport: PHONE };
@@ -128,6 +129,10 @@ async function secondSignature(stage, office, resident) {
   await controller.press("confirm");
   await controller.sees("cosign.complete");
   await step(stage, controller, "home-signed");
+  await controller.evaluate(() => sessionStorage.clear()); // as if she had closed the tab
+  await controller.reload();
+  await controller.sees("cosign.gone");
+  await expect(controller.locator("main .card"), "what she has seen is not told again").toHaveCount(0);
   await expect(office.control("cosign.withdraw")).toHaveCount(0);
   await office.sees("cosign.answer.yes");
   await tasksOf(resident).getByText("€600.00").waitFor();
@@ -203,6 +208,7 @@ await play(
     await lists(stage, office);
     await personPages(stage, office, resident);
     await editDetails(stage, office, OFFICE);
+    await recovers(stage, office);
     const elsewhere = await stage.signIn(party, { at: "#/care", node: "social" });
     await elsewhere.sees("shell.no_names");
     stage.ok("another institution's gateway says that it has no names");

@@ -154,7 +154,9 @@ const person = {
 
   async sees(what, values) {
     const text = WORDS.has(what) ? this.t(what, values) : what;
-    const found = this.getByText(typeof text === "string" ? new RegExp(pattern(text)) : text);
+    const maybeOne = WORDS.has(`${what}.one`) && Number(values?.count ?? 1) === 1;
+    const texts = maybeOne ? [text, this.t(`${what}.one`, values)] : [text];
+    const found = this.getByText(typeof text === "string" ? new RegExp(texts.map(pattern).join("|")) : text);
     await found.filter({ visible: true }).first().waitFor();
   },
 

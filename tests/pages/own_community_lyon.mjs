@@ -118,7 +118,7 @@ async function readings(stage, page) {
   await page.control("community.record").waitFor();
   await expect(page.getByText(/cellules sans relevé/), "a meter fills one of two columns").toHaveCount(0);
   await page.press("community.record");
-  await page.sees("receipt.proved");
+  await page.locator("[data-receipt]").first().waitFor();
   await page.press("community.to_month");
   await page.sees("community.period.unsettled");
   await page.sees("community.unsettled.schedule", { name: "heures" });
@@ -198,7 +198,7 @@ async function correctKey(stage, page) {
   await step(stage, page, "lyon-key");
   await page.press("community.unsettled.settle");
   await page.sees("community.unsettled.none");
-  await expect(page.getByText(page.t("receipt.proved")), "also of a spare settle_day").toHaveCount(2);
+  await expect(page.locator("[data-receipt]"), "also of a spare settle_day").toHaveCount(2);
   await page.sees("community.valid.open");
   await page.sees("community.list.updated");
   await page.press(page.getByRole("link", { name: "octobre 2022" }));

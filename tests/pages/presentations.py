@@ -11,6 +11,33 @@ FILES = {path.name.split(".")[0]: json.loads(path.read_text())
 HEAD, *ROWS = [line.split("\t") for path in sorted(ROOT.glob("pages/words/*.tsv"))
                for line in path.read_text().splitlines()]
 LANGUAGES = set(HEAD[1:])
+# Any party may sign these, but only staff, trustees or programs do. All others of that kind end
+# in a resident's confirmation, which says what was done and what happens next.
+NOT_BY_RESIDENTS = {
+    "*": "agree_floor place_hold lift_hold share_hold",
+    "ballot": "post confirm cast discard report",  # a gateway signs a voter's secret ballot
+    "care": """grant refer set_opening charge_budget charge_overpayment propose confirm amend
+        decline_report correct_claim drop_correction confirm_correction split_claim confirm_split
+        recalculate name_caregiver undo_set_off""",
+    "care-office": "appoint relate note excuse_delay withdraw_note doubt withdraw_doubt",
+    "care-recovery": """late_decision account_free propose decide strike_objection revise
+        correct_penalty charge_penalty charge_recovery""",
+    "community": "settle_day",
+    "directory": "open store finish forget appoint seal unseal",
+    "documents": "enter_agreement amend_agreement close_agreement share_agreement check_document",
+    "holds": "place lift release",
+    "mandates": "enter_custody identify check_card note_death",
+    "requests": "ask close decline withdraw",
+    "solar-bill": "set_tariff set_vat",
+    "trigger": "count",
+}
+
+
+def confirmation_labels(name: str, source: str) -> set[str]:
+    open_to_all = re.findall(r"^on (\w+)\([^{]*?\)\s+(?:signed )?by anyone", source, re.M)
+    others = f"{NOT_BY_RESIDENTS['*']} {NOT_BY_RESIDENTS.get(name, '')}".split()
+    return {f"event.{event}.{kind}" for event in open_to_all for kind in ("done", "next")
+            if event not in others and not event.startswith("sweep_")}
 
 
 def has_title(section):
@@ -47,7 +74,7 @@ def check(path):
         return
     known = {key for name in matched for part in ("labels", "phrases") for key in FILES[name][part]}
     known |= {row[0] for row in ROWS}
-    wanted = {f"event.{name}" for name in events}
+    wanted = {f"event.{name}" for name in events} | confirmation_labels(path.stem, source)
     wanted |= {f"arg.{arg}" for name, args in events.items() for arg in args
                if f"arg.{name}.{arg}" not in known}
     wanted |= set(re.findall(r'(?:^|else\s+|reject\s+)"([^"]+)"', source, re.M))

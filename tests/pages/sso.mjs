@@ -144,7 +144,7 @@ await play(async (stage) => {
   assert.equal((await call(anna, ...balances)).status(), 200);
   assert.equal((await call(ben, ...balances, forged)).status(), 403);
   const lea = await stage.signIn("lea", { at: "#/looks" });
-  await lea.sees("looks.by.client", { name: "anna", institution: "ville" });
+  await lea.sees("looks.by.client", { name: "anna" });
   stage.ok("each has her own rights, whatever her browser sends, and the access log names her");
 
   const stranger = await logIn("<b>stranger");

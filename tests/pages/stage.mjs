@@ -89,9 +89,9 @@ class Stage extends Lab {
     });
     context.on("weberror", (error) => this.#faults.push(`uncaught: ${error.error().stack}`));
     context.on("console", (message) => {
-      // Chromium itself reports each call that is refused or finds no node.
-      const call = /\/(concordat\.v1\.|grpc\.health\.|desk\b|manager\/|health$|profile\.json$)/.test(message.location().url);
-      const missed = call && message.text().startsWith("Failed to load resource");
+      // Chromium itself reports each call that is refused, and all that finds no gateway.
+      const call = /\/(concordat\.v1\.|grpc\.health\.|desk\b|manager\/|health$)/.test(message.location().url);
+      const missed = message.text().startsWith(`Failed to load resource${call ? "" : ": net::"}`);
       if (message.type() !== "error" || missed) return;
       this.#faults.push(`console: ${message.text()} (${message.location().url})`);
     });

@@ -78,7 +78,7 @@ export function AccountCard(props: { list: List; who: string; details: Details |
   function onAnswered(): void {
     setAnswers(answers + 1);
   }
-  const person = who === visit().party ? "" : `${details?.name ?? ""} (${who}) · `;
+  const person = who === visit().party ? "" : `${details?.name || who} · `;
   return (
     <Card title={person + list.title()}>
       <Loaded load={load}>

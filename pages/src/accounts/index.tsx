@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { REGISTRY } from "../directory/registry";
 import { href } from "../shell/address";
 import { Page } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Loaded, useLoad, useRecovery } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { AccountCard } from "./account-card";
@@ -30,6 +30,7 @@ async function loadCards() {
 
 export function Accounts() {
   const load = useLoad(loadCards, []);
+  useRecovery(load.again);
   const [shown, setShown] = useState(PAGE_SIZE);
   return (
     <Page title={t("accounts.title")} lead={t("accounts.lead")}>

@@ -1,34 +1,33 @@
 /** What stands around every screen, and which screen an address leads to. */
-import { useEffect, useErrorBoundary, useState } from "preact/hooks";
+import { useEffect, useErrorBoundary, useRef, useState } from "preact/hooks";
 import { AccountAlert } from "../accounts/alert";
 import { Entry, Join } from "../entry";
 import { SessionWarning } from "../entry/guard";
 import { PasskeyRequired } from "../entry/required";
 import { Outbox } from "../outbox/outbox";
 import { currentPath } from "../shell/address";
-import { cache } from "../shell/cache";
 import { purgeDrafts } from "../shell/drafts";
 import { applyColor, Contact, LegalLinks } from "../shell/institution";
-import { INSTITUTION_NAMES } from "../shell/institution-names";
-import { Notice, Nowhere } from "../shell/layout";
-import { OUTAGE } from "../shell/live";
+import { hostName, INSTITUTION_NAMES } from "../shell/institution-names";
+import { Nowhere } from "../shell/layout";
 import { type Load, Loaded, useLoad, useUpdates } from "../shell/load";
-import { useNamesUnavailable } from "../shell/names";
+import { outlast } from "../shell/outage";
 import { loadFirstPresentations, PHRASES } from "../shell/presentation";
 import { Problem } from "../shell/problem";
-import { institution, loadSite, site } from "../shell/site";
+import { loadSite, site } from "../shell/site";
 import { currentVisit, resume, type Visit } from "../shell/visit";
 import { chooseLanguage, type Language, language, t, UserError } from "../shell/words";
 import { AREAS, type Area, admits, type Menu, menuOf, NO_MENU, servicesAt } from "./areas";
 import { Header, Links } from "./header";
 import { Home } from "./home";
 import { loadScreens, loadTexts, prefetchScreens } from "./later";
+import { OutageNotice } from "./outage-notice";
 import { PausedServices } from "./paused";
 
 /** It begins while the words are still loading. */
 export async function start(words: Promise<void>): Promise<void> {
   if (!isSecureContext) throw await words.then(() => new UserError(t("shell.insecure")));
-  await Promise.all([loadSite(), loadFirstPresentations(language()), words]);
+  await Promise.all([outlast(loadSite), outlast(() => loadFirstPresentations(language())), words]);
   applyColor();
   prefetchScreens();
   await resume();
@@ -53,7 +52,7 @@ function refuseStrayFile(event: DragEvent): void {
 function AreaScreen({ name, path }: { name: Area["name"]; path: string[] }) {
   const load = useLoad(loadScreens, []);
   if (load.value === undefined) {
-    // A module that failed to load is not fetched again.
+    // Outages pass by themselves. Otherwise the gateway may serve a new release by now.
     return <Loaded load={{ ...load, again: () => location.reload() }}>{() => null}</Loaded>;
   }
   const View = load.value.SCREENS[name];
@@ -79,26 +78,8 @@ function Screen({ menu }: { menu: Load<Menu> }) {
   return <Entry key={isForStaff} forStaff={isForStaff} />;
 }
 
-function Conditions() {
-  useUpdates(OUTAGE);
-  const isOffline = cache.getQueryData([OUTAGE]);
-  const lacksNames = useNamesUnavailable();
-  return (
-    <>
-      {!!isOffline && (
-        <Notice tone="warn" live="alert">
-          {t("shell.outage")}
-        </Notice>
-      )}
-      {lacksNames && !isOffline && <Notice tone="info">{t("shell.no_names")}</Notice>}
-    </>
-  );
-}
-
 function Footer() {
   const links = useLoad(() => servicesAt("footer", undefined), []).value ?? [];
-  const { nodes, origin } = site().profile;
-  const host = institution().name ?? nodes[0]?.institution ?? "";
   return (
     <footer>
       <p class="links">
@@ -108,7 +89,7 @@ function Footer() {
       <Contact />
       <details>
         <summary>{t("shell.about")}</summary>
-        {t("shell.served", { institution: host, origin })}
+        <p>{t("shell.served", { institution: hostName() })}</p>
       </details>
     </footer>
   );
@@ -130,8 +111,13 @@ export function App({ started }: { started: Promise<void> }) {
   useEffect(() => {
     if (menu.value && currentPath().length === 0) menu.again();
   }, [currentPath().length === 0]);
+  const wanted = useRef(language());
+  const [failure, setFailure] = useState<unknown>();
   async function translate(tag: Language): Promise<void> {
-    await loadTexts(tag).then(() => chooseLanguage(tag), String);
+    setFailure(undefined);
+    wanted.current = tag;
+    const load = () => loadTexts(tag);
+    await outlast(load).then(() => wanted.current === tag && chooseLanguage(tag), setFailure);
     render({});
   }
   document.documentElement.lang = language();
@@ -139,11 +125,12 @@ export function App({ started }: { started: Promise<void> }) {
     <>
       <Header visitor={visitor} menu={menu.value ?? NO_MENU} onLanguage={translate} />
       <main key={visitor}>
+        <OutageNotice />
+        {failure !== undefined && <Problem error={failure} />}
         <Loaded load={{ ...start, again: () => location.reload() }}>
           {() => (
             <>
               {visitor && <SessionWarning />}
-              {visitor && <Conditions />}
               {visitor && <Outbox />}
               {visitor?.signer && isAdmitted && <AccountAlert />}
               {visitor?.signer && isAdmitted && <PausedServices menu={menu.value ?? NO_MENU} />}

@@ -11,6 +11,7 @@ import { myServices, myTasks } from "../my/home";
 import { nameOf } from "../my/shapes";
 import { href } from "../shell/address";
 import { hasDirectory } from "../shell/names";
+import { orElse } from "../shell/outage";
 import { contractsSignedByVisitor } from "../shell/roles";
 import { site } from "../shell/site";
 import type { Service, Task } from "../shell/task";
@@ -142,10 +143,12 @@ export function admits(area: Area, visitor: Visit | undefined): boolean {
   return area.for === "both" || area.for === (visitor.signer ? "party" : "staff");
 }
 
-/** An area that cannot tell is offered: its own screen then says what is the matter. */
+/** An outage tells nothing. An area that fails otherwise is offered, and its screen says why. */
 export async function servicesAt(place: Area["place"], visitor: Visit | undefined) {
   const areas = AREAS.filter((area) => area.place === place && admits(area, visitor));
-  const all = areas.map((area) => area.services?.().catch(() => [linkTo(area)]) ?? [linkTo(area)]);
+  const all = areas.map(
+    (area) => area.services?.().catch(orElse([linkTo(area)])) ?? [linkTo(area)],
+  );
   return (await Promise.all(all)).flat();
 }
 
@@ -158,11 +161,11 @@ export const NO_MENU: Menu = { isOffice: false, records: [], services: [], tools
 
 export async function menuOf(visitor: Visit): Promise<Menu> {
   const [served, records, services, tools] = await Promise.all([
-    offices().catch(() => []),
+    offices().catch(orElse(undefined)),
     servicesAt("records", visitor),
     servicesAt("services", visitor),
     servicesAt("tools", visitor),
   ]);
-  const isOffice = isStaff() || served.length > 0;
+  const isOffice = isStaff() || (served ? served.length > 0 : await signsForContract());
   return isOffice ? { isOffice, records, services, tools } : { ...NO_MENU, services };
 }

@@ -1,4 +1,6 @@
 /** What the first load leaves for later: most screens, and their texts. */
+
+import { loadModule } from "../shell/modules";
 import { loadPresentations } from "../shell/presentation";
 import { type Language, language, loadWords } from "../shell/words";
 
@@ -7,7 +9,10 @@ const PREFETCH_MS = 10_000;
 export const loadTexts = (tag: Language) => Promise.all([loadWords(tag), loadPresentations(tag)]);
 
 export async function loadScreens(): Promise<typeof import("./screens")> {
-  const [screens] = await Promise.all([import("./screens"), loadTexts(language())]);
+  const [screens] = await Promise.all([
+    loadModule("screens.js", () => import("./screens")),
+    loadTexts(language()),
+  ]);
   return screens;
 }
 

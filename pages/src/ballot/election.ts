@@ -1,5 +1,6 @@
 /** An election as the booth sees it, and what a voter can do with it. */
 import * as format from "../shell/format";
+import { loadModule } from "../shell/modules";
 import { site } from "../shell/site";
 import { tabStorage } from "../shell/web-storage";
 import { isWord, t, UserError, type Word } from "../shell/words";
@@ -67,7 +68,7 @@ export interface Voter {
 const gateways = () => site().profile.nodes;
 
 function belenios(): Promise<typeof import("./belenios")> {
-  return import(new URL("belenios.js", document.baseURI).href);
+  return loadModule("belenios.js");
 }
 
 async function translated<T>(work: Promise<T>, otherwise: Word = "ballot.undecided"): Promise<T> {

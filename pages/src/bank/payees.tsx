@@ -8,6 +8,7 @@ import { Badge, type Tone } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
 import { isWord, t } from "../shell/words";
+import { reasonOf } from "../values/return-reason";
 import type { Bank } from "./contract";
 import { billOf } from "./who";
 
@@ -99,7 +100,8 @@ export function Reason({ cause, why, payable, return_code = "" }: Obstacle) {
   if (!isWord(word)) return <Message line={{ text: why }} />;
   return (
     <span>
-      {t(word, { code: return_code })} {payable && t("bank.payable", { day: format.day(payable) })}
+      {t(word, { reason: reasonOf(return_code || undefined) })}{" "}
+      {payable && t("bank.payable", { day: format.day(payable) })}
     </span>
   );
 }

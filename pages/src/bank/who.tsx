@@ -8,6 +8,7 @@ import { current } from "../shell/cache";
 import { Field } from "../shell/controls";
 import { gather, useLoad } from "../shell/load";
 import { isPartyName, Name, PersonLink } from "../shell/names";
+import { orElse } from "../shell/outage";
 import { Problem } from "../shell/problem";
 import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
@@ -33,7 +34,9 @@ export function billsOf(of: Bank, payers: string[]): Promise<Bill[]> {
 
 export async function billOf(of: Bank, id: string): Promise<Bill | undefined> {
   const read = () => gather(visit().ledger.rows<Bill>(of.name, "bill", [id]), 1);
-  return hasBills(of) ? (await current(["bill", of.name, id], read).catch(() => []))[0] : undefined;
+  return hasBills(of)
+    ? (await current(["bill", of.name, id], read).catch(orElse([])))[0]
+    : undefined;
 }
 
 /** Takes CONTRACT/WHO apart. */
@@ -94,8 +97,9 @@ async function isKnownTo({ name, schema }: Bank, party: string): Promise<boolean
       gather(visit().ledger.statement(name, one.name, [party], { pageSize: 1 }), 1),
     ),
   ];
-  const results = await Promise.allSettled(reads); // the visitor may not read them all
-  return results.some((one) => one.status === "fulfilled" && one.value.length > 0);
+  // The visitor may not read them all.
+  const results = await Promise.all(reads.map((read) => read.catch(orElse([]))));
+  return results.some((found) => found.length > 0);
 }
 
 async function foundIn(of: Bank, listed: string[], text: string): Promise<string[]> {

@@ -6,8 +6,9 @@ import type { Deployed } from "../proofs/contracts";
 import { digestOf, makeDisclosure } from "../proofs/token";
 import { Choice, Field } from "../shell/controls";
 import { Card, Notice, Page } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Loaded, useLoad, useRecovery } from "../shell/load";
 import { type Person as Listed, optionsOf } from "../shell/names";
+import { serviceName } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { typedDay } from "../values/days";
@@ -60,7 +61,7 @@ function Entry(props: { registers: Deployed[]; people: Listed[]; onSlip(slip: Sl
           label={t("check.contract")}
           value={contract}
           onValue={setContract}
-          options={registers.map((one) => [one.contract, one.contract])}
+          options={registers.map((one) => [one.contract, serviceName(one.contract)])}
         />
       )}
       {people.length > 0 && (
@@ -125,6 +126,7 @@ function Printout({ slip, onNext }: { slip: Slip; onNext(): void }) {
 export function Identify() {
   const [slip, setSlip] = useState<Slip>();
   const load = useLoad(() => Promise.all([appointments(), loadPeople()]), []);
+  useRecovery(load.again);
   if (slip) return <Printout slip={slip} onNext={() => setSlip(undefined)} />;
   return (
     <Page title={t("identify.title")} lead={t("identify.lead")}>

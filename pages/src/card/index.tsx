@@ -8,7 +8,7 @@ import { Field } from "../shell/controls";
 import * as format from "../shell/format";
 import { hex } from "../shell/hex";
 import { Card, Facts, Notice, Page } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Loaded, useLoad, useRecovery } from "../shell/load";
 import { knownName } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
@@ -128,6 +128,7 @@ function screenOf(mandates: Mandate[], [action, name, id]: string[]) {
 
 export function Cards({ path }: { path: string[] }) {
   const load = useLoad(() => Promise.all([loadMandates(), loadPeople()]), [path.join("/")]);
+  useRecovery(load.again);
   const isList = path.length < 2;
   return (
     <Page title={t("card.title")} lead={isList ? t("card.lead") : undefined}>

@@ -3,6 +3,7 @@ import type { Signer } from "concordat";
 import { prepareUnsigned } from "../forms/trial";
 import { contractsWith, type Deployed, rows, secretName } from "../proofs/contracts";
 import { knownPeople, type Person } from "../shell/names";
+import { orElse } from "../shell/outage";
 import { isKindOf } from "../shell/presentation";
 import { recall } from "../shell/store";
 import { visit } from "../shell/visit";
@@ -81,7 +82,7 @@ export async function loadMandates(): Promise<Mandate[]> {
   for (const { contract, cards } of own) {
     for (const card of cards) {
       // A failed dry run must not keep her from showing or cancelling a card.
-      card.isOutdated = await isOutdated(contract, card).catch(() => false);
+      card.isOutdated = await isOutdated(contract, card).catch(orElse(false));
       if (!card.isOutdated) card.stored = await recall(secretName(card.hash));
     }
   }

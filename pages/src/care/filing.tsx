@@ -1,6 +1,5 @@
 /** Claims outside the monthly calendar, filing again, objecting, withdrawing, and refunds. */
 import type { Values } from "../forms/draft";
-import type { Told } from "../forms/told";
 import { Card } from "../shell/layout";
 import { t } from "../shell/words";
 import { scheme } from "./contracts";
@@ -9,7 +8,7 @@ import { byPeriod, isClaimed, nextNumbers, versionsOf } from "./engagement";
 import { Hours } from "./hours";
 import { overlap, periodsOf } from "./months";
 import { About } from "./names";
-import { Amounts, Asked, budgetName, Doing, type Screen, tell } from "./parts";
+import { Amounts, Asked, budgetName, Doing, type Screen } from "./parts";
 import type { Agreement, Budget, Claim, Line } from "./rows";
 import { isAlive, one, rows, sum, takes } from "./rows";
 
@@ -105,9 +104,7 @@ function OnClaim(props: {
     const without = ["disowns", "received", ...(disowns ? ["ground"] : [])];
     const form = { above, fixed: { id, disowns }, hidden: ["id", "disowns", "received"], without };
     if (event !== "report_mistake") return { ...form, legalDate: claim.from };
-    const next = (told: Told) =>
-      told.end === "accepted" ? <p>{t("care.report.next")}</p> : tell(told);
-    return { ...form, action: t("care.report.sign"), tell: next };
+    return { ...form, action: t("care.report.sign") };
   }
   return (
     <Doing

@@ -6,6 +6,7 @@ import { go, href } from "../shell/address";
 import { Choice } from "../shell/controls";
 import { Nowhere, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { serviceName } from "../shell/presentation";
 import { t } from "../shell/words";
 import { Agree, Register, Reword, Share } from "./agreements";
 import { Approval, SendBack } from "./approval";
@@ -115,7 +116,7 @@ export function Care({ path: whole, more }: { path: string[]; more: ScreensByNam
         const shown = all.find((one) => one.scheme.care === scheme().care);
         if (shown === undefined) return <Nowhere />;
         const { care } = shown.scheme;
-        const names = all.map((one) => [one.scheme.care, one.scheme.care] as const);
+        const names = all.map((one) => [one.scheme.care, serviceName(one.scheme.care)] as const);
         const choose = (name: string) => go("care", "in", name);
         return (
           <>

@@ -5,6 +5,7 @@ import { BackLink } from "../shell/back";
 import * as format from "../shell/format";
 import { Contact } from "../shell/institution";
 import { Card, Facts, Notice, Page, Table } from "../shell/layout";
+import { contractLabel } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { addDays } from "../values/days";
@@ -106,7 +107,10 @@ function Days({ claim, lines }: Case) {
           { head: t("care.days.filed"), cell: ({ filed }) => hours(filed), figures: true },
           { head: t("care.days.counted"), cell: counted, figures: true },
           { head: t("arg.rate"), cell: ({ rate }) => hourlyRate(rate), figures: true },
-          { head: t("arg.reason"), cell: ({ code }) => code },
+          {
+            head: t("arg.reason"),
+            cell: ({ code }) => code && contractLabel(scheme().care, `code.${code}`),
+          },
         ]}
       />
     </details>
@@ -323,9 +327,7 @@ async function letterOf(standing: Standing, id: string) {
       )}
       <p>{t("care.letter.ask")}</p>
       <Contact />
-      <p class="hint">
-        {t("arg.ref")}: {id}
-      </p>
+      <p class="hint">{t("care.letter.quote", { id })}</p>
     </>
   );
 }

@@ -9,7 +9,8 @@ import { BackLink } from "../shell/back";
 import * as format from "../shell/format";
 import { Badge, Card, Facts, Page, type Tone } from "../shell/layout";
 import { Loaded, useLive, useLoad } from "../shell/load";
-import { contractLabel, phraseOf } from "../shell/presentation";
+import { contractLabel } from "../shell/presentation";
+import { reasonOf } from "../shell/problem";
 import { t, type Word } from "../shell/words";
 import { choiceOf, titleOf } from "../values/labels";
 import { scheme } from "./contracts";
@@ -50,7 +51,8 @@ export function Go(props: { to: (string | bigint)[]; text: string; primary?: boo
 }
 
 export const careName = (care: string) => choiceOf(scheme().care, "care", care);
-export const budgetName = ({ law, from, before }: Budget) => `${law}, ${period(from, before)}`;
+export const budgetName = ({ law, from, before }: Budget) =>
+  `${contractLabel(scheme().care, `law.${law}`) ?? law}, ${period(from, before)}`;
 
 export function hourlyRate({ count, decimals }: Amount): string {
   return t("care.terms.rate", {
@@ -157,9 +159,7 @@ export function Code(props: { code: string; cost?: string; cure?: boolean }) {
   return (
     <div class="code" data-code={props.code}>
       <p>
-        <span>
-          {why} {/^R\d/.test(props.code) && <small>({props.code})</small>}
-        </span>
+        <span>{why}</span>
         <strong>{props.cost}</strong>
       </p>
       {props.cure && cure && <p class="cure">{cure}</p>}
@@ -224,7 +224,7 @@ export function tell(told: Told): ComponentChildren {
     return (
       <>
         <Code code={code} cure />
-        <p class="hint">{t("forms.why", { text: phraseOf(told.contract, told.text) })}</p>
+        <p class="hint">{t("forms.why", { text: reasonOf(told.contract, told.text) })}</p>
       </>
     );
   }

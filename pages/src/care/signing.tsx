@@ -6,15 +6,14 @@ import type { Values } from "../forms/draft";
 import { type Told, toldOf, written } from "../forms/told";
 import { prepare, trial } from "../forms/trial";
 import { Confirm, useConfirmation } from "../outbox/confirm";
+import { Heading, Onward, Reference, toldAfter } from "../outbox/outcome";
 import { subjectOf } from "../outbox/subject";
 import { useBackToForm } from "../shell/back";
 import type { DraftVersion } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { phraseOf } from "../shell/presentation";
-import { firstFailure } from "../shell/problem";
-import { Receipt } from "../shell/receipt";
+import { firstFailure, reasonOf } from "../shell/problem";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { scheme } from "./contracts";
@@ -102,7 +101,7 @@ function Filed({ told }: { told: Told }) {
   const status = claim?.row.status as Status | undefined;
   return (
     <>
-      {tell(told) ?? (told.text && <p>{phraseOf(scheme().care, told.text)}</p>)}
+      {tell(told) ?? (told.text && <p>{reasonOf(scheme().care, told.text)}</p>)}
       {status && isDecided({ status }) && !told.args.received && (
         <MayReport id={`${claim?.keys[0]}`} />
       )}
@@ -123,27 +122,37 @@ function Changed({ dry }: Told) {
   );
 }
 
-function Result({ all, parts, heading }: { all: Told[]; parts: Part[]; heading: string }) {
+function Result(props: { all: Told[]; parts: Part[]; heading: string; done?: Done }) {
+  const { all, parts, heading, done } = props;
   const worst = worstOf(all);
   if (worst === undefined) return null;
   if (isRepeat(worst)) return <Repeat told={worst} />;
   if (isChanged(worst)) return <Changed {...worst} />;
   const shown = worst.end === "accepted" ? all : [worst];
+  // The decision on a claim says by itself what happens next.
+  const isHandedOver = done?.accepted && worst.action === "hand_over";
+  const next = isHandedOver && toldAfter("next", { contract: worst.contract, event: worst.action });
   return (
     <Notice
       tone={worst.dry && toneOf(worst) === "good" ? "info" : toneOf(worst)}
       focus={!worst.dry}
       live={worst.dry ? "status" : undefined}
     >
-      <p>
-        <strong>{heading}</strong>
-      </p>
+      {done ? (
+        <Heading text={heading} />
+      ) : (
+        <p>
+          <strong>{heading}</strong>
+        </p>
+      )}
+      {next && <p>{next}</p>}
       {shown.map((told, index) => (
         <div key={index}>
           {shown.length > 1 && <h3>{parts[index]?.name}</h3>}
           <Filed told={told} />
         </div>
       ))}
+      {done?.accepted && <Reference done={done} />}
     </Notice>
   );
 }
@@ -161,8 +170,8 @@ function Outcome(props: Props & { done: Done }) {
   );
   return (
     <>
-      <Result all={all} parts={parts} heading={heading} />
-      {done.accepted && <Receipt position={done.position} />}
+      <Result all={all} parts={parts} heading={heading} done={done} />
+      {done.accepted && <Onward done={done} />}
     </>
   );
 }

@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { Files } from "../shell/controls";
 import { Card, Facts } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { serviceName } from "../shell/presentation";
 import { Proved, prove } from "../shell/receipt";
 import { currentVisit } from "../shell/visit";
 import { t, UserError, type Word } from "../shell/words";
@@ -27,10 +28,10 @@ function Verdict({ receipt, policy }: { receipt: File; policy: File | undefined 
     <Loaded load={load}>
       {(proof) => (
         <>
-          <Proved proof={proof} />
+          <Proved proof={proof} isOpen />
           <Facts
             items={[
-              [t("check.contract"), proof.record.contract],
+              [t("check.contract"), serviceName(proof.record.contract)],
               [t("receipt.seal"), <code key="seal">{proof.seal}</code>],
             ]}
           />

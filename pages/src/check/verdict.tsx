@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import type { Confirmed } from "../proofs/quorum";
 import { save } from "../shell/controls";
 import * as format from "../shell/format";
+import { institutionName } from "../shell/institution-names";
 import { Notice } from "../shell/layout";
 import { t } from "../shell/words";
 
@@ -40,7 +41,7 @@ export function Undecided({ again }: { again(): void }) {
 /** Who has confirmed, and their tokens for the organisation's own file. */
 export function Confirmations(props: { of: Confirmed; disclosures?: string[] }) {
   const { tokens, total, time } = props.of;
-  const names = format.list([...tokens.keys()].sort());
+  const names = format.list([...tokens.keys()].sort().map(institutionName));
   const suffix = (props.disclosures ?? []).map((one) => `${one}~`).join("");
   const lines = [...tokens.values()].map((token) => `${token}${suffix}\n`).join("");
   const name = `${time.toISOString().slice(0, 19).replaceAll(":", "")}.sd-jwt`;

@@ -6,6 +6,7 @@ import { postOf } from "../letters/tasks";
 import { href } from "../shell/address";
 import { Badge, Card } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
+import { orElse } from "../shell/outage";
 import { Problem } from "../shell/problem";
 import type { Task } from "../shell/task";
 import { language, t, type Word } from "../shell/words";
@@ -54,7 +55,7 @@ async function readSteps({ of, period }: Props, bankTasks: Tasks) {
     Promise.allSettled(openSteps(of, period)),
     bankTasks().then((parts) => Promise.allSettled(parts)),
     postOf(of.name).catch(() => undefined), // it has failed among the steps too
-    hasStoredList(of.name).catch(() => false),
+    hasStoredList(of.name).catch(orElse(false)),
   ]);
   const valuesOf = <T,>(parts: PromiseSettledResult<T[]>[]) =>
     parts.flatMap((part) => (part.status === "fulfilled" ? part.value : []));

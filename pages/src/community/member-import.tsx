@@ -21,6 +21,7 @@ import { suggests } from "../shell/findings";
 import { Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { knownPeople } from "../shell/names";
+import { orElse } from "../shell/outage";
 import { visit } from "../shell/visit";
 import { language, t, UserError } from "../shell/words";
 import { todayIn } from "./calendar";
@@ -82,7 +83,7 @@ async function droppedBy(of: Community, file: File, { people = [], meters = [] }
   // If the file cannot be stored, the step that stores it says why.
   const preview =
     people.length > 0 && absent.length + meterNumbers.length > 0
-      ? await previewList(upload).catch(() => undefined)
+      ? await previewList(upload).catch(orElse(undefined))
       : undefined;
   const { kept = [], kept_meters: keptMeters = [] } = preview?.report ?? {};
   return {

@@ -3,6 +3,8 @@ import type { Amount } from "concordat";
 import * as format from "../shell/format";
 import { Card, Figure, Table } from "../shell/layout";
 import { gather, Loaded, useLoad } from "../shell/load";
+import { useNames } from "../shell/names";
+import { serviceName } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
 import {
@@ -46,6 +48,7 @@ async function holdingsOf(of: Community, source: Source) {
 
 function Holdings({ of, source }: { of: Community; source: Source }) {
   const load = useLoad(() => holdingsOf(of, source), [source.contract]);
+  const nameOf = useNames(of.name);
   return (
     <Loaded load={load}>
       {(rows) => {
@@ -65,10 +68,10 @@ function Holdings({ of, source }: { of: Community; source: Source }) {
             </div>
             <p class="hint">{t("community.origin.listed")}</p>
             <Table
-              caption={source.contract}
+              caption={source.title}
               rows={rows}
               columns={[
-                { head: t("community.member"), cell: (row) => row.name },
+                { head: t("community.member"), cell: (row) => nameOf(row.name) },
                 ...source.families.map((family, at) => ({
                   head: t(`community.family.${family}`),
                   cell: (row: (typeof rows)[number]) => format.energy(row.amounts[at] as Amount, 3),
@@ -89,7 +92,7 @@ async function registers(): Promise<Source[]> {
     .map((schema) => ({
       contract: schema.contract?.name ?? "",
       issuer: signerOf(schema, "issue_made"),
-      title: t("community.register", { name: schema.contract?.name ?? "" }),
+      title: t("community.register", { name: serviceName(schema.contract?.name ?? "") }),
       help: t("community.register.help"),
       families: REGISTER,
       holders: [
@@ -102,6 +105,7 @@ async function registers(): Promise<Source[]> {
 
 export function Origin({ of }: { of: Community }) {
   const load = useLoad(registers, [language()]);
+  const nameOf = useNames(of.name);
   const own: Source = {
     contract: of.name,
     issuer: of.grid,
@@ -116,7 +120,7 @@ export function Origin({ of }: { of: Community }) {
       {source.issuer === visit().party ? (
         <Holdings of={of} source={source} />
       ) : (
-        <p class="hint">{t("community.key.origin", { party: source.issuer })}</p>
+        <p class="hint">{t("community.key.origin", { party: nameOf(source.issuer) })}</p>
       )}
     </Card>
   );

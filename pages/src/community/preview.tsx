@@ -302,7 +302,11 @@ function Comparison({ agrees, members }: Allocation) {
             cell: (one) => energy(one.operator_wh),
             figures: true,
           },
-          { head: t("check.contract"), cell: (one) => energy(one.contract_wh), figures: true },
+          {
+            head: t("community.allocation.own"),
+            cell: (one) => energy(one.contract_wh),
+            figures: true,
+          },
         ]}
       />
     </>

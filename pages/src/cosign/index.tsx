@@ -7,7 +7,7 @@ import { trialOf } from "../forms/trial";
 import { hasPassed } from "../outbox/clock";
 import { Confirm, useConfirmation } from "../outbox/confirm";
 import { Verdict } from "../outbox/outbox";
-import { Outcome } from "../outbox/outcome";
+import { Home, Outcome } from "../outbox/outcome";
 import { Recording } from "../outbox/recording";
 import type { Unsigned } from "../outbox/requests";
 import { subjectOfBody } from "../outbox/subject";
@@ -17,7 +17,7 @@ import * as format from "../shell/format";
 import { Columns, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
-import { firstFailure, rejectionText } from "../shell/problem";
+import { firstFailure, Rejections } from "../shell/problem";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { Deadline, PassOn, SignAndPassOn } from "../signing/hand-over";
@@ -111,8 +111,13 @@ function LastSignature({ of, onSigned }: Step) {
   if (result?.is === "recorded") {
     const failure = firstFailure(result.done.outcomes);
     return (
-      <Outcome done={result.done} title={of.title} next={t("cosign.complete")}>
-        {failure && <p>{rejectionText(failure)}</p>}
+      <Outcome
+        done={result.done}
+        named={[confirmation.subject]}
+        next={t("cosign.complete")}
+        way={<Home />}
+      >
+        {failure && <Rejections outcomes={[failure]} />}
       </Outcome>
     );
   }

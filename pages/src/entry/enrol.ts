@@ -5,6 +5,7 @@
  */
 import { Refused, WebCryptoSigner } from "concordat";
 import { knownName } from "../shell/names";
+import { outageIfSlow } from "../shell/outage";
 import { site } from "../shell/site";
 import { forget, keep, recall, recallAll } from "../shell/store";
 import { isKeyRefused, OWN, signIn, visit } from "../shell/visit";
@@ -146,7 +147,7 @@ export async function signUp(
   stays: boolean,
 ): Promise<Admission | undefined> {
   const code = await readCode(party, typed);
-  const state = await standing(code.signer);
+  const state = await outageIfSlow(standing(code.signer));
   if (state === "unknown") throw new UserError(t("entry.code.unknown"));
   const own = await ownKeyOf(party);
   if (state === "revoked") {

@@ -5,11 +5,11 @@ import { QrCode } from "../qr/qr-code";
 import { href } from "../shell/address";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
+import { hostName } from "../shell/institution-names";
 import { Card, Facts, Notice, Nowhere, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { Problem } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
-import { institution, site } from "../shell/site";
 import { recall } from "../shell/store";
 import { OWN, visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
@@ -88,7 +88,7 @@ function Sheet({ code, position }: { code: string; position: bigint | undefined 
         {t("keys.paper.once")}
       </Notice>
       <section class="card sheet">
-        <h2>{t("keys.paper.sheet", { origin: institution().name ?? site().profile.origin })}</h2>
+        <h2>{t("keys.paper.sheet", { origin: hostName() })}</h2>
         <p class="code" data-code>
           {code}
         </p>

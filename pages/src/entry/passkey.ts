@@ -4,6 +4,7 @@
  */
 import { base64Encode } from "@bufbuild/protobuf/wire";
 import type { WebCryptoSigner } from "concordat";
+import { showPrompt } from "../shell/prompt";
 import { institution, site } from "../shell/site";
 import { isKeyRefused, signIn, visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
@@ -38,8 +39,10 @@ function commonOptions() {
 }
 
 /** Browsers do not say whether the user cancelled, failed verification, or has no passkey. */
-async function ceremony(pending: Promise<Credential | null>): Promise<PublicKeyCredential> {
-  const credential = await pending.catch((cause) => {
+async function ceremony(
+  ask: (signal: AbortSignal) => Promise<Credential | null>,
+): Promise<PublicKeyCredential> {
+  const credential = await showPrompt(ask).catch((cause) => {
     throw new UserError(t("passkey.cancelled"), { cause });
   });
   if (credential === null) throw new UserError(t("passkey.cancelled"));
@@ -52,7 +55,7 @@ async function authenticate(id?: ArrayBuffer): Promise<PublicKeyCredential> {
     userVerification: "required",
     allowCredentials: id ? [{ type: "public-key", id }] : [],
   };
-  const credential = await ceremony(navigator.credentials.get({ publicKey }));
+  const credential = await ceremony((signal) => navigator.credentials.get({ publicKey, signal }));
   // The browser only requests verification; the relying party must check it (section 7.2).
   const { authenticatorData } = credential.response as AuthenticatorAssertionResponse;
   const flags = new DataView(authenticatorData).getUint8(FLAGS_OFFSET);
@@ -81,7 +84,7 @@ export async function createPasskey(party: string, displayName: string) {
     pubKeyCredParams: ALGORITHMS.map((alg) => ({ type: "public-key", alg })),
     authenticatorSelection: { residentKey: "required", userVerification: "required" },
   };
-  const created = await ceremony(navigator.credentials.create({ publicKey }));
+  const created = await ceremony((signal) => navigator.credentials.create({ publicKey, signal }));
   if (created.getClientExtensionResults().prf?.enabled === false) {
     throw unsupported();
   }

@@ -6,14 +6,17 @@ import { base64Decode, base64Encode } from "@bufbuild/protobuf/wire";
 import { Ledger, Refused, Rejected, Unavailable, type WebCryptoSigner } from "concordat";
 import { Persons } from "concordat/proto/persons";
 import { desk, JobNotOffered } from "../shell/desk";
+import { institutionName } from "../shell/institution-names";
 import { site } from "../shell/site";
-import { t, UserError } from "../shell/words";
+import { t, UserError, type Word } from "../shell/words";
 import { type Device, isMarkedAsBrowser, thisDevice } from "./browser";
 
 export const KEYS_MAX = 16;
 /** An invitation needs two free places: one for its code, one for the browser. */
 export const SPARE_KEYS = 2;
 const PURPOSES_LEVEL = 4;
+
+const naming = (word: Word, id: string) => t(word, { institution: institutionName(id) });
 
 /** The key in use has no purpose, and her institution runs no registrar. */
 export class NoRegistrar extends UserError {}
@@ -105,19 +108,19 @@ async function signChange(ledger: Ledger, { add, revoke = [] }: KeyChange): Prom
 async function askRegistrar(ledger: Ledger, signer: WebCryptoSigner, key: string, added?: NewKey) {
   const { institution } = await heldKeys(ledger, signer.party);
   const home = site().profile.nodes.filter((node) => node.institution === institution);
-  if (home.length === 0) throw new NoRegistrar(t("keys.officer", { institution }));
+  if (home.length === 0) throw new NoRegistrar(naming("keys.officer", institution));
   const { expires, ...words }: Attributes = added ? await attributesOf(ledger, added) : {};
   const time = expires && new Date(Number(expires) * 1000).toISOString();
   const options = { key, ...words, ...(time && { expires: time }) };
   const where = { ledger, signer, nodes: home.map(({ name }) => name) };
   const work = await desk(added ? "key-add" : "key-revoke", { options }, where).catch((cause) => {
-    if (cause instanceof JobNotOffered) throw new NoRegistrar(t("keys.officer", { institution }));
+    if (cause instanceof JobNotOffered) throw new NoRegistrar(naming("keys.officer", institution));
     if (!(cause instanceof Unavailable)) throw cause;
-    throw new UserError(t("keys.away", { institution }), { cause });
+    throw new UserError(naming("keys.away", institution), { cause });
   });
   if (work.exit === 0) return BigInt(JSON.parse(work.output).outcomes[0].position);
   if ((await heldKeys(ledger, signer.party)).has(key) === Boolean(added)) return undefined;
-  throw new UserError(t("keys.refused", { institution }), { cause: work.messages || work.output });
+  throw new UserError(naming("keys.refused", institution), { cause: work.messages || work.output });
 }
 
 /** One key at a time. It adds before it revokes, so that an interruption leaves her a key. */
@@ -140,7 +143,7 @@ export async function requireChangeable(signer: WebCryptoSigner): Promise<void> 
   const signs = keys.some(({ text, purpose }) => text === signer.publicText && purpose);
   const [here, ...others] = site().profile.nodes.map((node) => node.institution === institution);
   if (!signs && !others.includes(true) && !(here && site().desk.includes("key-add"))) {
-    throw new NoRegistrar(t("keys.officer", { institution }));
+    throw new NoRegistrar(naming("keys.officer", institution));
   }
 }
 

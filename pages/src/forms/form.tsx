@@ -7,10 +7,12 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Form as Submit } from "../shell/controls";
 import { Restored, type SavedDraft, useDraft } from "../shell/drafts";
 import { Loaded, useLoad } from "../shell/load";
+import { serviceName } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { UserError as Complaint, t } from "../shell/words";
 import { dayCodec } from "../values/codecs";
 import { dateOf } from "../values/days";
+import { titleOf } from "../values/labels";
 import type { Tailoring, Values } from "./draft";
 import {
   type Draft,
@@ -220,7 +222,10 @@ export function Form(props: FormProps) {
   const load = useLoad(async () => {
     const schema = await visit().ledger.schema(contract, { legalDate });
     const declared = schema.events.find(({ name }) => name === event);
-    if (declared === undefined) throw new Complaint(t("forms.no_event", { contract, event }));
+    if (declared === undefined) {
+      const names = { contract: serviceName(contract), event: titleOf({ contract, event }) };
+      throw new Complaint(t("forms.no_event", names));
+    }
     return { schema, declared };
   }, [contract, event, props.name]);
   if (signer === undefined) return <p>{t("forms.no_key")}</p>;

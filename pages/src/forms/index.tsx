@@ -4,7 +4,7 @@ import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
 import { Card, Nowhere, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { contractLabel, isKindOf, phraseOf, viewFileOf } from "../shell/presentation";
+import { contractLabel, isKindOf, phraseOf, serviceName, viewFileOf } from "../shell/presentation";
 import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
@@ -42,10 +42,9 @@ function descriptionOf(contract: string, { name, title }: SchemaEvent): string |
 }
 
 function Events({ schema, events }: { schema: SchemaReply; events: SchemaEvent[] }) {
-  const { name: contract = "", title } = schema.contract ?? {};
+  const contract = schema.contract?.name ?? "";
   return (
-    <Card title={contract}>
-      <p class="hint">{phraseOf(contract, title)}</p>
+    <Card title={serviceName(contract)}>
       <ul class="events">
         {events.map((one) => (
           <li key={one.name}>

@@ -13,7 +13,6 @@ import * as format from "../shell/format";
 import { Facts, Notice, type Tone } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
-import { contractLabel } from "../shell/presentation";
 import { firstFailure } from "../shell/problem";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
@@ -176,9 +175,9 @@ function Result(props: Common & { done: Done }) {
   // The outcome stands also where no node tells more of it.
   const more = useLoad(() => visit().ledger.explain(done.position, { language: language() }), []);
   const told = outcome && toldOf(outcome, act.args, false, more.value);
-  const next = contractLabel(act.contract, `event.${named}.next`);
+  const names = [named, act.event].map((event) => ({ contract: act.contract, event }));
   return (
-    <Outcome done={done} title={actTitle(props)} tone={props.tone} next={next}>
+    <Outcome done={done} named={names} tone={props.tone} details={told?.words}>
       {told && <Words {...props} told={told} all={done.outcomes.length > 1 ? [] : undefined} />}
     </Outcome>
   );

@@ -2,7 +2,7 @@
 import type { Explanation, Json, Outcome } from "concordat";
 import type { SchemaEvent } from "concordat/proto/contracts";
 import { phraseOf } from "../shell/presentation";
-import { NO_FUNDS_CLAUSE } from "../shell/problem";
+import { NO_FUNDS_CLAUSE, reasonOf, ruleOf } from "../shell/problem";
 import { t } from "../shell/words";
 import type { Values } from "./draft";
 
@@ -33,31 +33,32 @@ export function written(told: Told, table: string): { keys: Json[]; row: Record<
 }
 
 export function Why({ told, declared }: { told: Told; declared: SchemaEvent | undefined }) {
-  const { contract, clause, kind, end } = told;
-  const text = phraseOf(contract, told.text);
+  const { contract, clause, end } = told;
+  const text = reasonOf(contract, told.text);
   if (end === "accepted") return null;
-  if (end === "fault") return <p>{t("forms.fault", { clause, kind })}</p>;
+  if (end === "fault") return <p>{t("forms.fault")}</p>;
   if (clause === NO_FUNDS_CLAUSE) return <p>{t("forms.no_funds")}</p>;
   const source = declared?.clauses.find(({ number }) => number === clause)?.title;
   const translated = phraseOf(contract, source);
   // An untranslated title does not follow a translated reason.
-  const title = translated === source && text !== told.text ? "" : translated;
+  const title =
+    translated === source && phraseOf(contract, told.text) !== (told.text ?? "") ? "" : translated;
   return (
     <>
       {text && <p>{t("forms.why", { text })}</p>}
-      <p class="hint">
-        {title ? t("forms.clause.title", { clause, title }) : t("forms.clause", { clause })}
-      </p>
+      {title && <p class="hint">{t("forms.rule", { title })}</p>}
     </>
   );
 }
 
+/** The account of an accepted request is folded with its receipt. */
 export function Account({ told }: { told: Told }) {
-  if (!told.words) return null;
+  const isAccepted = told.end === "accepted";
+  if (isAccepted && !(told.dry && told.words)) return null;
   return (
     <details>
       <summary>{t("forms.account")}</summary>
-      <pre>{told.words}</pre>
+      <pre>{[!isAccepted && ruleOf(told), told.words].filter(Boolean).join("\n\n")}</pre>
     </details>
   );
 }

@@ -8,6 +8,7 @@ import { Choice, Field, Files, Form } from "../shell/controls";
 import { csv } from "../shell/csv";
 import { Card, Notice, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { serviceName } from "../shell/presentation";
 import { contractsSignedByVisitor } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
@@ -84,7 +85,10 @@ function List({ contracts, onMailing }: Step & { contracts: string[] }) {
       <Choice
         label={t("invite.contract")}
         hint={t(isManager ? "invite.contract.stored" : "invite.contract.hint")}
-        options={[["", t("forms.none")], ...contracts.map((name) => [name, name] as const)]}
+        options={[
+          ["", t("forms.none")],
+          ...contracts.map((name) => [name, serviceName(name)] as const),
+        ]}
         value={contract}
         onValue={setContract}
       />

@@ -5,11 +5,12 @@ import { type Look, type LooksReply, Persons } from "concordat/proto/persons";
 import { useEffect, useState } from "preact/hooks";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
+import { institutionName } from "../shell/institution-names";
 import { Card, Notice, Page } from "../shell/layout";
 import { LoadedList } from "../shell/list";
-import { Loaded, useLoad, Waiting } from "../shell/load";
+import { Loaded, useLoad, useRecovery, Waiting } from "../shell/load";
 import { knownName, partyName, useNames } from "../shell/names";
-import { contractLabel } from "../shell/presentation";
+import { serviceName } from "../shell/presentation";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
@@ -59,7 +60,9 @@ function readerOf({ reader, contract }: Look): string {
     return t(`looks.by.${first}`, { name: knownName(role, contract) });
   }
   const staff = role === "client" || role === "officer";
-  return staff ? t(`looks.by.${role}`, { name, institution: first }) : reader || "?";
+  return staff
+    ? t(`looks.by.${role}`, { name, institution: institutionName(first) })
+    : reader || "?";
 }
 
 function whatOf({ kind, everybody }: Look): string {
@@ -79,11 +82,7 @@ function stateOf(answer: Answer | undefined): string {
 
 function Looks({ nodes }: { nodes: Node[] }) {
   const [answers, setAnswers] = useState<(Answer | undefined)[]>(nodes.map(() => undefined));
-  const schemas = useLoad(() => visit().schemas(), []).value ?? [];
-  const serviceOf = ({ contract }: Look) => {
-    const schema = schemas.find((one) => one.contract?.name === contract);
-    return schema ? (contractLabel(contract, "title") ?? contract) : contract;
-  };
+  useLoad(() => visit().schemas(), []); // for the names of the services
   useNames();
   function askAll(): void {
     nodes.forEach(async (node, index) => {
@@ -94,6 +93,7 @@ function Looks({ nodes }: { nodes: Node[] }) {
     });
   }
   useEffect(askAll, []);
+  useRecovery(askAll);
   const looks = answers.flatMap((answer) => (typeof answer === "object" ? answer.looks : []));
   looks.sort((a, b) => Number(b.timeNs - a.timeNs));
   const waiting = answers.includes(undefined);
@@ -105,7 +105,7 @@ function Looks({ nodes }: { nodes: Node[] }) {
     <>
       {lacking.size > 0 && (
         <Notice tone="warn" live="alert">
-          {t("looks.lacking", { institutions: format.list([...lacking]) })}
+          {t("looks.lacking", { institutions: format.list([...lacking].map(institutionName)) })}
         </Notice>
       )}
       <Card>
@@ -122,7 +122,7 @@ function Looks({ nodes }: { nodes: Node[] }) {
               },
               { head: t("looks.who"), text: readerOf },
               { head: t("looks.what"), text: whatOf },
-              { head: t("looks.service"), text: serviceOf },
+              { head: t("looks.service"), text: (look) => serviceName(look.contract) },
             ]}
           />
         )}
@@ -142,7 +142,8 @@ function Looks({ nodes }: { nodes: Node[] }) {
         <ul>
           {nodes.map(({ name, institution }, at) => (
             <li key={`${institution}/${name}`}>
-              <strong>{name === institution ? name : `${institution} (${name})`}</strong>
+              <strong>{institutionName(institution)}</strong>
+              {nodes.filter((one) => one.institution === institution).length > 1 && ` (${name})`}
               {" – "}
               {stateOf(answers[at])}
             </li>

@@ -82,9 +82,7 @@ export function Lines({ lines, named }: { lines: Line[]; named?: boolean }) {
             <p class="hint">
               {format.time(line.time, { dateStyle: "medium" })}
               {named && ` · ${accountName(line.account)}`}{" "}
-              <Badge tone={line.proof ? "good" : "warn"}>
-                {t(line.proof ? "receipt.proved" : "my.unproved")}
-              </Badge>
+              {!line.proof && <Badge tone="warn">{t("my.unproved")}</Badge>}
             </p>
           </div>
           <div class="figures">

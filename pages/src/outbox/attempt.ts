@@ -5,10 +5,19 @@ import type { Request, Time } from "concordat";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { confirmPresence } from "../entry/passkey";
 import type { DraftVersion } from "../shell/drafts";
+import { cancelPrompt } from "../shell/prompt";
 import { forget, keep } from "../shell/store";
 import { visit } from "../shell/visit";
 import { isStale, nextExpiry } from "./clock";
-import { type Duplicate, duplicatesOf, folder, type Item, type Result, transmit } from "./journal";
+import {
+  type Duplicate,
+  duplicatesOf,
+  folder,
+  type Item,
+  noteSeen,
+  type Result,
+  transmit,
+} from "./journal";
 import type { Subject } from "./subject";
 
 export interface Intent {
@@ -41,6 +50,7 @@ export class Attempt {
   readonly #stored: Promise<void>;
   #writing: Promise<void> | undefined;
   #ended = false;
+  #isPrompting = false;
 
   constructor(private readonly intent: Intent) {
     const { subject, draft } = intent;
@@ -51,12 +61,21 @@ export class Attempt {
     this.#stored = this.#lock.then(() => keep(this.item.name, this.item));
   }
 
+  /** Returns when she confirmed. */
+  async #confirmPresence(): Promise<number> {
+    this.#isPrompting = true;
+    await confirmPresence().finally(() => {
+      this.#isPrompting = false;
+    });
+    return Date.now();
+  }
+
   /** Returns the duplicates, and sends nothing, if there are others than those `shown`. */
   async run(shown: Duplicate[], onSigned: () => void): Promise<Result | Duplicate[]> {
     const { intent, item } = this;
     let request: Request;
     try {
-      const [pressed] = await Promise.all([confirmPresence().then(() => Date.now()), this.#stored]);
+      const [pressed] = await Promise.all([this.#confirmPresence(), this.#stored]);
       const [notAfter, remote = [], fingerprint] = await Promise.all([
         nextExpiry(visit().ledger),
         intent.findDuplicates?.(),
@@ -86,10 +105,15 @@ export class Attempt {
     return transmit(item, request).catch((): Result => ({ is: "pending" }));
   }
 
+  noteSeen(): void {
+    this.#writing = noteSeen(this.item).catch(() => undefined); // then the outbox tells it again
+  }
+
   /** Stops it unless it is signed. If its result was not `seen`, the outbox takes over. */
   async end(seen: boolean): Promise<void> {
     if (this.#ended) return;
     this.#ended = true;
+    if (this.#isPrompting) cancelPrompt();
     await Promise.allSettled([this.#stored, this.#writing]);
     if (seen) await forget(this.item.name).catch(() => undefined); // then the outbox shows it
     (await this.#lock)();

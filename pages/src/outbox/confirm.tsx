@@ -6,6 +6,7 @@ import * as format from "../shell/format";
 import { Notice } from "../shell/layout";
 import { useLoad, Waiting } from "../shell/load";
 import { Problem } from "../shell/problem";
+import { useIsPromptOpen } from "../shell/prompt";
 import { t } from "../shell/words";
 import { Attempt, fingerprintOf, type Intent } from "./attempt";
 import { type Duplicate, duplicatesOf, follow, type Result, transmit } from "./journal";
@@ -61,6 +62,7 @@ export function useConfirmation(options: Options) {
       update({ attempt: undefined, busy: false, found: result });
     } else if (result.is === "recorded") {
       update({ busy: false, result });
+      if (result.done.accepted) attempt.noteSeen();
       options.onDone(result.done);
     } else {
       update({ busy: false, result: { ...result, error: result.error && explain(result.error) } });
@@ -120,6 +122,7 @@ export function Confirm(props: {
   // The second half of a double click may land on a button that has just appeared.
   const single = (run: () => unknown) => (event: MouseEvent) => event.detail > 1 || run();
   const signed = attempt?.item.signed !== undefined;
+  const beforeSending = useIsPromptOpen() ? "shell.prompting" : "shell.working";
   const shown = result ?? (signed && !navigator.onLine ? { is: "pending" as const } : undefined);
   return (
     <>
@@ -141,7 +144,7 @@ export function Confirm(props: {
           </button>
         )}
       </div>
-      {busy && <Waiting text={t(signed ? "outbox.sending" : "shell.working")} />}
+      {busy && <Waiting text={t(signed ? "outbox.sending" : beforeSending)} />}
       {invalid !== undefined && <Problem error={invalid} />}
       {attempt && shown && <Verdict item={attempt.item} result={shown} />}
     </>

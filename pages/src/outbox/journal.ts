@@ -11,8 +11,9 @@ import { type DraftVersion, discardVersion } from "../shell/drafts";
 import { retryUnknownNames } from "../shell/names";
 import { sent } from "../shell/receipt";
 import { site } from "../shell/site";
-import { forget, keep, recallAll } from "../shell/store";
+import { forget, keep, recall, recallAll } from "../shell/store";
 import { isKeyRefused, visit } from "../shell/visit";
+import { tabStorage } from "../shell/web-storage";
 import { hasPassed } from "./clock";
 import { type Subject, subjectOfBody } from "./subject";
 
@@ -31,6 +32,8 @@ export interface Item {
   failed?: boolean;
   /** Its outcome has arrived once, so sending it again can only fetch that. */
   isRecorded?: boolean;
+  /** When its acceptance was shown, in milliseconds. */
+  seenAt?: number;
 }
 
 export type Result =
@@ -65,7 +68,27 @@ async function migrate(from: string, to: string): Promise<void> {
 export async function listItems(): Promise<Item[]> {
   const journal = folder("journal");
   await migrate(folder("outbox"), journal);
-  return recallAll<Item>(journal);
+  const items = await recallAll<Item>(journal);
+  const isOld = ({ seenAt = Infinity }: Item) => Date.now() - seenAt > DUPLICATE_WINDOW_MS;
+  await Promise.all(items.filter(isOld).map(({ name }) => forget(name)));
+  return items.filter((item) => !isOld(item));
+}
+
+/** Its beginning: an address may hold a whole request. */
+const addressNow = () => location.hash.slice(0, 100);
+const seenKey = ({ name }: Item) => `seen/${name.slice(name.lastIndexOf("/") + 1)}`;
+
+/** She may close the tab at this screen, and must not be told the same at her next visit. */
+export async function noteSeen(item: Item): Promise<void> {
+  if (document.hidden) return;
+  tabStorage.setItem(seenKey(item), addressNow());
+  const stored = await recall<Item>(item.name);
+  if (stored) await keep(item.name, { ...stored, seenAt: Date.now() });
+}
+
+/** An acceptance that was shown is shown again only by a reload of that screen. */
+export function isNews(item: Item): boolean {
+  return item.seenAt === undefined || tabStorage.getItem(seenKey(item)) === addressNow();
 }
 
 export async function duplicatesOf(fingerprint: string): Promise<Duplicate[]> {

@@ -7,12 +7,13 @@ import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { useLoad, Waiting } from "../shell/load";
 import { useNames } from "../shell/names";
-import { firstFailure, Problem, rejectionText } from "../shell/problem";
+import { firstFailure, Problem, Rejections } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { forget, recall } from "../shell/store";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { follow, type Item, listItems, type Result, transmit } from "./journal";
+import { follow, type Item, isNews, listItems, noteSeen, type Result, transmit } from "./journal";
+import { Reference, toldAfter } from "./outcome";
 import { describe, isPayment } from "./subject";
 
 function pendingText({ signed }: Item, error: unknown): string {
@@ -24,7 +25,7 @@ function pendingText({ signed }: Item, error: unknown): string {
 export function Verdict({ item, result }: { item: Item; result: Result }) {
   const paid = isPayment(item.subject);
   const not = t(paid ? "outbox.not_paid" : "outbox.not_done");
-  const say = (tone: "good" | "warn" | "bad", headline: string, text: string) => (
+  const say = (tone: "warn" | "bad", headline: string, text: string) => (
     <Notice tone={tone} live="status">
       <p>
         <strong>{headline}</strong> {text}
@@ -33,9 +34,24 @@ export function Verdict({ item, result }: { item: Item; result: Result }) {
   );
   if (result.is === "recorded") {
     const no = firstFailure(result.done.outcomes);
-    return no
-      ? say("bad", not, rejectionText(no))
-      : say("good", t(paid ? "outbox.paid" : "outbox.done"), t("outbox.recorded"));
+    if (no) {
+      return (
+        <Notice tone="bad" live="status">
+          <strong>{not}</strong>
+          <Rejections outcomes={[no]} />
+        </Notice>
+      );
+    }
+    const done = paid ? t("outbox.paid") : toldAfter("done", item.subject);
+    return (
+      <Notice tone="good" live="status">
+        <strong>{done ?? t("outbox.saved")}</strong>
+        <p>
+          {t("outbox.recorded")} {toldAfter("next", item.subject)}
+        </p>
+        <Reference done={result.done} />
+      </Notice>
+    );
   }
   if (result.is === "pending") {
     return say("warn", t("outbox.unknown"), pendingText(item, result.error));
@@ -66,6 +82,7 @@ function Unfinished({ item }: { item: Item }) {
     const { signal } = listening;
     addEventListener("attempt", (event) => isSame(event) && close(), { signal });
     if (result.is === "recorded" && result.done.accepted) {
+      void noteSeen(item);
       addEventListener("hashchange", close, { signal });
     }
     return () => listening.abort();
@@ -94,7 +111,7 @@ function Unfinished({ item }: { item: Item }) {
 function Released({ name }: { name: string }) {
   const read = async () => navigator.locks.request(name, () => recall<Item>(name));
   const { value } = useLoad(read, []);
-  return value ? <Unfinished item={value} /> : null;
+  return value && isNews(value) ? <Unfinished item={value} /> : null;
 }
 
 export function Outbox() {

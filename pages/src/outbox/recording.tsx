@@ -1,35 +1,47 @@
 /** Signs and submits a job's requests in their order. Pressed again, it goes on where it stopped. */
 
-import type { Done } from "concordat";
+import type { Done, Outcome } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { confirmPresence } from "../entry/passkey";
 import { Action } from "../shell/controls";
-import * as format from "../shell/format";
 import { Notice } from "../shell/layout";
 import { retryUnknownNames } from "../shell/names";
-import { rejectionText } from "../shell/problem";
+import { Rejections } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { t, UserError } from "../shell/words";
 import { isStale } from "./clock";
+import { Heading, toldAfter, whenAndWhich } from "./outcome";
 import { type Actor, answerOf, prepare, type Unsigned } from "./requests";
+
+/** Labels speak of one kind of event. */
+function headingOf(outcomes: Outcome[]): string {
+  const all = outcomes.map(({ contract, action: event }) => toldAfter("done", { contract, event }));
+  return (new Set(all).size === 1 && all[0]) || t("outbox.saved");
+}
 
 function Ended({ as, answers, stopped }: { as: Actor; answers: Done[]; stopped: boolean }) {
   const outcomes = answers.flatMap((done) => done.outcomes);
   const refused = outcomes.filter(({ end }) => end !== "accepted");
-  const reasons = refused.map(rejectionText);
-  const count = format.number(outcomes.length - refused.length);
+  const last = answers.at(-1);
+  if (last === undefined) return null;
+  const [count, all] = [outcomes.length - refused.length, outcomes.length];
   return (
     <>
-      <Notice tone={refused.length > 0 ? "bad" : "good"} focus>
-        <p>{t("community.recorded", { count, all: format.number(outcomes.length) })}</p>
-        {[...new Set(reasons)].map((text) => (
-          <p key={text}>
-            {reasons.filter((one) => one === text).length} × {text}
-          </p>
-        ))}
-        {stopped && <p>{t("community.stopped")}</p>}
-      </Notice>
-      <Receipt position={answers.at(-1)?.position ?? 0n} ledger={as.ledger} />
+      {refused.length === 0 ? (
+        <Notice tone="good" focus>
+          <Heading text={headingOf(outcomes)} />
+          <p>{t("community.recorded", { count, ...whenAndWhich(last) })}</p>
+        </Notice>
+      ) : (
+        <Notice tone="bad" focus>
+          <Heading
+            text={count > 0 ? t("community.recorded.some", { count, all }) : t("forms.rejected")}
+          />
+          <Rejections outcomes={refused} />
+          {stopped && <p>{t("community.stopped")}</p>}
+        </Notice>
+      )}
+      <Receipt position={last.position} ledger={as.ledger} />
     </>
   );
 }

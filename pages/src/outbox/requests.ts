@@ -3,7 +3,7 @@
 import { type Done, Expired, OutcomeUnknown, Rejected, type Request, ReusedId } from "concordat";
 import { noteChange } from "../shell/cache";
 import type { Work } from "../shell/desk";
-import { rejectionText } from "../shell/problem";
+import { rejectionText, ruleOf } from "../shell/problem";
 import { sent } from "../shell/receipt";
 import { type Visit, visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
@@ -86,7 +86,7 @@ export async function submitAll(requests: Unsigned[], onProgress?: (fraction: nu
     if (isStale(began)) throw new UserError(t("community.interrupted"));
     const { outcomes } = await answerOf(signer, signed);
     const rejected = outcomes.find(({ end }) => end !== "accepted");
-    if (rejected) throw new UserError(rejectionText(rejected));
+    if (rejected) throw new UserError(rejectionText(rejected), { cause: ruleOf(rejected) });
     onProgress?.((index + 1) / requests.length);
   }
 }

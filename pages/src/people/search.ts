@@ -9,10 +9,15 @@ import { href } from "../shell/address";
 import { current } from "../shell/cache";
 import * as format from "../shell/format";
 import { FIRST_ROWS } from "../shell/list";
+import { ledgerSize } from "../shell/live";
+import { gather } from "../shell/load";
 import { type Person, partyName } from "../shell/names";
+import { serviceName } from "../shell/presentation";
+import { positionIn, referenceOf } from "../shell/receipt";
 import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { locale, t } from "../shell/words";
+import { titleOf } from "../values/labels";
 import { allCases, type Case, rootScope } from "../view/cases";
 import { lineOf } from "../view/content";
 import { heading } from "../view/display";
@@ -163,6 +168,30 @@ async function metersIn({ contract }: Office, text: string): Promise<FoundDocume
   return Promise.all(found);
 }
 
+/** By the reference of a confirmation. The node shows her only what she may read. */
+async function confirmedAs(reference: string): Promise<FoundDocument[]> {
+  const position = positionIn(reference);
+  if (position === undefined || position >= (await ledgerSize())) return [];
+  const from = { fromPosition: position, follow: false, skipPruned: true, effects: false };
+  const [entry] = await gather(visit().ledger.watch(from), 1);
+  if (entry?.position !== position) return [];
+  const { contract, action: event, party, time, accepted } = entry;
+  const summary = [
+    party && (await partyName(contract, party)),
+    format.time(new Date(+time)),
+    !accepted && t("outbox.not_done"),
+  ];
+  return [
+    {
+      href:
+        party && party !== visit().party ? href("person", party) : href("my", "entry", position),
+      number: referenceOf(position),
+      kind: `${serviceName(contract)} · ${titleOf({ contract, event })}`,
+      summary: summary.filter(Boolean).join(" · "),
+    },
+  ];
+}
+
 async function documentsOf(text: string): Promise<FoundDocument[]> {
   // Every number has a digit. A search for a name is spared the scans of these tables.
   if (!/\d/.test(text)) return [];
@@ -171,6 +200,7 @@ async function documentsOf(text: string): Promise<FoundDocument[]> {
     (of) => !of.isBroken && served.some((one) => one.contract === of.contract),
   );
   const parts = [
+    confirmedAs(text),
     ...own.map((of) => rowsIn(of, text)),
     ...(await banks()).map((of) => bankFilesOf(of, text)),
     ...served.map((office) => invoicesIn(office, text)),

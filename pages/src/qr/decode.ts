@@ -1,12 +1,13 @@
 /** Finds a QR code in a picture. Nothing leaves the browser. */
+
+import { loadModule } from "../shell/modules";
 import { t, UserError } from "../shell/words";
 
 /** Longest sides to try, in pixels: photos read best when small, scans of a page when large. */
 const SIDES = [1280, 640, 900, 1800, 2560, 3600];
 
 async function decode(picture: CanvasImageSource, width: number, height: number, side: number) {
-  const address = new URL("qr-reader.js", document.baseURI).href;
-  const { jsQR }: typeof import("./reader") = await import(address);
+  const { jsQR } = await loadModule<typeof import("./reader")>("qr-reader.js");
   const scale = side / Math.max(width, height);
   const canvas = document.createElement("canvas");
   canvas.width = Math.ceil(width * scale);

@@ -14,9 +14,16 @@ export const cache = new QueryClient({
   },
 });
 
-addEventListener("online", () =>
-  cache.refetchQueries({ type: "active", predicate: ({ state }) => state.status === "error" }),
-);
+/** What was read in part is outdated too. */
+function askAgain(): void {
+  noteChange();
+  void cache.refetchQueries(
+    { type: "active", predicate: ({ state }) => state.status === "error" },
+    { cancelRefetch: false },
+  );
+}
+
+for (const event of ["online", "recovered"]) addEventListener(event, askAgain);
 
 /** The first part of the keys of `useLoad` and `useLive`, which end with their components. */
 export const SCREEN = "screen";

@@ -4,9 +4,25 @@ import { useId, useRef, useState } from "preact/hooks";
 import { asActivity } from "./activity";
 import { Waiting } from "./load";
 import { Problem } from "./problem";
+import { cancelPrompt, useIsPromptOpen } from "./prompt";
 import { t } from "./words";
 
 type Run = () => Promise<unknown> | undefined;
+
+/** A passkey prompt may be hidden, or wait for a device that she does not have at hand. */
+function Working() {
+  const isPrompting = useIsPromptOpen();
+  return (
+    <>
+      <Waiting text={t(isPrompting ? "shell.prompting" : "shell.working")} />
+      {isPrompting && (
+        <button type="button" onClick={cancelPrompt}>
+          {t("shell.cancel")}
+        </button>
+      )}
+    </>
+  );
+}
 
 /** Runs one thing at a time, however often it is pressed. */
 export function useAction(run: Run) {
@@ -25,7 +41,7 @@ export function useAction(run: Run) {
     running.current = false;
   }
   const note = state.busy ? (
-    <Waiting text={t("shell.working")} />
+    <Working />
   ) : (
     state.error !== undefined && <Problem error={state.error} />
   );

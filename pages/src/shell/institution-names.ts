@@ -40,3 +40,9 @@ export function institutionName(id: string): string {
     nodes.some(({ institution = id }) => institution !== id && declaredName(institution) === name);
   return name && !isShared ? name : id.charAt(0).toUpperCase() + id.slice(1);
 }
+
+/** Of the institution that runs this site. */
+export function hostName(): string {
+  const { institution, profile } = site();
+  return institution.name ?? institutionName(profile.nodes[0]?.institution ?? "");
+}

@@ -1,18 +1,15 @@
 /** The one watch. Any record that the visitor may see refreshes every `useLive`. */
 
-import { Unavailable } from "concordat";
 import type { StatusReply } from "concordat/proto/operator";
 import { cache, changeCount, current, LIVE, noteChange } from "./cache";
+import { beat, untilServed } from "./heartbeat";
+import { RETRY_MS, sleep } from "./outage";
 import { currentVisit, type Visit, visit } from "./visit";
 
 const POLL_MS = 100;
 /** Deadlines pass and read rights change without a record that the visitor sees. */
 const MAX_AGE_MS = 60_000;
-const RECONNECT_MS = 2000;
 const OUTAGE_SECONDS = 10;
-export const OUTAGE = "outage";
-
-const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** By the node's clock, as of the last ledgerSize(): a device's clock may be wrong. */
 export function ledgerNow(): Date {
@@ -63,20 +60,6 @@ async function nextChange({ ledger }: Visit, seen: number): Promise<void> {
   }
 }
 
-/** The screens keep what they show until a node answers again. */
-async function outlast(visitor: Visit, error: unknown): Promise<void> {
-  while (error instanceof Unavailable && visitor === currentVisit()) {
-    cache.setQueryData([OUTAGE], true);
-    await sleep(RECONNECT_MS);
-    error = await visitor.ledger.status().then(
-      () => undefined,
-      (again) => again,
-    );
-  }
-  if (cache.getQueryData([OUTAGE])) cache.setQueryData([OUTAGE], false);
-  else await sleep(RECONNECT_MS);
-}
-
 async function follow(visitor: Visit): Promise<void> {
   const waitWhile = async (holds: () => boolean) => {
     while (holds() && visitor === currentVisit()) await sleep(POLL_MS);
@@ -84,7 +67,8 @@ async function follow(visitor: Visit): Promise<void> {
   };
   let seen = changeCount();
   while (await waitWhile(() => !isWanted())) {
-    await nextChange(visitor, seen).catch((error) => outlast(visitor, error));
+    await nextChange(visitor, seen).catch(() => sleep(RETRY_MS));
+    await untilServed();
     // A read that is under way may have missed the record, and cannot be restarted.
     if (!(await waitWhile(() => document.hidden || cache.isFetching({ queryKey: LIVE }) > 0)))
       return;
@@ -100,6 +84,6 @@ async function follow(visitor: Visit): Promise<void> {
 export function followVisits(): void {
   addEventListener("visit", () => {
     const visitor = currentVisit();
-    if (visitor) void follow(visitor);
+    if (visitor) void Promise.all([follow(visitor), beat(visitor)]);
   });
 }

@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { cache, LIVE, onUpdate, SCREEN } from "./cache";
 import { ledgerSize } from "./live";
+import { isOutage, noteOutage, RETRY_MS } from "./outage";
 import { Problem } from "./problem";
 import { currentVisit, isKeyRefused, signOut } from "./visit";
 import { t } from "./words";
@@ -15,6 +16,8 @@ export interface Load<T> {
   /** Asks again; what is shown stays until the answer is there. */
   again(): void;
 }
+
+const RETRY_MAX_MS = 30_000;
 
 let questions = 0;
 
@@ -38,11 +41,26 @@ function useQuery<T>(
   }
   useEffect(() => {
     const observer = new QueryObserver(cache, { queryKey, queryFn, gcTime: 0 });
-    return observer.subscribe(({ isFetching, isError, data, error }) => {
+    let retry: ReturnType<typeof setTimeout> | undefined;
+    let pauseMs = RETRY_MS;
+    const unsubscribe = observer.subscribe(({ isFetching, isError, data, error }) => {
+      clearTimeout(retry);
       if (isFetching || !(isError || data)) return;
+      const isAway = isError && isOutage(error);
+      if (isAway) retry = setTimeout(() => observer.refetch(), pauseMs);
+      pauseMs = isAway ? Math.min(2 * pauseMs, RETRY_MAX_MS) : RETRY_MS;
+      // The last answer stays, and with it what she has typed; the notice says that it is old.
+      const isKept = isAway && data !== undefined;
+      noteOutage(queryKey, isKept);
       const to = queryKey;
-      setAnswer(isError ? { to, state: "failed", error } : { to, state: "ready", ...data });
+      const hasFailed = isError && !isKept;
+      setAnswer(hasFailed ? { to, state: "failed", error } : { to, state: "ready", ...data });
     });
+    return () => {
+      unsubscribe();
+      clearTimeout(retry);
+      noteOutage(queryKey, false);
+    };
   }, [queryKey]);
   // An answer that is under way may predate what she has just done.
   const again = () =>
@@ -50,7 +68,7 @@ function useQuery<T>(
   return answer?.to === queryKey ? { ...answer, again } : { state: "loading", again };
 }
 
-/** Asks again when one of `inputs` changes, and never shows the answer to another question. */
+/** Asks again after an outage and when `inputs` change. Never shows another question's answer. */
 export function useLoad<T>(ask: () => Promise<T>, inputs: readonly unknown[]): Load<T> {
   return useQuery([SCREEN, "once"], () => ask(), inputs);
 }
@@ -67,6 +85,14 @@ export function useLive<T>(
 export function useUpdates(first: string): void {
   const [, render] = useState({});
   useLayoutEffect(() => onUpdate(first, () => render({})), [first]);
+}
+
+/** For what shows a part while the rest is unavailable, and so does not fail. */
+export function useRecovery(askAgain: () => void): void {
+  useEffect(() => {
+    addEventListener("recovered", askAgain);
+    return () => removeEventListener("recovered", askAgain);
+  }, [askAgain]);
 }
 
 export function Waiting({ text = t("shell.loading") }: { text?: string }) {

@@ -49,7 +49,7 @@ async function ask(contract: string, options: () => Record<string, string>) {
     desk("directory-names", { options: { contract, ...options() } }, atThisGateway());
   const job = queue.then(() => new Promise((resolve) => setTimeout(resolve))).then(run);
   queue = job.catch(() => undefined);
-  const work = await job.catch((cause) => ({ exit: 1, messages: `${cause}`, output: "" }));
+  const work = await job.catch((error) => ({ exit: 1, messages: error, output: "" }));
   const {
     owners = [],
     registered = [],
@@ -140,6 +140,12 @@ export function retryUnknownNames(): void {
   void cache.invalidateQueries({ queryKey: ["name asked"] });
   void cache.invalidateQueries({ queryKey: ["people"] });
 }
+
+addEventListener("recovered", () => {
+  retryUnknownNames();
+  cache.removeQueries({ queryKey: [NAMES, "unavailable"] });
+  cache.setQueryData([NAMES, "recovered"], true); // what shows a name renders again, and asks
+});
 
 /** After a list was stored. */
 export async function reloadNames(contract: string): Promise<void> {

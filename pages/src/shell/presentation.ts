@@ -23,6 +23,7 @@ interface Presentation {
 /** In order of precedence. */
 let files: Presentation[] = [];
 const byContract = new Map<string, Presentation[]>();
+const titles = new Map<string, string>();
 
 /** In the cache: it gets a value when the delivered files' phrases have arrived. */
 export const PHRASES = "phrases";
@@ -81,6 +82,7 @@ function fetchPhrases(): void {
 /** Finds a contract's files. Until then it has no translations. */
 export function matchPresentations({ contract, events }: SchemaReply): void {
   const name = contract?.name ?? "";
+  titles.set(name, contract?.title ?? "");
   const declared = new Set(
     events.flatMap((event) => [
       event.name,
@@ -152,6 +154,18 @@ export function phraseOf(contract: string | undefined, text = ""): string {
 
 export function contractTitle({ contract }: SchemaReply): string {
   return phraseOf(contract?.name, contract?.title);
+}
+
+/** What people call a contract: its label, or else the first name that no other one has too. */
+export function serviceName(contract: string): string {
+  const titleOf = (name: string) => phraseOf(name, titles.get(name));
+  const others = [...titles.keys()].filter((name) => name !== contract);
+  for (const nameOf of [(name: string) => contractLabel(name, "title"), titleOf]) {
+    const own = nameOf(contract);
+    if (own && others.every((other) => nameOf(other) !== own)) return own;
+  }
+  const shared = contractLabel(contract, "title") ?? titleOf(contract);
+  return shared ? `${shared} (${contract})` : contract;
 }
 
 /** What follows `prefix` in the keys of a contract's labels. */

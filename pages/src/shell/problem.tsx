@@ -27,14 +27,40 @@ export function firstFailure(outcomes: Outcome[]): Outcome | undefined {
   return outcomes.find(({ end, clause }) => end !== "accepted" && clause !== ROLLED_BACK_CLAUSE);
 }
 
-export function rejectionText({
-  contract,
-  clause = "",
-  text,
-  kind = "",
-}: Partial<Outcome>): string {
-  const reason = clause === NO_FUNDS_CLAUSE ? t("forms.no_funds") : phraseOf(contract, text);
-  return t("problem.rejected", { clause, text: reason || kind });
+/** A contract's reason, without a code for programs such as R11 or NOT_A_MEMBER before it. */
+export function reasonOf(contract: string | undefined, text: string | undefined): string {
+  return phraseOf(contract, text).replace(/^(R\d\d|[A-Z]+(_[A-Z]+)+):? (?=.)/, "");
+}
+
+export function rejectionText({ contract, clause, text, end }: Partial<Outcome>): string {
+  if (end === "fault") return t("forms.fault");
+  const reason = clause === NO_FUNDS_CLAUSE ? t("forms.no_funds") : reasonOf(contract, text);
+  return reason ? t("problem.rejected", { text: reason }) : t("problem.rejected.plain");
+}
+
+/** For support, who look it up in the contract. */
+export function ruleOf({ contract, action, clause = "", kind, text }: Partial<Outcome>): string {
+  return `${contract} ${action}: ${[t("forms.clause", { clause }), text || kind].filter(Boolean).join(": ")}`;
+}
+
+/** Equal reasons are counted. */
+export function Rejections({ outcomes }: { outcomes: Outcome[] }) {
+  const reasons = outcomes.map(rejectionText);
+  const times = (text: string) => `${reasons.filter((one) => one === text).length} × `;
+  return (
+    <>
+      {[...new Set(reasons)].map((text) => (
+        <p key={text}>
+          {outcomes.length > 1 && times(text)}
+          {text}
+        </p>
+      ))}
+      <details>
+        <summary>{t("shell.details")}</summary>
+        <pre>{[...new Set(outcomes.map(ruleOf))].join("\n")}</pre>
+      </details>
+    </>
+  );
 }
 
 export function problemText(error: unknown): string {

@@ -1,8 +1,10 @@
 /** A receipt, checked here in the browser. */
 import { type Ledger, NotProved, OthersData, type ProvedRecord, verifyReceipt } from "concordat";
 import { Ledger as Writing } from "concordat/proto/ledger";
+import type { ComponentChildren } from "preact";
 import { save } from "./controls";
 import * as format from "./format";
+import { institutionName } from "./institution-names";
 import { Loaded, useLoad } from "./load";
 import { visit } from "./visit";
 import { t } from "./words";
@@ -19,14 +21,29 @@ export async function prove(receipt: string, policy: string): Promise<Proof> {
   return { record, receipt, policy, seal: policy.trimEnd().slice(-64) };
 }
 
+/** What a person quotes, and staff type into their search. */
+export const referenceOf = (position: bigint): string => `R-${position}`;
+
+export function positionIn(reference: string): bigint | undefined {
+  const [, digits] = /^R[\s-]?(\d{1,15})$/i.exec(reference.trim()) ?? [];
+  return digits === undefined ? undefined : BigInt(digits);
+}
+
 /** `isOpen`: the receipt is what the screen is about. */
-export function Proved({ proof, isOpen }: { proof: Proof; isOpen?: boolean }) {
+export function Proved(props: { proof: Proof; isOpen?: boolean; children?: ComponentChildren }) {
+  const { proof, isOpen } = props;
   const { position, time, cosigned } = proof.record;
-  const values = { position, time: format.time(time), institutions: format.list(cosigned) };
+  const values = {
+    reference: referenceOf(position),
+    time: format.time(time),
+    institutions: format.list(cosigned.map(institutionName)),
+  };
   return (
     <details class="receipt" open={isOpen} data-receipt={`${position}`}>
-      <summary>{t("receipt.proved")}</summary>
-      <p>{t("receipt.says", values)}</p>
+      <summary>{t("receipt.title")}</summary>
+      <p>
+        <strong>{t("receipt.proved")}</strong> {t("receipt.says", values)}
+      </p>
       <p>{t("receipt.keep.help")}</p>
       <div class="buttons">
         <button type="button" onClick={() => save(`${position}.tlog-proof`, proof.receipt)}>
@@ -36,6 +53,7 @@ export function Proved({ proof, isOpen }: { proof: Proof; isOpen?: boolean }) {
           {t("receipt.save_policy")}
         </button>
       </div>
+      {props.children}
     </details>
   );
 }
@@ -57,7 +75,9 @@ export function Receipt({
   ledger = visit().ledger,
   request = sent.get(position),
   isOpen,
+  children,
 }: {
+  children?: ComponentChildren;
   isOpen?: boolean;
   position: bigint;
   request?: RequestName;
@@ -73,8 +93,12 @@ export function Receipt({
     throw new NotProved(`it is the receipt of ${proof.record.position}`, "ask another node");
   }, [position]);
   return (
-    <Loaded load={load} waiting={t("receipt.checking")}>
-      {(proof) => <Proved proof={proof} isOpen={isOpen} />}
+    <Loaded load={load}>
+      {(proof) => (
+        <Proved proof={proof} isOpen={isOpen}>
+          {children}
+        </Proved>
+      )}
     </Loaded>
   );
 }

@@ -1,5 +1,5 @@
 /** What the gateway that served this page says of the ledger and its other gateways. */
-import type { Profile } from "concordat";
+import { type Profile, Unavailable } from "concordat";
 
 type Detail =
   | "name"
@@ -45,14 +45,24 @@ export interface Site {
 
 let loaded: Site | undefined;
 
-async function fetchOk(name: string): Promise<Response> {
-  const response = await fetch(name);
-  if (!response.ok) throw new Error(`${name}: HTTP ${response.status}`);
-  return response;
+async function fetchFile<T>(name: string): Promise<{ headers: Headers; content: T }> {
+  const away = (why: unknown) => Promise.reject(new Unavailable(`${name}: ${why}`, "try again"));
+  const response = await fetch(name).catch(away);
+  const { ok, status, headers } = response;
+  if (status === 429 || status >= 500) return away(`HTTP ${status}`);
+  if (!ok) throw new Error(`${name}: HTTP ${status}`);
+  return { headers, content: JSON.parse(await response.text().catch(away)) };
 }
 
 export async function fetchJson<T>(name: string): Promise<T> {
-  return (await fetchOk(name)).json();
+  return (await fetchFile<T>(name)).content;
+}
+
+interface Served extends Profile {
+  desk?: string[];
+  failover?: Profile["nodes"];
+  branding?: Institution;
+  sign_in?: SignInPolicy;
 }
 
 const fetched = new Map<string, Promise<unknown>>();
@@ -66,20 +76,15 @@ export function fetchJsonOnce<T>(name: string): Promise<T> {
 }
 
 export async function loadSite(): Promise<Site> {
-  const response = await fetchOk("profile.json");
-  const staff = response.headers.get("concordat-staff") ?? undefined;
+  const { headers, content } = await fetchFile<Served>("profile.json");
+  const staff = headers.get("concordat-staff") ?? undefined;
   const {
     desk = [],
     failover = [],
     branding: institution = {},
     sign_in: signIn = DEFAULT_POLICY,
     ...profile
-  }: Profile & {
-    desk?: string[];
-    failover?: Profile["nodes"];
-    branding?: Institution;
-    sign_in?: SignInPolicy;
-  } = await response.json();
+  } = content;
   // The reader may know this gateway by another name than the profile does.
   const gateway = new URL(".", location.href).href.replace(/\/$/, "");
   const nodes = profile.nodes.map((node, index) => (index === 0 ? { ...node, gateway } : node));

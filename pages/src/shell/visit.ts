@@ -11,6 +11,7 @@ import {
 import { type Contract, Contracts, type SchemaReply } from "concordat/proto/contracts";
 import { Operator } from "concordat/proto/operator";
 import { askOnce, NoGateway } from "./once";
+import { outageIfSlow } from "./outage";
 import { matchPresentations } from "./presentation";
 import { homeNodes, site } from "./site";
 import { canKeep, forget, keep, recall } from "./store";
@@ -190,10 +191,12 @@ export function whyEnded(): unknown {
 /** Throws if the nodes do not know her. A key stays until she signs out, a token with the tab. */
 export async function signIn(identity: Identity): Promise<void> {
   const next = await Visit.open(identity);
-  await (next.signer ? next.ledger.status() : next.checkToken()).catch((error) => {
-    next.close();
-    throw error;
-  });
+  await outageIfSlow<unknown>(next.signer ? next.ledger.status() : next.checkToken()).catch(
+    (error) => {
+      next.close();
+      throw error;
+    },
+  );
   if ("token" in identity) {
     tabStorage.setItem("token", JSON.stringify(identity));
   } else {

@@ -10,6 +10,7 @@ import { hex } from "../shell/hex";
 import { ledgerSize, ledgerToday } from "../shell/live";
 import { gather } from "../shell/load";
 import { partyName } from "../shell/names";
+import { isOutage } from "../shell/outage";
 import { contractsSignedByVisitor } from "../shell/roles";
 import type { Task } from "../shell/task";
 import { visit } from "../shell/visit";
@@ -97,8 +98,9 @@ async function requestOf(row: Row & { from: bigint }): Promise<PartlySigned | nu
         await namesAsSigner(partly, row.sender),
       ];
       if (!checks.includes(false)) return partly;
-    } catch {
-      // It is not a request, or not a key.
+    } catch (error) {
+      // Otherwise it is not a request, or not a key.
+      if (isOutage(error)) throw error;
     }
   }
   return null;

@@ -1,6 +1,7 @@
 /** The contracts that have a view. */
 import type { SchemaReply } from "concordat/proto/contracts";
 import { href } from "../shell/address";
+import { orElse } from "../shell/outage";
 import { contractLabel, contractTitle, personSectionsOf, viewFileOf } from "../shell/presentation";
 import type { Service } from "../shell/task";
 import { visit } from "../shell/visit";
@@ -52,7 +53,7 @@ export async function allCases(): Promise<Case[]> {
 export async function caseServices(): Promise<Service[]> {
   const all = await allCases();
   const shown = await Promise.all(
-    all.map((one) => one.isBroken || showsAny(rootScope(one), one.view).catch(() => true)),
+    all.map((one) => one.isBroken || showsAny(rootScope(one), one.view).catch(orElse(true))),
   );
   return all
     .filter((_, at) => shown[at])

@@ -86,7 +86,10 @@ export class Scope {
     }
     const value = holder.values[name];
     if (!(value instanceof Deferred)) return value;
-    value.result ??= holder.outer?.value(value.expression);
+    value.result ??= holder.outer?.value(value.expression).catch((error) => {
+      value.result = undefined; // a failure is no answer to keep
+      throw error;
+    });
     return value.result;
   }
 

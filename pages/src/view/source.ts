@@ -8,6 +8,7 @@ import {
   type SchemaTable,
   type SchemaType,
 } from "concordat/proto/contracts";
+import { isOutage } from "../shell/outage";
 import { extendsDeadlines } from "../shell/pauses";
 import { visit } from "../shell/visit";
 import type { Filter } from "./format";
@@ -110,8 +111,17 @@ export class Source {
 
   cached<T>(key: unknown[], make: () => T): T {
     const name = JSON.stringify(key.map(textOf));
-    if (!this.#cache.has(name)) this.#cache.set(name, make());
+    if (!this.#cache.has(name)) {
+      const value = make();
+      this.#cache.set(name, value);
+      this.#forgetOnOutage(value);
+    }
     return this.#cache.get(name) as T;
+  }
+
+  /** A screen that asks again after an outage may have kept its source. */
+  #forgetOnOutage(read: unknown): void {
+    if (read instanceof Promise) read.catch((error) => isOutage(error) && this.#cache.clear());
   }
 
   extendsDeadlines(): Promise<boolean> {
@@ -168,6 +178,7 @@ export class Source {
     }));
     for (let at = 0; ; at++) {
       seen[at] ??= rest.next().then(({ value }) => value, unlessHidden);
+      this.#forgetOnOutage(seen[at]);
       const row = await seen[at];
       if (row === undefined) return;
       yield row;

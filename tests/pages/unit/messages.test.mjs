@@ -28,6 +28,11 @@ test("a warning loses its prefix", () => {
   assert.equal(shown("en", "warning: an unknown message"), "an unknown message");
 });
 
+test("a percent sign counts as an argument", () => {
+  const format = "the coefficients add up to less than 100 %s in %s of %s periods; the grid operator may require exactly 100 %s";
+  assert.match(shown("fr", format, "%", "3", "8", "%"), /100\s% dans 3 périodes sur 8/);
+});
+
 test("days, months and times are written in the reader's language", () => {
   const day = "%s is not over yet and is left out";
   assert.equal(shown("en", day, "2027-03-14"), "14 March 2027 is not over yet and is left out");
