@@ -101,3 +101,15 @@ test(
   suite: 'vectors',
   timeout: 0,
 )
+
+# The mail service's delivery, without a ledger.
+foreach script : ['real_relay', 'relay_faults', 'relay_oauth', 'relay_sim']
+  test(
+    'mail_' + script,
+    test_python,
+    args: files('mail' / script + '.py'),
+    suite: 'integration',
+    env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
+    timeout: 600,
+  )
+endforeach

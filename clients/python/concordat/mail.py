@@ -14,13 +14,15 @@ from typing import Any
 from .errors import BadArgument, ConcordatError, NotFound, ProfileError, Unavailable
 from .ledger import Ledger
 from .mail_config import AN_ADDRESS, Config, is_address, read_config
+from .mail_delivery import log
 from .mail_directory import Contract
 from .mail_marks import still_to_post
 from .mail_message import Letter
 from .mail_outbox import Item, Outbox, outbox_path
-from .mail_service import Service, log
+from .mail_service import Service
 from .mail_smtp import RelayDown, Undeliverable, connection, send
 from .mail_sources import Tasks, table_of, tasks_of
+from .mail_status import read_status
 from .profile import Profile
 
 SUMMARY = "Send invoices, warnings and notices of tasks through an SMTP relay"
@@ -33,6 +35,7 @@ examples:
   python3 -m concordat mail mail.yaml --test you@ville.example
   python3 -m concordat mail mail.yaml --check
   python3 -m concordat mail mail.yaml
+  python3 -m concordat mail mail.yaml --queue
   python3 -m concordat mail mail.yaml --post > by-post.csv
 """
 POST_COLUMNS = ["id", "day", "contract", "party", "kind", "name", "reason"]
@@ -49,10 +52,13 @@ def add_mail_command(commands: Any) -> None:
     add("--test", metavar="ADDRESS", help="send a test message, and exit")
     add("--connect", action="store_true", help="sign in to the relay, send nothing, and exit")
     add("--once", action="store_true", help="send what is due, and exit")
+    add("--status", action="store_true", help="print the service's last report, as JSON")
+    add("--queue", action="store_true", help="list what waits, the oldest first, as CSV")
     add("--post", action="store_true", help="list what must go by post, as CSV")
     add("--posted", metavar="ID", nargs="+", help="take items off that list; `all` for all")
     add("--retry", metavar="ID", nargs="+", help="try to e-mail items of that list again, or `all`")
-    parser.add_argument("--json", action="store_true", help="with --post: one JSON object a line")
+    parser.add_argument("--json", action="store_true",
+                        help="with --queue or --post: one JSON object a line")
     parser.add_argument("--deadline", metavar="SECONDS", type=float, default=30,
                         help="how long to wait for a node; default: 30")
 
@@ -122,7 +128,15 @@ def by_post(outbox: Outbox, config: Config) -> list[Item]:
     return items
 
 
-def list_post(items: list[Item], as_json: bool) -> None:
+def print_status(config: Config) -> None:
+    """It does not open the outbox, so that root leaves no files of its own there."""
+    try:
+        print(json.dumps(read_status(config.state)))
+    except OSError as error:
+        raise ProfileError(f"state: {config.state}: {error.strerror}", SAME_USER) from None
+
+
+def list_items(items: list[Item], as_json: bool) -> None:
     writer = csv.writer(sys.stdout, lineterminator="\n")
     if not as_json:
         writer.writerow(POST_COLUMNS)
@@ -178,8 +192,12 @@ def run_mail(args: argparse.Namespace) -> None:
             send_test(config, args.test)
         elif args.connect:
             try_relay(config)
+        elif args.status:
+            print_status(config)
+        elif args.queue:
+            list_items(open_outbox(config).queue(), args.json)
         elif args.post:
-            list_post(by_post(open_outbox(config), config), args.json)
+            list_items(by_post(open_outbox(config), config), args.json)
         elif args.posted or args.retry:
             change_post(config, args.posted or args.retry, bool(args.retry))
         else:

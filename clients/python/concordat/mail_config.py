@@ -10,10 +10,13 @@ from typing import Any
 from .bridge_config import Section, read_yaml
 from .errors import ProfileError
 from .files import read_json
+from .mail_oauth import Tokens
 
 SEE = "see docs/reference/mail.md"
 KEYS = ("relay from name gateway language profile contracts mailboxes documents directory "
         "presentations delivered state remind_days give_up_days interval_s")
+RELAY_KEYS = "host port tls ca_file username password_file oauth"
+OAUTH_KEYS = "token_url client_id client_secret_file scope refresh_token_file"
 PORTS = {"starttls": 587, "implicit": 465, "none": 25}
 DOCUMENT_KINDS = ["invoice", "notice", "reminder", "statement", "remittance"]
 # As in apps/formats/document/mail.c. Without '?', no program can take it for an encoded word.
@@ -30,6 +33,7 @@ class Relay:
     context: ssl.SSLContext
     username: str
     password: str = field(repr=False)
+    tokens: Tokens | None = None
 
 
 @dataclass(frozen=True)
@@ -62,6 +66,25 @@ def is_loopback(host: str) -> bool:
         return host == "localhost"
 
 
+def read_secret(section: Section, key: str, parent: str) -> str:
+    secret = section.secret(key, f"correct {parent}.{key}").decode("latin-1")
+    if not re.fullmatch("[ -~]+", secret):
+        raise section.error(key, "one line of ASCII is expected")
+    return secret
+
+
+def read_oauth(section: Section, context: ssl.SSLContext) -> Tokens:
+    form = {"grant_type": "client_credentials", "client_id": section.text("client_id"),
+            "client_secret": read_secret(section, "client_secret_file", "relay.oauth")}
+    if "refresh_token_file" in section.nodes:
+        form |= {"grant_type": "refresh_token",
+                 "refresh_token": read_secret(section, "refresh_token_file", "relay.oauth")}
+    if "scope" in section.nodes:
+        form["scope"] = section.text("scope")
+    return Tokens(section.matching("token_url", "https://[!-?A-~]+", "an https:// address"), form,
+                  context)
+
+
 def read_relay(section: Section) -> Relay:
     host = section.matching("host", r"(?:[\w-]{1,63}\.)*[\w-]{1,63}\.?|[0-9a-fA-F]*:[0-9a-fA-F]*:"
                             r"[0-9a-fA-F:]*", "a host name or IP address without a port")
@@ -73,14 +96,17 @@ def read_relay(section: Section) -> Relay:
         context = ssl.create_default_context(cafile=section.file("ca_file", "") or None)
     except OSError as error:
         raise section.error("ca_file", str(error), "name a readable PEM file") from None
-    username = password = ""
-    if section.nodes.keys() & {"username", "password_file"}:
+    username, password, tokens = "", "", None
+    if section.nodes.keys() >= {"oauth", "password_file"}:
+        raise section.error("oauth", "it replaces password_file", "remove one of them")
+    if section.nodes.keys() & {"username", "password_file", "oauth"}:
         username = section.matching("username", "[ -~]+", "a name in ASCII")
-        password = section.secret("password_file", "correct relay.password_file").decode("latin-1")
-        if not re.fullmatch("[ -~]+", password):
-            raise section.error("password_file", "one line of ASCII is expected")
+        if "oauth" in section.nodes:
+            tokens = read_oauth(section.section("oauth", OAUTH_KEYS), context)
+        else:
+            password = read_secret(section, "password_file", "relay")
     return Relay(host, section.number("port", 1, 65535, PORTS[tls]), tls, context, username,
-                 password)
+                 password, tokens)
 
 
 def is_task(task: Any) -> bool:
@@ -122,7 +148,7 @@ def read_config(path: str) -> Config:
     if kinds != ["none"] and not set(kinds) <= set(DOCUMENT_KINDS):
         raise top.error("documents", f"none, or some of {', '.join(DOCUMENT_KINDS)} are expected")
     return Config(
-        relay=read_relay(top.section("relay", "host port tls ca_file username password_file")),
+        relay=read_relay(top.section("relay", RELAY_KEYS)),
         sender=top.matching("from", ADDRESS, AN_ADDRESS), name=top.text("name"),
         gateway=top.matching("gateway", "https?://[!-~]+", "the web UI's https:// address"),
         language=top.matching("language", "en|fr|nl|de", "en, fr, nl or de", "en"),

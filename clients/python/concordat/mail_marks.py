@@ -12,10 +12,11 @@ from pathlib import Path
 from typing import Any
 
 from .mail_directory import Contract
-from .mail_outbox import Item, Outbox
+from .mail_outbox import WARNINGS, Item, Outbox
+from .mail_status import failing_since
 
 FORMAT = 1
-MAILED, FILE = "@mailed", "sent.json"
+MAILED, FILE, QUEUE_FILE = "@mailed", "sent.json", "queue.json"
 
 
 @contextlib.contextmanager
@@ -55,14 +56,18 @@ def write_marks(path: Path, marks: dict[str, Any]) -> None:
         scratch.rmdir()
 
 
+def make_folder(path: Path) -> None:
+    for level in path.parent.parent, path.parent:
+        level.mkdir(0o700, exist_ok=True)
+
+
 def store_marks(outbox: Outbox, contract: Contract, ledger_id: bytes) -> None:
     """The next round does it if the folder is busy, or the archive is lost: a restore needs an
     empty directory. Raises OSError or ValueError."""
     if not (sent := outbox.unmarked(contract.name)) or not (contract.folder / "issued").is_dir():
         return
     path = contract.folder.parent / MAILED / contract.name / FILE
-    for level in path.parent.parent, path.parent:
-        level.mkdir(0o700, exist_ok=True)
+    make_folder(path)
     with contextlib.suppress(BlockingIOError), locked(path.parent) as folder, outbox.db:
         marks = read_marks(path, "mail")
         if marks.get("ledger") != ledger_id.hex():  # a rehearsal had the same invoice numbers
@@ -76,17 +81,48 @@ def store_marks(outbox: Outbox, contract: Contract, ledger_id: bytes) -> None:
         os.fsync(folder)
 
 
+def warning_key(item: Item) -> str:
+    return f"warning-{item.id}"
+
+
+def store_queue(outbox: Outbox, contract: Contract, ledger_id: bytes,
+                problems_since: int | None) -> None:
+    """For the manager's tasks. The file exists only while there is something to tell, and is
+    written only when that changes. Raises OSError."""
+    path = contract.folder.parent / MAILED / contract.name / QUEUE_FILE
+    counts = outbox.summary(contract.name)
+    since = failing_since(counts, problems_since) if counts["waiting"] else None
+    warnings = [{"document": warning_key(item), "kind": item.kind, "who": item.party,
+                 "queued": int(item.queued), "to": item.detail["name"]}
+                for item in outbox.items("post")
+                if item.kind in WARNINGS and item.contract == contract.name]
+    queue = counts | {"format": FORMAT, "ledger": ledger_id.hex(), "failing_since": since,
+                      "warnings": warnings}
+    if not since and not warnings:
+        if path.exists():
+            path.unlink()
+        return
+    with contextlib.suppress(OSError, ValueError):
+        if json.loads(path.read_bytes()) == queue:
+            return
+    if contract.folder.is_dir():
+        make_folder(path)
+        with contextlib.suppress(BlockingIOError), locked(path.parent):
+            write_marks(path, queue)
+
+
 def still_to_post(outbox: Outbox, directory: str) -> tuple[list[Item], list[Exception]]:
-    """Without the documents that the office has marked as posted. They stay in the outbox, since
+    """Without the items that the office has marked as posted. They stay in the outbox, since
     the office can undo a mark. Also returns why any marks could not be read."""
     items = outbox.items("post")
     posted: set[tuple[str, str]] = set()
     errors: list[Exception] = []
-    for contract in {item.contract for item in items if item.kind == "document"}:
+    for contract in {item.contract for item in items if item.kind != "task"}:
         try:
             marks = read_marks(Path(directory, contract, FILE), "post")
-            posted.update((contract, name) for name in marks["post"])
+            posted.update((contract, name) for name in (*marks["post"], *marks.get("warned", ())))
         except (OSError, ValueError) as error:
             errors.append(error)
-    return [item for item in items if item.kind != "document"
-            or (item.contract, item.detail["name"]) not in posted], errors
+    return [item for item in items if item.kind == "task" or (
+        item.contract, warning_key(item) if item.kind in WARNINGS else item.detail["name"])
+        not in posted], errors

@@ -5,7 +5,8 @@ import json
 import os
 import sqlite3
 import time
-from dataclasses import dataclass
+from collections.abc import Iterable
+from dataclasses import astuple, dataclass
 from typing import Any
 
 DAY_S = 86400
@@ -27,15 +28,29 @@ CREATE TABLE IF NOT EXISTS person (source TEXT, party TEXT, details BLOB, iban B
 CREATE TABLE IF NOT EXISTS unmarked (contract TEXT, name TEXT, party TEXT, at REAL,
     PRIMARY KEY (contract, name));
 CREATE TABLE IF NOT EXISTS notified (address_hash TEXT PRIMARY KEY, at REAL);
+-- Of waiting items: failed attempts, copies that may have arrived, and the first own failure.
+CREATE TABLE IF NOT EXISTS attempt (id TEXT PRIMARY KEY, tries INTEGER DEFAULT 0,
+    copies INTEGER DEFAULT 0, failed REAL);
+CREATE TRIGGER IF NOT EXISTS left_queue AFTER UPDATE OF state ON item
+    BEGIN DELETE FROM attempt WHERE id = old.id; END;
+CREATE TRIGGER IF NOT EXISTS removed AFTER DELETE ON item
+    BEGIN DELETE FROM attempt WHERE id = old.id; END;
+-- At most one row; see Throttle.
+CREATE TABLE IF NOT EXISTS throttle (until REAL, pause_s REAL, reason TEXT, stalled_since REAL);
 """
 FIRST_FILE = "outbox.db"
 DONE = "state = 'done', kind = NULL, contract = NULL, party = NULL, detail = NULL, reason = NULL"
 UNSENT = "state IN ('waiting', 'post')"
-COLUMNS = "id, kind, contract, party, detail, queued, reason"
+COLUMNS = "id, kind, contract, party, detail, queued, reason, ifnull(tries, 0), next_try"
+WARNINGS = "account", "address"
 
 
 def digest(*parts: object) -> str:
     return hashlib.sha256(json.dumps(parts, default=str).encode()).hexdigest()[:32]
+
+
+def notice_key(address: str, confirmed: bool) -> str:
+    return digest(address.lower()) if confirmed else digest(address.lower(), "unconfirmed")
 
 
 @dataclass(frozen=True)
@@ -47,6 +62,27 @@ class Item:
     detail: dict[str, Any]
     queued: float = 0
     reason: str = ""
+    tries: int = 0
+    next_try: float = 0
+
+    @property
+    def due_since(self) -> float:
+        """A notice that waits for its day has no reason."""
+        return self.queued if self.reason else max(self.queued, self.next_try)
+
+
+@dataclass(frozen=True)
+class Throttle:
+    """What concerns the relay as a whole. It is stored, because `--once` must keep to it too."""
+
+    until: float = 0  # the end of the pause after a limit
+    pause_s: float = 0
+    reason: str = ""
+    stalled_since: float = 0  # since when the queue has not moved
+
+    def is_pausing(self) -> bool:
+        """Not for longer if the clock was set back."""
+        return 0 < self.until - time.time() <= self.pause_s
 
 
 def outbox_path(folder: str, ledger_id: bytes, claim: bool = False) -> str:
@@ -130,14 +166,24 @@ class Outbox:
         self._erase(f"UPDATE item SET {DONE} WHERE id = ?", item.id)
 
     def _select(self, condition: str, *values: object) -> list[Item]:
-        rows = self.db.execute(f"SELECT {COLUMNS} FROM item WHERE {condition}", values)
-        return [Item(id_, kind, contract, party, json.loads(detail), queued, reason)
-                for id_, kind, contract, party, detail, queued, reason in rows]
+        rows = self.db.execute(f"SELECT {COLUMNS} FROM item LEFT JOIN attempt USING (id) "
+                               f"WHERE {condition}", values)
+        return [Item(id_, kind, contract, party, json.loads(detail), *rest)
+                for id_, kind, contract, party, detail, *rest in rows]
 
     def items(self, state: str) -> list[Item]:
-        """Those whose time has come. Warnings are urgent, so they are first."""
-        return self._select("state = ? AND next_try <= ? ORDER BY kind IN ('document', 'task'), "
-                            "rowid", state, time.time())
+        """Those whose time has come. Warnings are urgent, so they are first; those that have
+        failed are slow, so they are last."""
+        return self._select(f"state = ? AND next_try <= ? ORDER BY kind NOT IN {WARNINGS}, "
+                            "ifnull(tries, 0), item.rowid", state, time.time())
+
+    def queue(self) -> list[Item]:
+        """All that wait, the oldest first."""
+        return self._select("state = 'waiting' ORDER BY queued")
+
+    def waiting_among(self, ids: Iterable[str]) -> list[Item]:
+        return self._select("state = 'waiting' AND id IN (SELECT value FROM json_each(?))",
+                            json.dumps([*ids]))
 
     def unsent(self, contract: str) -> list[Item]:
         return self._select(f"{UNSENT} AND contract = ?", contract)
@@ -150,13 +196,16 @@ class Outbox:
         query = f"UPDATE item SET {DONE} WHERE id = ? AND state = ?"
         return self.db.execute(query, (id_, state)).rowcount > 0
 
-    def summary(self) -> dict[str, int | None]:
+    def summary(self, contract: str | None = None) -> dict[str, int | None]:
         """For the status file. A message that waits by design has no reason."""
-        waiting, oldest, retried = self.db.execute(
+        waiting, oldest, retried, warnings = self.db.execute(
             "SELECT count(*), CAST(min(queued) AS INTEGER), "
-            "CAST(min(CASE WHEN reason != '' THEN queued END) AS INTEGER) "
-            "FROM item WHERE state = 'waiting'").fetchone()
-        return {"waiting": waiting, "oldest_queued": oldest, "retried_since": retried}
+            "CAST(min(CASE WHEN reason != '' THEN queued END) AS INTEGER), "
+            f"count(CASE WHEN kind IN {WARNINGS} THEN 1 END) "
+            "FROM item WHERE state = 'waiting' AND contract = ifnull(?, contract)",
+            (contract,)).fetchone()
+        return {"waiting": waiting, "oldest_queued": oldest, "retried_since": retried,
+                "warnings_waiting": warnings}
 
     def finish_sent(self, id_: str, state: str = "waiting") -> bool:
         """Like finish, for an item that has reached its recipient: by post if it was listed so."""
@@ -182,24 +231,57 @@ class Outbox:
         now = time.time()
         self.postpone(item, now + min((now - item.queued) / 4, RETRY_MAX_S), reason)
 
+    def _change_attempt(self, id_: str, change: str, *values: float) -> None:
+        self.db.execute("INSERT OR IGNORE INTO attempt (id) VALUES (?)", (id_,))
+        self.db.execute(f"UPDATE attempt SET {change} WHERE id = ?", (*values, id_))
+
+    def note_try(self, item: Item, reason: str) -> None:
+        """It stays due, so that a warning is still first when the relay's limit lifts."""
+        self._change_attempt(item.id, "tries = tries + 1")
+        self.postpone(item, 0, reason)
+
+    def note_failure(self, item: Item) -> float:
+        """Returns when it first failed by itself."""
+        self._change_attempt(item.id, "tries = tries + 1, failed = ifnull(failed, ?)", time.time())
+        query = "SELECT failed FROM attempt WHERE id = ?"
+        return float(self.db.execute(query, (item.id,)).fetchone()[0])
+
+    def copies(self, item: Item) -> int:
+        row = self.db.execute("SELECT copies FROM attempt WHERE id = ?", (item.id,)).fetchone()
+        return int(row[0]) if row else 0
+
+    def count_copies(self, ids: Iterable[str], more: int) -> None:
+        for id_ in ids:
+            self._change_attempt(id_, "copies = copies + ?", more)
+
+    def throttle(self) -> Throttle:
+        return Throttle(*self.db.execute("SELECT * FROM throttle").fetchone() or ())
+
+    def set_throttle(self, throttle: Throttle) -> None:
+        if throttle != self.throttle():
+            self.db.execute("DELETE FROM throttle")
+            self.db.execute("INSERT INTO throttle VALUES (?, ?, ?, ?)", astuple(throttle))
+
     def to_post(self, item: Item, reason: str) -> None:
         self.db.execute("UPDATE item SET state = 'post', next_try = 0, reason = ? WHERE id = ?",
                         (reason, item.id))
 
     def retry(self, id_: str) -> bool:
+        """Somebody has fixed the cause, so a pause ends too."""
+        self.set_throttle(Throttle())
         query = ("UPDATE item SET state = 'waiting', queued = ?, reason = '' "
                  "WHERE id = ? AND state = 'post'")
         return self.db.execute(query, (time.time(), id_)).rowcount > 0
 
-    def last_notice(self, address: str) -> float:
+    def last_notice(self, address: str, confirmed: bool = True) -> float:
         """When the address got a notice within the last day, or 0."""
         row = self.db.execute("SELECT at FROM notified WHERE address_hash = ? AND at > ?",
-                              (digest(address.lower()), time.time() - DAY_S)).fetchone()
+                              (notice_key(address, confirmed), time.time() - DAY_S)).fetchone()
         return float(row[0]) if row else 0
 
     def expire_notices(self) -> None:
         self.db.execute("DELETE FROM notified WHERE at <= ?", (time.time() - DAY_S,))
 
-    def note_notice(self, address: str) -> None:
+    def note_notice(self, address: str, confirmed: bool = True) -> None:
         self.db.execute("REPLACE INTO notified VALUES (?, ?)",
-                        (digest(address.lower()), time.time()))
+                        (notice_key(address, confirmed), time.time()))

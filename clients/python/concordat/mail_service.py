@@ -1,27 +1,19 @@
-"""The mail service: it reads the ledger into the outbox, and delivers the outbox.
-
-An item is marked as sent only after the relay has accepted it, so the process can be killed at
-any moment. A repeat has the same Message-ID.
-"""
+"""The mail service: each round reads the ledger into the outbox, delivers it, and reports."""
 import contextlib
-import logging
-import time
 from collections.abc import Callable, Iterator
 
 from .errors import ConcordatError, ProfileError, Unavailable
 from .ledger import Ledger
 from .mail_config import Config
+from .mail_delivery import Delivery, log
 from .mail_directory import REGISTRY, Contract
 from .mail_letters import letter_for
-from .mail_marks import still_to_post, store_marks
+from .mail_marks import still_to_post, store_marks, store_queue
 from .mail_message import Letter
-from .mail_outbox import DAY_S, Item, Outbox
+from .mail_outbox import Item, Outbox
 from .mail_retention import Incomplete, follow_directory
-from .mail_smtp import RelayDown, Undeliverable, send
 from .mail_sources import Tasks, queue_documents, queue_warnings, tasks_of
-from .mail_status import StatusFile
-
-log = logging.getLogger("concordat.mail")
+from .mail_status import StatusFile, post_summary
 
 
 class Service:
@@ -32,7 +24,6 @@ class Service:
         self._read_at: dict[tuple[str, str], tuple[tuple[int, int], int]] = {}
         self._followed: dict[str, list[object]] = {}  # by contract, the stamp of its files
         self._reported: set[str] = set()
-        self._enclosed: set[str] = set()  # items that this round has sent with another
         self._status = StatusFile(config.state, config.interval_s)
         self._unwritable: set[str] = set()  # contracts whose marks could not be stored
         self.problems: dict[str, Exception] = {}  # of the last round
@@ -55,10 +46,13 @@ class Service:
         except OSError as error:
             self._report(f"state: the status file is not written: {error.strerror}", error)
 
+    def _keep_alive(self) -> None:
+        self._keep_status(self._status.keep_alive)
+
     @contextlib.contextmanager
     def _step(self, contract: str) -> Iterator[None]:
         """One transaction, whose failure does not stop the others."""
-        self._keep_status(self._status.keep_alive)
+        self._keep_alive()
         try:
             with self._outbox.db:
                 yield
@@ -110,51 +104,8 @@ class Service:
                     tasks.queue(self._outbox, task)
         self._follow_directory(contract)
 
-    def _transmit(self, item: Item, letter: Letter) -> None:
-        send(self._config, letter)
-        self._enclosed.update(letter.covers)
-        with self._outbox.db:
-            for id_ in item.id, *letter.covers:
-                self._outbox.finish_sent(id_)
-            if letter.text == "task":
-                self._outbox.note_notice(letter.address)
-        log.info("sent %s %s", "notice" if letter.text == "task" else item.kind, letter.id)
-
-    def _notify(self, item: Item, letter: Letter) -> None:
-        """One notice covers all items that were queued before it."""
-        if not (last := self._outbox.last_notice(letter.address)):
-            self._transmit(item, letter)
-        elif item.queued > last:
-            self._outbox.postpone(item, last + DAY_S)
-        else:
-            self._outbox.finish_sent(item.id)
-
-    def _send(self, item: Item) -> None:
-        letter = letter_for(self._config, self._outbox, self._contract(item.contract), item)
-        if letter is None:
-            log.info("skipped %s: it was issued before the first run", item.detail["name"])
-            self._outbox.finish(item.id)
-        elif letter.text == "task":
-            self._notify(item, letter)
-        else:
-            self._transmit(item, letter)
-
-    def _is_overdue(self, item: Item) -> bool:
-        return bool(time.time() - item.queued >= self._config.give_up_days * DAY_S)
-
-    def _to_post(self, item: Item, reason: str) -> None:
-        self._outbox.to_post(item, reason)
-        log.warning("%s %s must go by post: %s; --post lists it", item.kind, item.id, reason)
-
-    def _deliver(self, item: Item) -> None:
-        try:
-            self._send(item)
-        except Undeliverable as error:
-            if error.permanent or self._is_overdue(item):
-                self._to_post(item, str(error))
-            else:
-                self._outbox.back_off(item, str(error))
-                self._report(f"{item.contract}: a message waits: {error}", error)
+    def _prepare(self, item: Item) -> Letter | None:
+        return letter_for(self._config, self._outbox, self._contract(item.contract), item)
 
     def _is_held(self, item: Item) -> bool:
         """Nobody can act on a paused contract's task, and its documents may be wrong. A warning
@@ -164,28 +115,24 @@ class Service:
                 and contract.schema.contract.paused_since_s != 0)
 
     def _waiting(self) -> list[Item]:
-        return [item for item in self._outbox.items("waiting") if not self._is_held(item)]
+        return [item for item in self._outbox.items("waiting")
+                if item.contract in self._contracts and not self._is_held(item)]
 
-    def _round(self) -> None:
+    def _turn(self, delivery: Delivery) -> bool:
+        """True if the round needs another."""
+        self._contracts = {}
         for name in self._config.contracts:
             with self._step(name):
                 self._read(self._contract(name))
-        try:
-            self._enclosed.clear()
-            for item in self._waiting():
-                if item.contract in self._contracts and item.id not in self._enclosed:
-                    with self._step(item.contract):
-                        self._deliver(item)
-        except RelayDown as error:
-            self._report(str(error), error)
-            with self._outbox.db:
-                for item in filter(self._is_overdue, self._waiting()):
-                    self._to_post(item, "the relay was unavailable")
+        return delivery.take_turn(self._waiting())
 
     def _store_marks(self, contract: Contract) -> None:
         """Only a warning: the messages are sent, and the folder may be read-only."""
+        ledger_id = self._ledger._profile.ledger_id
+        is_failing = bool(self.problems) and not contract.schema.contract.paused_since_s
         try:
-            store_marks(self._outbox, contract, self._ledger._profile.ledger_id)
+            store_marks(self._outbox, contract, ledger_id)
+            store_queue(self._outbox, contract, ledger_id, self._status.problems_since(is_failing))
         except (OSError, ValueError) as error:
             if contract.name not in self._unwritable:
                 log.warning("%s: sent documents stay on the office's list of letters to post: %s; "
@@ -194,18 +141,24 @@ class Service:
         else:
             self._unwritable.discard(contract.name)
 
+    def _publish(self) -> None:
+        for contract in self._contracts.values():
+            self._store_marks(contract)
+        by_post, _ = still_to_post(self._outbox, self._config.directory)
+        summary = self._outbox.summary() | post_summary(by_post)
+        self._keep_status(lambda: self._status.end_round(summary, bool(self.problems)))
+
     def run_once(self) -> None:
         with self._outbox.db:
             self._outbox.expire_notices()
-        self._contracts, self._reported, self.problems = {}, set(self.problems), {}
+        self._reported, self.problems = set(self.problems), {}
+        delivery = Delivery(self._config, self._outbox, self._prepare, self._report,
+                            self._keep_alive)
         try:
-            self._round()
+            while self._turn(delivery):
+                self._publish()
         except Unavailable as error:
             self._read_at.clear()
             self._report(f"ledger: {error}", error)
-        for contract in self._contracts.values():
-            self._store_marks(contract)
         self._outbox.purge()
-        by_post, _ = still_to_post(self._outbox, self._config.directory)
-        summary = self._outbox.summary() | {"by_post": len(by_post)}
-        self._keep_status(lambda: self._status.end_round(summary, bool(self.problems)))
+        self._publish()

@@ -1,10 +1,36 @@
-"""The file in which the mail service reports for `concordat status`. It holds only numbers."""
+"""The file in which the mail service reports to gateway and doctor. It holds only numbers."""
+import contextlib
 import json
 import os
 import time
 
+from .mail_outbox import WARNINGS, Item
+from .mail_replies import is_about_recipient
+
 STATUS_FILE = "status.json"
 ALIVE_EVERY_S = 30
+
+
+def post_summary(by_post: list[Item]) -> dict[str, int | None]:
+    """A warning for somebody without a working address is the office's task. One that has failed
+    for another reason is the operator's too."""
+    warnings = [item for item in by_post if item.kind in WARNINGS]
+    return {"by_post": len(by_post), "warnings_by_post": len(warnings),
+            "warnings_failed": sum(not is_about_recipient(item.reason) for item in warnings)}
+
+
+def read_status(folder: str) -> dict[str, int | None]:
+    """Empty if the file is missing or damaged; the next round replaces it."""
+    try:
+        with open(os.path.join(folder, STATUS_FILE), encoding="utf-8") as file:
+            return {key: value for key, value in json.load(file).items() if isinstance(value, int)}
+    except (FileNotFoundError, ValueError, AttributeError):
+        return {}
+
+
+def failing_since(counts: dict[str, int | None], problems_since: int | None) -> int | None:
+    """`counts` has `retried_since`: when the oldest message that has failed was queued."""
+    return min(filter(None, (problems_since, counts["retried_since"])), default=None)
 
 
 class StatusFile:
@@ -16,12 +42,8 @@ class StatusFile:
         self._interval_s = interval_s
         self._written_at: float | None = None  # monotonic
         # Neither a restart nor a run from cron may hide a lasting failure.
-        try:
-            with open(self._path, encoding="utf-8") as file:
-                self._facts = {key: value for key, value in json.load(file).items()
-                               if isinstance(value, int)}
-        except (OSError, ValueError, AttributeError):
-            pass  # The first round replaces it.
+        with contextlib.suppress(OSError):
+            self._facts = read_status(folder)
 
     def _write(self) -> None:
         self._facts |= {"alive": int(time.time()), "interval_s": self._interval_s}
@@ -35,11 +57,11 @@ class StatusFile:
         if self._written_at is None or time.monotonic() - self._written_at >= ALIVE_EVERY_S:
             self._write()
 
+    def problems_since(self, has_problems: bool) -> int | None:
+        return (self._facts.get("problems_since") or int(time.time())) if has_problems else None
+
     def end_round(self, counts: dict[str, int | None], has_problems: bool) -> None:
-        """`counts` has `retried_since`: when the oldest message that has failed was queued."""
-        now = int(time.time())
-        problems_since = (self._facts.get("problems_since") or now) if has_problems else None
-        failing = [since for since in (problems_since, counts["retried_since"]) if since]
-        self._facts = counts | {"round_ended": now, "problems_since": problems_since,
-                                "failing_since": min(failing, default=None)}
+        since = self.problems_since(has_problems)
+        self._facts = counts | {"round_ended": int(time.time()), "problems_since": since,
+                                "failing_since": failing_since(counts, since)}
         self._write()
