@@ -5,6 +5,7 @@
 
 #include "base/require.h"
 #include "base/version.h"
+#include "clients/core/mail_state.h"
 #include "gateway/credentials.h"
 #include "gateway/monitor.h"
 #include "net/http.h"
@@ -70,6 +71,36 @@ static void show_backup(const char *directory, struct buf *out)
     }
 }
 
+static long long mail_number(const json_t *state, const char *member)
+{
+    return json_integer_value(json_object_get(state, member));
+}
+
+static void show_mail(const char *status_path, struct buf *out)
+{
+    json_t *state = mail_state_read(status_path);
+    const char *name = family(out, "concordat_gateway_mail_problem", "gauge",
+                              "1 while `concordat status` has this finding; needs mail_status.");
+    for (enum mail_problem p = 0; p < MAIL_PROBLEM_COUNT; p++) {
+        buf_printf(out, "%s{code=\"%s\"} %d\n", name, mail_problem_code(p),
+                   mail_has_problem(state, p));
+    }
+    name = family(out, "concordat_gateway_mail_waiting", "gauge", "Messages in the mail queue.");
+    sample(out, name, mail_number(state, "waiting"));
+    name = family(out, "concordat_gateway_mail_oldest_age_seconds", "gauge",
+                  "Age of the oldest message in the mail queue; 0 if it is empty.");
+    sample(out, name, mail_number(state, "oldest_age_s"));
+    name = family(out, "concordat_gateway_mail_by_post", "gauge",
+                  "Messages that the mail service has given up, and that are not posted yet.");
+    sample(out, name, mail_number(state, "by_post"));
+    name = family(out, "concordat_gateway_mail_warnings", "gauge",
+                  "Warnings of changed details, in the state `waiting` or `by_post`.");
+    buf_printf(out, "%s{state=\"waiting\"} %lld\n%s{state=\"by_post\"} %lld\n", name,
+               mail_number(state, "warnings_waiting"), name,
+               mail_number(state, "warnings_by_post"));
+    json_decref(state);
+}
+
 static void on_metrics(void *ctx, const struct http_request *request, struct http_answer *ret)
 {
     const struct gateway *g = ctx;
@@ -93,6 +124,9 @@ static void on_metrics(void *ctx, const struct http_request *request, struct htt
     show_credentials(monitor_findings(g->monitor), out);
     if (g->settings->directory != NULL) {
         show_backup(g->settings->directory, out);
+    }
+    if (g->settings->mail_status != NULL) {
+        show_mail(g->settings->mail_status, out);
     }
 }
 

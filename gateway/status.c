@@ -8,6 +8,7 @@
 #include "base/version.h"
 #include "clients/core/diagnosis.h"
 #include "clients/core/gateway_status.h"
+#include "clients/core/mail_state.h"
 #include "crypto/cert_proof.h"
 #include "crypto/keyfile.h"
 #include "gateway/monitor.h"
@@ -44,37 +45,6 @@ static json_t *directory_json(const char *directory)
     return json_pack("{sb sb so sb sb}", "empty", is_empty(directory), "backed_up", age.configured,
                      "backup_age_s", number_or_null(age.seconds), "overdue",
                      age.overdue || age.check.overdue, "damaged", age.check.damaged);
-}
-
-/* A member of the mail service's file, or null. Only numbers pass, so nothing personal can. */
-static json_t *mail_number(const json_t *file, const char *member)
-{
-    const json_t *value = json_object_get(file, member);
-    return number_or_null(json_is_integer(value) ? json_integer_value(value) : -1);
-}
-
-/* Ages are by this machine's clock, which the mail service shares. */
-static json_t *mail_age(const json_t *file, const char *member)
-{
-    const json_int_t then = json_integer_value(json_object_get(file, member));
-    const json_int_t now = time(NULL);
-    return then <= 0 ? json_null() : json_integer(now > then ? now - then : 0);
-}
-
-/* All members are null if the file is missing or damaged. */
-static json_t *mail_json(const char *path)
-{
-    if (path == NULL) {
-        return json_null();
-    }
-    json_t *file = json_load_file(path, 0, NULL);
-    json_t *mail = json_pack(
-        "{so so so so so so so}", "silent_s", mail_age(file, "alive"), "interval_s",
-        mail_number(file, "interval_s"), "round_age_s", mail_age(file, "round_ended"), "waiting",
-        mail_number(file, "waiting"), "oldest_age_s", mail_age(file, "oldest_queued"), "failing_s",
-        mail_age(file, "failing_since"), "by_post", mail_number(file, "by_post"));
-    json_decref(file);
-    return mail;
 }
 
 static json_t *credential_problems(const struct gateway *g)
@@ -123,7 +93,8 @@ static json_t *status_json(const struct call *c)
     } else {
         json_object_set_new(status, "credential_problems", credential_problems(g));
         json_object_set_new(status, "directory", directory_json(g->settings->directory));
-        json_object_set_new(status, "mail", mail_json(g->settings->mail_status));
+        const char *mail = g->settings->mail_status;
+        json_object_set_new(status, "mail", mail == NULL ? json_null() : mail_state_read(mail));
     }
     return status;
 }

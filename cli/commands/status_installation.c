@@ -230,13 +230,9 @@ static void print_services(const json_t *gateway)
                verdict_duration(number(directory, "backup_age_s"), age));
     }
     if (json_is_integer(json_object_get(mail, "round_age_s"))) {
-        printf("mail       at %s: last round %s ago, %lld to send by post, %lld waiting", node,
-               verdict_duration(number(mail, "round_age_s"), age), number(mail, "by_post"),
-               number(mail, "waiting"));
-        if (number(mail, "waiting") > 0) {
-            printf(", the oldest for %s", verdict_duration(number(mail, "oldest_age_s"), age));
-        }
-        putchar('\n');
+        char queue[VERDICT_MAIL_SIZE];
+        printf("mail       at %s: last round %s ago, %s\n", node,
+               verdict_duration(number(mail, "round_age_s"), age), verdict_mail_queue(mail, queue));
     }
 }
 

@@ -1,4 +1,4 @@
-/* The node and the mail service, which check their own configuration. */
+/* The node, which checks its own configuration. */
 #include <string.h>
 
 #include "cli/doctor/removal.h"
@@ -72,23 +72,4 @@ void doctor_check_node(struct doctor *d, const char *config)
     list_protections(d, &c);
     doctor_check_backups(d, &c);
     config_done(&c);
-}
-
-void doctor_check_mail(struct doctor *d, const char *config)
-{
-    static const char *const CHECKS[] = {"--connect", "--check"};
-    const struct diagnosis mail = doctor_part(d, "mail");
-    for (size_t i = 0; i < sizeof CHECKS / sizeof *CHECKS; i++) {
-        /* -P: never a package in the working directory. */
-        const struct tool_result r = doctor_run(
-            d,
-            (const char *[]){"python3", "-P", "-m", "concordat", "mail", config, CHECKS[i], NULL},
-            0);
-        if (r.exit != 0) {
-            diagnosis_add(mail, DIAGNOSIS_PROBLEM, "correct this, and restart concordat-mail", "%s",
-                          r.error);
-            return;
-        }
-    }
-    diagnosis_add(mail, DIAGNOSIS_OK, NULL, "the relay and the ledger accept the mail service");
 }

@@ -13,9 +13,7 @@ enum {
     MINUTE_S = 60,
     HOUR_S = 3600,
     DAY_S = 86400,
-    CERTIFICATE_DAYS_MIN = 14,   /* ACME clients renew with 30 days left */
-    MAIL_GRACE_S = 300,          /* beyond two intervals: a relay may take minutes to time out */
-    MAIL_FAILING_S_MAX = HOUR_S, /* greylisting passes within that time */
+    CERTIFICATE_DAYS_MIN = 14, /* ACME clients renew with 30 days left */
 };
 
 const char *verdict_duration(json_int_t seconds, char text[VERDICT_DURATION_SIZE])
@@ -115,24 +113,62 @@ static void check_directory(struct subject s, const json_t *directory)
     }
 }
 
+const char *verdict_mail_queue(const json_t *state, char text[VERDICT_MAIL_SIZE])
+{
+    char age[VERDICT_DURATION_SIZE];
+    const bool waits = number(state, "waiting") > 0;
+    (void)snprintf(
+        text, VERDICT_MAIL_SIZE, "%lld to send by post, %lld waiting%s%s; unsent warnings: %llu",
+        number(state, "by_post"), number(state, "waiting"), waits ? ", the oldest for " : "",
+        waits ? verdict_duration(number(state, "oldest_age_s"), age) : "",
+        (unsigned long long)number(state, "warnings_waiting") +
+            (unsigned long long)number(state, "warnings_by_post"));
+    return text;
+}
+
+const char *verdict_mail_problem(const json_t *state, enum mail_problem problem,
+                                 char text[VERDICT_MAIL_SIZE])
+{
+    char age[VERDICT_DURATION_SIZE];
+    char queue[VERDICT_MAIL_SIZE];
+    const bool is_stopped = problem == MAIL_STOPPED;
+    if (problem == MAIL_WARNING_FAILED) {
+        (void)snprintf(text, VERDICT_MAIL_SIZE,
+                       "has given up warnings of changed bank accounts or addresses: %lld",
+                       number(state, "warnings_failed"));
+    } else if (is_stopped && !has_number(state, "silent_s")) {
+        (void)snprintf(text, VERDICT_MAIL_SIZE, "has not written the gateway's `mail_status`");
+    } else {
+        (void)snprintf(text, VERDICT_MAIL_SIZE, "has %s for %s; %.400s",
+                       is_stopped ? "not run" : "failed",
+                       verdict_duration(number(state, is_stopped ? "silent_s" : "failing_s"), age),
+                       verdict_mail_queue(state, queue));
+    }
+    return text;
+}
+
+const char *verdict_mail_remedy(enum mail_problem problem)
+{
+    if (problem == MAIL_STOPPED) {
+        return "run `systemctl start concordat-mail`, or see `journalctl -u concordat-mail`";
+    }
+    return problem == MAIL_STUCK
+               ? "`journalctl -u concordat-mail` names the cause, and the service's `--queue` "
+                 "lists the messages"
+               : "the service's `--post` lists them; run `--retry`, or have the office tell these "
+                 "people; see docs/how-to/operate/send-email.md";
+}
+
+/* A stopped service explains its stuck queue. */
 static void check_mail(struct subject s, const json_t *mail)
 {
-    static const char START[] = "run `systemctl start concordat-mail`, or see `journalctl -u "
-                                "concordat-mail`";
-    char text[VERDICT_DURATION_SIZE];
-    if (!json_is_object(mail)) {
-        return;
-    }
-    if (!has_number(mail, "silent_s")) {
-        add(s, "mail-stopped", START,
-            "the mail service at %s has not written the gateway's `mail_status`", s.node);
-    } else if (number(mail, "silent_s") / 2 - MAIL_GRACE_S / 2 > number(mail, "interval_s")) {
-        add(s, "mail-stopped", START, "the mail service at %s has not run for %s", s.node,
-            verdict_duration(number(mail, "silent_s"), text));
-    } else if (number(mail, "failing_s") > MAIL_FAILING_S_MAX) {
-        add(s, "mail-stuck", "`journalctl -u concordat-mail` names the cause",
-            "the mail service at %s has failed for %s; messages waiting: %lld", s.node,
-            verdict_duration(number(mail, "failing_s"), text), number(mail, "waiting"));
+    for (enum mail_problem p = 0; p < MAIL_PROBLEM_COUNT && json_is_object(mail); p++) {
+        char text[VERDICT_MAIL_SIZE];
+        if (mail_has_problem(mail, p) &&
+            !(p == MAIL_STUCK && mail_has_problem(mail, MAIL_STOPPED))) {
+            add(s, mail_problem_code(p), verdict_mail_remedy(p), "the mail service at %s %s",
+                s.node, verdict_mail_problem(mail, p, text));
+        }
     }
 }
 

@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 
+#include "clients/core/mail_state.h"
 #include "proto/service.h"
 
 struct verdict_on_installation {
@@ -26,5 +27,14 @@ enum { VERDICT_DURATION_SIZE = 32 };
 
 /* "90 s", "12 min", "5 h" or "3 d", rounded down. Returns `text`. */
 const char *verdict_duration(json_int_t seconds, char text[VERDICT_DURATION_SIZE]);
+
+enum { VERDICT_MAIL_SIZE = 512 };
+
+/* Words for a state of mail_state.h. The first two return `text`; a problem's continues "the mail
+ * service ...". */
+const char *verdict_mail_queue(const json_t *state, char text[VERDICT_MAIL_SIZE]);
+const char *verdict_mail_problem(const json_t *state, enum mail_problem problem,
+                                 char text[VERDICT_MAIL_SIZE]);
+const char *verdict_mail_remedy(enum mail_problem problem);
 
 #endif

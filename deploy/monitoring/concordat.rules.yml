@@ -502,3 +502,10 @@ groups:
         annotations:
           summary: "The people lists and documents of {{ $labels.instance }} have no recent backup"
           remedy: "see `journalctl -u concordat-directory-backup`"
+      - alert: ConcordatMail
+        expr: "concordat_gateway_mail_problem > 0"
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.code }}: the mail service of {{ $labels.instance }} is not sending everything"
+          remedy: "`concordat doctor` there shows the queue, and names the remedy"

@@ -92,6 +92,9 @@ GATEWAY_ALERTS = [
      "time() - concordat_gateway_backup_time_seconds > 3600",
      "The people lists and documents of {{ $labels.instance }} have no recent backup",
      "see `journalctl -u concordat-directory-backup`"),
+    ("ConcordatMail", "warning", "5m", "concordat_gateway_mail_problem > 0",
+     "{{ $labels.code }}: the mail service of {{ $labels.instance }} is not sending everything",
+     "`concordat doctor` there shows the queue, and names the remedy"),
 ]
 
 

@@ -28,6 +28,8 @@ LABELS = {
     "concordat_capacity_": "{resource}",
     "concordat_gateway_build_info": "{version}",
     "concordat_gateway_credential_": "{setting}",
+    "concordat_gateway_mail_problem": "{code}",
+    "concordat_gateway_mail_warnings": "{state}",
     "concordat_gateway_responses_total": "{class}",
     "concordat_node_info": "{origin,ledger,institution,node}",
     "concordat_peer_": "{institution,node}",

@@ -1,7 +1,7 @@
 // A taxpayer and her tax office, in French, each with her own key.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { decide } from "./bank_entries.mjs";
 import { choosePerson, cosign, link, rowLink, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
@@ -104,6 +104,28 @@ async function post(stage, office) {
   await office.sees("letters.none");
   await step(stage, office, "tax-posted");
   stage.ok("a new notice is a task until it is written, and a letter until it is posted");
+}
+
+/** The file is as the mail service writes it, which tests/integration/apps/directory/mail_service.py checks. */
+async function unsentMail(stage, office) {
+  const task = (key) => office.locator(".tasks a", { hasText: office.t(key) });
+  const folder = stage.path("directory", "@mailed", "taxes.annecy");
+  const queued = Math.floor(Date.parse((await stage.json("status")).clock) / 1000) - 7200;
+  const warnings = ["a", "b"].map((id) => ({ document: `warning-${id}`, kind: "account", who: "annecy.c1003", queued }));
+  const ledger = stage.profile.ledger_id;
+  const queue = { format: 1, ledger, waiting: 3, oldest_queued: queued, failing_since: queued, warnings };
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(`${folder}/queue.json`, JSON.stringify(queue));
+  await office.go("#/");
+  await office.reload();
+  await task("letters.mail.stuck").waitFor();
+  await office.press(task("letters.warn"));
+  await office.sees("letters.mail.help");
+  await step(stage, office, "tax-unsent-mail");
+  await office.press("letters.warn.done");
+  await office.getByText(office.t("letters.warn.help")).waitFor({ state: "detached" });
+  rmSync(`${folder}/queue.json`);
+  stage.ok("delayed mail is a task, and so is an unsent warning until its recipient is told");
 }
 
 async function roll(stage, office) {
@@ -292,6 +314,7 @@ await play(
     await writeOff(stage, office, page);
     await returnedDebit(stage, office);
     await post(stage, office);
+    await unsentMail(stage, office);
     await addTaxpayer(stage, office);
     await office.go(`${HOME}/check`);
     await office.sees("cases.valid");

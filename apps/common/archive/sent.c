@@ -10,11 +10,13 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "clients/core/mail_state.h"
 #include "crypto/keyfile.h"
 #include "rules/model/civil.h"
 #include "storage/folder_archive.h"
 
 #define MARKS_FILE "sent.json"
+#define QUEUE_FILE "queue.json"
 
 /* Releases up to 0.4 kept no marks, so an office's older documents were sent without one. */
 enum { FORMAT = 1, FIRST_DAYS = 30, DAY_S = 86400 };
@@ -108,18 +110,67 @@ static void find_mail_folder(const struct archive *a, struct folder *ret)
 }
 
 /* A discarded rehearsal leaves its marks behind, and had the same invoice numbers. */
-static bool is_of_this_ledger(const struct archive *a, const struct marks *m)
+static bool is_of_this_ledger(const struct archive *a, const json_t *file)
 {
     const struct profile *profile = &a->request.law->session->profile;
     char ledger[FOLDER_LEDGER_SIZE];
     hex_encode(bytes_of(profile->ledger_id, sizeof profile->ledger_id), ledger);
-    return strcmp(archive_record_text(m->file, "ledger"), ledger) == 0;
+    return strcmp(archive_record_text(file, "ledger"), ledger) == 0;
 }
 
 static json_t *day_json(int32_t day)
 {
     char text[CIVIL_DATE_TEXT_MAX];
     return json_stringn(text, civil_day_print(day, text));
+}
+
+/* ---- the mail service's queue ---- */
+
+/* NULL if the service has nothing to tell. It replaces a damaged file in its next round. */
+static json_t *read_queue(const struct archive *a)
+{
+    struct folder mail;
+    char path[PATH_MAX];
+    find_mail_folder(a, &mail);
+    json_t *queue = folder_find(&mail, QUEUE_FILE, path) ? json_load_file(path, 0, NULL) : NULL;
+    if (queue != NULL && !is_of_this_ledger(a, queue)) {
+        json_decref(queue);
+        return NULL;
+    }
+    return queue;
+}
+
+static bool has_warning(const json_t *queue, const char *key)
+{
+    const json_t *warnings = json_object_get(queue, "warnings");
+    for (size_t i = 0; i < json_array_size(warnings); i++) {
+        if (strcmp(archive_record_text(json_array_get(warnings, i), "document"), key) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_queue(const struct archive *a, const struct marks *posted, json_t *report)
+{
+    json_t *queue = read_queue(a);
+    json_t *state = mail_state_new(queue);
+    json_t *open = json_array();
+    const json_t *warnings = json_object_get(queue, "warnings");
+    const json_t *warned = json_object_get(posted->file, "warned");
+    for (size_t i = 0; i < json_array_size(warnings); i++) {
+        json_t *one = json_array_get(warnings, i);
+        if (json_object_get(warned, archive_record_text(one, "document")) == NULL) {
+            json_array_append(open, one);
+        }
+    }
+    json_object_set_new(report, "warnings", open);
+    json_object_set_new(report, "mail",
+                        json_pack("{sb sO sO}", "stuck", mail_has_problem(state, MAIL_STUCK),
+                                  "waiting", json_object_get(state, "waiting"), "oldest_age_s",
+                                  json_object_get(state, "oldest_age_s")));
+    json_decref(state);
+    json_decref(queue);
 }
 
 /* ---- one document ---- */
@@ -380,7 +431,7 @@ err sent_list_waiting(struct archive *a, size_t limit, json_t **ret)
     find_mail_folder(a, &mail);
     err e = read_marks(a, a->request.folder, "post", &l.posted);
     e = failed(e) ? e : read_marks(a, &mail, "mail", &l.mailed);
-    if (!failed(e) && !is_of_this_ledger(a, &l.mailed)) {
+    if (!failed(e) && !is_of_this_ledger(a, l.mailed.file)) {
         json_object_clear(l.mailed.times);
     }
     e = failed(e) ? e : find_waiting(&l, limit, letters);
@@ -388,6 +439,7 @@ err sent_list_waiting(struct archive *a, size_t limit, json_t **ret)
         const bool more = json_array_remove(letters, limit) == 0;
         *ret = json_pack("{so sb sO so}", "since", day_json(l.posted.since), "more", more,
                          "letters", letters, "last_posted", last_posted(l.posted.times));
+        add_queue(a, &l.posted, *ret);
     }
     json_decref(letters);
     json_decref(l.candidates);
@@ -408,21 +460,38 @@ static void print_now(char ret[CIVIL_TIME_TEXT_MAX])
     snprintf(ret + size, CIVIL_TIME_TEXT_MAX - size, ".%03dZ", (int)(now.tv_nsec / 1000000 % 1000));
 }
 
+/* Which of the file's sets has the mark for this key. The queue's warnings have their own, since
+ * they are no documents of the archive. */
+static err find_times(struct archive *a, struct marks *m, const json_t *queue, const char *key,
+                      json_t **ret)
+{
+    if (has_warning(queue, key)) {
+        if (!json_is_object(json_object_get(m->file, "warned"))) {
+            json_object_set_new(m->file, "warned", json_object());
+        }
+        *ret = json_object_get(m->file, "warned");
+        return err_ok();
+    }
+    json_t *record = NULL;
+    const err e = load_letter(a, key, &record);
+    json_decref(record);
+    *ret = m->times;
+    return e;
+}
+
 static err change_marks(struct archive *a, const struct sent_change *change, struct marks *m,
-                        size_t *changed)
+                        const json_t *queue, size_t *changed)
 {
     char now[CIVIL_TIME_TEXT_MAX];
     print_now(now);
     for (size_t i = 0; i < change->count; i++) {
         const char *key = change->keys[i];
-        json_t *record = NULL;
-        const err e = load_letter(a, key, &record);
-        json_decref(record);
-        TRY(e);
+        json_t *times = NULL;
+        TRY(find_times(a, m, queue, key, &times));
         if (change->undo) {
-            *changed += json_object_del(m->times, key) == 0;
-        } else if (json_object_get(m->times, key) == NULL) {
-            json_object_set_new(m->times, key, json_string(now));
+            *changed += json_object_del(times, key) == 0;
+        } else if (json_object_get(times, key) == NULL) {
+            json_object_set_new(times, key, json_string(now));
             (*changed)++;
         }
     }
@@ -437,7 +506,9 @@ err sent_mark_posted(struct archive *a, const struct sent_change *change, size_t
     size_t changed = 0;
     TRY(change->dry_run ? err_ok() : folder_lock(a->request.folder, why_of(a)));
     err e = read_marks(a, a->request.folder, "post", &m);
-    e = failed(e) ? e : change_marks(a, change, &m, &changed);
+    json_t *queue = read_queue(a);
+    e = failed(e) ? e : change_marks(a, change, &m, queue, &changed);
+    json_decref(queue);
     json_decref(m.file);
     *ret_changed = changed;
     return e;

@@ -11,7 +11,9 @@
 
 /* The first `limit` documents of the issuer that still have to be sent, by their keys, as new JSON:
  * {since, more, letters: [{document, kind, number, revision, who, archived}],
- *  last_posted: {time, documents} or null}. CORRUPT, UNSUPPORTED, IO. */
+ *  last_posted: {time, documents} or null, mail: {stuck, waiting, oldest_age_s},
+ *  warnings: [{document, kind, who, queued, to}]}. The last are those that the mail service has
+ * given up; their `document` can be marked as posted too. CORRUPT, UNSUPPORTED, IO. */
 err sent_list_waiting(struct archive *a, size_t limit, json_t **ret) ERR_MUST_USE;
 
 /* Whether the archive has no record of KIND-NUMBER, where the number is not encoded. With

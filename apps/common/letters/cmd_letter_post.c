@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/archive/record.h"
 #include "apps/common/archive/sent.h"
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/letters/document_output.h"
@@ -58,6 +59,22 @@ static const char *text_of(const json_t *object, const char *name)
     return json_string_value(json_object_get(object, name));
 }
 
+static void print_mail(const json_t *report)
+{
+    const json_t *mail = json_object_get(report, "mail");
+    const json_t *warnings = json_object_get(report, "warnings");
+    if (json_is_true(json_object_get(mail, "stuck"))) {
+        printf("e-mails that wait while the mail service fails: %lld; tell its operator\n",
+               json_integer_value(json_object_get(mail, "waiting")));
+    }
+    for (size_t i = 0; i < json_array_size(warnings); i++) {
+        const json_t *one = json_array_get(warnings, i);
+        printf("%s was not told of her changed %s; tell her, and mark %s as posted\n",
+               archive_record_text(one, "who"), archive_record_text(one, "kind"),
+               archive_record_text(one, "document"));
+    }
+}
+
 static void print_waiting(const json_t *report)
 {
     const json_t *letters = json_object_get(report, "letters");
@@ -79,6 +96,7 @@ static void print_waiting(const json_t *report)
     for (size_t i = 0; i < json_array_size(unwritten); i++) {
         printf("not written yet: %s\n", json_string_value(json_array_get(unwritten, i)));
     }
+    print_mail(report);
 }
 
 static err list_waiting(struct directory_command *c, struct archive *a)
@@ -127,6 +145,7 @@ const struct command LETTER_LIST_WAITING = {
     ARGUMENTS_MAX,
     "List the documents that are neither posted nor e-mailed\n\n"
     "Documents issued more than 30 days before the first `letter mark-posted` count as sent.\n"
+    "Names the people whom a warning by e-mail has not reached, and says if mail is stuck.\n"
     "Also says which of the documents that you name are not written yet.\n"
     "notice-NUMBER@relieved=CENTS names the version of a tax notice that shows this relief.",
     LIST_OPTIONS,

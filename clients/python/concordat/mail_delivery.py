@@ -42,14 +42,14 @@ class Delivery:
     def _is_overdue(self, since: float) -> bool:
         return time.time() - since >= self.config.give_up_days * DAY_S
 
-    def _to_post(self, item: Item, reason: str) -> None:
-        self.outbox.to_post(item, reason)
+    def _to_post(self, item: Item, reason: str, about_recipient: bool = False) -> None:
+        self.outbox.to_post(item, reason, about_recipient)
         log.warning("%s %s must go by post: %s; --post lists it", item.kind, item.id, reason)
 
     def _fail_alone(self, item: Item, error: Undeliverable) -> None:
         """Time spent behind a backlog, or in a paused contract, does not count against it."""
         if error.permanent or self._is_overdue(self.outbox.note_failure(item)):
-            self._to_post(item, str(error))
+            self._to_post(item, str(error), error.permanent)
         else:
             self.outbox.back_off(item, str(error))
             self.report(f"{item.contract}: a message waits: {error}", error)

@@ -262,9 +262,10 @@ class Outbox:
             self.db.execute("DELETE FROM throttle")
             self.db.execute("INSERT INTO throttle VALUES (?, ?, ?, ?)", astuple(throttle))
 
-    def to_post(self, item: Item, reason: str) -> None:
-        self.db.execute("UPDATE item SET state = 'post', next_try = 0, reason = ? WHERE id = ?",
-                        (reason, item.id))
+    def to_post(self, item: Item, reason: str, about_recipient: bool) -> None:
+        detail = json.dumps(item.detail | {"about_recipient": about_recipient})
+        self.db.execute("UPDATE item SET state = 'post', next_try = 0, reason = ?, detail = ? "
+                        "WHERE id = ?", (reason, detail, item.id))
 
     def retry(self, id_: str) -> bool:
         """Somebody has fixed the cause, so a pause ends too."""

@@ -13,8 +13,7 @@ class Fault(enum.Enum):
 
 STATUS = re.compile(r"\b[45]\.(\d{1,3}\.\d{1,3})\b")  # RFC 3463
 LIMIT_WORDS = re.compile(r"limit|quota|too (many|much)|throttl|\brate\b")
-POLICY_WORDS = re.compile(r"relaying|relay (not|access)|to relay|sender|authenticat|policy|spam|"
-                          r"block|denied|not permitted")
+POLICY_WORDS = re.compile("relay|sender|authenticat|policy|spam|block|denied|permitted")
 # Without their class. Google's daily limit, its bulk limit, and that of Microsoft 365.
 LIMIT_STATUSES = {"4.5", "7.28", "1.90"}
 SIZE_STATUSES = {"2.3", "3.1", "3.4"}
@@ -49,10 +48,3 @@ def fault_of(step: str, code: int, text: str) -> Fault:
     if step == "DATA" and code >= 500 and status == "1.1":
         return Fault.RECIPIENT
     return Fault.MESSAGE
-
-
-def is_about_recipient(reason: str) -> bool:
-    """For the stored reason of an item that was given up, also by an earlier release."""
-    if codes := re.fullmatch(r"the relay answered (\d{3})(.*)", reason):
-        return fault_of("RCPT", int(codes[1]), codes[2]) is Fault.RECIPIENT
-    return "address" in reason

@@ -12,6 +12,7 @@ from .mail_marks import still_to_post, store_marks, store_queue
 from .mail_message import Letter
 from .mail_outbox import Item, Outbox
 from .mail_retention import Incomplete, follow_directory
+from .mail_smtp import RelayDown
 from .mail_sources import Tasks, queue_documents, queue_warnings, tasks_of
 from .mail_status import StatusFile, post_summary
 
@@ -129,7 +130,7 @@ class Service:
     def _store_marks(self, contract: Contract) -> None:
         """Only a warning: the messages are sent, and the folder may be read-only."""
         ledger_id = self._ledger._profile.ledger_id
-        is_failing = bool(self.problems) and not contract.schema.contract.paused_since_s
+        is_failing = any(isinstance(error, RelayDown) for error in self.problems.values())
         try:
             store_marks(self._outbox, contract, ledger_id)
             store_queue(self._outbox, contract, ledger_id, self._status.problems_since(is_failing))

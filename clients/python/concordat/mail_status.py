@@ -2,13 +2,22 @@
 import contextlib
 import json
 import os
+import re
 import time
 
 from .mail_outbox import WARNINGS, Item
-from .mail_replies import is_about_recipient
+from .mail_replies import Fault, fault_of
 
 STATUS_FILE = "status.json"
 ALIVE_EVERY_S = 30
+
+
+def is_about_recipient(item: Item) -> bool:
+    """For an item that was given up. Release 0.4 stored only the reason, with any reply's codes."""
+    if "about_recipient" in item.detail:
+        return bool(item.detail["about_recipient"])
+    codes = re.search(r"\b([45]\d\d)\b(.*)", item.reason)
+    return not codes or fault_of("RCPT", int(codes[1]), codes[2]) is Fault.RECIPIENT
 
 
 def post_summary(by_post: list[Item]) -> dict[str, int | None]:
@@ -16,7 +25,7 @@ def post_summary(by_post: list[Item]) -> dict[str, int | None]:
     for another reason is the operator's too."""
     warnings = [item for item in by_post if item.kind in WARNINGS]
     return {"by_post": len(by_post), "warnings_by_post": len(warnings),
-            "warnings_failed": sum(not is_about_recipient(item.reason) for item in warnings)}
+            "warnings_failed": sum(not is_about_recipient(item) for item in warnings)}
 
 
 def read_status(folder: str) -> dict[str, int | None]:

@@ -21,6 +21,7 @@ import { KeysPage } from "../entry/keys";
 import { Forms } from "../forms";
 import { Invitations } from "../invitations";
 import { LettersPage } from "../letters";
+import { mailTasks } from "../letters/mail";
 import { letterTasks } from "../letters/tasks";
 import { AccessLog } from "../looks";
 import { My } from "../my";
@@ -61,4 +62,4 @@ export const SCREENS = {
 };
 
 /** Only staff have these, so a resident's first load does without them. */
-export const OFFICE_TASKS = [communityTasks, letterTasks, bankTasks];
+export const OFFICE_TASKS = [communityTasks, letterTasks, mailTasks, bankTasks];

@@ -4,6 +4,7 @@ import { Nowhere, Page, Tabs } from "../shell/layout";
 import { Loaded, useLive, useLoad } from "../shell/load";
 import { loadMessages } from "../shell/messages";
 import { t } from "../shell/words";
+import { UnsentMail } from "./mail";
 import { officesWithLetters } from "./offices";
 import { postOf } from "./tasks";
 import { ToPost } from "./to-post";
@@ -16,6 +17,7 @@ function OfContract({ contract }: { contract: string }) {
       {(post) =>
         post ? (
           <>
+            <UnsentMail post={post} />
             <Unwritten post={post} />
             <ToPost post={post} />
           </>

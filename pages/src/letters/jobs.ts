@@ -15,6 +15,16 @@ export interface Letter {
   archived: string;
 }
 
+/** A warning of changed details that the mail service has given up. */
+export interface Warning {
+  /** The key with which it is marked as posted. */
+  document: string;
+  kind: "account" | "address";
+  who: string;
+  /** In Unix seconds. */
+  queued: number;
+}
+
 /** What `concordat letter list-waiting --json` prints. */
 export interface Waiting {
   /** Earlier documents count as sent. */
@@ -23,6 +33,8 @@ export interface Waiting {
   more: boolean;
   last_posted: { time: string; documents: string[] } | null;
   unwritten: string[];
+  mail: { stuck: boolean; waiting: number | null; oldest_age_s: number | null };
+  warnings: Warning[];
 }
 
 const DOCUMENTS_PER_JOB = 2000;

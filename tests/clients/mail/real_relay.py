@@ -53,8 +53,9 @@ def restart(room: Room, server: Postfix, sink: Relay) -> None:
 
 def rate_limit(room: Room, server: Postfix, sink: Relay) -> None:
     """Postfix counts by the real clock, so a restart stands for the end of its period."""
-    limit = tls_settings(room) | {"smtpd_client_message_rate_limit": 3, "anvil_rate_time_unit": "1d",
-                                  "smtpd_client_event_limit_exceptions": ""}
+    limit = tls_settings(room) | {
+        "smtpd_client_message_rate_limit": 3, "anvil_rate_time_unit": "1d",
+        "smtpd_client_event_limit_exceptions": ""}
     sink.messages.clear()
     room.add(*(names := [f"r{n}" for n in range(8)]))
     with server.running(**limit):
@@ -77,7 +78,7 @@ def rate_limit(room: Room, server: Postfix, sink: Relay) -> None:
 def main() -> None:
     with post_room() as room, serving(Relay()) as sink, postfix(sink.port) as server:
         room.certificate()
-        known = ", ".join(f"{name}@members.example=x" for name in "first barred large m1 m2".split())
+        known = ", ".join(f"{to}@members.example=x" for to in "first barred large m1 m2".split())
         room.add("first")
         with server.running(
                 **tls_settings(room), message_size_limit=100_000, relay_domains="members.example",

@@ -7,6 +7,7 @@ import re
 import socket
 import subprocess
 import time
+import urllib.request
 from pathlib import Path
 
 import harness
@@ -138,17 +139,30 @@ def directory_backup(it, directory):
     (directory / ".damaged").unlink()
 
 
-def mail(it, file):
+def mail(it, file, metrics):
     """mail_service.py checks that the service writes these members."""
-    def report(alive_s, failing_s):
+    def report(alive_s, failing_s, **more):
         now = int(time.time())
         file.write_text(json.dumps({
             "alive": now - alive_s, "round_ended": now - alive_s, "interval_s": 60, "waiting": 3,
-            "oldest_queued": now - 9000, "by_post": 1, "failing_since": failing_s and now - failing_s}))
+            "oldest_queued": now - 9000, "by_post": 1,
+            "failing_since": failing_s and now - failing_s, **more}))
+
+    def measured():
+        with urllib.request.urlopen(f"http://{metrics}/metrics") as reply:
+            return dict(re.findall(r"^concordat_gateway_mail_(\S+) (\d+)$", reply.read().decode(),
+                                   re.M))
+    report(0, None, warnings_by_post=1, warnings_failed=1)
+    it.finds("a warning that was given up is named", "mail-warning-failed")
     report(1000, None)
     it.finds("a silent mail service has stopped", "mail-stopped")
     report(0, 4000)
     it.finds("mail that fails for over an hour is stuck", "mail-stuck")
+    shown = measured()
+    equal([shown[name] for name in ('problem{code="mail-stuck"}', 'problem{code="mail-stopped"}',
+                                    "waiting", "by_post")], ["1", "0", "3", "1"],
+          "the metrics say the same")
+    check(9000 <= int(shown["oldest_age_seconds"]) < 9600, "with the oldest message's age")
     report(0, 600)
     it.finds("a short failure is no finding")
     check("3 waiting, the oldest for 2 h" in it.run().stdout, "the queue is shown")
@@ -182,14 +196,15 @@ def only_staff_get_details(bench, gateway):
 def gateways(bench):
     directory, file = Path(bench.folder, "lists"), Path(bench.folder, "mail-status.json")
     directory.mkdir()
+    metrics = f"127.0.0.1:{harness.lab_module.free_ports(1, 0)[0]}"
     with Gateway(bench, "ville", tls=True, tokens={"desk": "ville/client/client"},
-                 directory=str(directory), mail_status=str(file)) as gateway:
+                 directory=str(directory), mail_status=str(file), metrics=metrics) as gateway:
         it = Installation(bench, gateway.url)
         [shown] = it.finds("a mail service that never ran has stopped", "mail-stopped")["gateways"]
         check(shown["certificate_days_left"] > 100, "the gateway's certificate is shown")
         equal(shown["version"], bench.status("ville")[1]["nodes"][0]["software_version"],
               "and its release")
-        mail(it, file)
+        mail(it, file, metrics)
         directory_backup(it, directory)
         it.exits("with all parts working, --strict exits with 0", 0, "--strict")
         only_staff_get_details(bench, gateway)

@@ -115,6 +115,13 @@ class Mail:
     def by_post(self) -> list[Any]:
         return [json.loads(line) for line in self.run("--post", "--json").splitlines()]
 
+    def doctor(self, **changes: object) -> list[Any]:
+        path = f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}"
+        done = subprocess.run([f"{self.story.build}/cli/concordat", "doctor", "--mail-config",
+                               self.command(**changes)[-1], "--json"],
+                              env=self.environment | {"PATH": path}, capture_output=True)
+        return [one for one in json.loads(done.stdout)["findings"] if one["part"] == "mail"]
+
     def status(self) -> Any:
         return json.loads((self.story.folder / "mail/status.json").read_text())
 
@@ -209,11 +216,7 @@ def configuration(mail: Mail) -> None:
         said = mail.run("--test", "you@ville.example", code=1, relay=wrong)
         check(f"relay.{key}" in said and not mail.relay.take(), said.strip())
     for settings, level in (relay, "ok"), (relay | {"username": "other"}, "problem"):
-        config = mail.command(relay=settings)[-1]
-        path = f"{os.path.dirname(sys.executable)}:{os.environ['PATH']}"
-        command = [f"{mail.story.build}/cli/concordat", "doctor", "--mail-config", config, "--json"]
-        done = subprocess.run(command, env=mail.environment | {"PATH": path}, capture_output=True)
-        [finding] = [f for f in json.loads(done.stdout)["findings"] if f["part"] == "mail"]
+        [finding] = mail.doctor(relay=settings)
         check(finding["level"] == level and not mail.relay.take(), f"doctor: {finding['text']}")
     said = mail.run("--post", code=2, relay={"host": "relay.invalid", "tls": "none"})
     check("tls: none would send" in said, "plain SMTP is only for the loopback interface")
@@ -444,6 +447,34 @@ def another_ledger(mail: Mail) -> None:
     equal(len(mail.by_post()), 1, "the first ledger keeps its own")
 
 
+def stuck_queue(mail: Mail) -> None:
+    """The warning for member 12 is on the list, and the relay delays one for member 20."""
+    story = mail.story
+    mail.relay.answers["m20@members.example"] = ["554 5.7.1 not today"]
+    story.run("directory", "edit", SOLAR, f"{SOLAR}.m20", "--set", "email=", party=MANAGER)
+    mail.run("--once", code=1)
+    with contextlib.closing(sqlite3.connect(story.folder / "mail/outbox.db")) as db, db:
+        db.execute("UPDATE item SET queued = queued - 3 * 3600, next_try = next_try + 3600 "
+                   "WHERE party = ?", (f"{SOLAR}.m20",))
+    mail.once()
+    oldest = json.loads(mail.run("--queue", "--json").splitlines()[0])
+    equal(oldest["reason"], "the relay answered 554 5.7.1", "--queue says why a message waits")
+    [finding] = mail.doctor()
+    check(finding["level"] == "problem" and "the oldest for 3 h; unsent warnings: 2"
+          in finding["text"], f"doctor: {finding['text']}")
+    report = story.query("letter", "list-waiting", SOLAR, party=MANAGER)
+    [warning] = report["warnings"]
+    equal((report["mail"]["stuck"], warning["who"]), (True, f"{SOLAR}.m12"),
+          "the office learns of the queue, and whom to warn")
+    story.run("letter", "mark-posted", SOLAR, warning["document"], party=MANAGER)
+    equal(mail.by_post(), [], "a warning that it has passed on leaves the list")
+    story.run("letter", "mark-posted", SOLAR, warning["document"], "--undo", party=MANAGER)
+    with contextlib.closing(sqlite3.connect(story.folder / "mail/outbox.db")) as db, db:
+        db.execute("UPDATE item SET next_try = 0 WHERE party = ?", (f"{SOLAR}.m20",))
+    equal(recipients(mail.once()), ["m20@members.example"], "the delayed warning arrives")
+    equal([one["level"] for one in mail.doctor()], ["ok"], "and the doctor is content")
+
+
 def warnings(mail: Mail) -> None:
     story, path = mail.story, mail.story.folder / "members.csv"
     text = path.read_text("utf-8")
@@ -465,6 +496,7 @@ def warnings(mail: Mail) -> None:
           "a changed account or address causes a warning, also to the previous address")
     [item] = mail.by_post()
     equal((item["party"], item["reason"]), (f"{SOLAR}.m12", "no e-mail address"), "one is listed")
+    stuck_queue(mail)
     another_ledger(mail)
     mail.run("--posted", "all")
     check(not mail.once() and not mail.by_post(), "nothing is sent or listed twice")
