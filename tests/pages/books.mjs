@@ -256,7 +256,7 @@ async function returnedPayment(stage, page) {
   stage.ok("a payment and its return are one row each, with the reason in words");
 
   const ben = await stage.signIn(BEN, { at: "#/" });
-  await ben.sees("my.returned");
+  await ben.sees("dues.reason.returned.why", { why: ben.t("bank.reason.AM04") });
   await step(stage, ben, "books-returned-home");
   await ben.go("#/my/account");
   await ben.sees("my.why.debit_returned", { reason: ben.t("bank.reason.AM04") });

@@ -1,6 +1,7 @@
 // Part of my.mjs: a community with a key, whose two producers sell, on the day of 100 quarter-hours.
 import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
+import { showsDues } from "./dues.mjs";
 import { expect } from "./expect.mjs";
 
 const [CONTRACT, MANAGER] = ["solar.quay", "quay.office"];
@@ -113,12 +114,12 @@ async function settledDay(stage, page, figures) {
 async function invoices(stage, page) {
   await expect(figure(page, "my.used.money")).toHaveText("€7.37");
   await page.go("#/");
-  await expect(page.getByRole("listitem").filter({ hasText: "Bill for October 2025" })).toHaveText([/€7\.37/]);
+  await expect(page.getByRole("listitem").filter({ hasText: "Energy bill for October 2025" })).toHaveText([/€7\.37/]);
   await page.go("#/my/account");
   await page.press(page.getByRole("link", { name: /^Invoice \S+P\d-\d{4}-0001 from barn$/ }));
   await page.press("my.bill.see");
   await expect(figure(page, "my.bill.bought")).toHaveText("€7.37");
-  await expect(figure(page, "my.bill.owed")).toHaveText("€7.37");
+  await showsDues(page, "school", ["unknown", 737, page.t("dues.see_bill")]); // there is no list
   await page.sees("my.bill.as_one");
   const paper = (seller) => page.locator(".my-paper").filter({ hasText: `from ${seller}` });
   await expect(paper("barn").locator(".figures")).toHaveText(["€4.03", "€2.73", "€0.63", "€0.67"]);
@@ -161,24 +162,24 @@ async function correction(stage, page, send) {
   await send("close_sale", { ...period, producer: "barn" });
   await send("close_part", period);
   await page.go("#/");
-  await page.sees("my.why.corrected", { month: "October 2025" });
+  const title = page.t("my.news.used.corrected", { month: "October 2025" });
+  await expect(page.getByRole("listitem").filter({ hasText: title })).toHaveText([/€5\.84/]);
   await page.go("#/my/account");
-  await page.sees("my.debit.covered");
-  await page.sees("my.debit.excess", { amount: "€1.53" });
+  const dues = [["debit", 737, "We will debit €7.37 on 5 January 2099"], ["carried", -153, "you will be €1.53 in credit"]];
+  await showsDues(page, "school", ...dues);
   await page.press(page.getByRole("link", { name: /^Credit note \S+-\d{4} for October 2025$/ }));
   await page.press("my.bill.see");
-  await expect(figure(page, "my.bill.owed")).toHaveText("€0.00");
-  await page.sees("my.debit.excess", { amount: "€1.53" });
+  for (const reason of ["vat", "items"]) await page.sees(`my.corrected.${reason}`);
+  await showsDues(page, "school", ...dues);
   const note = page.locator(".my-paper").filter({ hasText: "Credit note from barn" });
-  await expect(note).toContainText("This document corrects the VAT rate.");
   await expect(note).toContainText(/already billed\s*21\.000\skWh/);
-  await expect(note).toContainText(/VAT at 10% on €3\.36 €0\.34VAT at 20% on -€3\.36 -€0\.67/);
+  await expect(note).toContainText(/VAT at 10%€2\.73.*VAT at 20%-€2\.73.*VAT -€0\.33/);
   await stage.audit(page, "my-correction");
   const used = [{ meter: "school.in", energy: Array(96).fill(1000) }];
   await send("metering_day", { day: "2025-11-02", no: 1, made: [], used });
   await page.go("#/my/energy/2025-11-02");
   await page.sees("my.key.earlier.share", { share: "50%" });
-  stage.ok("a correction during a debit shows its VAT by rate, and leaves nothing to pay");
+  stage.ok("a correction during a debit shows its reasons and VAT rates, and leaves nothing to pay");
 }
 
 /** `figures` reads the table of a page's first plot. */

@@ -42,7 +42,7 @@ def confirmation_labels(name: str, source: str) -> set[str]:
 
 def has_title(section):
     """On a person's page, only a card has one; a row of her history is told by it."""
-    return any(key in section for key in ("rows", "extends", "facts", "payment"))
+    return any(key in section for key in ("rows", "extends", "facts", "payment", "dues"))
 
 
 def view_labels(sections, is_titled=lambda _: True):

@@ -5,6 +5,8 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { decide } from "./bank_entries.mjs";
 import { choosePerson, cosign, link, rowLink, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
+import { showsDues } from "./dues.mjs";
+import { expect } from "./expect.mjs";
 import { signUp, step } from "./journey.mjs";
 import { ROOT, zoneFarFromMidnight } from "./lab.mjs";
 import { officeAdds } from "./newcomer.mjs";
@@ -52,13 +54,48 @@ async function taxpayer(stage, page) {
   await rowsOf(page, "cases.preview").nth(5).getByText("103,33").waitFor();
   await step(stage, page, "tax-instalments");
   await signAndReturn(page);
-  await page.locator(".cases-payment").getByText("103,34").waitFor();
+  await page.locator(".dues-transfer").getByText("103,34").waitFor();
   await page.press("tax:event.object");
   await page.enter("tax:arg.grounds", "La cave <b>n’est pas</b> habitable.");
   await step(stage, page, "tax-object");
   await submit(page);
   await page.sees("tax:choice.state.open");
   stage.ok("she chooses six instalments and objects");
+}
+
+async function debited(stage) {
+  const page = await stage.signIn("annecy.c1002", { ...FRENCH, at: "#/" });
+  const jobs = [];
+  page.on("request", (request) => request.url().endsWith("/desk/dues") && jobs.push(request));
+  const debit = ["debit", 99681, /Nous prélèverons 996,81\s€ le \d+.* se terminant par 0002/];
+  await page.sees("home.nothing");
+  await step(stage, page, "tax-debit-home");
+  jobs.length = 0;
+  await page.go(`${HOME}/mine/bill!TF-1002`);
+  await page.sees("tax:view.calculation");
+  await showsDues(page, "TF-1002", debit);
+  await expect(page.locator(".dues-transfer")).toHaveCount(0);
+  await step(stage, page, "tax-debit");
+  await stage.party("annecy.c1009"); // a record that is not his
+  const refreshed = page.waitForResponse("**/concordat.v1.Operator/Status");
+  await page.evaluate(() => {
+    const now = performance.now.bind(performance);
+    performance.now = () => now() + 61_000;
+  });
+  await refreshed;
+  await page.go("#/");
+  await page.sees("home.nothing");
+  assert.equal(jobs.length, 0, "neither another screen nor the minute's refresh runs the job again");
+  await page.go(`${HOME}/mine/bill!TF-1002`);
+  stage.ok("a taxpayer with a mandate is told of the debit, and has no task and no bank details");
+
+  await page.route("**/desk/dues", (route) => route.fulfill({ status: 404, json: {} }));
+  await page.reload();
+  await showsDues(page, "TF-1002", ["unknown", 99681, page.t("dues.see_bill")]);
+  await expect(page.locator(".dues-transfer")).toHaveCount(0);
+  await step(stage, page, "tax-unknown");
+  await page.context().close();
+  stage.ok("without the job, the page has the balance and guesses no method");
 }
 
 async function objections(stage, office, page) {
@@ -73,7 +110,10 @@ async function objections(stage, office, page) {
   await office.press("forms.check");
   await cosign(stage, office, "annecy.controle", "tax-relief");
   await page.sees("tax:choice.state.upheld");
-  await page.locator(".cases-payment").getByText("83,34").waitFor();
+  await page.locator(".dues-transfer").getByText("83,34").waitFor();
+  const later = [10334, 10333, 10333, 10333, 10333].map((cents) => ["transfer", cents, `103,${cents % 100}`]);
+  await showsDues(page, "TF-1001", ["transfer", 8334, /Merci de virer 83,34/], ...later);
+  await step(stage, page, "tax-relieved");
 
   await office.go(HOME);
   await office.press(rowLink(office, /Inès Favre/));
@@ -227,6 +267,7 @@ async function writeOff(stage, office, page) {
   await rowsOf(office, "bank:view.bank_entries").getByText("83,34").waitFor();
   await rowsOf(office, "person.history").filter({ hasText: "Surface mesurée" }).waitFor();
   await rowsOf(office, "person.history").filter({ hasText: /Paiement de l’avis.*-83,34/ }).waitFor();
+  await office.locator(".dues-schedule li").last().getByText("454,66").waitFor();
   await step(stage, office, "tax-person");
   await office.press(rowsOf(office, "tax:view.notices").getByRole("link", { name: "TF-1001" }));
   await office.press("bank:event.write_off");
@@ -234,7 +275,7 @@ async function writeOff(stage, office, page) {
   await office.press("forms.check");
   await cosign(stage, office, "annecy.controle", "tax-write-off");
   await rowsOf(page, "tax:view.write_offs").filter({ hasText: /Surendettement.*454,66/ }).waitFor();
-  await page.locator(".cases-payment").waitFor({ state: "detached" });
+  await page.locator(".dues-transfer").waitFor({ state: "detached" });
   await step(stage, page, "tax-written-off");
   await office.go(`${HOME}/bills`);
   await rowsOf(office, "tax:view.bills").filter({ hasText: /Léa Martin.*non-valeur/ }).waitFor();
@@ -253,6 +294,9 @@ async function returnedDebit(stage, office) {
   await row(/Omar Benali TF-1002.*Le compte est clôturé.*Bloqué.*996,81/).waitFor();
   await row(/BENALI Omar.*Peut-être Omar Benali TF-1002/).waitFor();
   await step(stage, office, "tax-waiting");
+  const omar = await stage.signIn("annecy.c1002", { ...FRENCH, at: "#/" });
+  await showsDues(omar.locator(".tasks"), "TF-1002", ["transfer", 99681, /996,81.*Le compte est clôturé/]);
+  await step(stage, omar, "tax-returned-home");
   const { path } = await office.saved("bank.failed.letter");
   assert.match(execFileSync("pdftotext", [path, "-"], { encoding: "utf8" }), /RF\d\d TF10 02/);
   const audit = () => step(stage, office, "tax-entry");
@@ -261,6 +305,8 @@ async function returnedDebit(stage, office) {
   await office.sees("community.recorded", { count: 1, all: 1 });
   await office.press("shell.back");
   await office.locator(".figure", { hasText: /Rejets et retours\s+0,00/ }).waitFor();
+  await omar.sees("dues.say.nothing");
+  await omar.context().close();
   stage.ok("a returned debit is on hold, a new notice asks for a transfer, and that settles it");
 }
 
@@ -305,6 +351,7 @@ await play(
   async (stage) => {
     const page = await signUp(stage, stage.story.roles.taxpayer, { ...FRENCH, at: "#/" });
     await taxpayer(stage, page);
+    await debited(stage);
     const office = await stage.signIn("annecy.fisc", { ...FRENCH, at: "#/" });
     await objections(stage, office, page);
     await roll(stage, office);

@@ -4,7 +4,7 @@ import { Badge, Card, Columns, Page } from "../shell/layout";
 import { ledgerNow } from "../shell/live";
 import { type Load, Loaded, useLive } from "../shell/load";
 import { Problem } from "../shell/problem";
-import { deadlineOf, type Service, type Task } from "../shell/task";
+import { dataAttributes, deadlineOf, type Service, type Task } from "../shell/task";
 import { language, t } from "../shell/words";
 import { offices } from "../view/offices";
 import { AREAS, type Menu } from "./areas";
@@ -59,12 +59,13 @@ function Deadline({ due }: { due: Date | string }) {
 function Tasks({ tasks }: { tasks: Task[] }) {
   return (
     <ul class="tasks">
-      {tasks.map(({ href, title, subject, amount, due, decided, isMore }, at) => (
-        <li key={at}>
+      {tasks.map(({ href, title, subject, amount, note, data, due, decided, isMore }, at) => (
+        <li key={at} {...dataAttributes(data)}>
           <a href={href}>
             <strong>{title}</strong> {subject && <span>{subject}</span>}
           </a>
           {amount && <b class="figures">{amount}</b>}
+          {note && <span class="hint">{note}</span>}
           {due && <Deadline due={due} />}
           {decided && !isMore && <span class="hint">{format.day(decided)}</span>}
         </li>

@@ -65,7 +65,9 @@ function useSections<T extends { contents: Content[] }>(
     return (await Promise.all(all)).filter((content) => content !== undefined);
   };
   const load = useLiveLists(() => ask(read));
-  const hasPayment = load.value?.contents.some(({ transfer }) => transfer);
+  const hasPayment = load.value?.contents.some(
+    ({ transfer, dues }) => transfer ?? (dues?.isOwn && dues.transfer),
+  );
   const cards: ComponentChildren = load.value?.contents.map((content) => (
     <SectionCard
       key={content.section}

@@ -2,6 +2,8 @@
 
 import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
+import { DuesPanel, Schedule } from "../dues/panel";
+import { TransferDetails } from "../dues/transfer";
 import * as format from "../shell/format";
 import { Card, type Column, Facts, Figure, Table } from "../shell/layout";
 import { extendList, isNarrowed, List } from "../shell/list";
@@ -13,7 +15,6 @@ import { postingReason } from "../values/labels";
 import type { Button, Content, Line } from "../view/content";
 import type { Cell } from "../view/display";
 import { compare, isDay } from "../view/values";
-import { Payment } from "./payment";
 
 const BARS: Colour[] = ["sky", "leaf", "grey"];
 const LINES: Colour[] = ["red", "sun"];
@@ -148,7 +149,7 @@ export function SectionCard(props: {
   onChange(): void;
 }) {
   const { content, onChange } = props;
-  const { title, figures, facts, lines, points, postings, list, section } = content;
+  const { title, figures, facts, lines, points, postings, list, section, dues } = content;
   const isEmpty = lines.length + points.length + postings.length === 0;
   const extend = () => {
     extendList(list.name, list.state);
@@ -157,6 +158,7 @@ export function SectionCard(props: {
   return (
     <Card title={title}>
       {content.hint && <p class="cases-text">{content.hint}</p>}
+      {dues && (dues.isOwn ? <DuesPanel dues={dues} /> : <Schedule dues={dues} />)}
       {figures.length > 0 && (
         <div class="cases-figures">
           {figures.map(({ name, label, text }) => (
@@ -165,7 +167,7 @@ export function SectionCard(props: {
         </div>
       )}
       {facts.length > 0 && <Facts items={facts.map((cell) => [cell.label, linked(cell)])} />}
-      {content.transfer && <Payment {...content.transfer} />}
+      {content.transfer && <TransferDetails {...content.transfer} />}
       <Buttons buttons={content.buttons} primary={!section.rows && !props.isQuiet} />
       {points.length > 0 && <Chart {...content} />}
       {section.columns && (

@@ -145,7 +145,7 @@ function actionsOf(
   ];
   return [
     action(t("my.statement"), () => <Statement {...member} />),
-    isPositive(overdue) && action(t("member.remind"), () => <Reminder {...member} />),
+    isPositive(overdue ?? open) && action(t("member.remind"), () => <Reminder {...member} />),
     meters.length > 0 && termAction(t("member.charge"), name, charge),
     ...(of.hasAdjustments ? adjustments : []),
     of.hasDeposits && meters.length > 0 && action(t("member.deposit"), depositForm),

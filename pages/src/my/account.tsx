@@ -1,6 +1,6 @@
 /** Accounts, their lines, and one line with its reason and its receipt. */
 
-import { type Amount, OthersData } from "concordat";
+import type { Amount } from "concordat";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Badge, Card, Facts, Figure, Table, Tabs } from "../shell/layout";
@@ -10,10 +10,13 @@ import { contractTitle } from "../shell/presentation";
 import { Proved, Receipt } from "../shell/receipt";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
-import { language, t } from "../shell/words";
-import { Debit } from "./debit";
+import { t } from "../shell/words";
+import { BILLED_FAMILIES } from "./dues";
+import { DuesCard } from "./dues-card";
 import {
   type Account,
+  accountId,
+  accountLink,
   accountName,
   allAccounts,
   documentTables,
@@ -23,39 +26,35 @@ import {
 import { billedBy, clauseOf, type Line, linesOf, partOf, reasonOf, salesOf } from "./lines";
 import { periodText } from "./periods";
 import { Screen } from "./screen";
-import { isSeller, nameOf, rowsIn } from "./shapes";
+import { isSeller, nameOf } from "./shapes";
 import { Statement } from "./statement";
 import { noteOf } from "./transfers";
 
 const PAGE = 15;
 
-const idOf = ({ schema, family, keys }: Account) =>
-  [nameOf(schema), family, ...keys.slice(1)].join("/");
-
-export function accountLink(account: Account): string {
-  return href("my", "account", idOf(account));
-}
-
-/** In cents: the direct debits of an energy account that no statement has shown yet. */
-async function collectedFrom({ schema, family, keys }: Account): Promise<number> {
-  if (family !== "wallet" || documentTables(schema).length === 0) return 0;
-  const [asked] = await rowsIn<{ amount: Amount }>(schema, "bank_asked", keys);
-  return Number(asked?.amount.count ?? 0);
-}
+/** What she pays or gets from it is in the contract's dues. */
+export const isBilled = ({ schema, family }: Account) =>
+  documentTables(schema).length > 0 && BILLED_FAMILIES.includes(family);
 
 export function Balance({ account, balance }: { account: Account; balance: Amount }) {
-  const billed = documentTables(account.schema).length > 0 && !account.family.endsWith("_due");
-  const credit = billed && balance.count > 0n ? t("my.credit") : undefined;
-  const collected = useLive(() => collectedFrom(account), [idOf(account)]).value ?? 0;
-  const debt = -Number(balance.count);
-  const owed = t(collected >= debt ? "my.debit.covered" : "my.owed");
-  const [shown, note] = debt > 0 ? [balance.negate(), owed] : [balance, credit];
-  return (
-    <>
-      <Figure label={accountName(account)} value={format.amount(shown)} note={note} />
-      <Debit collected={collected} debt={debt} />
-    </>
-  );
+  const isDebt = balance.count < 0n;
+  const credit = isBilled(account) && balance.count > 0n ? t("my.credit") : undefined;
+  const [shown, note] = isDebt ? [balance.negate(), t("my.owed")] : [balance, credit];
+  return <Figure label={accountName(account)} value={format.amount(shown)} note={note} />;
+}
+
+/** Accounts of one name are told apart by their service, or else numbered. */
+function tabLabels(accounts: Account[]): string[] {
+  const names = accounts.map(accountName);
+  const isShared = (name: string, all: string[]) => all.indexOf(name) !== all.lastIndexOf(name);
+  const titled = accounts.map((one) => {
+    const name = accountName(one);
+    return isShared(name, names) ? `${name} (${contractTitle(one.schema)})` : name;
+  });
+  return titled.map((name, at) => {
+    const number = titled.slice(0, at + 1).filter((one) => one === name).length;
+    return isShared(name, titled) ? `${name} ${number}` : name;
+  });
 }
 
 function Sum({ line }: { line: Line }) {
@@ -76,7 +75,7 @@ export function Lines({ lines, named }: { lines: Line[]; named?: boolean }) {
   return (
     <ul class="my-lines">
       {lines.map((line) => (
-        <li key={`${line.position} ${idOf(line.account)}`}>
+        <li key={`${line.position} ${accountId(line.account)}`}>
           <div>
             <Reason line={line} />
             <p class="hint">
@@ -105,7 +104,7 @@ function Listing(props: {
   const { accounts, before, at, named } = props;
   const load = useLive(
     () => linesOf(accounts, PAGE, { toPosition: before }),
-    [accounts.map(idOf).join(), before],
+    [accounts.map(accountId).join(), before],
   );
   return (
     <Loaded load={load}>
@@ -130,21 +129,22 @@ export function Accounts(props: {
   const { held, id, before } = props;
   const load = useLive(async () => withBalances(await allAccounts(held)), [held]);
   function show(all: [Account, Amount][]) {
-    const shown = all.find(([account]) => id === undefined || idOf(account) === id);
+    const shown = all.find(([account]) => id === undefined || accountId(account) === id);
     if (shown === undefined) return <p>{t(id === undefined ? "my.no_lines" : "my.not_yours")}</p>;
     const [account, balance] = shown;
-    const tabs = all.map(([one]) => {
-      const name = accountName(one);
-      const twice = all.some(([other]) => other !== one && accountName(other) === name);
-      const label = twice ? `${name} (${nameOf(one.schema)})` : name;
-      return { href: accountLink(one), label, current: one === account };
-    });
+    const labels = tabLabels(all.map(([one]) => one));
+    const tabs = all.map(([one], at) => ({
+      href: accountLink(one),
+      label: labels[at] ?? "",
+      current: one === account,
+    }));
     return (
       <>
         {tabs.length > 1 && <Tabs tabs={tabs} label={t("my.accounts")} />}
+        {isBilled(account) && <DuesCard schema={account.schema} isBrief />}
         <Card>
           <Balance account={account} balance={balance} />
-          <Listing accounts={[account]} before={before} at={["account", idOf(account)]} />
+          <Listing accounts={[account]} before={before} at={["account", accountId(account)]} />
         </Card>
         {isSeller(account.schema) && site().desk.includes("statement") && (
           <Statement key={nameOf(account.schema)} schema={account.schema} />
@@ -165,16 +165,6 @@ export function Receipts({ held, before }: { held: Holdings; before: bigint | un
       </Loaded>
     </Card>
   );
-}
-
-/** The node's own words, if the reader may have the decision explained. */
-async function wordsOf(position: bigint): Promise<string> {
-  try {
-    return (await visit().ledger.explain(position, { language: language() })).words;
-  } catch (error) {
-    if (error instanceof OthersData) return "";
-    throw error;
-  }
 }
 
 function BillParts({ line, month }: { line: Line; month: string }) {
@@ -227,7 +217,7 @@ function Memo({ line }: { line: Line }) {
 
 function LineCard({ line }: { line: Line }) {
   const month = billedBy(line);
-  const clauses = new Map(line.postings.map((one) => [one.clause, clauseOf(line, one)]));
+  const rules = [...new Set(line.postings.flatMap((one) => clauseOf(line, one) ?? []))];
   return (
     <Card>
       <Figure
@@ -245,24 +235,11 @@ function LineCard({ line }: { line: Line }) {
       <details>
         <summary>{t("my.clauses")}</summary>
         <p>{contractTitle(line.account.schema)}</p>
-        {[...clauses].map(([number, title]) => (
-          <p key={number}>
-            <b>{t("my.clause", { number })}</b> {title}
-          </p>
+        {rules.map((title) => (
+          <p key={title}>{title}</p>
         ))}
       </details>
     </Card>
-  );
-}
-
-function Decision({ position }: { position: bigint }) {
-  const { value } = useLoad(() => wordsOf(position), [position, language()]);
-  if (!value) return null;
-  return (
-    <details>
-      <summary>{t("my.decision")}</summary>
-      <pre>{value}</pre>
-    </details>
   );
 }
 
@@ -275,7 +252,7 @@ export function Entry({ held, position }: { held: Holdings; position: bigint }) 
   const first = load.value?.[0];
   useNames(first && nameOf(first.account.schema));
   return (
-    <Screen held={held} title={first ? reasonOf(first) : t("my.entry", { position })}>
+    <Screen held={held} title={first ? reasonOf(first) : t("my.entry")}>
       <Loaded load={load}>
         {(lines) =>
           first === undefined ? (
@@ -284,9 +261,8 @@ export function Entry({ held, position }: { held: Holdings; position: bigint }) 
             <>
               {first.proof ? <Proved proof={first.proof} /> : <Receipt position={position} />}
               {lines.map((line) => (
-                <LineCard key={idOf(line.account)} line={line} />
+                <LineCard key={accountId(line.account)} line={line} />
               ))}
-              <Decision position={position} />
             </>
           )
         }

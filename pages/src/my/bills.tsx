@@ -2,82 +2,24 @@
 
 import { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
-import { href } from "../shell/address";
+import { issuerOption } from "../dues/answer";
 import { save } from "../shell/controls";
 import { desk, type Work } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Facts, Figure, Notice } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Loaded, useLive, useLoad } from "../shell/load";
 import { loadMessages, translateText } from "../shell/messages";
-import { listsOf, useNames } from "../shell/names";
-import { headerParties } from "../shell/roles";
-import { visit } from "../shell/visit";
+import { useNames } from "../shell/names";
+import { contractTitle } from "../shell/presentation";
 import { language, t, UserError } from "../shell/words";
-import { type BillLine, correctedIn, vatByRate } from "./bill-lines";
-import { Debit } from "./debit";
+import { type BillLine, correctedIn, vatRatesOf } from "./bill-lines";
+import { DuesCard } from "./dues-card";
 import { euros } from "./euros";
-import { documentTables, type Holdings, type Side } from "./holdings";
-import { monthsOfPeriod, periodOf, periodText } from "./periods";
+import type { Holdings } from "./holdings";
+import { billLink, type Month, monthsOf } from "./months";
+import { periodText } from "./periods";
 import { perKwh } from "./prices";
-import { hasTable, nameOf } from "./shapes";
-
-/** A period's documents together, with VAT. */
-export interface Month {
-  contract: string;
-  month: string;
-  bought?: Amount;
-  sold?: Amount;
-}
-
-interface Billed {
-  period: string;
-  months?: bigint;
-  payer?: string;
-  seller?: string;
-  /** In place of payer and seller: `who` buys from `producer`, or deals with the community. */
-  who?: string;
-  producer?: string;
-  side?: Side;
-  gross?: Amount;
-  total?: Amount;
-}
-
-/** Newest first. A table `billed` has a payer's sum also of months that have no documents. */
-export async function monthsIn(schema: SchemaReply, most: number, since = ""): Promise<Month[]> {
-  const { ledger, party } = visit();
-  const contract = nameOf(schema);
-  const summed = hasTable(schema, "billed", ["period", "payer"], ["total"]);
-  const months = new Map<string, Month>();
-  for (const table of [...documentTables(schema), ...(summed ? ["billed"] : [])]) {
-    const seen = new Set<string>();
-    const options = { descending: true, pageSize: most === 1 ? 200 : 0 };
-    for await (const row of ledger.rows<Billed>(contract, table, [], options)) {
-      if (row.period < since) break;
-      const { who, side, producer } = row;
-      const { payer = side !== "made" && who, seller = side === "made" ? who : producer } = row;
-      if (payer !== party && seller !== party) continue;
-      const month = periodOf(row.period, Number(row.months ?? 1));
-      if (seen.add(month).size > most) break;
-      const one: Month = months.get(month) ?? { contract, month };
-      const plus = (sum?: Amount) => (sum && row.gross ? sum.add(row.gross) : row.gross);
-      if (payer === party) one.bought = row.total ?? plus(one.bought);
-      if (seller === party) one.sold = plus(one.sold);
-      months.set(month, one);
-    }
-  }
-  return [...months.values()];
-}
-
-export async function monthsOf({ billers }: Holdings, most = Infinity): Promise<Month[]> {
-  const all = (await Promise.all(billers.map((schema) => monthsIn(schema, most)))).flat();
-  return all
-    .sort((a, b) => `${monthsOfPeriod(b.month)}`.localeCompare(`${monthsOfPeriod(a.month)}`))
-    .slice(0, most);
-}
-
-export function billLink({ month, contract }: Month): string {
-  return href("my", "bills", month, contract);
-}
+import { nameOf } from "./shapes";
 
 function List({ months }: { months: Month[] }) {
   if (months.length === 0) return <p>{t("my.no_bills")}</p>;
@@ -104,11 +46,21 @@ function List({ months }: { months: Month[] }) {
 }
 
 export function Bills({ held }: { held: Holdings }) {
-  const load = useLoad(() => monthsOf(held), [held]);
+  const load = useLive(() => monthsOf(held), [held]);
+  const { billers } = held;
   return (
-    <Card>
-      <Loaded load={load}>{(months) => <List months={months} />}</Loaded>
-    </Card>
+    <>
+      {billers.map((schema) => (
+        <DuesCard
+          key={nameOf(schema)}
+          schema={schema}
+          title={billers.length > 1 ? contractTitle(schema) : undefined}
+        />
+      ))}
+      <Card>
+        <Loaded load={load}>{(months) => <List months={months} />}</Loaded>
+      </Card>
+    </>
   );
 }
 
@@ -124,12 +76,15 @@ interface Document {
   /** What it requests, also for the documents that are settled with it. */
   payable_cents?: number;
   number: number | string | null;
+  /** The invoice that a note corrects. */
+  cites?: number | string | null;
   /** The name of its files, without the extension. */
   file?: string;
   /** `outdated`: the list now has other details than the issued document. */
   archive?: { revision: number; outdated: boolean };
   issued: string | null;
   due: string | null;
+  net_cents: number;
   vat_cents: number;
   earlier_cents: number;
   gross_cents: number;
@@ -160,21 +115,19 @@ export interface Bill {
   sales?: Sales | null;
 }
 
-/** Has a job take names and addresses from the issuer's stored list, if there is one. */
-export async function issuerOption(contract: string): Promise<Record<string, string>> {
-  const { organiser } = await headerParties(await visit().ledger.schema(contract));
-  const owner = (await listsOf(contract)).owners.find((party) => party === organiser);
-  return owner ? { "list-of": owner } : {};
-}
-
-async function billOf(contract: string, month: string) {
-  const options = { contract, month, lang: language(), ...(await issuerOption(contract)) };
+async function billOf(schema: SchemaReply, month: string) {
+  const options = {
+    contract: nameOf(schema),
+    month,
+    lang: language(),
+    ...(await issuerOption(schema)),
+  };
   const [work] = await Promise.all([desk("bill", { options }), loadMessages()]);
   if (work.output === "" || work.files.length === 0) {
     throw new UserError(t("my.bill.none"), { cause: work.messages });
   }
   const bill: Bill = JSON.parse(work.output);
-  return { contract, bill, files: filesOfBill(bill, month, work) };
+  return { schema, bill, files: filesOfBill(bill, month, work) };
 }
 
 /** A PDF for each document, or one web page with solar.rules. */
@@ -202,27 +155,11 @@ function itemOf({ kind, band }: BillLine): string {
   return band ? `${t(`my.line.${kind}`)}, ${band}` : t(`my.line.${kind}`);
 }
 
-function vatLabel(rate: string, base: number): string {
-  const percent = format.number(+rate / 100, { style: "percent", maximumFractionDigits: 4 });
-  return t("my.sales.vat", { rate: percent, base: euros(base) });
-}
+const percent = (rate: string) =>
+  format.number(+rate / 100, { style: "percent", maximumFractionDigits: 4 });
 
-function Vat({ document }: { document: Document }) {
-  const rates = vatByRate(document).map(({ rate, base, vat }) => ({
-    label: vatLabel(rate, base),
-    vat,
-  }));
-  const rows =
-    rates.length > 0 ? rates : [{ label: t("my.part.vat_due"), vat: document.vat_cents }];
-  return (
-    <>
-      {rows.map(({ label, vat }) => (
-        <li key={label}>
-          {label} <span class="figures">{euros(vat)}</span>
-        </li>
-      ))}
-    </>
-  );
+function vatLabel(rate: string, base: number): string {
+  return t("my.sales.vat", { rate: percent(rate), base: euros(base) });
 }
 
 function Paper(props: { contract: string; document: Document; sold: boolean }) {
@@ -235,13 +172,16 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
     : t(`my.bill.${sold && kind === "invoice" ? "credit_note" : kind}`);
   const dates = issued &&
     due && { number: number ?? "", issued: format.day(issued), due: format.day(due) };
-  const corrected = correctedIn(document).map((what) => t(`my.corrected.${what}`));
+  const [rate, otherRate] = vatRatesOf(document);
   const row = (line: BillLine, sign: number) => (
     <li>
       <div>
         {sign > 0 ? itemOf(line) : t("my.line.undone", { what: itemOf(line) })}{" "}
         {line.producer && `(${shown(line.producer)})`}
         <p class="hint">{detailOf(line)}</p>
+        {otherRate && line.vat_pct && (
+          <p class="hint">{t("my.line.vat", { rate: percent(line.vat_pct) })}</p>
+        )}
         {sign > 0 && line.exemption && <p class="hint">{line.exemption}</p>}
       </div>
       <span class="figures">{euros(sign * line.net_cents)}</span>
@@ -258,11 +198,13 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
       {document.settled_with && (
         <p class="hint">{t("my.bill.settled_with", { number: document.settled_with })}</p>
       )}
-      {corrected.length > 0 && <p>{t("my.corrected", { what: format.list(corrected) })}</p>}
       <ul class="my-lines">
         {lines.map((line) => row(line, 1))}
         {undone.map((line) => row(line, -1))}
-        <Vat document={document} />
+        <li>
+          {rate && !otherRate ? vatLabel(rate, document.net_cents) : t("my.part.vat_due")}{" "}
+          <span class="figures">{euros(document.vat_cents)}</span>
+        </li>
         {!!document.earlier_cents && (
           <li>
             {t("my.bill.earlier")} <span class="figures">{euros(-document.earlier_cents)}</span>
@@ -303,9 +245,21 @@ function OwnSales({ contract, sales }: { contract: string; sales: Sales }) {
   );
 }
 
-function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
-  const { bought, sold, sales, notices, being_collected_cents: collected } = bill;
-  const toPay = Math.max(bill.owed_cents - collected, 0);
+/** Why a bill has notes, each reason once. */
+function Corrections({ documents }: { documents: Document[] }) {
+  const reasons = [...new Set(documents.flatMap(correctedIn))];
+  if (reasons.length === 0) return null;
+  return (
+    <Notice tone="info">
+      {t("my.corrected")} {reasons.map((what) => t(`my.corrected.${what}`)).join(" ")}
+    </Notice>
+  );
+}
+
+function Whole({ schema, bill, files }: Awaited<ReturnType<typeof billOf>>) {
+  const { bought, sold, sales, notices } = bill;
+  const contract = nameOf(schema);
+  const named = useNames(contract);
   // Only the documents of community.rules have `settled_with`.
   const isPaidAsOne = bought.some((one) => one.seller && one.settled_with !== undefined);
   // Between two members this notice always applies, since each lacks the other's rows.
@@ -313,13 +267,14 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
   return (
     <>
       <p class="on-paper">
-        {t("entry.name")}: <b>{visit().party}</b>
+        {t("entry.name")}: <b>{bill.name || named(bill.party)}</b>
       </p>
       {shown.map(({ code, text }) => (
         <Notice key={code} tone={code === "wrong" ? "bad" : "info"}>
           {translateText(text).replace(/^./, (letter) => letter.toUpperCase())}
         </Notice>
       ))}
+      <Corrections documents={[...bought, ...sold, ...(sales?.documents ?? [])]} />
       <Card>
         <div class="my-figures">
           {bought.length > 0 && (
@@ -330,11 +285,8 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
           )}
           {sales && <Figure label={t("my.sales.gross")} value={euros(sales.gross_cents)} />}
           {sales && <Figure label={t("my.sales.payout")} value={euros(sales.payout_cents)} />}
-          {bought.length > 0 && <Figure label={t("my.bill.owed")} value={euros(toPay)} />}
         </div>
         {isPaidAsOne && <p>{t("my.bill.as_one")}</p>}
-        {collected === 0 && bill.owed_cents > 0 && <p>{t("my.bill.how")}</p>}
-        <Debit collected={collected} debt={bill.owed_cents - bill.credit_cents} />
         <div class="buttons">
           {files.map(({ name, content, label }) => (
             <button key={name} type="button" class="primary" onClick={() => save(name, content)}>
@@ -346,6 +298,7 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
           </button>
         </div>
       </Card>
+      <DuesCard schema={schema} title={t("my.bill.all")} />
       {[bought, sold].map(
         (papers) =>
           papers.length > 0 && (
@@ -364,7 +317,7 @@ function Whole({ contract, bill, files }: Awaited<ReturnType<typeof billOf>>) {
   );
 }
 
-export function OneBill({ contract, month }: { contract: string; month: string }) {
-  const load = useLoad(() => billOf(contract, month), [contract, month, language()]);
+export function OneBill({ schema, month }: { schema: SchemaReply; month: string }) {
+  const load = useLoad(() => billOf(schema, month), [nameOf(schema), month, language()]);
   return <Loaded load={load}>{(made) => <Whole {...made} />}</Loaded>;
 }

@@ -9,10 +9,13 @@ import {
   type SchemaReply,
 } from "concordat/proto/contracts";
 import { Query } from "concordat/proto/query";
+import { href } from "../shell/address";
 import { current } from "../shell/cache";
 import { gather } from "../shell/load";
+import { contractLabel } from "../shell/presentation";
 import { type Visit, visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
+import { readable } from "../values/labels";
 import type { Zone } from "./calendar";
 import { type Way, waysOf } from "./payment";
 import { declaresTable, hasTable, isParty, isSeller, nameOf } from "./shapes";
@@ -187,10 +190,16 @@ export async function withBalances(accounts: Account[]): Promise<[Account, Amoun
   return accounts.map((account, at) => [account, balances[at] as Amount]);
 }
 
+export const accountId = ({ schema, family, keys }: Account) =>
+  [nameOf(schema), family, ...keys.slice(1)].join("/");
+
+export const accountLink = (account: Account) => href("my", "account", accountId(account));
+
 export function accountName({ schema, family, keys: [, category] }: Account): string {
   if (category !== undefined) return t("my.account.voucher", { category });
   if (family === "wallet" && documentTables(schema).length > 0) return t("my.account.energy");
   const word = `my.family.${family}`;
   const unit = schema.families.find(({ name }) => name === family)?.measure ?? "";
-  return isWord(word) ? t(word, { unit }) : t("my.account.other", { name: family });
+  if (isWord(word)) return t(word, { unit });
+  return contractLabel(nameOf(schema), `account.${family}`) ?? readable(family);
 }

@@ -2,14 +2,18 @@
 
 import type { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
+import { figureOf, taskOf } from "../dues/texts";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
-import type { Service, Task } from "../shell/task";
+import { contractTitle } from "../shell/presentation";
+import type { Figure, Service, Task } from "../shell/task";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { taskRows } from "../view/tasks";
-import { type Holdings, holdings, type Side } from "./holdings";
-import { isAmongMembers } from "./payment";
+import { energyDues } from "./dues";
+import { type Account, accountLink, type Holdings, holdings, type Side } from "./holdings";
+import { monthsIn } from "./months";
+import { isAmongMembers, payLink } from "./payment";
 import { periodOf, periodText } from "./periods";
 import { isCommunity, isSeller, nameOf, rowsIn } from "./shapes";
 
@@ -31,6 +35,46 @@ async function admittedTo(): Promise<string[]> {
   return (await Promise.all(found)).flat();
 }
 
+async function balanceOf({ schema, family, keys }: Account): Promise<Figure> {
+  const balance = await visit().ledger.balance(nameOf(schema), family, ...keys);
+  return { label: t("my.available"), value: format.amount(balance) };
+}
+
+function energyCards({ meters, billers, accounts }: Holdings): Service[] {
+  const title = () => t("my.title.energy");
+  if (billers.length === 0) return meters.length > 0 ? [{ href: href("my"), title }] : [];
+  const linkOf = (schema: SchemaReply) => {
+    const account = billers.length > 1 && accounts.find((one) => one.schema === schema);
+    return account ? accountLink(account) : href("my");
+  };
+  return billers.map((schema) => ({
+    href: linkOf(schema),
+    title: billers.length > 1 ? () => contractTitle(schema) : title,
+    contracts: [nameOf(schema)],
+    async figure() {
+      const dues = await energyDues(schema);
+      return dues && figureOf(dues);
+    },
+  }));
+}
+
+/** A member has her wallet before its first payment, but no page of its transactions. */
+function walletCards({ ways, accounts }: Holdings): Service[] {
+  const own = ways.filter(({ event, payer }) => event === "pay" && !payer);
+  return own.map((way) => {
+    const { schema, family, unit } = way;
+    const used = accounts.find((one) => one.schema === schema && one.family === family);
+    const scan = { href: href("my", "scan"), title: () => t("my.scan.pay") };
+    return {
+      href: used ? accountLink(used) : payLink(way),
+      title: () => (own.length > 1 ? t("my.family.wallet", { unit }) : t("my.title.wallet")),
+      contracts: [nameOf(schema)],
+      shortcut: isAmongMembers(way) ? scan : undefined,
+      figure: () => balanceOf({ schema, family, keys: [visit().party] }),
+    };
+  });
+}
+
 export async function myServices(): Promise<Service[]> {
   const held = await holdings();
   const all = [...held.meters, ...held.accounts, ...held.ways];
@@ -39,92 +83,59 @@ export async function myServices(): Promise<Service[]> {
     const title = () => t("my.title.energy");
     return contracts.length > 0 ? [{ href: href("my"), title, contracts }] : [];
   }
-  const scan = { href: href("my", "scan"), title: () => t("my.scan.pay") };
   const contracts = all.map(({ schema }) => nameOf(schema));
-  const shortcut = held.ways.some(isAmongMembers) ? scan : undefined;
-  return [{ href: href("my"), title: () => titleOf(held), contracts, shortcut }];
+  const cards = [...energyCards(held), ...walletCards(held)];
+  const entry = { href: href("my"), title: () => titleOf(held), contracts };
+  const shortcut = cards.find((card) => card.shortcut)?.shortcut;
+  return [cards.length > 1 ? { ...entry, shortcut, cards } : { ...cards[0], ...entry }];
 }
 
-type Invoice = {
+interface Issued {
   period: string;
   months: bigint;
   issued: string;
   gross: Amount;
   side: Side;
   cites?: string;
-};
-/** A sum of documents: invoices, only notes that correct earlier ones, or both. */
-type Issued = Invoice & { is: "billed" | "correction" | "corrected" };
-type Reminder = { pay_by: string };
-
-/** Only after a reminder: until then a direct debit may settle it. */
-async function toPay(schema: SchemaReply, reminders: Reminder[]): Promise<Task[]> {
-  const { ledger, party } = visit();
-  const last = reminders.at(-1);
-  const balance = last && (await ledger.balance(nameOf(schema), "wallet", party));
-  if (!last || !balance || balance.count >= 0n) return [];
-  const amount = format.amount(balance.negate());
-  return [{ href: href("my", "bills"), title: t("my.reminded"), amount, due: last.pay_by }];
 }
 
-type Payment = { amount: Amount; booked: string; undone: boolean; return_code?: string };
-
-/** Until she has paid its amount, owes nothing, or the debt is being collected again. */
-async function returnedDebit(schema: SchemaReply, recent: Payment[]): Promise<Task[]> {
-  const { ledger, party } = visit();
-  const received = recent.filter(({ amount }) => amount.count > 0n);
-  const returned = received.filter(({ return_code: code }) => code !== undefined);
-  const last = returned.toSorted((a, b) => a.booked.localeCompare(b.booked)).at(-1);
-  if (last === undefined) return [];
-  const paid = received.filter(({ undone, booked }) => !undone && booked >= last.booked);
-  const unpaid = paid.reduce((rest, { amount }) => rest.subtract(amount), last.amount);
-  const [balance, [asked]] = await Promise.all([
-    ledger.balance(nameOf(schema), "wallet", party),
-    rowsIn<{ amount: Amount }>(schema, "bank_asked", [party]),
-  ]);
-  const owed = (asked ? balance.add(asked.amount) : balance).negate();
-  if (unpaid.count <= 0n || owed.count <= 0n) return [];
-  const [title, subject] = [t("my.returned"), t("my.returned.help")];
-  return [{ href: href("my", "bills"), title, subject, amount: format.amount(owed) }];
-}
-
-/** A period's documents of one day are one amount, whoever has issued them. */
-async function newInvoices(schema: SchemaReply): Promise<Issued[]> {
+/** The documents of a period are one amount, whoever has issued them and whenever. */
+async function newBills(schema: SchemaReply): Promise<Task[]> {
   const [own, bought, sold] = await Promise.all([
-    taskRows<Invoice>(schema, "invoice"),
-    taskRows<Invoice>(schema, "purchase"),
-    taskRows<Invoice>(schema, "sale"),
+    taskRows<Issued>(schema, "invoice"),
+    taskRows<Issued>(schema, "purchase"),
+    taskRows<Issued>(schema, "sale"),
   ]);
-  const onSide = (rows: Invoice[], side: Side) => rows.map((row) => ({ ...row, side }));
+  const onSide = (rows: Issued[], side: Side) => rows.map((row) => ({ ...row, side }));
+  const recent = [...own, ...onSide(bought, "used"), ...onSide(sold, "made")];
   const sums = new Map<string, Issued>();
-  for (const one of [...own, ...onSide(bought, "used"), ...onSide(sold, "made")]) {
-    const key = `${one.period} ${one.side} ${one.issued}`;
-    const own = one.cites ? "correction" : "billed";
+  for (const one of recent.sort((a, b) => a.issued.localeCompare(b.issued))) {
+    const key = `${one.period} ${one.side}`;
     const before = sums.get(key);
-    const is = before && before.is !== own ? "corrected" : own;
-    sums.set(key, { ...one, is, gross: before?.gross.add(one.gross) ?? one.gross });
+    const gross = before?.gross.add(one.gross) ?? one.gross;
+    sums.set(key, { ...one, gross, cites: before?.cites ?? one.cites });
   }
-  return [...sums.values()];
+  // What a note corrects may be too old to be news.
+  const [since] = recent.flatMap(({ cites, period }) => (cites ? [period] : [])).sort();
+  const wholes = since ? await monthsIn(schema, Infinity, since) : [];
+  return [...sums.values()].map(({ period, months, issued, gross, side, cites }) => {
+    const billed = periodOf(period, Number(months));
+    const whole = wholes.find(({ month }) => month === billed);
+    return {
+      href: href("my", "bills", billed, nameOf(schema)),
+      title: t(`my.news.${side}${cites ? ".corrected" : ""}`, { month: periodText(billed) }),
+      amount: format.amount(whole?.[side === "used" ? "bought" : "sold"] ?? gross),
+      decided: issued,
+    };
+  });
+}
+
+async function toPay(schema: SchemaReply): Promise<Task[]> {
+  const payment = taskOf(await energyDues(schema));
+  const task = { href: href("my", "bills"), title: t("my.task.pay"), row: nameOf(schema) };
+  return payment ? [{ ...task, ...payment }] : [];
 }
 
 export async function myTasks(): Promise<Promise<Task[]>[]> {
-  return (await holdings()).billers.map(async (schema) => {
-    const [invoices, reminders, payments] = await Promise.all([
-      newInvoices(schema),
-      taskRows<Reminder>(schema, "reminder"),
-      taskRows<Payment>(schema, "payment"),
-    ]);
-    const issued = invoices.map(({ period, months, issued, gross, side, is }): Task => {
-      const billed = periodOf(period, Number(months));
-      return {
-        href: href("my", "bills", billed, nameOf(schema)),
-        title: t(`my.why.${is}`, { month: periodText(billed) }),
-        subject: t(side === "used" ? "my.bill.bought" : "my.bill.sold"),
-        amount: format.amount(gross),
-        decided: issued,
-      };
-    });
-    const open = await Promise.all([returnedDebit(schema, payments), toPay(schema, reminders)]);
-    return [...issued, ...open.flat()];
-  });
+  return (await holdings()).billers.flatMap((schema) => [newBills(schema), toPay(schema)]);
 }

@@ -37,7 +37,7 @@ function sectionOf(held: Holdings, [name, ...rest]: string[]) {
   if (name === "bills" && first === undefined) return show(t("my.bills"), <Bills held={held} />);
   if (name === "bills" && biller && first && isPeriod(first)) {
     const title = t("my.why.billed", { month: periodText(first) });
-    return show(title, <OneBill contract={nameOf(biller)} month={first} />);
+    return show(title, <OneBill schema={biller} month={first} />);
   }
   if (name === "pay" && ways.length > 0) return show(t("my.pay"), <Pay held={held} path={rest} />);
   const local = ways.filter(isAmongMembers);

@@ -208,7 +208,7 @@ export function reasonOf(line: Line): string {
   if (word !== undefined && (who !== undefined || !t(word).includes("{who}"))) {
     return t(word, { who: knownName(who ?? "", nameOf(line.account.schema)) });
   }
-  return clauseOf(line, first) ?? t("my.entry", { position: line.position });
+  return clauseOf(line, first) ?? t("my.entry");
 }
 
 interface Sale {

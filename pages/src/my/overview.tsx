@@ -1,21 +1,30 @@
-/** What a household wants to know first: yesterday's energy, the last bill, its balances. */
+/** What a household wants to know first: what it pays, its balances, yesterday's energy. */
 
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Card, Figure } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
+import { contractTitle } from "../shell/presentation";
 import { t } from "../shell/words";
-import { accountLink, Balance, Lines } from "./account";
-import { billLink, monthsOf } from "./bills";
+import { Balance, isBilled, Lines } from "./account";
 import { quartersOf, step } from "./calendar";
+import { DuesCard } from "./dues-card";
 import { Lacks, SpanPlot, spanText, Totals } from "./energy";
-import { allAccounts, type Holdings, type Meter, sidesOf, withBalances } from "./holdings";
+import {
+  accountLink,
+  allAccounts,
+  type Holdings,
+  type Meter,
+  sidesOf,
+  withBalances,
+} from "./holdings";
 import { linesOf } from "./lines";
 import { daysOf, sumOf, todayAt } from "./metered";
+import { billLink, monthsOf } from "./months";
 import { isAmongMembers } from "./payment";
 import { periodText } from "./periods";
 import { PriceCard } from "./price-card";
-import { isSeller } from "./shapes";
+import { isSeller, nameOf } from "./shapes";
 import { Summary } from "./summary";
 import { TopUp } from "./topup";
 
@@ -51,14 +60,28 @@ function LastDay({ meter }: { meter: Meter }) {
 }
 
 async function moneyOf(held: Holdings) {
-  const accounts = await allAccounts(held);
+  const accounts = (await allAccounts(held)).filter((one) => !isBilled(one));
   const [balances, [bill]] = await Promise.all([withBalances(accounts), monthsOf(held, 1)]);
-  return { balances, bill };
+  return { balances, bill, billers: held.billers };
 }
 
-function Money({ balances, bill }: Awaited<ReturnType<typeof moneyOf>>) {
+function Money({ balances, bill, billers }: Awaited<ReturnType<typeof moneyOf>>) {
   return (
     <div class="grid my-money">
+      {billers.map((schema) => (
+        <DuesCard
+          key={nameOf(schema)}
+          schema={schema}
+          title={billers.length > 1 ? contractTitle(schema) : undefined}
+          isBrief
+        />
+      ))}
+      {balances.map(([account, balance]) => (
+        <Card key={accountLink(account)}>
+          <Balance account={account} balance={balance} />
+          <a href={accountLink(account)}>{t("my.see_lines")}</a>
+        </Card>
+      ))}
       {bill && (bill.bought ?? bill.sold) && (
         <Card>
           {(["bought", "sold"] as const).map(
@@ -75,12 +98,6 @@ function Money({ balances, bill }: Awaited<ReturnType<typeof moneyOf>>) {
           <a href={billLink(bill)}>{t("my.bill.see", { month: periodText(bill.month) })}</a>
         </Card>
       )}
-      {balances.map(([account, balance]) => (
-        <Card key={accountLink(account)}>
-          <Balance account={account} balance={balance} />
-          <a href={accountLink(account)}>{t("my.see_lines")}</a>
-        </Card>
-      ))}
     </div>
   );
 }
@@ -105,6 +122,7 @@ export function Overview({ held }: { held: Holdings }) {
           {t("my.scan.pay")}
         </a>
       )}
+      <Loaded load={money}>{(value) => <Money {...value} />}</Loaded>
       {meters.map((meter) => (
         <div key={meter.schema}>
           <Summary meter={meter} month={meter.last.slice(0, 7)} />
@@ -114,7 +132,6 @@ export function Overview({ held }: { held: Holdings }) {
           )}
         </div>
       ))}
-      <Loaded load={money}>{(value) => <Money {...value} />}</Loaded>
       {meters.length === 0 && <Latest held={held} />}
       {ways.filter(isAmongMembers).map((way) => (
         <TopUp key={way} way={way} />

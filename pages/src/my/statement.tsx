@@ -1,22 +1,23 @@
 /** A member's statement of account, as `concordat letters statement` makes it. */
 import type { SchemaReply } from "concordat/proto/contracts";
 import { useState } from "preact/hooks";
+import { issuerOption } from "../dues/answer";
 import { Choice, Form, save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import { Card } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { language, t, UserError } from "../shell/words";
 import { dateOf } from "../values/days";
-import { issuerOption, monthsIn } from "./bills";
+import { monthsIn } from "./months";
 import { yearsBetween } from "./periods";
 import { nameOf } from "./shapes";
 
-async function saveStatement(contract: string, year: string): Promise<void> {
+async function saveStatement(schema: SchemaReply, year: string): Promise<void> {
   const options = {
-    contract,
+    contract: nameOf(schema),
     lang: language(),
     ...(year && { selection: year }),
-    ...(await issuerOption(contract)),
+    ...(await issuerOption(schema)),
   };
   const { exit, files, messages } = await desk("statement", { options });
   if (exit !== 0) throw new UserError(t("problem.other"), { cause: messages });
@@ -32,7 +33,7 @@ export function Statement({ schema }: { schema: SchemaReply }) {
   const earlier = yearsBetween(bills?.at(-1)?.month ?? today, today).slice(1);
   return (
     <Card title={t("my.statement")}>
-      <Form label={t("my.statement.save")} run={() => saveStatement(nameOf(schema), year)}>
+      <Form label={t("my.statement.save")} run={() => saveStatement(schema, year)}>
         <p>{t("my.statement.help")}</p>
         {earlier.length > 0 && (
           <Choice

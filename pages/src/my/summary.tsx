@@ -11,11 +11,11 @@ import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { browserStorage } from "../shell/web-storage";
 import { language, t, UserError } from "../shell/words";
-import { type Month, monthsIn } from "./bills";
 import { clockOf, step } from "./calendar";
 import { unsettledDays } from "./curves";
 import type { Meter, Side } from "./holdings";
 import { daysOf, isAllPending, localPartOf, readingsOf, type Sum, sumOf, wh } from "./metered";
+import { type Month, monthsIn } from "./months";
 import { monthsOfPeriod } from "./periods";
 import { isSeller, nameOf } from "./shapes";
 

@@ -4,6 +4,7 @@ import { FAILED_ORDERS } from "../bank/person";
 import { MEMBER_PART } from "../community/member";
 import type { Office } from "../view/offices";
 import { NOT_ADMITTED, ONLINE_ACCOUNT } from "./add-parts";
+import { UPCOMING_PAYMENTS } from "./person-dues";
 
 export interface PartProps {
   office: Office;
@@ -31,6 +32,7 @@ export interface PersonPart {
 export const PERSON_PARTS: PersonPart[] = [
   NOT_ADMITTED,
   FAILED_ORDERS,
+  UPCOMING_PAYMENTS,
   MEMBER_PART,
   ONLINE_ACCOUNT,
 ];

@@ -41,9 +41,9 @@ function Parts({
 const ofTop = ({ contents }: OfficeRecord) => contents.filter(({ section }) => !section.rows);
 
 function cardOf(content: Content): Content[] {
-  const { section, facts, transfer, lines, list, points } = content;
+  const { section, facts, transfer, dues, lines, list, points } = content;
   if (!section.rows)
-    return facts.length > 0 || transfer ? [{ ...content, figures: [], buttons: [] }] : [];
+    return facts.length > 0 || transfer || dues ? [{ ...content, figures: [], buttons: [] }] : [];
   const isShown = lines.length + points.length > 0 || isNarrowed(list.state);
   // The hint of a view's section speaks of its whole list.
   return isShown || list.more

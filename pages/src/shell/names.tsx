@@ -147,8 +147,12 @@ addEventListener("recovered", () => {
   cache.setQueryData([NAMES, "recovered"], true); // what shows a name renders again, and asks
 });
 
+/** The first part of the keys of other results that depend on a list. */
+export const FROM_LISTS = "from lists";
+
 /** After a list was stored. */
 export async function reloadNames(contract: string): Promise<void> {
+  cache.removeQueries({ queryKey: [FROM_LISTS] });
   retryUnknownNames();
   cache.setQueryData([NAMES, "known", contract], new Map());
   await ask(contract, () => ({ party: visit().party }));

@@ -9,6 +9,10 @@ export interface Task {
   /** Tells apart rows that read the same. */
   row?: string;
   amount?: string | undefined;
+  /** A sentence below the subject, such as how to pay. */
+  note?: string | undefined;
+  /** As that of a figure. */
+  data?: Record<string, string> | undefined;
   /** A time, or a last day. */
   due?: Date | string | undefined;
   /** The day of a decision, which asks for no action. */
@@ -47,4 +51,8 @@ export interface Service {
 export function deadlineOf({ due }: Pick<Task, "due">): number {
   if (due === undefined) return Number.MAX_SAFE_INTEGER;
   return due instanceof Date ? due.getTime() : Date.parse(`${due}T23:59:59`);
+}
+
+export function dataAttributes(data: Record<string, string> = {}): Record<string, string> {
+  return Object.fromEntries(Object.entries(data).map(([key, text]) => [`data-${key}`, text]));
 }

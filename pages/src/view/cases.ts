@@ -5,6 +5,7 @@ import { orElse } from "../shell/outage";
 import { contractLabel, contractTitle, personSectionsOf, viewFileOf } from "../shell/presentation";
 import type { Service } from "../shell/task";
 import { visit } from "../shell/visit";
+import { mainFigure } from "./card";
 import { errorsOf } from "./check";
 import { showsAny } from "./content";
 import type { Expression, Section } from "./format";
@@ -26,7 +27,7 @@ export interface Case {
 }
 
 export function rootScope({ schema, about }: Case): Scope {
-  const scope = new Scope(new Source(schema));
+  const scope = new Scope(new Source(schema, about?.person));
   return about ? scope.with({ person: about.person }).define(about.shared) : scope;
 }
 
@@ -57,9 +58,13 @@ export async function caseServices(): Promise<Service[]> {
   );
   return all
     .filter((_, at) => shown[at])
-    .map(({ contract, title }) => ({
-      href: href("cases", contract),
-      title,
-      contracts: [contract],
+    .map((one) => ({
+      href: href("cases", one.contract),
+      title: one.title,
+      contracts: [one.contract],
+      figure:
+        !one.isBroken && one.view.some(({ card, dues }) => card ?? dues)
+          ? () => mainFigure(rootScope(one), one.view)
+          : undefined,
     }));
 }

@@ -37,7 +37,7 @@ const STRUCTURES: Record<string, Record<string, string>> = {
     ...{ name: "string!", tab: "string", if: "string", let: "string{}", actions: "action[]" },
     ...{ figures: "string[]", facts: "string[]", payment: "payment", statement: "string" },
     ...{ rows: "string", where: "string", columns: "string[]", attention: "string", due: "string" },
-    ...{ match: "object", search: "string[]", amount: "string" },
+    ...{ match: "object", search: "string[]", amount: "string", dues: "dues", card: "string" },
     ...{ details: "section[]", row_actions: "action[]", plot: "plot" },
   },
   action: {
@@ -54,12 +54,14 @@ const STRUCTURES: Record<string, Record<string, string>> = {
   task: {
     ...{ name: "string!", table: "string!", to: "string!", match: "object" },
     ...{ due: "string", since: "string", section: "string", mail: "boolean", funder_of: "string" },
+    dues: "boolean",
   },
   admit: {
     ...{ event: "string", if: "string", ask: "input{}", set: "string{}" },
     ...{ columns: "string{}", admitted: "string" },
   },
   payment: { name: "string!", iban: "string!", amount: "string!", reference: "string!" },
+  dues: { case: "string", party: "string", balance: "string" },
   plot: { x: "string!", y: "string[]!", lines: "string[]" },
 };
 STRUCTURES.person = {
@@ -203,6 +205,8 @@ class Checker {
     const own = rows ? outer : inner;
     this.#expressions(at, { if: section.if, statement: section.statement }, own);
     this.#expressions(`${at}.payment`, section.payment, own);
+    this.#expressions(`${at}.dues`, section.dues, inner);
+    this.#require(!rows || !section.card, at, "card needs a section without rows");
     this.#expressions(at, { where, attention, due, happened, amount: section.amount }, inner);
     const isTable = /^[\w.]+(\[.*\])?(\.(reverse|from|before|matching)\(.*\))*$/.test(rows ?? "");
     this.#require(
@@ -212,7 +216,7 @@ class Checker {
     );
     this.#filter(`${at}.match`, section.match, [...(fields?.keys() ?? [])]);
     this.#among(`${at}.search`, "field", section.search ?? [], [...(fields?.keys() ?? [])]);
-    this.#among(at, "value", [...figures, ...facts], [...own.keys()]);
+    this.#among(at, "value", [...figures, ...facts, section.card], [...own.keys()]);
     this.#among(at, "value", [...columns, ...Object.values(plot ?? {}).flat()], [...inner.keys()]);
     this.#actions(`${at}.actions`, section.actions, own);
     this.#actions(`${at}.row_actions`, section.row_actions, inner);

@@ -1,6 +1,7 @@
 /** Reads what a section shows. */
 
 import { Amount, type Posting } from "concordat";
+import type { Transfer } from "../dues/transfer";
 import { fromPerson, href } from "../shell/address";
 import type { Cell as CsvCell } from "../shell/csv";
 import { isNarrowed, type ListState } from "../shell/list";
@@ -10,6 +11,7 @@ import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
 import { choiceOf, maySign, titleOf } from "../values/labels";
 import { type Cell, cellsOf, fieldLabel, heading, sentence } from "./display";
+import { duesIn } from "./dues";
 import { type Action, actionName, isOnlyText, type Section } from "./format";
 import { evaluated } from "./lists";
 import { findRows, listRows, type Match, sortBy } from "./matches";
@@ -139,13 +141,6 @@ export async function postingsOf(scope: Scope, section: Section, count: number) 
   return postings.sort((a, b) => Number(b.position - a.position)).slice(0, count);
 }
 
-export interface Transfer {
-  name: string;
-  iban: string;
-  amount: Amount;
-  reference: string;
-}
-
 async function transferOf(scope: Scope, section: Section): Promise<Transfer | undefined> {
   const { name = "", iban, amount, reference = "" } = await scope.record(section.payment);
   if (!iban || !(amount instanceof Amount) || amount.count <= 0n) return undefined;
@@ -159,7 +154,7 @@ export async function contentOf(outer: Scope, section: Section, path: string[], 
   const { name } = section;
   const present = async (names?: string[]) =>
     (await cellsOf(scope, name, names)).filter(({ text }) => text !== "");
-  const [hint, empty, figures, facts, buttons, list, points, postings, transfer] =
+  const [hint, empty, figures, facts, buttons, list, points, postings, transfer, dues] =
     await Promise.all([
       sentence(scope, `view.${name}.hint`),
       sentence(scope, `view.${name}.empty`),
@@ -170,11 +165,13 @@ export async function contentOf(outer: Scope, section: Section, path: string[], 
       pointsOf(scope, section),
       postingsOf(scope, section, state.limit + 1),
       transferOf(scope, section),
+      section.rows ? undefined : duesIn(scope, section),
     ]);
   const more = postings.splice(state.limit).length > 0 || list.more;
   const parts = { figures, facts, buttons, lines: list.lines, points, postings };
   const hasParts = Object.values(parts).some(({ length }) => length > 0);
-  if (!(hasParts || transfer || more || empty || isNarrowed(state) || isOnlyText(section))) {
+  const hasPayment = transfer || (dues && (dues.isOwn || dues.payments.length > 0));
+  if (!(hasParts || hasPayment || more || empty || isNarrowed(state) || isOnlyText(section))) {
     return undefined;
   }
   const { schema, contract } = scope.source;
@@ -183,7 +180,7 @@ export async function contentOf(outer: Scope, section: Section, path: string[], 
     (one) => [one, fieldLabel(contract, name, one)] as const,
   );
   return {
-    ...{ ...parts, schema, section, title, hint, empty, transfer },
+    ...{ ...parts, schema, section, title, hint, empty, transfer, dues },
     list: {
       ...{ ...list, name, title, state, more, sortable },
       shown: list.lines.length,

@@ -17,6 +17,8 @@ export interface DeclaredTask {
   since?: string;
   section?: string;
   mail?: boolean;
+  /** The row's first key names a case, and it waits only while she has to pay that herself. */
+  dues?: boolean;
 }
 
 export const LIST_IMPORT = "import-list";
@@ -57,6 +59,9 @@ export interface Section {
   figures?: string[];
   facts?: string[];
   payment?: Record<"name" | "iban" | "amount" | "reference", Expression>;
+  dues?: Partial<Record<"case" | "party" | "balance", Expression>>;
+  /** The value that the home page shows. */
+  card?: string;
   statement?: Expression;
   actions?: Action[];
   rows?: Expression;

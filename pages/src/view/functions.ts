@@ -10,6 +10,7 @@ import { visit } from "../shell/visit";
 import { language } from "../shell/words";
 import { dateOf } from "../values/days";
 import { sentence } from "./display";
+import { duesFunction } from "./dues";
 import type { Scope } from "./scope";
 import { Place, Rows, type Source, typed } from "./source";
 import { add, arrayOf, compare, type Fields, fieldOf, SECOND_NS, textOf } from "./values";
@@ -106,6 +107,7 @@ function reference(_: Scope, id: unknown): unknown {
 
 /** The checker takes the number of required arguments from each function's length. */
 export const FUNCTIONS: Record<string, (scope: Scope, ...args: unknown[]) => unknown> = {
+  dues: duesFunction,
   history,
   range,
   reference,

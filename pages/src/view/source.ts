@@ -105,7 +105,11 @@ export class Source {
   readonly #cache = new Map<string, unknown>();
   #batch: { accounts: Account[]; amounts: Promise<(Amount | undefined)[]> } | undefined;
 
-  constructor(readonly schema: SchemaReply) {
+  /** `person`: whom the page is about. */
+  constructor(
+    readonly schema: SchemaReply,
+    readonly person = visit().party,
+  ) {
     this.contract = schema.contract?.name ?? "";
   }
 

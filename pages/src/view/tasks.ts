@@ -1,6 +1,8 @@
 /** The tasks that presentation files declare, and the rows that their views mark for attention. */
 import { Amount, type Key } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
+import { duesOf } from "../dues/answer";
+import { taskOf } from "../dues/texts";
 import { href } from "../shell/address";
 import { contractLabel, tasksOf } from "../shell/presentation";
 import { actingFor, headerParties } from "../shell/roles";
@@ -74,6 +76,8 @@ interface Candidate {
   match: Match;
   due?: Task["due"];
   decided?: string | undefined;
+  /** In place of the row's amount and deadline. */
+  payment?: ReturnType<typeof taskOf>;
 }
 
 async function dueOf({ scope }: Match, section: Section, fallback?: unknown): Promise<Task["due"]> {
@@ -81,7 +85,8 @@ async function dueOf({ scope }: Match, section: Section, fallback?: unknown): Pr
   return due instanceof Date || isDay(due) ? (due as Task["due"]) : undefined;
 }
 
-async function present(section: Section, label: string, { match, due, decided }: Candidate) {
+async function present(section: Section, label: string, candidate: Candidate) {
+  const { match, due, decided, payment } = candidate;
   const { scope } = match;
   const { contract } = scope.source;
   const { cells, buttons, href: page } = await lineOf(section, ["cases", contract], match);
@@ -104,6 +109,7 @@ async function present(section: Section, label: string, { match, due, decided }:
     amount: decided ? undefined : await show(scope.source, "", amount),
     due: decided ? undefined : due,
     decided,
+    ...payment,
   };
 }
 
@@ -134,6 +140,11 @@ async function declared(outer: Scope, section: Section, task: DeclaredTask): Pro
     if (listed === undefined) return [];
     const match = matchOf(outer.with(row), section, listed);
     if (task.since) return [{ match, decided: `${row[task.since]}`.slice(0, 10) }];
+    if (task.dues) {
+      const balance = () => match.scope.value(section.dues?.balance ?? section.amount);
+      const payment = taskOf(await duesOf(outer.source.schema, { id: `${keys[0]}` }, balance));
+      return payment ? [{ match, due: payment.due, payment }] : [];
+    }
     return [{ match, due: await dueOf(match, section, row[task.due ?? ""]) }];
   }
   const all: Candidate[] = [];

@@ -1,0 +1,155 @@
+/** What a party owes or gets, when and how. The command works it out (docs/reference/dues.md). */
+import { Amount } from "concordat";
+import type { SchemaReply } from "concordat/proto/contracts";
+import { cache, current, noteChange } from "../shell/cache";
+import { desk } from "../shell/desk";
+import { ledgerSize, ledgerToday } from "../shell/live";
+import { gather } from "../shell/load";
+import { FROM_LISTS, listsOf } from "../shell/names";
+import { headerParties } from "../shell/roles";
+import { site } from "../shell/site";
+import { visit } from "../shell/visit";
+
+export interface Payment {
+  /** Negative if she receives it. */
+  cents: number;
+  method: "debit" | "transfer" | "payout" | "carried" | "unknown";
+  day: string | null;
+  due?: string | null;
+  ordered?: boolean;
+  overdue?: boolean;
+  reason?: string;
+}
+
+/** One bill of hers, or her account. */
+export interface Dues {
+  id: string;
+  open_cents: number;
+  overdue_cents?: number;
+  payments: Payment[];
+  transfer?: { name: string; iban: string; reference: string };
+  debit?: { iban_end?: string };
+  /** Why the bank returned or rejected the last order. */
+  return_code?: string;
+  /** The day of the answer. Absent if there is none, and this is only the ledger's balance. */
+  today?: string;
+}
+
+export const inEuros = (cents: number) => new Amount(BigInt(cents), 2, "EUR");
+
+/** A list that is not registered changes without a record, and so does a pause. */
+const MAX_AGE_MS = 15 * 60_000;
+/** A busy gateway holds a screen up for this long. Its answer is shown when it comes. */
+const PATIENCE_MS = 8000;
+/** It records a new list, and a change of bank account. */
+const DIRECTORY = "registry.directory";
+
+const nameOf = ({ contract }: SchemaReply) => contract?.name ?? "";
+
+/** Has a job take names, addresses and mandates from the issuer's stored list, if there is one. */
+export async function issuerOption(schema: SchemaReply): Promise<Record<string, string>> {
+  const [roles, { owners }] = await Promise.all([headerParties(schema), listsOf(nameOf(schema))]);
+  const [orderer] = schema.events.find(({ name }) => name === "bank_order")?.signers?.parties ?? [];
+  const issuers = roles.organiser ? [roles.organiser] : [roles.office, orderer];
+  const issuer = issuers.find((one) => one && owners.includes(one));
+  return issuer ? { "list-of": issuer } : {};
+}
+
+async function lastReturnCode(schema: SchemaReply, who: string): Promise<string | undefined> {
+  type Row = { return_code?: string; booked?: string; day?: string };
+  const tables = schema.tables.filter(({ name }) => /^bank_(entry|rejection)$/.test(name));
+  const each = tables.map(({ name }) =>
+    gather(visit().ledger.rows<Row>(nameOf(schema), name, [], { where: { who } })).catch(() => []),
+  );
+  const dayOf = ({ booked, day }: Row) => booked ?? day ?? "";
+  const returned = (await Promise.all(each)).flat().filter((row) => row.return_code);
+  return returned.sort((a, b) => dayOf(a).localeCompare(dayOf(b))).at(-1)?.return_code;
+}
+
+/** Undefined if the command has no answer for this contract. */
+async function runJob(schema: SchemaReply, party: string): Promise<Dues[] | undefined> {
+  const isOwn = party === visit().party;
+  const options = { contract: nameOf(schema), ...(isOwn ? await issuerOption(schema) : { party }) };
+  const { exit, output } = await desk(isOwn ? "dues" : "dues-of", { options });
+  if (exit !== 0) return undefined;
+  const { cases, today }: { cases: Dues[]; today: string } = JSON.parse(output);
+  return Promise.all(
+    cases.map(async (one) => {
+      const isReturned = one.payments.some(({ reason }) => reason === "returned");
+      const return_code = isReturned ? await lastReturnCode(schema, one.id) : undefined;
+      return { ...one, return_code, today };
+    }),
+  );
+}
+
+interface Kept {
+  /** The answer includes the records below this position. */
+  size: bigint;
+  day: string;
+  until: number;
+  cases: Promise<Dues[] | undefined>;
+}
+
+/** The watch shows only records that the visitor may see, and costs the gateway no process. */
+async function hasRecordSince(name: string, fromPosition: bigint): Promise<boolean> {
+  const contract = (await visit().schemas())
+    .map(nameOf)
+    .filter((one) => one === name || one === DIRECTORY);
+  const filter = { contract, fromPosition, follow: false };
+  const records = visit().ledger.watch({ ...filter, requests: false, effects: false });
+  return gather(records, 1).then(
+    ({ length }) => length > 0,
+    () => true,
+  );
+}
+
+async function keptAnswer(schema: SchemaReply, party: string): Promise<Kept> {
+  const key = [FROM_LISTS, "dues", nameOf(schema), party];
+  const [size, day] = await Promise.all([ledgerSize(), ledgerToday()]);
+  const before = cache.getQueryData<Kept>(key);
+  const isRecent = before?.day === day && Date.now() < before.until;
+  if (isRecent && (before.size >= size || !(await hasRecordSince(nameOf(schema), before.size)))) {
+    before.size = size;
+    return before;
+  }
+  const cases = runJob(schema, party).catch(() => {
+    kept.until = 0; // the next refresh asks again
+    return undefined;
+  });
+  const kept: Kept = { size, day, until: Date.now() + MAX_AGE_MS, cases };
+  cache.setQueryData(key, kept);
+  return kept;
+}
+
+/** All her cases; undefined while the gateway cannot tell. Only managers may name another party. */
+export async function casesOf(
+  schema: SchemaReply,
+  party = visit().party,
+): Promise<Dues[] | undefined> {
+  if (!site().desk.includes(party === visit().party ? "dues" : "dues-of")) return undefined;
+  return current(["dues", nameOf(schema), party], async () => {
+    const { cases } = await keptAnswer(schema, party);
+    return new Promise<Dues[] | undefined>((resolve) => {
+      const timer = setTimeout(() => {
+        resolve(undefined);
+        void cases.then((late) => late && noteChange());
+      }, PATIENCE_MS);
+      void cases.then(resolve).finally(() => clearTimeout(timer));
+    });
+  });
+}
+
+/** One case. Without an answer it has the ledger's `balance` (what she owes), and no day or method. */
+export async function duesOf(
+  schema: SchemaReply,
+  { party = visit().party, id = party }: { party?: string | undefined; id?: string | undefined },
+  balance: () => Promise<unknown>,
+): Promise<Dues | undefined> {
+  const found = (await casesOf(schema, party))?.find((one) => one.id === id);
+  if (found) return found;
+  const open = await balance();
+  if (!(open instanceof Amount) || open.unit !== "EUR" || open.decimals !== 2) return undefined;
+  const cents = Number(open.count);
+  const payments: Payment[] = cents === 0 ? [] : [{ cents, method: "unknown", day: null }];
+  return { id, open_cents: cents, payments };
+}

@@ -1,0 +1,92 @@
+/** Dues in words, for the home page and the panel alike. */
+import * as format from "../shell/format";
+import type { Figure, Task } from "../shell/task";
+import { isWord, t } from "../shell/words";
+import { reasonOf } from "../values/return-reason";
+import { type Dues, inEuros, type Payment } from "./answer";
+
+export const sumText = (cents: number) => format.amount(inEuros(Math.abs(cents)));
+
+const joined = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(" ");
+
+/** For programs that compare the pages with documents (docs/reference/dues.md). */
+export function dataOf({ id }: Dues, payment: Payment | undefined): Record<string, string> {
+  const { cents = 0, day, method = "none" } = payment ?? {};
+  return { "due-case": id, "due-cents": `${cents}`, "due-day": day ?? "", "due-method": method };
+}
+
+/** Money that does not move by a known method reads differently if it is hers. */
+function kindOf({ method, cents }: Payment) {
+  return cents < 0 && (method === "carried" || method === "unknown") ? "credit" : method;
+}
+
+export const methodText = (payment: Payment) => t(`dues.method.${kindOf(payment)}`);
+
+/** Why it does not go the usual way. It suits both her and staff. */
+export function reasonText({ return_code: code }: Dues, { reason }: Payment): string {
+  if (reason === "returned" && code) return t("dues.reason.returned.why", { why: reasonOf(code) });
+  const word = `dues.reason.${reason}`;
+  return isWord(word) ? t(word) : "";
+}
+
+function plainSentence({ today = "", debit }: Dues, payment: Payment): string {
+  const { cents, day, reason, overdue } = payment;
+  const values = {
+    amount: sumText(cents),
+    day: day ? format.day(day) : "",
+    ending: debit?.iban_end ? ` ${t("dues.ending", { end: debit.iban_end })}` : "",
+  };
+  const kind = kindOf(payment);
+  if (reason === "overpaid") return t("dues.say.overpaid", values);
+  if (kind === "credit" || kind === "carried") return t(`dues.say.${kind}`, values);
+  if (kind === "debit" || kind === "payout") {
+    return t(`dues.say.${kind}.${!day ? "undated" : day < today ? "past" : "dated"}`, values);
+  }
+  const said = t(`dues.say.${kind}.${day ? "dated" : "undated"}`, values);
+  return joined(overdue && t("dues.overdue"), said, kind === "unknown" && t("dues.see_bill"));
+}
+
+/** To the party herself. */
+export function sentenceOf(dues: Dues, payment: Payment | undefined): string {
+  if (payment === undefined) return t("dues.say.nothing");
+  return joined(reasonText(dues, payment), plainSentence(dues, payment));
+}
+
+/** The next payment of one case. */
+export function figureOf(dues: Dues): Figure {
+  const [next] = dues.payments;
+  return {
+    label: t(`dues.label.${next ? kindOf(next) : "unknown"}`),
+    value: sumText(next?.cents ?? 0),
+    note: sentenceOf(dues, next),
+    data: dataOf(dues, next),
+  };
+}
+
+/** The first payment of several cases. One without a day is due at once, unless nothing moves. */
+export function firstFigureOf(all: Dues[]): Figure | undefined {
+  const rankOf = ({ payments: [next] }: Dues) =>
+    !next ? "c" : next.method === "carried" ? "b" : `a${next.day ?? ""}`;
+  const [first] = all.toSorted((a, b) => rankOf(a).localeCompare(rankOf(b)));
+  if (first === undefined) return undefined;
+  const figure = figureOf(first);
+  const owing = all.filter(({ open_cents }) => open_cents > 0);
+  if (owing.every((one) => one === first)) return figure;
+  const amount = sumText(owing.reduce((sum, { open_cents }) => sum + open_cents, 0));
+  return { ...figure, note: joined(figure.note, t("dues.all_bills", { amount })) };
+}
+
+type TaskPart = Pick<Task, "amount" | "due" | "note" | "data">;
+
+/** Undefined unless she must act, or may have to. */
+export function taskOf(dues: Dues | undefined): TaskPart | undefined {
+  const next = dues?.payments[0];
+  if (!dues || !next || !["transfer", "unknown"].includes(kindOf(next))) return undefined;
+  const how = t(next.method === "transfer" ? "dues.by_transfer" : "dues.see_bill");
+  return {
+    amount: sumText(next.cents),
+    due: next.day ?? (next.overdue ? next.due : undefined) ?? undefined,
+    note: joined(reasonText(dues, next), how),
+    data: dataOf(dues, next),
+  };
+}

@@ -1,0 +1,30 @@
+/** What a person is going to pay or get, as her own pages and documents state it. */
+import { casesOf } from "../dues/answer";
+import { Schedule } from "../dues/panel";
+import { Card } from "../shell/layout";
+import { useLive } from "../shell/load";
+import { t } from "../shell/words";
+import type { Office } from "../view/offices";
+
+type Props = { office: Office; party: string };
+
+function OpenCases({ office, party }: Props) {
+  const cases = useLive(() => casesOf(office.schema, party), [office.contract, party]).value;
+  const open = cases?.filter(({ payments }) => payments.length > 0) ?? [];
+  if (open.length === 0) return null;
+  return (
+    <Card title={t("dues.upcoming")}>
+      {open.map((dues) => (
+        <div key={dues.id}>
+          <p class="dues-later">{dues.id === party ? office.title() : dues.id}</p>
+          <Schedule dues={dues} />
+        </div>
+      ))}
+    </Card>
+  );
+}
+
+export const UPCOMING_PAYMENTS = {
+  appliesTo: ({ office }: Props) => office.schema.events.some(({ name }) => name === "bank_order"),
+  Main: OpenCases,
+};
