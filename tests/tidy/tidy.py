@@ -80,10 +80,14 @@ REDIRECTS = re.compile(r"(?<![\w/])(?:(?:docs/)?(?:ARCHITECTURE|FORMATS|GATEWAY|
 MAY_CITE_REDIRECTS = re.compile(r"tests/(tidy|vectors|compat)/|.*\.(rules|md)$")
 
 
+def blanked(text):
+    return "\n".join(" " * len(line) for line in text.split("\n"))
+
+
 def strip_code(text):
     """Comments and literals become blanks of the same length and lines."""
     pattern = r'//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])*\''
-    return re.sub(pattern, lambda m: re.sub(r"[^\n]", " ", m.group(0)), text, flags=re.S)
+    return re.sub(pattern, lambda m: blanked(m.group(0)), text, flags=re.S)
 
 
 def line_of(text, at):
@@ -149,6 +153,8 @@ def check_citations(names, root, report):
             continue
         with open(path, encoding="utf-8", errors="replace") as f:
             text = f.read()
+        if ".md" not in text and "docs/formats/" not in text:
+            continue  # the pattern takes seconds on large fixtures
         for m in REDIRECTS.finditer(text):
             report(name, line_of(text, m.start()),
                    f"{m.group(0)} has moved: cite the page that has the content")
@@ -160,6 +166,7 @@ def check_dead(names, root, report):
         if os.path.basename(name) == "meson.build":
             with open(os.path.join(root, name), encoding="utf-8") as f:
                 builds += f.read()
+    built = set(re.findall(r"\b(\w+?)(?:_test|_fuzz)?(?:\.c)?'", builds))
     headers_used = set()
     for name in names:
         if name.endswith((".c", ".h")):
@@ -168,8 +175,7 @@ def check_dead(names, root, report):
     for name in names:
         base = os.path.basename(name)
         if name.endswith(".c"):
-            stem = re.escape(re.sub(r"(_test|_fuzz)?\.c$", "", base))
-            if not re.search(rf"\b{stem}(_test|_fuzz)?(\.c)?'", builds):
+            if re.sub(r"(_test|_fuzz)?\.c$", "", base) not in built:
                 report(name, 1, "is in no meson.build: a dead file")
         elif name.endswith(".h"):
             if headers_used.isdisjoint([name.removeprefix(layers.LIB), base]):
@@ -195,7 +201,7 @@ def check_imports(names, root, report):
 
 def strip_examples(text):
     """Blocks of code in a page become blanks of the same length and lines."""
-    return re.sub(r"^```.*?^```|^    [^\n]*", lambda m: re.sub(r"[^\n]", " ", m.group(0)), text,
+    return re.sub(r"^```.*?^```|^    [^\n]*", lambda m: blanked(m.group(0)), text,
                   flags=re.S | re.M)
 
 
