@@ -67,7 +67,7 @@ def is_loopback(host: str) -> bool:
 
 
 def read_secret(section: Section, key: str, parent: str) -> str:
-    secret = section.secret(key, f"correct {parent}.{key}").decode("latin-1")
+    secret: str = section.secret(key, f"correct {parent}.{key}").decode("latin-1")
     if not re.fullmatch("[ -~]+", secret):
         raise section.error(key, "one line of ASCII is expected")
     return secret

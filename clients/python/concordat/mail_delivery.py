@@ -90,7 +90,8 @@ class Delivery:
             self.report(f"{item.contract}: a message waits: {error}", error)
 
     def _transmit(self, item: Item, letter: Letter) -> None:
-        ids, counted = (item.id, *letter.covers), []
+        ids = item.id, *letter.covers
+        counted: list[str] = []
 
         def count_copy() -> None:
             """Committed first, so that the bound also holds for a process that keeps dying."""

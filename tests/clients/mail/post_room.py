@@ -60,7 +60,7 @@ class Room:
     def add(self, *parties: str, kind: str = "document", **detail: object) -> None:
         with self.outbox.db:
             for party in parties:
-                self.outbox.add("test", Item(party, kind, "c", party, {"name": party, **detail}))
+                self.outbox.add("test", Item(party, kind, "c", party, detail | {"name": party}))
 
     def prepare(self, item: Any) -> Any:
         address = f"{item.detail.get('to', item.party)}@members.example"

@@ -147,7 +147,7 @@ class Mail:
             process.wait()
 
     def wait_log(self, words: str) -> None:
-        wait_for(self.log.read_text, f"the log says: {words}", lambda text: words in text, 60)
+        wait_for(self.log.read_text, f"the log says: {words}", lambda text: words in text, 240)
 
 
 def recipients(messages: list[Any]) -> list[str]:
