@@ -1,7 +1,10 @@
 /** Starts the pages. app/areas.ts lists what they offer. */
 import "./style.css";
-import "./app/app.css";
+import "./app/header.css";
+import "./app/home.css";
 import "./app/office.css";
+import "./large-text.css";
+import "./forced-colors.css";
 import { render } from "preact";
 import { App, start } from "./app/app";
 import { guardVisits } from "./entry/guard";

@@ -15,13 +15,19 @@ const NOTICES = 70;
 
 const tasksOf = (page, title = "home.waiting") =>
   page.locator(".card", { has: page.getByRole("heading", { name: page.t(title) }) }).locator("li");
+const cardOf = (page, title) => page.locator(".service", { hasText: page.t(title) });
 const euros = (text) => `€${text.split(" ")[0]}`;
 
 async function firstLoad(stage, page) {
   const { resident, tax, timesheet } = stage.story;
   await page.locator(".who").getByText(resident.name).waitFor();
   await expect(tasksOf(page)).toHaveCount(2);
-  await expect(tasksOf(page, "home.services")).toHaveCount(3);
+  await page.locator("h1").getByText(resident.name).waitFor();
+  await expect(page.locator(".service [aria-busy]")).toHaveCount(0);
+  await expect(cardOf(page, "care.title")).toContainText(/Noor.*€[\d,.]+ of €/);
+  await expect(page.locator(".service .figure strong")).toHaveCount(4);
+  await expect(cardOf(page, "my.title.energy")).toContainText(euros(stage.story.invoice.amount));
+  await expect(cardOf(page, "my.title.wallet")).toContainText("84.00");
   for (const { amount } of [tax, timesheet]) await tasksOf(page).getByText(euros(amount)).waitFor();
   // The other screens and their texts come in the background, after ten seconds or her first input.
   const sizes = await page.evaluate(() => {
@@ -38,6 +44,77 @@ async function firstLoad(stage, page) {
   await step(stage, page, "home-dark");
   await page.emulateMedia({ colorScheme: "light" });
   stage.ok(`her home page has the tasks of all services: ${kB} kB in ${sizes.length} requests`);
+}
+
+async function cards(stage, page) {
+  const boxes = () =>
+    page.locator(".service").evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON()));
+  const columns = async (width) => {
+    await page.setViewportSize({ width, height: 900 });
+    return new Set((await boxes()).map(({ x }) => x)).size;
+  };
+  assert.deepEqual([await columns(959), await columns(960)], [1, 2]);
+  await step(stage, page, "home-wide");
+  await page.setViewportSize(PHONE);
+
+  // Only the figure of care asks for the accounts of budgets.
+  const refuse = (route) =>
+    route.request().postData()?.includes("avail") ? route.fulfill({ status: 400 }) : route.fallback();
+  await page.route(/concordat\.v1\.Query/, refuse);
+  await page.reload();
+  await cardOf(page, "care.title").getByText(page.t("home.card.failed")).waitFor();
+  await expect(tasksOf(page)).toHaveCount(2);
+  await expect(page.locator(".service [aria-busy]")).toHaveCount(0);
+  await expect(page.getByText(page.t("home.card.failed"))).toHaveCount(1);
+  const before = await boxes();
+  await page.unroute(/concordat\.v1\.Query/, refuse);
+  await cardOf(page, "care.title").getByRole("button").click();
+  await cardOf(page, "care.title").locator("strong").waitFor();
+  const heights = (all) => all.map(({ height }) => Math.round(height / 4));
+  assert.deepEqual(heights(await boxes()), heights(before), "no card changes its height");
+  stage.ok("each service has a card, in two columns from 960 px; a card fails and recovers alone");
+}
+
+/** The logo and the header's controls share a row, and nothing else is in the header. */
+async function isOneRow(page) {
+  const parts = page.locator(".bar > :not(.skip):visible");
+  const middles = await parts.evaluateAll((all) => all.map((one) => one.offsetTop + one.offsetHeight / 2));
+  const { height } = await page.locator("header").boundingBox();
+  assert.ok(Math.max(...middles) - Math.min(...middles) < 2 && height <= 72, `${middles}; ${height} px`);
+}
+
+async function phoneHeader(stage) {
+  const rename = (page) =>
+    page.route("**/profile.json", async (route) => {
+      const response = await route.fetch();
+      const json = await response.json();
+      json.branding.name = "Verbandsgemeinde Sankt Johann am Oberrhein";
+      await route.fulfill({ response, json });
+    });
+  const stranger = await stage.visit({ viewport: PHONE }, rename);
+  await stranger.choose("shell.language", "de");
+  await expect(stranger.locator("html")).toHaveAttribute("lang", "de");
+  await isOneRow(stranger);
+  await step(stage, Object.assign(stranger, { lang: "de" }), "home-signed-out");
+  await stranger.close();
+
+  const page = await stage.signIn(stage.story.resident.party, { ...HOME, lang: "de" });
+  await rename(page);
+  await page.reload();
+  await page.press("home.menu");
+  await expect(page.locator(".menu a:visible")).toHaveCount(4);
+  await step(stage, page, "home-menu");
+  await page.keyboard.press("Escape");
+  await expect(page.control("home.menu")).toBeFocused();
+  await isOneRow(page);
+  await page.press("care.title");
+  await expect(page.locator("h1")).toBeFocused();
+  await isOneRow(page);
+  await page.press(page.locator(".account > summary"));
+  await page.field("shell.language").selectOption("nl");
+  await expect(page.locator("h1")).toHaveText(Object.assign(page, { lang: "nl" }).t("care.title"));
+  await page.close();
+  stage.ok("a phone's header is one row, with a long name too; both menus work by keyboard");
 }
 
 async function oneTap(stage, page) {
@@ -202,6 +279,8 @@ await play(
     const { party } = stage.story.resident;
     const resident = await stage.signIn(party, HOME);
     await firstLoad(stage, resident);
+    await cards(stage, resident);
+    await phoneHeader(stage);
     await oneTap(stage, resident);
     const office = await stage.signIn(OFFICE, { at: "#/" });
     await strangersRequest(stage, await secondSignature(stage, office, resident));
@@ -213,5 +292,5 @@ await play(
     await elsewhere.sees("shell.no_names");
     stage.ok("another institution's gateway says that it has no names");
   },
-  { story: "city" },
+  { story: "city", largeText: true },
 );

@@ -84,7 +84,7 @@ function visibleTexts() {
 export async function step(stage, page, name, { allow = [] } = {}) {
   await page.locator("h1").first().waitFor();
   const loading = page.locator(".waiting").filter({ hasText: page.t("shell.loading") });
-  await loading.first().waitFor({ state: "detached" });
+  await loading.or(page.locator(".figure[aria-busy=true]")).first().waitFor({ state: "detached" });
   await stage.audit(page, name);
   if (page.lang === "en") return;
   const english = (await page.evaluate(visibleTexts)).filter(({ text, isMarked }) => {

@@ -8,6 +8,7 @@ import { expect } from "./expect.mjs";
 import { CATALOGS, ROOT } from "./lab.mjs";
 
 const TABS_MAX = 400;
+const FOLDED_MAX = 640;
 const IN_ACCOUNT_MENU = ["shell.sign_out", "keys.title", "accounts.title", "looks.title", "forms.title"];
 const [HEADING, ...ROWS] = CATALOGS.flatMap((path) => readFileSync(path, "utf8").split("\n"))
   .filter((line) => line !== "" && !line.startsWith("#"))
@@ -25,6 +26,8 @@ function pattern(text) {
   const literal = text.replace(/[.*+?^$()|[\]\\]/g, "\\$&").replace(/\s+/g, "\\s+");
   return literal.replace(/\{\w+\}|[{}]/g, (found) => (found.length > 1 ? ".*" : `\\${found}`));
 }
+
+const exactly = (text) => new RegExp(`^\\s*${pattern(text)}\\s*$`);
 
 /** In the page: the key that brings the focus nearer to an element; null once it is there. */
 function keyTowards(element) {
@@ -61,7 +64,7 @@ const person = {
   control(target) {
     if (typeof target !== "string") return target;
     if (target === "confirm") return this.locator("[data-action=confirm]").first();
-    const name = new RegExp(`^\\s*${pattern(this.t(target))}\\s*$`);
+    const name = exactly(this.t(target));
     const roles = ["button", "link", "tab", "checkbox", "radio"];
     const summary = this.locator("summary").filter({ hasText: name, visible: true });
     return roles.reduce((all, role) => all.or(this.getByRole(role, { name })), summary).first();
@@ -75,7 +78,18 @@ const person = {
     return this.getByLabel(label).and(this.locator(`${input}, select, textarea`)).first();
   },
 
+  /** A phone folds the main menu away, so it is opened if the target is one of its links. */
+  async unfoldMenuFor(target) {
+    const opener = this.locator(".opener[aria-expanded=false]:visible");
+    const isWord = typeof target === "string" && target !== "confirm";
+    if (!isWord || this.viewportSize().width > FOLDED_MAX) return;
+    const link = this.locator(".menu a").filter({ hasText: exactly(this.t(target)) });
+    await this.control(target).or(link).first().waitFor({ state: "attached" });
+    if ((await link.count()) > 0 && (await opener.count()) > 0) await this.press(opener);
+  },
+
   async reach(target) {
+    await this.unfoldMenuFor(target);
     const control = this.control(target);
     await control.and(this.locator(":not(:disabled, [aria-disabled=true])")).waitFor();
     for (let count = 0; count < TABS_MAX; count++) {
@@ -93,7 +107,7 @@ const person = {
   /** From the home page to the first service of the menu. */
   async openService() {
     const service = this.locator(".menu a[data-place=services]").first();
-    await service.or(this.getByText(this.t("home.no_services"))).waitFor();
+    await service.or(this.getByText(this.t("home.no_services"))).waitFor({ state: "attached" });
     if (await service.count()) await this.go(await service.getAttribute("href"));
   },
 

@@ -80,7 +80,7 @@ export async function boardAdmits(stage, page, contract, party) {
   assert.notEqual(second.address, first.address);
   await step(stage, page, "add-invited-again");
   const shop = await signUp(stage, second, { lang: "fr" });
-  await shop.control("till.title").waitFor();
+  await shop.reach("till.title");
   await shop.context().close();
   await page.reload();
   await page.sees("invite.state.signed-up");
@@ -160,7 +160,7 @@ export async function managerAdmits(stage, page, contract, number) {
   assert.match(letter.text, /Odile Cazal.*9 rue des Lilas/s);
   assert.match(letter.text, /Soleil de Roquefort/);
   const member = await signUp(stage, letter);
-  await member.control("my.title.energy").first().waitFor();
+  await member.reach("my.title.energy");
   await member.context().close();
   stage.ok("the manager adds and invites a member, who signs in with her letter");
 

@@ -9,6 +9,7 @@ import axe from "axe-core";
 import { chromium } from "playwright";
 import { withKeyboard } from "./keyboard.mjs";
 import { Lab, PATIENCE_MS } from "./lab.mjs";
+import { brokenTexts, setTextSize } from "./large_text.mjs";
 
 const DESKTOP = { width: 1440, height: 900 };
 export const PHONE = { width: 360, height: 740 };
@@ -141,6 +142,21 @@ class Stage extends Lab {
     await page.screenshot({ path, fullPage: true, caret: "initial" });
   }
 
+  /** On a resident's screen, in a window of a phone's size. */
+  async #withLargeText(page, name) {
+    if (!this.options["large-text"] || (await page.locator("header.office").count()) > 0) return [];
+    await page.evaluate(setTextSize, "200%");
+    const found = [...(await page.evaluate(tooWide)), ...(await page.evaluate(brokenTexts))];
+    await this.#shoot(page, `${name}-${page.lang}-large`);
+    await page.evaluate(setTextSize, "");
+    if (this.options.shots !== undefined) {
+      await page.emulateMedia({ forcedColors: "active" });
+      await this.#shoot(page, `${name}-${page.lang}-forced`);
+      await page.emulateMedia({ forcedColors: null });
+    }
+    return found;
+  }
+
   /** axe-core comes in by the debugger, so the page's own policy stays as it is. */
   async audit(page, name) {
     if (!(await page.evaluate(() => "axe" in window))) await page.evaluate(axe.source);
@@ -153,6 +169,7 @@ class Stage extends Lab {
     const found = await page.evaluate(violations, RULES);
     await page.setViewportSize(PHONE);
     const wide = await page.evaluate(tooWide);
+    const large = await this.#withLargeText(page, name);
     if (this.options.shots !== undefined) {
       await page.setViewportSize(USUAL_PHONE);
       await page.evaluate(tooWide);
@@ -162,6 +179,7 @@ class Stage extends Lab {
     await page.setViewportSize(viewport);
     assert.ok(found.length === 0, `${name}: axe-core finds\n${found.join("\n")}`);
     assert.ok(wide.length === 0, `${name} scrolls sideways on a phone:\n${wide.join("\n")}`);
+    assert.ok(large.length === 0, `${name} with text at 200 %:\n${large.join("\n")}`);
     this.check();
   }
 
@@ -200,9 +218,12 @@ class Stage extends Lab {
  * Runs a test. `options`: its own, for parseArgs; `lab`: more for `deploy/lab up`.
  * `story` starts from `deploy/demo STORY` instead of an empty ledger, with `zone` and in `release`.
  * A test that checks the pages against what an officer reads turns `strictReads` off.
+ * `largeText`, like --large-text, also audits residents' screens with text at 200 %.
  */
-export async function play(test, { options = {}, lab = [], strictReads = true, ...start } = {}) {
-  const common = { lab: { type: "string" }, shots: { type: "string" } };
+export async function play(test, how = {}) {
+  const { options = {}, lab = [], strictReads = true, largeText = false, ...start } = how;
+  const large = { type: "boolean", default: largeText };
+  const common = { "lab": { type: "string" }, "shots": { type: "string" }, "large-text": large };
   const stage = new Stage(parseArgs({ options: { ...common, ...options } }).values);
   let code = 0;
   try {

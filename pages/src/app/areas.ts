@@ -1,9 +1,11 @@
 /** The areas of the pages, in the order of the menus. #/NAME/PATH... leads into one. */
 
 import { holdsCards, isIdentifier } from "../card/access";
+import { mandateFigure } from "../care/figure";
 import { careServices, careTasks } from "../care/home";
 import { communityServices } from "../community/home";
 import { supervisedCurrencies, tills } from "../currency/access";
+import { tillFigure } from "../currency/day";
 import { hasRegistry } from "../directory/registry";
 import { loadEntitlements } from "../documents/entitlements";
 import { officesWithLetters } from "../letters/offices";
@@ -34,17 +36,20 @@ export interface Area {
   uses?: string[];
   /** Its links for this visitor. Default: one with its title. */
   services?(): Promise<Service[]>;
+  /** What the card of its default link shows. */
+  card?: Pick<Service, "icon" | "figure" | "shortcut">;
   /** One promise for each part that may fail by itself. */
   tasks?(): Promise<Promise<Task[]>[]>;
 }
 
 export const linkTo = (
-  { name, title }: Pick<Area, "name" | "title">,
+  { name, title, card }: Pick<Area, "name" | "title" | "card">,
   contracts?: string[],
 ): Service => ({
   href: href(name),
   title: () => t(title),
   contracts,
+  ...card,
 });
 
 /** An area with one link, which is offered if `concerns` finds anything. */
@@ -64,6 +69,13 @@ const inAccount = { for: "party", place: "account" } as const;
 const isStaff = () => visit().signer === undefined;
 const signsForContract = async () => (await contractsSignedByVisitor()).length > 0;
 
+const TILL: Area["card"] = { icon: "shop", figure: tillFigure };
+const CARD: Area["card"] = { icon: "card", figure: mandateFigure };
+const DOCUMENTS: Area["card"] = {
+  icon: "document",
+  shortcut: { href: href("documents", "new"), title: () => t("documents.certify") },
+};
+
 export const AREAS: Area[] = [
   offeredIf({ ...inRecords, name: "people", title: "people.title" }, async () =>
     (await officesWithPeople()).map(({ contract }) => contract),
@@ -76,7 +88,7 @@ export const AREAS: Area[] = [
     (await officesWithLetters()).map(({ contract }) => contract),
   ),
   { ...inMenu, name: "community", title: "community.title", services: communityServices },
-  offeredIf({ ...inMenu, name: "till", title: "till.title" }, async () =>
+  offeredIf({ ...inMenu, name: "till", title: "till.title", card: TILL }, async () =>
     (await tills()).map(({ schema }) => nameOf(schema)),
   ),
   {
@@ -95,10 +107,13 @@ export const AREAS: Area[] = [
     tasks: careTasks,
   },
   { ...inMenu, name: "my", title: "my.title", services: myServices, tasks: myTasks },
-  offeredIf({ ...inMenu, name: "documents", title: "documents.title" }, async () =>
+  offeredIf({ ...inMenu, name: "documents", title: "documents.title", card: DOCUMENTS }, async () =>
     (await loadEntitlements()).map(({ contract }) => contract),
   ),
-  offeredIf({ ...inMenu, name: "card", title: "card.title", uses: ["mandates"] }, holdsCards),
+  offeredIf(
+    { ...inMenu, name: "card", title: "card.title", uses: ["mandates"], card: CARD },
+    holdsCards,
+  ),
   offeredIf(
     { ...inMenu, name: "identify", title: "identify.title", uses: ["mandates"] },
     isIdentifier,

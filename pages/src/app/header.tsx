@@ -1,10 +1,11 @@
 /** The institution, the main menu and the account menu. */
 
-import { useEffect, useRef } from "preact/hooks";
+import type { RefObject } from "preact";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { leave } from "../entry/leave";
 import { href } from "../shell/address";
+import { Icon } from "../shell/icon";
 import { Brand } from "../shell/institution";
-import { ScrollingNav } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { Name, partyName } from "../shell/names";
 import { site } from "../shell/site";
@@ -36,54 +37,103 @@ async function findOwnName(party: string, services: Service[]): Promise<void> {
   }
 }
 
-function AccountMenu({ visitor, services }: { visitor: Visit; services: Service[] }) {
-  const menu = useRef<HTMLDetailsElement>(null);
-  const links = useLoad(() => servicesAt("account", visitor), [visitor]).value ?? [];
-  useEffect(() => void (visitor.party && findOwnName(visitor.party, services)), [services]);
-  const close = () => menu.current?.removeAttribute("open");
-  useEffect(() => {
+/** Closes a menu on Escape and on a choice, which return the focus, and when she goes elsewhere. */
+function useDismissal(
+  isOpen: boolean,
+  close: () => void,
+  parts: RefObject<HTMLElement | null>[],
+): void {
+  useLayoutEffect(() => {
+    if (!isOpen) return;
     const listening = new AbortController();
     const { signal } = listening;
-    const isInside = ({ target }: Event) => menu.current?.contains(target as Node);
-    const isChoice = ({ target }: Event) => (target as Element).closest?.("a, button");
-    addEventListener("click", (event) => (!isInside(event) || isChoice(event)) && close(), {
-      signal,
-    });
-    addEventListener(
-      "keydown",
-      (event) => {
-        if (event.key !== "Escape" || !isInside(event)) return;
-        close();
-        menu.current?.querySelector("summary")?.focus();
-      },
-      { signal },
-    );
+    const [opener, menu] = parts.map(({ current }) => current);
+    const isIn = (part: HTMLElement | null | undefined, { target }: Event) =>
+      !!part?.contains(target as Node);
+    const isElsewhere = (event: Event) => !isIn(opener, event) && !isIn(menu, event);
+    function finish(): void {
+      close();
+      opener?.focus();
+    }
+    function onClick(event: Event): void {
+      if (isIn(menu, event) && (event.target as Element).closest("a, button")) finish();
+      else if (isElsewhere(event)) close();
+    }
+    function onKey(event: KeyboardEvent): void {
+      if (event.key === "Escape") finish();
+      else if (event.key === "Tab" && isElsewhere(event)) close();
+    }
+    addEventListener("click", onClick, { signal });
+    addEventListener("keyup", onKey, { signal });
     return () => listening.abort();
-  }, []);
+  }, [isOpen]);
+}
+
+type OnLanguage = { onLanguage(tag: Language): void };
+
+function Languages({ onLanguage }: OnLanguage) {
   return (
-    <details class="account" ref={menu}>
-      <summary class="who">
-        <span class="unseen">{t("shell.account")} </span>
-        {visitor.party ? <Name party={visitor.party} /> : (site().staff ?? t("shell.staff"))}
+    <select
+      aria-label={t("shell.language")}
+      value={language()}
+      onChange={({ currentTarget }) => onLanguage(currentTarget.value as Language)}
+    >
+      {languageNames().map(([tag, name]) => (
+        <option key={tag} value={tag} lang={tag}>
+          {name}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+function AccountMenu(props: { visitor: Visit; services: Service[] } & OnLanguage) {
+  const { visitor, services } = props;
+  const [isOpen, setOpen] = useState(false);
+  const [opener, panel] = [useRef<HTMLElement>(null), useRef<HTMLDivElement>(null)];
+  useDismissal(isOpen, () => setOpen(false), [opener, panel]);
+  const links = useLoad(() => servicesAt("account", visitor), [visitor]).value ?? [];
+  useEffect(() => void (visitor.party && findOwnName(visitor.party, services)), [services]);
+  const name = () =>
+    visitor.party ? <Name party={visitor.party} /> : (site().staff ?? t("shell.staff"));
+  function toggle(event: Event): void {
+    event.preventDefault();
+    setOpen(!isOpen);
+  }
+  return (
+    <details class="account" open={isOpen}>
+      {/* biome-ignore lint/a11y/noStaticElementInteractions: a summary is a button. */}
+      <summary class="who" ref={opener} onClick={toggle}>
+        <Icon name="person" />
+        <span class="caption">{t("shell.account")} </span>
+        <span class="name">{name()}</span>
       </summary>
-      <nav aria-label={t("shell.account")}>
-        <Links services={links} />
+      <div ref={panel}>
+        {isOpen && <p class="name">{name()}</p>}
+        <nav aria-label={t("shell.account")}>
+          <Links services={links} />
+        </nav>
+        <p class="language">
+          <span aria-hidden="true">{t("shell.language")}</span>
+          <Languages onLanguage={props.onLanguage} />
+        </p>
         <button type="button" data-action="sign-out" onClick={leave}>
           {t("shell.sign_out")}
         </button>
-      </nav>
+      </div>
     </details>
   );
 }
 
-export function Header(props: {
-  visitor: Visit | undefined;
-  menu: Menu;
-  onLanguage(tag: Language): void;
-}) {
-  const { visitor, menu } = props;
+export function Header(props: { visitor: Visit | undefined; menu: Menu } & OnLanguage) {
+  const { visitor, menu, onLanguage } = props;
   const { isOffice, records, services, tools } = menu;
   const home = visitor?.signer ? [{ href: href(), title: () => t("home.title") }] : [];
+  const hasMenu = isOffice || services.length > 0;
+  // Only a narrow window folds the main menu away.
+  const [isOpen, setOpen] = useState(false);
+  const [opener, nav] = [useRef<HTMLButtonElement>(null), useRef<HTMLElement>(null)];
+  useDismissal(isOpen && hasMenu, () => setOpen(false), [opener, nav]);
   return (
     <header class={isOffice ? "office" : undefined}>
       <div class="bar">
@@ -92,25 +142,31 @@ export function Header(props: {
         </button>
         <Brand />
         {records.some((one) => one.href === href("people")) && <SearchBox />}
-        <select
-          aria-label={t("shell.language")}
-          value={language()}
-          onChange={({ currentTarget }) => props.onLanguage(currentTarget.value as Language)}
-        >
-          {languageNames().map(([tag, name]) => (
-            <option key={tag} value={tag} lang={tag}>
-              {name}
-            </option>
-          ))}
-        </select>
-        {visitor && <AccountMenu key={visitor} visitor={visitor} services={services} />}
+        {visitor ? (
+          <AccountMenu key={visitor} {...{ visitor, services, onLanguage }} />
+        ) : (
+          <Languages onLanguage={onLanguage} />
+        )}
+        {hasMenu && (
+          <button
+            type="button"
+            class="opener"
+            ref={opener}
+            aria-expanded={isOpen}
+            aria-controls="menu"
+            onClick={() => setOpen(!isOpen)}
+          >
+            <Icon name={isOpen ? "close" : "menu"} />
+            <span class="caption">{t("home.menu")}</span>
+          </button>
+        )}
       </div>
-      {(isOffice || services.length > 0) && (
-        <ScrollingNav class="menu" label={t("shell.menu")}>
+      {hasMenu && (
+        <nav id="menu" ref={nav} class={isOpen ? "menu open" : "menu"} aria-label={t("shell.menu")}>
           <Links services={[...home, ...records]} place="records" />
           <Links services={services} place="services" />
           <Links services={tools} place="tools" />
-        </ScrollingNav>
+        </nav>
       )}
     </header>
   );

@@ -1,14 +1,18 @@
 /** The home page: what waits for the visitor in all services, and what was decided. */
 import * as format from "../shell/format";
+import { Icon } from "../shell/icon";
 import { Badge, Card, Columns, Page } from "../shell/layout";
 import { ledgerNow } from "../shell/live";
 import { type Load, Loaded, useLive } from "../shell/load";
+import { useNames } from "../shell/names";
 import { Problem } from "../shell/problem";
 import { dataAttributes, deadlineOf, type Service, type Task } from "../shell/task";
+import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
 import { offices } from "../view/offices";
 import { AREAS, type Menu } from "./areas";
 import { loadScreens } from "./later";
+import { ServiceCards } from "./service-cards";
 
 async function officeTasks(): Promise<Promise<Task[]>[]> {
   if ((await offices()).length === 0) return [];
@@ -96,34 +100,95 @@ function Services({ services }: { services: Service[] }) {
   );
 }
 
-export function Home({ menu }: { menu: Load<Menu> }) {
-  const load = useLive(loadTasks, [language()]);
-  const isOffice = menu.value?.isOffice;
+type Agenda = Awaited<ReturnType<typeof loadTasks>>;
+
+function ToDo({ waiting, failures }: Agenda) {
   return (
-    <div class={isOffice ? undefined : "narrow"}>
-      <Page title={t("home.title")}>
-        <Loaded load={load}>
-          {({ waiting, decided, failures }) => (
-            <Columns>
-              <Card title={t("home.waiting")}>
-                {failures.length > 0 && (
-                  <Problem error={failures[0]}>
-                    <p>{t("home.incomplete")}</p>
-                  </Problem>
-                )}
-                {waiting.length + failures.length === 0 && <p>{t("home.nothing")}</p>}
-                {waiting.length > 0 && <Tasks tasks={waiting} />}
-              </Card>
-              <div>
-                {decided.length > 0 && (
-                  <Card title={t("home.decided")}>
-                    <Tasks tasks={decided} />
-                  </Card>
-                )}
-                <Loaded load={menu}>{({ services }) => <Services services={services} />}</Loaded>
-              </div>
-            </Columns>
-          )}
+    <>
+      {failures.length > 0 && (
+        <Problem error={failures[0]}>
+          <p>{t("home.incomplete")}</p>
+        </Problem>
+      )}
+      {waiting.length + failures.length === 0 && (
+        <p class="all-done">
+          <Icon name="check" /> {t("home.nothing")}
+        </p>
+      )}
+      {waiting.length > 0 && <Tasks tasks={waiting} />}
+    </>
+  );
+}
+
+function News({ decided }: Agenda) {
+  if (decided.length === 0) return null;
+  return (
+    <Card title={t("home.decided")}>
+      <Tasks tasks={decided} />
+    </Card>
+  );
+}
+
+type Props = { agenda: Load<Agenda>; services: Service[] };
+
+function ForStaff({ agenda, services }: Props) {
+  return (
+    <Loaded load={agenda}>
+      {(loaded) => (
+        <Columns>
+          <Card title={t("home.waiting")}>
+            <ToDo {...loaded} />
+          </Card>
+          <div>
+            <News {...loaded} />
+            <Services services={services} />
+          </div>
+        </Columns>
+      )}
+    </Loaded>
+  );
+}
+
+function ForResident({ agenda, services }: Props) {
+  return (
+    <>
+      <Card title={t("home.waiting")}>
+        <Loaded load={agenda}>{(loaded) => <ToDo {...loaded} />}</Loaded>
+      </Card>
+      <div class={agenda.state === "loading" ? "held-back" : undefined}>
+        <ServiceCards services={services} />
+      </div>
+      {agenda.value && <News {...agenda.value} />}
+    </>
+  );
+}
+
+/** A party's name is no way to address somebody. */
+function Greeting() {
+  const { party } = visit();
+  const name = useNames()(party);
+  if (name === party) return <>{t("home.welcome")}</>;
+  return (
+    <>
+      {t("home.welcome")}, <bdi translate={false}>{name}</bdi>
+    </>
+  );
+}
+
+export function Home({ menu }: { menu: Load<Menu> }) {
+  const agenda = useLive(loadTasks, [language()]);
+  const isResident = menu.value?.isOffice === false;
+  const today = format.time(ledgerNow(), { weekday: "long", day: "numeric", month: "long" });
+  const Body = isResident ? ForResident : ForStaff;
+  return (
+    <div class={isResident ? "portal" : undefined}>
+      <Page
+        title={t("home.title")}
+        heading={isResident ? <Greeting /> : undefined}
+        lead={isResident ? today : undefined}
+      >
+        <Loaded load={menu}>
+          {({ services }) => <Body agenda={agenda} services={services} />}
         </Loaded>
       </Page>
     </div>

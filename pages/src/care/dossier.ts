@@ -3,37 +3,15 @@ import { visit } from "../shell/visit";
 import { scheme } from "./contracts";
 import { historyOf } from "./corrections";
 import { isPending, timesheetsOf, versionsOf } from "./engagement";
+import { awardsOf, mandatesAhead } from "./people";
 import { recoveriesOf } from "./recoveries";
-import type { Attestation, Award, Budget, Claim, Paper, PaperEntry } from "./rows";
+import type { Attestation, Claim, Paper, PaperEntry } from "./rows";
 import { fundsOf, rows, rowsIfDeclared, withOpening } from "./rows";
-
-/** Her mandates that are in force or still to begin. */
-async function mandatesAhead(today: string): Promise<Attestation[]> {
-  return (await rows<Attestation>(scheme().mandates, "attestation"))
-    .filter((it) => it.agent === visit().party && it.state === "active" && !it.suspended)
-    .filter((it) => today <= it.until);
-}
-
-/** The people for whom she has a mandate today; the ledger decides on each act. */
-export async function mandatesHeld(today: string): Promise<Attestation[]> {
-  return (await mandatesAhead(today)).filter((it) => it.from <= today);
-}
 
 export function mayActFor(holder: string | undefined, held: Attestation[]): boolean {
   return (
     holder === visit().party || held.some((it) => it.holder === holder && it.scope === "approve")
   );
-}
-
-async function awardsOf(holder: string): Promise<(Award & Budget)[]> {
-  const all = (await rows<Award>(scheme().care, "awarded", [holder])).map(async (award) =>
-    (await rows<Budget>(scheme().care, "budget", [award.id])).map((budget) => ({
-      ...award,
-      ...budget,
-    })),
-  );
-  const budgets = await Promise.all((await Promise.all(all)).flat().map(withOpening));
-  return budgets.sort((a, b) => b.before.localeCompare(a.before));
 }
 
 export async function loadDossier(today: string) {
@@ -45,7 +23,9 @@ export async function loadDossier(today: string) {
   const held = ahead.filter((it) => it.from <= today);
   const people = [...new Set([visit().party, ...held.map(({ holder }) => holder)])];
   const [budgets, papers, sheets, recoveries, links, history, entries] = await Promise.all([
-    Promise.all(people.map(awardsOf)).then((each) => each.flat()),
+    Promise.all(people.map((holder) => awardsOf(holder))).then((each) =>
+      Promise.all(each.flat().map(withOpening)),
+    ),
     rows<Paper>(scheme().documents, "document"),
     timesheetsOf(),
     recoveriesOf(people),

@@ -19,6 +19,7 @@ import {
   periodDue,
   type SheetRow,
 } from "./engagement";
+import { careFigure } from "./figure";
 import type { Span } from "./months";
 import {
   type Agreement,
@@ -37,7 +38,9 @@ const isResident = ({ rank }: Ranked) => rank > 1;
 export async function careServices(): Promise<Service[]> {
   const own = (await rankedSchemes()).filter(isResident);
   const contracts = own.flatMap(({ scheme }) => [scheme.care, scheme.documents]);
-  return own.length > 0 ? [{ href: href("care"), title: () => t("care.title"), contracts }] : [];
+  if (own.length === 0) return [];
+  const figure = async () => careFigure((await rankedSchemes()).filter(isResident));
+  return [{ href: href("care"), title: () => t("care.title"), contracts, icon: "heart", figure }];
 }
 
 const linkIn = ({ scheme }: Ranked, ...path: string[]) => href("care", "in", scheme.care, ...path);

@@ -14,7 +14,7 @@ import { scheme } from "./contracts";
 import { Corrections, Grounds, Reported, ReportLink } from "./corrected";
 import { type History, historyOf } from "./corrections";
 import { Deadline } from "./deadline";
-import { mandatesHeld, mayActFor } from "./dossier";
+import { mayActFor } from "./dossier";
 import { hours, period } from "./durations";
 import { timesheetsOf } from "./engagement";
 import { About, useNameOf } from "./names";
@@ -30,6 +30,7 @@ import {
   StatusBadge,
 } from "./parts";
 import { Progress, paymentsOf } from "./payments";
+import { mandatesHeld } from "./people";
 import type { Budget, Claim, Line, PaperEntry, Reason, Standing } from "./rows";
 import {
   claimsOf,

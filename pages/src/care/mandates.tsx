@@ -11,9 +11,9 @@ import { visit } from "../shell/visit";
 import { t, type Word } from "../shell/words";
 import { choiceOf, titleOf } from "../values/labels";
 import { scheme } from "./contracts";
-import { mandatesHeld } from "./dossier";
 import { About, peopleExcept, useNameOf } from "./names";
 import { Asked, Doing, Go, type Screen } from "./parts";
+import { mandatesHeld } from "./people";
 import { type Attestation, declares, one, rows, rowsIfDeclared } from "./rows";
 import { newId, sealing } from "./sealing";
 

@@ -7,10 +7,10 @@ import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { addDays, dateOf } from "../values/days";
-import { scheme } from "./contracts";
+import { type Scheme, scheme } from "./contracts";
 
-export function sum(amounts: Amount[]): Amount {
-  return amounts.reduce((a, b) => a.add(b), new Amount(0n, 2, scheme().currency));
+export function sum(amounts: Amount[], currency = scheme().currency): Amount {
+  return amounts.reduce((a, b) => a.add(b), new Amount(0n, 2, currency));
 }
 
 export type Status =
@@ -251,14 +251,12 @@ const BUDGETS_PER_CALL = 128;
  * The accounts of budgets, if the visitor may read them. Nothing else gives what is granted or left:
  * a row of `awarded` keeps the first amount when the budget is amended.
  */
-export async function fundsOf(ids: string[]): Promise<Map<string, Funds>> {
+export async function fundsOf(ids: string[], care = scheme().care): Promise<Map<string, Funds>> {
   const found = new Map<string, Funds>();
   try {
     for (let from = 0; from < ids.length; from += BUDGETS_PER_CALL) {
       const some = ids.slice(from, from + BUDGETS_PER_CALL);
-      const accounts = some.flatMap((id) =>
-        FUNDS.map((family) => [scheme().care, family, id] as const),
-      );
+      const accounts = some.flatMap((id) => FUNDS.map((family) => [care, family, id] as const));
       const all = await visit().ledger.balances(accounts);
       for (const id of some) {
         const [source, left] = all.splice(0, 2) as [Amount, Amount];
@@ -269,6 +267,26 @@ export async function fundsOf(ids: string[]): Promise<Map<string, Funds>> {
     if (!(error instanceof OthersData)) throw error;
   }
   return found;
+}
+
+export type Transfer = { who: string; amount: Amount; ref?: string };
+
+/** What the visitor is still to receive as a caregiver, and the bank orders that she may read. */
+export async function unpaidIn({ care, currency }: Scheme) {
+  const { party, ledger } = visit();
+  const [items, owed] = await Promise.all([
+    rowsIfDeclared<Transfer & { batch: string; state: string; payout?: bigint }>(care, "bank_item"),
+    ledger.balance(care, "payable", party),
+  ]);
+  const open = items.filter(({ who, state }) => who === party && state === "open");
+  return {
+    items,
+    owed,
+    ordered: sum(
+      open.map(({ amount }) => amount),
+      currency,
+    ),
+  };
 }
 
 type HasStatus = Pick<Decision, "status">;

@@ -17,7 +17,7 @@ import { enteredOn, periodDue } from "./engagement";
 import { useNameOf } from "./names";
 import { Go, Live } from "./parts";
 import { type Deduction, deductionNote, deductions, progressOf } from "./payments";
-import { type Agreement, rowsIfDeclared, type Standing, sum } from "./rows";
+import { type Agreement, rowsIfDeclared, type Standing, type Transfer, unpaidIn } from "./rows";
 
 type Props = { dossier: Dossier; standing: Standing };
 
@@ -80,23 +80,16 @@ export function Work(props: Props) {
   );
 }
 
-type Transfer = { who: string; amount: Amount; ref?: string };
-
 /** A transfer that was made, or a payout that was wholly set off. `batch` selects its advice. */
 type Settled = { key: string; amount: Amount; day: string; batch?: string; deduction?: Deduction };
 
 async function loadIncome() {
-  const { party, ledger } = visit();
-  const [entries, items, owed, deducted] = await Promise.all([
+  const { party } = visit();
+  const [entries, { items, owed, ordered }, deducted] = await Promise.all([
     rowsIfDeclared<Transfer & { booked: string; undone: boolean }>(scheme().care, "bank_entry"),
-    rowsIfDeclared<Transfer & { batch: string; state: string; payout?: bigint }>(
-      scheme().care,
-      "bank_item",
-    ),
-    ledger.balance(scheme().care, "payable", party),
+    unpaidIn(scheme()),
     deductions(),
   ]);
-  const open = items.filter(({ who, state }) => who === party && state === "open");
   const paid = entries
     .filter(({ who, amount, undone }) => who === party && amount.count < 0n && !undone)
     .map(({ ref, amount, booked }): Settled => {
@@ -120,7 +113,7 @@ async function loadIncome() {
   );
   return {
     owed,
-    ordered: sum(open.map(({ amount }) => amount)),
+    ordered,
     paid: [...paid, ...setOff].sort((a, b) => b.day.localeCompare(a.day)),
   };
 }

@@ -1,38 +1,18 @@
 /** A shop's sales and refunds of one day, and their export. */
 import { useState } from "preact/hooks";
-import { clockOf, dayOf, isSpan, startOf, step } from "../my/calendar";
+import { clockOf, dayOf, isSpan } from "../my/calendar";
 import { type Way, zoneOf } from "../my/payment";
 import { nameOf } from "../my/shapes";
-import { isRefund, noteOf, sumOf, type Transfer, transfersFrom } from "../my/transfers";
+import { isRefund, noteOf, type Transfer } from "../my/transfers";
 import { href } from "../shell/address";
 import { Action, Field } from "../shell/controls";
 import { saveCsv } from "../shell/csv";
 import * as format from "../shell/format";
 import { Card, Figure } from "../shell/layout";
-import { gather, Loaded, useLive } from "../shell/load";
+import { Loaded, useLive } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-
-/** What the shop pays its suppliers is not part of its takings. */
-const counts = (one: Transfer) => one.payee === visit().party || isRefund(one);
-const signed = (one: Transfer) => (isRefund(one) ? one.amount.negate() : one.amount);
-
-/** Of a day or a month. Those that are `known` are not read again. */
-async function takingsOf(way: Way, span: string, known: Transfer[] = []): Promise<Transfer[]> {
-  const { ledger, party } = visit();
-  const zone = zoneOf(way.schema);
-  const options = { since: new Date(startOf(span, zone)), pageSize: 1 };
-  const postings = ledger.statement(nameOf(way.schema), way.family, [party], options);
-  const last = known.at(-1);
-  const from = last ? last.position + 1n : (await gather(postings, 1))[0]?.position;
-  const end = startOf(step(span, 1), zone);
-  const transfers = [...known];
-  for await (const one of from === undefined ? [] : transfersFrom(way, from)) {
-    if (+one.time >= end) break;
-    if (counts(one)) transfers.push(one);
-  }
-  return transfers;
-}
+import { signed, takingsOf, totalsOf } from "./day";
 
 async function exportSpan(way: Way, span: string): Promise<void> {
   const zone = zoneOf(way.schema);
@@ -79,16 +59,12 @@ function Row({ way, one }: { way: Way; one: Transfer }) {
 }
 
 function Day({ way, all }: { way: Way; all: Transfer[] }) {
-  const refunded = sumOf(way, all.filter(isRefund));
-  const sales = all.filter((one) => !isRefund(one));
+  const { net, refunded, count } = totalsOf(way, all);
   return (
     <>
       <div class="my-figures">
-        <Figure
-          label={t("till.total")}
-          value={format.amount(sumOf(way, sales).subtract(refunded))}
-        />
-        <Figure label={t("till.sales")} value={format.number(sales.length)} />
+        <Figure label={t("till.total")} value={format.amount(net)} />
+        <Figure label={t("till.sales")} value={format.number(count)} />
         <Figure label={t("till.refunds")} value={format.amount(refunded)} />
       </div>
       <ul class="my-lines">

@@ -42,7 +42,8 @@ async function balanceOf({ schema, family, keys }: Account): Promise<Figure> {
 
 function energyCards({ meters, billers, accounts }: Holdings): Service[] {
   const title = () => t("my.title.energy");
-  if (billers.length === 0) return meters.length > 0 ? [{ href: href("my"), title }] : [];
+  const icon = "energy";
+  if (billers.length === 0) return meters.length > 0 ? [{ href: href("my"), title, icon }] : [];
   const linkOf = (schema: SchemaReply) => {
     const account = billers.length > 1 && accounts.find((one) => one.schema === schema);
     return account ? accountLink(account) : href("my");
@@ -50,6 +51,7 @@ function energyCards({ meters, billers, accounts }: Holdings): Service[] {
   return billers.map((schema) => ({
     href: linkOf(schema),
     title: billers.length > 1 ? () => contractTitle(schema) : title,
+    icon,
     contracts: [nameOf(schema)],
     async figure() {
       const dues = await energyDues(schema);
@@ -69,6 +71,7 @@ function walletCards({ ways, accounts }: Holdings): Service[] {
       href: used ? accountLink(used) : payLink(way),
       title: () => (own.length > 1 ? t("my.family.wallet", { unit }) : t("my.title.wallet")),
       contracts: [nameOf(schema)],
+      icon: "wallet",
       shortcut: isAmongMembers(way) ? scan : undefined,
       figure: () => balanceOf({ schema, family, keys: [visit().party] }),
     };
@@ -81,7 +84,7 @@ export async function myServices(): Promise<Service[]> {
   if (all.length === 0) {
     const contracts = await admittedTo();
     const title = () => t("my.title.energy");
-    return contracts.length > 0 ? [{ href: href("my"), title, contracts }] : [];
+    return contracts.length > 0 ? [{ href: href("my"), title, contracts, icon: "energy" }] : [];
   }
   const contracts = all.map(({ schema }) => nameOf(schema));
   const cards = [...energyCards(held), ...walletCards(held)];

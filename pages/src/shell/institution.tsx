@@ -15,7 +15,7 @@ export function Brand() {
   const { name = "Concordat", logo } = institution();
   return (
     <a class="brand" href={href()} translate={false}>
-      <img src={logo ?? "icon.svg"} alt="" height="28" /> {name}
+      <img src={logo ?? "icon.svg"} alt="" height="32" /> <span>{name}</span>
     </a>
   );
 }

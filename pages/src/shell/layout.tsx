@@ -14,6 +14,8 @@ let firstPage = true;
 export function Page(
   props: {
     title: string;
+    /** Shown in place of the title, which still names the browser's tab. */
+    heading?: ComponentChildren;
     lead?: string /** Beside the heading. */;
     actions?: ComponentChildren;
   } & Children,
@@ -23,7 +25,7 @@ export function Page(
     document.title = `${props.title} · ${institution().name ?? "Concordat"}`;
   }, [props.title]);
   useEffect(() => {
-    const inside = document.activeElement?.closest("main");
+    const inside = document.activeElement?.closest("main, .account[open], .menu.open");
     if (!firstPage && !inside) heading.current?.focus();
     firstPage = false;
   }, [currentPath().join("/")]);
@@ -32,7 +34,7 @@ export function Page(
       <div class="heading">
         <div>
           <h1 ref={heading} tabIndex={-1}>
-            {props.title}
+            {props.heading ?? props.title}
           </h1>
           {props.lead && <p class="lead">{props.lead}</p>}
         </div>
@@ -70,24 +72,6 @@ export function Totals({ children }: Children) {
   return <div class="card totals">{children}</div>;
 }
 
-/** A row of links that scrolls sideways on a phone, with the current one in view. */
-export function ScrollingNav(props: { class: string; label: string } & Children) {
-  const nav = useRef<HTMLElement>(null);
-  const shown = useRef<Element>(null);
-  useEffect(() => {
-    const [row, current] = [nav.current, nav.current?.querySelector("[aria-current]")];
-    if (!row || !current || current === shown.current) return;
-    shown.current = current;
-    const [outer, inner] = [row.getBoundingClientRect(), current.getBoundingClientRect()];
-    row.scrollLeft += inner.left - outer.left - (outer.width - inner.width) / 2;
-  });
-  return (
-    <nav ref={nav} class={props.class} aria-label={props.label}>
-      {props.children}
-    </nav>
-  );
-}
-
 /** A second row of them on a screen needs a `label`. */
 export function Tabs(props: {
   tabs: { href: string; label: string; current: boolean }[];
@@ -95,13 +79,13 @@ export function Tabs(props: {
 }) {
   const { tabs, label = t("shell.sections") } = props;
   return (
-    <ScrollingNav class="tabs" label={label}>
+    <nav class="tabs" aria-label={label}>
       {tabs.map(({ href, label, current }) => (
         <a key={href} href={href} aria-current={current ? "page" : undefined}>
           {label}
         </a>
       ))}
-    </ScrollingNav>
+    </nav>
   );
 }
 

@@ -33,6 +33,9 @@ export interface PlotProps {
 }
 
 const HEIGHT = 240;
+/** Larger labels would leave no room for the bars; the table has all figures. */
+const ZOOM_MAX = 1.5;
+const THEMES = ["(prefers-color-scheme: dark)", "(forced-colors: active)"];
 
 /** Each series ends where it and those of its sign before it end. The tallest is drawn first. */
 function stacked(series: Series[]): (number | null)[][] {
@@ -51,7 +54,11 @@ function draw(place: HTMLElement, plot: PlotProps, point: (at: number | null) =>
   const { labels, ticks = labels, steps = [1, 2, 3, 5, 7, 10, 15, 30, 60, 120], series } = plot;
   const { lines = [] } = plot;
   const colour = (name: string) => () => getComputedStyle(place).getPropertyValue(`--${name}`);
-  const axis = { stroke: colour("soft"), font: "13px system-ui", ticks: { show: false } };
+  // A canvas follows neither forced colours nor the size of text by itself.
+  const ink = () => getComputedStyle(place).color;
+  const zoom = Math.min(Number.parseFloat(getComputedStyle(place).fontSize) / 16, ZOOM_MAX);
+  const font = `${Math.round(13 * zoom)}px system-ui`;
+  const axis = { stroke: ink, font, ticks: { show: false } };
   const longest = Math.max(...ticks.map((tick) => tick.length), 1);
   const options: uPlot.Options = {
     width: place.clientWidth,
@@ -68,15 +75,16 @@ function draw(place: HTMLElement, plot: PlotProps, point: (at: number | null) =>
     axes: [
       {
         ...axis,
-        size: 28,
-        space: longest * 7 + 12,
+        size: 28 * zoom,
+        space: longest * 7 * zoom + 12,
         incrs: [...steps, labels.length],
         grid: { show: false },
         values: (_, places) => places.map((at) => ticks[at] ?? ""),
       },
       {
         ...axis,
-        size: (_, texts) => Math.max(...(texts ?? []).map((text) => text.length), 2) * 8 + 12,
+        size: (_, texts) =>
+          Math.max(...(texts ?? []).map((text) => text.length), 2) * 8 * zoom + 12,
         grid: { stroke: colour("line"), width: 1 },
         values: (_, places) => places.map((at) => format.number(at)),
       },
@@ -123,7 +131,10 @@ export function Plot(plot: PlotProps) {
       drawn.setSize({ width: box.clientWidth, height: HEIGHT }),
     );
     sizes.observe(box);
+    const themes = THEMES.map((query) => matchMedia(query));
+    for (const theme of themes) theme.onchange = () => drawn.redraw();
     return () => {
+      for (const theme of themes) theme.onchange = null;
       sizes.disconnect();
       drawn.destroy();
     };

@@ -1,4 +1,5 @@
 /** What the services put on the home page. */
+import type { IconName } from "./icon";
 
 export interface Task {
   /** Where it is done, or read. */
@@ -39,6 +40,8 @@ export interface Service {
   title(): string;
   /** Its people lists may have the visitor's name. */
   contracts?: string[];
+  /** On its card. Default: a public building. */
+  icon?: IconName | undefined;
   /** What she most often comes for. */
   shortcut?: { href: string; title(): string } | undefined;
   /** Read again whenever the ledger changes. Resolves to undefined if there is nothing to show. */
