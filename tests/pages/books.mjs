@@ -430,6 +430,21 @@ async function closeBooks(stage, page) {
   stage.ok("a deposit is charged, and the books are closed through the end of the range shown");
 }
 
+async function laterPayment(stage, page) {
+  const day = (ahead) => new Date(Date.now() + ahead * 864e5).toISOString().slice(0, 10);
+  await submit(stage, "bank_received", "ref=later", `who=${ANNA}`, "amount=11.11 EUR", `booked=${day(5)}`);
+  const owed = (await balanceOf(stage, ANNA)).match(/[\d.]+/)[0];
+  await page.go(`#/community/${CONTRACT}/books`);
+  await page.choose("community.books.period", "days");
+  await page.enter("community.first_day", day(-1));
+  await page.enter("arg.last_day", day(2));
+  const reported = page.waitForResponse((reply) => reply.request().postData()?.includes(day(2)));
+  await page.press("community.books.show");
+  await reported;
+  await row(page, new RegExp(`Anna Huber.*€${owed}`));
+  stage.ok("today's open amounts are the members' balances, also with a payment dated after the range");
+}
+
 async function firstVersion(stage) {
   await stage.party("pmo.roquefort");
   await stage.run("contract", "deploy", join(stage.root, "contracts/released/0.3/community.rules"));
@@ -460,5 +475,6 @@ await play(async (stage) => {
   await returnedPayment(stage, page);
   await rejectedDebit(stage, page);
   await waitingEntries(stage, page);
+  await laterPayment(stage, page);
   await firstVersion(stage);
 });

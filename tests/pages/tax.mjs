@@ -68,6 +68,7 @@ async function debited(stage) {
   const jobs = [];
   page.on("request", (request) => request.url().endsWith("/desk/dues") && jobs.push(request));
   const debit = ["debit", 99681, /Nous prélèverons 996,81\s€ le \d+.* se terminant par 0002/];
+  await showsDues(page, "TF-1002", debit);
   await page.sees("home.nothing");
   await step(stage, page, "tax-debit-home");
   jobs.length = 0;
@@ -85,6 +86,7 @@ async function debited(stage) {
   await refreshed;
   await page.go("#/");
   await page.sees("home.nothing");
+  await showsDues(page, "TF-1002", debit);
   assert.equal(jobs.length, 0, "neither another screen nor the minute's refresh runs the job again");
   await page.go(`${HOME}/mine/bill!TF-1002`);
   stage.ok("a taxpayer with a mandate is told of the debit, and has no task and no bank details");

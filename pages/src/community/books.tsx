@@ -1,7 +1,7 @@
 /** The treasurer's view of a range of days: VAT, open amounts, the bank, and the files. */
 import { useState } from "preact/hooks";
 import { Form } from "../forms/form";
-import { filesOf, runJob } from "../jobs/job";
+import { filesOf, type Job, runJob } from "../jobs/job";
 import { kwh, Person, Said, shortDay, useList, withName } from "../jobs/parts";
 import { euros } from "../my/euros";
 import { save } from "../shell/controls";
@@ -16,7 +16,7 @@ import { titleOf } from "../values/labels";
 import { AccountNumbers, useAccountNumbers } from "./account-numbers";
 import { Actions } from "./actions";
 import { earlier, todayIn } from "./calendar";
-import { type Community, rowsOf } from "./contract";
+import { balancesOf, type Community, rowsOf } from "./contract";
 import { Letters } from "./letters";
 import { type Range, RangeForm, rangeText } from "./range";
 import { Vat, VatFigure, type VatTotal } from "./vat";
@@ -226,6 +226,24 @@ function DocumentNumbers({ of }: { of: Community }) {
   );
 }
 
+/** Today's open amounts are those of Members, also if a booking is dated after the range. */
+async function booksOf(
+  of: Community,
+  range: Range,
+  run: (range: Range) => Promise<Job<Report, object>>,
+) {
+  const job = await run(range);
+  const { report } = job;
+  if (job.exit !== 0 || !report || report.to < report.today) return job;
+  const names = report.parties.map(({ party }) => party);
+  const balances = await balancesOf(visit().ledger, of.name, "wallet", names);
+  const isCurrent = (one: OpenAmount, at: number) =>
+    one.closing_cents === -Number(balances[at]?.count);
+  if (report.parties.every(isCurrent)) return job;
+  const all = await run({ from: report.from, to: `${Number(report.to.slice(0, 4)) + 1}-12-31` });
+  return { ...job, report: { ...report, parties: all.report?.parties ?? report.parties } };
+}
+
 export function Books({ of }: { of: Community }) {
   const [range, setRange] = useState<Range>({ period: todayIn(of).slice(0, 4) });
   const [people] = useList(`${of.name} people`);
@@ -233,14 +251,12 @@ export function Books({ of }: { of: Community }) {
   const account = Object.entries(numbers)
     .map(([name, number]) => `${name}=${number}`)
     .join("\n");
-  const load = useLoad(
-    () =>
-      runJob<Report, object>(
-        { name: "community-books", actions: [], of, as: visit() },
-        { options: { ...range, account, lang: language() }, files: filesOf("people", [people]) },
-      ),
-    [range, people, account, language()],
-  );
+  const run = (days: Range) =>
+    runJob<Report, object>(
+      { name: "community-books", actions: [], of, as: visit() },
+      { options: { ...days, account, lang: language() }, files: filesOf("people", [people]) },
+    );
+  const load = useLoad(() => booksOf(of, range, run), [range, people, account, language()]);
   const report = load.value?.exit === 0 ? load.value.report : undefined;
   const { findings = [], files = [] } = load.value ?? {};
   return (
