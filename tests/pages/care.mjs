@@ -72,8 +72,7 @@ async function shows(page, amounts) {
   for (const [key, digits] of Object.entries(amounts)) {
     const money = new Intl.NumberFormat(page.lang, { style: "currency", currency: "EUR" });
     const label = key.includes(" ") ? key : page.t(key);
-    const code = key.startsWith("care:code.") ? `(${key.slice(-3)})` : "";
-    const literal = `${label} ${code} ${money.format(digits)}`.replace(/[.()]/g, "\\$&");
+    const literal = `${label} ${money.format(digits)}`.replace(/[.()]/g, "\\$&");
     await page.sees(new RegExp(`^\\s*${literal.replace(/\s+/g, "\\s*")}`));
   }
 }

@@ -45,5 +45,6 @@ export async function cosign(stage, page, party, name) {
   await second.go("#/");
   await second.locator(".tasks").first().waitFor();
   await second.locator('.tasks a[href^="#/sign/waiting/"]').waitFor({ state: "detached" });
+  await second.getByText(second.t("outbox.recorded")).waitFor({ state: "detached" });
   await second.close();
 }

@@ -160,7 +160,7 @@ async function whoLooked(stage, page) {
   await page.sees("looks.lacking", { institutions: "Social" });
   await expect(page.locator("tbody tr")).toHaveCount(1);
   const rows = await page.locator("tbody tr").allInnerTexts();
-  assert.ok(rows[0].includes(page.t("looks.kind.balance")) && rows[0].includes("ville"), rows[0]);
+  assert.ok(rows[0].includes(page.t("looks.kind.balance")) && rows[0].includes("Ville"), rows[0]);
   await stage.audit(page, "looks");
   await stage.start("social");
   stage.ok("who looked is told by all nodes, and so is a node that does not answer");

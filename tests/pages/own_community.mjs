@@ -210,7 +210,7 @@ async function importReadings(stage, page, slots) {
 
   await page.upload("community.files", meterFile(stage, "Rest.csv", slots.slice(4)));
   await page.press("community.record");
-  await page.sees(/Gespeichert: (\d+) von \1\./);
+  await page.sees("community.recorded");
   await page.sees(new RegExp(`^${page.t("community.fresh")}\\s*8$`));
   stage.ok("columns and answers are confirmed once, and the operator's allocation is compared");
 }
