@@ -1,7 +1,8 @@
-/* The institution's name, logo and contact details, for the web UI. */
+/* The institution's name, logo and contact details, for the web UI and for documents. */
 #ifndef GATEWAY_BRANDING_H
 #define GATEWAY_BRANDING_H
 
+#include "gateway/network.h"
 #include "gateway/settings.h"
 #include "gateway/site.h"
 
@@ -12,5 +13,9 @@ struct json_t *branding_json(const struct settings *s);
 
 /* Checks the settings and adds the logo to the site. INVALID, NOT_FOUND, LIMIT, IO. */
 err branding_open(const struct settings *s, struct site *site, struct errtext *reterr) ERR_MUST_USE;
+
+/* Stores them in the directory as the institution's letterhead, where jobs, commands and the mail
+ * service read them (docs/reference/letterhead.md). A failure is only logged. */
+void branding_store(const struct settings *s, const struct network *n);
 
 #endif

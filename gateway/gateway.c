@@ -184,6 +184,7 @@ static void on_signal(void *ctx, int number)
     if (number == SIGHUP) {
         reload_tokens(g);
         renew_pages(g);
+        branding_store(g->settings, &g->network);
         renew_certificate(g);
         monitor_check(g->monitor);
         return;
@@ -233,6 +234,7 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
                                   .request_ns = s->request_s * NS_PER_S,
                                   .stall_ns = s->stall_s * NS_PER_S};
     TRY(web_new(&o, &g->web, reterr));
+    branding_store(s, &g->network);
     TRY(monitor_new(g, &g->monitor, reterr));
     metrics_listen(g);
     if (g->desk != NULL) {

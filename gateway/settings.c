@@ -60,11 +60,12 @@ static const struct config_key KEYS[] = {
      "file in which the mail service on this machine reports, for `concordat status`; if left out, "
      "mail is not monitored"},
     {AT(institution_name), TEXT, false, 0, "Ville de Roquefort",
-     "name in the web UI's header and on invitations; if left out, Concordat"},
+     "name in the web UI's header, on documents and in e-mails; if left out, Concordat"},
     {AT(institution_logo), PATH, false, 0, "logo.svg",
-     "logo in the header (SVG, PNG, JPEG or WebP); if left out, Concordat's"},
+     "logo of the web UI, documents and e-mails (SVG, PNG, JPEG or WebP); if left out, Concordat's "
+     "in the web UI"},
     {AT(institution_color), TEXT, false, 0, "\"#0055a4\"",
-     "color of the header, links and buttons, in quotes; the web UI adjusts its lightness for "
+     "color of the web UI, documents and e-mails, in quotes; its lightness is adjusted for "
      "contrast. If left out, green"},
     {AT(institution_address), TEXT, false, 0, "1 place de la Mairie, 12250 Roquefort",
      "postal address in the footer; if left out, none"},

@@ -18,6 +18,11 @@
  * service may write. */
 #define FOLDER_MAILED "@mailed"
 
+/* Beside the contracts' folders: the institution's letterhead, which a gateway writes from its
+ * settings. Backups leave it out, as all names with a leading dot. */
+#define FOLDER_LETTERHEAD ".letterhead"
+#define FOLDER_LETTERHEAD_FILE "letterhead.json"
+
 /* A job that may write inherits its folder as this descriptor. A lock on it lasts until the gateway
  * has committed the job's changes and closed its own copy. */
 enum { FOLDER_JOB_FD = 3 };

@@ -117,10 +117,8 @@ def set_up(story: Story) -> None:
     story.found("Europe/Amsterdam", managers=[OFFICE, CITY, PAYER])
     story.register(OFFICE, CITY, COURT, PAYER, OFFICER, CITY_OFFICER)
     set_up_office(story)
-    story.configure_gateway(institution_name="Zorgkantoor Rijnstad",
-                            institution_address="Voorbeeldstraat 1, 1234 AB Rijnstad",
-                            institution_phone="000 123 45 67",
-                            institution_email="pgb@rijnstad.example")
+    story.brand("care", "Zorgkantoor Rijnstad", "#5b3a8e", "Voorbeeldstraat 1, 1234 AB Rijnstad",
+                institution_phone="000 123 45 67", institution_email="pgb@rijnstad.example")
     story.register(MOTHER, FATHER, DAAN, ELS, LINDE)
     mandates = attest_parents(story)
     enable_checks(story, "check_mandates", MANDATES, [CITY, COURT])

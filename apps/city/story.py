@@ -137,8 +137,8 @@ def set_up(story: Story) -> None:
     story.zone_override = story.zone_override or energy.ZONE  # also for the Dutch care settings
     story.found(story.zone_override, managers=[energy.MANAGER, care.OFFICE, care.CITY, care.PAYER],
                 invitations=[energy.CONTRACT, currency.INVITATIONS, tax.INVITATIONS])
-    story.configure_gateway(institution_name="Ville de Roquefort", institution_color="#0055a4",
-                            institution_iban=tax.IBAN)
+    story.brand("city", "Ville de Roquefort", "#0055a4", "1 place de la Mairie, 12250 Roquefort",
+                institution_iban=tax.IBAN)
     story.facts["resident"] = {"party": RESIDENT, "name": PERSON["name"], "email": PERSON["email"]}
     story.facts["contracts"] = {"energy": energy.CONTRACT, "care": care.CARE,
                                 "mandates": care.MANDATES, "tax": tax.CONTRACT,

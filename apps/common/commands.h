@@ -22,5 +22,6 @@ extern const struct command PARTY_REGISTER_INVITATIONS, DIRECTORY_CHECK_LISTED,
     DIRECTORY_PROPOSE_PARTY;
 
 extern const struct command LETTER_LIST_WAITING, LETTER_PRINT, LETTER_MARK_POSTED;
+extern const struct command LETTER_SHOW_LETTERHEAD;
 
 #endif

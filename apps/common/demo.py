@@ -107,6 +107,12 @@ class Story:
                  *(f"{key}={json.dumps(value, default=str, ensure_ascii=False)}"
                    for key, value in settings.items()))
 
+    def brand(self, story: str, name: str, color: str, address: str, **settings: object) -> None:
+        """Gives pages, documents and e-mails that story's logo, and these details."""
+        self.configure_gateway("ville", institution_name=name, institution_color=color,
+                               institution_address=address,
+                               institution_logo=ROOT / "apps" / story / "demo/logo.svg", **settings)
+
     def run(self, *arguments: str | Path, party: str | None = None) -> str:
         """Runs `concordat` with the party's own profile, or the lab's, which has every key."""
         home = self.folder / f"as-{party}" if party else self.folder

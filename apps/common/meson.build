@@ -26,6 +26,7 @@ office_dep = declare_dependency(
       'bank/cmd_bank_withdraw.c', 'bank/bank_files.c', 'bank/bank_kept.c', 'bank/bank_status.c',
       'directory/kept_entries.c', 'directory/cmd_directory_split.c',
       'letters/cmd_directory_documents.c',
+      'letters/cmd_letter_letterhead.c', 'letters/stored_letterhead.c',
       'directory/backup_age.c', 'directory/cmd_directory_owner.c',
       'directory/folder.c', 'directory/folder_ledger.c',
       'letters/details.c', 'letters/issuing.c',

@@ -281,6 +281,7 @@ static int present(struct billing *b, const struct bill_invoices *purchases)
     if (code != EXIT_DONE && !only_wrong) {
         return code;
     }
+    b->month.letterhead = b->issuing.letterhead;
     const err e = bill_files_write(options, &b->month, &why);
     if (failed(e)) {
         return complain_err(e, &why);

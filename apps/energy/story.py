@@ -190,7 +190,7 @@ def set_up(story: Story) -> None:
     days = sorted({datetime.fromtimestamp(start, zone).date() for start in survey.starts})
     months = sorted({day.replace(day=1) for day in days})
 
-    story.configure_gateway(institution_name="Ville de Roquefort")
+    story.brand("energy", "Ville de Roquefort", "#17624a", "1 place de la Mairie, 12250 Roquefort")
     story.register(MANAGER)
     story.deploy("community", effective=months[0])
     community = Community(story, survey, out)

@@ -32,7 +32,8 @@ def assess(story: Story, *import_options: str) -> None:
 
 def set_up(story: Story) -> None:
     story.found("Europe/Paris", invitations=[INVITATIONS])
-    story.configure_gateway(institution_name="Régie des impôts d’Annecy", institution_iban=IBAN)
+    story.brand("tax", "Régie des impôts d’Annecy", "#9b1c31", "1 place de l’Exemple, 74000 Annecy",
+                institution_iban=IBAN)
     assess(story)
     story.step("It enters an objection that came by letter")
     story.submit(OFFICE, CONTRACT, "object", id="TF-1004", grounds="J’ai vendu ce garage en mars.")

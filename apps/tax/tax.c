@@ -189,7 +189,9 @@ static void put_objection(struct document *d, const struct tax_bill *b, int32_t 
     } else if (b->objected != NO_DAY) {
         text = PHRASE_WITH(d, PHRASE_TAX_OBJECTED, locale_day(locale, b->objected));
     } else if (b->object_by >= today) {
-        text = PHRASE_WITH(d, PHRASE_TAX_MAY_OBJECT, locale_day(locale, b->object_by));
+        const char *site = d->letterhead->website;
+        text = PHRASE_WITH(d, site[0] == '\0' ? PHRASE_TAX_MAY_OBJECT : PHRASE_TAX_MAY_OBJECT_AT,
+                           locale_day(locale, b->object_by), site);
     }
     document_text(d, STYLE_NORMAL, text);
 }

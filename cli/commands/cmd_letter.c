@@ -96,12 +96,14 @@ static int write_invitations(const struct given *g, struct letters *l, struct pe
     }
     findings = (struct findings){0};
     err e = open_output(g, l);
-    const struct invitation_letters letters = {.from = given_all(g, "from"),
-                                               .to = l->to,
-                                               .people = people,
-                                               .language = l->locale.language,
-                                               .date = l->date,
-                                               .output = l->output};
+    const struct invitation_letters letters = {
+        .from = given_all(g, "from"),
+        .to = l->to,
+        .people = people,
+        .language = l->locale.language,
+        .date = l->date,
+        .output = l->output,
+        .letterhead = output_load_letterhead(l->output, g, given_value(g, "people"))};
     e = failed(e) ? e : invitation_write_file(&letters, g->arguments[1], &findings);
     if (!findings_report(&findings)) {
         return EXIT_USAGE;

@@ -156,6 +156,7 @@ const struct command *const COMMANDS[] = {
     &LETTER_LIST_WAITING,
     &LETTER_PRINT,
     &LETTER_MARK_POSTED,
+    &LETTER_SHOW_LETTERHEAD,
     &TIMER_RETRY,
     &TIMER_ABANDON,
     &TIMER_CANCEL,

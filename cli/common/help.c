@@ -14,6 +14,7 @@ static const char ABOUT[] =
     "  " CONCORDAT_CONTRACTS "\n"
     "                              bundled contracts\n\n"
     "environment:\n"
+    "  CONCORDAT_LETTERHEAD        folder of the institution's logo, color and address\n"
     "  CONCORDAT_PROFILE           default for --profile\n"
     "  CONCORDAT_PASSPHRASE_FILE   default for --passphrase-file\n\n"
     "examples:\n"

@@ -18,7 +18,7 @@ static void warn(const char *text)
     complain(EXIT_DONE, "%s", text);
 }
 
-static const char *choose_path(const struct given *g, char at_home[PATH_MAX])
+const char *profile_choose_path(const struct given *g, char at_home[PATH_MAX])
 {
     const char *path = given_value(g, "profile");
     if (path == NULL) {
@@ -34,7 +34,7 @@ static const char *choose_path(const struct given *g, char at_home[PATH_MAX])
 bool profile_available(const struct given *g)
 {
     char at_home[PATH_MAX];
-    const char *path = choose_path(g, at_home);
+    const char *path = profile_choose_path(g, at_home);
     return path != NULL && (path != at_home || access(path, F_OK) == 0);
 }
 
@@ -42,7 +42,7 @@ err profile_load(const struct given *g, struct profile *ret, struct errtext *ret
 {
     const struct profile_host host = {.read_key = read_key, .warn = warn};
     char at_home[PATH_MAX];
-    const char *path = choose_path(g, at_home);
+    const char *path = profile_choose_path(g, at_home);
     *ret = (struct profile){0};
     if (path == NULL) {
         return err_fail(reterr, ERR_NOT_FOUND, "no profile: give --profile FILE");

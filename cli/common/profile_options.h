@@ -2,6 +2,8 @@
 #ifndef CLI_COMMON_PROFILE_OPTIONS_H
 #define CLI_COMMON_PROFILE_OPTIONS_H
 
+#include <limits.h>
+
 #include "cli/common/command.h"
 #include "clients/core/profile.h"
 
@@ -24,5 +26,8 @@ err signers_add(struct signers *s, const char *party, const char *path,
 /* The same, by the profile. INVALID: the profile has no key of that party. */
 err signers_add_party(struct signers *s, const struct profile *p, const char *party,
                       struct errtext *reterr) ERR_MUST_USE;
+
+/* The profile's file, which need not exist; it may be in `at_home`. NULL if nothing names one. */
+const char *profile_choose_path(const struct given *g, char at_home[PATH_MAX]);
 
 #endif

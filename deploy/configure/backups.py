@@ -43,8 +43,8 @@ def prepare_directory(layout: Layout, directory: str, expected: bool) -> list[st
         own_folder(folder, user)
     if repository.startswith("/") and os.path.exists(repository):
         own_folder(repository, user)
-    # A failed restore leaves the first, and the gateway creates the second.
-    is_empty = set(os.listdir(directory)) <= {".restoring", "@mailed"}
+    # A failed restore leaves the first, and the gateway creates the others.
+    is_empty = set(os.listdir(directory)) <= {".restoring", "@mailed", ".letterhead"}
     opened = attempt("restic", "cat", "config", **options)
     if opened.returncode == 0 and is_empty:
         run("concordat-directory-backup", "restore", directory, **options)

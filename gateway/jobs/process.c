@@ -87,6 +87,17 @@ static err furnish(const struct job_process *w, struct place *p, struct errtext 
 
 /* ---- the process ---- */
 
+/* The institution's, which is public. NULL if there is none. */
+static const char *letterhead_folder(const struct job_process *w, struct arena *a)
+{
+    char real[PATH_MAX];
+    if (w->directory == NULL ||
+        realpath(arena_printf(a, "%s/" FOLDER_LETTERHEAD, w->directory), real) == NULL) {
+        return NULL;
+    }
+    return arena_text(a, bytes_text(real));
+}
+
 /* Nothing of the gateway's own, which may name its keys. */
 static char **make_environment(const struct job_process *w, struct place *p)
 {
@@ -102,6 +113,10 @@ static char **make_environment(const struct job_process *w, struct place *p)
     *at++ = arena_printf(a, "CONCORDAT_MESSAGES=json-seq");
     *at++ = arena_printf(a, "CONCORDAT_DIRECTORY=" DIRECTORY_LINKS);
     *at++ = arena_printf(a, "CONCORDAT_STAGING=" DIRECTORY_STAGING);
+    const char *letterhead = letterhead_folder(w, a);
+    if (letterhead != NULL) {
+        *at++ = arena_printf(a, "CONCORDAT_LETTERHEAD=%s", letterhead);
+    }
     for (size_t i = 0; i < sizeof KEPT / sizeof *KEPT; i++) {
         const char *value = getenv(KEPT[i]);
         if (value != NULL) {
@@ -147,6 +162,7 @@ static void list_readable(const struct job_process *w, struct arena *a, struct p
         add_path(ret, a, w->order.directory->readable[i]);
     }
     add_path(ret, a, w->order.directory->marks);
+    add_path(ret, a, letterhead_folder(w, a));
     add_path(ret, a, json_string_value(json_object_get(profile, "cert")));
     add_path(ret, a, json_string_value(json_object_get(profile, "key")));
     for (size_t i = 0; i < json_array_size(cas); i++) {

@@ -38,6 +38,7 @@ FOREIGN = {
     r"expat\.h": ["apps/formats/table/", "tests/"],
     r"zip\.h": ["apps/formats/table/", "apps/formats/text/xlsx.c", "tests/"],
     r"(cairo.*|pango/.*|qpdf/.*|glib|lcms2)\.h": ["apps/formats/document/pdf_"],
+    r"(librsvg|gdk-pixbuf|webp)/.*": ["apps/formats/document/pdf_logo.c"],
     r"qrencode\.h": ["apps/formats/document/"],
     r"cmocka\.h": ["tests/"],
 }

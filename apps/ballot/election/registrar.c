@@ -269,6 +269,7 @@ static err print_letters(struct registrar *r)
     }
     r->letters.sender = e->signers.list[0].party;
     TRY(output_open(&paths, &r->letters.output, e->why));
+    r->letters.letterhead = output_load_letterhead(r->letters.output, e->s->given, settings->file);
     return write_letters(r);
 }
 

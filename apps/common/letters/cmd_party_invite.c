@@ -119,7 +119,9 @@ static err open_letters(struct session *s, const char *list, const char *codes,
     if (!reader_language(given_value(g, "lang"), &l->language)) {
         return err_fail(&s->why, ERR_INVALID, "--lang is en, fr, nl or de");
     }
-    return output_open(&paths, &l->output, &s->why);
+    TRY(output_open(&paths, &l->output, &s->why));
+    l->letterhead = output_load_letterhead(l->output, g, list);
+    return err_ok();
 }
 
 static err write_letter(struct session *s, struct invitation_letters *l, const struct invitation *v)

@@ -12,6 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "apps/common/letters/stored_letterhead.h"
 #include "apps/formats/document/html.h"
 #include "apps/formats/document/mail.h"
 #include "apps/formats/document/pdf.h"
@@ -189,6 +190,18 @@ err output_open(const struct output_paths *paths, struct document_output **ret, 
     TRY(output_make_folder(paths->mail, why));
     TRY(check_path(o, paths->pdf));
     return check_path(o, paths->html);
+}
+
+const struct letterhead *output_load_letterhead(struct document_output *o, const struct given *g,
+                                                const char *people)
+{
+    const char *dot = people == NULL ? NULL : strrchr(people, '.');
+    const char *own =
+        dot == NULL || strchr(dot, '/') != NULL
+            ? NULL
+            : arena_printf(&o->arena, "%.*s" LETTERHEAD_SUFFIX, (int)(dot - people), people);
+    return o->writer == NULL && o->paths.html == NULL ? &LETTERHEAD_PLAIN
+                                                      : letterhead_load(g, own, false, &o->arena);
 }
 
 static void note_file(struct document_output *o, const char *path)

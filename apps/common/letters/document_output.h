@@ -25,6 +25,13 @@ struct document_output;
 err output_open(const struct output_paths *paths, struct document_output **ret,
                 struct errtext *why) ERR_MUST_USE;
 
+struct given;
+
+/* For documents without an issuer in a contract: the letterhead beside the people list `people`,
+ * which may be NULL, or else the institution's. The output owns it. */
+const struct letterhead *output_load_letterhead(struct document_output *o, const struct given *g,
+                                                const char *people);
+
 /* `stem` is from output_stem. INVALID: e-mail needs the sender's address. EXISTS: the stem was
  * used before. IO. */
 err output_add(struct document_output *o, const struct document *d, const char *stem) ERR_MUST_USE;

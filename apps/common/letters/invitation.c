@@ -25,7 +25,12 @@ static struct contact find_sender(const struct invitation_letters *l, struct are
     }
     if (lines[0] == '\0') {
         const struct contact organiser = contacts_find(l->people, "organiser", a);
-        return organiser.name != NULL ? organiser : (struct contact){.name = l->sender};
+        const struct contact institution = {.name = l->letterhead->name,
+                                            .street = l->letterhead->address};
+        if (organiser.name != NULL) {
+            return organiser;
+        }
+        return institution.name[0] != '\0' ? institution : (struct contact){.name = l->sender};
     }
     const size_t size = strcspn(lines, "\n");
     return (struct contact){.name = arena_text(a, bytes_of(lines, size)), .street = lines + size};
@@ -42,9 +47,10 @@ static void compose(struct document *d, const struct invitation_code *c)
         d, STYLE_NORMAL,
         document_phrase(d, link != NULL ? PHRASE_INVITATION_SCAN : PHRASE_INVITATION_TYPE));
     document_panel(d, link, NULL);
-    if (link != NULL) {
+    const char *site = link != NULL ? link : d->letterhead->website;
+    if (site[0] != '\0') {
         DOCUMENT_ROW(d, STYLE_STRONG, document_phrase(d, PHRASE_WEBSITE),
-                     arena_text(d->locale.arena, bytes_of(link, strcspn(link, "#"))));
+                     arena_text(d->locale.arena, bytes_of(site, strcspn(site, "#"))));
     }
     DOCUMENT_ROW(d, STYLE_STRONG, document_phrase(d, PHRASE_USER_NAME), c->party);
     DOCUMENT_ROW(d, STYLE_CODE, document_phrase(d, PHRASE_CODE), c->code);
@@ -65,6 +71,7 @@ void invitation_begin(const struct invitation_letters *l, const struct invitatio
     struct contact recipient = contacts_find(l->people, code->party, a);
     recipient.name = recipient.name == NULL ? code->name : recipient.name;
     document_init(d, &(struct locale){l->language, a}, &sender, &recipient);
+    document_set_letterhead(d, l->letterhead, false);
     document_fact(d, locale_word(&d->locale, LABEL_DATE),
                   locale_date(&d->locale, l->date == 0 ? local_today() : l->date));
 }

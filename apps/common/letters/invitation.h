@@ -21,9 +21,10 @@ struct invitation_letters {
     const struct people *people;
     enum rules_language language;
     int32_t date;       /* 0: today */
-    const char *sender; /* unless --from or the list's organiser names one; may be NULL */
+    const char *sender; /* unless --from, the list or the letterhead names one; may be NULL */
     struct document_output *output;
-    bool json; /* the written files are not listed */
+    const struct letterhead *letterhead; /* from output_load_letterhead */
+    bool json;                           /* the written files are not listed */
 };
 
 struct invitation_code {

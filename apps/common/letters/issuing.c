@@ -4,7 +4,9 @@
 
 #include "apps/common/directory/stored_file.h"
 #include "apps/common/letters/details.h"
+#include "apps/common/letters/stored_letterhead.h"
 #include "apps/common/people/contacts.h"
+#include "apps/formats/document/mail.h"
 #include "apps/formats/document/pdf.h"
 #include "base/require.h"
 #include "cli/common/findings_report.h"
@@ -86,10 +88,20 @@ static int load_list(struct issuing *run)
     return findings_report(&findings) ? EXIT_DONE : EXIT_USAGE;
 }
 
+/* A recipient who downloads her document cannot fix a logo, so only the issuer is warned. */
+static void load_letterhead(struct issuing *run)
+{
+    char own[PATH_MAX];
+    const char *name = arena_printf(&run->arena, "%s" LETTERHEAD_SUFFIX, run->issuer);
+    run->letterhead =
+        letterhead_load(session_of(run)->given, folder_find(&run->folder, name, own) ? own : NULL,
+                        !run->archive.as_issuer, &run->arena);
+}
+
 int issuing_open(const struct issuing_request *request, struct issuing *ret)
 {
     struct session *s = request->law->session;
-    *ret = (struct issuing){.request = *request};
+    *ret = (struct issuing){.request = *request, .letterhead = &LETTERHEAD_PLAIN};
     arena_init(&ret->arena, BYTES_MAX);
     buf_init(&ret->pdf, BYTES_MAX);
     ret->issuer = arena_text(
@@ -100,6 +112,9 @@ int issuing_open(const struct issuing_request *request, struct issuing *ret)
         return code;
     }
     e = open_archive(ret);
+    if (!failed(e) && request->writes) {
+        load_letterhead(ret);
+    }
     return failed(e) ? complain_err(e, &s->why) : EXIT_DONE;
 }
 
@@ -318,6 +333,18 @@ static err render(struct issuing *run, const struct document *d, bool *legible)
     return e;
 }
 
+/* The mail service sends this, so that its message says what the document says. */
+static json_t *mail_of(const struct document *d)
+{
+    json_t *payment = d->first_cents == 0
+                          ? NULL
+                          : json_pack("{sI sb}", "cents", (json_int_t)d->first_cents, "transfer",
+                                      d->first_by_transfer);
+    return json_pack("{ss ss ss sb so*}", "subject", d->title, "text", mail_text(d, d->title),
+                     "language", d->language, "plain", d->letterhead != d->issuers_letterhead,
+                     "payment", payment);
+}
+
 static err issue(struct issuing *run, struct issuing_plan *plan, struct document *d)
 {
     const bool lost = is_lost(plan);
@@ -333,6 +360,7 @@ static err issue(struct issuing *run, struct issuing_plan *plan, struct document
         json_pack("{sO sO}", "listed", plan->details.listed, "state", plan->details.state), false};
     details_language(all, &d->locale.language);
     details_day(all, "replaced_on", &plan->replaced_on);
+    json_object_set_new(all.object, "mail", mail_of(d));
     const struct archive_file file = {"pdf", d->pdf, all.object};
     plan->archived = (struct issuing_details){NULL, NULL};
     const err e = archive_issue(&run->archive, &plan->id, &file, &plan->entry);

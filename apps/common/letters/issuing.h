@@ -46,7 +46,8 @@ enum issuing_notice {
 
 struct issuing {
     struct issuing_request request;
-    const char *issuer; /* "" if the contract lacks the role */
+    const char *issuer;                  /* "" if the contract lacks the role */
+    const struct letterhead *letterhead; /* hers, if documents are written */
     struct issuer_list list;
     int32_t today; /* in the contract's time zone */
     size_t issued, reprinted;

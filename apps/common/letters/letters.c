@@ -139,6 +139,7 @@ err letters_begin(struct letters *l, const struct letter *letter)
     details_contact((struct details){plan->details.listed, true}, "sender", &sender);
     details_contact((struct details){plan->details.listed, true}, "recipient", &recipient);
     document_init(d, &(struct locale){plan->language, &l->arena}, &sender, &recipient);
+    document_set_letterhead(d, l->issuing.letterhead, false);
     if (plan->no_payment) {
         document_withhold_payment(d);
     }

@@ -93,12 +93,13 @@ static void print_document(const struct document *d)
 
 /* ---- the command ---- */
 
-static err write_files(struct session *s, const struct document *d, json_t *schedule)
+static err write_files(struct session *s, struct document *d, json_t *schedule)
 {
     const struct output_paths paths = {.pdf = given_value(s->given, "pdf"),
                                        .html = given_value(s->given, "html")};
     struct document_output *output = NULL;
     err e = output_open(&paths, &output, &s->why);
+    document_set_letterhead(d, output_load_letterhead(output, s->given, NULL), false);
     e = failed(e) ? e : output_add(output, d, "retention-schedule");
     e = failed(e) ? e : output_finish(output);
     if (!failed(e) && s->given->json) {

@@ -226,7 +226,8 @@ struct bill_supply {
 struct bill_month {
     struct arena arena;
     const char *contract;
-    struct bill_member *organiser; /* who bills for all; may be NULL */
+    struct bill_member *organiser;       /* who bills for all; may be NULL */
+    const struct letterhead *letterhead; /* hers, for the page; may be NULL */
     int64_t version;
     int32_t period, day_count, today;
     uint64_t records;             /* of the ledger when it was read */

@@ -2,6 +2,7 @@
 
 #include "apps/energy/bill/html_document.h"
 #include "apps/energy/bill/picture.h"
+#include "apps/formats/document/letterhead.h"
 
 enum { CLAUSES_MAX = 16 };
 
@@ -10,47 +11,48 @@ static const char STYLE[] =
     "@page{size:A4;margin:15mm 16mm;@top-center{content:''}"
     "@bottom-center{content:counter(page);font:8pt Arial,sans-serif}}\n"
     "*{box-sizing:border-box;print-color-adjust:exact;-webkit-print-color-adjust:exact}\n"
-    "body{font:9.5pt/1.3 Arial,Helvetica,sans-serif;color:#1c2321;background:#fff;margin:0}\n"
+    "body{font:9.5pt/1.3 Arial,Helvetica,sans-serif;color:#1f2124;background:#fff;margin:0}\n"
     "article{max-width:178mm;margin:0 auto;overflow-wrap:anywhere}\n"
     "article+article,.document:first-of-type{break-before:page}\n"
     "@media screen{article{margin:10mm auto;padding:0 4mm;max-width:186mm}"
     ".document:first-of-type{margin-top:8mm}}\n"
     "h1{font-size:17pt;margin:4mm 0 0}\n"
-    "h2{font-size:11.5pt;margin:5mm 0 1.5mm;color:#17624a;break-after:avoid}\n"
+    "h2{font-size:11.5pt;margin:5mm 0 1.5mm;color:var(--accent);break-after:avoid}\n"
     "p{margin:1.5mm 0}\n"
-    "small,.small,dt{font-size:8.5pt;color:#4d5854}\n"
+    "small,.small,dt{font-size:8.5pt;color:#52555a}\n"
     "address{font-style:normal}\n"
     "address,p.small{white-space:pre-line}\n"
     "header{display:grid;grid-template-columns:1fr 74mm;gap:8mm;min-height:24mm}\n"
+    "header>div{display:flex;gap:4mm;align-items:start}\n"
     ".figures{display:flex;gap:3mm;margin:3mm 0}\n"
-    ".figures div{flex:1;border:.3mm solid #c5cfcb;border-radius:1.5mm;padding:2mm 3mm}\n"
+    ".figures div{flex:1;border:.3mm solid #cacccf;border-radius:1.5mm;padding:2mm 3mm}\n"
     ".figures b{display:block;font-size:15pt;white-space:nowrap}\n"
-    ".figures .due{border:.6mm solid #17624a;background:#edf6f2}\n"
+    ".figures .due{border:.6mm solid var(--accent);background:var(--tint)}\n"
     ".notice{border-left:1.2mm solid #b45309;background:#fdf3e3;padding:1mm 2.5mm}\n"
     "table{width:100%;border-collapse:collapse;font-variant-numeric:tabular-nums}\n"
-    "th{font-size:8.5pt;font-weight:400;color:#4d5854;text-align:left;"
-    "border-bottom:.3mm solid #1c2321}\n"
+    "th{font-size:8.5pt;font-weight:400;color:#52555a;text-align:left;"
+    "border-bottom:.3mm solid #1f2124}\n"
     "th,td{padding:.6mm 0 .6mm 3mm;vertical-align:top}\n"
     "th:first-child,td:first-child{padding-left:0}\n"
-    "td{border-bottom:.15mm solid #dde3e0}\n"
+    "td{border-bottom:.15mm solid #dfe1e3}\n"
     "th,.n,.d,.t{overflow-wrap:normal}\n"
     ".n{text-align:right}\n"
     "td.n,.d{white-space:nowrap}\n"
     ".d{width:1%}\n"
     "tr,figure,.document,.days,aside{break-inside:avoid}\n"
-    ".sum td{font-weight:700;border-top:.3mm solid #1c2321;border-bottom:0}\n"
+    ".sum td{font-weight:700;border-top:.3mm solid #1f2124;border-bottom:0}\n"
     "figure{margin:0}\n"
     "svg{display:block;width:100%}\n"
-    "svg text{font-size:19px;text-anchor:middle;fill:#4d5854}\n"
+    "svg text{font-size:19px;text-anchor:middle;fill:#52555a}\n"
     "svg .scale{text-anchor:end}\n"
-    "svg .weekend{font-weight:700;fill:#1c2321}\n"
+    "svg .weekend{font-weight:700;fill:#1f2124}\n"
     "svg .mark{font-size:26px;font-weight:700;fill:#b45309}\n"
-    "svg path{stroke:#dde3e0;stroke-width:1.5}\n"
-    ".local{fill:#17805f;background:#17805f}\n"
-    ".rest{fill:#c9d1ce;background:#c9d1ce}\n"
+    "svg path{stroke:#dfe1e3;stroke-width:1.5}\n"
+    ".local{fill:var(--accent);background:var(--accent)}\n"
+    ".rest{fill:#ccced1;background:#ccced1}\n"
     "figcaption{text-align:right}\n"
     "figcaption i{display:inline-block;width:2.6mm;height:2.6mm;margin:0 1.2mm 0 4mm}\n"
-    ".document{border:.3mm solid #c5cfcb;border-radius:1.5mm;padding:2mm 3mm;margin:0 0 3mm}\n"
+    ".document{border:.3mm solid #cacccf;border-radius:1.5mm;padding:2mm 3mm;margin:0 0 3mm}\n"
     ".document h2,.document p{margin:0 0 .5mm}\n"
     ".document table{font-size:9pt}\n"
     ".parties{display:grid;grid-template-columns:5fr 4fr 62mm;gap:3mm;margin-bottom:1mm;"
@@ -72,17 +74,23 @@ static const struct {
     [BILL_MADE] = {SAY_PRODUCTION, SAY_MADE_IN_WORDS, SAY_TO_COMMUNITY, SAY_SURPLUS},
 };
 
+static const struct letterhead *letterhead_of(const struct bill_month *m)
+{
+    return m->letterhead == NULL ? &LETTERHEAD_PLAIN : m->letterhead;
+}
+
 void html_begin(const struct markup *k, const struct bill_month *m, const struct bill_member *whose)
 {
     const struct locale *locale = &k->locale;
     PUT(k,
         "<!DOCTYPE html>\n<html lang=\"@\">\n<head>\n<meta charset=\"utf-8\">\n"
         "<meta http-equiv=\"Content-Security-Policy\" "
-        "content=\"default-src 'none'; style-src 'unsafe-inline'\">\n"
+        "content=\"default-src 'none'; img-src data:; style-src 'unsafe-inline'\">\n"
         "<meta name=\"viewport\" content=\"width=720\">\n<title>@ – @</title>\n<style>\n",
         locale_tag(locale), SAID(locale, SAY_HEADING, locale_month(locale, m->period)),
         whose == NULL ? m->contract : bill_name(whose));
     buf_put_text(k->out, STYLE);
+    letterhead_put_style(k, letterhead_of(m), "article");
     buf_put_text(k->out, "</style>\n</head>\n<body>\n");
 }
 
@@ -168,6 +176,7 @@ static void put_head(const struct markup *k, const struct bill_month *m,
     buf_put_text(k->out, "<header><div>");
     if (office != NULL) {
         payee = last == NULL ? &office->person : last->organiser_details;
+        letterhead_put_logo(k, letterhead_of(m));
         html_address(k, office, payee);
     }
     buf_put_text(k->out, "</div>\n");
@@ -394,6 +403,10 @@ void html_bill(const struct markup *k, const struct bill_month *m, const struct 
     put_sources(k, m, one);
     for (size_t side = 0; side < BILL_SIDES; side++) {
         put_days(k, m, one, side);
+    }
+    const char *contact = letterhead_contact(k->locale.arena, letterhead_of(m), " · ");
+    if (contact[0] != '\0') {
+        PUT(k, "<p class=\"small\">@</p>\n", contact);
     }
     buf_put_text(k->out, "</article>\n");
 }

@@ -7,11 +7,11 @@ bill_lib = static_library(
   ),
   bill_catalog,
   include_directories: root_inc,
-  dependencies: text_dep,
+  dependencies: document_dep,
 )
 bill_dep = declare_dependency(
   link_with: bill_lib,
   sources: bill_catalog,
   include_directories: root_inc,
-  dependencies: text_dep,
+  dependencies: document_dep,
 )

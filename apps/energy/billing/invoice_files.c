@@ -60,16 +60,31 @@ static void announce(const struct writing *w, const char *path)
     }
 }
 
+static const struct letterhead *letterhead_of(const struct invoice_run *run)
+{
+    return run->issuing == NULL ? &LETTERHEAD_PLAIN : run->issuing->letterhead;
+}
+
+/* The invoice of a producer or supplier is hers, although the organiser writes it. */
+static void make_letter(const struct invoice_run *run, const struct invoice *in,
+                        const struct locale *locale, struct document *ret)
+{
+    invoice_letter(in, locale, ret);
+    const bool from_issuer =
+        run->issuing != NULL && strcmp(ret->sender.party, run->issuing->issuer) == 0;
+    document_set_letterhead(ret, letterhead_of(run), !from_issuer || invoice_is_third_party(in));
+}
+
 static err compose(const struct invoice_run *run, size_t index, struct locale locale,
                    struct document *ret, struct errtext *reterr)
 {
     const struct invoice *in = &run->invoices[index];
     if (run->issuing == NULL || in->draft) {
-        invoice_letter(in, &locale, ret);
+        make_letter(run, in, &locale, ret);
         return err_ok();
     }
     locale.language = run->plans[index].language;
-    invoice_letter(in, &locale, ret);
+    make_letter(run, in, &locale, ret);
     return issuing_complete(run->issuing, &run->plans[index], ret, reterr);
 }
 
@@ -140,6 +155,7 @@ static err write_sales(struct writing *w, const struct sales *sales, int32_t sin
     struct document *all = arena_new(a, sales->count + 1, sizeof *all);
     size_t count = 1;
     sales_letter(sales, &w->locale, &all[0]);
+    document_set_letterhead(&all[0], letterhead_of(w->run), false);
     for (size_t i = 0; i < sales->count; i++) {
         struct invoice copy = sales->copies[i];
         copy.buyer.has_language = false;

@@ -33,13 +33,17 @@ static const char *footer(const struct document *d)
     const struct contact *c = &d->sender;
     const char *registry =
         contact_registration_label(a, c, locale_word(&d->locale, LABEL_REGISTRATION));
-    const char *legal = arena_printf(a, "%s\n%s\n%s", c->name,
+    /* The letterhead's line may have the name already. */
+    const bool has_numbers = c->vat[0] != '\0' || c->registration[0] != '\0';
+    const char *name = has_numbers || strcmp(c->name, d->letterhead->name) != 0 ? c->name : "";
+    const char *legal = arena_printf(a, "%s\n%s\n%s", name,
                                      labelled(d, locale_word(&d->locale, LABEL_VAT_NUMBER), c->vat),
                                      labelled(d, registry, c->registration));
     const char *bank = arena_printf(a, "%s\n%s", labelled(d, "IBAN", contact_iban(a, c)),
                                     labelled(d, "BIC", c->bic));
-    const char *both = arena_printf(a, "%s\n%s", contact_join_lines(a, legal, " · "),
-                                    contact_join_lines(a, bank, " · "));
+    const char *both = arena_printf(a, "%s\n%s\n%s", contact_join_lines(a, legal, " · "),
+                                    contact_join_lines(a, bank, " · "),
+                                    letterhead_contact(a, d->letterhead, " · "));
     return contact_join_lines(a, both, "\n");
 }
 
@@ -56,19 +60,28 @@ void document_init(struct document *d, const struct locale *locale, const struct
     *d = (struct document){
         .locale = {recipient->has_language ? recipient->language : locale->language, a},
         .title = "",
+        .letterhead = &LETTERHEAD_PLAIN,
+        .issuers_letterhead = &LETTERHEAD_PLAIN,
         .sender = contact_clean(a, sender),
         .recipient = contact_clean(a, recipient)};
     const bool country_known = d->recipient.country[0] != '\0';
     const char *from = contact_address(a, &d->sender, country_known ? &d->recipient : &d->sender);
     const char *country = contact_country(a, &d->sender);
     d->language = locale_tag(&d->locale);
-    d->letterhead = join(a, from, d->sender.email, "\n");
+    d->sender_lines = join(a, from, d->sender.email, "\n");
     d->return_address = from[0] == '\0' ? "" : join(a, d->sender.name, from, " · ");
     d->window = join(a, d->recipient.name, contact_address(a, &d->recipient, &d->sender), "\n");
     d->footer = footer(d);
     /* The envelopes are the sender's, whatever the recipient's language. */
     d->window_right = country[0] == '\0' ? locale->language == RULES_FRENCH
                                          : strstr("FR BE LU CH MC IT ES PT", country) != NULL;
+}
+
+void document_set_letterhead(struct document *d, const struct letterhead *l, bool on_behalf)
+{
+    d->issuers_letterhead = l;
+    d->letterhead = on_behalf ? &LETTERHEAD_PLAIN : l;
+    d->footer = footer(d);
 }
 
 void document_withhold_payment(struct document *d)

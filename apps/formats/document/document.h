@@ -2,11 +2,12 @@
  *
  *   document_init > document_fact, document_text, document_table, ... > html.h, pdf.h, mail.h
  *
- *   sender's name                 sender's address
+ *   logo, sender's name           sender's address
  *   recipient (envelope window)   facts
  *   title
  *   blocks, over as many pages as they need
  *   sender's legal details        page number
+ *   the letterhead's address
  *
  * Every text is plain UTF-8, never markup; a line feed starts a new line. Texts are copied into the
  * arena without control characters, and NULL counts as "". */
@@ -15,6 +16,7 @@
 
 #include "apps/formats/document/contact.h"
 #include "apps/formats/document/document_catalog.h"
+#include "apps/formats/document/letterhead.h"
 #include "apps/formats/text/locale.h"
 
 enum { DOCUMENT_COLUMNS_MAX = 8 }; /* more do not fit across a page */
@@ -65,15 +67,19 @@ struct document {
     struct locale locale; /* for locale_money, locale_date and the like */
     const char *language, *title;
     struct contact sender, recipient;
-    const char *letterhead, *return_address, *window, *footer; /* derived from the contacts */
-    bool window_right;                                         /* as in French envelopes */
+    const char *sender_lines, *return_address, *window, *footer; /* derived from the contacts */
+    bool window_right;                                           /* as in French envelopes */
+    /* What it shows, and what the issuer's other documents show. Neither is NULL. */
+    const struct letterhead *letterhead, *issuers_letterhead;
     struct document_rows facts;
     struct document_block *first, *last;
     struct bytes factur_x;     /* XML to embed in the PDF, or empty */
     const char *factur_x_date; /* YYYYMMDD */
     struct bytes pdf;          /* the file as it was issued, or empty */
     bool numbered;             /* an earlier file of it may have been sent */
-    bool enclosed;   /* it goes in the e-mail of the next document, to the same recipient */
+    bool enclosed;       /* it goes in the e-mail of the next document, to the same recipient */
+    int64_t first_cents; /* of the first payment that it states, or 0 */
+    bool first_by_transfer;
     bool no_payment; /* see document_withhold_payment */
 };
 
@@ -81,6 +87,10 @@ struct document {
  * locale's arena. */
 void document_init(struct document *d, const struct locale *locale, const struct contact *sender,
                    const struct contact *recipient);
+
+/* The letterhead outlives the document. One that is written `on_behalf` of somebody else, such as a
+ * producer's invoice, stays plain, or it would look like the issuer's own. */
+void document_set_letterhead(struct document *d, const struct letterhead *l, bool on_behalf);
 
 /* For a copy without reliable bank details: a notice replaces the payment instructions. */
 void document_withhold_payment(struct document *d);

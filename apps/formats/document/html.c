@@ -6,37 +6,38 @@
 static const char STYLE_SHEET[] =
     "@page{size:A4;margin:18mm 20mm 16mm 25mm}\n"
     "*{box-sizing:border-box;print-color-adjust:exact;-webkit-print-color-adjust:exact}\n"
-    "body{font:9.5pt/1.36 'Open Sans',Arial,sans-serif;color:#1c2321;background:#fff;margin:0}\n"
+    "body{font:9.5pt/1.36 'Open Sans',Arial,sans-serif;color:#1f2124;background:#fff;margin:0}\n"
     "article{max-width:165mm;margin:0 auto;overflow-wrap:break-word}\n"
     "article+article{break-before:page}\n"
     "p,td,th,address,footer,small{white-space:pre-line;font-style:normal}\n"
     "header,.window,.panel,.figures{display:flex;gap:3mm 6mm;justify-content:space-between}\n"
-    "header{border-bottom:.4mm solid;color:#17624a;padding-bottom:3mm;min-height:16mm}\n"
-    "header b{font-size:14pt}header small{text-align:right}\n"
+    "header{border-bottom:.5mm solid var(--band);color:var(--accent);padding-bottom:3mm;"
+    "min-height:16mm;align-items:center}\n"
+    "header b{font-size:14pt;flex:1 1 30mm}header small{text-align:right}\n"
     ".window{margin-top:17mm;min-height:40mm;align-items:start}\n"
     ".window>*{flex:1;margin:0}.right{flex-direction:row-reverse}\n"
     "address{font-size:10.5pt}address small{font-size:6.5pt;margin-bottom:2mm}\n"
     "h1{font-size:16pt;margin:3mm 0}\n"
-    "h2{font-size:11pt;margin:5mm 0 1mm;color:#17624a;break-after:avoid}\n"
+    "h2{font-size:11pt;margin:5mm 0 1mm;color:var(--accent);break-after:avoid}\n"
     "p,.table,.panel,.figures{margin:0 0 3mm}\n"
-    "small{display:block}small,.small,footer,thead{font-size:8pt;color:#4d5854}\n"
+    "small{display:block}small,.small,footer,thead{font-size:8pt;color:#52555a}\n"
     "table{border-collapse:collapse}th,td{text-align:left;vertical-align:top}\n"
-    "th{font-weight:400;color:#4d5854;padding-right:4mm}\n"
+    "th{font-weight:400;color:#52555a;padding-right:4mm}\n"
     ".table{overflow-x:auto}.table table{width:100%}\n"
-    ".table td,.table th{padding:1mm 1.5mm;border-bottom:.15mm solid #c5cfcb}\n"
+    ".table td,.table th{padding:1mm 1.5mm;border-bottom:.15mm solid #cacccf}\n"
     ".r{text-align:right}td.r{white-space:pre}\n"
     ".strong,.heading,.code{font-weight:700}\n"
     "p.code,.code td{font:700 12pt 'DejaVu Sans Mono',monospace}\n"
-    ".table .strong,.panel,.figures p{background:#edf6f2}\n"
+    ".table .strong,.panel,.figures p{background:var(--tint)}\n"
     ".notice{background:#fdf3e3;padding:2mm 3mm}\n"
     ".panel{padding:4mm;align-items:start}.panel td{overflow-wrap:anywhere}\n"
     "tr,.panel,.figures{break-inside:avoid}\n"
     "figure{margin:0;flex:0 0 34mm;text-align:center}svg{background:#fff;display:block}\n"
-    ".figures p{flex:1;margin:0;padding:2mm 3mm}.figures b{font-size:14pt}\n"
-    "footer{border-top:.15mm solid #c5cfcb;margin-top:8mm;padding-top:2mm}\n"
+    ".figures p{flex:1;margin:0;padding:2mm 3mm}.figures b{font-size:14pt;color:var(--accent)}\n"
+    "footer{border-top:.15mm solid #cacccf;margin-top:8mm;padding-top:2mm}\n"
     "@media screen{body{padding:0 4mm}article{margin:10mm auto}}\n"
     "@media screen and (max-width:600px){.window{flex-direction:column;margin-top:5mm}"
-    ".panel,.figures{flex-wrap:wrap}}\n";
+    "header,.panel,.figures{flex-wrap:wrap}}\n";
 
 static const char *const CLASSES[] = {
     [STYLE_NORMAL] = "",         [STYLE_STRONG] = "strong", [STYLE_SMALL] = "small",
@@ -154,20 +155,28 @@ void document_html_begin(const struct document *first, struct buf *out)
     PUT(&k,
         "<!DOCTYPE html>\n<html lang=\"@\">\n<head>\n<meta charset=\"utf-8\">\n"
         "<meta http-equiv=\"Content-Security-Policy\" "
-        "content=\"default-src 'none'; style-src 'unsafe-inline'\">\n"
+        "content=\"default-src 'none'; img-src data:; style-src 'unsafe-inline'\">\n"
         "<meta name=\"viewport\" content=\"width=device-width\">\n<title>@</title>\n",
         first->language, first->title);
-    buf_printf(out, "<style>\n%s</style>\n</head>\n<body>\n", STYLE_SHEET);
+    buf_printf(out, "<style>\n%s", STYLE_SHEET);
+    letterhead_put_style(&k, &LETTERHEAD_PLAIN, "article");
+    letterhead_put_style(&k, first->issuers_letterhead, ".branded");
+    buf_put_text(out, "</style>\n</head>\n<body>\n");
 }
 
 void document_html_add(const struct document *d, struct buf *out)
 {
     const struct markup k = {d->locale, out};
     PUT(&k,
-        "<article lang=\"@\">\n<header><b>@</b> <small>@</small></header>\n"
+        d->letterhead->branded ? "<article lang=\"@\" class=\"branded\">\n<header>"
+                               : "<article lang=\"@\">\n<header>",
+        d->language);
+    letterhead_put_logo(&k, d->letterhead);
+    PUT(&k,
+        "<b>@</b> <small>@</small></header>\n"
         "<div class=\"window@\"><address><small>@</small> @</address>\n",
-        d->language, d->sender.name, d->letterhead, d->window_right ? " right" : "",
-        d->return_address, d->window);
+        d->sender.name, d->sender_lines, d->window_right ? " right" : "", d->return_address,
+        d->window);
     put_pairs(&k, &d->facts);
     PUT(&k, "</div>\n<h1>@</h1>\n", d->title);
     for (const struct document_block *b = d->first; b != NULL; b = b->next) {

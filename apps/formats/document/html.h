@@ -4,7 +4,7 @@
 
 #include "apps/formats/document/document.h"
 
-/* The page takes its title and language from the first document. */
+/* The page takes its title, its language and the issuer's letterhead from the first document. */
 void document_html_begin(const struct document *first, struct buf *out);
 void document_html_add(const struct document *d, struct buf *out);
 void document_html_end(struct buf *out);

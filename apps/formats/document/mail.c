@@ -12,7 +12,11 @@ enum {
 };
 
 #define ALPHANUMERIC "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-#define BOUNDARY "=_part" /* cannot occur in base64 */
+
+/* Boundaries, which cannot occur in base64. */
+#define BOUNDARY "=_part"
+#define ALTERNATIVE "=_text"
+#define RELATED "=_page"
 
 /* The end of dot-separated words made of these characters, or NULL if a word is empty. */
 static const char *skip_dotted(const char *text, const char *characters)
@@ -81,31 +85,126 @@ static void put_content(struct buf *out, struct bytes content)
     }
 }
 
-static struct bytes body(const struct document *d, const struct mail *m)
+static void put_panel(const struct document *d, const struct document_block *b, struct buf *text)
+{
+    for (const struct document_row *r = b->rows.first; r != NULL; r = r->next) {
+        const char *line =
+            r->count == 1 ? r->cells[0] : SAID(&d->locale, LABEL_PAIR, r->cells[0], r->cells[1]);
+        buf_printf(text, "%s\n", contact_join_lines(d->locale.arena, line, "\n"));
+    }
+    buf_put_text(text, "\n");
+}
+
+const char *mail_text(const struct document *d, const char *titles)
+{
+    struct buf text;
+    buf_init_in(&text, d->locale.arena, SIZE_MAX / 2);
+    buf_printf(&text, "%s\n\n%s\n\n", PHRASE_WITH(d, PHRASE_GREETING, d->recipient.name),
+               PHRASE_WITH(d, PHRASE_ATTACHED, titles));
+    for (const struct document_block *b = d->first; b != NULL; b = b->next) {
+        if (b->kind == DOCUMENT_PANEL ||
+            (b->kind == DOCUMENT_TEXT && b->rows.first->style == STYLE_NOTICE)) {
+            put_panel(d, b, &text);
+        }
+    }
+    buf_printf(&text, "%s\n%s\n", document_phrase(d, PHRASE_REGARDS), d->sender.name);
+    return arena_text(d->locale.arena, buf_bytes(&text));
+}
+
+/* Mail programs drop style sheets, and some lay out only tables. The colours are all stated, so
+ * that a dark theme cannot put the logo's white box on black. */
+struct mail_frame mail_frame(struct arena *a, const struct letterhead *l)
+{
+    const double pixels_per_mm = 3.2;
+    struct buf html;
+    const struct markup k = {{RULES_ENGLISH, a}, &html};
+    buf_init_in(&html, a, SIZE_MAX / 2);
+    buf_printf(&html,
+               "<!DOCTYPE html>\n<html><head><meta name=\"viewport\" "
+               "content=\"width=device-width\"></head>\n"
+               "<body style=\"margin:0;padding:16px;background:#fff;color:#1f2124\">\n"
+               "<table role=\"presentation\" width=\"100%%\" cellspacing=\"0\" style=\""
+               "max-width:600px;margin:0 auto;font:16px/1.5 Arial,sans-serif;color:#1f2124\">\n"
+               "<tr><td style=\"padding:0 0 12px;border-bottom:3px solid #%06x;color:#%06x;"
+               "font-size:20px;font-weight:bold\">",
+               l->colours.band, l->colours.accent);
+    if (l->logo.png.size > 0) {
+        buf_printf(&html,
+                   "<img src=\"cid:" MAIL_LOGO_ID "\" alt=\"\" width=\"%.0f\" height=\"%.0f\" "
+                   "style=\"vertical-align:middle;margin-right:12px\">",
+                   logo_width_mm(&l->logo) * pixels_per_mm,
+                   logo_height_mm(&l->logo) * pixels_per_mm);
+    }
+    PUT(&k, "@</td></tr>\n<tr><td style=\"padding:20px 0\">\n", l->name);
+    const char *before = arena_text(a, buf_bytes(&html));
+    buf_clear(&html);
+    PUT(&k,
+        "</td></tr>\n<tr><td style=\"padding:12px 0 0;border-top:1px solid #cacccf;color:#52555a;"
+        "font-size:13px\">@</td></tr>\n</table></body></html>\n",
+        letterhead_contact(a, l, " · "));
+    const char *contact = letterhead_contact(a, l, "\n");
+    return (struct mail_frame){contact[0] == '\0' ? "" : arena_printf(a, "\n-- \n%s\n", contact),
+                               before, arena_text(a, buf_bytes(&html))};
+}
+
+/* With the line ends of MIME. */
+static struct bytes mime_lines(struct arena *a, const char *text, bool as_html)
+{
+    struct buf lines;
+    buf_init_in(&lines, a, SIZE_MAX / 2);
+    while (*text != '\0') {
+        const size_t size = strcspn(text, "\n");
+        const char *line = arena_text(a, bytes_of(text, size));
+        if (as_html) {
+            PUT((&(struct markup){{RULES_ENGLISH, a}, &lines}), "@<br>\r\n", line);
+        } else {
+            buf_printf(&lines, "%s\r\n", line);
+        }
+        text += size + (text[size] != '\0');
+    }
+    return buf_bytes(&lines);
+}
+
+static void put_html(struct buf *out, struct bytes page, const struct logo *logo)
+{
+    if (logo->png.size > 0) {
+        buf_put_text(out,
+                     "Content-Type: multipart/related; type=\"text/html\";\r\n boundary=\"" RELATED
+                     "\"\r\n\r\n--" RELATED "\r\n");
+    }
+    buf_put_text(out, "Content-Type: text/html; charset=utf-8\r\n");
+    put_content(out, page);
+    if (logo->png.size > 0) {
+        buf_put_text(out, "--" RELATED "\r\nContent-Type: image/png\r\nContent-ID: <" MAIL_LOGO_ID
+                          ">\r\nContent-Disposition: inline\r\n");
+        put_content(out, logo->png);
+        buf_put_text(out, "--" RELATED "--\r\n");
+    }
+}
+
+static void put_body(struct buf *out, const struct document *d, const struct mail *m)
 {
     struct arena *a = d->locale.arena;
+    const struct letterhead *l = d->letterhead;
     const char *titles = d->title;
     for (const struct mail_enclosure *e = m->enclosures; e != NULL; e = e->next) {
         titles = arena_printf(a, "%s, %s", titles, e->title);
     }
-    struct buf text;
-    buf_init_in(&text, a, SIZE_MAX / 2);
-    buf_printf(&text, "%s\r\n\r\n%s\r\n\r\n", PHRASE_WITH(d, PHRASE_GREETING, d->recipient.name),
-               PHRASE_WITH(d, PHRASE_ATTACHED, titles));
-    for (const struct document_block *b = d->first; b != NULL; b = b->next) {
-        if (b->kind != DOCUMENT_PANEL) {
-            continue;
-        }
-        for (const struct document_row *r = b->rows.first; r != NULL; r = r->next) {
-            const char *line = r->count == 1
-                                   ? r->cells[0]
-                                   : SAID(&d->locale, LABEL_PAIR, r->cells[0], r->cells[1]);
-            buf_printf(&text, "%s\r\n", contact_join_lines(a, line, "\r\n"));
-        }
-        buf_put_text(&text, "\r\n");
+    const char *text = mail_text(d, titles);
+    const struct mail_frame frame = mail_frame(a, l);
+    if (l->branded) {
+        buf_put_text(out, "Content-Type: multipart/alternative; boundary=\"" ALTERNATIVE
+                          "\"\r\n\r\n--" ALTERNATIVE "\r\n");
     }
-    buf_printf(&text, "%s\r\n%s\r\n", document_phrase(d, PHRASE_REGARDS), d->sender.name);
-    return buf_bytes(&text);
+    buf_put_text(out, "Content-Type: text/plain; charset=utf-8\r\n");
+    put_content(out, mime_lines(a, arena_printf(a, "%s%s", text, frame.signature), false));
+    if (l->branded) {
+        const char *lines = arena_text(a, mime_lines(a, text, true));
+        buf_put_text(out, "--" ALTERNATIVE "\r\n");
+        put_html(out, bytes_text(arena_printf(a, "%s%s%s", frame.before, lines, frame.after)),
+                 &l->logo);
+        buf_put_text(out, "--" ALTERNATIVE "--\r\n");
+    }
 }
 
 static void put_attachment(struct buf *out, const char *file_name, struct bytes pdf)
@@ -132,9 +231,9 @@ void mail_put(const struct document *d, const struct mail *m, struct buf *out)
     buf_printf(out,
                "\r\nDate: %s +0000\r\nX-Unsent: 1\r\nMIME-Version: 1.0\r\nContent-Language: %s\r\n"
                "Content-Type: multipart/mixed; boundary=\"" BOUNDARY "\"\r\n\r\n"
-               "--" BOUNDARY "\r\nContent-Type: text/plain; charset=utf-8\r\n",
+               "--" BOUNDARY "\r\n",
                date, d->language);
-    put_content(out, body(d, m));
+    put_body(out, d, m);
     put_attachment(out, m->file_name, m->pdf);
     for (const struct mail_enclosure *e = m->enclosures; e != NULL; e = e->next) {
         put_attachment(out, e->file_name, e->pdf);

@@ -21,7 +21,21 @@ struct mail {
 /* Whether this is exactly one ASCII address such as lea@example.org. */
 bool mail_address_valid(const char *address);
 
-/* Both contacts need a valid address. The body repeats the document's panels. */
+/* What an e-mail says about a document, in plain text. It repeats the notices and the panels, and
+ * names the attachments by `titles`. */
+const char *mail_text(const struct document *d, const char *titles);
+
+#define MAIL_LOGO_ID "logo@letterhead.invalid" /* a Content-ID (RFC 2392) */
+
+/* What a letterhead adds to any text, also to those of the mail service. */
+struct mail_frame {
+    const char *signature;      /* follows the plain text */
+    const char *before, *after; /* HTML around the escaped text, whose lines end with <br> */
+};
+
+struct mail_frame mail_frame(struct arena *a, const struct letterhead *l);
+
+/* Both contacts need a valid address. With a letterhead, it also has an HTML part. */
 void mail_put(const struct document *d, const struct mail *m, struct buf *out);
 
 #endif

@@ -5,12 +5,16 @@ document_catalog = custom_target(
 )
 
 pdf_deps = [base_dep, text_dep.partial_dependency(sources: true)]
-foreach name : ['pangocairo', 'cairo-pdf', 'libqpdf', 'lcms2']
+foreach name : [
+  'pangocairo', 'cairo-pdf', 'libqpdf', 'lcms2', 'librsvg-2.0', 'gdk-pixbuf-2.0', 'libwebp',
+]
   pdf_deps += dependency(name, include_type: 'system')
 endforeach
 pdf_module = shared_module(
   'concordat-pdf',
-  files('pdf_archive.c', 'pdf_canvas.c', 'pdf_join.c', 'pdf_layout.c', 'pdf_module.c'),
+  files(
+    'pdf_archive.c', 'pdf_canvas.c', 'pdf_join.c', 'pdf_layout.c', 'pdf_logo.c', 'pdf_module.c',
+  ),
   document_catalog,
   name_prefix: '',
   gnu_symbol_visibility: 'hidden',
@@ -28,9 +32,10 @@ if get_option('b_sanitize').contains('address')
   document_args += '-DPDF_SANITIZED'
 endif
 document_deps = [bank_dep, text_dep, list_dep, sodium_dep, dependency('libqrencode')]
+document_deps += meson.get_compiler('c').find_library('m')
 document_lib = static_library(
   'document',
-  files('contact.c', 'document.c', 'html.c', 'mail.c', 'payment.c', 'pdf.c'),
+  files('contact.c', 'document.c', 'html.c', 'letterhead.c', 'mail.c', 'payment.c', 'pdf.c'),
   document_catalog,
   c_args: document_args,
   dependencies: document_deps,

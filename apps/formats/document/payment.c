@@ -160,6 +160,10 @@ void payment_put(struct document *d, const struct payment *payments, size_t coun
             continue;
         }
         const bool is_transfer = method == PAYMENT_TRANSFER;
+        if (d->first_cents == 0) {
+            d->first_cents = p->cents;
+            d->first_by_transfer = is_transfer;
+        }
         document_panel(d, is_transfer ? epc_payload(d, p) : NULL,
                        is_transfer ? document_phrase(d, PHRASE_SCAN_TO_PAY) : NULL);
         DOCUMENT_ROW(d, STYLE_STRONG, sentence(d, p, count == 1));

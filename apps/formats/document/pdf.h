@@ -21,6 +21,10 @@ struct pdf_writer {
     void (*destroy)(struct pdf *p);
     /* Appends one file, which is not PDF/A, with the pages of at least one finished file. IO. */
     err (*join)(const struct bytes *files, size_t count, struct buf *out, struct errtext *reterr);
+    /* Converts an SVG, PNG, JPEG or WebP file that is not empty. One that would be invisible on
+     * white gets the colour `backdrop`. The result is in the arena. INVALID, IO. */
+    err (*convert_logo)(struct bytes file, uint32_t backdrop, struct arena *a, struct logo *ret,
+                        struct errtext *reterr);
 };
 
 /* Loads the module from the program's build directory or installation. It stays loaded. IO. */

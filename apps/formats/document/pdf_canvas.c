@@ -5,13 +5,14 @@
 enum { WHITE = 0xffffff };
 enum { QR_PIXELS = 4 }; /* per module, for viewers that smooth every image */
 
-/* A line of text on its baseline, a QR code, or else a box. */
+/* A line of text on its baseline, a QR code, an image, or else a box. */
 struct mark {
     struct canvas_position at;
     double x, width, height;
     uint32_t colour;
     PangoLayoutLine *line;
     const struct document_qr *qr;
+    cairo_surface_t *image;
 };
 
 void canvas_init(struct canvas *c, PangoContext *pango)
@@ -147,6 +148,27 @@ void canvas_qr(struct canvas *c, const struct document_qr *qr, struct canvas_col
     add_mark(c, &(struct mark){.at = at, .x = column.x, .width = column.width, .qr = qr});
 }
 
+void canvas_image(struct canvas *c, cairo_surface_t *image, struct canvas_column column,
+                  struct canvas_position at, double height)
+{
+    add_mark(c,
+             &(struct mark){
+                 .at = at, .x = column.x, .width = column.width, .height = height, .image = image});
+}
+
+static void paint_image(cairo_t *cairo, const struct mark *m)
+{
+    cairo_save(cairo);
+    cairo_translate(cairo, m->x, m->at.y);
+    cairo_scale(cairo, m->width / cairo_image_surface_get_width(m->image),
+                m->height / cairo_image_surface_get_height(m->image));
+    cairo_set_source_surface(cairo, m->image, 0, 0);
+    /* PDF/A forbids interpolation. */
+    cairo_pattern_set_filter(cairo_get_source(cairo), CAIRO_FILTER_NEAREST);
+    cairo_paint(cairo);
+    cairo_restore(cairo);
+}
+
 /* A stencil halves the time per letter, compared with one rectangle per run of modules. */
 static void paint_qr(cairo_t *cairo, const struct mark *m)
 {
@@ -183,6 +205,8 @@ static void paint_mark(cairo_t *cairo, const struct mark *m)
         pango_cairo_show_layout_line(cairo, m->line);
     } else if (m->qr != NULL) {
         paint_qr(cairo, m);
+    } else if (m->image != NULL) {
+        paint_image(cairo, m);
     } else {
         cairo_rectangle(cairo, m->x, m->at.y, m->width, m->height);
         cairo_fill(cairo);

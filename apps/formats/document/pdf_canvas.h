@@ -63,6 +63,10 @@ void canvas_box(struct canvas *c, uint32_t colour, struct canvas_column column,
 void canvas_qr(struct canvas *c, const struct document_qr *qr, struct canvas_column column,
                struct canvas_position at);
 
+/* An opaque image that outlives the canvas, stretched to the column and the height. */
+void canvas_image(struct canvas *c, cairo_surface_t *image, struct canvas_column column,
+                  struct canvas_position at, double height);
+
 /* Emits all pages. False: no installed font has some character. */
 bool canvas_paint(struct canvas *c, cairo_t *cairo);
 

@@ -12,15 +12,14 @@
 #define QR_WIDTH (34 * MM)
 #define HAIRLINE 0.4
 
-enum { INK = 0x1c2321, MUTED = 0x4d5854, ACCENT = 0x17624a, RULE = 0xc5cfcb };
-enum { TINT = 0xedf6f2, WARNING = 0xfdf3e3 };
+enum { INK = 0x1f2124, MUTED = 0x52555a, RULE = 0xcacccf, WARNING = 0xfdf3e3 };
 
 static const struct canvas_font FONTS[] = {
     [STYLE_NORMAL] = {9.5, INK, false, false}, [STYLE_STRONG] = {9.5, INK, true, false},
-    [STYLE_SMALL] = {8, MUTED, false, false},  [STYLE_HEADING] = {11, ACCENT, true, false},
+    [STYLE_SMALL] = {8, MUTED, false, false},  [STYLE_HEADING] = {11, INK, true, false},
     [STYLE_NOTICE] = {9.5, INK, false, false}, [STYLE_CODE] = {12, INK, true, true}};
 static const struct canvas_font TITLE = {16, INK, true, false};
-static const struct canvas_font LARGE = {14, ACCENT, true, false};
+static const struct canvas_font LARGE = {14, INK, true, false};
 static const struct canvas_font ADDRESS = {10.5, INK, false, false};
 static const struct canvas_font LABEL = {9.5, MUTED, false, false};
 static const struct canvas_font TINY = {7, MUTED, false, false};
@@ -29,7 +28,14 @@ static const struct canvas_column BODY = {LEFT, WIDTH, CANVAS_LEFT};
 struct flow {
     struct canvas *canvas;
     struct canvas_position at;
+    struct palette colours;
 };
+
+static struct canvas_font accented(const struct flow *f, struct canvas_font font)
+{
+    font.colour = f->colours.accent;
+    return font;
+}
 
 static struct canvas_position below(struct canvas_position at, double distance)
 {
@@ -186,7 +192,7 @@ static void put_table_row(struct flow *f, const struct grid *g, const struct gri
 {
     const enum document_style style = r->source->style;
     if (style == STYLE_STRONG || style == STYLE_NOTICE) {
-        canvas_box(f->canvas, style == STYLE_STRONG ? TINT : WARNING, BODY, f->at,
+        canvas_box(f->canvas, style == STYLE_STRONG ? f->colours.tint : WARNING, BODY, f->at,
                    r->height + 2 * LEADING);
     }
     f->at.y += LEADING;
@@ -233,7 +239,7 @@ static void put_panel(struct flow *f, const struct document_block *b)
     const double height = MAX(text_height, code_height) + 2 * GAP;
     (void)reserve(f, height);
     const struct canvas_position top = f->at;
-    canvas_box(c, TINT, BODY, top, height);
+    canvas_box(c, f->colours.tint, BODY, top, height);
     f->at.y += (height - text_height) / 2;
     for (size_t i = 0; i < g.row_count; i++) {
         put_cells(f, &g, &g.rows[i]);
@@ -253,18 +259,19 @@ static void put_figures(struct flow *f, const struct document_block *b)
     const size_t count = MIN(count_rows(&b->rows), DOCUMENT_COLUMNS_MAX);
     const struct document_row *r = b->rows.first;
     struct canvas_column box = {LEFT, (WIDTH + GAP) / (double)MAX(count, 1) - GAP, CANVAS_LEFT};
+    const struct canvas_font large = accented(f, LARGE);
     double height = 0;
     for (size_t i = 0; i < count; i++, r = r->next) {
         char *text = g_strconcat(r->cells[0], "\n", r->cells[1], NULL);
         figures[i] = canvas_text(f->canvas, &FONTS[STYLE_SMALL], text);
         g_free(text);
-        canvas_restyle(figures[i], &LARGE, strlen(r->cells[0]) + 1);
+        canvas_restyle(figures[i], &large, strlen(r->cells[0]) + 1);
         const double own = canvas_wrap(figures[i], inset(box, GAP).width) + 4 * LEADING;
         height = MAX(height, own);
     }
     (void)reserve(f, height);
     for (size_t i = 0; i < count; i++) {
-        canvas_box(f->canvas, TINT, box, f->at, height);
+        canvas_box(f->canvas, f->colours.tint, box, f->at, height);
         (void)canvas_put(f->canvas, figures[i], inset(box, GAP), below(f->at, 2 * LEADING));
         box.x += box.width + GAP;
     }
@@ -273,11 +280,12 @@ static void put_figures(struct flow *f, const struct document_block *b)
 
 static void put_text(struct flow *f, const struct document_row *r)
 {
-    PangoLayout *text = canvas_text(f->canvas, &FONTS[r->style], r->cells[0]);
+    const bool heading = r->style == STYLE_HEADING;
+    const struct canvas_font font = heading ? accented(f, FONTS[r->style]) : FONTS[r->style];
+    PangoLayout *text = canvas_text(f->canvas, &font, r->cells[0]);
     const double padding = r->style == STYLE_NOTICE ? 2 * LEADING : 0;
     const struct canvas_column column = inset(BODY, padding);
     const double height = canvas_wrap(text, column.width) + 2 * padding;
-    const bool heading = r->style == STYLE_HEADING;
     f->at.y += heading ? LEADING : 0;
     (void)reserve(f, heading ? height + FOLLOWING : MIN(height, FOLLOWING));
     if (r->style == STYLE_NOTICE) {
@@ -317,17 +325,35 @@ static PangoLayout *abridged(struct canvas *c, const char *text, double width, i
     return layout;
 }
 
-static void put_letterhead(struct flow *f, const struct document *d)
+/* Name and address are centred beside the logo. */
+static void put_letterhead(struct flow *f, const struct document *d, cairo_surface_t *logo)
 {
     struct canvas *c = f->canvas;
-    const struct canvas_column name = {LEFT, 105 * MM, CANVAS_LEFT};
-    const struct canvas_column address = {LEFT + 110 * MM, WIDTH - 110 * MM, CANVAS_RIGHT};
+    const double logo_width = logo == NULL ? 0 : logo_width_mm(&d->letterhead->logo) * MM;
+    const double logo_height = logo == NULL ? 0 : logo_height_mm(&d->letterhead->logo) * MM;
+    const double indent = logo == NULL ? 0 : logo_width + PADDING;
+    const struct canvas_column left = {LEFT + indent, 105 * MM - indent, CANVAS_LEFT};
+    const struct canvas_column right = {LEFT + 110 * MM, WIDTH - 110 * MM, CANVAS_RIGHT};
     const struct canvas_column fold_mark = {5 * MM, 4 * MM, CANVAS_LEFT};
-    const struct canvas_position top = {0, 18 * MM};
-    f->at = canvas_put(c, canvas_text(c, &LARGE, d->sender.name), name, top);
-    PangoLayout *details = canvas_text(c, &FONTS[STYLE_SMALL], d->letterhead);
-    f->at = below(later(f->at, canvas_put(c, details, address, top)), GAP);
-    canvas_box(c, ACCENT, BODY, f->at, 1);
+    const struct canvas_position top = {0, logo == NULL ? 18 * MM : 15 * MM};
+    /* A wide logo leaves little room, and usually has the name in it. */
+    const struct canvas_font font =
+        accented(f, logo_width > 30 * MM ? FONTS[STYLE_HEADING] : LARGE);
+    PangoLayout *name = canvas_text(c, &font, d->sender.name);
+    PangoLayout *address = canvas_text(c, &FONTS[STYLE_SMALL], d->sender_lines);
+    const double name_height = canvas_wrap(name, left.width);
+    const double address_height = canvas_wrap(address, right.width);
+    if (logo != NULL) {
+        canvas_image(c, logo, (struct canvas_column){LEFT, logo_width, CANVAS_LEFT}, top,
+                     logo_height);
+    }
+    f->at = below(top, logo_height);
+    f->at =
+        later(f->at, canvas_put(c, name, left, below(top, MAX(0, logo_height - name_height) / 2)));
+    f->at = later(
+        f->at, canvas_put(c, address, right, below(top, MAX(0, logo_height - address_height) / 2)));
+    f->at.y += GAP;
+    canvas_box(c, f->colours.band, BODY, f->at, 1.5);
     canvas_box(c, MUTED, fold_mark, (struct canvas_position){0, 105 * MM}, HAIRLINE);
     canvas_box(c, MUTED, fold_mark, (struct canvas_position){0, 210 * MM}, HAIRLINE);
 }
@@ -377,13 +403,13 @@ static void put_margins(struct canvas *c, const struct document *d, PangoLayout 
     g_free(running);
 }
 
-void pdf_layout(struct canvas *c, const struct document *d)
+void pdf_layout(struct canvas *c, const struct document *d, cairo_surface_t *logo)
 {
-    struct flow f = {.canvas = c};
+    struct flow f = {.canvas = c, .colours = d->letterhead->colours};
     PangoLayout *footer = abridged(c, d->footer, WIDTH - 15 * MM, 12);
     c->top = 25 * MM;
     c->bottom = A4_HEIGHT - 15 * MM - canvas_wrap(footer, WIDTH);
-    put_letterhead(&f, d);
+    put_letterhead(&f, d, logo);
     put_address(&f, d);
     f.at = below(canvas_put(c, canvas_text(c, &TITLE, d->title), BODY, f.at), GAP);
     for (const struct document_block *b = d->first; b != NULL; b = b->next) {

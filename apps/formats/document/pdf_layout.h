@@ -5,6 +5,7 @@
 #include "apps/formats/document/pdf_canvas.h"
 
 /* The canvas must be empty, and afterwards refers to the document. */
-void pdf_layout(struct canvas *c, const struct document *d);
+/* `logo` is the image of the document's logo, or NULL. */
+void pdf_layout(struct canvas *c, const struct document *d, cairo_surface_t *logo);
 
 #endif

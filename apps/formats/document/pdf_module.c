@@ -6,6 +6,7 @@
 #include "apps/formats/document/pdf_archive.h"
 #include "apps/formats/document/pdf_join.h"
 #include "apps/formats/document/pdf_layout.h"
+#include "apps/formats/document/pdf_logo.h"
 #include "base/require.h"
 
 enum { PDF_BYTES_MAX = 1 << 30 };
@@ -17,6 +18,8 @@ struct pdf {
     struct pdf_metadata metadata;
     struct arena arena; /* for the metadata */
     size_t count;
+    struct bytes logo_png; /* in the arena */
+    cairo_surface_t *logo; /* its image, which Cairo embeds once for all documents; or NULL */
 };
 
 static cairo_status_t on_write(void *ctx, const unsigned char *data, unsigned size)
@@ -41,6 +44,20 @@ static struct pdf *create(void)
     return p;
 }
 
+/* NULL if there is none. */
+static cairo_surface_t *image_of(struct pdf *p, const struct logo *logo)
+{
+    if (logo->png.size == 0) {
+        return NULL;
+    }
+    if (!bytes_equal(logo->png, p->logo_png)) {
+        cairo_surface_destroy(p->logo);
+        p->logo = pdf_logo_image(logo);
+        p->logo_png = arena_copy(&p->arena, logo->png);
+    }
+    return p->logo;
+}
+
 static bool add(struct pdf *p, const struct document *d)
 {
     struct pdf_metadata *m = &p->metadata;
@@ -59,7 +76,7 @@ static bool add(struct pdf *p, const struct document *d)
     }
     pango_context_set_language(p->pango, pango_language_from_string(d->language));
     canvas_init(&canvas, p->pango);
-    pdf_layout(&canvas, d);
+    pdf_layout(&canvas, d, image_of(p, &d->letterhead->logo));
     const bool complete = canvas_paint(&canvas, p->cairo);
     canvas_done(&canvas);
     return complete;
@@ -86,10 +103,11 @@ static void destroy(struct pdf *p)
     }
     g_object_unref(p->pango);
     cairo_destroy(p->cairo);
+    cairo_surface_destroy(p->logo);
     buf_done(&p->pages);
     arena_done(&p->arena);
     g_free(p);
 }
 
 __attribute__((visibility("default")))
-const struct pdf_writer PDF_WRITER = {create, add, finish, destroy, pdf_join};
+const struct pdf_writer PDF_WRITER = {create, add, finish, destroy, pdf_join, pdf_logo_convert};

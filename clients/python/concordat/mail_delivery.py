@@ -133,7 +133,8 @@ class Delivery:
         if self.outbox.copies(item) >= COPIES_MAX:
             self._to_post(item, MAY_HAVE_ARRIVED)
         elif (letter := self.prepare(item)) is None:
-            log.info("skipped %s: it was issued before the first run", item.detail["name"])
+            log.info("skipped %s: it is superseded, older than the first run, or needs no action",
+                     item.detail["name"])
             self.outbox.finish(item.id)
         elif letter.text == "task":
             self._notify(item, letter)

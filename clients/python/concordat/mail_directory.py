@@ -205,6 +205,12 @@ class Contract:
             raise self._damaged()
         return content
 
+    def is_superseded(self, record: Row) -> bool:
+        """Whether the archive has a later version, which is sent once it has its seal."""
+        later = f"{record['key'].partition('+')[0]}+{record['revision'] + 1}"
+        return any(os.path.exists(archived_path(self.folder, f"{later}.{end}"))
+                   for end in ("json", "lost"))
+
     def lacks_document(self, key: str) -> bool:
         """False also if the archive cannot be read."""
         folders = self._archive_folders()

@@ -7,6 +7,7 @@ from typing import Any
 
 from .errors import BadArgument, OthersData
 from .ledger import Ledger
+from .mail_command import must_act, payments_of
 from .mail_config import Config
 from .mail_directory import ERASURE_MARK, Contract, PeopleList, Row, committed
 from .mail_funders import Funders
@@ -189,15 +190,32 @@ class Tasks:
         party = self._addressee(task, keys, row)
         # A row can return to a task, and mail programs hide a repeated Message-ID.
         detail = {"name": task["name"], "message": digest(id_, time.time())}
+        if task.get("dues"):
+            detail["case"] = str(keys[0])  # its method is looked up when the notice is sent
         return Item(id_, "task", about, party, detail) if party else None
+
+    def _deadline(self, task: Row, keys: list[Any], row: Row) -> date | None:
+        """Asking for the payments takes a process, so it waits until the row's own day is near."""
+        due = row.get(task.get("due", ""))
+        due = due.date() if isinstance(due, datetime) else due if isinstance(due, date) else None
+        if not task.get("dues") or (due and (due - self._today).days > self._config.remind_days):
+            return due
+        try:
+            party = self._addressee(task, keys, row)
+        except HiddenAddressee:
+            return due
+        payments = payments_of(self._config, self._contract.name, party, str(keys[0]),
+                               version=digest(row, self._today))
+        if payments is None:
+            return due
+        day = payments[0]["day"] if must_act(payments) else None
+        return date.fromisoformat(day) if day else None
 
     def _ids(self, source: str, task: Row, keys: list[Any], row: Row) -> Iterator[str]:
         """That of the row, then that of its deadline if it is near."""
         id_ = digest(source, keys, row.get(task["to"]), row.get(task.get("since", "")))
         yield id_
-        due = row.get(task.get("due", ""))
-        due = due.date() if isinstance(due, datetime) else due
-        if not isinstance(due, date):
+        if (due := self._deadline(task, keys, row)) is None:
             return
         due = max(due, self._grace_end)  # the reminder that a pause has held back comes before it
         if 0 <= (due - self._today).days <= self._config.remind_days:

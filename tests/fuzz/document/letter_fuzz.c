@@ -31,6 +31,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         {.cents = 1, .day = NO_DAY, .method = PAYMENT_TRANSFER, .reference = text},
         {.cents = 1, .day = NO_DAY, .method = PAYMENT_DEBIT, .reference = text}};
     document_init(&d, &(struct locale){RULES_ENGLISH, &a}, &from, &to);
+    struct letterhead letterhead = LETTERHEAD_PLAIN;
+    letterhead.name = locale_plain(&a, text);
+    letterhead.branded = true;
+    (void)palette_parse(text, &letterhead.colours);
+    document_set_letterhead(&d, &letterhead, false);
     document_title(&d, text);
     payment_put(&d, payments, sizeof payments / sizeof *payments);
     mail_put(&d, &(struct mail){.file_name = "a.pdf"}, &out);

@@ -155,7 +155,7 @@ def jobs(town):
             equal(post(job).brief(), (403, "UNSIGNED"), f"a session alone does not run {job}")
             equal(post(job, earlier).brief()[1], "BAD_SIGNATURE", "nor with an earlier signature")
             equal(post(job, own, {"options": {}}).brief()[1], "BAD_SIGNATURE", "nor another body's")
-        equal(os.listdir(folder), ["@mailed"], "no list has changed")
+        equal(set(os.listdir(folder)) - {".letterhead"}, {"@mailed"}, "no list has changed")
         for job in orders:
             equal(post(job, own).json()["exit"], 0, f"with her signature, {job} runs")
         equal(re.findall(r"security: key-change who=nurse \S+ what=(\S+)", gateway.log()),

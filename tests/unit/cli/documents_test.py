@@ -2,6 +2,8 @@
 """documents_test.py CONCORDAT INVOICE_DRIVER MODULE [DIR]: invoices and letters, read back with
 Poppler, ZBar and Python's parsers. DIR keeps the files, for the official validators."""
 import csv
+import ctypes
+import ctypes.util
 import email
 import email.header
 import email.policy
@@ -10,10 +12,12 @@ import json
 import os
 import re
 import shutil
+import struct
 import subprocess
 import sys
 import tempfile
 import unittest
+import zlib
 from collections import Counter
 from datetime import date
 from decimal import Decimal
@@ -489,6 +493,91 @@ class Invitations(Documents):
 
     def test_other_commands_do_not_load_the_renderer(self):
         self.assertNotRegex(run("ldd", CONCORDAT).stdout, "pango|cairo|qpdf|fontconfig")
+
+
+def svg(content: str) -> bytes:
+    return ('<svg xmlns="http://www.w3.org/2000/svg" xmlns:xlink="http://www.w3.org/1999/xlink" '
+            f'viewBox="0 0 20 10">{content}</svg>').encode()
+
+
+def png(width: int, height: int, rows: bytes) -> bytes:
+    """With alpha."""
+    chunks = (b"IHDR" + struct.pack(">IIBBBBB", width, height, 8, 6, 0, 0, 0),
+              b"IDAT" + zlib.compress(rows), b"IEND")
+    return b"\x89PNG\r\n\x1a\n" + b"".join(
+        struct.pack(">I", len(one) - 4) + one + struct.pack(">I", zlib.crc32(one))
+        for one in chunks)
+
+
+def webp(pixel: bytes) -> bytes:
+    file = ctypes.c_void_p()
+    size = ctypes.CDLL(ctypes.util.find_library("webp")).WebPEncodeLosslessRGB(
+        pixel * 4, 2, 2, 6, ctypes.byref(file))
+    return ctypes.string_at(file, size)
+
+
+class Letterheads(Documents):
+    RED = png(2, 1, b"\0" + b"\xff\0\0\xff" * 2)
+
+    def write(self, logo: bytes, **members: str) -> str:
+        """Two letters in head.pdf and head.html. Returns the warnings."""
+        Path("head").mkdir(exist_ok=True)
+        Path("head/logo").write_bytes(logo)
+        Path("head/letterhead.json").write_text(json.dumps(
+            {"name": "Town <b>", "address": "1 Main St", "website": "https://town.example",
+             "color": "#0055a4", "logo": "logo"} | members))
+        codes = write_list("two.csv", [dict(party=party, code=CODE) for party in "ab"])
+        return str(run(CONCORDAT, "letter", "write", "invitation", codes, "--lang=en", "--pdf",
+                       "head.pdf", "--html", "head.html", CONCORDAT_LETTERHEAD="head").stderr)
+
+    def assert_logo(self, *colour: int) -> None:
+        """As printed near its left edge."""
+        pixel = subprocess.check_output(
+            "pdftoppm -r 25.4 -x 28 -y 24 -W 1 -H 1 -singlefile head.pdf".split())[-3:]
+        self.assertLess(max(abs(a - b) for a, b in zip(pixel, colour)), 8, tuple(pixel))
+
+    def test_formats(self) -> None:
+        self.write(self.RED)
+        run("pdftoppm", *"-jpeg -x 170 -y 120 -W 16 -H 16 -singlefile head.pdf red".split())
+        for logo, colour in (
+                (self.RED, (255, 0, 0)), (Path("red.jpg").read_bytes(), (255, 0, 0)),
+                (webp(b"\0\x80\0"), (0, 128, 0)),
+                (svg('<rect width="20" height="10" fill="blue" opacity=".5"/>'), (127, 127, 255)),
+                (svg('<rect x="10" width="5" height="10" fill="white"/>'), (0, 0x55, 0xa4))):
+            self.assertEqual(self.write(logo), "")
+            self.assert_logo(*colour)
+            self.assertNotRegex(Path("head.pdf").read_bytes(), b"/SMask|/Interpolate true|CMYK")
+
+    def test_once_in_a_file_and_reproducible(self) -> None:
+        noise = b"".join(b"\0" + os.urandom(4 * 600) for _ in range(200))
+        self.write(png(600, 200, noise))
+        first, page = Path("head.pdf").read_bytes(), Path("head.html").read_text("utf-8")
+        self.assertEqual((first.count(b"/Subtype /Image"), page.count(";base64,")), (1, 1))
+        self.assertLess(len(first), 80_000)
+        self.has(pages("head.pdf")[1], "Town <b> · 1 Main St · https://town.example",
+                 "Website https://town.example")
+        self.has(page, "Town &lt;b&gt;", "--accent:#0055a4")
+        self.write(png(600, 200, noise))
+        self.assertEqual(Path("head.pdf").read_bytes(), first)
+
+    def test_a_pale_colour_is_darkened_for_text(self) -> None:
+        self.write(self.RED, color="#ffff00")
+        self.has(Path("head.html").read_text("utf-8"), "--band:#ffff00;--accent:#737300")
+
+    def test_an_unusable_logo_stops_no_letter(self) -> None:
+        Path("red.png").write_bytes(self.RED)
+        links = "".join(f'<image width="20" height="10" xlink:href="{url}"/>'
+                        for url in ("../red.png", Path("red.png").resolve().as_uri()))
+        for logo, cause in ((b"", "it is empty"), (b"GIF89a", "not a valid SVG, PNG"),
+                            (self.RED[:-20], "damaged"), (b"RIFF0000WEBP", "damaged"),
+                            (b"\xff\xd8\xff", "damaged"), (svg(links), "it is blank"),
+                            (png(30000, 30000, b"\0"), "30000 x 30000 pixels"),
+                            (bytes(9 << 20), "larger than 8 MiB")):
+            self.has(self.write(logo), "the logo head/logo is left out", cause)
+            self.assertNotIn(b"/Subtype /Image", Path("head.pdf").read_bytes())
+            self.has(pages("head.pdf")[0], CODE, "1 Main St")
+        self.has(run(CONCORDAT, "letter", "show-letterhead", "head", code=1).stderr, "8 MiB")
+        self.has(self.write(self.RED, colour="red"), "'colour' is left out")
 
 
 if __name__ == "__main__":

@@ -25,6 +25,7 @@ from harness import check, equal, wait_for
 
 from apps.care import story as care
 from apps.common.demo import Story
+from apps.tax import story as tax
 
 SOLAR, MANAGER, MAILER, REQUESTS = "solar.roq", "roq.office", "mailer", "registry.requests"
 GATEWAY, MEMBERS = "https://ledger.ville.example", 200
@@ -87,7 +88,8 @@ class Mail:
     def __init__(self, story: Story) -> None:
         self.story, self.relay = story, Relay(story.folder)
         self.log = story.folder / "mail.log"
-        self.environment = {**os.environ, "PYTHONPATH": python_package.wheel(str(story.build))}
+        self.environment = {**os.environ, "PYTHONPATH": python_package.wheel(str(story.build)),
+                            "PATH": f"{story.cli.parent}:{os.environ['PATH']}"}
         story.write("password", "secret\n").chmod(0o600)
         self.settings: dict[str, Any] = {
             "relay": {"host": "127.0.0.1", "port": self.relay.port, "ca_file": "relay.crt",
@@ -158,6 +160,14 @@ def attachment(message: Any) -> bytes:
     return bytes(next(message.iter_attachments()).get_content())
 
 
+def text_of(message: Any, form: str = "plain") -> str:
+    return " ".join(message.get_body((form,)).get_content().split())
+
+
+def images(message: Any) -> list[Any]:
+    return [part for part in message.walk() if part.get_content_type() == "image/png"]
+
+
 def members(story: Story) -> Path:
     address = "1 rue  Haute;12250;Roquefort;FR;FR40303265045;303265045"
     since = care.month(story, -1)
@@ -166,7 +176,8 @@ def members(story: Story) -> Path:
     cells = {2: "303265045_A;B;C;D;E;F", 4: ";ECOLES;;;;"}
     return story.write("members.csv", "\n".join([
         "member number;name;street;postcode;city;country;vat;register;iban;email;language;meter;"
-        f"since;{added}", f"organiser;Soleil;{address};{play_bank.iban('FR', 999)};;;;;;;;;;",
+        f"since;{added}",
+        f"organiser;Soleil;{address};{play_bank.iban('FR', 999)};a@soleil.example;;;;;;;;;",
         f"supplier;Courant;{address};;;;;;;;;;;",
         *(f"{n};Zoe\u0308 {n};{address};{play_bank.iban('FR', n)};m{n}@members.example;"
           f"{LANGUAGES[n % 4]};{10**13 + n};{since};{cells.get(n, ';;;;;')}"
@@ -262,6 +273,24 @@ def posted_by_office(mail: Mail, name: str) -> None:
     equal(len(mail.by_post()), 1, "until it undoes that")
 
 
+def same_as_the_managers(mail: Mail, sent: Any) -> None:
+    story = mail.story
+    story.run("invoice", "write", SOLAR, f"{care.month(story, -1):%Y-%m}", "--member",
+              f"{SOLAR}.m4", "--mail", story.folder / "drafts", party=MANAGER)
+    [path] = (story.folder / "drafts").glob("*.eml")
+    draft = email.message_from_bytes(path.read_bytes(), policy=email.policy.default)
+    words, _, signature = text_of(draft).partition(" -- ")
+    check(sent["Subject"] == draft["Subject"] and text_of(sent).startswith(words)
+          and "Dear Zo" in words and "Please transfer €36.00 by" in words,
+          f"the service says what the manager's file says: {words}")
+    for message in sent, draft:
+        [logo], page = images(message), text_of(message, "html")
+        check(f'src="cid:{logo["Content-ID"][1:-1]}"' in page and page.count("src=") == 1
+              and "€36.00" in page and "#5b3a8e" in page and "Voorbeeldstraat 1" in page
+              and "Voorbeeldstraat 1" in signature and text_of(message).endswith(signature),
+              "it has the logo, colour and address, and loads nothing")
+
+
 def invoices(mail: Mail) -> None:
     relay, marker = mail.relay, mail.story.folder / "directory/.backup"
     marker.touch()
@@ -292,6 +321,7 @@ def invoices(mail: Mail) -> None:
               "the one repeat has the same Message-ID, and all others differ")
         equal({message["Subject"].split()[0] for message in messages},
               {"Invoice", "Facture", "Factuur", "Rechnung"}, "each is in its member's language")
+        same_as_the_managers(mail, next(m for m in messages if m["To"] == "m4@members.example"))
         [item] = mail.by_post()
         equal((item["party"], item["reason"]), (f"{SOLAR}.m7", "the relay answered 550 5.1.1"),
               "the refused one is listed")
@@ -334,8 +364,11 @@ def paid_together(mail: Mail) -> None:
     story.run("invoice", "write", SOLAR, f"{month:%Y-%m}", "--member", buyer,
               "--out", story.folder / "bills", party=MANAGER)
     (story.folder / "directory/.backup").touch()
-    equal([len(list(message.iter_attachments())) for message in mail.once()], [2],
-          "two invoices that are paid together go in one message")
+    [message] = mail.once()
+    equal(sorted(b"/ColorSpace /DeviceRGB" in part.get_content()
+                 for part in message.iter_attachments()), [False, True],
+          "two invoices that are paid together go in one message, the producer's without a logo")
+    check("IBAN" in text_of(message), "its text is that of the one that requests the money")
     equal(mail.once(), [], "neither is sent again")
 
 
@@ -354,10 +387,12 @@ def notices(mail: Mail) -> None:
     ask(story, care.ELS, care.OFFICE)
     care.hand_over(story, care.ELS, agreement, -1, {1})
     [notice] = mail.once()
-    equal((notice["To"], notice["Subject"], notice.get_content().split()),
-          ("holder@home.example", "Er staat iets voor u klaar",
-           "Goedendag, Er staat iets voor u klaar. Log in om het te zien: "
-           f"{GATEWAY} Met vriendelijke groet, Ville".split()),
+    equal((notice["To"], notice["Subject"], text_of(notice).partition(" -- ")[0]),
+          ("holder@home.example", "Ville: nieuw in uw online account",
+           "Goedendag, Er staat een document, besluit of taak in uw online account. Om uw privacy "
+           "te beschermen staan er geen details in deze e-mail. U leest het op onze website, waar "
+           f"u inlogt zoals u gewend bent: {GATEWAY} Wij vragen nooit per e-mail om een code of uw "
+           "bankgegevens. Met vriendelijke groet, Ville"),
           "two timesheets in a day cause one neutral notice, and a stranger's request none")
     ask(story, care.OFFICE, care.CITY)
     equal(recipients(mail.once()), ["city@ville.example"], "a signer's request goes to a mailbox")
@@ -378,8 +413,9 @@ def sensitive_document(mail: Mail) -> None:
     equal([item["reason"] for item in mail.by_post()], ["the relay was unavailable"], "retries end")
     mail.run("--retry", "all")
     [notice] = mail.once()
-    check(notice["To"] == "caregiver@home.example" and not notice.is_multipart()
-          and notice["Subject"] == "Er staat iets voor u klaar", "a care document is not attached")
+    check(notice["To"] == "caregiver@home.example" and not [*notice.iter_attachments()]
+          and notice["Subject"] == "Ville: nieuw in uw online account" and images(notice),
+          "a care document is not attached")
 
 
 def funders(mail: Mail) -> None:
@@ -423,6 +459,55 @@ def funders(mail: Mail) -> None:
     equal(after("paper", lambda: enter(care.OFFICER, "B-1042", "Drie"))(),
           ["care@ville.example", "holder@home.example"],
           "a paper claim of the office's goes to it and to the client")
+
+
+def taxes(mail: Mail) -> None:
+    """Omar, the second taxpayer, is on direct debit."""
+    story, demo = mail.story, Path(harness.ROOT, "apps/tax/demo")
+    story.register(tax.OFFICE, tax.COUNCIL, tax.CONTROLLER)
+    story.deploy("tax", demo / "tax.yaml")
+    heading, *rows = (demo / "people.csv").read_text("utf-8").splitlines()
+    story.store_list(tax.CONTRACT, tax.OFFICE, story.write("payers.csv", "\n".join([
+        f"{heading},email", *(f"{row},{row.split(',')[0][-4:]}@home.example" for row in rows)])))
+    new_year = story.today().replace(month=1, day=1)
+    story.submit([tax.COUNCIL, tax.OFFICE], tax.CONTRACT, "set_rate", kind="land", since=new_year,
+                 part="31 pct", free="200 EUR")
+    task = {"name": "pay", "table": "bill", "to": "payer", "due": "due", "dues": True}
+    (story.folder / "paying").mkdir()
+    story.write("paying/tax.ui.json",
+                json.dumps({"match": {"contracts": [tax.CONTRACT]}, "tasks": [task]}))
+
+    def run(state: str, **changes: object) -> dict[str, Any]:
+        (story.folder / "directory/.backup").touch()
+        messages = mail.once(state=state, contracts=[tax.CONTRACT], presentations="paying",
+                             profile=f"as-{tax.OFFICE}/profile.json", **changes)
+        assert len(set(recipients(messages))) == len(messages), recipients(messages)
+        return {message["To"][:4]: message for message in messages}
+
+    def write_notices() -> None:
+        story.run("letter", "write", "tax-notice", tax.CONTRACT, "--lang=en", "--out",
+                  story.folder / "notices", party=tax.OFFICE)
+
+    def relieve(bill: str) -> None:
+        story.submit([tax.OFFICE, tax.CONTROLLER], tax.CONTRACT, "relieve", id=bill,
+                     amount="20 EUR", reason="Cave")
+
+    run("payers")
+    for bill in "1001", "1002":
+        story.submit(tax.OFFICE, tax.CONTRACT, "assess", id=f"TF-{bill}", payer=f"annecy.c{bill}",
+                     kind="land", base="2200 EUR", base_day=new_year, object="AB 104")
+    equal([*run("payers")], ["1001"], "only she who must transfer is told of a task")
+    equal([*run("deadlines", remind_days=60, documents=["none"])], [], "a first run is silent")
+    with contextlib.closing(sqlite3.connect(story.folder / "deadlines/outbox.db")) as db, db:
+        equal(len(db.execute("SELECT 1 FROM item WHERE source LIKE '% task pay'").fetchall()), 3,
+              "it has noted two bills, and the deadline of only one")
+    write_notices()
+    relieve("TF-1001")
+    write_notices()
+    relieve("TF-1002")
+    lea, omar = (text_of(message) for _, message in sorted(run("payers").items()))
+    check("Please transfer €600.00" in lea and "620" not in lea, "a superseded notice is not sent")
+    check("has changed since" in omar and "€" not in omar, "nor an outdated amount stated")
 
 
 def own_presentation(mail: Mail) -> None:
@@ -489,10 +574,11 @@ def warnings(mail: Mail) -> None:
     story.run("directory", "edit", SOLAR, f"{SOLAR}.m900", "--new", "--set", "name=New Member",
               "--set", "email=m900@members.example", "--set", "iban=DE89370400440532013000",
               party=MANAGER)
-    bank, address = "Your bank details were changed", "Your e-mail address was changed"
+    bank = "Ville: your bank details were changed"
+    address = "Ville: your e-mail address was changed"
     equal(sorted((message["To"].split("@")[0], message["Subject"]) for message in mail.once()),
           [("m12", bank), ("m4", bank), ("m8", address),
-           ("m900", "Your bank details were recorded"), ("new4", bank), ("new8", address)],
+           ("m900", "Ville: your bank details were recorded"), ("new4", bank), ("new8", address)],
           "a changed account or address causes a warning, also to the previous address")
     [item] = mail.by_post()
     equal((item["party"], item["reason"]), (f"{SOLAR}.m12", "no e-mail address"), "one is listed")
@@ -572,6 +658,7 @@ def main(bench: Any, _args: Any) -> None:
         own_presentation(mail)
         retention(mail)
         funders(mail)
+        taxes(mail)
 
 
 if __name__ == "__main__":

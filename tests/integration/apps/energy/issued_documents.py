@@ -21,6 +21,7 @@ from seller_community import DUE, documents
 
 OCTOBER, NOVEMBER, DECEMBER = "2022-10", "2022-11", "2022-12"
 ACCOUNT, OTHER_ACCOUNT = play_bank.iban("FR", 99), play_bank.iban("FR", 77)
+LOGO, ADDRESS = f"{harness.ROOT}/apps/city/demo/logo.svg", "1 place de la Mairie"
 
 
 def closing(c: Office) -> None:
@@ -244,6 +245,8 @@ def downloads(c: Office, gateway: Gateway) -> None:
         check("no payment instructions" in text and not re.search("transfer|collect|IBAN", text),
               f"with {what}, her copy asks for no payment")
     first = only_pdf(job("bill", member, DECEMBER, list_of=c.manager))
+    check(ADDRESS in text_of(first) and b"/ColorSpace /DeviceRGB" in first,
+          "a job prints the gateway's address and logo")
     [invoice] = unsent(c)
     job("statement", member, "", list_of=c.manager)
     equal(len([*c.issued.glob("statement-*.json")]), 1, "her statement is archived")
@@ -261,6 +264,23 @@ def downloads(c: Office, gateway: Gateway) -> None:
     text = text_of(only_pdf(job("invoices", manager, NOVEMBER, member=c.member, reissue="true")))
     check("Reissued on" in text and "Moser" in text, "a lost invoice can be reissued")
     equal([*c.issued.glob("invoice-*")], [], "a job's new files go into the subfolders too")
+
+
+def letterheads(c: Office) -> None:
+    """The gateway has stored the city's. The community then gets its own."""
+    c.member, member = c.party(2), c.member
+    own = c.issued.with_name(f"{c.manager}.letterhead")
+    first = c.write(NOVEMBER)
+    check(ADDRESS in text_of(only_pdf(first)) and b"/ColorSpace /DeviceRGB" in only_pdf(first),
+          "a command on the gateway's directory uses its letterhead")
+    own.mkdir()
+    (own / "letterhead.json").write_text('{"name": "Sonnental", "logo": "lost.png"}')
+    check(only_pdf(c.write(NOVEMBER, "--reissue")) == only_pdf(first)
+          and "lost.png is left out" in c.messages, "another letterhead reissues nothing")
+    text = text_of(only_pdf(c.write(DECEMBER)))
+    check("Sonnental" in text and ADDRESS not in text, "her own replaces the institution's")
+    shutil.rmtree(own)
+    c.member = member
 
 
 def written_off(c: Office) -> None:
@@ -403,12 +423,14 @@ def main(bench: Any, _args: Any) -> None:
     same_number(c)
     with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
                  directory=str(c.directory), managers=[c.manager],
+                 institution_logo=LOGO, institution_address=ADDRESS,
                  tokens={"office": "ville/client/client"}) as gateway:
         replaced_by_operator(c, gateway)
         sealed(c)
         downloads(c, gateway)
         mailed(c, gateway)
     written_off(c)
+    letterheads(c)
     closed_account(c)
     waiting_account(c)
     another_ledger(c)

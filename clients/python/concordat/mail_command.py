@@ -1,0 +1,99 @@
+"""What the mail service asks the `concordat` command, so that it repeats none of its rules."""
+import base64
+import functools
+import json
+import logging
+import subprocess
+import time
+from dataclasses import dataclass
+from pathlib import Path
+
+from .mail_config import Config
+from .mail_directory import Row
+
+TIMEOUT_S = 60
+FRAME_KEPT_S = 300  # then a changed letterhead shows
+ANSWERS_KEPT = 200_000
+
+log = logging.getLogger("concordat.mail")
+
+
+@dataclass(frozen=True)
+class Frame:
+    """A letterhead, as `mail_frame` in apps/formats/document/mail.c puts it around a text."""
+
+    signature: str
+    before: str
+    after: str
+    logo_id: str
+    logo: bytes  # PNG, or empty
+
+
+@functools.lru_cache(maxsize=64)
+def warn_once(text: str) -> None:
+    log.warning("%s", text)
+
+
+def ask(consequence: str, *arguments: str) -> Row | None:
+    """None if the command gives no answer, which never stops a message."""
+    try:
+        done = subprocess.run(["concordat", *arguments, "--json"], stdin=subprocess.DEVNULL,
+                              capture_output=True, timeout=TIMEOUT_S)
+    except OSError as error:
+        warn_once(f"{consequence}: cannot run `concordat`: {error.strerror}; install it")
+        return None
+    except subprocess.TimeoutExpired:
+        warn_once(f"{consequence}: `concordat` did not answer in {TIMEOUT_S} s")
+        return None
+    if done.returncode != 0:
+        warn_once(f"{consequence}: {done.stderr.decode(errors='replace').strip()}")
+    try:
+        answer: Row = json.loads(done.stdout)
+    except ValueError:
+        return None
+    return answer
+
+
+@functools.lru_cache(maxsize=64)
+def _read_frame(directory: str, own: tuple[str, ...], _period: int) -> Frame | None:
+    answer = ask("e-mails lack all or part of the letterhead", "letter", "show-letterhead", *own,
+                 f"--directory={directory}")
+    if not answer or not answer.get("mail"):
+        return None
+    return Frame(**answer["mail"], logo=base64.b64decode(answer["logo"]))
+
+
+def frame_of(config: Config, contract: str = "", issuer: str = "") -> Frame | None:
+    """The issuer's own letterhead, or else the institution's. None if there is neither."""
+    directory = Path(config.directory).absolute()
+    folder = directory / contract / f"{issuer}.letterhead"
+    own = (str(folder),) if issuer and folder.exists() else ()
+    if not own and not (directory / ".letterhead").exists():
+        return None
+    return _read_frame(str(directory), own, int(time.time() // FRAME_KEPT_S))
+
+
+def _read_payments(profile: str, directory: str, contract: str, party: str,
+                   case: str) -> list[Row] | None:
+    answer = ask("notices to pay may also go to people on direct debit", "dues", "show", contract,
+                 party, f"--profile={profile}", f"--directory={directory}")
+    cases = answer.get("cases", ()) if answer else ()
+    return next((one["payments"] for one in cases if one["id"] == case), None)
+
+
+@functools.lru_cache(maxsize=ANSWERS_KEPT)
+def _kept_payments(_version: str, *question: str) -> list[Row] | None:
+    return _read_payments(*question)
+
+
+def payments_of(config: Config, contract: str, party: str, case: str,
+                version: str = "") -> list[Row] | None:
+    """Those that will settle a case (docs/reference/dues.md), or None if that cannot be told.
+    With a `version`, the answer is reused until that changes."""
+    question = config.profile, config.directory, contract, party, case
+    return _kept_payments(version, *question) if version else _read_payments(*question)
+
+
+def must_act(payments: list[Row] | None) -> bool:
+    """Whether a task with "dues" is one."""
+    return payments is None or (bool(payments) and payments[0]["method"] in ("transfer", "unknown"))
