@@ -40,7 +40,9 @@ function plainSentence({ today = "", debit }: Dues, payment: Payment): string {
   if (reason === "overpaid") return t("dues.say.overpaid", values);
   if (kind === "credit" || kind === "carried") return t(`dues.say.${kind}`, values);
   if (kind === "debit" || kind === "payout") {
-    return t(`dues.say.${kind}.${!day ? "undated" : day < today ? "past" : "dated"}`, values);
+    // She cannot read the day of an order that was made by hand.
+    if (!day) return t(`dues.say.${kind}.${payment.ordered ? "ordered" : "undated"}`, values);
+    return t(`dues.say.${kind}.${day < today ? "past" : "dated"}`, values);
   }
   const said = t(`dues.say.${kind}.${day ? "dated" : "undated"}`, values);
   return joined(overdue && t("dues.overdue"), said, kind === "unknown" && t("dues.see_bill"));
