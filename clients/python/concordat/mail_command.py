@@ -7,13 +7,14 @@ import subprocess
 import time
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 from .mail_config import Config
-from .mail_directory import Row
 
 TIMEOUT_S = 60
 FRAME_KEPT_S = 300  # then a changed letterhead shows
 ANSWERS_KEPT = 200_000
+Row = dict[str, Any]
 
 log = logging.getLogger("concordat.mail")
 
