@@ -204,8 +204,10 @@ struct bill_member {
     struct bill_energy energy[BILL_SIDES];
     struct bill_account accounts[BILL_ACCOUNTS_MAX];
     size_t account_count;
-    int64_t asked;                     /* direct debits under way */
-    struct bill_debit *debits;         /* those whose date the reader may see */
+    int64_t asked;             /* direct debits under way */
+    struct bill_debit *debits; /* those whose date the reader may see */
+    /* By language, how the rest will be debited; NULL unless it is known that she need not pay. */
+    const char *next_debit[RULES_LANGUAGES];
     struct bill_charge *other_charges; /* issued since this month began; read only for invoices */
                                        /* ---- by bill_compose ---- */
     const struct bill_document **bought, **sold; /* by revision and seller; by number */

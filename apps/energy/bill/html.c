@@ -189,8 +189,13 @@ static void put_head(const struct markup *k, const struct bill_month *m,
     if (one->asked > 0) {
         put_pre_notification(k, one, office);
     }
-    if (to_transfer > 0 && office != NULL && office != one && payee->iban[0] != '\0' &&
-        (last == NULL || !last->no_payment)) {
+    if (one->next_debit[locale->language] != NULL) {
+        PUT(k, "<p>@", one->next_debit[locale->language]);
+        put_identifier(k, LABEL_MANDATE, one->person.mandate);
+        put_identifier(k, LABEL_CREDITOR_ID, office == NULL ? NULL : office->person.creditor);
+        buf_put_text(k->out, "</p>\n");
+    } else if (to_transfer > 0 && office != NULL && office != one && payee->iban[0] != '\0' &&
+               (last == NULL || !last->no_payment)) {
         PUT(k, "<p>@</p>\n",
             SAID(locale, SAY_PAY_TO, locale_money(locale, to_transfer), html_name(office, payee),
                  payee->iban, SAID(locale, SAY_QUOTED, one->party)));

@@ -233,6 +233,25 @@ static void update_document(struct bill_invoices *c, size_t index)
     }
 }
 
+/* For the summary of the HTML bill, which is as of today. */
+static err note_next_debit(struct issuing *run, struct bill_member *member, struct arena *a)
+{
+    struct dues_case dues;
+    TRY(invoice_archive_read_dues(run, member->party, a, &dues));
+    for (size_t i = 0; i < dues.count; i++) {
+        const struct payment *p = &dues.payments[i];
+        if (p->ordered || p->cents < 0 ||
+            (p->method != PAYMENT_DEBIT && p->reason != PAYMENT_MINIMUM)) {
+            continue;
+        }
+        for (int language = 0; language < RULES_LANGUAGES; language++) {
+            const struct document d = {.locale = {(enum rules_language)language, a}};
+            member->next_debit[language] = payment_sentence(&d, p);
+        }
+    }
+    return err_ok();
+}
+
 err bill_invoices_make(struct bill_month *month, struct issuing *issuing, struct bill_invoices *ret)
 {
     *ret = (struct bill_invoices){
@@ -252,6 +271,12 @@ err bill_invoices_make(struct bill_month *month, struct issuing *issuing, struct
     TRY(invoice_archive_plan(issuing, ret->invoices, ret->count, &month->arena, &ret->plans));
     for (size_t i = 0; i < ret->count; i++) {
         update_document(ret, i);
+    }
+    for (size_t i = 0; i < month->member_count; i++) {
+        struct bill_member *member = month->members[i];
+        if (member->wanted && bill_owed(member) > member->asked) {
+            TRY(note_next_debit(issuing, member, &month->arena));
+        }
     }
     return err_ok();
 }

@@ -49,6 +49,16 @@ static void copy_payment(struct details d, struct invoice *in)
     }
 }
 
+/* A record without it has false. */
+static void copy_flag(struct details d, const char *name, bool *flag)
+{
+    int64_t number = *flag;
+    if (d.restoring || *flag) {
+        details_number(d, name, &number);
+    }
+    *flag = number != 0;
+}
+
 /* A record without them announces only its own amount. */
 static void copy_dues(struct details d, struct invoice *in, struct arena *a)
 {
@@ -67,21 +77,12 @@ static void copy_dues(struct details d, struct invoice *in, struct arena *a)
         details_day(item(list, i), "day", &p->day);
         details_number(item(list, i), "method", &method);
         details_number(item(list, i), "reason", &reason);
+        copy_flag(item(list, i), "ordered", &p->ordered);
         p->method = (enum payment_method)method;
         p->reason = (enum payment_reason)reason;
     }
     in->payments = payments;
     in->payment_count = count;
-}
-
-/* A record without it has false. */
-static void copy_flag(struct details d, const char *name, bool *flag)
-{
-    int64_t number = *flag;
-    if (d.restoring || *flag) {
-        details_number(d, name, &number);
-    }
-    *flag = number != 0;
 }
 
 /* The ledger's reasons and sums can be corrected later. */
@@ -178,35 +179,42 @@ static err find_invoice(struct issuing *run, const struct invoice *in, struct ar
     return issuing_find(run, &id, plan);
 }
 
-/* The bank moves her whole account at once, so her newest documents announce that. A transfer is
- * asked for by each document alone, or she might pay an earlier invoice twice. */
-static err announce_dues(struct issuing *run, struct invoice *in, struct arena *a)
+err invoice_archive_read_dues(struct issuing *run, const char *party, struct arena *a,
+                              struct dues_case *ret)
 {
-    const char *party = invoice_recipient(in)->party;
     struct dues *dues = issuing_dues(run, run->today);
     struct dues_cases cases = {0};
-    in->smallest_debit = bank_smallest_debit(run->request.law, run->today);
+    *ret = (struct dues_case){0};
     if (dues == NULL || !run->request.writes || !issuing_is_own(run, party)) {
         return err_ok();
     }
     const err e = dues_of_party(dues, party, a, &cases);
-    if (failed(e) || cases.count != 1) {
-        return err_is(e, ERR_DENIED) ? err_ok() : e;
+    if (!failed(e) && cases.count == 1) {
+        *ret = cases.list[0];
     }
-    const struct dues_case *c = cases.list;
-    const bool has_payout = invoice_requested(in) < 0 && !in->keeps_credit;
+    return err_is(e, ERR_DENIED) ? err_ok() : e;
+}
+
+/* The bank moves her whole account at once, so her newest documents announce that. A transfer is
+ * asked for by each document alone, or she might pay an earlier invoice twice. */
+static err announce_dues(struct issuing *run, struct invoice *in, struct arena *a)
+{
+    struct dues_case dues;
+    TRY(invoice_archive_read_dues(run, invoice_recipient(in)->party, a, &dues));
+    /* An invoice of the older contracts is one seller's, and says nothing of the buyer's sales. */
+    const bool has_payout = in->agent == NULL || in->passes_through;
     bool is_moved = false;
-    for (size_t i = 0; i < c->count; i++) {
-        const struct payment *p = &c->payments[i];
+    for (size_t i = 0; i < dues.count; i++) {
+        const struct payment *p = &dues.payments[i];
         if (p->method == PAYMENT_TRANSFER || p->method == PAYMENT_UNKNOWN) {
             return err_ok();
         }
         in->smallest_debit = p->method == PAYMENT_DEBIT ? 0 : in->smallest_debit;
         is_moved |= p->cents > 0 || (has_payout && p->method == PAYMENT_PAYOUT);
     }
-    if (is_moved && in->issued >= c->last_issued) {
-        in->payments = c->payments;
-        in->payment_count = c->count;
+    if (is_moved && in->issued >= dues.last_issued) {
+        in->payments = dues.payments;
+        in->payment_count = dues.count;
     }
     return err_ok();
 }
@@ -229,7 +237,8 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
         json_object_clear(plan->details.state);
         in->carried += plan->replaced_on != 0 ? in->paid_since : 0;
         in->joint.payable -= plan->replaced_on != 0 ? in->joint.paid_since : 0;
-        TRY(announce_dues(run, in, a));
+        in->smallest_debit = bank_smallest_debit(run->request.law, run->today);
+        TRY(plan->no_payment ? err_ok() : announce_dues(run, in, a));
     }
     copy_usage((struct details){plan->details.state, in->archived}, in, a);
     copy_own_days((struct details){plan->details.state, in->archived}, in, a);

@@ -183,7 +183,11 @@ static void put_payment(struct document *d, const struct statement *st)
     if (st->failed_debit == 0 || request->overdue > 0) {
         put_amount(d, SAY_NOT_DUE, request->not_due);
     }
-    if (st->dues.count == 0) {
+    bool pays = false;
+    for (size_t i = 0; i < st->dues.count; i++) {
+        pays |= st->dues.payments[i].cents > 0;
+    }
+    if (!pays) {
         document_text(d, STYLE_STRONG, document_phrase(d, PHRASE_NOTHING_TO_PAY));
     }
     payment_put(d, st->dues.payments, st->dues.count);

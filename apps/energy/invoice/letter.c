@@ -297,6 +297,9 @@ static void put_difference(struct document *d, const struct invoice *in)
 {
     int64_t cents = -invoice_requested(in);
     for (size_t i = 0; i < in->payment_count; i++) {
+        if (in->payments[i].ordered && in->payments[i].cents > 0) {
+            return; /* what it requests may or may not be part of that debit */
+        }
         cents += in->payments[i].cents;
     }
     if (cents != 0) {

@@ -99,7 +99,7 @@ static bool waits_for_debit(const struct payment *p)
     return p->method == PAYMENT_CARRIED && p->cents > 0 && p->reason == PAYMENT_MINIMUM;
 }
 
-static enum phrase carried_phrase(const struct payment *p, bool is_only)
+static enum phrase carried_phrase(const struct payment *p)
 {
     if (p->cents > 0) {
         return waits_for_debit(p) ? PHRASE_DEBIT_LATER : PHRASE_DEBT_WAITS;
@@ -110,14 +110,14 @@ static enum phrase carried_phrase(const struct payment *p, bool is_only)
     if (p->reason == PAYMENT_NO_ACCOUNT || p->reason == PAYMENT_RETURNED) {
         return PHRASE_CREDIT_NEEDS_ACCOUNT;
     }
-    return is_only ? PHRASE_CREDIT_KEPT : PHRASE_CREDIT_STAYS;
+    return PHRASE_CREDIT_STAYS;
 }
 
-static const char *sentence(const struct document *d, const struct payment *p, bool is_only)
+const char *payment_sentence(const struct document *d, const struct payment *p)
 {
     const enum payment_method method = method_of(d, p);
     const bool dated = p->day != NO_DAY;
-    enum phrase phrase = carried_phrase(p, is_only);
+    enum phrase phrase = carried_phrase(p);
     if (method == PAYMENT_DEBIT) {
         phrase = dated ? PHRASE_DEBIT_ON : PHRASE_DEBIT;
     } else if (method == PAYMENT_TRANSFER) {
@@ -166,11 +166,11 @@ void payment_put(struct document *d, const struct payment *payments, size_t coun
         }
         document_panel(d, is_transfer ? epc_payload(d, p) : NULL,
                        is_transfer ? document_phrase(d, PHRASE_SCAN_TO_PAY) : NULL);
-        DOCUMENT_ROW(d, STYLE_STRONG, sentence(d, p, count == 1));
+        DOCUMENT_ROW(d, STYLE_STRONG, payment_sentence(d, p));
         for (; end < count &&
                (payments[end].method == p->method || payments[end].method == PAYMENT_CARRIED);
              end++) {
-            DOCUMENT_ROW(d, STYLE_NORMAL, sentence(d, &payments[end], false));
+            DOCUMENT_ROW(d, STYLE_NORMAL, payment_sentence(d, &payments[end]));
         }
         put_details(d, p);
     }

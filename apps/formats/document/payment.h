@@ -42,6 +42,9 @@ struct payment {
 /* Whether the recipient has a mandate and an IBAN, and the sender a creditor identifier. */
 bool payment_has_mandate(const struct document *d);
 
+/* "We will collect ... on ...", in the document's language. */
+const char *payment_sentence(const struct document *d, const struct payment *p);
+
 /* Adds a panel for each run of payments with one method. That of a debit is a SEPA
  * pre-notification, with mandate and creditor identifier. That of a transfer has an EPC QR code
  * for its first payment, if the sender's IBAN is valid. */

@@ -119,10 +119,29 @@ def corrected_rate(c):
           "documents count on their date of issue")
 
 
+def announced_debits(c):
+    def exported(due, *more):
+        [report] = c.lines("bank", "export", c.contract, "--people", c.list, "--only=collect",
+                           "--dry-run", "--due", due, *more)
+        return {order["who"]: (order["amount"], batch["due"])
+                for batch in report["batches"] for order in batch["orders"]}
+
+    proposed = c.lines("bank", "list-due", c.contract, "--people", c.list)[0]["collect"]["due"]
+    orders = exported(proposed, "--as-announced")
+    debtor = c.party(4)
+    [debit] = dues(c, debtor)["payments"]
+    equal(orders[debtor], (f"{debit['cents'] / 100:.2f} EUR", debit["day"]),
+          "the proposed file takes what her dues state, on their day")
+    early = str(day(proposed) - datetime.timedelta(6))
+    check(debtor in exported(early) and debtor not in exported(early, "--as-announced"),
+          "--as-announced debits nobody before her day")
+
+
 def orders_under_way(c):
     before = books(c)
     c.submit("pay_vat", period="2022-10-01", amount="0.10 EUR")
     c.list.write_text(c.list.read_text("utf-8").replace("M-5;15.09.2022", ";"), "utf-8")
+    announced_debits(c)
     c.run("bank", "export", c.contract, "--people", c.list, "--due", DUE, "--out", c.home,
           code=(0, 1))
     after = books(c)

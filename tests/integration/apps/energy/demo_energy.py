@@ -197,7 +197,7 @@ def french_wording(folder):
         check(wanted in school, f"the school's invoice says {wanted}")
     check(re.search(r"rectifie le document TOITS-\S+ du \d\d/", last("m5-TOITS")),
           "a note gives the day of its invoice")
-    check("par ailleurs un solde créditeur" in last("m9-FA"),
+    check("en votre faveur par ailleurs" in last("m9-FA"),
           "this month's sales are not called an earlier credit")
 
 

@@ -78,12 +78,28 @@ def reprints(c: Office) -> Files:
     return sent
 
 
+def dues(c: Office) -> list[dict[str, Any]]:
+    """The member's payments. Her own profile, which sees no other order, must give the same."""
+    [answer] = c.lines("dues", "show", c.contract, c.member)
+    home, key = c.home / c.member, c.home / f"{c.member}.key"
+    if key.exists():
+        if not home.exists():
+            c.bench.run("party", "write-profile", c.member, "--dir", str(home))
+            shutil.copy(key, home)
+        equal(c.bench.json("dues", "show", c.contract, c.member, "--directory", str(c.directory),
+                           profile=f"{home}/profile.json"), answer, "she gets the office's answer")
+    payments: list[dict[str, Any]] = answer["cases"][0]["payments"]
+    return payments
+
+
 def reissue(c: Office, sent: Files) -> None:
     again = c.write(NOVEMBER, "--reissue")
     text = text_of(only_pdf(again))
     check("Gruber" in text and "Neu ausgestellt am" in text, "a reissue is marked")
-    check("Wir ziehen" in text_of(only_pdf(sent)) and "nichts mehr zu zahlen" in text,
-          "it does not request again what has been collected")
+    [order] = dues(c)
+    check(order["ordered"] and "überweisen Sie diesen Betrag nicht" in text
+          and f"Wir ziehen {order['cents'] / 100:.2f} €".replace(".", ",") in text,
+          "it announces the ordered debit, and requests nothing again")
     check(c.write(NOVEMBER, "--reissue") == c.write(NOVEMBER) == again, "it is made once")
     check({path.read_bytes() for path in c.issued.glob("*.pdf")}
           == {only_pdf(sent), only_pdf(again)}, "the original stays")
@@ -306,6 +322,8 @@ def closed_account(c: Office) -> None:
     text = text_of(only_pdf(c.write("2023-01", "--lang=en")))
     check("Please transfer €12.00" in text and "direct debit" not in text
           and "on hold" in c.messages, "a member whose account is closed is asked for a transfer")
+    equal({(one["method"], one["reason"]) for one in dues(c)}, {("transfer", "returned")},
+          "her dues say why")
     c.run("submit", c.contract, "bank_received", "--as", c.manager, f"--arg=who={c.member}",
           "--arg=ref=cash", f"--arg=amount={debit.cents / 100:.2f} EUR", "--arg=booked=2023-02-01")
     check("Nothing remains to be paid" in text_of(only_pdf(c.write(DECEMBER, "--reissue"))),
@@ -314,6 +332,8 @@ def closed_account(c: Office) -> None:
     c.run("directory", "store", c.list, "--contract", c.contract)
     [failed] = c.lines("bank", "list-waiting", c.contract)[0]["rejections"]
     equal(failed["obstacle"]["cause"], "waiting", "the return says that her new account waits")
+    equal([(one["method"], one["reason"]) for one in dues(c)], [("debit", "waiting")],
+          "the new account ends the hold, so she need not transfer")
 
 
 def waiting_account(c: Office) -> None:
