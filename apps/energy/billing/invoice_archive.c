@@ -204,14 +204,16 @@ static err announce_dues(struct issuing *run, struct invoice *in, struct arena *
     /* An invoice of the older contracts is one seller's, and says nothing of the buyer's sales. */
     const bool has_payout = in->agent == NULL || in->passes_through;
     bool is_moved = false;
+    bool is_debited = false; /* her newest debt, however small this document is */
     for (size_t i = 0; i < dues.count; i++) {
         const struct payment *p = &dues.payments[i];
         if (p->method == PAYMENT_TRANSFER || p->method == PAYMENT_UNKNOWN) {
             return err_ok();
         }
-        in->smallest_debit = p->method == PAYMENT_DEBIT ? 0 : in->smallest_debit;
+        is_debited = p->cents > 0 ? p->method == PAYMENT_DEBIT : is_debited;
         is_moved |= p->cents > 0 || (has_payout && p->method == PAYMENT_PAYOUT);
     }
+    in->smallest_debit = is_debited ? 0 : in->smallest_debit;
     if (is_moved && in->issued >= dues.last_issued) {
         in->payments = dues.payments;
         in->payment_count = dues.count;

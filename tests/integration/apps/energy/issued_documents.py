@@ -17,7 +17,7 @@ import play_bank
 from gateways import Gateway, Headers
 from harness import check, equal
 from invoice_office import Files, Office, only_pdf, sign_in, text_of
-from seller_community import DUE, documents
+from seller_community import DUE
 
 OCTOBER, NOVEMBER, DECEMBER = "2022-10", "2022-11", "2022-12"
 ACCOUNT, OTHER_ACCOUNT = play_bank.iban("FR", 99), play_bank.iban("FR", 77)
@@ -50,11 +50,16 @@ def amounts(c: Office) -> None:
            for party, bill in bills.items()},
           {party: bill["owed_cents"] - bill["credit_cents"] for party, bill in bills.items()},
           "three months that are closed on one day request or announce each amount once")
-    for d in documents(bills):
-        amount = f"{abs(d['payable_cents']) / 100:.2f}"
-        text = text_of((out / f"{d['file']}.pdf").read_bytes())
-        assert f"DuePayableAmount>{amount}<" in (out / f"{d['file']}.xml").read_text("utf-8"), d
-        assert re.findall(r"transfer €(\d+\.\d\d)", text) == [amount] * (amount != "0.00"), text
+    for bill in bills.values():
+        for d in bill["bought"] + bill["sold"]:
+            amount = f"{abs(d['payable_cents']) / 100:.2f}"
+            text = text_of((out / f"{d['file']}.pdf").read_bytes())
+            xml = (out / f"{d['file']}.xml").read_text("utf-8")
+            assert f"DuePayableAmount>{amount}<" in xml, d
+            if bill["credit_cents"] > 0 and d["settled_with"] is None:
+                amount = f"{bill['credit_cents'] / 100:.2f}"  # one payout is for all of them
+            stated = re.findall(r"transfer €(\d+\.\d\d)", text)
+            assert stated == [amount] * (amount != "0.00"), text
 
 
 def reprints(c: Office) -> Files:

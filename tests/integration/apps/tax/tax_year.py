@@ -64,9 +64,9 @@ class City:
                  party=party)
         return self.pages("some.pdf") if (self.work / "some.pdf").exists() else []
 
-    def dues(self, party, reader=OFFICE):
+    def dues(self, party, reader=OFFICE, contract=TAX):
         """By bill: the amount, day and method of each payment, and what is special about it."""
-        answer = json.loads(self.run(f"dues show {TAX} {party} --json", party=reader))
+        answer = json.loads(self.run(f"dues show {contract} {party} --json", party=reader))
         for case in answer["cases"]:
             assert sum(one["cents"] for one in case["payments"]) == case["open_cents"], case
         return {case["id"]: [(one["cents"], one["day"], one["method"],
@@ -218,6 +218,23 @@ def write_off(city):
          "À payer 10,95", "Nous ne recouvrons plus")
 
 
+def instalments_after_an_order(city):
+    """The contract of release 0.4 accepts them, and the bank takes the whole tax all the same."""
+    old, office, collector = "city.tax", "tax.office", "tax.collector"
+    submit, due = city.story.submit, debit_day("10-04")
+    city.story.register(office, collector, "council.dam")
+    city.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/released/0.4/tax.rules")
+    submit(["council.dam", office], old, "set_rate", kind="land", since=f"{YEAR}-01-01",
+           part="10 pct", free="0 EUR")
+    submit(office, old, "assess", id="T", payer=OMAR, kind="land", base_day=f"{YEAR}-01-01",
+           base="4000 EUR")
+    submit(collector, old, "bank_order", batch=f"DD{due:%y%m%d}-1-000000", way="collect", due=due,
+           whom=["T"])
+    submit(OMAR, old, "spread", id="T", parts=[{"no": 1}, {"no": 2}])
+    equal(city.dues(OMAR, OMAR, old), {"T": [(40000, str(due), "debit", "ordered")]},
+          "he is told what the bank will take, not what he has chosen")
+
+
 def main(bench, _args):
     city = City(bench)
     reference = spring(city)
@@ -227,6 +244,7 @@ def main(bench, _args):
     summer(city, reference)
     corrected_list(city)
     write_off(city)
+    instalments_after_an_order(city)
 
 
 if __name__ == "__main__":
