@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Each delivered contract, current or released, matches its own presentation file and no other
-template's. The current ones have all events, arguments and reasons in every language."""
+template's. The current ones have all events, arguments, reasons, clause titles, terms and roles in
+every language, and each placeholder names a term."""
 import json
 import re
 from pathlib import Path
@@ -61,6 +62,21 @@ def view_labels(sections, is_titled=lambda _: True):
         yield from view_labels(section.get("details", []))
 
 
+def placeholders(text: str) -> set[str]:
+    return set(re.findall(r"\{(\w+)\}", text))
+
+
+def check_placeholders(path: Path, matched: set[str]) -> None:
+    """A released title that spells out a term has translations with placeholders."""
+    source = path.read_text()
+    terms = set(re.findall(r"(?m)^term (\w+)", source))
+    for phrase in set(re.findall(r'(?:clause [\d.]+|else)\s+"([^"]+)"', source)):
+        for texts in [FILES[name]["phrases"].get(phrase, {}) for name in matched]:
+            used = [placeholders(text) for text in {"en": phrase, **texts}.values()]
+            assert all(one == used[0] for one in used), (path, phrase)
+            assert placeholders(phrase) <= used[0] <= terms, (path, phrase)
+
+
 def check(path):
     source = re.sub(r"//.*", "", path.read_text().split("\ntest ")[0])
     source = re.sub(r"(?ms)^on forget_.*?^}", "", source)  # no page offers these
@@ -70,6 +86,7 @@ def check(path):
     declared = {*events, *(f"{name}.{arg}" for name, args in events.items() for arg in args)}
     matched = {name for name, file in FILES.items() if declared >= set(file["match"]["events"])}
     assert matched - {"bank", "retention"} == {path.stem}, (path, matched)
+    check_placeholders(path, matched)
     if path.parent.name != "contracts":
         return
     known = {key for name in matched for part in ("labels", "phrases") for key in FILES[name][part]}
@@ -78,8 +95,13 @@ def check(path):
     wanted |= {f"arg.{arg}" for name, args in events.items() for arg in args
                if f"arg.{name}.{arg}" not in known}
     wanted |= set(re.findall(r'(?:^|else\s+|reject\s+)"([^"]+)"', source, re.M))
-    if path.stem.startswith(("solar", "community", "certificates", "local", "transfer")):
-        wanted |= set(re.findall(r'clause [\d.]+\s+"([^"]+)"', source))
+    whole = re.sub(r"//.*", "", re.sub(r"//\+\w* ", "", path.read_text()))  # with optional lines
+    wanted |= set(re.findall(r'clause [\d.]+\s+"([^"]+)"', whole))
+    wanted |= {f"terms.{name}" for name in re.findall(r"(?m)^(?:term|parameter) (\w+)", whole)}
+    wanted |= {f"parties.{name}" for name in re.findall(r"(?m)^party (\w+)", whole)}
+    labels = {key for name in matched for key in FILES[name]["labels"]}  # the command has no others
+    every_event = re.findall(r"(?m)^on (?!forget_|sweep_)(\w+)", whole)
+    assert labels >= {f"event.{name}" for name in every_event}, path
     starts = dict(re.findall(r'// Period starts: (\w+) "(.+)"', path.read_text()))
     assert set(starts) == set(re.findall(r"(?m)^on forget_(\w+)", path.read_text())), path
     wanted |= set(starts.values())
