@@ -9,6 +9,7 @@ rules_lib = static_library(
     'eval/eval.c', 'eval/eval_call.c', 'eval/exec.c', 'eval/exec_effect.c', 'eval/machine.c',
     'eval/missing.c', 'eval/overlay.c', 'eval/specialize.c',
     'explain/explain.c', 'explain/explain_amount.c', 'explain/explain_words.c',
+    'explain/placeholders.c', 'tools/event_summary.c',
     'host/compiler.c', 'host/event_shape.c', 'host/lookup.c',
     'host/named_effects.c', 'host/query.c', 'host/row_filter.c',
     'model/args.c', 'model/args_print.c', 'model/canon.c', 'model/civil.c', 'model/digits.c',

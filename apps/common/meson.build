@@ -1,3 +1,4 @@
+subdir('reading')
 subdir('schedule')
 office_deps = [cli_governance_dep, document_dep, sqlite_dep, utf8proc_dep]
 office_dep = declare_dependency(
@@ -61,10 +62,13 @@ office_dep = declare_dependency(
       'yearly/floors_step.c', 'yearly/parties_step.c', 'yearly/yearly.c',
       'schedule/cmd_retention_schedule.c', 'schedule/schedule.c',
       'schedule/schedule_document.c',
+      'reading/changes.c', 'reading/example.c', 'reading/print.c', 'reading/reading.c',
+      'reading/wording.c',
       'retention/hold_events.c', 'retention/hold_list.c', 'retention/hold_register.c',
       'retention/cmd_retention_hold.c', 'retention/cmd_retention_holds.c', 'retention/hold_check.c',
       'people/contacts.c', 'people/counterparties.c', 'people/name_words.c', 'people/people.c', 'people/people_parts.c',
     ),
+    reading_catalog,
     schedule_catalog,
     dependencies: office_deps,
   ),

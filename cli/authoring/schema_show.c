@@ -3,6 +3,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "cli/common/show.h"
+#include "rules/explain/placeholders.h"
 #include "rules/model/canon.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
@@ -18,7 +19,7 @@ static const struct {
     const char *name, *words;
 } SIGNERS[] = {
     [SCHEMA_BY_PARTIES] = {"parties", ""},
-    [SCHEMA_BY_ANYONE] = {"anyone", "one party, whoever it is"},
+    [SCHEMA_BY_ANYONE] = {"anyone", "one party, if the clauses admit it"},
     [SCHEMA_BY_CLOCK] = {"clock", "nobody: the ledger does it in time"},
     [SCHEMA_BY_OFFICER] = {"officer", "an officer or a governance key of an institution"},
     [SCHEMA_BY_INSTITUTION] = {"institution", "a governance key of an institution"},
@@ -124,7 +125,24 @@ static void put_fields(struct buf *out, struct schema_fields fields, size_t widt
 
 enum { NAME_WIDTH = 14 };
 
-static void put_event(struct buf *out, const struct schema_event *e)
+static bool look_up_term(const void *schema, struct bytes name, struct buf *json)
+{
+    const struct schema_reply *s = schema;
+    const int32_t effective = s->contract.effective_date;
+    const int32_t day = s->today > effective ? s->today : effective;
+    struct bytes value = {0};
+    for (size_t i = 0; i < s->term_count; i++) {
+        const struct schema_term *t = &s->terms[i];
+        for (size_t k = 0; !t->parameter && bytes_equal(t->name, name) && k < t->value_count; k++) {
+            const struct schema_term_value *v = &t->values[k];
+            value = !v->has_from_date || v->from_date <= day ? v->json : value;
+        }
+    }
+    buf_put_bytes(json, value);
+    return value.size > 0;
+}
+
+static void put_event(struct buf *out, const struct schema_reply *s, const struct schema_event *e)
 {
     buf_printf(out, "\nevent %.*s", TEXT(e->name));
     if (e->clause_count == 0 && e->title.size > 0) {
@@ -132,7 +150,7 @@ static void put_event(struct buf *out, const struct schema_event *e)
     }
     for (size_t i = 0; i < e->clause_count; i++) {
         buf_printf(out, "\n  clause %.*s: ", TEXT(e->clauses[i].number));
-        buf_put_bytes(out, e->clauses[i].title);
+        rules_fill_with(e->clauses[i].title, look_up_term, s, RULES_ENGLISH, out);
     }
     buf_put_text(out, "\n  signed by ");
     schema_put_signers(out, &e->signers);
@@ -187,14 +205,14 @@ void schema_put_tables(struct buf *out, const struct schema_reply *s)
 {
     schema_put_heading(out, &s->contract);
     buf_put_text(out, "\n");
-    buf_put_bytes(out, s->contract.title);
+    rules_fill_with(s->contract.title, look_up_term, s, RULES_ENGLISH, out);
     buf_put_text(out, s->contract.title.size > 0 ? "\n" : "");
     buf_put_text(out, s->measure_count > 0 ? "\n" : "");
     for (size_t i = 0; i < s->measure_count; i++) {
         put_measure(out, &s->measures[i]);
     }
     for (size_t i = 0; i < s->event_count; i++) {
-        put_event(out, &s->events[i]);
+        put_event(out, s, &s->events[i]);
     }
     for (size_t i = 0; i < s->record_count; i++) {
         buf_printf(out, "\nrecord %.*s\n", TEXT(s->records[i].name));

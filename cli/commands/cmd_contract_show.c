@@ -4,21 +4,33 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "apps/common/reading/reading.h"
 #include "base/limits.h"
 #include "cli/common/law.h"
+#include "cli/common/measures.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/policy_show.h"
 #include "cli/common/show.h"
 #include "cli/governance/deployment.h"
+#include "cli/governance/proposal_diff.h"
 #include "ledger/state/level.h"
 #include "rules/access/rights.h"
+#include "rules/explain/placeholders.h"
+#include "rules/tools/event_summary.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 
-enum { SHOW_ARENA = RULES_SIGHT_ARENA_MAX };
+enum { SHOW_ARENA = RULES_SIGHT_ARENA_MAX, READING_ARENA = 1 << 30 };
 
 static const struct option SHOW_OPTIONS[] = {
     {"rights", NULL, "show the read permissions and the read policy", false},
+    {"text", NULL, "show the reading version, for those who vote on it", false},
+    {"proposal", "NUMBER", "with --text: the contract of this proposal, instead of FILE or NAME",
+     false},
+    {"against", "FILE", "with --text and a file: the earlier version to compare it with", false},
+    {"lang", "LANGUAGE", "with --text: en, fr, nl or de; default: LANG", false},
+    {"presentation", "FILE", "with --text: NAME.ui.json, with your own contract's translations",
+     false},
     REGISTRY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -26,27 +38,43 @@ static const struct option SHOW_OPTIONS[] = {
 
 /* ---- for people ---- */
 
-static void print_event(const struct rules_event_facts *e)
+/* Of an event that any one party may submit: what its clauses require of that party. */
+static void print_conditions(const struct rules_program *p, size_t event, struct arena *a)
 {
+    const struct rules_event_summary s = rules_event_summary(p, event, a);
+    printf("%s", s.one_of != NULL ? "" : s.reasons != NULL ? "one party" : "any one party");
+    for (const struct rules_text_list *one = s.one_of; one != NULL; one = one->next) {
+        printf("%s%.*s", one == s.one_of ? "" : " or ", TEXT(one->text));
+    }
+    for (const struct rules_text_list *r = s.reasons; r != NULL; r = r->next) {
+        printf("%s\n        %s", r == s.reasons ? ", unless it is rejected with:" : "",
+               locale_plain(a, rules_filled(r->text, p, 0, RULES_ENGLISH, a)));
+    }
+}
+
+static void print_event(const struct rules_program *p, size_t index, struct arena *a)
+{
+    const struct rules_event_facts *e = rules_program_event(p, index);
     printf("%.*s\n    signed by %s", TEXT(e->signature),
-           e->clock    ? "nobody: the ledger does it in time"
-           : e->anyone ? "one party, whoever it is"
-                       : "");
+           e->clock ? "nobody: the ledger does it in time" : "");
+    if (e->anyone) {
+        print_conditions(p, index, a);
+    }
     for (size_t i = 0; i < e->signer_count; i++) {
         printf("%s%.*s", i == 0 ? "" : " and ", TEXT(e->signers[i]));
     }
     printf("\n");
 }
 
-static void print_contract(const struct rules_program *p)
+static void print_contract(const struct rules_program *p, struct arena *a)
 {
     const struct rules_facts *f = rules_program_facts(p);
     char day[11];
     rules_day_print(f->effective, day);
-    printf("%.*s, version %lld, from %s\n%.*s\n\n", TEXT(f->contract), (long long)f->version, day,
-           TEXT(f->title));
+    printf("%.*s, version %lld, from %s\n%s\n\n", TEXT(f->contract), (long long)f->version, day,
+           rules_filled(f->title, p, 0, RULES_ENGLISH, a));
     for (size_t i = 0; i < f->event_count; i++) {
-        print_event(rules_program_event(p, i));
+        print_event(p, i, a);
     }
 }
 
@@ -137,7 +165,140 @@ static json_t *contract_json(const struct rules_program *p, const struct rules_r
                      names_json(p, s->table_bears, s->family_bears));
 }
 
+/* ---- the reading version ---- */
+
+/* `request` has the programs and the day. */
+static err show_reading(const struct given *g, struct reading_request request, struct errtext *why)
+{
+    struct arena a;
+    json_t *reading = json_object();
+    arena_init(&a, READING_ARENA);
+    request.presentation = given_value(g, "presentation");
+    request.locale.arena = &a;
+    const err e = reading_make(&request, reading, why);
+    if (!failed(e) && g->json) {
+        show_json_line(json_incref(reading));
+    } else if (!failed(e)) {
+        reading_print(reading, &request.locale);
+    }
+    json_decref(reading);
+    arena_done(&a);
+    return e;
+}
+
+static int read_file(const struct given *g, struct reading_request request)
+{
+    struct law_file file;
+    struct law_file earlier = {0};
+    struct errtext why;
+    int code = law_file_open(g, &file);
+    if (code == EXIT_DONE && given_has(g, "against")) {
+        code = law_file_beside(&file, given_value(g, "against"), true, &earlier);
+    }
+    if (code == EXIT_DONE) {
+        request.program = file.program;
+        request.earlier = earlier.program;
+        const err e = show_reading(g, request, &why);
+        code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
+    }
+    return law_file_close(&file, law_file_close(&earlier, code));
+}
+
+/* `awaited` is the proposal that the text's own waits for, or 0. */
+static err read_with_earlier(struct session *s, struct bytes text, uint64_t awaited,
+                             struct reading_request request)
+{
+    struct get_contract_reply *replaced = NULL;
+    struct rules_registry *registry = NULL;
+    struct rules_diag diag;
+    TRY(law_ledger_day(s, &request.day));
+    TRY(proposal_diff_fetch_replaced(s, awaited, text, &replaced));
+    TRY(registry_ask(s, &registry));
+    struct rules_program *earlier =
+        replaced == NULL ? NULL : law_compile_deployed(replaced->text, registry, &diag);
+    struct rules_program *program =
+        replaced != NULL && earlier == NULL ? NULL : law_compile_deployed(text, registry, &diag);
+    request.program = program;
+    request.earlier = earlier;
+    const err e = program != NULL
+                      ? show_reading(s->given, request, &s->why)
+                      : err_fail(&s->why, ERR_INVALID,
+                                 "the contract, or the version that it replaces, does not compile "
+                                 "with this release (line %u: %s); read its source instead",
+                                 diag.line, diag.message);
+    rules_program_free(program);
+    rules_program_free(earlier);
+    rules_registry_free(registry);
+    return e;
+}
+
+static err read_proposed(struct session *s, uint64_t number, struct reading_request request)
+{
+    struct list_proposals_reply *r = NULL;
+    TRY(proposals_ask(s, &(struct list_proposals_request){.number = number}, &r));
+    if (r->proposal_count != 1 ||
+        !bytes_equal(r->proposals[0].action, bytes_text("contract_deploy"))) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "proposal %llu deploys no contract; `concordat proposal show` describes it",
+                        (unsigned long long)number);
+    }
+    return read_with_earlier(s, proposal_argument(&r->proposals[0], "text"),
+                             proposal_awaited(&r->proposals[0]), request);
+}
+
+static err read_deployed(struct session *s, const char *name, struct reading_request request)
+{
+    struct law law;
+    TRY(law_load_version(s, name, 0, &law));
+    const err e = read_with_earlier(s, rules_program_facts(law.programs[0])->text, 0, request);
+    law_done(&law);
+    return e;
+}
+
+static int run_reading(const struct given *g)
+{
+    struct reading_request request = {0};
+    struct session s;
+    uint64_t number = 0;
+    if (!reader_language(given_value(g, "lang"), &request.locale.language)) {
+        return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
+    }
+    if (!given_number(g, "proposal", 1, INT64_MAX, &number)) {
+        return EXIT_USAGE;
+    }
+    if (number == 0 && access(g->arguments[0], F_OK) == 0) {
+        return read_file(g, request);
+    }
+    if (given_has(g, "against")) {
+        return complain(EXIT_USAGE, "--against is for a file; a deployed or proposed contract is "
+                                    "compared with the version that it replaces");
+    }
+    const int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    const err e = number != 0 ? read_proposed(&s, number, request)
+                              : read_deployed(&s, g->arguments[0], request);
+    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+}
+
 /* ---- the command ---- */
+
+static int check_usage(const struct given *g)
+{
+    static const char *const NEED_TEXT[] = {"proposal", "against", "lang", "presentation"};
+    for (size_t i = 0; i < sizeof NEED_TEXT / sizeof *NEED_TEXT; i++) {
+        if (given_has(g, NEED_TEXT[i]) && !given_has(g, "text")) {
+            return complain(EXIT_USAGE, "--%s needs --text", NEED_TEXT[i]);
+        }
+    }
+    if (given_has(g, "text") && given_has(g, "rights")) {
+        return complain(EXIT_USAGE, "give --text or --rights, not both");
+    }
+    return (g->argument_count == 1) != given_has(g, "proposal")
+               ? EXIT_DONE
+               : complain(EXIT_USAGE, "give one of FILE, NAME and --proposal NUMBER");
+}
 
 static struct rules_rights rights_at(uint32_t level, const struct rules_program *p,
                                      struct bytes policy_text, struct arena *a)
@@ -171,7 +332,7 @@ static void show(const struct given *g, const struct rules_program *p, struct by
         print_rights(p, &s);
         policy_show_print(policy, &(struct reader){RULES_ENGLISH, &a});
     } else {
-        print_contract(p);
+        print_contract(p, &a);
     }
     json_decref(policy);
     arena_done(&a);
@@ -197,6 +358,13 @@ static int run_show(const struct given *g)
     struct law_file file;
     struct session s;
     struct law law;
+    const int usage = check_usage(g);
+    if (usage != EXIT_DONE) {
+        return usage;
+    }
+    if (given_has(g, "text")) {
+        return run_reading(g);
+    }
     if (access(g->arguments[0], F_OK) == 0) {
         int code = law_file_open(g, &file);
         if (code == EXIT_DONE) {
@@ -229,11 +397,16 @@ static int run_show(const struct given *g)
 
 const struct command CONTRACT_SHOW = {
     "contract show",
-    "FILE|NAME",
+    "[FILE|NAME]",
+    0,
     1,
-    1,
-    "Show a contract's events, signers and read permissions",
+    "Show a contract's events, signers and read permissions\n\n"
+    "With --text, it shows the reading version in your language: what an upgrade\n"
+    "changes, roles, settings, clauses in order, who may sign, retention periods and\n"
+    "the template's worked example. For a NAME, that is its latest version.",
     SHOW_OPTIONS,
     "  concordat contract show contracts/community.rules --rights\n"
-    "  concordat contract show solar.roq\n",
+    "  concordat contract show solar.roq\n"
+    "  concordat contract show --proposal 7 --text --lang nl\n"
+    "  concordat contract show tax-2.rules --text --against tax-1.rules\n",
     run_show};

@@ -7,6 +7,7 @@
 
 #include "base/hex.h"
 #include "cli/commands/personal_data.h"
+#include "cli/common/filled_reply.h"
 #include "cli/common/proofs.h"
 #include "cli/common/query_options.h"
 #include "cli/common/show.h"
@@ -481,7 +482,7 @@ static int run_outcome(const struct given *g)
     if (failed(e)) {
         return session_fail(&s, e);
     }
-    show_reply(r, g->json);
+    filled_reply_show(&s, r);
     return session_close(&s, EXIT_DONE);
 }
 

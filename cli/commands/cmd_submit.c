@@ -7,6 +7,7 @@
 
 #include "base/hex.h"
 #include "cli/common/events.h"
+#include "cli/common/filled_reply.h"
 #include "cli/common/ordered_submission.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/proofs.h"
@@ -150,7 +151,7 @@ static void report(struct session *s, const struct body *body, const struct subm
     } else {
         printf("request %s of %.*s: ", id, (int)body->on_behalf.size,
                (const char *)body->on_behalf.data);
-        show_reply(r, false);
+        filled_reply_show(s, r);
     }
     if (r->duplicate && r->outcome_count > 0 &&
         bytes_equal(r->outcomes[0].contract, bytes_text("ledger"))) {

@@ -17,6 +17,7 @@
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
 #include "clients/core/node_table.h"
+#include "rules/explain/placeholders.h"
 #include "rules/modules/notice.h"
 #include "rules/rules.h"
 
@@ -406,12 +407,16 @@ static err fetch_displaced(struct session *s, struct bytes heading, struct get_c
     return e;
 }
 
-/* The replaced version if a predecessor is yet to deploy it, and else the displaced one. */
-static err fetch_replaced(struct session *s, const struct proposal_shown *p, struct bytes heading,
-                          struct get_contract_reply **ret)
+err proposal_diff_fetch_replaced(struct session *s, uint64_t awaited, struct bytes text,
+                                 struct get_contract_reply **ret)
 {
+    const struct bytes heading = proposal_heading(text);
     struct predecessor *before = NULL;
-    TRY(predecessors_fetch(s, proposal_awaited(p), &before));
+    *ret = NULL;
+    if (number_after(heading, "replaces") == 0) {
+        return err_ok();
+    }
+    TRY(predecessors_fetch(s, awaited, &before));
     const struct predecessor *last = predecessors_find(before, word_after(heading, "contract"));
     if (last == NULL) {
         return fetch_displaced(s, heading, ret);
@@ -421,6 +426,32 @@ static err fetch_replaced(struct session *s, const struct proposal_shown *p, str
     (*ret)->text = last->text;
     (*ret)->policy = last->policy;
     return err_ok();
+}
+
+/* A part is named by its first line, which for a clause has the title. Its lines stay as written. */
+static void fill_titles(struct session *s, struct bytes text, json_t *parts, bool of_removed)
+{
+    struct rules_registry *registry = NULL;
+    struct rules_program *program = NULL;
+    struct rules_diag diag;
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        json_t *part = json_array_get(parts, i);
+        const char *title = json_string_value(json_object_get(part, "part"));
+        const char *change = json_string_value(json_object_get(part, "change"));
+        if (strncmp(title, "clause ", 7) != 0 || strchr(title, '{') == NULL ||
+            (strcmp(change, "gone") == 0) != of_removed) {
+            continue;
+        }
+        if (registry == NULL && !failed(registry_ask(s, &registry))) {
+            program = law_compile_deployed(text, registry, &diag);
+        }
+        if (program != NULL) {
+            title = rules_filled(bytes_text(title), program, 0, RULES_ENGLISH, &s->arena);
+            json_object_set_new(part, "part", show_text(bytes_text(title)));
+        }
+    }
+    rules_program_free(program);
+    rules_registry_free(registry);
 }
 
 static err contract_difference(struct session *s, const struct proposal_shown *p,
@@ -433,9 +464,7 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     struct bytes old = bytes_of(NULL, 0);
     json_t *policy = NULL;
     struct get_contract_reply *replaced = NULL;
-    if (replaces != 0) {
-        TRY(fetch_replaced(s, p, heading, &replaced));
-    }
+    TRY(proposal_diff_fetch_replaced(s, proposal_awaited(p), text, &replaced));
     if (replaced != NULL) {
         old = replaced->text;
         policy = replaced->policy.size > 0 ? json_null() : NULL;
@@ -447,6 +476,8 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
                           (json_int_t)number_after(heading, "version"), "replaces",
                           replaced == NULL ? json_null() : json_integer((json_int_t)replaces),
                           "parts", proposal_diff_of_texts(old, text), "policy", policy);
+    fill_titles(s, text, json_object_get(ret->json, "parts"), false);
+    fill_titles(s, old, json_object_get(ret->json, "parts"), true);
     if (replaced != NULL && replaced->contract.version != replaces) {
         json_object_set_new(ret->json, "compared_with",
                             json_integer((json_int_t)replaced->contract.version));

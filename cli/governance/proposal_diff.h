@@ -30,6 +30,11 @@ err proposal_diff_make(struct session *s, const struct proposal_shown *p,
 
 void proposal_diff_print(const struct proposal_diff *d, const struct reader *r);
 
+/* The version that a contract's text is compared with: the replaced one if the proposal `awaited`
+ * or one before it is yet to deploy that, and else the one that it displaces. NULL: there is none. */
+err proposal_diff_fetch_replaced(struct session *s, uint64_t awaited, struct bytes text,
+                                 struct get_contract_reply **ret) ERR_MUST_USE;
+
 /* The parts in which two texts of a contract differ, clause by clause; a new array. */
 json_t *proposal_diff_of_texts(struct bytes before, struct bytes after);
 

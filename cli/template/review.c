@@ -1,5 +1,6 @@
 #include "cli/template/review.h"
 
+#include "cli/template/provenance.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
 #include "rules/tools/test_file.h"
@@ -44,12 +45,22 @@ void template_warnings(const struct contract_template *t, const struct template_
     }
 }
 
+/* ---- the worked example ---- */
+
+struct replay {
+    const struct rules_program *program;
+    struct arena *arena;
+    template_example_step *on_step;
+    void *ctx;
+    struct bytes last_name, last_args; /* of the event that was shown last */
+    size_t event_count;
+};
+
 struct example {
     const struct contract_template *contract;
     struct buf *out;
     const char *fault;
-    struct bytes last_name, last_args; /* of the event that was shown last */
-    size_t event_count, account_count;
+    size_t account_count;
     struct {
         struct bytes key;
         int64_t change;
@@ -75,7 +86,7 @@ static void add_change(struct example *x, struct bytes account, int64_t quanta)
 
 /* One example serves all settings, so it may have steps that these do not need. And a step that is
  * repeated until its work is done is shown once. */
-static bool is_left_out(const struct example *x, const struct rules_event *event,
+static bool is_left_out(const struct replay *x, const struct rules_event *event,
                         const struct rules_out *result)
 {
     const bool is_idle = result->row_count + result->emit_count + result->schedule_count == 0;
@@ -86,14 +97,30 @@ static bool is_left_out(const struct example *x, const struct rules_event *event
 
 static bool on_event(void *to, const struct rules_event *event, const struct rules_out *result)
 {
-    struct example *x = to;
+    struct replay *x = to;
     if (is_left_out(x, event, result)) {
         return true;
     }
-    x->last_name = arena_copy(x->contract->arena, event->name);
-    x->last_args = arena_copy(x->contract->arena, event->args);
+    x->last_name = arena_copy(x->arena, event->name);
+    x->last_args = arena_copy(x->arena, event->args);
+    x->on_step(x->ctx, x->program, event, result);
+    return result->end == RULES_ACCEPTED && ++x->event_count < EXAMPLE_EVENTS_MAX;
+}
+
+static void replay(const struct contract_template *contract, template_example_step *on_step,
+                   void *ctx)
+{
+    struct replay x = {
+        .program = contract->program, .arena = contract->arena, .on_step = on_step, .ctx = ctx};
+    test_replay(contract->program, 0, on_event, &x);
+}
+
+static void print_step(void *to, const struct rules_program *program,
+                       const struct rules_event *event, const struct rules_out *result)
+{
+    struct example *x = to;
     buf_printf(x->out, "  %.*s%s ", BYTES_ARG(event->name), event->timer ? " (timer)" : "");
-    (void)rules_args_to_json(x->contract->program, event->name, event->args, x->out);
+    (void)rules_args_to_json(program, event->name, event->args, x->out);
     if (result->end == RULES_FAULT) {
         x->fault = arena_printf(x->contract->arena,
                                 "the worked example faults with these settings: %s in event %.*s",
@@ -102,14 +129,13 @@ static bool on_event(void *to, const struct rules_event *event, const struct rul
     if (result->end != RULES_ACCEPTED) {
         buf_printf(x->out, ": not accepted with these settings: %s%s\n",
                    arena_text(x->contract->arena, result->why), rules_fault_name(result->fault));
-        return false;
+        return;
     }
     buf_put_u8(x->out, '\n');
     for (size_t i = 0; i < result->posting_count; i++) {
         add_change(x, result->postings[i].debit, -result->postings[i].quanta);
         add_change(x, result->postings[i].credit, result->postings[i].quanta);
     }
-    return ++x->event_count < EXAMPLE_EVENTS_MAX;
 }
 
 static const char *run_example(const struct contract_template *contract, struct buf *out)
@@ -117,7 +143,7 @@ static const char *run_example(const struct contract_template *contract, struct 
     const struct rules_program *p = contract->program;
     struct example x = {.contract = contract, .out = out};
     buf_put_text(out, "Example with your values:\n");
-    test_replay(p, 0, on_event, &x);
+    replay(contract, print_step, &x);
     buf_put_text(out, x.account_count > 0 ? "These events change the balances by:\n" : "");
     for (size_t i = 0; i < x.account_count; i++) {
         struct buf name;
@@ -153,22 +179,21 @@ static err render_example(const struct contract_template *t,
     return e;
 }
 
-const char *template_example(const struct contract_template *t, const struct template_build *built,
-                             struct buf *out)
+static bool has_example(const struct contract_template *t)
 {
-    const struct rules_program *rendered = built->compiled.program;
+    return t->program->test_count > 0 || t->source.example.size > 0;
+}
+
+/* A test has fixed times, so it keeps the template's zone and dates. Each term gets the value that
+ * it has on the user's effective date. The caller closes *ret either way. */
+static err open_example(const struct contract_template *t, const struct template_settings *given,
+                        const struct rules_program *rendered, struct contract_template *ret,
+                        struct errtext *reterr)
+{
     struct template_settings settings = {.count = 0};
     struct template_source source = {.name = t->source.name};
-    struct contract_template contract = {0};
-    struct errtext why;
-    const char *fault = NULL;
-    if (t->program->test_count == 0 && t->source.example.size == 0) {
-        return NULL;
-    }
-    /* A test has fixed times, so it keeps the template's zone and dates. Each term gets the value
-     * that it has on the user's effective date. */
-    for (size_t i = 0; i < built->output.settings.count; i++) {
-        struct template_setting s = built->output.settings.list[i];
+    for (size_t i = 0; i < given->count; i++) {
+        struct template_setting s = given->list[i];
         while (s.count > 1 && s.values[1].from <= rendered->facts.effective) {
             s.values++;
             s.count--;
@@ -178,12 +203,67 @@ const char *template_example(const struct contract_template *t, const struct tem
                 setting_of(s.kind, s.name, s.values[0].text, t->arena);
         }
     }
-    if (failed(render_example(t, &settings, &source.text, &why)) ||
-        failed(template_open(&source, &rendered->env, t->arena, &contract, &why))) {
+    TRY(render_example(t, &settings, &source.text, reterr));
+    return template_open(&source, &rendered->env, t->arena, ret, reterr);
+}
+
+const char *template_example(const struct contract_template *t, const struct template_build *built,
+                             struct buf *out)
+{
+    struct contract_template contract = {0};
+    struct errtext why;
+    const char *fault = NULL;
+    if (!has_example(t)) {
+        return NULL;
+    }
+    if (failed(
+            open_example(t, &built->output.settings, built->compiled.program, &contract, &why))) {
         buf_printf(out, "The template's example does not fit these settings: %s\n", why.text);
     } else if (contract.program->test_count > 0) {
         fault = run_example(&contract, out);
     }
     template_close(&contract);
     return fault;
+}
+
+/* Opens the example of a delivered file, which has the sample's settings. */
+static err open_own_example(const struct template_source *delivered, const struct rules_env *env,
+                            struct arena *a, struct contract_template *ret)
+{
+    struct template_source source = {.name = delivered->name};
+    struct buf text;
+    buf_init_in(&text, a, delivered->text.size + 1 + delivered->example.size);
+    (void)rules_test_file_join(delivered->text, delivered->example, &text);
+    source.text = buf_bytes(&text);
+    return template_open(&source, env, a, ret, NULL);
+}
+
+void template_example_of(const struct rules_program *program, template_example_step *on_step,
+                         void *ctx)
+{
+    struct arena a;
+    struct provenance origin;
+    struct contract_template from = {0};
+    struct contract_template contract = {0};
+    bool is_open = false;
+    arena_init(&a, TEMPLATE_ARENA_MAX);
+    template_provenance(program->facts.text, &a, &origin);
+    const struct template_source *delivered =
+        template_by_hash(template_hash(program->facts.text, &a));
+    struct rules_env env = program->env;
+    env.level = RULES_LEVEL_LAST; /* the template may need a later one than this rendering */
+    if (delivered != NULL) {
+        is_open = !failed(open_own_example(delivered, &env, &a, &contract));
+    } else if (origin.status == PROVENANCE_VERIFIED) {
+        is_open =
+            !failed(template_open(template_by_hash(origin.template_hash), &env, &a, &from, NULL)) &&
+            has_example(&from) &&
+            !failed(open_example(&from, &origin.rendered.settings, program, &contract, NULL));
+    }
+    if (is_open && contract.program->test_count > 0) {
+        replay(&contract, on_step, ctx);
+    }
+    template_close(&contract);
+    template_close(&from);
+    arena_done(&a);
 }

@@ -1,4 +1,4 @@
-/* What a user should read before proposing a rendered contract. Both functions append lines. */
+/* What a user should read before proposing a rendered contract. */
 #ifndef CLI_TEMPLATE_REVIEW_H
 #define CLI_TEMPLATE_REVIEW_H
 
@@ -14,5 +14,14 @@ void template_warnings(const struct contract_template *t, const struct template_
  * an event faults, otherwise NULL. */
 const char *template_example(const struct contract_template *t, const struct template_build *built,
                              struct buf *out);
+
+/* `program` is the contract with the example; the views last for the call. */
+typedef void template_example_step(void *ctx, const struct rules_program *program,
+                                   const struct rules_event *event, const struct rules_out *result);
+
+/* The same events for a compiled contract. None unless it is a delivered template, or verifiably
+ * rendered from one, and the example fits its settings. */
+void template_example_of(const struct rules_program *program, template_example_step *on_step,
+                         void *ctx);
 
 #endif

@@ -103,6 +103,11 @@ static const struct job JOBS[] = {
     {"proposal", JOB_ANYBODY, "proposal show --json --no-trial", {
         {"number", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},
     }},
+    {"contract-text", JOB_ANYBODY, "contract show --text --json", {
+        {"proposal", JOB_WORD, JOB_NEEDED},
+        {"lang", JOB_WORD, JOB_NEEDED},
+        {"presentation", JOB_LABELS, 0},
+    }},
     {"bill", JOB_ANYBODY, "bill --json --out out", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_ISSUES},
         {"month", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED},

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "rules/explain/explain_words.h"
+#include "rules/explain/placeholders.h"
 #include "rules/model/compile.h"
 #include "rules/model/json.h"
 #include "rules/model/span.h"
@@ -19,6 +20,7 @@ struct telling {
     struct bytes clause; /* of the last entry told */
     struct bytes missing;
     bool brief;
+    int32_t legal; /* the day whose terms fill the placeholders */
 };
 
 /* ---- reading entries ---- */
@@ -76,6 +78,20 @@ static void heading(struct telling *t, enum phrase phrase)
     put(t, t->w.language == RULES_FRENCH ? " :\n" : ":\n");
 }
 
+/* A title or reason of the contract. */
+static void put_own_words(struct telling *t, struct bytes text)
+{
+    if (t->p == NULL) {
+        explain_put_plain(text, t->out);
+        return;
+    }
+    struct buf filled;
+    buf_init(&filled, CONTRACT_BYTES_MAX);
+    rules_fill(text, t->p, t->legal, t->w.language, &filled);
+    explain_put_plain(buf_bytes(&filled), t->out);
+    buf_done(&filled);
+}
+
 /* clause 5 "title" */
 static void put_clause(struct telling *t, struct bytes clause)
 {
@@ -86,7 +102,7 @@ static void put_clause(struct telling *t, struct bytes clause)
     if (title.size > 0) {
         put(t, " ");
         put(t, explain_quotes(t->w.language)[0]);
-        explain_put_plain(title, t->out);
+        put_own_words(t, title);
         put(t, explain_quotes(t->w.language)[1]);
     }
 }
@@ -313,7 +329,7 @@ static void tell_contract(struct telling *t)
     buf_printf(t->out, " %lld", (long long)f->version);
     if (f->title.size > 0) {
         colon(t);
-        explain_put_plain(f->title, t->out);
+        put_own_words(t, f->title);
     }
     put(t, "\n");
 }
@@ -375,7 +391,7 @@ static void tell_end(struct telling *t, const struct raw *outcome)
         } else if (of_ledger(clause)) {
             explain_put_ledger_reason(&t->w, why, t->out);
         } else {
-            explain_put_plain(why, t->out);
+            put_own_words(t, why);
         }
         if (t->missing.size > 0) {
             colon(t);
@@ -432,6 +448,7 @@ static err tell(struct telling *t, const struct raw *outcome, const struct raw *
         trace->kind != RAW_LIST) {
         return err_fail(reterr, ERR_INVALID, "this is no result of a contract");
     }
+    (void)rules_day_parse(member_text(outcome, "legal"), &t->legal);
     if (!t->brief) {
         tell_head(t, outcome);
     }

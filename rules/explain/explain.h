@@ -1,7 +1,8 @@
 /* A decision told to the person whom it concerns: what was decided, under which clause and why,
  * what was missing, what was examined, and what changed. It says what outcome, effects and trace
  * record and what the contract's text says, in plain English, French, Dutch or German, and decides
- * nothing itself. Titles and reasons are the contract's own words and are not translated. */
+ * nothing itself. Titles and reasons are the contract's own words, with their placeholders filled
+ * in, and are not translated. */
 #ifndef RULES_EXPLAIN_H
 #define RULES_EXPLAIN_H
 
@@ -17,8 +18,8 @@ bool rules_language_parse(struct bytes text, enum rules_language *ret);
 /* The three canonical parts of a result, as rules_apply gives them. */
 struct rules_decision {
     struct bytes outcome, effects, trace; /* effects "null": all are withheld */
-    struct bytes missing; /* as in struct rules_out; empty if it is not known */
-    bool brief;           /* to be told without its head and without what was examined */
+    struct bytes missing;                 /* as in struct rules_out; empty if it is not known */
+    bool brief; /* to be told without its head and without what was examined */
 };
 
 static inline struct rules_decision rules_decision_of(const struct rules_out *out)

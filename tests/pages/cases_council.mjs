@@ -60,7 +60,10 @@ export async function proposeValue(stage) {
   await page.context().close();
 
   const other = await stage.staff({ lang: "fr", node: "energie", at });
-  await other.sees("council.term", change);
+  const changed = other.locator(".reading-changes > li");
+  await expect(changed).toHaveCount(1);
+  await expect(changed).toContainText(term);
+  await expect(changed.locator(".line > span")).toHaveText([/0,22\s€\/kWh$/, /0,245\s€\/kWh$/]);
   await other.sees("council.origin.policy");
   await expect(other.locator("code, pre").filter({ visible: true })).toHaveCount(0);
   await step(stage, other, "council-sentence");

@@ -128,8 +128,15 @@ async function readAndTry(stage, page, number) {
   await page.sees(NOTE);
   await stage.audit(page, "council-open");
   await page.press(page.getByRole("link", { name: /version 2 des règles de solar\.roquefort/ }));
-  await page.sees("council.term", { before: "0,005 €/kWh", after: "0,08 €/kWh" });
-  await page.press("council.source");
+  const read = await stage.json("contract", "show", "--proposal", number, "--text", "--lang", "fr");
+  const [fee] = read.changes.items;
+  assert.match(`${fee.before} > ${fee.after}`, /^0,005\s€\/kWh > 0,08\s€\/kWh$/);
+  await expect(page.locator(".reading-changes .line > span")).toHaveText(
+    read.changes.items.flatMap(({ before, after }) => [before, after]),
+  );
+  await page.press("reading.clauses");
+  await page.sees(read.clauses.find(({ number }) => number === "7").title);
+  await page.press("reading.source");
   await page.sees("council.part.term", { name: "member_fee" });
   await page.sees("council.part.clause", { name: "1", title: "As agreed, the organiser admits" });
   const lines = told.difference.parts.flatMap((part) => part.lines.map((line) => line.slice(2)));
@@ -183,6 +190,8 @@ async function contract(stage) {
   await counted(stage, dutch, number, "social", "yes"); // the officer's watch needs ville's node
   await stage.audit(dutch, "council-voted");
   assert.equal(await stage.run("contract", "get", CONTRACT), text);
+  const read = (...which) => stage.json("contract", "show", ...which, "--text", "--lang", "nl");
+  assert.deepEqual(await read(CONTRACT), await read("--proposal", number));
   stage.ok("social votes in Dutch at the gateway of a leader that is killed, and the text is law");
   return number;
 }
@@ -202,7 +211,7 @@ export async function council(stage) {
   await page.sees("council.none", { number: 99 });
 
   const person = await stage.signIn("pmo.roquefort", { lang: "de", at: `#/council/${number}` });
-  await person.sees("council.part.term", { name: "surplus_price" });
+  await expect(person.locator(".reading-changes")).toContainText(/0,09\s€\/kWh/);
   stage.ok("what was decided is told with its reason, also to a person");
   await Promise.all(
     page

@@ -38,7 +38,7 @@ SUBFOLDERS = {
     "ledger": [".", "tables", "state", "query", "trust", "governance", "apply"],
     "server": ["members", "checkpoint", "heads", "access", "service", "request"],
     "apps/common": [".", "people", "retention", "archive", "directory", "lists", "bank", "dues",
-                    "letters", "schedule", "yearly"],
+                    "letters", "schedule", "reading", "yearly"],
     "apps/ballot": ["format", "election", "."],
     "apps/care": [".", "caseload", "apply", "corrections", "hours", "report"],
     "apps/energy": ["meter", "prices", "bill", "invoice", "import", "keys", "billing", "books",

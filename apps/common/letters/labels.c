@@ -2,6 +2,7 @@
 
 #include "cli/template/modules.h"
 #include "crypto/keyfile.h"
+#include "rules/explain/placeholders.h"
 #include "rules/model/program.h"
 
 enum { FILE_BYTES_MAX = 16 << 20 };
@@ -115,6 +116,15 @@ const char *labels_phrase(const struct labels *labels, const struct locale *loca
     const char *text = json_string_value(json_object_get(texts, locale_tag(locale)));
     text = text != NULL ? text : json_string_value(json_object_get(texts, "en"));
     return text != NULL ? text : source;
+}
+
+const char *labels_phrase_filled(const struct labels *labels, const struct locale *locale,
+                                 struct bytes source, const struct rules_program *program,
+                                 int32_t day)
+{
+    const char *phrase = labels_phrase(labels, locale, arena_text(locale->arena, source));
+    return locale_plain(locale->arena, rules_filled(bytes_text(phrase), program, day,
+                                                    locale->language, locale->arena));
 }
 
 const char *labels_find(const struct labels *labels, const struct locale *locale, const char *key)

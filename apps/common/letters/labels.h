@@ -27,6 +27,11 @@ err labels_read_with_delivered(const char *path, const struct rules_program *pro
 const char *labels_phrase(const struct labels *labels, const struct locale *locale,
                           const char *source);
 
+/* The same, with the values that the program's terms have on that day in its placeholders. */
+const char *labels_phrase_filled(const struct labels *labels, const struct locale *locale,
+                                 struct bytes source, const struct rules_program *program,
+                                 int32_t day);
+
 /* In the locale's language, or else in English, or else in any. NULL: there is no such label. */
 const char *labels_find(const struct labels *labels, const struct locale *locale, const char *key);
 

@@ -20,6 +20,7 @@ struct subject {
     const struct contract_versions *versions;
     const struct rules_program *program;
     struct labels labels;
+    int32_t day; /* today, or the day on which the program takes effect */
 };
 
 static json_t *text_or_null(struct bytes text)
@@ -34,7 +35,7 @@ static json_t *day_json(const struct subject *c, int32_t day)
 
 static json_t *phrase_json(const struct subject *c, struct bytes source)
 {
-    const char *text = labels_phrase(&c->labels, c->locale, arena_text(c->locale->arena, source));
+    const char *text = labels_phrase_filled(&c->labels, c->locale, source, c->program, c->day);
     return text_or_null(bytes_text(text));
 }
 
@@ -157,29 +158,23 @@ static err add_floors(const struct subject *c, json_t *contract)
     return e;
 }
 
-static err add_kinds(const struct subject *c, json_t *contract)
+static json_t *kinds_json(const struct subject *c)
 {
     const struct rules_retention_kinds kinds = rules_retention_kinds(c->program);
-    const int32_t today = c->versions->history.today;
-    const int32_t day = c->program->facts.effective > today ? c->program->facts.effective : today;
     struct arena *a = c->locale->arena;
-    json_t *list = json_object_get(contract, "kinds");
+    json_t *list = json_array();
     for (size_t i = 0; i < kinds.count; i++) {
         const char *kind = arena_text(a, kinds.words[i]);
         const char *label =
             labels_find(&c->labels, c->locale, arena_printf(a, "choice.kind.%s", kind));
         json_array_append_new(
-            list, json_pack("{s:s,s:s,s:o,s:[],s:n}", "kind", kind, "label",
-                            label != NULL ? label : kind, "years",
-                            years_on(c->program, period_term(c->program, kinds.words[i], a), day),
-                            "changes", "floor"));
+            list,
+            json_pack("{s:s,s:s,s:o,s:[],s:n}", "kind", kind, "label", label != NULL ? label : kind,
+                      "years",
+                      years_on(c->program, period_term(c->program, kinds.words[i], a), c->day),
+                      "changes", "floor"));
     }
-    if (kinds.count == 0) {
-        return err_ok();
-    }
-    TRY(add_changes(c, day, list));
-    TRY(add_ungoverned(c, contract));
-    return add_floors(c, contract);
+    return list;
 }
 
 /* ---- tables ---- */
@@ -231,7 +226,7 @@ static json_t *deciders_json(const struct rules_program *p)
     return parties;
 }
 
-static err describe(const struct subject *c, json_t *contracts)
+static json_t *version_json(const struct subject *c)
 {
     const struct rules_facts *f = &c->program->facts;
     const struct table *holds = program_table(c->program, bytes_text("on_hold"));
@@ -241,15 +236,33 @@ static err describe(const struct subject *c, json_t *contracts)
             json_array_append_new(tables, table_json(c, i));
         }
     }
-    json_t *contract = json_pack(
-        "{s:o,s:o,s:I,s:o,s:o,s:o,s:o,s:[],s:b,s:n,s:o}", "contract", show_text(f->contract),
-        "title", phrase_json(c, f->title), "version", (json_int_t)f->version, "effective",
-        day_json(c, f->effective), "hash", show_hex(bytes_of(f->text_hash, RULES_HASH_SIZE)),
-        "deciders", deciders_json(c->program), "register",
-        holds != NULL && holds->uses ? show_text(holds->owner) : json_null(), "kinds",
-        "floors_hidden", 0, "kept_before", "tables", tables);
+    return json_pack("{s:o,s:o,s:I,s:o,s:o,s:o,s:o,s:o,s:b,s:n,s:o}", "contract",
+                     show_text(f->contract), "title", phrase_json(c, f->title), "version",
+                     (json_int_t)f->version, "effective", day_json(c, f->effective), "hash",
+                     show_hex(bytes_of(f->text_hash, RULES_HASH_SIZE)), "deciders",
+                     deciders_json(c->program), "register",
+                     holds != NULL && holds->uses ? show_text(holds->owner) : json_null(), "kinds",
+                     kinds_json(c), "floors_hidden", 0, "kept_before", "tables", tables);
+}
+
+json_t *schedule_of_version(const struct rules_program *program, const struct labels *labels,
+                            const struct locale *locale, int32_t day)
+{
+    return version_json(
+        &(struct subject){.locale = locale, .program = program, .labels = *labels, .day = day});
+}
+
+static err describe(const struct subject *c, json_t *contracts)
+{
+    json_t *contract = version_json(c);
+    json_t *kinds = json_object_get(contract, "kinds");
     json_array_append_new(contracts, contract);
-    return add_kinds(c, contract);
+    if (json_array_size(kinds) == 0) {
+        return err_ok();
+    }
+    TRY(add_changes(c, c->day, kinds));
+    TRY(add_ungoverned(c, contract));
+    return add_floors(c, contract);
 }
 
 static err add_contract(struct session *s, const struct schedule_request *request,
@@ -257,7 +270,14 @@ static err add_contract(struct session *s, const struct schedule_request *reques
 {
     struct law law;
     TRY(load_in_force(s, versions, versions->history.today, &law));
-    struct subject c = {s, &request->locale, versions, law.programs[0], {NULL, NULL}};
+    const int32_t today = versions->history.today;
+    const int32_t effective = law.programs[0]->facts.effective;
+    struct subject c = {s,
+                        &request->locale,
+                        versions,
+                        law.programs[0],
+                        {NULL, NULL},
+                        effective > today ? effective : today};
     err e = labels_read_with_delivered(request->presentation, c.program, &c.labels, &s->why);
     e = failed(e) ? e : describe(&c, contracts);
     labels_done(&c.labels);

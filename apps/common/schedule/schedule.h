@@ -6,6 +6,7 @@
 
 #include <jansson.h>
 
+#include "apps/common/letters/labels.h"
 #include "apps/formats/document/document.h"
 #include "cli/common/session.h"
 
@@ -20,6 +21,10 @@ struct schedule_request {
  * INVALID: there is no such contract. */
 err schedule_read(struct session *s, const struct schedule_request *request,
                   json_t *schedule) ERR_MUST_USE;
+
+/* A new entry of the schedule's `contracts`, with only what that version's text says on that day. */
+json_t *schedule_of_version(const struct rules_program *program, const struct labels *labels,
+                            const struct locale *locale, int32_t day);
 
 /* `controller` is the name for its letterhead, or NULL. */
 void schedule_document(const json_t *schedule, const struct locale *locale, const char *controller,

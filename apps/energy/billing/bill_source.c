@@ -1,5 +1,6 @@
 #include "apps/energy/billing/bill_source.h"
 
+#include "rules/explain/placeholders.h"
 #include "rules/model/span.h"
 
 enum { SLOT_S = 900 };
@@ -110,11 +111,12 @@ const struct bill_clause *source_clause(struct bill_source *s, struct bytes numb
 {
     struct bill_clause *clause = map_get(&s->clauses, number);
     if (clause == NULL && number.size > 0) {
-        struct bytes title = span_clause_title(s->in_force, number);
-        title = title.size > 0 ? title : span_clause_title(s->newest, number);
+        const struct rules_program *p =
+            span_clause_title(s->in_force, number).size > 0 ? s->in_force : s->newest;
         clause = arena_new(&s->month->arena, 1, sizeof *clause);
         clause->number = arena_text(&s->month->arena, number);
-        clause->title = arena_text(&s->month->arena, title);
+        clause->title = rules_filled(span_clause_title(p, number), p, s->month->period,
+                                     RULES_ENGLISH, &s->month->arena);
         (void)map_put(&s->clauses, number, clause);
     }
     return clause;

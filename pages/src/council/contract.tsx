@@ -6,22 +6,21 @@ import { save } from "../shell/controls";
 import * as format from "../shell/format";
 import { Badge } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { phraseOf } from "../shell/presentation";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 import { type Part, useDifference } from "./difference";
 import { headingOf, type Motion } from "./motion";
 import { Provenance } from "./provenance";
 import { Readers } from "./readers";
+import { ReadingChanges, ReadingVersion, useReading } from "./reading";
 import { VersionReview } from "./review";
-import { termSentences } from "./terms";
 
 const TONES = { new: "good", changed: "warn", gone: "bad" } as const;
 
 function titleOf({ part }: Part): string {
   const [, kind, name = "", title = ""] = /^(\w+)\s+([^\s([{:"]*)\s*(?:"(.*)")?/.exec(part) ?? [];
   const key = `council.part.${kind}`;
-  return isWord(key) ? t(key, { name, title: phraseOf(undefined, title) }) : part;
+  return isWord(key) ? t(key, { name, title }) : part;
 }
 
 /** The line, with what it has not in common with the other one at its ends marked. */
@@ -68,17 +67,6 @@ function Changed({ part }: { part: Part }) {
   );
 }
 
-function Clauses({ parts }: { parts: Part[] }) {
-  const clauses = parts.filter(({ part }) => part.startsWith("clause "));
-  return (
-    <ul>
-      {clauses.map((part, at) => (
-        <li key={at}>{titleOf(part)}</li>
-      ))}
-    </ul>
-  );
-}
-
 function Folded(props: { when: boolean; title: string; children: ComponentChildren }) {
   if (!props.when) return <>{props.children}</>;
   return (
@@ -89,39 +77,14 @@ function Folded(props: { when: boolean; title: string; children: ComponentChildr
   );
 }
 
-/** Changed values come first, in words. Only source that they fully explain is folded. */
-function Amendments({ motion, parts }: { motion: Motion; parts: Part[] }) {
-  const { contract = "", effective = "" } = headingOf(motion) ?? {};
+function SourceChanges({ parts }: { parts: Part[] }) {
+  const shown = parts.filter((part) => !isHeading(part) && !isGeneratedComment(part));
   return (
-    <Loaded load={useLoad(() => visit().schemas(), [])}>
-      {(schemas) => {
-        const schema = schemas.find((one) => one.contract?.name === contract);
-        const all = parts.filter((part) => !isHeading(part) && !isGeneratedComment(part));
-        const inWords = ({ lines }: Part) =>
-          schema ? termSentences(schema, lines, effective) : [];
-        const source = (explained: boolean) =>
-          all.map(
-            (part, at) =>
-              inWords(part).length > 0 === explained && <Changed key={at} part={part} />,
-          );
-        const sentences = all.flatMap(inWords);
-        return (
-          <>
-            {sentences.map((text) => (
-              <p key={text} class="amendment">
-                {text}
-              </p>
-            ))}
-            {source(false)}
-            {sentences.length > 0 && (
-              <Folded when title={t("council.source")}>
-                {source(true)}
-              </Folded>
-            )}
-          </>
-        );
-      }}
-    </Loaded>
+    <>
+      {shown.map((part, at) => (
+        <Changed key={at} part={part} />
+      ))}
+    </>
   );
 }
 
@@ -145,6 +108,7 @@ async function keepsPolicy(motion: Motion, version: number | string | undefined)
 
 export function Contract({ motion }: { motion: Motion }) {
   const load = useDifference(motion);
+  const reading = useReading(motion);
   const { contract, version, effective, replaces } = headingOf(motion) ?? {};
   const text = motion.args.text ?? "";
   const origin = load.value?.provenance;
@@ -157,22 +121,22 @@ export function Contract({ motion }: { motion: Motion }) {
       {!replaces && <Provenance origin={origin} />}
       <p>
         {effective && t("council.effective", { day: format.day(effective) })}{" "}
-        {replaces
-          ? t("council.against", { version: earlier ?? "" })
-          : isVerified || t("council.clauses")}
+        {replaces && t("council.against", { version: earlier ?? "" })}
       </p>
-      <Loaded load={load}>
-        {({ parts = [] }) =>
-          replaces ? (
-            <Amendments motion={motion} parts={parts} />
-          ) : (
-            <Folded when={isVerified} title={t("council.origin.clauses")}>
-              <Clauses parts={parts} />
-            </Folded>
-          )
-        }
+      <Loaded load={reading}>
+        {({ changes }) => changes && <ReadingChanges changes={changes} />}
       </Loaded>
-      {replaces && <Provenance origin={origin} folded />}
+      {replaces && reading.state !== "loading" && (
+        <Loaded load={load}>
+          {({ parts = [] }) => (
+            <Folded when={!!reading.value?.changes} title={t("reading.source")}>
+              <SourceChanges parts={parts} />
+            </Folded>
+          )}
+        </Loaded>
+      )}
+      {replaces && <Provenance origin={origin} />}
+      {reading.value && <ReadingVersion reading={reading.value} />}
       {kept.value && !load.value?.policy?.error && <p>{t("council.policy.same")}</p>}
       {kept.state !== "loading" && (!kept.value || load.value?.policy?.error) && (
         <Folded

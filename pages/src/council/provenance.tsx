@@ -69,7 +69,7 @@ export function Settings({ template, settings }: { template: string; settings: S
   );
 }
 
-export function Provenance({ origin, folded }: { origin: Origin | undefined; folded?: boolean }) {
+export function Provenance({ origin }: { origin: Origin | undefined }) {
   if (origin === undefined) return null;
   // A delivered contract's tests are in a folder beside it.
   if (origin.status === "none" && (origin.has_tests || origin.delivered !== undefined)) return null;
@@ -81,10 +81,11 @@ export function Provenance({ origin, folded }: { origin: Origin | undefined; fol
     <>
       <Notice tone="good">{t("council.origin.verified", { template, version })}</Notice>
       <Violations template={template} violations={origin.violations ?? []} />
-      <details open={!folded}>
-        <summary>{t("council.settings")}</summary>
-        <Settings template={template} settings={settings} />
-      </details>
+      {/* Roles and terms are in the reading version. */}
+      <Settings
+        template={template}
+        settings={settings.filter(({ key }) => !/^(terms|parties)\./.test(key))}
+      />
       {events && <Notice tone="warn">{t("council.origin.merged", { events })}</Notice>}
       {policy === "template" && <p>{t("council.origin.policy")}</p>}
       {policy === "custom" && <Notice tone="warn">{t("council.origin.policy.custom")}</Notice>}

@@ -1,6 +1,7 @@
 /** Translations and views of contracts, from presentation files (docs/reference/presentation.md). */
 import type { SchemaReply } from "concordat/proto/contracts";
 import { cache, LIVE, noteChange } from "./cache";
+import { fillPlaceholders } from "./placeholders";
 import { fetchJsonOnce } from "./site";
 import { type Language, language } from "./words";
 
@@ -24,6 +25,7 @@ interface Presentation {
 let files: Presentation[] = [];
 const byContract = new Map<string, Presentation[]>();
 const titles = new Map<string, string>();
+const schemas = new Map<string, SchemaReply>();
 
 /** In the cache: it gets a value when the delivered files' phrases have arrived. */
 export const PHRASES = "phrases";
@@ -80,7 +82,8 @@ function fetchPhrases(): void {
 }
 
 /** Finds a contract's files. Until then it has no translations. */
-export function matchPresentations({ contract, events }: SchemaReply): void {
+export function matchPresentations(schema: SchemaReply): void {
+  const { contract, events } = schema;
   const name = contract?.name ?? "";
   titles.set(name, contract?.title ?? "");
   const declared = new Set(
@@ -92,6 +95,7 @@ export function matchPresentations({ contract, events }: SchemaReply): void {
   const matches = ({ match }: Presentation) =>
     match.events?.every((event) => declared.has(event)) ?? match.contracts?.includes(name);
   byContract.set(name, files.filter(matches));
+  schemas.set(name, schema);
 }
 
 /** Whether it has the events of this delivered template, under whatever name. */
@@ -136,20 +140,30 @@ export function contractLabel(contract: string, key: string): string | undefined
   return lookUp(byContract.get(contract) ?? [], "labels", key);
 }
 
+const MODULES = ["bank", "retention"];
+
 /** For a contract that is not deployed yet. */
 export function templateLabel(template: string, key: string): string | undefined {
   return lookUp(
-    files.filter(({ name }) => name === template),
+    [template, ...MODULES].flatMap((wanted) => files.filter(({ name }) => name === wanted)),
     "labels",
     key,
   );
 }
 
-/** A title or reason from a contract's source; unchanged if it has no translation. */
+/** Whose values fill a phrase that came without its contract: none if several have it. */
+function onlyContractWith(phrase: string): string {
+  const all = [...byContract].filter(([, own]) => own.some(({ phrases }) => phrases?.[phrase]));
+  return (all.length === 1 && all[0]?.[0]) || "";
+}
+
+/** A title or reason from a contract's source, translated if it can be, and filled in. */
 export function phraseOf(contract: string | undefined, text = ""): string {
   const among = contract === undefined ? files : (byContract.get(contract) ?? []);
   fetchPhrases();
-  return lookUp(among, "phrases", text) ?? text;
+  const phrase = lookUp(among, "phrases", text) ?? text;
+  if (!phrase.includes("{")) return phrase;
+  return fillPlaceholders(phrase, schemas.get(contract ?? onlyContractWith(text)));
 }
 
 export function contractTitle({ contract }: SchemaReply): string {

@@ -44,6 +44,18 @@ def main(bench, _args):
           json.loads(other.outcome_json)["why"] == other.outcome.text,
           f"a rejection hides another's balance: {other.outcome.text}")
     equal(eva.looks(), logged, "and is logged for the owner of the account")
+    placeholders(town)
+
+
+def placeholders(town: Town) -> None:
+    def refusal(*options: str) -> str:
+        return str(town.bench.run("submit", KITTY, "cook", "--arg", "count=5", "--as",
+                                  "kitchen", *options, code=1).stdout)
+
+    check("clause 5: more than 4 portions" in refusal(), "a refusal shows the term's value")
+    check("cooks up to 4 portions" in refusal("--dry-run"), "and so does the node's explanation")
+    equal(json.loads(refusal("--json"))["outcomes"][0]["why"], "more than {portions} portions",
+          "the record has the reason as it is written")
 
 
 if __name__ == "__main__":

@@ -30,6 +30,13 @@ test(
   timeout: 300,
 )
 test(
+  'cli_reading_version',
+  find_program('python3'),
+  args: [files('reading_version_test.py'), concordat],
+  suite: 'unit',
+  timeout: 300,
+)
+test(
   'cli_contract_sources',
   find_program('python3'),
   args: [files('contract_sources_test.py'), concordat],

@@ -1,0 +1,286 @@
+#include "apps/common/reading/reading.h"
+
+#include <stdlib.h>
+
+#include "apps/common/reading/parts.h"
+#include "apps/common/schedule/schedule.h"
+#include "base/limits.h"
+#include "cli/common/show.h"
+#include "cli/template/modules.h"
+#include "rules/model/canon.h"
+#include "rules/model/span.h"
+#include "rules/tools/event_summary.h"
+#include "rules/tools/retention.h"
+
+static const char *text_in(const struct reading_subject *c, struct bytes text)
+{
+    return arena_text(c->locale->arena, text);
+}
+
+/* ---- roles and settings ---- */
+
+static json_t *roles_json(const struct reading_subject *c)
+{
+    json_t *roles = json_array();
+    for (size_t i = 0; i < c->program->party_count; i++) {
+        const struct party *p = c->program->parties[i];
+        json_array_append_new(roles, json_pack("{s:o,s:s,s:o}", "name", show_text(p->name), "label",
+                                               reading_label(c, "parties", p->name), "value",
+                                               show_text(p->text)));
+    }
+    return roles;
+}
+
+/* All its values: "€8.00; from 1 March 2028: €9.00". */
+static const char *term_text(const struct reading_subject *c, const struct term *t)
+{
+    const char *all = "";
+    for (const struct term_value *v = t->values; v < t->values + t->count; v++) {
+        struct buf canonical;
+        buf_init(&canonical, CONTRACT_BYTES_MAX);
+        canon_put_value(&canonical, c->program->env.registry, t->type, v->value);
+        json_t *value = show_parsed(buf_bytes(&canonical));
+        const char *text = reading_value(c, t->name, t->type, value);
+        if (v->from != CIVIL_DAY_MIN) {
+            text = SAID(c->locale, SCHEDULE_CHANGE, locale_day(c->locale, v->from), text);
+        }
+        all = arena_printf(c->locale->arena, "%s%s%s", all, v == t->values ? "" : "; ", text);
+        json_decref(value);
+        buf_done(&canonical);
+    }
+    return t->changes != NULL ? SAID(c->locale, READING_INITIALLY, all) : all;
+}
+
+static json_t *settings_json(const struct reading_subject *c)
+{
+    json_t *settings = json_array();
+    for (size_t i = 0; i < c->program->term_count; i++) {
+        const struct term *t = c->program->terms[i];
+        json_array_append_new(settings, json_pack("{s:o,s:s,s:s}", "name", show_text(t->name),
+                                                  "label", reading_label(c, "terms", t->name),
+                                                  "value", term_text(c, t)));
+    }
+    return settings;
+}
+
+/* ---- clauses and actions ---- */
+
+/* A deployed text does not say which module a line came from, so an event belongs to the annex of
+ * the shared module that declares its name. NULL: the contract's own. */
+static const char *annex_of(const struct reading_subject *c, struct bytes event)
+{
+    static const char *const ANNEXES[] = {"bank", "retention"};
+    const char *opening = arena_printf(c->locale->arena, "on %.*s(", BYTES_ARG(event));
+    for (size_t i = 0; i < sizeof ANNEXES / sizeof *ANNEXES; i++) {
+        for (const struct delivered_module *m = MODULES; m->name != NULL; m++) {
+            if (bytes_has_prefix(bytes_text(m->name), bytes_text(ANNEXES[i])) &&
+                memmem(m->text.data, m->text.size, opening, strlen(opening)) != NULL) {
+                return ANNEXES[i];
+            }
+        }
+    }
+    return rules_is_retention_event(event) ? "retention" : NULL;
+}
+
+/* Keeps the array in numerical order: 2, 2.1, 2.10, 10. */
+static void insert_by_number(json_t *list, const char *key, json_t *item)
+{
+    size_t at = json_array_size(list);
+    while (at > 0 && strverscmp(reading_text(json_array_get(list, at - 1), key),
+                                reading_text(item, key)) > 0) {
+        at--;
+    }
+    json_array_insert_new(list, at, item);
+}
+
+static const char *role_of(const struct reading_subject *c, struct bytes party)
+{
+    for (size_t i = 0; i < c->program->party_count; i++) {
+        if (bytes_equal(c->program->parties[i]->text, party)) {
+            return reading_label(c, "parties", c->program->parties[i]->name);
+        }
+    }
+    return text_in(c, party);
+}
+
+static const char *joined(const struct reading_subject *c, const char *list,
+                          const struct translation *word, const char *item)
+{
+    return list == NULL ? item : SAID(c->locale, word, list, item);
+}
+
+static const char *signers_text(const struct reading_subject *c, const struct event *e,
+                                const struct rules_event_summary *summary)
+{
+    const char *list = NULL;
+    for (uint32_t i = 0; e->signed_by == SIGNED_BY_PARTIES && i < e->signer_count; i++) {
+        const struct token *t = &c->program->tokens[e->signer_tokens[i]];
+        list = joined(c, list, READING_AND,
+                      t->kind == TOKEN_NAME ? reading_label(c, "parties", t->text)
+                                            : role_of(c, e->signers[i]));
+    }
+    for (const struct rules_text_list *p = summary->one_of; p != NULL; p = p->next) {
+        list = joined(c, list, READING_OR, role_of(c, p->text));
+    }
+    if (list != NULL) {
+        return SAID(c->locale, e->facts.signer_count > 1 ? READING_BY_ALL : READING_BY_ONE, list);
+    }
+    return locale_word(c->locale, e->signed_by == SIGNED_BY_CLOCK ? READING_BY_CLOCK
+                                  : summary->reasons != NULL      ? READING_BY_CHECKED
+                                                                  : READING_BY_ANYBODY);
+}
+
+/* The many events that delete expired rows are one action for each kind of signer. */
+static bool repeats_deletion(const json_t *actions, const json_t *action)
+{
+    for (size_t i = 0; i < json_array_size(actions); i++) {
+        const json_t *other = json_array_get(actions, i);
+        if (strcmp(reading_text(other, "label"), reading_text(action, "label")) == 0 &&
+            strcmp(reading_text(other, "signers"), reading_text(action, "signers")) == 0 &&
+            json_equal(json_object_get(other, "refusals"), json_object_get(action, "refusals"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_event(const struct reading_subject *c, size_t index, json_t *clauses,
+                      json_t *actions)
+{
+    const struct event *e = c->program->events[index];
+    const struct rules_event_summary s = rules_event_summary(c->program, index, c->locale->arena);
+    const char *annex = annex_of(c, e->name);
+    const bool deletes = rules_is_retention_event(e->name);
+    json_t *refusals = json_array();
+    for (const struct rules_text_list *n = s.clauses; n != NULL; n = n->next) {
+        insert_by_number(clauses, "number",
+                         json_pack("{s:o,s:s,s:s?}", "number", show_text(n->text), "title",
+                                   reading_phrase(c, span_clause_title(c->program, n->text)),
+                                   "annex", annex));
+    }
+    for (const struct rules_text_list *r = s.reasons; r != NULL; r = r->next) {
+        reading_add_once(refusals, reading_phrase(c, r->text));
+    }
+    json_t *action = json_pack(
+        "{s:o,s:s,s:o,s:s,s:o,s:s?}", "name", show_text(e->name), "label",
+        deletes ? locale_word(c->locale, READING_DELETION) : reading_label(c, "event", e->name),
+        "clause", s.clauses == NULL ? json_null() : show_text(s.clauses->text), "signers",
+        signers_text(c, e, &s), "refusals", refusals, "annex", annex);
+    if (deletes && repeats_deletion(actions, action)) {
+        json_decref(action);
+    } else {
+        insert_by_number(actions, "clause", action);
+    }
+}
+
+/* ---- retention ---- */
+
+static void add_table_notes(const struct reading_subject *c, const json_t *table, json_t *starts,
+                            json_t *notes)
+{
+    const char *fate = reading_text(table, "fate");
+    const json_t *remover = json_array_get(json_object_get(table, "removed_by"), 0);
+    const char *forever = reading_text(table, "kept_forever");
+    const char *until = reading_text(table, "kept_until");
+    const char *start = reading_text(remover, "period_starts");
+    const char *clause = reading_text(remover, "clause");
+    if (start[0] != '\0' && json_object_get(starts, clause) == NULL) {
+        json_object_set_new(starts, clause, json_string(SAID(c->locale, SCHEDULE_STARTS, start)));
+    }
+    if (json_is_true(json_object_get(table, "names_parties")) &&
+        (strcmp(fate, "stays") == 0 || strcmp(fate, "removed") == 0)) {
+        const char *why = forever[0] != '\0' ? SAID(c->locale, SCHEDULE_FOREVER, forever)
+                          : until[0] != '\0' ? SAID(c->locale, SCHEDULE_UNTIL, until)
+                                             : locale_word(c->locale, READING_NO_REASON);
+        reading_add_once(notes,
+                         SAID(c->locale, READING_NO_PERIOD, reading_text(table, "table"), why));
+    }
+}
+
+/* Also tells each clause that deletes rows when their period starts. */
+static json_t *retention_json(const struct reading_subject *c, json_t *clauses)
+{
+    json_t *schedule = schedule_of_version(c->program, &c->labels, c->locale, c->day);
+    const json_t *kinds = json_object_get(schedule, "kinds");
+    const json_t *tables = json_object_get(schedule, "tables");
+    json_t *periods = json_array();
+    json_t *notes = json_array();
+    json_t *starts = json_object();
+    for (size_t i = 0; i < json_array_size(kinds); i++) {
+        const json_t *kind = json_array_get(kinds, i);
+        const json_t *years = json_object_get(kind, "years");
+        json_array_append_new(
+            periods, json_pack("{s:s,s:s,s:s}", "name", reading_text(kind, "kind"), "label",
+                               reading_text(kind, "label"), "value",
+                               json_is_null(years)
+                                   ? locale_word(c->locale, SCHEDULE_NOT_STATED)
+                                   : reading_count(c->locale, json_integer_value(years), "years")));
+    }
+    if (json_array_size(kinds) == 0) {
+        reading_add_once(notes, locale_word(c->locale, READING_KEEPS_ALL));
+    }
+    for (size_t i = 0; json_array_size(kinds) > 0 && i < json_array_size(tables); i++) {
+        add_table_notes(c, json_array_get(tables, i), starts, notes);
+    }
+    for (size_t i = 0; i < json_array_size(clauses); i++) {
+        json_t *clause = json_array_get(clauses, i);
+        json_t *start = json_object_get(starts, reading_text(clause, "number"));
+        json_object_set(clause, "note", start != NULL ? start : json_null());
+    }
+    json_decref(starts);
+    json_decref(schedule);
+    return json_pack("{s:o,s:o}", "periods", periods, "notes", notes);
+}
+
+/* ---- the whole ---- */
+
+static err describe(const struct reading_request *request, const struct rules_program *program,
+                    json_t *reading, struct errtext *reterr)
+{
+    const struct rules_facts *f = &program->facts;
+    const int32_t effective = request->program->facts.effective; /* both versions, on one day */
+    struct reading_subject c = {program,
+                                &request->locale,
+                                {NULL, NULL},
+                                request->day > effective ? request->day : effective};
+    const err e = labels_read_with_delivered(request->presentation, program, &c.labels, reterr);
+    if (failed(e)) {
+        labels_done(&c.labels);
+        return e;
+    }
+    char day[11];
+    json_t *clauses = json_array();
+    json_t *actions = json_array();
+    rules_day_print(f->effective, day);
+    for (size_t i = 0; i < program->event_count; i++) {
+        add_event(&c, i, clauses, actions);
+    }
+    json_t *retention = retention_json(&c, clauses);
+    json_object_update_new(
+        reading,
+        json_pack("{s:o,s:s,s:I,s:s,s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:n}", "contract",
+                  show_text(f->contract), "title", reading_phrase(&c, f->title), "version",
+                  (json_int_t)f->version, "effective", day, "language", locale_tag(c.locale),
+                  "roles", roles_json(&c), "settings", settings_json(&c), "clauses", clauses,
+                  "actions", actions, "retention", retention, "example",
+                  program == request->program ? reading_example(&c) : json_array(), "changes"));
+    labels_done(&c.labels);
+    return err_ok();
+}
+
+err reading_make(const struct reading_request *request, json_t *reading, struct errtext *reterr)
+{
+    TRY(describe(request, request->program, reading, reterr));
+    if (request->earlier == NULL) {
+        return err_ok();
+    }
+    json_t *before = json_object();
+    const err e = describe(request, request->earlier, before, reterr);
+    if (!failed(e)) {
+        json_object_set_new(reading, "changes",
+                            reading_changes(before, request->earlier->facts.text, reading,
+                                            request->program->facts.text, &request->locale));
+    }
+    json_decref(before);
+    return e;
+}

@@ -1,0 +1,13 @@
+/* A node's reply for people, with the placeholders of its rejection reasons filled in. */
+#ifndef CLI_COMMON_FILLED_REPLY_H
+#define CLI_COMMON_FILLED_REPLY_H
+
+#include "cli/common/session.h"
+
+struct submit_reply;
+
+/* Like show_reply. It asks for the version that decided only if a reason has a placeholder. JSON
+ * has the reason as it is recorded, and so has the text if that version cannot be fetched. */
+void filled_reply_show(struct session *s, const struct submit_reply *reply);
+
+#endif

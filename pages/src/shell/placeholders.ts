@@ -1,0 +1,26 @@
+/** Fills `{term}` in a contract's titles and reasons, as rules/explain/placeholders.c does. */
+import { Amount } from "concordat";
+import type { SchemaReply } from "concordat/proto/contracts";
+import * as format from "./format";
+import { t } from "./words";
+
+function shown(value: unknown): string {
+  if (typeof value === "boolean") return t(value ? "forms.yes" : "forms.no");
+  if (typeof value !== "string") return JSON.stringify(value);
+  if (/^\d{4}-\d\d-\d\d$/.test(value)) return format.day(value);
+  const [, whole, decimals = "", unit = ""] = /^(-?\d+)(?:\.(\d+))? (\S+)$/.exec(value) ?? [];
+  if (whole === undefined) return value;
+  const least = /^[A-Z]{3}/.test(unit) ? Math.min(decimals.length, 2) : 0;
+  const needed = decimals.replace(/0+$/, "").length;
+  return format.amount(new Amount(value), { decimals: Math.max(needed, least) });
+}
+
+/** With today's values. A parameter's is in the state, so it stays a placeholder. */
+export function fillPlaceholders(text: string, schema: SchemaReply | undefined): string {
+  return text.replace(/\{(\w+)\}/g, (placeholder, name) => {
+    const day = Math.max(schema?.today ?? 0, schema?.contract?.effectiveDate ?? 0);
+    const term = schema?.terms.find((one) => one.name === name && !one.parameter);
+    const value = term?.values.findLast(({ fromOpt }) => (fromOpt.value ?? day) <= day);
+    return value === undefined ? placeholder : shown(JSON.parse(value.json));
+  });
+}
