@@ -428,7 +428,7 @@ err proposal_diff_fetch_replaced(struct session *s, uint64_t awaited, struct byt
     return err_ok();
 }
 
-/* A part is named by its first line, which for a clause has the title. Its lines stay as written. */
+/* A part is named by its first line, which has a clause's title. Its lines stay as written. */
 static void fill_titles(struct session *s, struct bytes text, json_t *parts, bool of_removed)
 {
     struct rules_registry *registry = NULL;

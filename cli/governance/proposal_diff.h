@@ -31,7 +31,7 @@ err proposal_diff_make(struct session *s, const struct proposal_shown *p,
 void proposal_diff_print(const struct proposal_diff *d, const struct reader *r);
 
 /* The version that a contract's text is compared with: the replaced one if the proposal `awaited`
- * or one before it is yet to deploy that, and else the one that it displaces. NULL: there is none. */
+ * or one before it is yet to deploy that, and else the one that it displaces. NULL: none. */
 err proposal_diff_fetch_replaced(struct session *s, uint64_t awaited, struct bytes text,
                                  struct get_contract_reply **ret) ERR_MUST_USE;
 

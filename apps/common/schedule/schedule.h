@@ -22,7 +22,7 @@ struct schedule_request {
 err schedule_read(struct session *s, const struct schedule_request *request,
                   json_t *schedule) ERR_MUST_USE;
 
-/* A new entry of the schedule's `contracts`, with only what that version's text says on that day. */
+/* A new entry of the schedule's `contracts`, with only what the text says on that day. */
 json_t *schedule_of_version(const struct rules_program *program, const struct labels *labels,
                             const struct locale *locale, int32_t day);
 
