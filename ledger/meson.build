@@ -11,6 +11,7 @@ ledger_lib = static_library(
     'governance/govern_key_change.c', 'governance/govern_keys.c',
     'governance/govern_parties.c', 'governance/govern_proposals.c', 'governance/govern_recover.c',
     'governance/govern_restore.c', 'governance/govern_schema.c', 'governance/govern_settings.c',
+    'governance/voting_rule.c',
     'governance/govern_brakes.c', 'governance/govern_prune.c',
     'governance/govern_timers.c', 'governance/proposals.c', 'governance/request.c',
     'query/backtest.c', 'query/backtest_groups.c', 'query/committed.c',

@@ -306,6 +306,17 @@ static const struct shape_field FIELDS_vote_shown[] = {
     F_VALUE(vote_shown, institution), F_VALUE(vote_shown, ballot), F_VALUE(vote_shown, height)};
 SHAPE(vote_shown, concordat__v1__vote__descriptor);
 
+static const struct shape_field FIELDS_voting_rule[] = {
+    F_VALUE(voting_rule, needed),
+    F_VALUE(voting_rule, counted),
+    F_ITEMS(voting_rule, required, required_count),
+    F_VALUE(voting_rule, not_counted),
+    F_VALUE(voting_rule, any_veto),
+    F_VALUE(voting_rule, veto),
+    F_VALUE(voting_rule, earliest_ns),
+};
+SHAPE(voting_rule, concordat__v1__voting_rule__descriptor);
+
 static const struct shape_field FIELDS_proposal_shown[] = {
     F_VALUE(proposal_shown, number),
     F_VALUE(proposal_shown, state),
@@ -326,6 +337,9 @@ static const struct shape_field FIELDS_proposal_shown[] = {
     F_VALUE(proposal_shown, trial),
     F_VALUE(proposal_shown, after),
     F_VALUE(proposal_shown, waiting),
+    F_INNER(proposal_shown, rule, &SHAPE_voting_rule),
+    F_VALUE(proposal_shown, current_value),
+    F_VALUE(proposal_shown, vetoed),
 };
 SHAPE(proposal_shown, concordat__v1__proposal__descriptor);
 
@@ -336,6 +350,9 @@ static const struct shape_field FIELDS_list_proposals_request[] = {
     F_VALUE(list_proposals_request, page_token),
     F_VALUE(list_proposals_request, local),
     F_OPTION(list_proposals_request, position, has_position),
+    F_VALUE(list_proposals_request, draft_action),
+    F_VALUE(list_proposals_request, draft_args),
+    F_VALUE(list_proposals_request, draft_closes_ns),
 };
 SHAPE(list_proposals_request, concordat__v1__list_proposals_request__descriptor);
 
@@ -343,6 +360,7 @@ static const struct shape_field FIELDS_list_proposals_reply[] = {
     F_INNER(list_proposals_reply, at, &SHAPE_at),
     F_LIST(list_proposals_reply, proposals, proposal_count, &SHAPE_proposal_shown),
     F_VALUE(list_proposals_reply, next_page_token),
+    F_INNER(list_proposals_reply, draft_rule, &SHAPE_voting_rule),
 };
 SHAPE(list_proposals_reply, concordat__v1__list_proposals_reply__descriptor);
 
@@ -436,7 +454,8 @@ SHAPE(cut_shown, concordat__v1__cut__descriptor);
 
 static const struct shape_field FIELDS_history_request[] = {
     F_VALUE(history_request, before_ns),
-    F_VALUE(history_request, local), F_VALUE(history_request, space),
+    F_VALUE(history_request, local),
+    F_VALUE(history_request, space),
 };
 SHAPE(history_request, concordat__v1__history_request__descriptor);
 
@@ -446,8 +465,10 @@ static const struct shape_field FIELDS_history_reply[] = {
     F_INNER(history_reply, cut, &SHAPE_cut_shown),
     F_INNER(history_reply, before, &SHAPE_cut_shown),
     F_VALUE(history_reply, phase),
-    F_VALUE(history_reply, purged), F_VALUE(history_reply, space_needed_bytes),
-    F_VALUE(history_reply, space_free_bytes), F_VALUE(history_reply, waits_for),
+    F_VALUE(history_reply, purged),
+    F_VALUE(history_reply, space_needed_bytes),
+    F_VALUE(history_reply, space_free_bytes),
+    F_VALUE(history_reply, waits_for),
 };
 SHAPE(history_reply, concordat__v1__history_reply__descriptor);
 

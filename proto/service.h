@@ -274,6 +274,16 @@ struct vote_shown {
     uint64_t height;
 };
 
+struct voting_rule {
+    uint32_t needed, counted;
+    struct bytes *required;
+    size_t required_count;
+    struct bytes not_counted;
+    bool any_veto;
+    struct bytes veto;
+    uint64_t earliest_ns;
+};
+
 struct proposal_shown {
     uint64_t number;
     enum proposal_state state;
@@ -286,6 +296,9 @@ struct proposal_shown {
     struct bytes trial;
     uint64_t after;
     bool waiting;
+    struct voting_rule rule;
+    struct bytes current_value;
+    bool vetoed;
 };
 
 struct list_proposals_request {
@@ -295,6 +308,8 @@ struct list_proposals_request {
     struct bytes page_token;
     bool local, has_position;
     uint64_t position;
+    struct bytes draft_action, draft_args;
+    uint64_t draft_closes_ns;
 };
 
 struct list_proposals_reply {
@@ -302,6 +317,7 @@ struct list_proposals_reply {
     struct proposal_shown *proposals;
     size_t proposal_count;
     struct bytes next_page_token;
+    struct voting_rule draft_rule;
 };
 
 struct trial_request {

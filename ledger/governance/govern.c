@@ -139,6 +139,12 @@ uint64_t deed_action_arguments(const struct action_form *form, uint32_t level)
     return (form->needed | form->optional) & ~later;
 }
 
+bool deed_is_voted_on(const struct action_form *form, uint32_t level)
+{
+    return form->authority == BY_MAJORITY || form->authority == BY_VOTE ||
+           (form->action == ACTION_KEY_REVOKE && level >= LEVEL_3);
+}
+
 const struct action_form *deed_action_forms(size_t *ret_count)
 {
     *ret_count = ACTIONS_COUNT;
@@ -381,8 +387,8 @@ struct deed_quorum deed_quorum(const struct deed *d)
     uint32_t needed = threshold_count(rule, (uint32_t)members);
     if (d->action == ACTION_SETTING_CHANGE) {
         /* A threshold is lowered by no fewer than it asks for. */
-        const uint32_t own = threshold_count(settings_rule(d->l, govern_setting_kind(d)),
-                                             (uint32_t)members);
+        const uint32_t own =
+            threshold_count(settings_rule(d->l, govern_setting_kind(d)), (uint32_t)members);
         needed = own > needed ? own : needed;
     }
     return (struct deed_quorum){
@@ -567,8 +573,7 @@ bool deed_take(struct deed *d, struct bytes action, struct bytes args)
                     "'%.*s' needs a block of its own, so institutions sign it in a request that "
                     "goes round",
                     size, name);
-    } else if (form->authority != BY_MAJORITY && form->authority != BY_VOTE &&
-               (form->action != ACTION_KEY_REVOKE || ledger_level(d->l) < LEVEL_3)) {
+    } else if (!deed_is_voted_on(form, ledger_level(d->l))) {
         deed_reject(d, "20.1", "'%.*s' is each institution's own decision: nobody votes on it",
                     size, name);
     } else {

@@ -133,6 +133,9 @@ struct argument_form {
 const struct action_form *deed_action_forms(size_t *ret_count);
 const struct argument_form *deed_argument_form(enum govern_arg arg);
 
+/* Whether a proposal can ask for it, once it exists. */
+bool deed_is_voted_on(const struct action_form *form, uint32_t level);
+
 /* The arguments that an action takes at a feature level, as a bit set. */
 uint64_t deed_action_arguments(const struct action_form *form, uint32_t level);
 

@@ -5,9 +5,11 @@
 #include "base/require.h"
 #include "ledger/governance/govern_deed.h"
 #include "ledger/governance/proposals.h"
+#include "ledger/governance/voting_rule.h"
 #include "ledger/query/backtest.h"
 #include "ledger/state/level.h"
 #include "ledger/state/outcome.h"
+#include "ledger/state/settings.h"
 #include "ledger/state/timers.h"
 
 enum {
@@ -58,31 +60,41 @@ static void members_take(const struct ledger *l, struct ledger_proposal *p)
     p->vote_count = count;
 }
 
-struct weight {
-    uint32_t yes, silent;
-};
-
 /* Of the action in `asked`, by the members and the threshold of the block. */
-static struct weight weigh(const struct deed *asked, struct ledger_proposal *p)
+static struct voting_tally weigh(const struct deed *asked, struct ledger_proposal *p)
 {
-    const struct deed_quorum q = deed_quorum(asked);
-    struct weight w = {0, 0};
     members_take(asked->l, p);
-    for (size_t i = 0; i < p->vote_count; i++) {
-        const bool counts = q.but.size == 0 || !bytes_equal(p->votes[i].institution, q.but);
-        w.yes += counts && p->votes[i].ballot == BALLOT_YES;
-        w.silent += counts && p->votes[i].ballot == BALLOT_NONE;
-    }
-    p->needed = q.needed;
-    return w;
+    p->rule = voting_rule_of(asked, p);
+    p->needed = p->rule.needed;
+    return voting_count(&p->rule, p);
 }
 
-void govern_proposal_weigh(const struct ledger *l, struct ledger_proposal *p)
+/* Whether a setting's change could be vetoed depended on its value then, which is not stored. But
+ * all votes on it count, so only a veto refuses it while it can still reach the threshold. */
+static bool was_vetoed(const struct deed *asked, const struct ledger_proposal *p)
+{
+    const struct ledger_rule rule = voting_rule_of(asked, p);
+    const struct voting_tally w = voting_count(&rule, p);
+    return asked->action == ACTION_SETTING_CHANGE ? w.yes + w.silent >= p->needed : w.vetoed;
+}
+
+void govern_proposal_describe(const struct ledger *l, struct arena *a, struct ledger_proposal *p)
 {
     require(l != NULL);
     struct deed asked = {.l = (struct ledger *)(uintptr_t)l}; /* nothing is made */
     (void)deed_take(&asked, p->action, p->args);
+    if (p->ended_height != 0) {
+        p->vetoed = p->state == PROPOSAL_REFUSED && was_vetoed(&asked, p);
+        return;
+    }
     (void)weigh(&asked, p);
+    if (asked.action == ACTION_NONE) {
+        p->rule = (struct ledger_rule){.needed = 0};
+    }
+    const enum setting setting = setting_find(asked.args[ARG_NAME]);
+    if (asked.action == ACTION_SETTING_CHANGE && setting < ledger_settings_count(l)) {
+        p->current_value = bytes_text(setting_text(l, setting, a));
+    }
 }
 
 /* False: it is no member. */
@@ -310,29 +322,10 @@ static bool asks_leader(const struct deed *asked)
     return govern_node_deed(asked->action) != LEDGER_NODE_NOTHING;
 }
 
-/* What deletes history waits for its closing date, and any one institution can stop it. */
-static bool needs_notice(const struct deed *asked)
-{
-    return asked->action == ACTION_PRUNE || govern_shortens_history(asked);
-}
-
-/* Two of four shall not take over a third that still has its keys: it votes no. */
-static bool is_objected(const struct deed *asked, const struct ledger_proposal *p)
-{
-    for (size_t i = 0; i < p->vote_count; i++) {
-        const bool concerned = asked->action == ACTION_KEYS_RESTORE &&
-                               bytes_equal(p->votes[i].institution, asked->args[ARG_INSTITUTION]);
-        if (p->votes[i].ballot == BALLOT_NO && (concerned || needs_notice(asked))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* Also checked at the end: a longer period, once proposed, may have become a shorter one. */
 static void check_notice(struct deed *asked, int64_t opened, int64_t closes, bool has_from)
 {
-    if (needs_notice(asked) && (closes < opened + NOTICE_SECONDS || has_from)) {
+    if (voting_needs_notice(asked) && (closes < opened + NOTICE_SECONDS || has_from)) {
         deed_reject(asked, "20.2",
                     "args.closes: at least %d days after it is proposed, in which any institution "
                     "can object; it then takes effect, so args.from is not allowed",
@@ -347,15 +340,14 @@ static void settle(struct deed *d, struct ledger_proposal *p)
     const int64_t now = block_seconds(d->l);
     const bool over = now >= p->closes;
     (void)deed_take(&asked, p->action, p->args);
-    const struct weight w = weigh(&asked, p);
+    const struct voting_tally w = weigh(&asked, p);
     const bool agreed = w.yes >= p->needed && !(over && asks_leader(&asked));
-    const bool waits = (asked.action == ACTION_KEYS_RESTORE || needs_notice(&asked)) && !over;
-    const bool objected = is_objected(&asked, p);
+    const bool objected = w.vetoed;
     const bool follows = awaits_predecessor(d, p);
     if (has_lost_predecessor(p)) {
         reject_predecessor(&asked, p->after, p->after_state);
         execute(d, &asked, p);
-    } else if (agreed && now >= p->from && !waits && !follows && !objected) {
+    } else if (agreed && now >= p->rule.earliest && !follows && !objected) {
         check_notice(&asked, rules_time_of_ns(p->opened_ns).seconds, p->closes, p->from != 0);
         execute(d, &asked, p);
     } else if (!agreed && over && !objected) {
@@ -437,7 +429,7 @@ static bool predecessor_good(struct deed *d, struct deed *asked, const struct pr
     if (d->args[ARG_AFTER].data == NULL) {
         return true;
     }
-    if (asks_leader(asked) || needs_notice(asked)) {
+    if (asks_leader(asked) || voting_needs_notice(asked)) {
         deed_reject(d, "20.7",
                     "args.after: a change of nodes or a deletion of history cannot wait for "
                     "another proposal; propose it when that has been executed");

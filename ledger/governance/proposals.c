@@ -284,9 +284,7 @@ static err show(const struct ledger *l, uint64_t number, struct arena *a,
                 struct ledger_proposal *ret, struct errtext *reterr)
 {
     TRY(proposal_read(l, number, a, ret, reterr));
-    if (ret->ended_height == 0) {
-        govern_proposal_weigh(l, ret);
-    }
+    govern_proposal_describe(l, a, ret);
     return err_ok();
 }
 

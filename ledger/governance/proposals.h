@@ -45,6 +45,17 @@ struct ledger_vote {
     uint64_t height; /* of its block; 0: none */
 };
 
+/* How a proposal is decided (voting_rule.h). */
+struct ledger_rule {
+    uint32_t needed;
+    struct bytes not_counted; /* an institution, or empty */
+    bool any_veto;            /* any no ends it */
+    struct bytes veto;        /* the institution whose no ends it, or empty */
+    int64_t earliest;         /* Unix seconds; 0: as soon as it is agreed */
+};
+
+bool ledger_vote_counts(const struct ledger_rule *rule, const struct ledger_vote *vote);
+
 struct ledger_proposal {
     uint64_t number; /* 1, 2, ... */
     enum ledger_proposal_state state;
@@ -64,6 +75,11 @@ struct ledger_proposal {
     /* The institutions now, or when it ended, in order of their names. */
     struct ledger_vote votes[INSTITUTIONS_MAX];
     size_t vote_count;
+
+    /* Not stored. */
+    struct ledger_rule rule;    /* all zero once it has ended */
+    struct bytes current_value; /* of the setting that it changes; empty once it has ended */
+    bool vetoed;                /* REFUSED */
 
     /* private: position of the record that scheduled its next date, or PROPOSAL_NO_TIMER */
     uint64_t timer;

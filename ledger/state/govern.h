@@ -120,9 +120,10 @@ err govern_try_key_change(const struct ledger *l, const struct request *request,
 /* The level that the action of a decree asks for, and whether as a draft; 0: it asks for none. */
 uint32_t govern_raise_asked(const struct event *event, bool *ret_draft);
 
-/* Fills in how many have to agree to an open proposal, and the institutions with their votes. */
+/* Fills in what readers see of a proposal beyond what is stored; until it ends, also how many have
+ * to agree, and the institutions with their votes. It need not have been made yet. */
 struct ledger_proposal;
-void govern_proposal_weigh(const struct ledger *l, struct ledger_proposal *p);
+void govern_proposal_describe(const struct ledger *l, struct arena *a, struct ledger_proposal *p);
 
 /* Decides what a timer of the reserved contract brings about; ret's views are in the arena. */
 struct timer;

@@ -185,6 +185,12 @@ bool settings_publish(struct settings *s)
 
 /* ---- as people write them ---- */
 
+const char *setting_name(enum setting setting)
+{
+    require(setting < SETTINGS_COUNT);
+    return FORMS[setting].name;
+}
+
 enum setting setting_find(struct bytes name)
 {
     enum setting i = 0;
@@ -246,7 +252,7 @@ err setting_read(enum setting setting, struct bytes text, uint64_t *ret, struct 
                     RULES[THRESHOLD_ALL_BUT_CONCERNED]);
 }
 
-static const char *value_text(const struct ledger *l, enum setting setting, struct arena *a)
+const char *setting_text(const struct ledger *l, enum setting setting, struct arena *a)
 {
     const uint64_t value = l->settings.now[setting].number;
     switch (FORMS[setting].form) {
@@ -290,7 +296,7 @@ const struct ledger_setting *ledger_settings(const struct ledger *l, struct aren
     for (enum setting i = 0; i < SETTINGS_COUNT; i++) {
         list[i] = (struct ledger_setting){
             .name = bytes_text(FORMS[i].name),
-            .value = bytes_text(value_text(l, i, a)),
+            .value = bytes_text(setting_text(l, i, a)),
             .height = i == SETTING_ZONE ? days_zone(&l->days, next_height(l))->height
                                         : l->settings.now[i].height,
             .is = FORMS[i].is,

@@ -76,6 +76,11 @@ err settings_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 /* The setting of that name; SETTINGS_COUNT: there is none. */
 enum setting setting_find(struct bytes name);
 
+const char *setting_name(enum setting setting);
+
+/* Its value today, as people write it. */
+const char *setting_text(const struct ledger *l, enum setting setting, struct arena *a);
+
 /* Reads a value as people write it. INVALID: what is expected. */
 err setting_read(enum setting setting, struct bytes text, uint64_t *ret,
                  struct errtext *reterr) ERR_MUST_USE;

@@ -3,6 +3,7 @@
 
 #include "base/clock.h"
 #include "base/cursor.h"
+#include "ledger/state/govern.h"
 #include "server/parts.h"
 #include "server/service/query.h"
 
@@ -10,6 +11,32 @@ static_assert((int)PROPOSAL_STATE_WITHDRAWN == (int)PROPOSAL_WITHDRAWN, "states 
 static_assert((int)VOTE_ABSTAIN == (int)BALLOT_ABSTAIN, "ballots are copied");
 
 QUERY_DECODE(list_proposals_request)
+
+/* Names only members, whatever the arguments say. False: no room. */
+static bool describe_rule(const struct ledger_proposal *p, struct arena *a, struct voting_rule *ret)
+{
+    const struct ledger_rule *rule = &p->rule;
+    *ret = (struct voting_rule){.needed = rule->needed};
+    if (rule->needed == 0) {
+        return true;
+    }
+    ret->required = arena_try(a, p->vote_count + 1, sizeof *ret->required);
+    if (ret->required == NULL) {
+        return false;
+    }
+    ret->any_veto = rule->any_veto;
+    ret->earliest_ns = (uint64_t)rule->earliest * NS_PER_S;
+    for (const struct ledger_vote *v = p->votes; v < p->votes + p->vote_count; v++) {
+        if (ledger_vote_counts(rule, v)) {
+            ret->required[ret->counted++] = v->institution;
+        } else {
+            ret->not_counted = v->institution;
+        }
+        ret->veto = bytes_equal(v->institution, rule->veto) ? v->institution : ret->veto;
+    }
+    ret->required_count = ret->counted <= rule->needed ? ret->counted : 0;
+    return true;
+}
 
 static bool describe(const struct ledger_proposal *p, struct arena *a, struct proposal_shown *ret)
 {
@@ -34,12 +61,14 @@ static bool describe(const struct ledger_proposal *p, struct arena *a, struct pr
         .trial = p->trial,
         .after = p->after,
         .waiting = p->after != 0 && p->after_state == PROPOSAL_OPEN && p->ended_height == 0,
+        .current_value = p->current_value,
+        .vetoed = p->vetoed,
     };
     for (size_t i = 0; i < p->vote_count && ret->votes != NULL; i++) {
         ret->votes[i] = (struct vote_shown){p->votes[i].institution, (enum vote)p->votes[i].ballot,
                                             p->votes[i].height};
     }
-    return ret->votes != NULL;
+    return ret->votes != NULL && describe_rule(p, a, &ret->rule);
 }
 
 static uint64_t first_of(struct bytes token)
@@ -47,6 +76,16 @@ static uint64_t first_of(struct bytes token)
     struct cursor c = cursor_of(token);
     uint64_t number = cursor_u64(&c);
     return cursor_done(&c) ? number : 0;
+}
+
+static bool describe_draft(const struct ledger *l, const struct list_proposals_request *q,
+                           struct arena *a, struct voting_rule *ret)
+{
+    struct ledger_proposal draft = {.action = q->draft_action,
+                                    .args = q->draft_args,
+                                    .closes = (int64_t)(q->draft_closes_ns / NS_PER_S)};
+    govern_proposal_describe(l, a, &draft);
+    return describe_rule(&draft, a, ret);
 }
 
 static err serve(struct node *n, const void *request, struct arena *a, struct buf *reply,
@@ -61,15 +100,17 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
         .from = first_of(q->page_token),
         .limit = q->page_size,
     };
-    struct ledger_proposals found;
+    const bool is_draft = q->draft_action.size > 0;
+    struct ledger_proposals found = {.count = 0};
     struct buf next;
-    err e = ledger_query_proposals(n->ledger, &query, a, &found, reterr);
+    err e = is_draft ? err_ok() : ledger_query_proposals(n->ledger, &query, a, &found, reterr);
     if (failed(e)) {
         return query_or_refuse(e, no, reterr);
     }
     struct list_proposals_reply r = {.proposal_count = found.count};
     r.proposals = arena_try(a, found.count + 1, sizeof *r.proposals);
-    bool room = r.proposals != NULL;
+    bool room =
+        r.proposals != NULL && (!is_draft || describe_draft(n->ledger, q, a, &r.draft_rule));
     for (size_t i = 0; i < found.count && room; i++) {
         room = describe(&found.list[i], a, &r.proposals[i]);
     }

@@ -18,6 +18,7 @@ foreach path : [
   'apply/admit', 'apply/apply', 'apply/explain', 'apply/restart', 'apply/sweep',
   'governance/govern', 'governance/proposals', 'governance/proposals_property',
   'governance/keys', 'governance/key_change', 'governance/restore',
+  'governance/voting_rule',
   'query/backtest', 'query/examine', 'query/prove', 'query/query',
   'state/days', 'state/erasures', 'state/grants', 'state/institutions',
   'state/institutions_property', 'state/level', 'state/measures', 'state/names', 'state/nodes',
