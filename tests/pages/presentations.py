@@ -102,6 +102,8 @@ def check(path):
     labels = {key for name in matched for key in FILES[name]["labels"]}  # the command has no others
     every_event = re.findall(r"(?m)^on (?!forget_|sweep_)(\w+)", whole)
     assert labels >= {f"event.{name}" for name in every_event}, path
+    if (policy := path.with_suffix(".access")).exists():
+        wanted |= set(re.findall(r'(?m)^allow "([^"]+)"', policy.read_text()))
     starts = dict(re.findall(r'// Period starts: (\w+) "(.+)"', path.read_text()))
     assert set(starts) == set(re.findall(r"(?m)^on forget_(\w+)", path.read_text())), path
     wanted |= set(starts.values())
