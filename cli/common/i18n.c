@@ -95,7 +95,7 @@ const char *reader_number(const struct reader *r, uint64_t number)
 
 /* ---- days ---- */
 
-static const char *day_of(const struct reader *r, struct bytes day)
+const char *reader_day(const struct reader *r, struct bytes day)
 {
     const struct wording w = {.language = r->language};
     struct buf text;
@@ -111,7 +111,7 @@ const char *reader_time(const struct reader *r, uint64_t unix_ns)
     if (strlen(time) < 16) {
         return arena_printf(r->arena, "%s", time);
     }
-    return TOLD(r, WORD_TIME, day_of(r, bytes_of(time, 10)),
+    return TOLD(r, WORD_TIME, reader_day(r, bytes_of(time, 10)),
                 arena_printf(r->arena, "%.2s", time + 11),
                 arena_printf(r->arena, "%.2s", time + 14));
 }
@@ -120,7 +120,7 @@ const char *reader_time(const struct reader *r, uint64_t unix_ns)
 const char *reader_month(const struct reader *r, struct bytes month)
 {
     const char *whole = arena_text(r->arena, month);
-    const char *day = day_of(r, bytes_text(arena_printf(r->arena, "%s-01", whole)));
+    const char *day = reader_day(r, bytes_text(arena_printf(r->arena, "%s-01", whole)));
     const char *blank = strchr(day, ' ');
     return month.size == 7 && blank != NULL ? blank + 1 : whole;
 }

@@ -31,6 +31,7 @@ const char *reader_words(const struct reader *r, enum word w, const char *const 
 const char *reader_number(const struct reader *r, uint64_t number);
 const char *reader_amount(const struct reader *r, struct bytes amount);
 const char *reader_time(const struct reader *r, uint64_t unix_ns);
+const char *reader_day(const struct reader *r, struct bytes day); /* of "2026-08-01" */
 const char *reader_month(const struct reader *r, struct bytes month);
 
 /* A reason of the ledger's own rules in the language, as far as `request explain` knows it. */

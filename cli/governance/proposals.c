@@ -8,6 +8,7 @@
 #include "cli/governance/govern.h"
 #include "cli/governance/pauses.h"
 #include "cli/governance/predecessors.h"
+#include "cli/governance/sentences.h"
 #include "rules/rules.h"
 
 enum { WHAT_SIZE = 200, VALUE_SHOWN = 60 };
@@ -135,7 +136,8 @@ uint32_t proposal_agreed(const struct proposal_shown *p)
 {
     uint32_t count = 0;
     for (size_t i = 0; i < p->vote_count; i++) {
-        count += p->votes[i].ballot == VOTE_YES;
+        count += p->votes[i].ballot == VOTE_YES &&
+                 !bytes_equal(p->votes[i].institution, p->rule.not_counted);
     }
     return count;
 }
@@ -150,6 +152,26 @@ uint64_t proposal_awaited(const struct proposal_shown *p)
 static json_t *time_or_null(uint64_t ns)
 {
     return ns == 0 ? json_null() : show_time_json(ns);
+}
+
+static json_t *text_or_null(struct bytes text)
+{
+    return text.size == 0 ? json_null() : show_text(text);
+}
+
+static json_t *rule_json(const struct voting_rule *rule)
+{
+    if (rule->needed == 0) {
+        return json_null();
+    }
+    json_t *required = json_array();
+    for (size_t i = 0; i < rule->required_count; i++) {
+        json_array_append_new(required, show_text(rule->required[i]));
+    }
+    return json_pack("{s:i,s:i,s:o,s:o,s:b,s:o,s:o}", "needed", (int)rule->needed, "counted",
+                     (int)rule->counted, "required", required, "not_counted",
+                     text_or_null(rule->not_counted), "any_veto", rule->any_veto, "veto",
+                     text_or_null(rule->veto), "earliest", time_or_null(rule->earliest_ns));
 }
 
 json_t *proposal_json(const struct proposal_shown *p)
@@ -172,6 +194,13 @@ json_t *proposal_json(const struct proposal_shown *p)
                           (int)proposal_agreed(p), "votes", votes);
     json_object_set_new(j, "ended", time_or_null(p->ended_ns));
     json_object_set_new(j, "month", p->trial.size == 0 ? json_null() : show_text(p->trial));
+    json_object_set_new(j, "rule", rule_json(&p->rule));
+    if (p->current_value.size > 0) {
+        json_object_set_new(j, "current_value", show_text(p->current_value));
+    }
+    if (p->vetoed) {
+        json_object_set_new(j, "vetoed", json_true());
+    }
     if (p->after != 0) {
         json_object_set_new(j, "after", json_integer((json_int_t)p->after));
         json_object_set_new(j, "waiting", json_boolean(p->waiting));
@@ -214,78 +243,27 @@ static void print_votes(const struct proposal_shown *p, const struct reader *r, 
     }
 }
 
-static bool sets_history_days(const struct proposal_shown *p)
+static void print_sentences(struct sentences all)
 {
-    return bytes_equal(p->action, bytes_text("setting_change")) &&
-           bytes_equal(proposal_argument(p, "name"), bytes_text("history_days"));
-}
-
-/* Whether any one institution can end it by voting no, until it closes. */
-static bool has_notice(const struct proposal_shown *p)
-{
-    return bytes_equal(p->action, bytes_text("prune"));
+    for (size_t i = 0; i < all.count; i++) {
+        printf("  %s\n", all.list[i]);
+    }
 }
 
 static void print_dates(const struct proposal_shown *p, const struct reader *r)
 {
-    const char *needed = reader_number(r, p->needed);
     if (p->ended_height != 0) {
         const char *height = arena_printf(r->arena, "%llu", (unsigned long long)p->ended_height);
         printf("  %s\n", TOLD(r, WORD_ENDED, height, reader_time(r, p->ended_ns)));
-        return;
-    }
-    if (p->state == PROPOSAL_STATE_OPEN) {
+    } else if (p->state == PROPOSAL_STATE_OPEN) {
         printf("  %s\n", TOLD(r, WORD_UNTIL, reader_time(r, p->closes_ns)));
     }
-    if (p->waiting) {
-        printf("  %s\n",
-               TOLD(r, WORD_AFTER, arena_printf(r->arena, "%llu", (unsigned long long)p->after)));
-    }
-    if (p->waiting && p->from_ns == 0) {
-        return;
-    }
-    printf("  %s\n", p->from_ns != 0        ? TOLD(r, WORD_FROM, reader_time(r, p->from_ns))
-                     : has_notice(p)        ? TOLD(r, WORD_NOTICE, needed)
-                     : sets_history_days(p) ? TOLD(r, WORD_NOTICE_PERIOD, needed)
-                     : bytes_equal(p->action, bytes_text("keys_restore"))
-                         ? TOLD(r, WORD_RESTORE, needed)
-                         : TOLD(r, WORD_AT_ONCE, needed));
-}
-
-/* What it asks for, in plain words; NULL: an action that only a newer release knows. */
-static const char *deed_of(const struct proposal_shown *p, const struct reader *r)
-{
-    static const struct {
-        const char *action;
-        enum word word;
-    } DEEDS[] = {{"contract_deploy", WORD_DO_CONTRACT},  {"institution_add", WORD_DO_JOIN},
-                 {"institution_remove", WORD_DO_LEAVE},  {"node_add", WORD_DO_NODE_ADD},
-                 {"node_promote", WORD_DO_NODE_PROMOTE}, {"node_demote", WORD_DO_NODE_DEMOTE},
-                 {"node_remove", WORD_DO_NODE_REMOVE},   {"node_replace", WORD_DO_NODE_REPLACE},
-                 {"node_update", WORD_DO_NODE_UPDATE},   {"setting_change", WORD_DO_SETTING},
-                 {"measure_add", WORD_DO_MEASURE},       {"keys_restore", WORD_DO_KEYS_RESTORE},
-                 {"sight_grant", WORD_DO_SIGHT},         {"erase", WORD_DO_ERASE},
-                 {"name_assign", WORD_DO_NAME},          {"policy_set", WORD_DO_POLICY},
-                 {"erase_list", WORD_DO_ERASE_LIST},     {"key_revoke", WORD_DO_KEY_REVOKE},
-                 {"contract_pause", WORD_DO_PAUSE},      {"contract_resume", WORD_DO_RESUME},
-                 {"timer_cancel", WORD_DO_TIMER_CANCEL}};
-    if (has_notice(p)) {
-        return TOLD(r, WORD_DO_PRUNE,
-                    reader_time(r, (uint64_t)proposal_number(p, "time") * NS_PER_S),
-                    reader_number(r, (uint64_t)proposal_number(p, "position")));
-    }
-    for (size_t i = 0; i < sizeof DEEDS / sizeof *DEEDS; i++) {
-        if (bytes_equal(p->action, bytes_text(DEEDS[i].action))) {
-            return words_text(r->language, DEEDS[i].word);
-        }
-    }
-    return NULL;
 }
 
 void proposal_print(const struct proposal_shown *p, const struct reader *r)
 {
     char what[WHAT_SIZE];
-    const char *deed = deed_of(p, r);
+    const char *deed = sentences_title(p, r);
     what_of(p, what);
     printf("%s\n",
            TOLD(r, WORD_PROPOSAL, arena_printf(r->arena, "%llu", (unsigned long long)p->number),
@@ -297,6 +275,7 @@ void proposal_print(const struct proposal_shown *p, const struct reader *r)
     if (positions.size > VALUE_SHOWN) {
         printf("  positions %.*s\n", TEXT(positions));
     }
+    print_sentences(sentences_change(p, r));
     if (p->note.size > 0) {
         printf("  %s\n", TOLD(r, WORD_NOTE, arena_text(r->arena, p->note)));
     }
@@ -311,6 +290,7 @@ void proposal_print(const struct proposal_shown *p, const struct reader *r)
     print_votes(p, r, VOTE_ABSTAIN, WORD_ABSTAIN);
     print_votes(p, r, VOTE_NONE, p->ended_height != 0 ? WORD_SILENT : WORD_MISSING);
     print_dates(p, r);
+    print_sentences(sentences_rule(p, r));
 }
 
 struct bytes proposal_contract(struct bytes text)

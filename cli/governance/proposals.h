@@ -28,7 +28,7 @@ struct bytes proposal_contract(struct bytes text);
 /* "open", "executed", ... */
 const char *proposal_state_name(enum proposal_state state);
 
-/* How many agree. */
+/* How many agree, of those whose vote counts. */
 uint32_t proposal_agreed(const struct proposal_shown *p);
 
 /* The proposal that it still waits for; 0: none. */

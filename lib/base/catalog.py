@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 r"""catalog.py WORDS.tsv... OUTPUT: checks a translation catalog and writes it as C (.h) or
-TypeScript. An OUTPUT named NAME.LANGUAGE.json gets the texts of that language.
+TypeScript. An OUTPUT named NAME.LANGUAGE.json gets the texts of that language. One named NAME.inc
+gets the rows of a web UI catalog as C initializers, {key, {texts}}.
 
 The first line is `key` and the language codes, separated by tabs. Every other line is a key and one
 text per language, or a # comment. All texts of a row have the same {placeholders}.
@@ -88,6 +89,15 @@ def as_c(rows: Rows) -> str:
         for group, lines in groups.items())
 
 
+def as_initializers(languages: list[str], rows: Rows) -> str:
+    def literal(text: str) -> str:
+        return json.dumps(text, ensure_ascii=False).replace("?", "\\?")  # no trigraphs
+
+    columns = [languages.index(language) for language in C_LANGUAGES]
+    return "".join(f"{{{literal(key)}, {{{', '.join(literal(texts[at]) for at in columns)}}}}},\n"
+                   for key, texts in rows.items())
+
+
 def as_typescript(languages: list[str], rows: Rows) -> str:
     return (f"export const LANGUAGES = {json.dumps(languages, separators=(',', ':'))} as const;\n"
             f"export const WORDS = {json.dumps(rows, ensure_ascii=False, indent=1)};\n")
@@ -102,6 +112,8 @@ def main() -> None:
     if output.suffix == ".json":
         column = languages.index(output.suffixes[-2][1:])
         text = json.dumps({key: texts[column] for key, texts in rows.items()}, ensure_ascii=False)
+    elif output.suffix == ".inc":
+        text = as_initializers(languages, rows)
     else:
         text = as_c(rows) if for_c else as_typescript(languages, rows)
     output.write_text(text, encoding="utf-8")

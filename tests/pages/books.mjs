@@ -358,7 +358,10 @@ async function correctPrices(stage, page) {
   await page.enter("arg.reason", "Typo");
   await page.enter("community:arg.set_prices.vat_rate", "10");
   await step(stage, page, "books-prices");
-  await sign(page);
+  await sign(page, async () => {
+    await page.sees(/Until then: 20(\.0+)?\s?%/); // the contract's own value: no row has set it
+    await page.sees(/New: 10(\.0+)?\s?%/);
+  });
   await expect(vat.first()).toContainText(/10\s%.*20\s% through 31 Oct 2022/);
   await open(page, "Ben Maier");
   await page.press("member.price.change");

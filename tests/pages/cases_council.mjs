@@ -52,6 +52,7 @@ export async function proposeValue(stage) {
   await page.enter("council.propose.note", "Le tarif du réseau augmente.");
   await page.press("forms.check");
   await page.sees("council.term", change);
+  await page.sees("council.rule.needed", { needed: 2, counted: 3 });
   await page.upload("council.vote.key", stage.path("ville/keys/governance.key"));
   await step(stage, page, "council-propose");
   await page.press("event.ledger.propose");

@@ -31,12 +31,14 @@ export async function submit(page) {
 }
 
 /** Signs the reviewed request; `party` finds it on her home page and completes it. */
-export async function cosign(stage, page, party, name) {
+export async function cosign(stage, page, party, name, inBothReviews = async () => {}) {
+  await inBothReviews(page);
   await page.press("cosign.sign");
   await page.sees("cosign.asked");
   const second = await stage.signIn(party, { lang: page.lang, at: "#/" });
   await second.press(second.locator('.tasks a[href^="#/sign/waiting/"]'));
   await second.sees("forms.would_pass");
+  await inBothReviews(second);
   await step(stage, second, name);
   await second.press("confirm");
   await second.locator("[data-receipt]").waitFor();

@@ -97,7 +97,7 @@ export async function outlastPause(stage, page, passDeadline) {
   stage.ok("a pause is announced without a reload, and a refused form keeps its input");
 
   const council = await stage.staff({ lang: "fr", at: `#/council/${number}` });
-  await council.sees("council.do.contract_pause", { contract: VOTES });
+  await council.sees("council.do.contract_pause");
   await council.sees("council.then.contract_pause");
   await council.context().close();
 

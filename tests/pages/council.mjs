@@ -54,12 +54,12 @@ async function fill(stage, page, institution, ballot, keyOf = institution) {
   await page.choose("council.vote.for", institution);
   await page.press(`council.${ballot}`);
   await page.upload("council.vote.key", keyFile(stage, keyOf));
-  await page.sees("council.vote.signs", { institution, ballot: page.t(`council.${ballot}`) });
+  await page.sees("council.vote.signs", { ballot: page.t(`council.${ballot}`) });
 }
 
 /** The page's receipt is of this very vote. */
 async function counted(stage, page, number, institution, ballot) {
-  await page.sees("council.vote.counted", { institution, ballot: page.t(`council.${ballot}`) });
+  await page.sees("council.vote.counted", { ballot: page.t(`council.${ballot}`) });
   const fromPosition = BigInt(await page.locator("[data-receipt]").getAttribute("data-receipt"));
   const { value } = await (await stage.ledger()).watch({ fromPosition, follow: false }).next();
   assert.deepEqual(value.effects[0].slice(3).map(String), [`${number}`, institution, ballot]);
@@ -78,8 +78,10 @@ async function setting(stage) {
   const number = await propose(stage, "action", "setting_change", ...args);
   const page = await stage.staff({ lang: "en", at: `#/council/${number}` });
   await page.sees("A setting changes: who must approve new or amended rules");
-  await page.sees("council.today", { value: "a majority" });
-  await page.sees("council.value.two_thirds");
+  await page.sees("council.to.two_thirds");
+  await page.sees("council.now.majority");
+  await page.sees("council.rule.needed", { needed: 2, counted: 3 });
+  await page.sees("council.rule.at_once");
   await stage.audit(page, "council-setting");
   await fill(stage, page, "ville", "yes");
   await page.route("**/concordat.v1.Proposals/List", asAfterARecovery);
@@ -91,10 +93,54 @@ async function setting(stage) {
   await page.sees("council.vote.over");
   assert.equal((await shown(stage, number)).votes.ville, null);
   stage.ok("nothing is signed for another proposal than the one shown, or for one that has ended");
+  await page.reload();
+  await page.sees("council.to.two_thirds");
+  assert.doesNotMatch(await page.locator("main").innerText(), /Today/);
+  stage.ok("a proposal that has ended does not pass today's value off as the old one");
   return page;
 }
 
+/** The answer of a node that states no voting rule. */
+async function asAnOlderNode(route) {
+  const response = await route.fetch();
+  const json = await response.json();
+  for (const proposal of json.proposals ?? []) delete proposal.rule;
+  await route.fulfill({ response, json });
+}
+
+async function retention(stage, page) {
+  const args = ["--arg", "name=history_days", "--arg", "value=3660"];
+  const number = await propose(stage, "action", "setting_change", ...args);
+  await stage.run("vote", number, "yes", ...key(stage, "social"));
+  const { state, rule, closes } = await shown(stage, number);
+  assert.deepEqual([state, rule.any_veto, rule.earliest], ["open", true, closes]);
+  const printed = await stage.run("proposal", "show", number, "--lang", "en");
+  await page.go(`#/council/${number}`);
+  for (const sentence of [
+    "Records older than 10 years (3,660 days) may be deleted irreversibly.",
+    "Today nothing is deleted.",
+    "A single no ends the proposal.",
+    "It will not be carried out before",
+  ]) {
+    await page.sees(sentence);
+    assert.ok(printed.includes(sentence), printed);
+  }
+  await stage.audit(page, "council-retention");
+  await page.route("**/concordat.v1.Proposals/List", asAnOlderNode);
+  await page.reload();
+  await page.sees("council.why.open", { yes: 2, needed: 2 });
+  await expect(page.locator(".voting-rule")).toHaveCount(0);
+  await page.unrouteAll({ behavior: "wait" });
+  await fill(stage, page, "ville", "no");
+  await page.press("council.vote.send");
+  await page.sees("council.rule.vetoed");
+  stage.ok("page and command say what a retention period means, and that one no ends it");
+}
+
 async function nodeRefused(stage, page) {
+  const threshold = ["--arg", "name=agree_node_add", "--arg", "value=all_but_concerned"];
+  const change = await propose(stage, "action", "setting_change", ...threshold);
+  await stage.run("vote", change, "yes", ...key(stage, "social"));
   const folder = stage.scratch("extra");
   await stage.run(
     "keygen",
@@ -110,13 +156,18 @@ async function nodeRefused(stage, page) {
     ...["--peer", "127.0.0.1:1", "--client", "127.0.0.1:2"],
     ...["--certificate", join(folder, "node.crt"), "--head-key", join(folder, "head.key.pub")],
   );
-  await stage.run("vote", number, "no", ...key(stage, "social"));
+  await stage.run("vote", number, "yes", ...key(stage, "ville"));
+  const { agreed, rule } = await shown(stage, number);
+  assert.deepEqual([agreed, rule.not_counted, rule.required], [1, "ville", ["energie", "social"]]);
   await page.go(`#/council/${number}`);
   await page.sees("council.voters", { voters: 3, count: 1 });
+  await page.sees("council.why.open", { yes: 1, needed: 2 });
+  await page.sees("council.rule.required");
+  await page.sees("council.rule.not_counted");
   await stage.audit(page, "council-node");
-  await fill(stage, page, "ville", "no");
+  await fill(stage, page, "social", "no");
   await page.press("council.vote.send");
-  await counted(stage, page, number, "ville", "no");
+  await counted(stage, page, number, "social", "no");
   await page.sees("council.why.refused", { needed: 2 });
   assert.equal((await shown(stage, number)).state, "refused");
   stage.ok("a node's proposal tells the failures that are borne, and is refused in the page");
@@ -127,7 +178,7 @@ async function readAndTry(stage, page, number) {
   await page.sees("council.missing");
   await page.sees(NOTE);
   await stage.audit(page, "council-open");
-  await page.press(page.getByRole("link", { name: /version 2 des règles de solar\.roquefort/ }));
+  await page.press(page.getByRole("link", { name: /version 2 des règles de «/ }));
   const read = await stage.json("contract", "show", "--proposal", number, "--text", "--lang", "fr");
   const [fee] = read.changes.items;
   assert.match(`${fee.before} > ${fee.after}`, /^0,005\s€\/kWh > 0,08\s€\/kWh$/);
@@ -169,7 +220,7 @@ async function contract(stage) {
   await readAndTry(stage, french, number);
   await fill(stage, french, "ville", "yes", "social");
   await french.press("council.vote.send");
-  await french.sees("council.vote.wrong_key", { institution: "ville" });
+  await french.sees("council.vote.wrong_key");
   await stage.audit(french, "council-contract");
   await fill(stage, french, "ville", "yes");
   await french.press("council.vote.send");
@@ -199,6 +250,7 @@ async function contract(stage) {
 export async function council(stage) {
   await liveAMonth(stage);
   const page = await setting(stage);
+  await retention(stage, page);
   await nodeRefused(stage, page);
   const number = await contract(stage);
   await page.go("#/council");

@@ -32,7 +32,7 @@ async function voteOnContract(stage, page) {
   await page.upload("council.vote.key", keyOf("ville"));
   await page.sees("council.vote.signs");
   await page.press("council.vote.send");
-  await page.sees("council.vote.counted", { institution: "ville", ballot: page.t("council.yes") });
+  await page.sees("council.vote.counted", { ballot: page.t("council.yes") });
   await expect(page.locator("[data-receipt]")).toBeVisible();
   assert.equal((await stage.json("proposal", "show", proposal.number)).state, "executed");
   stage.ok("she sees the nodes, reads a proposal and casts the deciding vote");

@@ -178,7 +178,23 @@ async function roll(stage, office) {
   await office.enter("tax:arg.part", "8,5");
   await office.enter("tax:arg.free", "0");
   await office.press("forms.check");
+  await office.sees("forms.replaced.before", { value: office.t("forms.replaced.none") });
   await cosign(stage, office, "annecy.conseil", "tax-rate");
+
+  await office.go(HOME);
+  await office.press("tax:tab.rates");
+  await office.press("tax:event.set_rate");
+  await office.press("tax:choice.land");
+  await office.enter("arg.since", `${Number(stage.story.new_year.slice(0, 4)) + 2}-01-01`);
+  await office.enter("tax:arg.part", "3,2");
+  await office.enter("tax:arg.free", "200");
+  await office.press("forms.check");
+  await cosign(stage, office, "annecy.conseil", "tax-rate-replaced", async (page) => {
+    await page.sees(/Jusque-là\s: 31(,0+)?\s%/);
+    await page.sees(/Nouveau\s: 3,20*\s%/);
+    assert.equal(await page.getByText(/Jusque-là/).count(), 1); // the allowance stays
+  });
+  stage.ok("both reviews of a new rate show the one that applies until then");
 
   await office.go(HOME);
   await office.press("tax:event.import");

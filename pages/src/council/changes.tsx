@@ -1,15 +1,14 @@
 /** What a proposal changes. */
 
-import { Operator } from "concordat/proto/operator";
 import { hex } from "../shell/hex";
 import { Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { Contract } from "./contract";
 import { type Two, useDifference } from "./difference";
-import { durationText, type Motion, named } from "./motion";
+import { type Motion, named } from "./motion";
 import { Readers } from "./readers";
+import { spokenArguments } from "./sentences";
 
 function Policy({ motion }: { motion: Motion }) {
   return (
@@ -52,12 +51,6 @@ function Failures({ motion }: { motion: Motion }) {
   );
 }
 
-function Setting({ motion: { args } }: { motion: Motion }) {
-  const load = useLoad(() => visit().ledger.call(Operator.method.institutions, {}), []);
-  const today = load.value?.settings.find(({ name }) => name === args.name)?.value;
-  return today && <p>{t("council.today", { value: named("council.value", today) })}</p>;
-}
-
 /** Certificates and long keys are compared by their hash. */
 function Octets({ digits }: { digits: string }) {
   const load = useLoad(async () => {
@@ -68,15 +61,13 @@ function Octets({ digits }: { digits: string }) {
 }
 
 /** All arguments, so that nothing is voted on unseen. */
-function Arguments({ motion: { args, node, proposal } }: { motion: Motion }) {
-  function shown(name: string, value: string) {
-    if (name === "node" && node) return `${node.name} (${node.institution})`;
-    if (name === "grace") return durationText(Number(value));
-    if (name === "positions") return value.replaceAll(",", ", ");
-    if (/(^|_)key$|^certificate$/.test(name)) return <Octets digits={value} />;
-    return proposal.action === "setting_change" ? named("council.value", value) : value;
-  }
-  const items = Object.entries(args).filter(([name]) => name !== "policy");
+function Arguments({ motion }: { motion: Motion }) {
+  const shown = (name: string, value: string) =>
+    /(^|_)key$|^certificate$/.test(name) ? <Octets digits={value} /> : value;
+  // The policy has its own section. A pruning's height is where its time and position are.
+  const items = Object.entries(spokenArguments(motion)).filter(
+    ([name]) => name !== "policy" && name !== "height",
+  );
   return <Facts items={items.map(([name, v]) => [named("council.arg", name), shown(name, v)])} />;
 }
 
@@ -94,7 +85,6 @@ export function Changes({ motion }: { motion: Motion }) {
           <pre>{motion.args.policy}</pre>
         </details>
       )}
-      {pending && action === "setting_change" && <Setting motion={motion} />}
     </Card>
   );
 }

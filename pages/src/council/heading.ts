@@ -13,3 +13,12 @@ export function readHeading(text: string) {
   const joined = (spaced: string) => spaced.replaceAll(" ", "");
   return { contract: joined(contract), version, effective: joined(effective), replaces };
 }
+
+/** The title is the first string of a contract. */
+export function readTitle(text: string): string | undefined {
+  const found = text.match(/\/\/.*|"(?:[^"\\\n]|\\.)*"/g) ?? [];
+  return found
+    .find((one) => one.startsWith('"'))
+    ?.slice(1, -1)
+    .replace(/\\(["\\])/g, "$1");
+}

@@ -2,12 +2,15 @@
 
 import { href } from "../shell/address";
 import * as format from "../shell/format";
+import { institutionName } from "../shell/institution-names";
 import { Card, Notice, Page, Tabs } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { dateOf } from "../values/days";
-import { askMotions, deedOf, type Motion, standingOf } from "./motion";
+import { askMotions, type Motion, standingOf } from "./motion";
+import { serviceName } from "./names";
+import { deedOf, settingChangeOf } from "./sentences";
 import { State, Tally } from "./tally";
 import { pendingVersions } from "./versions";
 
@@ -21,7 +24,9 @@ async function ask(ended: boolean): Promise<Motion[]> {
 
 function Summary({ motion }: { motion: Motion }) {
   const { proposal } = motion;
-  const { number, institution, note } = proposal;
+  const { number, note } = proposal;
+  const institution = institutionName(proposal.institution);
+  const setting = settingChangeOf(motion);
   return (
     <Card>
       <p class="hint">
@@ -30,6 +35,7 @@ function Summary({ motion }: { motion: Motion }) {
       <h2 class="deed">
         <a href={href("council", number)}>{deedOf(motion)}</a>
       </h2>
+      {setting && <p>{setting}</p>}
       {note && <blockquote class="note">{note}</blockquote>}
       <p>{standingOf(proposal)}</p>
       <Tally proposal={proposal} />
@@ -45,7 +51,12 @@ async function askOutdated(): Promise<string[]> {
   return [...new Set(all.map(({ name }) => name))].flatMap((contract) =>
     pendingVersions(all, contract, today)
       .filter(({ outdated }) => outdated)
-      .map(({ day }) => t("council.pending.outdated", { contract, day: format.day(dateOf(day)) })),
+      .map(({ day }) =>
+        t("council.pending.outdated", {
+          contract: serviceName(all, contract),
+          day: format.day(dateOf(day)),
+        }),
+      ),
   );
 }
 

@@ -1,24 +1,16 @@
 /** One proposal: what it asks for, what follows from it, and the vote. */
 import { NotFound } from "concordat";
-import { Ballot, type Proposal } from "concordat/proto/proposals";
 import { useState } from "preact/hooks";
 import { href } from "../shell/address";
+import { institutionName } from "../shell/institution-names";
 import { Card, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { Changes } from "./changes";
-import {
-  askMotions,
-  consequenceOf,
-  deedOf,
-  headingOf,
-  isOpen,
-  type Motion,
-  moment,
-  standingOf,
-  voters,
-} from "./motion";
+import { askMotions, headingOf, isOpen, type Motion, moment, standingOf } from "./motion";
+import { Rule } from "./rule";
+import { consequenceOf, deedOf, settingChangeOf } from "./sentences";
 import { State, Tally } from "./tally";
 import { Trial } from "./trial";
 import { type Cast, Counted, VoteForm } from "./vote";
@@ -32,19 +24,11 @@ async function ask(number: bigint): Promise<Motion> {
   throw new UserError(t("council.none", { number }));
 }
 
-/** What becomes of an open one when enough agree. */
-function outlookOf(proposal: Proposal): string {
-  if (proposal.fromNs > 0n) return t("council.when.from", { time: moment(proposal.fromNs) });
-  if (proposal.action === "keys_restore") return t("council.when.restore");
-  if (proposal.action === "prune") return t("council.when.prune");
-  if (proposal.waiting) return "";
-  const enough = voters(proposal, Ballot.YES).length >= proposal.needed;
-  return t(enough ? "council.when.concerned" : "council.when.at_once");
-}
-
 function Standing({ motion }: { motion: Motion }) {
   const { proposal } = motion;
-  const { institution, openedNs, note } = proposal;
+  const { openedNs, note, clause, why } = proposal;
+  const institution = institutionName(proposal.institution);
+  const setting = settingChangeOf(motion);
   const consequence = consequenceOf(motion);
   return (
     <>
@@ -53,14 +37,20 @@ function Standing({ motion }: { motion: Motion }) {
           <State proposal={proposal} /> {t("council.by", { institution, time: moment(openedNs) })}
         </p>
         <h2 class="deed">{deedOf(motion)}</h2>
+        {setting && <p class="amendment">{setting}</p>}
         {consequence && <p>{consequence}</p>}
         {note && <blockquote class="note">{note}</blockquote>}
       </Card>
-      <Changes motion={motion} />
+      {!setting && <Changes motion={motion} />}
       <Card>
-        <p>
-          {standingOf(proposal)} {isOpen(proposal) && outlookOf(proposal)}
-        </p>
+        <p>{standingOf(proposal)}</p>
+        <Rule proposal={proposal} />
+        {why && (
+          <details>
+            <summary>{t("council.why.technical")}</summary>
+            <code>{`${clause}: ${why}`}</code>
+          </details>
+        )}
         <Tally proposal={proposal} />
       </Card>
     </>
@@ -86,7 +76,7 @@ export function ProposalPage({ number }: { number: bigint }) {
           <>
             <Standing motion={motion} />
             {staff && motion.proposal.endedHeight === 0n && headingOf(motion)?.replaces && (
-              <Trial proposal={motion.proposal} />
+              <Trial proposal={motion.proposal} contract={headingOf(motion)?.contract ?? ""} />
             )}
             {staff && isOpen(motion.proposal) && !cast && (
               <VoteForm motion={motion} onCast={counted} />

@@ -1,4 +1,5 @@
 /** Proposes a new value for a contract's term. */
+
 import { WebCryptoSigner } from "concordat";
 import {
   Contracts,
@@ -17,9 +18,9 @@ import { go, href } from "../shell/address";
 import { BackLink } from "../shell/back";
 import { Action, Choice, Form } from "../shell/controls";
 import * as format from "../shell/format";
+import { institutionName } from "../shell/institution-names";
 import { Card, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { contractTitle } from "../shell/presentation";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { t, UserError, type Word } from "../shell/words";
@@ -27,7 +28,9 @@ import { type Codec, codecOf, dayCodec } from "../values/codecs";
 import { dateOf } from "../values/days";
 import { amend } from "./amend";
 import { askMotions } from "./motion";
+import { serviceName, serviceTitle } from "./names";
 import { Violations } from "./provenance";
+import { DeploymentRule } from "./rule";
 import { termLabel } from "./terms";
 import { pendingVersions } from "./versions";
 import { explainRefusal } from "./vote";
@@ -83,7 +86,13 @@ function Signing(amendment: Amendment) {
         </Notice>
       ))}
       <Violations template={amendment.template} violations={amendment.violations} />
-      <p>{t("council.propose.signs", { institution, time: format.time(closes) })}</p>
+      <p>
+        {t("council.propose.signs", {
+          institution: institutionName(institution),
+          time: format.time(closes),
+        })}
+      </p>
+      <DeploymentRule />
       <KeyFileField label={t("council.vote.key")} onKeys={setKeys} />
       <Confirm of={confirmation} label={t("event.ledger.propose")} />
     </>
@@ -152,7 +161,7 @@ function PendingVersions({ schema }: { schema: SchemaReply }) {
   return (
     <>
       {pendingVersions(all, contract, schema.today).map(({ day, outdated }) => {
-        const words = { contract, day: format.day(dateOf(day)) };
+        const words = { contract: serviceName(all, contract), day: format.day(dateOf(day)) };
         return (
           <Notice key={day} tone={outdated ? "warn" : "info"}>
             <p>{t(outdated ? "council.pending.outdated" : "council.pending", words)}</p>
@@ -170,9 +179,8 @@ function Choosing({ schemas }: { schemas: SchemaReply[] }) {
   const [chosen, setChosen] = useState({ contract: "", term: "" });
   const schema = schemas.find(({ contract }) => contract?.name === chosen.contract);
   const term = schema?.terms.find(({ name }) => name === chosen.term);
-  const contracts = schemas.map(
-    (one) => [one.contract?.name ?? "", `${contractTitle(one)} (${one.contract?.name})`] as const,
-  );
+  const all = schemas.flatMap(({ contract }) => contract ?? []);
+  const contracts = all.map(({ name }) => [name, serviceTitle(all, name)] as const);
   return (
     <Card>
       <Choice

@@ -1,5 +1,7 @@
 /** The state of a proposal, and who has voted how. */
+
 import { Ballot, type Proposal, ProposalState } from "concordat/proto/proposals";
+import { institutionName } from "../shell/institution-names";
 import { Badge, type Tone } from "../shell/layout";
 import { t, type Word } from "../shell/words";
 import { named } from "./motion";
@@ -31,9 +33,12 @@ export function Tally({ proposal }: { proposal: Proposal }) {
         const [word, tone] = BALLOTS[ballot] ?? [none, "warn"];
         return (
           <div key={institution}>
-            <dt>{institution}</dt>
+            <dt>{institutionName(institution)}</dt>
             <dd>
               <Badge tone={tone}>{t(word)}</Badge>
+              {institution === proposal.rule?.notCounted && (
+                <div class="hint">{t("council.not_counted")}</div>
+              )}
             </dd>
           </div>
         );

@@ -1,4 +1,5 @@
 /** A proposed contract, tried on a month that is over: who would have how much more or less. */
+
 import { Amount, Refused, Unavailable } from "concordat";
 import {
   type Proposal,
@@ -7,9 +8,10 @@ import {
   type TrialReply,
 } from "concordat/proto/proposals";
 import { useState } from "preact/hooks";
-import { Field, Form } from "../shell/controls";
+import { Choice, Field, Form } from "../shell/controls";
 import { useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
+import { institutionName } from "../shell/institution-names";
 import { Card, Figure } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { askOnce } from "../shell/once";
@@ -17,6 +19,7 @@ import { Plot, type Series } from "../shell/plot";
 import { unitSymbol } from "../shell/units";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
+import { placeName } from "./names";
 
 interface Question {
   month: string;
@@ -24,6 +27,7 @@ interface Question {
   loss: string;
 }
 
+const MONTHS_OFFERED = 120;
 const TRIAL_S = 600;
 const PATIENCE_MS = 30_000;
 
@@ -77,18 +81,21 @@ function Spread({ group: { parts, total } }: { group: TrialGroup }) {
   );
 }
 
-function nameOf({ family, institution, accounts }: TrialGroup): string {
-  const group = t("council.trial.group", { family, count: format.number(accounts) });
-  return institution ? `${group} (${institution})` : group;
+function nameOf(contract: string, { family, institution, accounts }: TrialGroup): string {
+  const group = t("council.trial.group", {
+    family: placeName(contract, family),
+    count: format.number(accounts),
+  });
+  return institution ? `${group} (${institutionName(institution)})` : group;
 }
 
-function Group({ group, loss }: { group: TrialGroup; loss: string }) {
+function Group({ name, group, loss }: { name: string; group: TrialGroup; loss: string }) {
   const { total, losingOpt } = group;
   const sum = loss === "" ? undefined : new Amount(loss);
   const losing = losingOpt.value;
   return (
     <>
-      <h3>{nameOf(group)}</h3>
+      <h3>{name}</h3>
       <div class="grid">
         <Figure label={t("council.trial.total")} value={signed(total)} />
         {(sum === undefined || sum.unit === new Amount(total).unit) && (
@@ -108,16 +115,21 @@ function Group({ group, loss }: { group: TrialGroup; loss: string }) {
   );
 }
 
-function Result({ reply: { month, groups, hidden }, loss }: { reply: TrialReply; loss: string }) {
+function Result({ contract, reply, loss }: { contract: string; reply: TrialReply; loss: string }) {
+  const { month, groups, hidden } = reply;
+  const name = (group: TrialGroup) => nameOf(contract, group);
   const still = groups.filter((group) => !isMoved(group) && !group.losingOpt.value);
   return (
     <>
       <p role="status">{t("council.trial.result", { month: format.month(month) })}</p>
       {groups.map(
-        (group) => still.includes(group) || <Group key={nameOf(group)} group={group} loss={loss} />,
+        (group) =>
+          still.includes(group) || (
+            <Group key={name(group)} name={name(group)} group={group} loss={loss} />
+          ),
       )}
       {still.length > 0 && (
-        <p>{t("council.trial.same", { groups: format.list(still.map(nameOf)) })}</p>
+        <p>{t("council.trial.same", { groups: format.list(still.map(name)) })}</p>
       )}
       {hidden > 0n && <p class="hint">{t("council.trial.hidden", { count: hidden })}</p>}
       {groups.length === 0 && hidden === 0n && <p>{t("council.trial.none")}</p>}
@@ -125,23 +137,35 @@ function Result({ reply: { month, groups, hidden }, loss }: { reply: TrialReply;
   );
 }
 
+/** The latest first, and the one that the proposal names. Not every browser has a month field. */
+function pastMonths(named: string): string[] {
+  const now = new Date();
+  const months = Array.from({ length: MONTHS_OFFERED }, (_, back) =>
+    new Date(Date.UTC(now.getFullYear(), now.getMonth() - 1 - back)).toISOString().slice(0, 7),
+  );
+  return named === "" || months.includes(named) ? months : [...months, named];
+}
+
 function Asking(props: { first: string; like?: Amount; onAsk(question: Question): void }) {
   const { first, like, onAsk } = props;
   const { edits, edit } = useDraft<{ month: string; sum: string }>(["backtest", location.hash]);
   const { month = first, sum = "" } = edits;
   async function run(): Promise<void> {
-    if (!/^\d{4}-(0[1-9]|1[0-2])$/.test(month)) throw new UserError(t("council.trial.month.bad"));
+    if (month === "") throw new UserError(t("council.trial.month.bad"));
     const digits = like && sum.trim() && format.typedNumber(sum, like.decimals).replace("-", "");
     onAsk({ month, loss: digits ? `${digits} ${like.unit}` : "" });
   }
   return (
     <Form label={t("council.trial.run")} run={run}>
       <div class="grid">
-        <Field
+        <Choice
           label={t("council.trial.month")}
-          type="month"
+          options={[
+            ["", "–"],
+            ...pastMonths(first).map((one) => [one, format.month(one)] as const),
+          ]}
           value={month}
-          onValue={(text) => edit({ month: text })}
+          onValue={(chosen) => edit({ month: chosen })}
         />
         {like && (
           <Field
@@ -156,7 +180,8 @@ function Asking(props: { first: string; like?: Amount; onAsk(question: Question)
   );
 }
 
-export function Trial({ proposal: { number, trial } }: { proposal: Proposal }) {
+export function Trial({ proposal, contract }: { proposal: Proposal; contract: string }) {
+  const { number, trial } = proposal;
   const [question, setQuestion] = useState<Question>({ month: trial, loss: "" });
   const [like, setLike] = useState<Amount>();
   const load = useLoad(async () => {
@@ -171,7 +196,7 @@ export function Trial({ proposal: { number, trial } }: { proposal: Proposal }) {
       <Asking first={trial} like={like} onAsk={setQuestion} />
       {question.month && (
         <Loaded load={load} waiting={t("council.trial.waiting")}>
-          {(reply) => reply && <Result reply={reply} loss={question.loss} />}
+          {(reply) => reply && <Result contract={contract} reply={reply} loss={question.loss} />}
         </Loaded>
       )}
     </Card>

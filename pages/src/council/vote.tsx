@@ -8,12 +8,14 @@ import { subjectOf } from "../outbox/subject";
 import { Choice } from "../shell/controls";
 import { useDraft } from "../shell/drafts";
 import { hex } from "../shell/hex";
+import { institutionName } from "../shell/institution-names";
 import { Card, Notice } from "../shell/layout";
 import { Receipt } from "../shell/receipt";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { t, UserError, type Word } from "../shell/words";
-import { askMotions, deedOf, isOpen, type Motion } from "./motion";
+import { askMotions, isOpen, type Motion } from "./motion";
+import { deedOf } from "./sentences";
 
 const BALLOTS = ["yes", "no", "abstain"] as const;
 
@@ -51,12 +53,14 @@ async function sign({ proposal }: Motion, vote: Vote, keys: CryptoKeyPair, notAf
 
 export function explainRefusal(error: unknown, institution: string): unknown {
   const word = error instanceof Refused && REFUSALS[error.reason];
-  return word ? new UserError(t(word, { institution }), { cause: error }) : error;
+  return word
+    ? new UserError(t(word, { institution: institutionName(institution) }), { cause: error })
+    : error;
 }
 
 export function VoteForm({ motion, onCast }: { motion: Motion; onCast(cast: Cast): void }) {
   const { number, votes } = motion.proposal;
-  const { nodes, origin } = site().profile;
+  const { nodes } = site().profile;
   const names = votes.map((vote) => vote.institution);
   const own = names.find((name) => name === nodes[0]?.institution) ?? names[0] ?? "";
   const draft = useDraft<Vote>(["vote", `${number}`, `${motion.proposal.openedNs}`]);
@@ -92,7 +96,7 @@ export function VoteForm({ motion, onCast }: { motion: Motion; onCast(cast: Cast
       <fieldset class="ballot" disabled={isUnderWay}>
         <Choice
           label={t("council.vote.for")}
-          options={names.map((name) => [name, name])}
+          options={names.map((name) => [name, institutionName(name)])}
           value={institution}
           onValue={(name) => draft.edit({ institution: name })}
         />
@@ -103,7 +107,7 @@ export function VoteForm({ motion, onCast }: { motion: Motion; onCast(cast: Cast
       {ballot && keys && (
         <Notice tone="info">
           {t("council.vote.signs", {
-            ...{ institution, number, origin: `${origin}` },
+            ...{ institution: institutionName(institution), number },
             ...{ ballot: t(`council.${ballot}`), deed: deedOf(motion) },
           })}
         </Notice>
@@ -137,7 +141,10 @@ export function Counted({ cast: { institution, ballot, position } }: { cast: Cas
     <>
       <Notice tone="good" focus>
         <strong>
-          {t("council.vote.counted", { institution, ballot: t(`council.${ballot}`) })}
+          {t("council.vote.counted", {
+            institution: institutionName(institution),
+            ballot: t(`council.${ballot}`),
+          })}
         </strong>
       </Notice>
       <Receipt position={position} />

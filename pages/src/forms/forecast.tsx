@@ -5,6 +5,7 @@ import { Notice } from "../shell/layout";
 import { Problem } from "../shell/problem";
 import { t } from "../shell/words";
 import { Money } from "./money";
+import { Replaced } from "./replaced";
 import { Account, type Told, Why } from "./told";
 import type { Tried } from "./trial";
 
@@ -40,6 +41,7 @@ export function Forecast({ told, each, paused, ...wording }: Wording & Tried) {
       <p>
         <strong>{t(passes ? "forms.would_pass" : "forms.would_fail")}</strong>
       </p>
+      {passes && <Replaced all={each} />}
       <Words {...wording} told={told} all={each} />
     </Notice>
   );

@@ -5,6 +5,7 @@ import { ArgsSchema } from "concordat/proto/rules";
 import { useState } from "preact/hooks";
 import { askMotions, headingOf } from "../council/motion";
 import { type Setting, Settings, type Violation, Violations } from "../council/provenance";
+import { DeploymentRule } from "../council/rule";
 import { KeyFileField } from "../entry/key-file-field";
 import { attributesOf, bytesOfKey, heldKeys } from "../entry/registry";
 import { Confirm, useConfirmation } from "../outbox/confirm";
@@ -121,6 +122,7 @@ function SignedAction(props: {
   }
   return (
     <>
+      {event === "propose" && <DeploymentRule />}
       <KeyFileField
         label={t(event === "propose" ? "council.vote.key" : "setup.officer.key")}
         onKeys={setKeys}

@@ -17,6 +17,9 @@
 #include "base/mem.h"
 #include "cli/governance/backtest.h"
 #include "cli/governance/proposal_diff.h"
+#include "cli/governance/sentences.h"
+#include "ledger/governance/govern_forms.h"
+#include "ledger/state/settings.h"
 #include "rules/rules.h"
 
 #define HEAD "rules 1\ncontract tariff version %d effective 2026-01-01 replaces 1\n\"Tariff\"\n\n"
@@ -28,7 +31,7 @@ enum { PAGE_MAX = 1 << 16, CLOSES = 1785605400 /* 2026-08-01T17:30:00Z */ };
 static const char *const LANGUAGES[RULES_LANGUAGES] = {"en", "fr", "nl", "de"};
 static const char *folder;
 
-/* ---- four proposals ---- */
+/* ---- proposals; that of a node is from a release that states no voting rule ---- */
 
 #define NAME(text) {(const uint8_t *)(text), sizeof(text) - 1}
 static struct vote_shown votes[] = {{NAME("energie"), VOTE_YES, 8},
@@ -45,17 +48,19 @@ static void print_tariff(const struct reader *r)
     snprintf(after, sizeof after, HEAD CLAUSE "table t [a: int] { b: int }\n", 2, 7);
     buf_init(&args, 4096);
     rules_args_put_text(&args, "text", bytes_text(after));
-    const struct proposal_shown p = {.number = 7,
-                                     .state = PROPOSAL_STATE_OPEN,
-                                     .institution = bytes_text("energie"),
-                                     .action = bytes_text("contract_deploy"),
-                                     .args = buf_bytes(&args),
-                                     .note = bytes_text("Prices of 2027"),
-                                     .closes_ns = CLOSES * NS_PER_S,
-                                     .from_ns = (CLOSES + UINT64_C(86400)) * NS_PER_S,
-                                     .needed = 3,
-                                     .votes = votes,
-                                     .vote_count = 4};
+    const struct proposal_shown p = {
+        .number = 7,
+        .state = PROPOSAL_STATE_OPEN,
+        .institution = bytes_text("energie"),
+        .action = bytes_text("contract_deploy"),
+        .args = buf_bytes(&args),
+        .note = bytes_text("Prices of 2027"),
+        .closes_ns = CLOSES * NS_PER_S,
+        .from_ns = (CLOSES + UINT64_C(86400)) * NS_PER_S,
+        .needed = 3,
+        .rule = {.needed = 3, .counted = 4, .earliest_ns = (CLOSES + UINT64_C(86400)) * NS_PER_S},
+        .votes = votes,
+        .vote_count = 4};
     struct proposal_diff d = {
         .json = json_pack("{s:i,s:o}", "replaces", 1, "parts",
                           proposal_diff_of_texts(bytes_text(before), bytes_text(after)))};
@@ -111,12 +116,40 @@ static void print_node(const struct reader *r)
     buf_done(&args);
 }
 
+static void print_retention(const struct reader *r)
+{
+    struct buf args;
+    buf_init(&args, 4096);
+    rules_args_put_text(&args, "name", bytes_text("history_days"));
+    rules_args_put_text(&args, "value", bytes_text("3660"));
+    const struct proposal_shown p = {
+        .number = 10,
+        .state = PROPOSAL_STATE_OPEN,
+        .institution = bytes_text("ville"),
+        .action = bytes_text("setting_change"),
+        .args = buf_bytes(&args),
+        .closes_ns = CLOSES * NS_PER_S,
+        .needed = 3,
+        .rule = {.needed = 3, .counted = 4, .any_veto = true, .earliest_ns = CLOSES * NS_PER_S},
+        .current_value = bytes_text("0")};
+    proposal_print(&p, r);
+    buf_done(&args);
+}
+
 static void print_others(const struct reader *r)
 {
+    struct buf args;
+    buf_init(&args, 4096);
+    rules_args_put_text(&args, "institution", bytes_text("social"));
     struct proposal_shown p = {.number = 9,
                                .state = PROPOSAL_STATE_OPEN,
                                .institution = bytes_text("ville"),
                                .action = bytes_text("keys_restore"),
+                               .args = buf_bytes(&args),
+                               .rule = {.needed = 2,
+                                        .counted = 4,
+                                        .veto = bytes_text("social"),
+                                        .earliest_ns = CLOSES * NS_PER_S},
                                .closes_ns = CLOSES * NS_PER_S,
                                .needed = 2,
                                .votes = votes,
@@ -135,8 +168,10 @@ static void print_others(const struct reader *r)
     p.ended_ns = CLOSES * NS_PER_S;
     for (p.state = PROPOSAL_STATE_AGREED; p.state <= PROPOSAL_STATE_WITHDRAWN; p.state++) {
         p.vote_count = p.state == PROPOSAL_STATE_FAILED ? 4 : 0;
+        p.vetoed = p.state == PROPOSAL_STATE_REFUSED;
         proposal_print(&p, r);
     }
+    buf_done(&args);
 }
 
 /* ---- what was printed ---- */
@@ -154,6 +189,8 @@ static void print_page(enum rules_language language, char *ret)
     print_tariff(&r);
     putchar('\n');
     print_node(&r);
+    putchar('\n');
+    print_retention(&r);
     putchar('\n');
     print_others(&r);
     arena_done(&arena);
@@ -209,6 +246,77 @@ static void proposals_are_told_in_german(void **state)
 {
     (void)state;
     is_told(RULES_GERMAN);
+}
+
+/* ---- everything that institutions can vote on ---- */
+
+static void assert_told(const struct proposal_shown *p, size_t sentences, const char *what)
+{
+    struct arena arena;
+    arena_init(&arena, 1 << 20);
+    for (int l = 0; l < RULES_LANGUAGES; l++) {
+        const struct reader r = {(enum rules_language)l, &arena};
+        if (sentences_title(p, &r) == NULL || sentences_change(p, &r).count != sentences) {
+            fail_msg("%s lacks a sentence in pages/words/proposals.tsv (%s)", what, LANGUAGES[l]);
+        }
+    }
+    arena_done(&arena);
+}
+
+static void every_action_has_its_sentences(void **state)
+{
+    size_t count = 0;
+    const struct action_form *forms = deed_action_forms(&count);
+    (void)state;
+    for (const struct action_form *form = forms; form < forms + count; form++) {
+        if (deed_is_voted_on(form, UINT32_MAX) && form->action != ACTION_SETTING_CHANGE) {
+            assert_told(&(struct proposal_shown){.action = bytes_text(form->name)}, 1, form->name);
+        }
+    }
+}
+
+/* A value that is no quantity must be spelled out, never shown as the ledger writes it. */
+static void assert_setting_told(const char *name, const char *value, bool is_special)
+{
+    struct buf args;
+    struct arena arena;
+    buf_init(&args, 256);
+    arena_init(&arena, 1 << 20);
+    rules_args_put_text(&args, "name", bytes_text(name));
+    rules_args_put_text(&args, "value", bytes_text(value));
+    const struct proposal_shown p = {.action = bytes_text("setting_change"),
+                                     .args = buf_bytes(&args),
+                                     .current_value = bytes_text(value)};
+    assert_told(&p, 3, arena_printf(&arena, "%s=%s", name, value));
+    const struct sentences told = sentences_change(&p, &(struct reader){RULES_FRENCH, &arena});
+    for (size_t i = 0; i < 2; i++) {
+        if ((strstr(told.list[i], value) == NULL) != is_special) {
+            fail_msg("%s=%s is told as: %s", name, value, told.list[i]);
+        }
+    }
+    arena_done(&arena);
+    buf_done(&args);
+}
+
+static void every_setting_has_its_sentences(void **state)
+{
+    static const char *const SPECIAL[] = {"0",        "true",       "false",
+                                          "majority", "two_thirds", "all_but_concerned"};
+    (void)state;
+    for (enum setting s = 0; s < SETTINGS_COUNT; s++) {
+        bool has_words = false;
+        for (size_t i = 0; s != SETTING_ZONE && i < sizeof SPECIAL / sizeof *SPECIAL; i++) {
+            uint64_t number = 0;
+            if (!failed(setting_read(s, bytes_text(SPECIAL[i]), &number, NULL))) {
+                assert_setting_told(setting_name(s), SPECIAL[i], true);
+                has_words = has_words || i > 0;
+            }
+        }
+        if (!has_words) {
+            assert_setting_told(setting_name(s), s == SETTING_ZONE ? "Europe/Paris" : "777", false);
+        }
+    }
+    assert_setting_told("history_days", "00", true);
 }
 
 /* ---- the table, and who reads ---- */
@@ -269,6 +377,8 @@ int main(int argc, char **argv)
         cmocka_unit_test(proposals_are_told_in_french),
         cmocka_unit_test(proposals_are_told_in_dutch),
         cmocka_unit_test(proposals_are_told_in_german),
+        cmocka_unit_test(every_action_has_its_sentences),
+        cmocka_unit_test(every_setting_has_its_sentences),
         cmocka_unit_test(languages_say_the_same_facts),
         cmocka_unit_test(the_reader_s_locale_says_the_language),
     };
