@@ -69,11 +69,15 @@ function AddedReaders({ policy }: Difference) {
         {rules.map(({ description, readers }, at) => (
           <li key={at}>
             {phraseOf(undefined, description)}
-            {readers.includes("everybody") && <div class="hint">{t("council.policy.everybody")}</div>}
+            {readers.includes("everybody") && (
+              <div class="hint">{t("council.policy.everybody")}</div>
+            )}
           </li>
         ))}
       </ul>
-      <Exactly lines={rules.map(({ data, readers }) => `${data.join(", ")} → ${readers.join("; ")}`)} />
+      <Exactly
+        lines={rules.map(({ data, readers }) => `${data.join(", ")} → ${readers.join("; ")}`)}
+      />
     </>
   );
 }
