@@ -37,7 +37,7 @@ function Standing({ motion }: { motion: Motion }) {
           <State proposal={proposal} /> {t("council.by", { institution, time: moment(openedNs) })}
         </p>
         <h2 class="deed">{deedOf(motion)}</h2>
-        {setting && <p class="amendment">{setting}</p>}
+        {setting && <p class="setting-change">{setting}</p>}
         {consequence && <p>{consequence}</p>}
         {note && <blockquote class="note">{note}</blockquote>}
       </Card>
