@@ -119,6 +119,7 @@ function Result({ contract, reply, loss }: { contract: string; reply: TrialReply
   const { month, groups, hidden } = reply;
   const name = (group: TrialGroup) => nameOf(contract, group);
   const still = groups.filter((group) => !isMoved(group) && !group.losingOpt.value);
+  const unchanged = still.reduce((sum, { accounts }) => sum + accounts, 0n);
   return (
     <>
       <p role="status">{t("council.trial.result", { month: format.month(month) })}</p>
@@ -128,9 +129,7 @@ function Result({ contract, reply, loss }: { contract: string; reply: TrialReply
             <Group key={name(group)} name={name(group)} group={group} loss={loss} />
           ),
       )}
-      {still.length > 0 && (
-        <p>{t("council.trial.same", { groups: format.list(still.map(name)) })}</p>
-      )}
+      {unchanged > 0n && <p>{t("council.trial.same", { count: format.number(unchanged) })}</p>}
       {hidden > 0n && <p class="hint">{t("council.trial.hidden", { count: hidden })}</p>}
       {groups.length === 0 && hidden === 0n && <p>{t("council.trial.none")}</p>}
     </>
