@@ -7,6 +7,7 @@
 #include "base/hex.h"
 #include "base/require.h"
 #include "cli/common/events.h"
+#include "cli/common/filled_reply.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/request.h"
@@ -111,7 +112,7 @@ static err ask_simulate(struct simulating *u, bool file, bool *ret_accepted)
     simulate_request_encode(&u->q, &s->request);
     TRY(session_ask(s, METHOD_SIMULATE, &answer));
     TRY(simulate_reply_decode(answer, &s->arena, &r, &s->why));
-    show_simulation(r, s->given->json);
+    filled_reply_show_simulation(s, r);
     for (size_t i = 0; i < r->event_count; i++) {
         if (r->events[i].sifted) {
             session_note_sifted(SIFTED);

@@ -31,3 +31,11 @@ void filled_reply_show(struct session *s, const struct submit_reply *reply)
     shown.outcomes = outcomes;
     show_reply(&shown, s->given->json);
 }
+
+void filled_reply_show_simulation(struct session *s, struct simulate_reply *reply)
+{
+    for (size_t i = 0; !s->given->json && i < reply->event_count; i++) {
+        fill_reason(s, reply->now_ns, &reply->events[i].outcome);
+    }
+    show_simulation(reply, s->given->json);
+}

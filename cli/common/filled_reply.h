@@ -4,10 +4,14 @@
 
 #include "cli/common/session.h"
 
+struct simulate_reply;
 struct submit_reply;
 
 /* Like show_reply. It asks for the version that decided only if a reason has a placeholder. JSON
  * has the reason as it is recorded, and so has the text if that version cannot be fetched. */
 void filled_reply_show(struct session *s, const struct submit_reply *reply);
+
+/* The same for show_simulation, which shows the reason if the node withholds its explanation. */
+void filled_reply_show_simulation(struct session *s, struct simulate_reply *reply);
 
 #endif

@@ -50,10 +50,10 @@ def main(bench, _args):
 def placeholders(town: Town) -> None:
     def refusal(*options: str) -> str:
         return str(town.bench.run("submit", KITTY, "cook", "--arg", "count=5", "--as",
-                                  "kitchen", *options, code=1).stdout)
+                                  "pmo.roquefort", *options, code=1).stdout)
 
     check("clause 5: more than 4 portions" in refusal(), "a refusal shows the term's value")
-    check("cooks up to 4 portions" in refusal("--dry-run"), "and so does the node's explanation")
+    check("more than 4 portions" in refusal("--dry-run"), "and so does a dry run")
     equal(json.loads(refusal("--json"))["outcomes"][0]["why"], "more than {portions} portions",
           "the record has the reason as it is written")
 

@@ -86,7 +86,8 @@ def test_example(folder: Path) -> None:
     settings = column(tax["settings"], "label", "value")
     assert settings["Délai de paiement"] == "45 jours", settings
     assert column(tax["roles"], "label", "value")["Service des impôts"] == "tax.office"
-    assert any("9,50" in text for step in tax["example"] for text in step["results"]), tax["example"]
+    results = [text for step in tax["example"] for text in step["results"]]
+    assert any("9,50" in text for text in results), results
     assert [one["value"] for one in tax["retention"]["periods"]] == ["7 ans"]
     annexes = column(tax["clauses"], "number", "annex")
     assert (annexes["3"], annexes["22"], annexes["59"]) == (None, "bank", "retention")
