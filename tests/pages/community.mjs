@@ -359,10 +359,11 @@ async function bank(stage, page, data) {
 async function certificates(stage, page) {
   await page.press("community.tab.origin");
   const origin = await stage.grid.balance(PAGE, "origin", "c01");
-  const row = page.getByRole("table", { name: PAGE }).getByRole("row", { name: /^c01 / });
+  const table = (word) => page.getByRole("table", { name: page.t(word).split("{")[0] });
+  const row = table("community.origin.title").getByRole("row", { name: /^c01 / });
   const kwh = async () => BigInt(digits(await row.getByRole("cell").textContent()));
   await expect.poll(kwh).toBe((origin.count + 500n) / 1000n);
-  await page.getByRole("table", { name: "energy.certificates" }).getByText("roofer").waitFor();
+  await table("community.register").getByText("roofer").waitFor();
   await stage.audit(page, "community-origin");
   stage.ok("certificates are the ledger's");
 }

@@ -34,14 +34,14 @@ async function mistakes(stage, page, field) {
     ["Count", "1,5", /number/],
     ["Price", "1.250", /Write 1250 or 1.25/],
     ["First day", "3/4/2026", /3 April 2026 or 4 March 2026/],
-    ["Friend", "Léa Martin", /no blanks/],
-    ["Note", "é".repeat(13), /room for 24/],
+    ["Friend", "Léa Martin", /without spaces/],
+    ["Note", "é".repeat(13), /no more than 24/],
     ["Mark", "abc", /pairs/],
     ["Moment", "25.10.2026 2:30", /\+02:00 or .* \+01:00/],
     ["Pause", "90", /with its unit/],
     ["Left out", "5 kWh", /units: EUR/],
-    ["Day", "30.2.2026", /day that exists/],
-    ["Worked", "1,1", /steps of 0.25/],
+    ["Day", "30.2.2026", /valid date/],
+    ["Worked", "1,1", /multiple of 0.25/],
   ];
   for (const [label, text] of typed) await field(label).fill(text);
   await page.press("forms.check");
@@ -76,7 +76,7 @@ async function fill(page, field) {
   const second = within(row(page, 2), "Day");
   await page.enter(second, "9.3.2026");
   await page.press("forms.check");
-  await complains(second, /Another line/);
+  await complains(second, /already on another line/);
   await page.enter(second, "2 mars 2026");
   await page.press("forms.check");
 }

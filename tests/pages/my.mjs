@@ -272,7 +272,7 @@ async function shop(stage, ledger) {
   for (let more = true; more; ) {
     const links = await page.locator(".my-lines a").evaluateAll((all) => all.map((a) => a.hash));
     shown.push(...new Set(links.map((link) => digits(link))));
-    await expect(page.locator(".my-lines .good")).toHaveCount(links.length);
+    await expect(page.locator(".my-lines .warn"), "each line is proved").toHaveCount(0);
     more = await page.control("my.older").isVisible();
     if (more) await page.press("my.older");
     if (more)

@@ -214,7 +214,9 @@ async function duplicates() {
   const tabs = [page, await newTab(page)];
   async function confirmBoth(key, coins) {
     await Promise.all(tabs.map((tab) => click(tab, key)));
-    for (const tab of tabs) await tab.locator("[data-receipt], .warn[role=alert]").first().waitFor();
+    // A busy machine may bring the notice of an outage, which is a warning too.
+    const ended = "[data-receipt], .warn[role=alert]:not(.session-warning *)";
+    for (const tab of tabs) await tab.locator(ended).first().waitFor();
     assert.equal(await timesPaid(coins), 1);
   }
   for (const tab of tabs) await review(tab, 17);

@@ -126,6 +126,8 @@ async function test(stage) {
   const file = join(stage.root, "contracts/local.access");
   const { proposal } = await stage.json("propose", "policy", MONEY, file, "--key", key);
   const council = await stage.staff({ at: `#/council/${proposal.number}` });
+  await council.sees("council.policy.adds");
+  await council.press("council.policy.exact");
   await council.sees(/argument pay\.\* → .*this\.to_who/);
   await stage.audit(council, "policies-council");
   stage.ok("the council sees the rules of a proposed policy");
