@@ -107,7 +107,8 @@ class Stage extends Lab {
   async visit(how = {}, prepare) {
     const { lang = "en", at = "", node = "ville", zone = "Europe/Paris", viewport = DESKTOP } = how;
     const options = { locale: LOCALES[lang], timezoneId: zone, viewport };
-    const context = await (await this.browser()).newContext(options);
+    // Without a GPU, a spinner takes the CPU from the work that it waits for.
+    const context = await (await this.browser()).newContext({ reducedMotion: "reduce", ...options });
     context.setDefaultTimeout(PATIENCE_MS);
     await this.#watch(context);
     const page = withKeyboard(await context.newPage(), lang);
