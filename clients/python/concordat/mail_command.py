@@ -5,7 +5,7 @@ import json
 import logging
 import subprocess
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -13,7 +13,7 @@ from .mail_config import Config
 
 TIMEOUT_S = 60
 FRAME_KEPT_S = 300  # then a changed letterhead shows
-ANSWERS_KEPT = 200_000
+ASKING_S = 20  # of a turn, for deadlines; then waiting messages are sent
 Row = dict[str, Any]
 
 log = logging.getLogger("concordat.mail")
@@ -36,7 +36,7 @@ def warn_once(text: str) -> None:
 
 
 def ask(consequence: str, *arguments: str) -> Row | None:
-    """None if the command gives no answer, which never stops a message."""
+    """None if the command gives no answer."""
     try:
         done = subprocess.run(["concordat", *arguments, "--json"], stdin=subprocess.DEVNULL,
                               capture_output=True, timeout=TIMEOUT_S)
@@ -74,27 +74,42 @@ def frame_of(config: Config, contract: str = "", issuer: str = "") -> Frame | No
     return _read_frame(str(directory), own, int(time.time() // FRAME_KEPT_S))
 
 
-def _read_payments(profile: str, directory: str, contract: str, party: str,
-                   case: str) -> list[Row] | None:
-    answer = ask("notices to pay may also go to people on direct debit", "dues", "show", contract,
-                 party, f"--profile={profile}", f"--directory={directory}")
+def payments_of(config: Config, contract: str, party: str, case: str) -> list[Row] | None:
+    """Those that will settle a case (docs/reference/dues.md), or None if that cannot be told."""
+    answer = ask("notices to pay wait", "dues", "show", contract, party,
+                 f"--profile={config.profile}", f"--directory={config.directory}")
     cases = answer.get("cases", ()) if answer else ()
     return next((one["payments"] for one in cases if one["id"] == case), None)
 
 
-@functools.lru_cache(maxsize=ANSWERS_KEPT)
-def _kept_payments(_version: str, *question: str) -> list[Row] | None:
-    return _read_payments(*question)
-
-
-def payments_of(config: Config, contract: str, party: str, case: str,
-                version: str = "") -> list[Row] | None:
-    """Those that will settle a case (docs/reference/dues.md), or None if that cannot be told.
-    With a `version`, the answer is reused until that changes."""
-    question = config.profile, config.directory, contract, party, case
-    return _kept_payments(version, *question) if version else _read_payments(*question)
-
-
-def must_act(payments: list[Row] | None) -> bool:
+def must_act(payments: list[Row]) -> bool:
     """Whether a task with "dues" is one."""
-    return payments is None or (bool(payments) and payments[0]["method"] in ("transfer", "unknown"))
+    return bool(payments) and payments[0]["method"] in ("transfer", "unknown")
+
+
+@dataclass
+class Inquiries:
+    """Those of one round for the deadlines of open bills. Each takes a process, so a large tax
+    roll is spread over turns."""
+
+    config: Config
+    failed: set[tuple[str, str]] = field(default_factory=set)  # contract and party
+    is_unfinished: bool = False  # this turn has left some for the next
+    _spent_s: float = 0
+
+    def begin_turn(self) -> None:
+        self.is_unfinished, self._spent_s = False, 0
+
+    def payments(self, contract: str, party: str, case: str) -> list[Row] | None:
+        """None if they are not known yet."""
+        if (contract, party) in self.failed:
+            return None
+        if self._spent_s >= ASKING_S:
+            self.is_unfinished = True
+            return None
+        began = time.monotonic()
+        payments = payments_of(self.config, contract, party, case)
+        self._spent_s += time.monotonic() - began
+        if payments is None:
+            self.failed.add((contract, party))
+        return payments

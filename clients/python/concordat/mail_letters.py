@@ -96,9 +96,13 @@ def letter_for(config: Config, outbox: Outbox, contract: Contract, item: Item) -
         record = contract.record(item.detail["name"], item.detail["seal"])
         if not is_wanted(contract, item, record):
             return None
-    if "case" in item.detail and not must_act(
-            payments_of(config, contract.name, item.party, item.detail["case"])):
-        return None
+    if "case" in item.detail:
+        payments = payments_of(config, contract.name, item.party, item.detail["case"])
+        if payments is None:
+            raise Undeliverable("`concordat dues show` fails, and she may pay by direct debit",
+                                permanent=False)
+        if not must_act(payments):
+            return None
     address, language = recipient(config, contract, item)
     # An issuer's own logo would tell which sensitive service writes.
     owner = contract.lists[0].owner if contract.lists and not contract.sensitive else ""

@@ -4,6 +4,7 @@ from collections.abc import Callable, Iterator
 
 from .errors import ConcordatError, ProfileError, Unavailable
 from .ledger import Ledger
+from .mail_command import Inquiries
 from .mail_config import Config
 from .mail_delivery import Delivery, log
 from .mail_directory import REGISTRY, Contract
@@ -88,7 +89,7 @@ class Service:
             log.warning("%s: nothing is removed from the outbox: %s", contract.name, error)
         self._followed[contract.name] = stamp
 
-    def _read(self, contract: Contract) -> None:
+    def _read(self, contract: Contract, inquiries: Inquiries) -> None:
         registered = [people for people in contract.lists if people.registered]
         if not registered or self._has_changed(contract, REGISTRY):
             with self._step(contract.name):
@@ -102,7 +103,9 @@ class Service:
             tasks = Tasks(self._ledger, self._config, contract, self._contract)
             for task in tasks_of(self._config, contract):
                 with self._step(contract.name):
-                    tasks.queue(self._outbox, task)
+                    tasks.queue(self._outbox, task, inquiries)
+            if inquiries.is_unfinished or any(contract.name == one for one, _ in inquiries.failed):
+                self._read_at.pop((contract.name, contract.name), None)
         self._follow_directory(contract)
 
     def _prepare(self, item: Item) -> Letter | None:
@@ -119,13 +122,14 @@ class Service:
         return [item for item in self._outbox.items("waiting")
                 if item.contract in self._contracts and not self._is_held(item)]
 
-    def _turn(self, delivery: Delivery) -> bool:
+    def _turn(self, delivery: Delivery, inquiries: Inquiries) -> bool:
         """True if the round needs another."""
         self._contracts = {}
+        inquiries.begin_turn()
         for name in self._config.contracts:
             with self._step(name):
-                self._read(self._contract(name))
-        return delivery.take_turn(self._waiting())
+                self._read(self._contract(name), inquiries)
+        return delivery.take_turn(self._waiting()) or inquiries.is_unfinished
 
     def _store_marks(self, contract: Contract) -> None:
         """Only a warning: the messages are sent, and the folder may be read-only."""
@@ -155,8 +159,9 @@ class Service:
         self._reported, self.problems = set(self.problems), {}
         delivery = Delivery(self._config, self._outbox, self._prepare, self._report,
                             self._keep_alive)
+        inquiries = Inquiries(self._config)
         try:
-            while self._turn(delivery):
+            while self._turn(delivery, inquiries):
                 self._publish()
         except Unavailable as error:
             self._read_at.clear()

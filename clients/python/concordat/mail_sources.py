@@ -1,4 +1,5 @@
 """Turns rows of the ledger into items of the outbox. A source's first run adds none."""
+import dataclasses
 import logging
 import time
 from collections.abc import Callable, Iterator
@@ -7,7 +8,7 @@ from typing import Any
 
 from .errors import BadArgument, OthersData
 from .ledger import Ledger
-from .mail_command import must_act, payments_of
+from .mail_command import Inquiries, must_act
 from .mail_config import Config
 from .mail_directory import ERASURE_MARK, Contract, PeopleList, Row, committed
 from .mail_funders import Funders
@@ -120,6 +121,17 @@ class HiddenAddressee(Exception):
     """The profile may not read this table, which says whom a row is for."""
 
 
+@dataclasses.dataclass
+class Survey:
+    """The ids that a task's rows stand for today."""
+
+    notices: dict[str, tuple[list[Any], Row]] = dataclasses.field(default_factory=dict)
+    # One for each row whose payments were looked up today, so that this happens once.
+    marks: set[str] = dataclasses.field(default_factory=set)
+    # The reminders that a row may have whose payments were not looked up just now. Known ones stay.
+    possible: set[str] = dataclasses.field(default_factory=set)
+
+
 class Tasks:
     """The tasks of one contract."""
 
@@ -130,6 +142,7 @@ class Tasks:
         grace_end_s = contract.schema.contract.grace_end_s
         self._grace_end = datetime.fromtimestamp(grace_end_s, timezone.utc).date()
         self._funders = Funders(ledger, contract)
+        self._remind_days = config.remind_days
 
     def rows(self, task: Row) -> Iterator[tuple[list[Any], Row]]:
         """Each with its keys."""
@@ -190,46 +203,63 @@ class Tasks:
         party = self._addressee(task, keys, row)
         # A row can return to a task, and mail programs hide a repeated Message-ID.
         detail = {"name": task["name"], "message": digest(id_, time.time())}
-        if task.get("dues"):
+        if self._follows_dues(task):
             detail["case"] = str(keys[0])  # its method is looked up when the notice is sent
         return Item(id_, "task", about, party, detail) if party else None
 
-    def _deadline(self, task: Row, keys: list[Any], row: Row) -> date | None:
-        """Asking for the payments takes a process, so it waits until the row's own day is near."""
-        due = row.get(task.get("due", ""))
-        due = due.date() if isinstance(due, datetime) else due if isinstance(due, date) else None
-        if not task.get("dues") or (due and (due - self._today).days > self._config.remind_days):
-            return due
+    def _follows_dues(self, task: Row) -> bool:
+        """In a contract without bank orders, everybody pays by herself."""
+        return bool(task.get("dues")) and table_of(self._contract, "bank_item") is not None
+
+    def _reminder_ids(self, id_: str, due: date | None) -> list[str]:
+        """One if the deadline is near."""
+        if due is None:
+            return []
+        due = max(due, self._grace_end)  # the reminder that a pause has held back comes before it
+        return [digest(id_, due)] if 0 <= (due - self._today).days <= self._remind_days else []
+
+    def _possible_reminder_ids(self, id_: str) -> set[str]:
+        return {digest(id_, self._today + timedelta(days)) for days in range(self._remind_days + 1)}
+
+    def _payments(self, task: Row, keys: list[Any], row: Row,
+                  inquiries: Inquiries) -> list[Row] | None:
         try:
             party = self._addressee(task, keys, row)
         except HiddenAddressee:
-            return due
-        payments = payments_of(self._config, self._contract.name, party, str(keys[0]),
-                               version=digest(row, self._today))
-        if payments is None:
-            return due
-        day = payments[0]["day"] if must_act(payments) else None
-        return date.fromisoformat(day) if day else None
+            return None
+        return inquiries.payments(self._contract.name, party, str(keys[0])) if party else []
 
-    def _ids(self, source: str, task: Row, keys: list[Any], row: Row) -> Iterator[str]:
-        """That of the row, then that of its deadline if it is near."""
-        id_ = digest(source, keys, row.get(task["to"]), row.get(task.get("since", "")))
-        yield id_
-        if (due := self._deadline(task, keys, row)) is None:
-            return
-        due = max(due, self._grace_end)  # the reminder that a pause has held back comes before it
-        if 0 <= (due - self._today).days <= self._config.remind_days:
-            yield digest(id_, due)
+    def _survey(self, source: str, task: Row, known: set[str], inquiries: Inquiries) -> Survey:
+        survey = Survey()
+        for keys, row in list(self.rows(task)):
+            id_ = digest(source, keys, row.get(task["to"]), row.get(task.get("since", "")))
+            survey.notices[id_] = keys, row
+            due = row.get(task.get("due", ""))
+            due = due.date() if isinstance(due, datetime) else due if isinstance(
+                due, date) else None
+            is_far = due is not None and (due - self._today).days > self._remind_days
+            if self._follows_dues(task) and not is_far:
+                mark = digest(id_, row, self._today, self._grace_end, self._remind_days)
+                payments = None if mark in known else self._payments(task, keys, row, inquiries)
+                if mark in known or payments is not None:
+                    survey.marks.add(mark)
+                if payments is None:
+                    survey.possible |= self._possible_reminder_ids(id_)
+                day = payments[0]["day"] if payments and must_act(payments) else None
+                due = date.fromisoformat(day) if day else None
+            survey.notices |= dict.fromkeys(self._reminder_ids(id_, due), (keys, row))
+        return survey
 
-    def queue(self, outbox: Outbox, task: Row) -> None:
+    def queue(self, outbox: Outbox, task: Row, inquiries: Inquiries) -> None:
         """A row that has left the task is forgotten, with its unsent notice."""
-        source, rows = f"{self._contract.name} task {task['name']}", list(self.rows(task))
+        source = f"{self._contract.name} task {task['name']}"
         known = outbox.known(source)
-        current = {id_: (keys, row) for keys, row in rows
-                   for id_ in self._ids(source, task, keys, row)}
+        survey = self._survey(source, task, known, inquiries)
         is_first = outbox.started(source) is None
+        for id_ in (survey.marks | survey.possible if is_first else survey.marks) - known:
+            outbox.skip(source, id_)
         hidden = set()
-        for id_, (keys, row) in current.items():
+        for id_, (keys, row) in survey.notices.items():
             if id_ in known:
                 continue
             try:
@@ -244,4 +274,4 @@ class Tasks:
         for name in hidden:
             log.warning("%s: notices wait, since the profile cannot read whom they are for; "
                         "grant it the table %s", source, name)
-        outbox.remove(known - current.keys())
+        outbox.remove(known - survey.notices.keys() - survey.marks - survey.possible)

@@ -461,6 +461,18 @@ def funders(mail: Mail) -> None:
           "a paper claim of the office's goes to it and to the client")
 
 
+@contextlib.contextmanager
+def failing_command(mail: Mail) -> Iterator[Path]:
+    """The service finds a `concordat` that fails. Yields the file of its arguments."""
+    folder, path = mail.story.folder / "failing", mail.environment["PATH"]
+    folder.mkdir(exist_ok=True)
+    mail.story.write("failing/concordat", f'#!/bin/sh\necho "$@" >>{folder}/calls\nexit 3\n')
+    (folder / "concordat").chmod(0o700)
+    mail.environment["PATH"] = f"{folder}:{path}"
+    yield mail.story.write("failing/calls", "")
+    mail.environment["PATH"] = path
+
+
 def taxes(mail: Mail) -> None:
     """Omar, the second taxpayer, is on direct debit."""
     story, demo = mail.story, Path(harness.ROOT, "apps/tax/demo")
@@ -477,10 +489,11 @@ def taxes(mail: Mail) -> None:
     story.write("paying/tax.ui.json",
                 json.dumps({"match": {"contracts": [tax.CONTRACT]}, "tasks": [task]}))
 
-    def run(state: str, **changes: object) -> dict[str, Any]:
+    def run(state: str, code: int = 0, **changes: object) -> dict[str, Any]:
         (story.folder / "directory/.backup").touch()
-        messages = mail.once(state=state, contracts=[tax.CONTRACT], presentations="paying",
-                             profile=f"as-{tax.OFFICE}/profile.json", **changes)
+        mail.run("--once", code=code, state=state, contracts=[tax.CONTRACT], presentations="paying",
+                 profile=f"as-{tax.OFFICE}/profile.json", **changes)
+        messages = mail.relay.take()
         assert len(set(recipients(messages))) == len(messages), recipients(messages)
         return {message["To"][:4]: message for message in messages}
 
@@ -496,11 +509,18 @@ def taxes(mail: Mail) -> None:
     for bill in "1001", "1002":
         story.submit(tax.OFFICE, tax.CONTRACT, "assess", id=f"TF-{bill}", payer=f"annecy.c{bill}",
                      kind="land", base="2200 EUR", base_day=new_year, object="AB 104")
+    with failing_command(mail):
+        equal([*run("payers", code=1)], [], "while `dues show` fails, nobody is told to pay")
+    with contextlib.closing(sqlite3.connect(story.folder / "payers/outbox.db")) as db, db:
+        db.execute("UPDATE item SET next_try = 0")
     equal([*run("payers")], ["1001"], "only she who must transfer is told of a task")
     equal([*run("deadlines", remind_days=60, documents=["none"])], [], "a first run is silent")
     with contextlib.closing(sqlite3.connect(story.folder / "deadlines/outbox.db")) as db, db:
-        equal(len(db.execute("SELECT 1 FROM item WHERE source LIKE '% task pay'").fetchall()), 3,
-              "it has noted two bills, and the deadline of only one")
+        equal(len(db.execute("SELECT 1 FROM item WHERE source LIKE '% task pay'").fetchall()), 5,
+              "it has noted two bills, that it has asked about both, and the deadline of only one")
+    with failing_command(mail) as calls:
+        check(not run("deadlines", remind_days=60, documents=["none"]) and not calls.read_text(),
+              "it asks once a day, also after a restart")
     write_notices()
     relieve("TF-1001")
     write_notices()
