@@ -165,11 +165,11 @@ def pdf_hashes(folder):
     return {hashlib.sha256(path.read_bytes()).hexdigest() for path in Path(folder).rglob("*.pdf")}
 
 
-def print_invoices(bench):
+def print_invoices(bench, *options):
     """Returns their hashes. The combined PDF is rendered again, so it depends on the system."""
     out = tempfile.mkdtemp(dir=bench.folder)
     bench.run("invoice", "write", SOLAR, "2026-07", *SIGNED, "--lang=fr", "--strict",
-              "--member=c01", "--out", out, "--pdf", Path(bench.folder, "combined.pdf"))
+              "--member=c01", "--out", out, "--pdf", Path(bench.folder, "combined.pdf"), *options)
     return pdf_hashes(out)
 
 
@@ -232,10 +232,26 @@ def e_invoices(bench, *options):
             for xml in (path.read_text("utf-8") for path in out.iterdir())}
 
 
+def archived_files():
+    return {path: path.read_bytes() for path in Path("signed").glob("*/issued/**/*.*")}
+
+
+def add_letterhead():
+    folder = Path("signed/.letterhead")
+    folder.mkdir()
+    shutil.copy(Path(harness.ROOT, "apps/city/demo/logo.svg"), folder)
+    (folder / "letterhead.json").write_text(json.dumps({"address": "Mairie", "logo": "logo.svg"}))
+
+
 def reprint_invoices(bench):
-    issued = pdf_hashes("signed")
-    check(issued, "the archive has invoices")
+    issued, archived = pdf_hashes("signed"), archived_files()
+    check(issued and archived, "the archive has invoices")
+    add_letterhead()
     equal(print_invoices(bench), issued, "a reprint returns the files that were issued")
+    check(b"Mairie" in subprocess.check_output(["pdftotext", f"{bench.folder}/combined.pdf", "-"]),
+          "only what is rendered again has the new letterhead")
+    equal(print_invoices(bench, "--reissue"), issued, "new words and a letterhead reissue nothing")
+    check(archived_files() == archived, "the archive is as the release left it")
     equal(e_invoices(bench), {(SOLAR, False, False)}, "their XML has no French profile")
     members = Path("members.csv")
     heading, *rows = members.read_text().splitlines()
