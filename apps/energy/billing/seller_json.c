@@ -36,6 +36,19 @@ static json_t *lines_json(struct arena *a, const struct invoice *in, bool undone
     return all;
 }
 
+static json_t *vat_json(struct arena *a, const struct invoice *in)
+{
+    const struct invoice_rates rates = invoice_rates(a, in);
+    json_t *all = json_array();
+    for (const struct bill_rate *r = rates.list; r < rates.list + rates.count; r++) {
+        json_array_append_new(all, json_pack("{ss sb sI sI}", "vat_pct",
+                                             locale_digits(a, r->rate, RATE_DECIMALS, 0),
+                                             "reverse_charge", r->reverse, "net_cents",
+                                             (json_int_t)r->net, "vat_cents", (json_int_t)r->tax));
+    }
+    return all;
+}
+
 static const char *kind_of(const struct invoice *in)
 {
     if (in->net + in->tax < 0) {
@@ -56,12 +69,12 @@ static json_t *archive_json(const struct issuing_plan *plan)
 /* What the recipient and the seller both see. */
 static json_t *document_json(struct arena *a, const struct invoice *in)
 {
-    return json_pack("{ss sb so so so so sI sI sI so so}", "kind", kind_of(in), "draft", in->draft,
-                     "number", text_json(in->number), "cites", text_json(in->corrects), "issued",
-                     day_json(in->issued), "due", day_json(in->due), "net_cents",
+    return json_pack("{ss sb so so so so sI sI sI so so so}", "kind", kind_of(in), "draft",
+                     in->draft, "number", text_json(in->number), "cites", text_json(in->corrects),
+                     "issued", day_json(in->issued), "due", day_json(in->due), "net_cents",
                      (json_int_t)in->net, "vat_cents", (json_int_t)in->tax, "gross_cents",
                      (json_int_t)in->net + in->tax, "lines", lines_json(a, in, false), "undone",
-                     lines_json(a, in, true));
+                     lines_json(a, in, true), "vat", vat_json(a, in));
 }
 
 static json_t *received_json(const struct output *o, const struct invoice *in)

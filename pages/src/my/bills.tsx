@@ -86,6 +86,8 @@ interface Document {
   due: string | null;
   net_cents: number;
   vat_cents: number;
+  /** Only with community.rules. */
+  vat?: { vat_pct: string; net_cents: number; vat_cents: number }[];
   earlier_cents: number;
   gross_cents: number;
   lines: BillLine[];
@@ -162,6 +164,17 @@ function vatLabel(rate: string, base: number): string {
   return t("my.sales.vat", { rate: percent(rate), base: euros(base) });
 }
 
+/** By rate where the command gives that, and else in one amount. */
+function vatRows(document: Document): [string, number][] {
+  const rates = (document.vat ?? []).filter((one) => one.net_cents !== 0 || one.vat_cents !== 0);
+  if (rates.length > 0) {
+    return rates.map((one) => [vatLabel(one.vat_pct, one.net_cents), one.vat_cents]);
+  }
+  const [rate, otherRate] = vatRatesOf(document);
+  const label = rate && !otherRate ? vatLabel(rate, document.net_cents) : t("my.part.vat_due");
+  return [[label, document.vat_cents]];
+}
+
 function Paper(props: { contract: string; document: Document; sold: boolean }) {
   const { document, sold } = props;
   const { kind, number, issued, due, lines, undone } = document;
@@ -172,7 +185,7 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
     : t(`my.bill.${sold && kind === "invoice" ? "credit_note" : kind}`);
   const dates = issued &&
     due && { number: number ?? "", issued: format.day(issued), due: format.day(due) };
-  const [rate, otherRate] = vatRatesOf(document);
+  const [, otherRate] = vatRatesOf(document);
   const row = (line: BillLine, sign: number) => (
     <li>
       <div>
@@ -201,10 +214,11 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
       <ul class="my-lines">
         {lines.map((line) => row(line, 1))}
         {undone.map((line) => row(line, -1))}
-        <li>
-          {rate && !otherRate ? vatLabel(rate, document.net_cents) : t("my.part.vat_due")}{" "}
-          <span class="figures">{euros(document.vat_cents)}</span>
-        </li>
+        {vatRows(document).map(([label, cents]) => (
+          <li>
+            {label} <span class="figures">{euros(cents)}</span>
+          </li>
+        ))}
         {!!document.earlier_cents && (
           <li>
             {t("my.bill.earlier")} <span class="figures">{euros(-document.earlier_cents)}</span>

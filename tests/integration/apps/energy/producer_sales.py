@@ -136,6 +136,9 @@ def documents(c):
     check(SMALL_BUSINESS not in c.text(fee), "an invoice with VAT claims no exemption")
     check(LEGAL_FORM in c.text(fee), "it keeps the rest of the note")
 
+    equal([[(v["vat_pct"], v["net_cents"], v["vat_cents"]) for v in d["vat"]] for d in bought],
+          [[("20", 4799, 960)], [("0", 1100, 0)], [("20", 200, 40)]], "each has its VAT by rate")
+
     sales = bills[P]["sales"]
     equal(sales["rates"], [{"vat_pct": "20", "mwh": 300 * 10**6, "energy_cents": 3900,
                             "excise_cents": 899, "vat_cents": 960, "gross_cents": 5759}],
