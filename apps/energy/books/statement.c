@@ -184,14 +184,16 @@ static void put_payment(struct document *d, const struct statement *st)
         put_amount(d, SAY_NOT_DUE, request->not_due);
     }
     bool pays = false;
+    bool transfers = false;
     for (size_t i = 0; i < st->dues.count; i++) {
         pays |= st->dues.payments[i].cents > 0;
+        transfers |= st->dues.payments[i].method == PAYMENT_TRANSFER;
     }
     if (!pays) {
         document_text(d, STYLE_STRONG, document_phrase(d, PHRASE_NOTHING_TO_PAY));
     }
     payment_put(d, st->dues.payments, st->dues.count);
-    if (requested(st) > 0) {
+    if (transfers) {
         document_text(d, STYLE_SMALL, word(d, SAY_PAID_MEANWHILE));
     }
 }
