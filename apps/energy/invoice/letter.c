@@ -193,6 +193,12 @@ static bool lowers_credit(const struct invoice *in)
     return in->self_billed && in->net + in->tax < 0 && in->carried > 0 && invoice_payable(in) >= 0;
 }
 
+/* "Nothing to pay" would contradict a debit that is announced below it. */
+static const struct translation *settled_word(const struct invoice *in)
+{
+    return in->payment_count > 0 ? SAY_LEFT_HERE : SAY_NOTHING_DUE;
+}
+
 static void put_carried(struct document *d, const struct invoice *in)
 {
     const struct locale *locale = &d->locale;
@@ -205,7 +211,7 @@ static void put_carried(struct document *d, const struct invoice *in)
                      ? word(d, SAY_COVERED)
                      : document_phrase(d, balance),
                  locale_money(locale, in->self_billed ? in->carried : -in->carried));
-    DOCUMENT_ROW(d, STYLE_STRONG, word(d, payable == 0 ? SAY_NOTHING_DUE : result),
+    DOCUMENT_ROW(d, STYLE_STRONG, word(d, payable == 0 ? settled_word(in) : result),
                  locale_money(locale, llabs(payable)));
 }
 
@@ -252,8 +258,9 @@ static void put_amounts(struct document *d, const struct invoice *in)
 }
 
 /* On the last of the documents. */
-static void put_joint(struct document *d, const struct invoice_joint *joint)
+static void put_joint(struct document *d, const struct invoice *in)
 {
+    const struct invoice_joint *joint = &in->joint;
     const struct locale *locale = &d->locale;
     int64_t owed = 0;
     document_text(d, STYLE_HEADING, word(d, SAY_JOINT_HEADING));
@@ -273,7 +280,7 @@ static void put_joint(struct document *d, const struct invoice_joint *joint)
                      locale_money(locale, joint->payable - owed));
     }
     const struct translation *const result = joint->payable > 0 ? SAY_TO_PAY : SAY_IN_CREDIT;
-    DOCUMENT_ROW(d, STYLE_STRONG, word(d, joint->payable == 0 ? SAY_NOTHING_DUE : result),
+    DOCUMENT_ROW(d, STYLE_STRONG, word(d, joint->payable == 0 ? settled_word(in) : result),
                  locale_money(locale, llabs(joint->payable)));
 }
 
@@ -315,7 +322,7 @@ static void put_payment(struct document *d, const struct invoice *in)
     const char *other = invoice_settled_with(in);
     const char *sentence = NULL;
     if (other == NULL && in->joint.count > 0) {
-        put_joint(d, &in->joint);
+        put_joint(d, in);
     }
     if (other != NULL && in->joint.payable > 0) {
         sentence =
