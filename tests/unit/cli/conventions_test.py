@@ -81,7 +81,8 @@ class Conventions(unittest.TestCase):
         self.assertEqual({command for command in self.helps if " " not in command}, WITHOUT_NOUN)
         for command in self.helps:
             noun = command.split()[0]
-            self.assertTrue(not noun.endswith("s") or noun in ("status", "genesis"), command)
+            is_shortest_form = noun in ("status", "genesis", "dues")
+            self.assertTrue(not noun.endswith("s") or is_shortest_form, command)
             self.assertFalse([other for other in self.helps if other.startswith(command + " ")])
 
     def test_previews_and_output_files_have_one_spelling(self):
