@@ -53,6 +53,7 @@ void dues_free(struct dues *d)
     bank_invoices_done(&d->invoices);
     bank_related_free(d->related);
     bank_history_done(&d->history);
+    archive_done(&d->bank_files);
     free(b->batches);
     free(b->orders);
     free(b->bookings);

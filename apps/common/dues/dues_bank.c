@@ -21,21 +21,31 @@ static err open_related(struct dues *d)
     return e;
 }
 
+/* The caller seals what it finds in its archive, and bank files are not among its documents. */
+static err open_archive(struct dues *d)
+{
+    struct archive_request request = d->request.archive->request;
+    request.law = &d->tables.law;
+    archive_done(&d->bank_files);
+    return archive_begin(&request, &d->bank_files);
+}
+
 static err read_history(struct dues *d)
 {
     struct bank_tables *b = &d->tables;
     if (d->history.tables != NULL) {
         return err_ok();
     }
+    TRY(open_archive(d));
     TRY(open_related(d));
     if (d->request.only == NULL && d->request.archive->as_issuer) {
-        const err e = bank_history_read(b, d->request.archive, &d->history);
+        const err e = bank_history_read(b, &d->bank_files, &d->history);
         if (!err_is(e, ERR_DENIED)) {
             return e;
         }
         bank_history_done(&d->history); /* another party may sign the orders */
     }
-    return bank_visible_read(b, d->request.archive, &d->history);
+    return bank_visible_read(b, &d->bank_files, &d->history);
 }
 
 err dues_add_orders(struct dues *d, const char *holder, struct arena *a, struct dues_case *c)

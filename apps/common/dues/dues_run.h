@@ -11,6 +11,7 @@ struct dues {
     struct bank_tables tables; /* borrows the connection, the contract, its folder and the list */
     struct sepa_holder own;
     /* Read when first needed. */
+    struct archive bank_files;
     struct bank_history history;
     struct bank_related *related;
     struct bank_invoices invoices;
