@@ -289,17 +289,23 @@ def downloads(c: Office, gateway: Gateway) -> None:
 
 def letterheads(c: Office) -> None:
     """The gateway has stored the city's. The community then gets its own."""
-    c.member, member = c.party(2), c.member
+    def pdfs(month: str, *more: str) -> list[bytes]:
+        files = c.write(month, *more)
+        names = sorted(name for name in files if name.endswith(".pdf"))
+        assert names, files
+        return [files[name] for name in names]
+
+    c.member, member = c.party(1), c.member
     own = c.issued.with_name(f"{c.manager}.letterhead")
-    first = c.write(NOVEMBER)
-    check(ADDRESS in text_of(only_pdf(first)) and b"/ColorSpace /DeviceRGB" in only_pdf(first),
+    first = pdfs(NOVEMBER)
+    check(all(ADDRESS in text_of(pdf) and b"/ColorSpace /DeviceRGB" in pdf for pdf in first),
           "a command on the gateway's directory uses its letterhead")
     own.mkdir()
     (own / "letterhead.json").write_text('{"name": "Sonnental", "logo": "lost.png"}')
-    check(only_pdf(c.write(NOVEMBER, "--reissue")) == only_pdf(first)
-          and "lost.png is left out" in c.messages, "another letterhead reissues nothing")
-    text = text_of(only_pdf(c.write(DECEMBER)))
-    check("Sonnental" in text and ADDRESS not in text, "her own replaces the institution's")
+    check(pdfs(NOVEMBER, "--reissue") == first and "lost.png is left out" in c.messages,
+          "another letterhead reissues nothing")
+    check(all("Sonnental" in text and ADDRESS not in text for text in map(text_of, pdfs(DECEMBER))),
+          "her own replaces the institution's")
     shutil.rmtree(own)
     c.member = member
 
