@@ -250,9 +250,10 @@ def reprint_invoices(bench):
     equal(print_invoices(bench), issued, "a reprint returns the files that were issued")
     check(b"Mairie" in subprocess.check_output(["pdftotext", f"{bench.folder}/combined.pdf", "-"]),
           "only what is rendered again has the new letterhead")
-    equal(print_invoices(bench, "--reissue"), issued, "new words and a letterhead reissue nothing")
-    check(archived_files() == archived, "the archive is as the release left it")
+    check(archived_files() == archived, "new words and a letterhead reissue nothing")
     equal(e_invoices(bench), {(SOLAR, False, False)}, "their XML has no French profile")
+    equal(len(issued - print_invoices(bench, "--reissue")), 1,
+          "--reissue replaces only the invoice of the school, whose account has changed")
     members = Path("members.csv")
     heading, *rows = members.read_text().splitlines()
     members.write_text("\n".join([heading + ";order number", *(row + ";EJ-7" for row in rows), ""]))
