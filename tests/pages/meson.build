@@ -50,6 +50,23 @@ test(
   ],
   timeout: 1200,
 )
+short_story = [
+  'tax: bill', 'tax: instalments chosen', 'tax: order', 'tax: retryable return',
+  'energy: closing', 'energy: correction up', 'energy: order', 'energy: final return',
+]
+foreach name, options : {
+  'dues_story': ['--seed', '7', '--kinds', ','.join(short_story)],
+  'dues_story_long': ['--seed', '2', '--cover', '--steps', '100'],
+}
+  test(
+    'pages_' + name,
+    find_program('/usr/bin/python3', 'python3'),
+    args: [files('run.py'), '--build', meson.project_build_root(), 'dues_story', options],
+    suite: 'integration',
+    depends: [concordat, concordatd, concordat_gateway, wrong_clock],
+    timeout: 2400,
+  )
+endforeach
 foreach release : ['0.2.0', '0.3.0']
   test(
     'pages_released_keys_' + release.underscorify(),

@@ -81,6 +81,7 @@ FULL_ONLY = [
     "compat_*",                               # CI opens the fixtures of releases
     "deploy_order_earlier",                   # CI walks the templates of the last release
     "product_51", "product_101", "product_151",  # more seeds of `product_1`
+    "pages_dues_story_long",                  # CI takes eight steps in `pages_dues_story`
     "rules_matrix",                           # builds with other compilers
     "office_nodes_*",                         # CI runs the bank files with `office_energy`
     "office_caseload*",                       # CI runs care's story of two families
