@@ -206,7 +206,8 @@ def sealed(c: Office) -> None:
     c.run("directory", "verify", c.contract)
     c.run("directory", "verify", c.contract, "--file", *(c.home / "out").glob("*.pdf"))
     in_large_archive(c, 2, "a large archive gives her sealed documents")
-    shutil.rmtree(c.issued)
+    for path in c.issued.glob("invoice-*"):  # the bank file stays, to tell a changed account
+        path.unlink()
     equal(listed(c, c.member)["unreadable"], 2, "her list counts what is sealed but lost")
     check(not c.write(NOVEMBER, code=1) and f"--reissue --member {c.member}" in c.messages,
           "a sealed invoice that is lost is not made again")
