@@ -4,9 +4,10 @@ import { useState } from "preact/hooks";
 import * as format from "../shell/format";
 import { Card, Facts } from "../shell/layout";
 import { useNames } from "../shell/names";
-import { contractLabel } from "../shell/presentation";
+import { contractLabel, serviceName } from "../shell/presentation";
 import { t } from "../shell/words";
 import type { ShownEvent } from "../signing/request";
+import { trimmed } from "../values/codecs";
 import { writtenDuration } from "../values/days";
 import { labelOf, titleOf, type Where } from "../values/labels";
 import { isDay } from "../view/values";
@@ -14,7 +15,7 @@ import { isDay } from "../view/values";
 const PAGE_SIZE = 10;
 
 function textOf(value: unknown, nameOf: (party: string) => string): string | undefined {
-  if (value instanceof Amount) return format.amount(value);
+  if (value instanceof Amount) return format.amount(trimmed(value));
   if (value instanceof Time) return format.time(new Date(+value));
   if (value instanceof Duration) return writtenDuration(value);
   if (typeof value === "boolean") return t(value ? "forms.yes" : "forms.no");
@@ -44,7 +45,7 @@ function Argument({ value, where }: { value: unknown; where: Where }) {
 }
 
 const titleOfEvent = ({ contract, action }: ShownEvent) =>
-  `${titleOf({ contract, event: action })} (${contract})`;
+  `${titleOf({ contract, event: action })} (${serviceName(contract)})`;
 
 /** The totals come first, so that nothing hides at the end of a long list. */
 export function Events({ events }: { events: ShownEvent[] }) {

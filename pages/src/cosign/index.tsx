@@ -32,7 +32,13 @@ import {
   waitingRequests,
   withdrawRequest,
 } from "../signing/queue";
-import { decode, type PartlySigned, readFile, type ShownEvent } from "../signing/request";
+import {
+  decode,
+  type PartlySigned,
+  type RequestFile,
+  readFile,
+  type ShownEvent,
+} from "../signing/request";
 import { titleOf } from "../values/labels";
 import { Case } from "./case";
 import { Events } from "./events";
@@ -200,23 +206,58 @@ function Batch({ requests }: { requests: Unsigned[] }) {
   );
 }
 
-async function open(source: File | string): Promise<Inspected | Unsigned[]> {
+type Read = RequestFile & { waiting?: Waiting };
+
+async function open(source: File | string): Promise<Read> {
+  await visit().noticeDeployments();
   if (typeof source === "string" && source.startsWith("#")) {
     const waiting = (await waitingRequests("who")).find((one) => addressOf(one) === source);
     if (waiting === undefined) throw new UserError(t("cosign.gone"));
-    return inspect(waiting.partly, waiting);
+    return { signed: [waiting.partly], waiting };
   }
-  const read = typeof source === "string" ? decode(source) : await readFile(source);
-  if (!Array.isArray(read)) return inspect(read);
-  for (const { as, events } of read) await requireOwn([as], events);
+  const read = typeof source === "string" ? { signed: [decode(source)] } : await readFile(source);
+  for (const { as, events } of "unsigned" in read ? read.unsigned : [])
+    await requireOwn([as], events);
   return read;
+}
+
+function One({ partly, waiting }: { partly: PartlySigned; waiting: Waiting | undefined }) {
+  const load = useLoad(() => inspect(partly, waiting), [partly]);
+  return <Loaded load={load}>{(inspected) => <Cosigning of={inspected} />}</Loaded>;
+}
+
+/** The requests of a file are reviewed and signed one by one, in their order. */
+function InTurn({ all, waiting }: { all: PartlySigned[]; waiting: Waiting | undefined }) {
+  const [at, setAt] = useState(0);
+  const partly = all[at];
+  return (
+    <>
+      {all.length > 1 && (
+        <Notice tone="info" live="status">
+          {t("cosign.one_of", { number: at + 1, count: all.length })}
+        </Notice>
+      )}
+      {partly && <One key={at} partly={partly} waiting={waiting} />}
+      {at + 1 < all.length && (
+        <button type="button" onClick={() => setAt(at + 1)}>
+          {t("cosign.next")}
+        </button>
+      )}
+    </>
+  );
 }
 
 function Opened({ source }: { source: File | string }) {
   const load = useLoad(() => open(source), [source]);
   return (
     <Loaded load={load}>
-      {(read) => (Array.isArray(read) ? <Batch requests={read} /> : <Cosigning of={read} />)}
+      {(read) =>
+        "unsigned" in read ? (
+          <Batch requests={read.unsigned} />
+        ) : (
+          <InTurn key={source} all={read.signed} waiting={read.waiting} />
+        )
+      }
     </Loaded>
   );
 }

@@ -6,6 +6,7 @@ import * as format from "../shell/format";
 import { Card, Table } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
 import { Name } from "../shell/names";
+import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import {
   type Answered,
@@ -27,10 +28,10 @@ function describe(one: Waiting): string {
 }
 
 export function Queue() {
-  const load = useLive(
-    () => Promise.all([waitingRequests("who"), waitingRequests("sender"), answeredRequests()]),
-    [],
-  );
+  const load = useLive(async (before?: unknown) => {
+    if (before === undefined) await visit().noticeDeployments();
+    return Promise.all([waitingRequests("who"), waitingRequests("sender"), answeredRequests()]);
+  }, []);
   const head = t("cosign.request");
   const withdraw = (one: Waiting) => confirmPresence().then(() => withdrawRequest(one));
   return (

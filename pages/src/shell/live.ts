@@ -69,6 +69,7 @@ async function follow(visitor: Visit): Promise<void> {
   while (await waitWhile(() => !isWanted())) {
     await nextChange(visitor, seen).catch(() => sleep(RETRY_MS));
     await untilServed();
+    await visitor.noticeDeployments().catch(() => undefined); // the next round tries again
     // A read that is under way may have missed the record, and cannot be restarted.
     if (!(await waitWhile(() => document.hidden || cache.isFetching({ queryKey: LIVE }) > 0)))
       return;

@@ -74,6 +74,7 @@ export class Visit {
   #failover: Promise<Ledger> | undefined;
   #schemas: Promise<SchemaReply[]> | undefined;
   #schemasExpire = Infinity;
+  #versionsSeen = 0;
 
   private constructor(
     readonly identity: Identity,
@@ -132,7 +133,8 @@ export class Visit {
     return all;
   }
 
-  /** Of all contracts, as they were when somebody first asked in this visit, until a version ends. */
+  /** Of all contracts, as they were when somebody first asked in this visit, until a version ends
+   * or a deployment is noticed. */
   schemas(): Promise<SchemaReply[]> {
     if (Date.now() > this.#schemasExpire)
       [this.#schemas, this.#schemasExpire] = [undefined, Infinity];
@@ -141,6 +143,16 @@ export class Visit {
       throw error;
     });
     return this.#schemas;
+  }
+
+  /** Forgets the schemas if a contract or a version has been deployed since they were read. */
+  async noticeDeployments(): Promise<void> {
+    if (this.#schemas === undefined) return;
+    const [schemas, versions] = await Promise.all([this.#schemas, this.contracts()]);
+    const isKnown = ({ name, version }: Contract) =>
+      schemas.some((one) => one.contract?.name === name && one.latestVersion >= version);
+    if (versions.length > this.#versionsSeen && !versions.every(isKnown)) this.#schemas = undefined;
+    this.#versionsSeen = versions.length;
   }
 
   async #askSchemas(): Promise<SchemaReply[]> {

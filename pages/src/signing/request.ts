@@ -76,21 +76,28 @@ export function linkTo({ bytes }: Request): string | undefined {
   return link.length <= LINK_LENGTH_MAX ? link : undefined;
 }
 
-function parseUnsigned(line: string): Unsigned {
-  const { id, as, atomic, events }: Unsigned = JSON.parse(line);
+function checkUnsigned({ id, as, atomic, events }: Unsigned): Unsigned {
   const isSound = events.length > 0 && events.every(({ args }) => args?.constructor === Object);
   if (!isSound || !/^[0-9a-f]{32}$/.test(id)) throw new Error("not a line of --unsigned");
   return { id, as, atomic, events };
 }
 
-/** Reads a file of `submit --save`, or of `--unsigned`. Throws UserError. */
-export async function readFile(file: File): Promise<PartlySigned | Unsigned[]> {
+export type RequestFile = { signed: PartlySigned[] } | { unsigned: Unsigned[] };
+
+/**
+ * Reads a file of `submit --save`, or a list of `--unsigned` or `--out`. Of a line that somebody
+ * has signed, only the envelope counts. Throws UserError.
+ */
+export async function readFile(file: File): Promise<RequestFile> {
   if (file.size > FILE_BYTES_MAX) throw new UserError(t("problem.too_large"));
   const bytes = new Uint8Array(await file.arrayBuffer());
   const text = new TextDecoder().decode(bytes).trim();
-  if (!text.startsWith('{"')) return decode(bytes);
+  if (!text.startsWith('{"')) return { signed: [decode(bytes)] };
   try {
-    return text.split(/\s*[\r\n]/).map(parseUnsigned);
+    const lines = text.split(/\s*[\r\n]/).map((line) => JSON.parse(line));
+    return lines.some((line) => "envelope" in line)
+      ? { signed: lines.map(({ envelope }) => decode(`${envelope ?? "?"}`)) }
+      : { unsigned: lines.map(checkUnsigned) };
   } catch (cause) {
     throw new UserError(t("cosign.unreadable"), { cause });
   }

@@ -100,7 +100,7 @@ export function inDisplayUnit(schema: SchemaReply, value: Amount): Amount {
 }
 
 /** Without trailing zeros, except for the cents of money and prices. */
-function trimmed({ count, decimals, unit }: Amount): Amount {
+export function trimmed({ count, decimals, unit }: Amount): Amount {
   const isShortest = decimals <= (isMoney(unit) ? 2 : 0) || count % 10n !== 0n;
   return isShortest
     ? new Amount(count, decimals, unit)
