@@ -7,6 +7,7 @@
 #include "base/hex.h"
 #include "cli/common/probe.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/replaced_values.h"
 #include "cli/common/request_list.h"
 #include "cli/common/show.h"
 #include "cli/governance/margin_change.h"
@@ -20,6 +21,7 @@
 #include "crypto/sha256.h"
 
 enum { ARGUMENT_TEXT_FACTOR = 6 }; /* a control character takes six bytes in JSON */
+enum { REVIEWED_EVENTS_MAX = 12 }; /* more are a bulk run, which has its own preview */
 
 static const struct option OPTIONS[] = {
     {"key", "FILE", "sign with this key file", true},
@@ -194,6 +196,13 @@ static void show_with_sources(json_t *shown, const struct body *body, struct are
     json_decref(provenances);
 }
 
+static void show_replaced(struct session *s, const struct envelope *e)
+{
+    if (e->body.event_count <= REVIEWED_EVENTS_MAX) {
+        replaced_values_show(s, e->body_bytes, e->body.signers, e->body.signer_count);
+    }
+}
+
 /* Works offline, and says more with a profile of the request's ledger and a node that answers. */
 static void show_request(const struct given *g, const struct request_file *file, struct arena *a)
 {
@@ -223,6 +232,9 @@ static void show_request(const struct given *g, const struct request_file *file,
         margin_change_warn(&probe, first->action, first->args);
         probe.given = g;
         version_review_warn_request(&probe, &all);
+    } else if (may_ask && !g->json && !bytes_equal(first->contract, bytes_text("ledger"))) {
+        probe.given = g;
+        show_replaced(&probe, e);
     }
     if (!g->json) {
         complain(EXIT_DONE, "signatures: %s%s", signature_count_text(&count, a),
@@ -302,6 +314,23 @@ static void count_list(struct session *s, const json_t *lines)
     }
 }
 
+static void show_replaced_by_list(struct session *s, const json_t *lines)
+{
+    if (s->given->json || json_array_size(lines) > REVIEWED_EVENTS_MAX) {
+        return;
+    }
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        struct envelope *e = NULL;
+        struct bytes wire;
+        struct arena a;
+        arena_init(&a, REQUEST_FILE_ARENA_MAX);
+        if (!failed(request_list_envelope(s, json_array_get(lines, i), &a, &wire, &e))) {
+            show_replaced(s, e);
+        }
+        arena_done(&a);
+    }
+}
+
 /* Needs a node, because the lines' arguments are typed by the deployed contract. */
 static int run_list(const struct given *g, const char *path, const char *to)
 {
@@ -319,6 +348,7 @@ static int run_list(const struct given *g, const char *path, const char *to)
         e = request_list_write(&s, lines, to);
     }
     if (!failed(e)) {
+        show_replaced_by_list(&s, lines);
         count_list(&s, lines);
     }
     for (size_t i = 0; i < json_array_size(lines) && !failed(e); i++) {
