@@ -63,7 +63,7 @@ office_dep = declare_dependency(
       'schedule/cmd_retention_schedule.c', 'schedule/schedule.c',
       'schedule/schedule_document.c',
       'reading/changes.c', 'reading/example.c', 'reading/print.c', 'reading/reading.c',
-      'reading/wording.c',
+      'reading/scope.c', 'reading/wording.c',
       'retention/hold_events.c', 'retention/hold_list.c', 'retention/hold_register.c',
       'retention/cmd_retention_hold.c', 'retention/cmd_retention_holds.c', 'retention/hold_check.c',
       'people/contacts.c', 'people/counterparties.c', 'people/name_words.c', 'people/people.c', 'people/people_parts.c',

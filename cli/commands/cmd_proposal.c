@@ -159,6 +159,12 @@ static err show(struct session *s, uint64_t number, const struct reader *reader)
         return err_ok();
     }
     proposal_print(p, reader);
+    if (bytes_equal(p->action, bytes_text("contract_deploy"))) {
+        static const char *const TAGS[RULES_LANGUAGES] = {"en", "fr", "nl", "de"};
+        printf("\n%s\n  concordat contract show --proposal %llu --text --lang %s\n",
+               words_text(reader->language, WORD_READING), (unsigned long long)number,
+               TAGS[reader->language]);
+    }
     proposal_diff_print(&difference, reader);
     json_decref(difference.json);
     if (trial != NULL) {

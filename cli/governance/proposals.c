@@ -224,7 +224,7 @@ void proposal_print_line(const struct proposal_shown *p)
     if (p->waiting) {
         printf(" (waits for %llu)", (unsigned long long)p->after);
     }
-    putchar('\n');
+    printf("%s\n", p->vetoed ? " (vetoed)" : "");
 }
 
 /* "  yes: energie, ville"; nothing if nobody voted so. */

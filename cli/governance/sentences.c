@@ -183,7 +183,9 @@ struct sentences sentences_change(const struct proposal_shown *p, const struct r
     if (p->current_value.size > 0) {
         add(&all, setting_sentence(r, "now", name, arena_text(r->arena, p->current_value)));
     }
-    add(&all, action_sentence(p, r, "then"));
+    const char *heading = arena_text(r->arena, proposal_heading(proposal_argument(p, "text")));
+    add(&all, strstr(heading, " version 1 ") != NULL ? row(r, "new_service")
+                                                     : action_sentence(p, r, "then"));
     return all;
 }
 
@@ -220,6 +222,8 @@ struct sentences sentences_rule(const struct proposal_shown *p, const struct rea
     const uint64_t earliest = stated ? p->rule.earliest_ns : p->from_ns;
     if (stated && p->state == PROPOSAL_STATE_OPEN) {
         add_votes(&all, &p->rule, r);
+    } else if (p->state == PROPOSAL_STATE_OPEN) {
+        add(&all, row(r, "rule.unstated"));
     }
     if (earliest != 0) {
         add(&all, FILL(r, row(r, "rule.earliest"), {"time", reader_time(r, earliest)}));

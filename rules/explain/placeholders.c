@@ -72,15 +72,42 @@ static bool put_term(struct bytes name, rules_term_lookup *lookup, const void *c
     return is_known;
 }
 
+/* After a value of 1, puts the singular of the unit of time with which `rest` begins. Returns how
+ * many bytes of `rest` that replaces. pages/src/shell/placeholders.ts has the same words. */
+static size_t put_singular(struct bytes rest, struct buf *out)
+{
+    static const char *const UNITS[][2] = {
+        {" days", " day"},      {" weeks", " week"},   {" months", " month"},
+        {" years", " year"},    {" jours", " jour"},   {" semaines", " semaine"},
+        {" ans", " an"},        {" dagen", " dag"},    {" weken", " week"},
+        {" maanden", " maand"}, {" Tage", " Tag"},     {" Tagen", " Tag"},
+        {" Wochen", " Woche"},  {" Monate", " Monat"}, {" Monaten", " Monat"},
+        {" Jahre", " Jahr"},    {" Jahren", " Jahr"},
+    };
+    for (size_t i = 0; i < sizeof UNITS / sizeof *UNITS; i++) {
+        const size_t size = strlen(UNITS[i][0]);
+        if (bytes_has_prefix(rest, bytes_text(UNITS[i][0])) &&
+            (rest.size == size || rest.data[size] < 'A')) {
+            buf_put_text(out, UNITS[i][1]);
+            return size;
+        }
+    }
+    return 0;
+}
+
 void rules_fill_with(struct bytes text, rules_term_lookup *lookup, const void *ctx,
                      enum rules_language language, struct buf *out)
 {
     for (size_t at = 0; at < text.size; at++) {
         const uint8_t *from = text.data + at;
         const uint8_t *close = *from == '{' ? memchr(from, '}', text.size - at) : NULL;
+        const size_t start = out->size;
         if (close != NULL &&
             put_term(bytes_of(from + 1, (size_t)(close - from) - 1), lookup, ctx, language, out)) {
             at += (size_t)(close - from);
+            if (out->size == start + 1 && out->data[start] == '1') {
+                at += put_singular(bytes_of(close + 1, text.size - at - 1), out);
+            }
         } else {
             buf_put_u8(out, *from);
         }

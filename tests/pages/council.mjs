@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { cosignedRates } from "./council_rates.mjs";
 import { expect } from "./expect.mjs";
 
 const CONTRACT = "solar.roquefort";
@@ -129,7 +130,7 @@ async function retention(stage, page) {
   await page.route("**/concordat.v1.Proposals/List", asAnOlderNode);
   await page.reload();
   await page.sees("council.why.open", { yes: 2, needed: 2 });
-  await expect(page.locator(".voting-rule")).toHaveCount(0);
+  await expect(page.locator(".voting-rule")).toHaveText(page.t("council.rule.unstated"));
   await page.unrouteAll({ behavior: "wait" });
   await fill(stage, page, "ville", "no");
   await page.press("council.vote.send");
@@ -185,6 +186,9 @@ async function readAndTry(stage, page, number) {
   await expect(page.locator(".reading-changes .line > span")).toHaveText(
     read.changes.items.flatMap(({ before, after }) => [before, after]),
   );
+  await expect(page.locator(".reading-scope li")).toHaveText(read.scope);
+  const printed = await stage.run("proposal", "show", number, "--lang", "fr", "--no-backtest");
+  assert.ok(printed.includes(`contract show --proposal ${number} --text --lang fr`), printed);
   await page.press("reading.clauses");
   await page.sees(read.clauses.find(({ number }) => number === "7").title);
   await page.press("reading.source");
@@ -248,6 +252,7 @@ async function contract(stage) {
 }
 
 export async function council(stage) {
+  await cosignedRates(stage);
   await liveAMonth(stage);
   const page = await setting(stage);
   await retention(stage, page);

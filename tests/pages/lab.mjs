@@ -13,7 +13,7 @@ export const CATALOGS = readdirSync(join(ROOT, "pages/words")).map((name) => joi
 const read = (path) => readFileSync(path, "utf8");
 
 /** The standard output of a program; an `exit` of null takes any exit code. */
-export function execute(program, args, { input = "", exit = 0, env = {}, cwd } = {}) {
+export function execute(program, args, { input = "", exit = 0, env = {}, cwd, stderr } = {}) {
   return new Promise((done, failed) => {
     const child = spawn(program, args, { cwd, env: { ...process.env, ...env } });
     const [out, err] = [[], []];
@@ -22,7 +22,7 @@ export function execute(program, args, { input = "", exit = 0, env = {}, cwd } =
     child.stdin.on("error", () => {}).end(input);
     child.on("error", failed).on("close", (code) => {
       const [output, messages] = [out, err].map((parts) => Buffer.concat(parts).toString());
-      if (exit === null || code === exit) return done(output);
+      if (exit === null || code === exit) return done(stderr ? messages : output);
       failed(new Error(`${program} ${args.join(" ")}: exit code ${code}\n${output}${messages}`));
     });
   });

@@ -172,6 +172,10 @@ static void compare_entry(const struct comparison *c, const struct section *s, c
     const char *before = old == NULL ? NULL : s->value(c->locale, old);
     const char *after = new == NULL ? NULL : s->value(c->locale, new);
     const bool is_kept = before != NULL && after != NULL;
+    if (is_kept && strcmp(before, after) == 0 && json_object_get(entry, "history") != NULL) {
+        before = reading_text(old, "history"); /* a clause may read a term at an earlier date */
+        after = reading_text(new, "history");
+    }
     const bool is_reworked =
         is_kept && json_object_get(c->reworked, reading_text(entry, "number")) != NULL;
     if (is_kept && !is_reworked && strcmp(before, after) == 0) {

@@ -17,6 +17,7 @@ struct reading_subject {
     const struct locale *locale;
     struct labels labels;
     int32_t day;
+    int32_t effective; /* of the version that is read, also for the one that it is compared with */
 };
 
 /* ---- wording.c ---- */
@@ -47,6 +48,11 @@ const char *reading_count(const struct locale *locale, int64_t count, const char
 
 /* A new array of steps; empty unless the contract is a delivered template, or rendered from one. */
 json_t *reading_example(const struct reading_subject *c);
+
+/* ---- scope.c ---- */
+
+/* A new array of sentences: which cases this version governs, and which stay under earlier ones. */
+json_t *reading_scope(const struct reading_subject *c);
 
 /* ---- changes.c ---- */
 

@@ -187,8 +187,14 @@ void reading_print(const json_t *reading, const struct locale *locale)
               SAID(locale, READING_VERSION, number_in(reading, "version", locale),
                    locale_day(locale, effective)));
     paragraph("", 0, locale_word(locale, READING_CAVEAT));
+    if (json_array_size(json_object_get(reading, "warnings")) > 0) {
+        putchar('\n');
+        print_texts(json_object_get(reading, "warnings"), "!", INDENT);
+    }
     if (json_is_object(json_object_get(reading, "changes"))) {
         print_changes(json_object_get(reading, "changes"), locale);
+        heading(locale_word(locale, READING_SCOPE));
+        print_texts(json_object_get(reading, "scope"), "-", INDENT);
     }
     print_section(READING_ROLES, json_object_get(reading, "roles"), locale);
     print_section(READING_SETTINGS, json_object_get(reading, "settings"), locale);
@@ -199,4 +205,8 @@ void reading_print(const json_t *reading, const struct locale *locale)
     print_example(json_object_get(reading, "example"), locale);
     print_part(reading, "bank", READING_ANNEX_BANK, locale);
     print_part(reading, "retention", READING_ANNEX_RETENTION, locale);
+    if (json_array_size(json_object_get(retention, "tables")) > 0) {
+        printf("\n-- %s\n\n", locale_word(locale, READING_UNLIMITED));
+        print_texts(json_object_get(retention, "tables"), "-", INDENT);
+    }
 }

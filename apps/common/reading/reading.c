@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "cli/common/show.h"
 #include "cli/template/modules.h"
+#include "cli/template/provenance.h"
 #include "rules/model/canon.h"
 #include "rules/model/span.h"
 #include "rules/tools/event_summary.h"
@@ -31,20 +32,24 @@ static json_t *roles_json(const struct reading_subject *c)
     return roles;
 }
 
-/* All its values: "€8.00; from 1 March 2028: €9.00". */
-static const char *term_text(const struct reading_subject *c, const struct term *t)
+/* Its values from that day on: "€8.00; from 1 March 2028: €9.00". */
+static const char *term_text(const struct reading_subject *c, const struct term *t, int32_t since)
 {
     const char *all = "";
-    for (const struct term_value *v = t->values; v < t->values + t->count; v++) {
+    const struct term_value *first = t->values;
+    while (first + 1 < t->values + t->count && first[1].from <= since) {
+        first++;
+    }
+    for (const struct term_value *v = first; v < t->values + t->count; v++) {
         struct buf canonical;
         buf_init(&canonical, CONTRACT_BYTES_MAX);
         canon_put_value(&canonical, c->program->env.registry, t->type, v->value);
         json_t *value = show_parsed(buf_bytes(&canonical));
         const char *text = reading_value(c, t->name, t->type, value);
-        if (v->from != CIVIL_DAY_MIN) {
+        if (v->from > since) {
             text = SAID(c->locale, SCHEDULE_CHANGE, locale_day(c->locale, v->from), text);
         }
-        all = arena_printf(c->locale->arena, "%s%s%s", all, v == t->values ? "" : "; ", text);
+        all = arena_printf(c->locale->arena, "%s%s%s", all, v == first ? "" : "; ", text);
         json_decref(value);
         buf_done(&canonical);
     }
@@ -56,11 +61,35 @@ static json_t *settings_json(const struct reading_subject *c)
     json_t *settings = json_array();
     for (size_t i = 0; i < c->program->term_count; i++) {
         const struct term *t = c->program->terms[i];
-        json_array_append_new(settings, json_pack("{s:o,s:s,s:s}", "name", show_text(t->name),
+        json_array_append_new(settings, json_pack("{s:o,s:s,s:s,s:s}", "name", show_text(t->name),
                                                   "label", reading_label(c, "terms", t->name),
-                                                  "value", term_text(c, t)));
+                                                  "value", term_text(c, t, c->effective), "history",
+                                                  term_text(c, t, CIVIL_DAY_MIN)));
     }
     return settings;
+}
+
+/* The rendered text has one signer where the template has two roles with the same party. */
+static json_t *warnings_json(const struct reading_subject *c)
+{
+    struct arena a;
+    struct provenance origin;
+    json_t *warnings = json_array();
+    const char *labels = NULL;
+    arena_init(&a, TEMPLATE_ARENA_MAX);
+    template_provenance(c->program->facts.text, &a, &origin);
+    const char *names = origin.status == PROVENANCE_VERIFIED ? origin.rendered.merged_signers : "";
+    while (*names != '\0') {
+        const struct bytes name = bytes_of(names, strcspn(names, ","));
+        const char *label = SAID(c->locale, READING_QUOTED, reading_label(c, "event", name));
+        labels = labels == NULL ? label : arena_printf(c->locale->arena, "%s, %s", labels, label);
+        names += name.size + strspn(names + name.size, ", ");
+    }
+    if (labels != NULL) {
+        reading_add_once(warnings, SAID(c->locale, READING_MERGED, labels));
+    }
+    arena_done(&a);
+    return warnings;
 }
 
 /* ---- clauses and actions ---- */
@@ -205,6 +234,7 @@ static json_t *retention_json(const struct reading_subject *c, json_t *clauses)
     const json_t *tables = json_object_get(schedule, "tables");
     json_t *periods = json_array();
     json_t *notes = json_array();
+    json_t *unlimited = json_array();
     json_t *starts = json_object();
     for (size_t i = 0; i < json_array_size(kinds); i++) {
         const json_t *kind = json_array_get(kinds, i);
@@ -220,7 +250,10 @@ static json_t *retention_json(const struct reading_subject *c, json_t *clauses)
         reading_add_once(notes, locale_word(c->locale, READING_KEEPS_ALL));
     }
     for (size_t i = 0; json_array_size(kinds) > 0 && i < json_array_size(tables); i++) {
-        add_table_notes(c, json_array_get(tables, i), starts, notes);
+        add_table_notes(c, json_array_get(tables, i), starts, unlimited);
+    }
+    if (json_array_size(unlimited) > 0) {
+        reading_add_once(notes, locale_word(c->locale, READING_SOME_UNLIMITED));
     }
     for (size_t i = 0; i < json_array_size(clauses); i++) {
         json_t *clause = json_array_get(clauses, i);
@@ -229,7 +262,7 @@ static json_t *retention_json(const struct reading_subject *c, json_t *clauses)
     }
     json_decref(starts);
     json_decref(schedule);
-    return json_pack("{s:o,s:o}", "periods", periods, "notes", notes);
+    return json_pack("{s:o,s:o,s:o}", "periods", periods, "notes", notes, "tables", unlimited);
 }
 
 /* ---- the whole ---- */
@@ -242,7 +275,8 @@ static err describe(const struct reading_request *request, const struct rules_pr
     struct reading_subject c = {program,
                                 &request->locale,
                                 {NULL, NULL},
-                                request->day > effective ? request->day : effective};
+                                request->day > effective ? request->day : effective,
+                                effective};
     const err e = labels_read_with_delivered(request->presentation, program, &c.labels, reterr);
     if (failed(e)) {
         labels_done(&c.labels);
@@ -264,6 +298,11 @@ static err describe(const struct reading_request *request, const struct rules_pr
                   "roles", roles_json(&c), "settings", settings_json(&c), "clauses", clauses,
                   "actions", actions, "retention", retention, "example",
                   program == request->program ? reading_example(&c) : json_array(), "changes"));
+    if (program == request->program) {
+        json_object_set_new(reading, "warnings", warnings_json(&c));
+        json_object_set_new(reading, "scope",
+                            request->earlier != NULL ? reading_scope(&c) : json_array());
+    }
     labels_done(&c.labels);
     return err_ok();
 }

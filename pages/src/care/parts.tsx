@@ -252,11 +252,17 @@ export function tell(told: Told): ComponentChildren {
     hold: hold === true,
   }));
   const [entry] = told.action === "submit" ? written(told, "paper") : [];
+  const aside = (told.emitted.objected as { aside?: string } | undefined)?.aside;
   return (
     <>
+      {/* The review of a new claim has its own heading. */}
+      {told.dry && told.action !== "submit" && <p>{t("care.forecast.state")}</p>}
       <p>
         <StatusBadge status={decision.status} />
       </p>
+      {aside && euros(aside).count > 0n && (
+        <p>{t("care.object.aside", { amount: format.amount(euros(aside)) })}</p>
+      )}
       {entry?.row.estate === true && <p>{t("care.entry.estate")}</p>}
       <Amounts decision={decision} />
       <Reasons

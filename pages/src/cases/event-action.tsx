@@ -68,9 +68,8 @@ function Preview({ scope, table: name, told }: { scope: Scope; table: string; to
     });
     return Promise.all(lines);
   }, [told.dry, told.effects.length]);
-  return (
-    <Loaded load={load}>{(lines) => <Lines title={t("cases.preview")} lines={lines} />}</Loaded>
-  );
+  const title = t(told.dry ? "cases.preview" : "cases.result");
+  return <Loaded load={load}>{(lines) => <Lines title={title} lines={lines} />}</Loaded>;
 }
 
 export function EventAction(props: ActionProps & { onAccepted(): void }) {

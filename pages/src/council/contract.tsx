@@ -4,7 +4,7 @@ import { Contracts } from "concordat/proto/contracts";
 import type { ComponentChildren } from "preact";
 import { save } from "../shell/controls";
 import * as format from "../shell/format";
-import { Badge } from "../shell/layout";
+import { Badge, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
@@ -12,7 +12,7 @@ import { type Part, useDifference } from "./difference";
 import { headingOf, type Motion } from "./motion";
 import { Provenance } from "./provenance";
 import { Readers } from "./readers";
-import { ReadingChanges, ReadingVersion, useReading } from "./reading";
+import { ReadingChanges, ReadingScope, ReadingVersion, useReading } from "./reading";
 import { VersionReview } from "./review";
 
 const TONES = { new: "good", changed: "warn", gone: "bad" } as const;
@@ -117,7 +117,12 @@ export function Contract({ motion }: { motion: Motion }) {
   const kept = useLoad(() => keepsPolicy(motion, earlier), [earlier]);
   return (
     <>
-      <VersionReview review={load.value} />
+      <VersionReview review={load.value} motion={motion} />
+      {reading.value?.warnings.map((text) => (
+        <Notice key={text} tone="warn">
+          {text}
+        </Notice>
+      ))}
       {!replaces && <Provenance origin={origin} />}
       <p>
         {effective && t("council.effective", { day: format.day(effective) })}{" "}
@@ -126,6 +131,7 @@ export function Contract({ motion }: { motion: Motion }) {
       <Loaded load={reading}>
         {({ changes }) => changes && <ReadingChanges changes={changes} />}
       </Loaded>
+      {reading.value && <ReadingScope scope={reading.value.scope} />}
       {replaces && reading.state !== "loading" && (
         <Loaded load={load}>
           {({ parts = [] }) => (

@@ -22,6 +22,7 @@ import { institutionName } from "../shell/institution-names";
 import { Card, Notice, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { site } from "../shell/site";
+import { countText, unitOfCount } from "../shell/time-units";
 import { visit } from "../shell/visit";
 import { t, UserError, type Word } from "../shell/words";
 import { type Codec, codecOf, dayCodec } from "../values/codecs";
@@ -107,8 +108,16 @@ const field = (name: string, label: Word, codec: Codec, optional = false): Shape
   optional,
 });
 
+function termCodec(schema: SchemaReply, { name, type }: SchemaTerm): Codec {
+  const codec = codecOf(schema, name, type as SchemaType);
+  const unit = type?.kind === Kind.INT && unitOfCount(name);
+  if (!unit) return codec;
+  const show = (value: unknown) => countText(name, `${value}`);
+  return { ...codec, show, hint: t("forms.in_unit", { unit }) };
+}
+
 function NewValue({ schema, term }: { schema: SchemaReply; term: SchemaTerm }) {
-  const codec = codecOf(schema, term.name, term.type as SchemaType);
+  const codec = termCodec(schema, term);
   const show = codec.show ?? codec.write;
   const valueOn = (day: string) =>
     show(

@@ -2,7 +2,9 @@
 import * as format from "../shell/format";
 import { Facts, Notice } from "../shell/layout";
 import { templateLabel } from "../shell/presentation";
+import { countText } from "../shell/time-units";
 import { isWord, t } from "../shell/words";
+import { limitsOf } from "./limits";
 
 export interface Setting {
   key: string;
@@ -22,7 +24,6 @@ export type Origin =
       template_version: number;
       settings: Setting[];
       violations?: Violation[];
-      merged_signers?: string;
       policy: "template" | "custom" | "none";
     };
 
@@ -30,6 +31,7 @@ function shown({ key, value }: Setting): string {
   if (key === "effective") return format.day(value);
   if (!key.startsWith("terms.") || value.includes('"')) return value;
   return value
+    .replace(/^-?\d+(?=$| from )/, (digits) => countText(key, digits))
     .replace(/(?<=\d)\.(?=\d)/g, format.number(0.5).charAt(1))
     .replace(/ pct\b/g, "\u00a0%")
     .replace(/ from (\d{4}-\d\d-\d\d)/g, (_, day) =>
@@ -39,7 +41,17 @@ function shown({ key, value }: Setting): string {
 
 function label(template: string, key: string): string {
   const word = `council.origin.${key}`;
-  return templateLabel(template, key) ?? (isWord(word) ? t(word) : key);
+  return isWord(word) ? t(word) : (templateLabel(template, key) ?? key);
+}
+
+function Limits({ setting: key, condition }: { setting: string; condition: string }) {
+  const limits = limitsOf(key.replace("terms.", ""), condition);
+  if (limits === undefined) return <code>{condition}</code>;
+  const [least = "", most = ""] = [limits.least, limits.most].map(
+    (value) => value && shown({ key, value }),
+  );
+  const which = least && most ? "between" : least ? "least" : "most";
+  return <p>{t(`council.origin.${which}`, { least, most })}</p>;
 }
 
 export function Violations(props: { template: string; violations: Violation[] }) {
@@ -50,7 +62,7 @@ export function Violations(props: { template: string; violations: Violation[] })
         return (
           <Notice tone="warn" key={one.condition}>
             <p>{t("council.origin.violation", { term, value: shown(one) })}</p>
-            <code>{one.condition}</code>
+            <Limits setting={one.key} condition={one.condition} />
           </Notice>
         );
       })}
@@ -76,7 +88,8 @@ export function Provenance({ origin }: { origin: Origin | undefined }) {
   if (origin.status !== "verified") {
     return <Notice tone="warn">{t(`council.origin.${origin.status}`)}</Notice>;
   }
-  const { template, template_version: version, settings, merged_signers: events, policy } = origin;
+  const { template, template_version: version, settings, policy } = origin;
+  const technical = settings.filter(({ key }) => /^(exact_reads$|uses\.)/.test(key));
   return (
     <>
       <Notice tone="good">{t("council.origin.verified", { template, version })}</Notice>
@@ -84,9 +97,16 @@ export function Provenance({ origin }: { origin: Origin | undefined }) {
       {/* Roles and terms are in the reading version. */}
       <Settings
         template={template}
-        settings={settings.filter(({ key }) => !/^(terms|parties)\./.test(key))}
+        settings={settings.filter(
+          (one) => !/^(terms|parties)\./.test(one.key) && !technical.includes(one),
+        )}
       />
-      {events && <Notice tone="warn">{t("council.origin.merged", { events })}</Notice>}
+      {technical.length > 0 && (
+        <details>
+          <summary>{t("council.why.technical")}</summary>
+          <Settings template={template} settings={technical} />
+        </details>
+      )}
       {policy === "template" && <p>{t("council.origin.policy")}</p>}
       {policy === "custom" && <Notice tone="warn">{t("council.origin.policy.custom")}</Notice>}
     </>

@@ -43,7 +43,9 @@ export interface Reading {
   settings: Fact[];
   clauses: { number: string; title: string; note: string | null; annex: Annex }[];
   actions: Action[];
-  retention: { periods: Fact[]; notes: string[] };
+  retention: { periods: Fact[]; notes: string[]; tables: string[] };
+  warnings: string[];
+  scope: string[];
   example: { label: string; facts: Fact[]; results: string[] }[];
   changes: { compared_with: number; items: Change[]; other_parts: number } | null;
 }
@@ -128,6 +130,20 @@ export function ReadingChanges({ changes }: { changes: NonNullable<Reading["chan
   );
 }
 
+export function ReadingScope({ scope }: Pick<Reading, "scope">) {
+  if (scope.length === 0) return null;
+  return (
+    <>
+      <h3>{t("reading.scope")}</h3>
+      <ul class="reading-scope">
+        {scope.map((text) => (
+          <li key={text}>{text}</li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
 function Clauses({ clauses }: Pick<Reading, "clauses">) {
   return (
     <dl class="reading-clauses">
@@ -188,6 +204,7 @@ function Example({ example }: Pick<Reading, "example">) {
 export function ReadingVersion({ reading }: { reading: Reading }) {
   const { title, roles, settings, retention, example } = reading;
   const open = reading.changes === null;
+  const tablesOf = (name: Annex) => (name === "retention" ? retention.tables : []);
   const part = (name: Annex) => ({
     clauses: reading.clauses.filter(({ annex }) => annex === name),
     actions: reading.actions.filter(({ annex }) => annex === name),
@@ -225,11 +242,15 @@ export function ReadingVersion({ reading }: { reading: Reading }) {
       )}
       {(["bank", "retention"] as const).map(
         (name) =>
-          part(name).actions.length > 0 && (
+          (part(name).actions.length > 0 || tablesOf(name).length > 0) && (
             <Section key={name} title={t(`reading.annex.${name}`)}>
               <Clauses {...part(name)} />
               <h4>{t("reading.actions")}</h4>
               <Actions {...part(name)} />
+              {tablesOf(name).length > 0 && <h4>{t("reading.unlimited")}</h4>}
+              {tablesOf(name).map((text) => (
+                <p key={text}>{text}</p>
+              ))}
             </Section>
           ),
       )}

@@ -2,6 +2,8 @@
 import * as format from "../shell/format";
 import { Notice } from "../shell/layout";
 import { t } from "../shell/words";
+import { titleOf } from "../values/labels";
+import { headingOf, type Motion } from "./motion";
 
 interface TimerGroup {
   reason: "earlier" | "later" | "no_event" | "arguments" | "hidden";
@@ -56,8 +58,10 @@ function Restores({ restoration }: { restoration: Restoration }) {
   );
 }
 
-function Timers({ group, complete }: { group: TimerGroup; complete: boolean }) {
-  const { reason, version, date, count, events } = group;
+function Timers(props: { contract: string; group: TimerGroup; complete: boolean }) {
+  const { contract, group, complete } = props;
+  const { reason, version, date, count } = group;
+  const events = group.events.map((event) => titleOf({ contract, event }));
   const counted = format.number(count) + (events.length > 0 ? ` (${events.join(", ")})` : "");
   const timers = complete ? counted : t("council.timers.at_least", { timers: counted });
   return (
@@ -76,8 +80,17 @@ function Kept({ party, successor, contract, roles }: KeptRoles) {
   );
 }
 
-export function VersionReview({ review = {} }: { review: Review | undefined }) {
-  const { shadowed, timers, restores = [], kept_roles = [] } = review;
+export function VersionReview({
+  review = {},
+  motion,
+}: {
+  review: Review | undefined;
+  motion: Motion;
+}) {
+  const { shadowed, restores = [], kept_roles = [] } = review;
+  // Today's scheduled steps say nothing about a vote that is over.
+  const timers = motion.proposal.endedHeight === 0n ? review.timers : undefined;
+  const contract = headingOf(motion)?.contract ?? "";
   return (
     <>
       {restores.map((one) => (
@@ -92,7 +105,12 @@ export function VersionReview({ review = {} }: { review: Review | undefined }) {
         </Notice>
       )}
       {timers?.groups.map((group) => (
-        <Timers key={group.reason + group.version} group={group} complete={timers.complete} />
+        <Timers
+          key={group.reason + group.version}
+          contract={contract}
+          group={group}
+          complete={timers.complete}
+        />
       ))}
       {timers?.complete === false && <Notice tone="warn">{t("council.timers.incomplete")}</Notice>}
     </>

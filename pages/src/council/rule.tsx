@@ -2,6 +2,7 @@
 import { type Proposal, Proposals } from "concordat/proto/proposals";
 import { useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
+import { t } from "../shell/words";
 import { isOpen } from "./motion";
 import { ruleSentences } from "./sentences";
 
@@ -17,7 +18,9 @@ function Sentences({ all }: { all: string[] }) {
 }
 
 export function Rule({ proposal }: { proposal: Proposal }) {
-  return <Sentences all={isOpen(proposal) ? ruleSentences(proposal.rule, proposal.waiting) : []} />;
+  if (!isOpen(proposal)) return null;
+  const stated = ruleSentences(proposal.rule, proposal.waiting);
+  return <Sentences all={stated.length > 0 ? stated : [t("council.rule.unstated")]} />;
 }
 
 /** Of a contract that is yet to be proposed. An older node or gateway gives no answer. */

@@ -61,7 +61,10 @@ export function deedOf(motion: Motion): string {
 }
 
 /** Before and after, and what cannot be undone. */
-export const consequenceOf = (motion: Motion): string | undefined => actionSentence(motion, "then");
+export function consequenceOf(motion: Motion): string | undefined {
+  const isNewService = headingOf(motion)?.replaces === "";
+  return isNewService ? t("council.new_service") : actionSentence(motion, "then");
+}
 
 function daysInWords(days: number): string {
   const years = Math.floor(days / 365);

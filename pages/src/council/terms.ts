@@ -2,6 +2,7 @@
 import { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
 import * as format from "../shell/format";
+import { countText } from "../shell/time-units";
 import { t } from "../shell/words";
 import { showAmount } from "../values/codecs";
 import { firstLabel, readable } from "../values/labels";
@@ -32,6 +33,7 @@ export function termLabel({ contract }: SchemaReply, name: string): string {
 function showLiteral(schema: SchemaReply, name: string, literal: string): string {
   if (literal === "true" || literal === "false")
     return t(literal === "true" ? "forms.yes" : "forms.no");
+  if (/^-?\d+$/.test(literal)) return countText(name, literal);
   if (!literal.startsWith('"')) {
     return literal.includes(" ") ? showAmount(schema, new Amount(literal)) : literal;
   }

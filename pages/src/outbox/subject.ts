@@ -5,6 +5,7 @@ import type { SchemaReply } from "concordat/proto/contracts";
 import type { Body } from "concordat/proto/ledger";
 import { ArgsSchema } from "concordat/proto/rules";
 import * as format from "../shell/format";
+import { institutionName } from "../shell/institution-names";
 import { t } from "../shell/words";
 import { showAmount } from "../values/codecs";
 import { labelOf, titleOf, type Where } from "../values/labels";
@@ -46,6 +47,7 @@ export function describe(
   function show({ name, text, isAmount }: Subject["facts"][number]): string {
     const ballot = BALLOTS.find((word) => word.split(".")[1] === text);
     if (name === "vote" && ballot) return t(ballot);
+    if (name === "institution" && subject.contract === "ledger") return institutionName(text);
     if (!isAmount) return nameOf(text);
     return schema ? showAmount(schema, new Amount(text)) : format.amount(new Amount(text));
   }

@@ -74,7 +74,7 @@ function fill(entry: Format, values: string[]): string {
     if (literals[index + 1]?.startsWith(" kWh"))
       return given.replace(".", format.number(0.5).charAt(1));
     if (literals[index]?.endsWith("'")) return given;
-    return /^-?\d+\.\d\d EUR$/.test(given)
+    return /^-?\d+(\.\d\d EUR|(\.\d+)? EUR\/h)$/.test(given)
       ? format.amount(new Amount(given))
       : translateText(given);
   };

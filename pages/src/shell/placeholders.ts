@@ -4,6 +4,17 @@ import type { SchemaReply } from "concordat/proto/contracts";
 import * as format from "./format";
 import { t } from "./words";
 
+/** After a value of 1. */
+const SINGULARS = new Map(
+  Object.entries({
+    ...{ days: "day", weeks: "week", months: "month", years: "year" },
+    ...{ jours: "jour", semaines: "semaine", ans: "an" },
+    ...{ dagen: "dag", weken: "week", maanden: "maand" },
+    ...{ Tage: "Tag", Tagen: "Tag", Wochen: "Woche", Monate: "Monat", Monaten: "Monat" },
+    ...{ Jahre: "Jahr", Jahren: "Jahr" },
+  }),
+);
+
 function shown(value: unknown): string {
   if (typeof value === "boolean") return t(value ? "forms.yes" : "forms.no");
   if (typeof value !== "string") return JSON.stringify(value);
@@ -17,10 +28,12 @@ function shown(value: unknown): string {
 
 /** With today's values. A parameter's is in the state, so it stays a placeholder. */
 export function fillPlaceholders(text: string, schema: SchemaReply | undefined): string {
-  return text.replace(/\{(\w+)\}/g, (placeholder, name) => {
+  return text.replace(/\{(\w+)\}(?: (\p{L}+))?/gu, (placeholder, name, word?: string) => {
     const day = Math.max(schema?.today ?? 0, schema?.contract?.effectiveDate ?? 0);
     const term = schema?.terms.find((one) => one.name === name && !one.parameter);
     const value = term?.values.findLast(({ fromOpt }) => (fromOpt.value ?? day) <= day);
-    return value === undefined ? placeholder : shown(JSON.parse(value.json));
+    if (value === undefined) return placeholder;
+    const filled = shown(JSON.parse(value.json));
+    return word ? `${filled} ${(filled === "1" && SINGULARS.get(word)) || word}` : filled;
   });
 }

@@ -81,6 +81,33 @@ def test_objection_weeks(folder: Path) -> None:
     assert "Within 4 weeks" in column(reading(released)["clauses"], "number", "title")["18"]
 
 
+def test_upgrade_scope(folder: Path) -> None:
+    first, second = CONTRACTS / "care.rules", folder / "care-next.rules"
+    text = re.sub(r"version (\d+) effective .*", r"version 99 effective 2040-01-01 replaces \1",
+                  first.read_text(), count=1)
+    second.write_text(text.replace("objection_weeks: int = 6",
+                                   "objection_weeks: int = 6, 1 from 2040-01-01"))
+    care = reading(second, "--against", first)
+    changes = {one["name"]: (one["before"], one["after"]) for one in care["changes"]["items"]}
+    assert changes["objection_weeks"] == ("6 weeks", "1 week"), changes
+    assert changes["18"][1].startswith("Within 1 week of"), changes
+    labels = column(care["actions"], "name", "label")
+    by_case, others = care["scope"][:2]
+    assert "first day of the care" in by_case and "before 1 January 2040" in by_case, by_case
+    assert f"“{labels['object']}”" in by_case and f"“{labels['grant']}”" not in by_case, by_case
+    assert others.startswith("All other actions"), others
+
+
+def test_merged_signers(folder: Path) -> None:
+    tax = render(folder, "tax", "{}\nparties: {office: our.office, controller: our.office}")
+    german = reading(tax, lang="de")
+    [warning] = german["warnings"]
+    assert "„Steuer herabsetzen“" in warning and "_" not in warning, warning
+    assert "! Keine zweite Person" in run("show", tax, "--text", "--lang", "de")
+    assert not any("legal_hold" in note for note in german["retention"]["notes"])
+    assert any("legal_hold" in note for note in german["retention"]["tables"])
+
+
 def test_example(folder: Path) -> None:
     tax = reading(render(folder, "tax", "{reminder_fee: 9.50 EUR}"), lang="fr")
     settings = column(tax["settings"], "label", "value")
@@ -127,12 +154,16 @@ def test_own_contract(folder: Path) -> None:
         ("2", "A member may leave", "A member may leave", True), ("2.10", "Last", None, False),
         ("admit", "Chair or Deputy.", "Deputy.", False)], changes
     assert (changes["compared_with"], changes["other_parts"]) == (1, 1)
+    scope = reading(second, "--against", first)["scope"]
+    assert scope[0].startswith("The new rules apply to everything that is done from 1 June"), scope
     for wrong in (["--lang", "nl"], ["--text", "--lang", "eo"], ["--text", "--proposal", "1"]):
         run("show", first, *wrong, code=2)
 
 
 with tempfile.TemporaryDirectory() as scratch:
-    for test in (test_own_contract, test_example, test_objection_weeks):
+    for test in (test_own_contract, test_example, test_objection_weeks, test_upgrade_scope):
         test(Path(scratch))
+with tempfile.TemporaryDirectory() as scratch:
+    test_merged_signers(Path(scratch))
 test_delivered()
 print("ok")
