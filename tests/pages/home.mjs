@@ -18,6 +18,22 @@ const tasksOf = (page, title = "home.waiting") =>
 const cardOf = (page, title) => page.locator(".service", { hasText: page.t(title) });
 const euros = (text) => `€${text.split(" ")[0]}`;
 
+/**
+ * In the page, until its first reload: long timers wait two more minutes. On a busy machine they
+ * would add requests: the background's scripts, and a refresh after a slow health check or job.
+ */
+function holdLongTimers() {
+  if (performance.getEntriesByType("navigation")[0]?.type === "reload") return;
+  const { setTimeout: start } = window;
+  window.setTimeout = (run, ms, ...rest) => start(run, ms >= 2000 ? ms + 120_000 : ms, ...rest);
+}
+
+/** In the page. How often it checks its node's health depends only on how long it has been open. */
+function requestsSoFar() {
+  const all = performance.getEntriesByType("resource").filter(({ name }) => !/Health/.test(name));
+  return all.map(({ name, transferSize }) => ({ path: new URL(name).pathname, size: transferSize }));
+}
+
 async function firstLoad(stage, page) {
   const { resident, tax, timesheet } = stage.story;
   await page.locator(".who").getByText(resident.name).waitFor();
@@ -29,21 +45,16 @@ async function firstLoad(stage, page) {
   await expect(cardOf(page, "my.title.energy")).toContainText(euros(stage.story.invoice.amount));
   await expect(cardOf(page, "my.title.wallet")).toContainText("84.00");
   for (const { amount } of [tax, timesheet]) await tasksOf(page).getByText(euros(amount)).waitFor();
-  // The other screens and their texts come in the background, after ten seconds or her first input.
-  const sizes = await page.evaluate(() => {
-    const all = performance.getEntriesByType("resource");
-    const later = all.find(({ name }) => name.endsWith("screens.js"))?.startTime ?? Infinity;
-    const isLater = ({ name, startTime }) => startTime > later - 100 && /\.(js|json)$/.test(name);
-    return all.filter((one) => !/Health/.test(one.name) && !isLater(one)).map((one) => one.transferSize);
-  });
-  const kB = Math.round(sizes.reduce((sum, size) => sum + size) / 1000);
-  assert.ok(kB <= 350 && sizes.length <= 35, `${kB} kB in ${sizes.length} requests`);
+  const requests = await page.evaluate(requestsSoFar);
+  const kB = Math.round(requests.reduce((sum, { size }) => sum + size, 0) / 1000);
+  const paths = requests.map(({ path }) => path).join("\n");
+  assert.ok(kB <= 350 && requests.length <= 35, `${kB} kB in ${requests.length} requests:\n${paths}`);
   await expect(page.locator("header")).toHaveCSS("border-top-color", "rgb(0, 85, 164)");
   await step(stage, page, "home");
   await page.emulateMedia({ colorScheme: "dark" });
   await step(stage, page, "home-dark");
   await page.emulateMedia({ colorScheme: "light" });
-  stage.ok(`her home page has the tasks of all services: ${kB} kB in ${sizes.length} requests`);
+  stage.ok(`her home page has the tasks of all services: ${kB} kB in ${requests.length} requests`);
 }
 
 async function cards(stage, page) {
@@ -277,7 +288,7 @@ async function lists(stage, office) {
 await play(
   async (stage) => {
     const { party } = stage.story.resident;
-    const resident = await stage.signIn(party, HOME);
+    const resident = await stage.signIn(party, HOME, (page) => page.addInitScript(holdLongTimers));
     await firstLoad(stage, resident);
     await cards(stage, resident);
     await phoneHeader(stage);

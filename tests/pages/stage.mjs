@@ -125,9 +125,12 @@ class Stage extends Lab {
   }
 
   /** As if the party had signed up in this browser. Without `at`, she opens her first service. */
-  async signIn(party, options = {}) {
+  async signIn(party, options = {}, prepare = async () => {}) {
     const jwk = createPrivateKey(readFileSync(await this.party(party))).export({ format: "jwk" });
-    const page = await this.visit(options, (blank) => blank.evaluate(keepKey, { party, jwk }));
+    const page = await this.visit(options, async (blank) => {
+      await blank.evaluate(keepKey, { party, jwk });
+      await prepare(blank);
+    });
     if (options.at === undefined) await page.openService();
     return page;
   }
