@@ -129,6 +129,7 @@ def invite(story: Story) -> None:
     story.invite("tax office", tax.OFFICE,
                  hint="assesses a tax, and answers Samira's objection")
     story.invite("controller", tax.CONTROLLER, hint="co-signs relief that the tax office grants")
+    story.invite("treasurer", energy.MANAGER, hint="collects the energy invoices")
     story.invite("shop", SHOPS[0], hint="shows a payment code at the till, and refunds a purchase")
     story.invite("board", currency.BOARD, hint="admits a newcomer to the currency, and invites her")
 

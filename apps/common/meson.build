@@ -32,7 +32,7 @@ office_dep = declare_dependency(
       'directory/folder.c', 'directory/folder_ledger.c',
       'letters/details.c', 'letters/issuing.c',
       'letters/cmd_party_invite.c', 'letters/document_output.c', 'letters/invitation.c',
-      'archive/sent.c', 'letters/cmd_letter_post.c',
+      'archive/sent.c', 'letters/cmd_letter_post.c', 'letters/overtaken.c',
       'letters/doc_letters.c', 'letters/doc_tables.c', 'letters/labels.c',
       'letters/invitation_key.c', 'letters/letters.c', 'lists/list_history.c',
       'lists/list_import.c', 'lists/list_import_options.c',

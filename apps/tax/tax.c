@@ -166,8 +166,22 @@ static void put_payments(struct document *d, const struct tax_bill *b, const str
     if (!has_schedule) {
         return;
     }
+    int64_t count = 0;
+    for (size_t i = 0; i < dues->count; i++) {
+        count += dues->payments[i].cents > 0;
+    }
+    if (count > 1 && !d->no_payment) { /* in the panel, which the e-mail repeats */
+        DOCUMENT_ROW(d, STYLE_NORMAL,
+                     PHRASE_WITH(d, PHRASE_TAX_PAYMENTS_LEFT,
+                                 locale_digits(d->locale.arena, count, 0, 0),
+                                 locale_money(&d->locale, left_to_pay(dues))));
+    }
+    /* A debit's day is a business day, so it may be after the due date. */
+    const bool is_debited = !payment_any(dues->payments, dues->count, PAYMENT_TRANSFER) &&
+                            payment_any(dues->payments, dues->count, PAYMENT_DEBIT);
     document_table(d, "lr");
-    DOCUMENT_ROW(d, STYLE_HEADING, document_phrase(d, PHRASE_TAX_INSTALMENT),
+    DOCUMENT_ROW(d, STYLE_HEADING,
+                 document_phrase(d, is_debited ? PHRASE_TAX_DEBIT_DAY : PHRASE_TAX_INSTALMENT),
                  document_phrase(d, PHRASE_TAX_OPEN));
     for (const struct payment *p = dues->payments; p < dues->payments + dues->count; p++) {
         const int32_t day = p->day != NO_DAY ? p->day : p->due;
@@ -201,6 +215,11 @@ static err write_notice(struct letters *l, const struct tax_bill *b)
     struct document *d = &l->document;
     struct dues_case dues;
     TRY(begin(l, b, NULL, &dues));
+    if (b->relieved > 0 && l->plan.replaced_on != 0) { /* the e-mail has no calculation */
+        document_text(
+            d, STYLE_NOTICE,
+            PHRASE_WITH(d, PHRASE_TAX_RELIEF_COUNTED, locale_money(&d->locale, b->relieved)));
+    }
     put_calculation(d, b, &dues);
     put_corrections(d, b);
     put_payments(d, b, &dues);

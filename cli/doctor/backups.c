@@ -101,11 +101,14 @@ static void report_lists(struct doctor *d, const char *contract, const json_t *l
             diagnosis_add(part, DIAGNOSIS_OK, NULL, "%s: the list and archive of %s are intact",
                           contract, owner);
         } else {
+            const json_t *first = json_array_get(problems, 0);
             diagnosis_add(part, DIAGNOSIS_PROBLEM,
-                          "`concordat directory verify` lists all; restore a backup from before "
-                          "the change (docs/how-to/operate/back-up-the-directory.md)",
-                          "%s, %s: %s", contract, owner,
-                          diagnosis_text(json_array_get(problems, 0), "text"));
+                          strcmp(diagnosis_text(first, "problem"), "inaccessible") == 0
+                              ? "give this user and profile the right to read it, or run "
+                                "`concordat directory verify` with ones that have it"
+                              : "`concordat directory verify` lists all; restore a backup from "
+                                "before the change (docs/how-to/operate/back-up-the-directory.md)",
+                          "%s, %s: %s", contract, owner, diagnosis_text(first, "text"));
         }
     }
 }

@@ -41,6 +41,21 @@ static bool add_problems(struct doctor *d, const json_t *state)
     return json_array_size(d->findings) > before;
 }
 
+/* It passes by itself, so only `doctor` tells at once; monitoring waits until mail is stuck. */
+static bool add_limit(struct doctor *d, const json_t *file, const json_t *state)
+{
+    char queue[VERDICT_MAIL_SIZE];
+    if (json_integer_value(json_object_get(file, "limited_since")) <= 0) {
+        return false;
+    }
+    diagnosis_add(doctor_part(d, "mail"), DIAGNOSIS_PROBLEM,
+                  "sending resumes by itself; the service's `--queue` shows the relay's answer. If "
+                  "this recurs, have the relay's limit raised",
+                  "the relay's sending limit has paused the mail service; %s",
+                  verdict_mail_queue(state, queue));
+    return true;
+}
+
 void doctor_check_mail(struct doctor *d, const char *config)
 {
     static const char ACCEPTED[] = "the relay and the ledger accept the mail service";
@@ -50,7 +65,7 @@ void doctor_check_mail(struct doctor *d, const char *config)
     json_t *file = r.exit == 0 ? json_loads(r.output, 0, NULL) : NULL;
     json_t *state = mail_state_new(file);
     const bool has_run = json_object_size(file) > 0;
-    const bool has_problems = has_run && add_problems(d, state);
+    const bool has_problems = has_run && (add_problems(d, state) || add_limit(d, file, state));
     char queue[VERDICT_MAIL_SIZE];
     if (has_access && file == NULL) {
         diagnosis_add(mail, DIAGNOSIS_SKIPPED, "run as root, with python3-concordat up to date",

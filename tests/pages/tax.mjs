@@ -52,6 +52,7 @@ async function taxpayer(stage, page) {
   await page.choose("tax:arg.count", "6");
   await page.press("forms.check");
   await rowsOf(page, "cases.preview").nth(5).getByText("103,33").waitFor();
+  await page.sees("dues.plan.transfer");
   await step(stage, page, "tax-instalments");
   await signAndReturn(page);
   await page.locator(".dues-transfer").getByText("103,34").waitFor();

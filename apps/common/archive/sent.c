@@ -165,6 +165,15 @@ static void add_queue(const struct archive *a, const struct marks *posted, json_
         }
     }
     json_object_set_new(report, "warnings", open);
+    const json_t *letters = json_object_get(report, "letters");
+    for (size_t i = 0; i < json_array_size(letters); i++) {
+        json_t *letter = json_array_get(letters, i);
+        json_t *fate = json_object_get(json_object_get(queue, "documents"),
+                                       archive_record_text(letter, "document"));
+        if (json_is_string(fate)) {
+            json_object_set(letter, "mail", fate);
+        }
+    }
     json_object_set_new(report, "mail",
                         json_pack("{sb sO sO}", "stuck", mail_has_problem(state, MAIL_STUCK),
                                   "waiting", json_object_get(state, "waiting"), "oldest_age_s",

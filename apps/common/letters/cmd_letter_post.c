@@ -7,6 +7,7 @@
 #include "apps/common/archive/sent.h"
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/letters/document_output.h"
+#include "apps/common/letters/overtaken.h"
 #include "apps/formats/document/pdf.h"
 #include "cli/common/show.h"
 
@@ -79,6 +80,7 @@ static void print_waiting(const json_t *report)
 {
     const json_t *letters = json_object_get(report, "letters");
     const json_t *unwritten = json_object_get(report, "unwritten");
+    const json_t *not_debited = json_object_get(report, "not_debited");
     show_plain_output();
     if (json_array_size(letters) == 0) {
         printf("no letter waits that was issued since %s\n", text_of(report, "since"));
@@ -87,14 +89,21 @@ static void print_waiting(const json_t *report)
     }
     for (size_t i = 0; i < json_array_size(letters); i++) {
         const json_t *one = json_array_get(letters, i);
-        printf("%-40s %.10s  %s\n", text_of(one, "document"), text_of(one, "archived"),
-               text_of(one, "who"));
+        const char *mail = text_of(one, "mail");
+        printf("%-40s %.10s  %s%s%s%s\n", text_of(one, "document"), text_of(one, "archived"),
+               text_of(one, "who"), json_object_get(one, "outdated") != NULL ? "; outdated" : "",
+               mail == NULL ? "" : "; e-mail: ", mail == NULL ? "" : mail);
     }
     if (json_is_true(json_object_get(report, "more"))) {
         complain(EXIT_DONE, "more letters wait; post these first, or raise --limit");
     }
     for (size_t i = 0; i < json_array_size(unwritten); i++) {
         printf("not written yet: %s\n", json_string_value(json_array_get(unwritten, i)));
+    }
+    for (size_t i = 0; i < json_array_size(not_debited); i++) {
+        const json_t *one = json_array_get(not_debited, i);
+        printf("%s announces a direct debit, but %s must now transfer; write a new %s\n",
+               text_of(one, "document"), text_of(one, "who"), text_of(one, "write"));
     }
     print_mail(report);
 }
@@ -109,6 +118,11 @@ static err list_waiting(struct directory_command *c, struct archive *a)
         return err_ok();
     }
     TRY(sent_list_waiting(a, limit, &report));
+    const err e = overtaken_add(a, given_value(g, "directory"), given_has(g, "check"), report);
+    if (failed(e)) {
+        json_decref(report);
+        return e;
+    }
     json_t *unwritten = json_array();
     for (size_t i = 0; i < document_count(g); i++) {
         if (sent_is_unwritten(a, documents_of(g)[i])) {
@@ -136,7 +150,9 @@ static int run_list(const struct given *g)
 }
 
 static const struct option LIST_OPTIONS[] = {
-    {"limit", "COUNT", "list at most so many letters; default: 1000", false}, COMMON};
+    {"limit", "COUNT", "list at most so many letters; default: 1000", false},
+    {"check", NULL, "also mark the letters whose payments have changed since", false},
+    COMMON};
 
 const struct command LETTER_LIST_WAITING = {
     "letter list-waiting",
@@ -146,6 +162,7 @@ const struct command LETTER_LIST_WAITING = {
     "List the documents that are neither posted nor e-mailed\n\n"
     "Documents issued more than 30 days before the first `letter mark-posted` count as sent.\n"
     "Names the people whom a warning by e-mail has not reached, and says if mail is stuck.\n"
+    "Names those who were told of a direct debit and must now transfer.\n"
     "Also says which of the documents that you name are not written yet.\n"
     "notice-NUMBER@relieved=CENTS names the version of a tax notice that shows this relief.",
     LIST_OPTIONS,

@@ -54,8 +54,8 @@ static void save_names(struct letters *l)
     }
 }
 
-/* A stored format. NULL if a method is unknown. */
-static const char *payments_text(const struct dues_case *c, struct arena *a)
+/* A stored format. */
+const char *letters_payments_text(const struct dues_case *c, struct arena *a)
 {
     const char *text = "open";
     for (size_t i = 0; i < c->count; i++) {
@@ -68,12 +68,30 @@ static const char *payments_text(const struct dues_case *c, struct arena *a)
     return text;
 }
 
+/* Each payment of the text ends in its method. */
+static bool has_method(const char *text, enum payment_method method, struct arena *a)
+{
+    return text != NULL &&
+           strstr(arena_printf(a, "%s;", text), arena_printf(a, " %d;", (int)method)) != NULL;
+}
+
+/* The mark passes to later versions, because the first that has it may never be sent. */
+static void save_ended_debit(struct letters *l, const char *archived, const char *text)
+{
+    struct arena *a = &l->arena;
+    const bool was_marked = json_object_get(l->plan.archived.state, "debit_ended") != NULL;
+    if (has_method(text, PAYMENT_TRANSFER, a) &&
+        (was_marked || (has_method(archived, PAYMENT_DEBIT, a) && strcmp(archived, text) != 0))) {
+        json_object_set_new(l->plan.details.state, "debit_ended", json_true());
+    }
+}
+
 /* A letter from before they were stored gets no new version for that alone, nor does any for a
  * reader who lacks the list. */
 static void save_payments(struct letters *l, const struct dues_case *c)
 {
     const struct issuing_plan *plan = &l->plan;
-    const char *text = payments_text(c, &l->arena);
+    const char *text = letters_payments_text(c, &l->arena);
     const char *archived = NULL;
     details_text((struct details){plan->archived.state, true}, "payments", &archived);
     if (text == NULL ||
@@ -81,6 +99,7 @@ static void save_payments(struct letters *l, const struct dues_case *c)
         text = archived;
     }
     details_text((struct details){plan->details.state, false}, "payments", &text);
+    save_ended_debit(l, archived, text);
 }
 
 /* Today's details. Whoever has left the list keeps her archived ones. */
@@ -147,6 +166,9 @@ err letters_begin(struct letters *l, const struct letter *letter)
     if (plan->replaced_on != 0) {
         document_text(d, STYLE_NOTICE,
                       SAID(&d->locale, LABEL_REISSUED, locale_day(&d->locale, plan->replaced_on)));
+    }
+    if (json_object_get(plan->details.state, "debit_ended") != NULL) {
+        document_text(d, STYLE_NOTICE, document_phrase(d, PHRASE_DEBIT_ENDED));
     }
     return err_ok();
 }

@@ -59,6 +59,9 @@ struct letter {
  * It and its arena last until letters_end. Fails like issuing_find. */
 err letters_begin(struct letters *l, const struct letter *letter) ERR_MUST_USE;
 
+/* The payments as a letter's record has them. NULL if a method is unknown. */
+const char *letters_payments_text(const struct dues_case *c, struct arena *a);
+
 /* For a letter that would not be issued today, but can still be reprinted. */
 err letters_is_archived(struct letters *l, const struct archive_id *id, bool *ret) ERR_MUST_USE;
 

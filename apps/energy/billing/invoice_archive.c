@@ -203,6 +203,8 @@ static err announce_dues(struct issuing *run, struct invoice *in, struct arena *
     TRY(invoice_archive_read_dues(run, invoice_recipient(in)->party, a, &dues));
     /* An invoice of the older contracts is one seller's, and says nothing of the buyer's sales. */
     const bool has_payout = in->agent == NULL || in->passes_through;
+    in->not_debited = in->earlier < 0 && payment_any(dues.payments, dues.count, PAYMENT_TRANSFER) &&
+                      !payment_any(dues.payments, dues.count, PAYMENT_DEBIT);
     bool is_moved = false;
     bool is_debited = false; /* her newest debt, however small this document is */
     for (size_t i = 0; i < dues.count; i++) {
@@ -247,6 +249,7 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
     copy_line_details((struct details){plan->details.state, in->archived}, in, a);
     copy_payment((struct details){plan->details.state, in->archived}, in);
     copy_dues((struct details){plan->details.state, in->archived}, in, a);
+    copy_flag((struct details){plan->details.state, in->archived}, "not_debited", &in->not_debited);
     copy_profile((struct details){plan->details.state, in->archived}, in, a);
     if (number != NULL) {
         details_text((struct details){plan->details.state, in->archived}, SERIES_ARCHIVED_NUMBER,

@@ -193,6 +193,10 @@ static void put_payment(struct document *d, const struct statement *st)
         document_text(d, STYLE_STRONG, document_phrase(d, PHRASE_NOTHING_TO_PAY));
     }
     payment_put(d, st->dues.payments, st->dues.count);
+    if (transfers && !d->no_payment &&
+        !payment_any(st->dues.payments, st->dues.count, PAYMENT_DEBIT)) {
+        DOCUMENT_ROW(d, STYLE_SMALL, document_phrase(d, PHRASE_NOT_DEBITED));
+    }
     if (transfers) {
         document_text(d, STYLE_SMALL, word(d, SAY_PAID_MEANWHILE));
     }

@@ -91,6 +91,7 @@ struct invoice {
      * document that is paid, offset or being debited. */
     int64_t carried;
     int64_t earlier;    /* her remaining balance, which earlier documents request or announce */
+    bool not_debited;   /* no direct debit will collect any of her debt */
     int64_t kept;       /* her credit that is not paid out with the rest */
     int64_t paid_since; /* of what it requests, as of today; only a reissue deducts it */
     const char *settled_with; /* optional: the number of the document that asks for payment */

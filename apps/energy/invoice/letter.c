@@ -331,6 +331,10 @@ static void put_payment(struct document *d, const struct invoice *in)
         sentence = PHRASE_WITH(d, PHRASE_SETTLED_WITH, other);
     } else if (in->payment_count > 0) {
         payment_put(d, in->payments, in->payment_count);
+        if (in->net + in->tax < 0 && !in->self_billed && !d->no_payment) { /* for the e-mail */
+            const char *credit = locale_money(&d->locale, -(in->net + in->tax));
+            DOCUMENT_ROW(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_CREDIT_COUNTED, credit));
+        }
         put_difference(d, in);
     } else if (payable > 0) {
         put_own_debt(d, in);
@@ -355,6 +359,12 @@ static void put_payment(struct document *d, const struct invoice *in)
 
 static void put_earlier(struct document *d, const struct invoice *in)
 {
+    if (in->not_debited && !d->no_payment) { /* the e-mail repeats a notice */
+        document_text(
+            d, STYLE_NOTICE,
+            PHRASE_WITH(d, PHRASE_EARLIER_TO_TRANSFER, locale_money(&d->locale, -in->earlier)));
+        return;
+    }
     const bool debited = payment_has_mandate(d) && !d->no_payment;
     /* One direct debit collects all that she owes, so "the next" would be the announced one. */
     const int64_t requested = invoice_requested(in);

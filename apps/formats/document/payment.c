@@ -83,6 +83,16 @@ bool payment_has_mandate(const struct document *d)
            d->sender.creditor[0] != '\0';
 }
 
+bool payment_any(const struct payment *payments, size_t count, enum payment_method method)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (payments[i].method == method) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static enum payment_method method_of(const struct document *d, const struct payment *p)
 {
     if (p->method != PAYMENT_UNKNOWN) {
@@ -148,6 +158,16 @@ static void put_details(struct document *d, const struct payment *p)
     }
 }
 
+/* Why somebody who has given a mandate is asked to transfer. */
+static void put_reason(struct document *d, const struct payment *p)
+{
+    if (p->reason == PAYMENT_RETURNED) {
+        DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_DEBIT_REFUSED));
+    } else if (p->reason == PAYMENT_LAPSED) {
+        DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_MANDATE_LAPSED));
+    }
+}
+
 /* What is carried needs no details of its own, so it joins the panel before it. */
 void payment_put(struct document *d, const struct payment *payments, size_t count)
 {
@@ -171,6 +191,9 @@ void payment_put(struct document *d, const struct payment *payments, size_t coun
                (payments[end].method == p->method || payments[end].method == PAYMENT_CARRIED);
              end++) {
             DOCUMENT_ROW(d, STYLE_NORMAL, payment_sentence(d, &payments[end]));
+        }
+        if (is_transfer) {
+            put_reason(d, p);
         }
         put_details(d, p);
     }

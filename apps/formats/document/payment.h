@@ -42,6 +42,8 @@ struct payment {
 /* Whether the recipient has a mandate and an IBAN, and the sender a creditor identifier. */
 bool payment_has_mandate(const struct document *d);
 
+bool payment_any(const struct payment *payments, size_t count, enum payment_method method);
+
 /* "We will collect ... on ...", in the document's language. */
 const char *payment_sentence(const struct document *d, const struct payment *p);
 

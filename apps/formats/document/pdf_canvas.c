@@ -52,6 +52,22 @@ static PangoAttribute *foreground(uint32_t colour)
     return pango_attr_foreground_new(channel(colour, 0), channel(colour, 1), channel(colour, 2));
 }
 
+/* People type a web address, so it stays on one line. A long one may not fit on any. */
+static void keep_addresses_whole(PangoAttrList *attributes, const char *text)
+{
+    enum { WHOLE_MAX = 40 };
+    for (const char *at = strstr(text, "http"); at != NULL; at = strstr(at + 1, "http")) {
+        const size_t size = strcspn(at, " \n");
+        const char *scheme_end = strstr(at, "://");
+        if (size <= WHOLE_MAX && scheme_end != NULL && scheme_end < at + size) {
+            PangoAttribute *whole = pango_attr_allow_breaks_new(FALSE);
+            whole->start_index = (guint)(at - text);
+            whole->end_index = whole->start_index + (guint)size;
+            pango_attr_list_insert(attributes, whole);
+        }
+    }
+}
+
 PangoLayout *canvas_text(struct canvas *c, const struct canvas_font *font, const char *text)
 {
     PangoLayout *layout = pango_layout_new(c->pango);
@@ -61,6 +77,7 @@ PangoLayout *canvas_text(struct canvas *c, const struct canvas_font *font, const
     pango_attr_list_insert(attributes, pango_attr_insert_hyphens_new(FALSE));
     pango_attr_list_insert(attributes, pango_attr_font_features_new("liga=0"));
     pango_attr_list_insert(attributes, foreground(font->colour));
+    keep_addresses_whole(attributes, text);
     pango_layout_set_attributes(layout, attributes);
     pango_layout_set_font_description(layout, description);
     pango_layout_set_auto_dir(layout, FALSE);

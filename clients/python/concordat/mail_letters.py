@@ -7,7 +7,7 @@ from .mail_command import must_act, payments_of
 from .mail_config import Config, is_address
 from .mail_directory import Contract, Row, archived_at, committed
 from .mail_message import Letter
-from .mail_outbox import Item, Outbox
+from .mail_outbox import NO_ADDRESS, Item, Outbox
 from .mail_smtp import Undeliverable
 from .mail_texts import language_of
 
@@ -31,7 +31,7 @@ def recipient(config: Config, contract: Contract, item: Item) -> tuple[str, str]
                 return config.mailboxes[name], config.language
         row = contract.person(item.party)
     if row is None or not (address := committed(row, "email")):
-        raise Undeliverable("no e-mail address", permanent=True)
+        raise Undeliverable(NO_ADDRESS, permanent=True)
     if not is_address(address):
         raise Undeliverable("the e-mail address is not valid", permanent=True)
     return address, language_of(row["language"], config.language)

@@ -12,8 +12,8 @@ from pathlib import Path
 from typing import Any
 
 from .mail_directory import Contract
-from .mail_outbox import WARNINGS, Item, Outbox
-from .mail_status import failing_since
+from .mail_outbox import NO_ADDRESS, WARNINGS, Item, Outbox
+from .mail_status import failing_since, is_about_recipient
 
 FORMAT = 1
 MAILED, FILE, QUEUE_FILE = "@mailed", "sent.json", "queue.json"
@@ -85,6 +85,15 @@ def warning_key(item: Item) -> str:
     return f"warning-{item.id}"
 
 
+def fates(outbox: Outbox, contract: str, is_failing: bool) -> dict[str, str]:
+    """By document, why it is not sent. It is normal to have no address, or to wait for a round."""
+    found = {item.detail["name"]: "refused" if is_about_recipient(item) else "failed"
+             for item in outbox.items("post")
+             if (item.kind, item.contract) == ("document", contract) and item.reason != NO_ADDRESS}
+    return found | {item.detail["name"]: "queued" for item in (outbox.queue() if is_failing else ())
+                    if (item.kind, item.contract) == ("document", contract)}
+
+
 def store_queue(outbox: Outbox, contract: Contract, ledger_id: bytes,
                 problems_since: int | None) -> None:
     """For the manager's tasks. The file exists only while there is something to tell, and is
@@ -96,9 +105,10 @@ def store_queue(outbox: Outbox, contract: Contract, ledger_id: bytes,
                  "queued": int(item.queued), "to": item.detail["name"]}
                 for item in outbox.items("post")
                 if item.kind in WARNINGS and item.contract == contract.name]
+    documents = fates(outbox, contract.name, bool(since))
     queue = counts | {"format": FORMAT, "ledger": ledger_id.hex(), "failing_since": since,
-                      "warnings": warnings}
-    if not since and not warnings:
+                      "warnings": warnings, "documents": documents}
+    if not since and not warnings and not documents:
         if path.exists():
             path.unlink()
         return

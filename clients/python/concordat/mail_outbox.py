@@ -42,6 +42,7 @@ FIRST_FILE = "outbox.db"
 DONE = "state = 'done', kind = NULL, contract = NULL, party = NULL, detail = NULL, reason = NULL"
 UNSENT = "state IN ('waiting', 'post')"
 COLUMNS = "id, kind, contract, party, detail, queued, reason, ifnull(tries, 0), next_try"
+NO_ADDRESS = "no e-mail address"  # a stored reason
 WARNINGS = "account", "address"
 
 
@@ -206,6 +207,11 @@ class Outbox:
             (contract,)).fetchone()
         return {"waiting": waiting, "oldest_queued": oldest, "retried_since": retried,
                 "warnings_waiting": warnings}
+
+    def limited_since(self) -> int | None:
+        """Since when the queue has stalled, if the relay's limit is what holds it up."""
+        throttle = self.throttle()
+        return int(throttle.stalled_since) if throttle.pause_s and self.count("waiting") else None
 
     def finish_sent(self, id_: str, state: str = "waiting") -> bool:
         """Like finish, for an item that has reached its recipient: by post if it was listed so."""

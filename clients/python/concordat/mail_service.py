@@ -151,6 +151,7 @@ class Service:
             self._store_marks(contract)
         by_post, _ = still_to_post(self._outbox, self._config.directory)
         summary = self._outbox.summary() | post_summary(by_post)
+        summary["limited_since"] = self._outbox.limited_since()
         self._keep_status(lambda: self._status.end_round(summary, bool(self.problems)))
 
     def run_once(self) -> None:

@@ -1,5 +1,6 @@
 /** An action that signs one event, or one for each item of a list. */
 import { SchemaType_Kind as Kind, type SchemaField } from "concordat/proto/contracts";
+import { casesOf, methodOf } from "../dues/answer";
 import type { Values } from "../forms/draft";
 import { Form } from "../forms/form";
 import { type Told as Outcome, written } from "../forms/told";
@@ -56,7 +57,25 @@ export async function formOf({ scope, action }: ActionProps) {
   };
 }
 
-function Preview({ scope, table: name, told }: { scope: Scope; table: string; told: Outcome }) {
+interface PreviewProps {
+  scope: Scope;
+  table: string;
+  told: Outcome;
+}
+
+/** Below rows with due dates for one of her own cases: a debit may be on a later day. */
+function HowToPay({ scope: { source }, table, told }: PreviewProps) {
+  const [first] = written(told, table);
+  const hasDays = source.rows(table)?.table.fields.some(({ name }) => name === "due");
+  const id = hasDays ? first?.keys[0] : undefined;
+  const { value: method = "none" } = useLoad(async () => {
+    const dues = id ? (await casesOf(source.schema))?.find((one) => one.id === id) : undefined;
+    return dues && methodOf(dues);
+  }, [id]);
+  return method === "none" ? null : <p>{t(`dues.plan.${method}`)}</p>;
+}
+
+function Preview({ scope, table: name, told }: PreviewProps) {
   const load = useLoad(async () => {
     const table = scope.source.rows(name)?.table;
     if (table === undefined) return [];
@@ -69,7 +88,12 @@ function Preview({ scope, table: name, told }: { scope: Scope; table: string; to
     return Promise.all(lines);
   }, [told.dry, told.effects.length]);
   const title = t(told.dry ? "cases.preview" : "cases.result");
-  return <Loaded load={load}>{(lines) => <Lines title={title} lines={lines} />}</Loaded>;
+  return (
+    <>
+      <Loaded load={load}>{(lines) => <Lines title={title} lines={lines} />}</Loaded>
+      <HowToPay scope={scope} table={name} told={told} />
+    </>
+  );
 }
 
 export function EventAction(props: ActionProps & { onAccepted(): void }) {

@@ -66,7 +66,7 @@ function useSections<T extends { contents: Content[] }>(
   };
   const load = useLiveLists(() => ask(read));
   const hasPayment = load.value?.contents.some(
-    ({ transfer, dues }) => transfer ?? (dues?.isOwn && dues.transfer),
+    ({ transfer, dues }) => transfer ?? (dues?.isOwn && (dues.transfer ?? dues.debit)),
   );
   const cards: ComponentChildren = load.value?.contents.map((content) => (
     <SectionCard

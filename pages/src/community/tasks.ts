@@ -2,7 +2,7 @@
 import { Amount } from "concordat";
 import { written } from "../forms/told";
 import { groupsOf } from "../letters/due";
-import { countText, postOf } from "../letters/tasks";
+import { byPost, countText, postOf } from "../letters/tasks";
 import { monthsOfPeriod, periodOf, periodText } from "../my/periods";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
@@ -132,14 +132,14 @@ async function billingSteps(of: Community, shown: string | undefined): Promise<S
 async function letterSteps(of: Community): Promise<Step[]> {
   const post = await postOf(of.name);
   if (post === undefined) return [];
-  const toWrite = groupsOf(post.unwritten, "of").map(
+  const toWrite = groupsOf(post.unwritten.filter(({ kind }) => kind === "invoice"), "of").map(
     ([period, { length }]): Step => ({
       name: "write",
       period,
       detail: t("letters.count", { count: format.number(length) }),
     }),
   );
-  return post.letters.length > 0
+  return byPost(post).length > 0
     ? [...toWrite, { name: "post", detail: countText(post) }]
     : toWrite;
 }

@@ -37,6 +37,12 @@ export interface Dues {
 
 export const inEuros = (cents: number) => new Amount(BigInt(cents), 2, "EUR");
 
+/** How she pays what she owes. She must act if any of it is a transfer. */
+export function methodOf({ payments }: Dues): "transfer" | "debit" | "none" {
+  const uses = (method: string) => payments.some((one) => one.method === method);
+  return uses("transfer") ? "transfer" : uses("debit") ? "debit" : "none";
+}
+
 /** A list that is not registered changes without a record, and so does a pause. */
 const MAX_AGE_MS = 15 * 60_000;
 /** A busy gateway holds a screen up for this long. Its answer is shown when it comes. */

@@ -41,8 +41,12 @@ function plainSentence({ today = "", debit }: Dues, payment: Payment): string {
   if (kind === "credit" || kind === "carried") return t(`dues.say.${kind}`, values);
   if (kind === "debit" || kind === "payout") {
     // She cannot read the day of an order that was made by hand.
-    if (!day) return t(`dues.say.${kind}.${payment.ordered ? "ordered" : "undated"}`, values);
-    return t(`dues.say.${kind}.${day < today ? "past" : "dated"}`, values);
+    const undated = payment.ordered ? "ordered" : "undated";
+    const when = !day ? undated : day < today ? "past" : "dated";
+    const said = t(`dues.say.${kind}.${when}`, values);
+    if (kind === "payout" || when === "past") return said;
+    if (reason === "returned") return joined(said, t("dues.fund"));
+    return joined(said, when !== "undated" && t("dues.no_action"));
   }
   const said = t(`dues.say.${kind}.${day ? "dated" : "undated"}`, values);
   return joined(overdue && t("dues.overdue"), said, kind === "unknown" && t("dues.see_bill"));
@@ -65,17 +69,34 @@ export function figureOf(dues: Dues): Figure {
   };
 }
 
-/** The first payment of several cases. One without a day is due at once, unless nothing moves. */
+/** Whether her bank account sees both on one day. An order without a day may have any. */
+function goTogether(a: Payment, b: Payment): boolean {
+  const isSameDay = a.day === b.day && (a.day !== null || a.ordered === b.ordered);
+  return isSameDay && a.method === b.method && kindOf(a) === kindOf(b);
+}
+
+const sumOf = (payments: Payment[]) => payments.reduce((sum, { cents }) => sum + cents, 0);
+
+/** All that moves on the first day. A payment without a day is due at once, unless nothing moves. */
 export function firstFigureOf(all: Dues[]): Figure | undefined {
   const rankOf = ({ payments: [next] }: Dues) =>
     !next ? "c" : next.method === "carried" ? "b" : `a${next.day ?? ""}`;
   const [first] = all.toSorted((a, b) => rankOf(a).localeCompare(rankOf(b)));
   if (first === undefined) return undefined;
-  const figure = figureOf(first);
-  const owing = all.filter(({ open_cents }) => open_cents > 0);
-  if (owing.every((one) => one === first)) return figure;
-  const amount = sumText(owing.reduce((sum, { open_cents }) => sum + open_cents, 0));
-  return { ...figure, note: joined(figure.note, t("dues.all_bills", { amount })) };
+  const [next] = first.payments;
+  if (next === undefined || next.method === "carried") return figureOf(first);
+  const payments = all.flatMap((one) => one.payments);
+  const cents = sumOf(payments.filter((one) => goTogether(one, next)));
+  const figure = figureOf({ ...first, payments: [{ ...next, cents }] });
+  const total = sumOf(payments.filter((one) => one.cents > 0));
+  const hasOthers = total > cents && all.some((one) => one !== first && one.open_cents > 0);
+  const excess = sumOf(payments.filter(({ reason }) => reason === "overpaid"));
+  const note = joined(
+    figure.note,
+    hasOthers && t("dues.all_bills", { amount: sumText(total) }),
+    excess < 0 && t("dues.say.overpaid", { amount: sumText(excess) }),
+  );
+  return { ...figure, note };
 }
 
 type TaskPart = Pick<Task, "amount" | "due" | "note" | "data">;

@@ -8,11 +8,11 @@ import type { Office } from "../view/offices";
 import { billsEnergy } from "./offices";
 
 export interface Due {
-  kind: "invoice" | "notice" | "reminder" | "remittance";
+  kind: "invoice" | "notice" | "reminder" | "remittance" | "statement";
   /** KIND-NUMBER, with the number that the archive uses, and perhaps @STATE of a version. */
   name: string;
   day: string;
-  /** An invoice's period, the bill of a notice or reminder, or an advice's bank file. */
+  /** An invoice's period, the bill of a notice or reminder, an advice's bank file, or a party. */
   of: string;
 }
 
@@ -122,6 +122,11 @@ async function remindersOf({ schema }: Office, today: string): Promise<Due[]> {
     const row = last.get(id);
     return row ? { kind: "reminder", name: `reminder-${id}-${row.no}`, day: row.due, of: id } : [];
   });
+}
+
+/** A new letter for a case whose last one is outdated. */
+export function renewalOf(kind: "notice" | "statement", of: string): Due {
+  return { kind, name: `${kind}-${of}@payments`, day: "", of };
 }
 
 export function groupsOf<Key extends "kind" | "of">(due: Due[], key: Key): [Due[Key], Due[]][] {

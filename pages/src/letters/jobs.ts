@@ -13,6 +13,10 @@ export interface Letter {
   revision: number;
   who: string;
   archived: string;
+  /** Why the mail service has not sent it. */
+  mail?: "queued" | "refused" | "failed";
+  /** Its payments have changed. Only if that was asked for. */
+  outdated?: boolean;
 }
 
 /** A warning of changed details that the mail service has given up. */
@@ -33,6 +37,8 @@ export interface Waiting {
   more: boolean;
   last_posted: { time: string; documents: string[] } | null;
   unwritten: string[];
+  /** The cases whose last document announces a debit, while she must now transfer. */
+  not_debited: { document: string; case: string; write: "notice" | "statement" }[];
   mail: { stuck: boolean; waiting: number | null; oldest_age_s: number | null };
   warnings: Warning[];
 }
@@ -49,6 +55,13 @@ async function run(job: string, options: Record<string, string>): Promise<Work> 
 export async function listWaiting(contract: string, due: string[] = []): Promise<Waiting> {
   const options = { contract, ...(due.length > 0 && { due: due.join("\n") }) };
   return JSON.parse((await run("directory-unsent", options)).output);
+}
+
+/** The keys of those whose payments have changed. This reads each recipient's dues. */
+export async function listOutdated(contract: string): Promise<string[]> {
+  const { output } = await run("directory-unsent", { contract, check: "true" });
+  const { letters }: Waiting = JSON.parse(output);
+  return letters.filter(({ outdated }) => outdated).map(({ document }) => document);
 }
 
 export async function printLetters(contract: string, documents: string[]): Promise<Uint8Array> {

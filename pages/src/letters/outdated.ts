@@ -1,10 +1,10 @@
-/** Finds the waiting statements and reminders whose amounts the ledger has overtaken. */
+/** Finds the waiting letters whose amounts or payments have changed since they were written. */
 import type { Key } from "concordat";
 import { rowsIn } from "../my/shapes";
 import { gather } from "../shell/load";
 import { visit } from "../shell/visit";
 import type { Office } from "../view/offices";
-import type { Letter } from "./jobs";
+import { type Letter, listOutdated } from "./jobs";
 
 const TAX_PARTS = ["principal", "costs", "penalty"];
 const LETTERS_AT_ONCE = 8;
@@ -36,14 +36,15 @@ async function isOutdated({ contract, schema }: Office, letter: Letter): Promise
   return times.some((time) => time.getTime() >= Date.parse(letter.archived) + SECOND_MS);
 }
 
-/** Their keys in the archive. An invoice or a notice is sent even if it is paid by now. */
+/** Their keys in the archive. An invoice never changes, so it is sent even if it is paid by now. */
 export async function outdatedOf(office: Office, letters: Letter[]): Promise<string[]> {
   const stating = letters.filter(({ kind }) => kind === "statement" || kind === "reminder");
-  const found: string[] = [];
+  const hasPayments = stating.length > 0 || letters.some(({ kind }) => kind === "notice");
+  const found = hasPayments ? await listOutdated(office.contract) : [];
   for (let at = 0; at < stating.length; at += LETTERS_AT_ONCE) {
     const some = stating.slice(at, at + LETTERS_AT_ONCE);
     const flags = await Promise.all(some.map((letter) => isOutdated(office, letter)));
     found.push(...some.filter((_, index) => flags[index]).map(({ document }) => document));
   }
-  return found;
+  return letters.map(({ document }) => document).filter((document) => found.includes(document));
 }

@@ -8,8 +8,8 @@ import type { Task } from "../shell/task";
 import { t } from "../shell/words";
 import type { Office } from "../view/offices";
 import { adoptBrowserMarks } from "./browser-marks";
-import { type Due, dueIn, groupsOf } from "./due";
-import { listWaiting, type Waiting } from "./jobs";
+import { type Due, dueIn, groupsOf, renewalOf } from "./due";
+import { type Letter, listWaiting, type Waiting } from "./jobs";
 import { billsEnergy, officesWithLetters } from "./offices";
 
 export interface Post extends Omit<Waiting, "unwritten"> {
@@ -31,7 +31,9 @@ async function readPost(office: Office): Promise<Post | undefined> {
   );
   const names = new Set(waiting.unwritten);
   const unwritten = due.filter(({ name, day }) => names.has(name) && day >= waiting.since);
-  return { ...waiting, office, unwritten };
+  const renewals = waiting.not_debited.map((one) => renewalOf(one.write, one.case));
+  const isRenewed = ({ kind, of }: Due) => renewals.some((one) => one.kind === kind && one.of === of);
+  return { ...waiting, office, unwritten: [...unwritten.filter((one) => !isRenewed(one)), ...renewals] };
 }
 
 /** Undefined if she issues nothing under the contract, or if its archive is at another gateway. */
@@ -48,7 +50,13 @@ export function postOf(contract: string): Promise<Post | undefined> {
   return current(["post", contract], read, SHARED_MS).then(({ post }) => post);
 }
 
-export function countText({ letters, more }: Post): string {
+/** Without those that the mail service will send, unless it is stuck. */
+export function byPost({ letters, mail }: Post): Letter[] {
+  return letters.filter((letter) => letter.mail !== "queued" || mail.stuck);
+}
+
+export function countText(post: Post): string {
+  const [letters, { more }] = [byPost(post), post];
   return t(more ? "letters.count.more" : "letters.count", { count: format.number(letters.length) });
 }
 
@@ -60,13 +68,15 @@ async function tasksIn(office: Office): Promise<Task[]> {
     title,
     subject: `${count} · ${office.title()}`,
   });
-  const toWrite = groupsOf(post.unwritten, "kind").map(([kind, some]) =>
+  // An energy community has its other letters among the steps of its month.
+  const isEnergy = billsEnergy(office);
+  const due = post.unwritten.filter(({ kind }) => !isEnergy || kind === "statement");
+  const toWrite = groupsOf(due, "kind").map(([kind, some]) =>
     task(t(`letters.write.${kind}`), t("letters.count", { count: format.number(some.length) })),
   );
-  return post.letters.length > 0 ? [...toWrite, task(t("letters.post"), countText(post))] : toWrite;
+  return !isEnergy && byPost(post).length > 0 ? [...toWrite, task(t("letters.post"), countText(post))] : toWrite;
 }
 
-/** An energy community has its letters among the steps of its month. */
 export async function letterTasks(): Promise<Promise<Task[]>[]> {
-  return (await officesWithLetters()).filter((office) => !billsEnergy(office)).map(tasksIn);
+  return (await officesWithLetters()).map(tasksIn);
 }

@@ -9,9 +9,11 @@ import { FIRST_ROWS } from "../shell/list";
 import { useLive } from "../shell/load";
 import { PersonLink } from "../shell/names";
 import { t, UserError } from "../shell/words";
+import { renewalOf } from "./due";
 import { type Letter, listWaiting, markPosted, printLetters } from "./jobs";
 import { outdatedOf } from "./outdated";
-import { countText, type Post } from "./tasks";
+import { byPost, countText, type Post } from "./tasks";
+import { writeDue } from "./unwritten";
 
 const KINDS = ["invoice", "notice", "reminder", "statement", "remittance"] as const;
 
@@ -50,6 +52,7 @@ function Letters({ office: { contract }, letters, outdated }: Post & { outdated:
                 {outdated.includes(letter.document) && (
                   <Badge tone="warn">{t("letters.outdated")}</Badge>
                 )}
+                {letter.mail && <p class="hint">{t(`letters.mail.${letter.mail}`)}</p>}
               </>
             ),
           },
@@ -70,8 +73,12 @@ function Letters({ office: { contract }, letters, outdated }: Post & { outdated:
 
 export function ToPost({ post }: { post: Post }) {
   const { office, letters, last_posted: last } = post;
-  const all = letters.map(({ document }) => document);
+  const all = byPost(post).map(({ document }) => document);
   const outdated = useLive(() => outdatedOf(office, letters), [all.join()]).value ?? [];
+  // She must get a notice, so that is written again rather than dropped.
+  const stale = letters.filter(({ document }) => outdated.includes(document));
+  const renewals = stale.flatMap(({ kind, number }) => (kind === "notice" ? renewalOf(kind, number) : []));
+  const dropped = stale.filter(({ kind }) => kind !== "notice").map(({ document }) => document);
   const waiting = all.filter((document) => !outdated.includes(document));
   // The list is live, and a letter that was written after she printed is not in her pile.
   const [printed, setPrinted] = useState<string[]>();
@@ -96,6 +103,9 @@ export function ToPost({ post }: { post: Post }) {
     save(`${office.contract}-letters.pdf`, await printLetters(office.contract, documents));
     setPrinted(documents);
   }
+  async function renew(): Promise<void> {
+    await writeDue(office.contract, "notice", renewals);
+  }
   async function mark(): Promise<void> {
     await markPosted(office.contract, await stillWaiting(pile));
     setMarked(true);
@@ -118,10 +128,15 @@ export function ToPost({ post }: { post: Post }) {
           {outdated.length > 0 && (
             <Notice tone="warn">
               <p>{t("letters.outdated.help")}</p>
-              <Action
-                label={t("letters.outdated.remove", { count: format.number(outdated.length) })}
-                run={() => markPosted(office.contract, outdated)}
-              />
+              {renewals.length > 0 && (
+                <Action label={t("letters.outdated.renew", { count: format.number(renewals.length) })} run={renew} />
+              )}
+              {dropped.length > 0 && (
+                <Action
+                  label={t("letters.outdated.remove", { count: format.number(dropped.length) })}
+                  run={() => markPosted(office.contract, dropped)}
+                />
+              )}
             </Notice>
           )}
           <Letters {...post} outdated={outdated} />

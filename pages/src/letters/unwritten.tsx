@@ -18,6 +18,7 @@ function runsFor(kind: Due["kind"], due: Due[]): [job: string, Record<string, st
   const subjects = [...new Set(due.map(({ of }) => of))];
   if (kind === "invoice") return subjects.map((month) => ["invoices", { month }]);
   if (kind === "remittance") return subjects.map((selection) => ["letters", { kind, selection }]);
+  if (kind === "statement") return [["letters", { kind, to: subjects.join("\n") }]];
   // A relieved notice may have been issued long before its day.
   const fresh = due.filter(({ name, of }) => !name.startsWith(`notice-${of}@`));
   const inOneRun = fresh.length > SINGLY_MAX ? fresh : [];
@@ -30,24 +31,34 @@ function runsFor(kind: Due["kind"], due: Due[]): [job: string, Record<string, st
   return selections.map((selection) => ["letters", { kind: `tax-${kind}`, selection }]);
 }
 
-export function Unwritten({ post: { office, unwritten } }: { post: Post }) {
+type People = ReturnType<typeof useList>[0];
+
+/** Returns what the jobs have remarked. */
+export async function writeDue(contract: string, kind: Due["kind"], due: Due[], people?: People) {
+  const said = new Map<string, Finding>();
+  for (const [job, chosen] of runsFor(kind, due)) {
+    const options = { ...chosen, contract, lang: language() };
+    const work = await runAndSeal(job, { options, files: filesOf("people", [people]) });
+    for (const finding of work.findings) said.set(finding.text, finding);
+  }
+  noteChange();
+  return [...said.values()];
+}
+
+export function Unwritten({ post: { office, unwritten, not_debited } }: { post: Post }) {
   const list = `${office.contract} people`;
   const [people] = useList(list);
   const [findings, setFindings] = useState<Finding[]>([]);
   async function write(kind: Due["kind"], due: Due[]): Promise<void> {
-    const said = new Map<string, Finding>();
-    for (const [job, chosen] of runsFor(kind, due)) {
-      const options = { ...chosen, contract: office.contract, lang: language() };
-      const work = await runAndSeal(job, { options, files: filesOf("people", [people]) });
-      for (const finding of work.findings) said.set(finding.text, finding);
-    }
-    setFindings([...said.values()]);
-    noteChange();
+    setFindings(await writeDue(office.contract, kind, due, people));
   }
   if (unwritten.length + findings.length === 0) return null;
   return (
     <Card title={t("letters.unwritten")}>
       <p>{t("letters.unwritten.help", { count: format.number(unwritten.length) })}</p>
+      {not_debited.length > 0 && (
+        <p>{t("letters.not_debited", { count: format.number(not_debited.length) })}</p>
+      )}
       <div class="buttons">
         {groupsOf(unwritten, "kind").map(([kind, due]) => (
           <Action

@@ -2,7 +2,7 @@
 
 import type { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
-import { figureOf, taskOf } from "../dues/texts";
+import { firstFigureOf, taskOf } from "../dues/texts";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { contractTitle } from "../shell/presentation";
@@ -55,7 +55,7 @@ function energyCards({ meters, billers, accounts }: Holdings): Service[] {
     contracts: [nameOf(schema)],
     async figure() {
       const dues = await energyDues(schema);
-      return dues && figureOf(dues);
+      return dues && firstFigureOf([dues]);
     },
   }));
 }

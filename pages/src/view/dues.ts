@@ -1,5 +1,5 @@
 /** A view's key `dues`, and its function of that name. */
-import { casesOf, type Dues, duesOf, inEuros } from "../dues/answer";
+import { casesOf, type Dues, duesOf, inEuros, methodOf } from "../dues/answer";
 import { visit } from "../shell/visit";
 import type { Section } from "./format";
 import type { Scope } from "./scope";
@@ -22,5 +22,7 @@ export async function duesIn(
 /** Absent while the gateway cannot tell. */
 export async function duesFunction({ source }: Scope, id: unknown) {
   const found = (await casesOf(source.schema, source.person))?.find((one) => one.id === id);
-  return found && { open: inEuros(found.open_cents), overdue: inEuros(found.overdue_cents ?? 0) };
+  if (found === undefined) return undefined;
+  const { open_cents, overdue_cents = 0 } = found;
+  return { open: inEuros(open_cents), overdue: inEuros(overdue_cents), method: methodOf(found) };
 }

@@ -9,7 +9,7 @@ from harness import check, equal
 from post_room import DAY, HOUR, MINUTE, START, Room, post_room
 from scripted_relay import DROP, Relay, serving
 
-from concordat import mail_delivery, mail_smtp
+from concordat import mail_delivery, mail_marks, mail_smtp
 from concordat.mail_replies import fault_of
 from concordat.mail_status import post_summary
 
@@ -110,7 +110,12 @@ def backlog_moves(room: Room, relay: Relay) -> None:
         return "550 5.4.5 daily limit" if step == "END" and is_used else None
     relay.script = quota
     room.add(*(names := [f"m{n:02}" for n in range(16)]))
+    room.round()
+    check(room.outbox.limited_since(), "the status tells of the limit at once")
+    equal(set(mail_marks.fates(room.outbox, room.outbox.queue()[0].contract, True).values()),
+          {"queued"}, "and the office, that the documents will still be e-mailed")
     room.run_for(8 * DAY, 20 * MINUTE)
+    equal(room.outbox.limited_since(), None, "until the backlog is sent")
     equal((sorted(relay.recipients()), room.by_post()), (names, {}),
           "a backlog that takes twice give_up_days is sent whole")
     check(relay.connections < 8 * 60, f"with {relay.connections} connections")

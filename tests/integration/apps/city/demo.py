@@ -33,7 +33,7 @@ def check_city(bench):
     story = json.loads(done.stdout)
     equal([role for role, entry in story["roles"].items() if entry["hint"]],
           ["resident", "caregiver", "care officer", "second officer", "payer", "tax office",
-           "controller", "shop", "board"],
+           "controller", "treasurer", "shop", "board"],
           "each role has a hint")
     resident, contracts = story["resident"], story["contracts"]
 

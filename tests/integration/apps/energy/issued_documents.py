@@ -332,8 +332,9 @@ def closed_account(c: Office) -> None:
     c.submit("charge", who=c.member, period="2023-01-01", text="Fee", amount="10 EUR")
     c.close("2023-01")
     text = text_of(only_pdf(c.write("2023-01", "--lang=en")))
-    check("Please transfer €12.00" in text and "direct debit" not in text
+    check("Please transfer €12.00" in text and "We will collect" not in text
           and "on hold" in c.messages, "a member whose account is closed is asked for a transfer")
+    check("It will not be debited" in text, "also for the earlier amount, which was to be debited")
     equal({(one["method"], one["reason"]) for one in dues(c)}, {("transfer", "returned")},
           "her dues say why")
     c.run("submit", c.contract, "bank_received", "--as", c.manager, f"--arg=who={c.member}",

@@ -218,6 +218,37 @@ def write_off(city):
          "À payer 10,95", "Nous ne recouvrons plus")
 
 
+def debit_ends(city):
+    """Omar is told of a direct debit. Then the amount changes, and then his mandate ends."""
+    def waiting():
+        report = json.loads(city.run(f"letter list-waiting {TAX} --check --json"))
+        [letter] = [one for one in report["letters"] if one["number"] == "TF-9"]
+        return letter.get("outdated", False), "TF-9" in [one["case"] for one in
+                                                         report["not_debited"]]
+
+    def write():
+        city.run(f"letter write tax-notice {TAX} bill:TF-9 --lang fr --pdf again.pdf")
+        return " ".join(city.pages("again.pdf"))
+
+    def relieve(reason):
+        city.story.submit([OFFICE, CONTROLLER], TAX, "relieve", id="TF-9", amount="20 EUR",
+                          reason=reason)
+
+    city.story.submit(OFFICE, TAX, "assess", id="TF-9", payer=OMAR, kind="land", base="2200 EUR",
+                      base_day=f"{YEAR}-01-01", object="AB 9")
+    says(write(), "Nous prélèverons 620,00")
+    equal(waiting(), (False, False), "a new notice is current")
+    relieve("Cave")
+    equal(waiting(), (True, False), "one whose debit has changed is outdated")
+    says(write(), "Nous prélèverons 600,00", "réduite de 20,00")
+    city.run(f"directory edit {TAX} {OMAR} --set mandate= --set signed=")
+    equal(waiting(), (True, True), "the office learns that he must now transfer")
+    says(write(), "Merci de virer 600,00", "ne sera pas prélevée")
+    equal(waiting(), (False, False), "until it has written to him")
+    relieve("Grenier")
+    says(write(), "Merci de virer 580,00", "ne sera pas prélevée")
+
+
 def instalments_after_an_order(city):
     """The contract of release 0.4 accepts them, and the bank takes the whole tax all the same."""
     old, office, collector = "city.tax", "tax.office", "tax.collector"
@@ -244,6 +275,7 @@ def main(bench, _args):
     summer(city, reference)
     corrected_list(city)
     write_off(city)
+    debit_ends(city)
     instalments_after_an_order(city)
 
 

@@ -1,0 +1,197 @@
+#include "apps/common/letters/overtaken.h"
+
+#include <stdio.h>
+#include <sys/stat.h>
+#include <time.h>
+
+#include "apps/common/archive/record.h"
+#include "apps/common/letters/letters.h"
+#include "storage/folder_archive.h"
+
+/* Instalments run for a year. An account has a new document long before that. */
+enum { NOTICE_DAYS = 430, ACCOUNT_DAYS = 120, DAY_S = 86400, BYTES_MAX = 1 << 30 };
+
+struct search {
+    struct archive *archive;
+    json_t *latest; /* by case: the record of the last document that states a payment */
+    struct dues *dues;
+    int32_t today;
+    struct arena arena;
+};
+
+static bool is_kind(const json_t *record, const char *kind)
+{
+    return strcmp(archive_record_text(record, "kind"), kind) == 0;
+}
+
+/* A tax reminder's number is BILL-NO. */
+static const char *case_of(const json_t *record, struct arena *a)
+{
+    const char *number = archive_record_text(record, "number");
+    const char *dash = strrchr(number, '-');
+    if (is_kind(record, "reminder") && dash != NULL) {
+        return arena_text(a, bytes_of(number, (size_t)(dash - number)));
+    }
+    return is_kind(record, "notice") ? number : archive_record_text(record, "who");
+}
+
+static const json_t *detail(const json_t *record, const char *part, const char *name)
+{
+    return json_object_get(json_object_get(json_object_get(record, "details"), part), name);
+}
+
+static bool announces_debit(const json_t *record)
+{
+    const json_t *payment = detail(record, "mail", "payment");
+    return json_integer_value(json_object_get(payment, "cents")) > 0 &&
+           json_is_false(json_object_get(payment, "transfer"));
+}
+
+/* Times are cut to seconds. Of two documents in one second, that with the transfer counts. */
+static bool is_later(const json_t *record, const json_t *other)
+{
+    const int order =
+        strcmp(archive_record_text(record, "archived"), archive_record_text(other, "archived"));
+    return order != 0 ? order > 0 : !announces_debit(record);
+}
+
+static bool is_recent(const struct search *s, const char *key)
+{
+    char name[PATH_MAX];
+    char path[PATH_MAX];
+    struct stat facts;
+    const time_t days = strncmp(key, "notice-", strlen("notice-")) ? ACCOUNT_DAYS : NOTICE_DAYS;
+    snprintf(name, sizeof name, FOLDER_ARCHIVE "%s" ARCHIVE_RECORD_SUFFIX, key);
+    return folder_find(s->archive->request.folder, name, path) && stat(path, &facts) == 0 &&
+           facts.st_mtime >= time(NULL) - days * DAY_S;
+}
+
+/* `directory verify` reports a record that cannot be read. */
+static bool note_document(void *ctx, const char *file)
+{
+    struct search *s = ctx;
+    const struct archive_request *request = &s->archive->request;
+    char key[NAME_MAX + 1];
+    struct errtext ignored;
+    json_t *record = NULL;
+    if (archive_key_of_file(file, key) && is_recent(s, key) &&
+        !failed(archive_record_load(request->folder, key, &record, &ignored)) &&
+        detail(record, "mail", "payment") != NULL && archive_record_is_owned(s->archive, record) &&
+        archive_record_of_ledger(record, &request->law->session->profile)) {
+        const char *id = case_of(record, &s->arena);
+        const json_t *other = json_object_get(s->latest, id);
+        if (other == NULL || is_later(record, other)) {
+            json_object_set_nocheck(s->latest, id, record);
+        }
+    }
+    json_decref(record);
+    return true;
+}
+
+/* *ret is NULL if she has no such case any more. It lasts until the next call. */
+static err find_case(struct search *s, const json_t *record, const struct dues_case **ret)
+{
+    struct dues_cases cases = {0};
+    arena_reset(&s->arena);
+    const char *id = case_of(record, &s->arena);
+    TRY(dues_of_party(s->dues, archive_record_text(record, "who"), &s->arena, &cases));
+    *ret = NULL;
+    for (size_t i = 0; i < cases.count; i++) {
+        *ret = strcmp(cases.list[i].id, id) == 0 ? &cases.list[i] : *ret;
+    }
+    return err_ok();
+}
+
+/* False for an invoice, which never changes and so has no such text. */
+static bool states_other_payments(struct search *s, const json_t *record, const struct dues_case *c)
+{
+    const char *stated = json_string_value(detail(record, "state", "payments"));
+    const char *current = c == NULL ? NULL : letters_payments_text(c, &s->arena);
+    return stated != NULL && current != NULL && strcmp(current, stated) != 0;
+}
+
+/* The means need no reads of her own, so only the few who have lost their debit cost any. */
+static err add_if_not_debited(struct search *s, const json_t *record, json_t *found)
+{
+    const char *who = archive_record_text(record, "who");
+    const struct dues_case *c = NULL;
+    struct dues_means means;
+    TRY(dues_means_of_debt(s->dues, who, s->today, &means));
+    TRY(means.method == PAYMENT_TRANSFER ? find_case(s, record, &c) : err_ok());
+    /* A current letter may state an order that is still open, and the transfer after it. */
+    if (c != NULL && payment_any(c->payments, c->count, PAYMENT_TRANSFER) &&
+        (is_kind(record, "invoice") || states_other_payments(s, record, c))) {
+        const bool is_bill = is_kind(record, "notice") || is_kind(record, "reminder");
+        json_array_append_new(
+            found, json_pack("{ss ss ss ss}", "document", archive_record_text(record, "key"), "who",
+                             who, "case", c->id, "write", is_bill ? "notice" : "statement"));
+    }
+    return err_ok();
+}
+
+static err mark_if_outdated(struct search *s, json_t *letter)
+{
+    const struct archive_request *request = &s->archive->request;
+    const struct dues_case *c = NULL;
+    json_t *record = NULL;
+    TRY(archive_record_load(request->folder, archive_record_text(letter, "document"), &record,
+                            &request->law->session->why));
+    const err e = detail(record, "state", "payments") == NULL ? err_ok() : find_case(s, record, &c);
+    if (states_other_payments(s, record, c)) {
+        json_object_set_new(letter, "outdated", json_true());
+    }
+    json_decref(record);
+    return e;
+}
+
+static err compare(struct search *s, const json_t *letters, json_t *not_debited)
+{
+    for (void *at = json_object_iter(s->latest); at != NULL;
+         at = json_object_iter_next(s->latest, at)) {
+        const json_t *record = json_object_iter_value(at);
+        TRY(announces_debit(record) ? add_if_not_debited(s, record, not_debited) : err_ok());
+    }
+    for (size_t i = 0; i < json_array_size(letters); i++) {
+        TRY(mark_if_outdated(s, json_array_get(letters, i)));
+    }
+    return err_ok();
+}
+
+static err compare_with_list(struct search *s, const char *directory, const json_t *letters,
+                             json_t *not_debited)
+{
+    const struct archive_request *source = &s->archive->request;
+    const struct issuer_list_request request = {
+        .law = source->law, .folder = source->folder, .issuer = source->issuer, .dry_run = true};
+    struct issuer_list list = {0};
+    err e = err_ok();
+    if (issuer_list_load(&request, &list) == EXIT_DONE && list.found) {
+        s->dues = dues_new(&(struct dues_request){
+            .archive = s->archive, .list = &list, .directory = directory, .today = s->today});
+        e = compare(s, letters, not_debited);
+        dues_free(s->dues);
+    }
+    issuer_list_done(&list);
+    return err_is(e, ERR_DENIED) ? err_ok() : e; /* whoever only posts may not read accounts */
+}
+
+err overtaken_add(struct archive *a, const char *directory, bool checks_letters, json_t *report)
+{
+    struct law *law = a->request.law;
+    json_t *not_debited = json_array();
+    json_object_set_new(report, "not_debited", not_debited);
+    if (!dues_supports(law)) {
+        return err_ok();
+    }
+    struct search s = {
+        .archive = a, .latest = json_object(), .today = registry_day(law, time(NULL))};
+    arena_init(&s.arena, BYTES_MAX);
+    err e = folder_archive_walk(a->request.folder, &s, &law->session->why, note_document);
+    if (!failed(e) && json_object_size(s.latest) > 0) {
+        const json_t *letters = checks_letters ? json_object_get(report, "letters") : NULL;
+        e = compare_with_list(&s, directory, letters, not_debited);
+    }
+    arena_done(&s.arena);
+    json_decref(s.latest);
+    return e;
+}

@@ -1,0 +1,35 @@
+// What the home page says of several payments.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { firstFigureOf } from "pages/dues/texts";
+import { loadWords } from "pages/shell/words";
+
+globalThis.fetch = async (name) => new Response(readFileSync(name));
+await loadWords("en");
+
+const debit = (cents, day = "2027-02-15", more = {}) => ({ cents, day, method: "debit", ...more });
+
+function bill(id, ...payments) {
+  return { id, payments, open_cents: payments.reduce((sum, { cents }) => sum + cents, 0), today: "2027-01-01" };
+}
+
+test("the figure is all that the bank takes on the first day", () => {
+  const { note, data } = firstFigureOf([bill("A", debit(48980)), bill("B", debit(7905), debit(100, "2027-03-15"))]);
+  assert.equal(data["due-cents"], "56885");
+  assert.match(note, /We will debit €568\.85 .* All your bills together: €569\.85\.$/);
+});
+
+test("a debit that takes too much is explained", () => {
+  const excess = { cents: -10000, day: null, method: "carried", reason: "overpaid" };
+  const { note } = firstFigureOf([bill("A", debit(48980), excess), bill("B", debit(7905))]);
+  assert.match(note, /debit €568\.85 .* Afterwards you will be €100\.00 in credit\.$/);
+  assert.doesNotMatch(note, /together/);
+});
+
+test("after a returned debit she is asked to fund her account", () => {
+  assert.match(firstFigureOf([bill("A", debit(1518))]).note, /You do not need to do anything/);
+  const { note } = firstFigureOf([bill("A", debit(1518, "2027-02-15", { reason: "returned" }))]);
+  assert.match(note, /enough money in your account\.$/);
+  assert.doesNotMatch(note, /do not need/);
+});
