@@ -83,14 +83,16 @@ async function compareModel(office, account) {
   count(town, "model", all);
 }
 
-/** The figure is her next payment of all. Each case that she must act on is a task. */
+/** The figure is all that moves on her first day. Each case that she must act on is a task. */
 async function compareHome(page, town, { name, cases, stated }) {
   const nexts = [...stated].map(([id, [next]]) => [id, next]);
   const moving = nexts.filter(([, next]) => next && next.method !== "carried");
   const [earliest] = moving.map(([, { day }]) => day ?? "").sort();
   const open =
     moving.length > 0 ? moving.filter(([, { day }]) => (day ?? "") === earliest) : nexts.filter(([, next]) => next);
-  const allowed = (open.length > 0 ? open : nexts).map(show);
+  const sameDay = ({ method, day }) => [...stated.values()].flat().filter((one) => one.method === method && one.day === day);
+  const summed = ([id, next]) => [id, moving.length > 0 ? { ...next, cents: sum(sameDay(next)) } : next];
+  const allowed = (open.length > 0 ? open : nexts).map(summed).map(show);
   const toDo = moving.filter(([, { method }]) => method === "transfer");
   await readHome(page, cases, (figures, tasks) => {
     assert.ok(
@@ -171,11 +173,23 @@ async function compareAccount(office, account, documents) {
   await compareHome(page, town, account);
 }
 
+const waitingLetters = async (office) => (await office.run("letter", "list-waiting", office.contract))[0];
+
+/** The office knew, before it wrote again, of each case whose debit had become a transfer. */
+function compareEndedDebits(account, before, { not_debited: listed }) {
+  for (const [id, payments] of account.stated) {
+    const hasEnded = before.get(id)?.[0]?.method === "debit" && payments.some(({ method }) => method === "transfer");
+    assert.ok(!hasEnded || listed.some((one) => one.case === id), `nobody is to tell ${account.name} to transfer ${id}`);
+  }
+}
+
 /** `changed`: the accounts that the step has touched. The next bank file is compared for all. */
 export async function compare(office, changed) {
   const accounts = office.accounts.filter((account) => changed.includes(account) && account.cases.size > 0);
+  const [waiting, before] = [await waitingLetters(office), accounts.map(({ stated }) => new Map(stated))];
   const documents = accounts.length > 0 ? await office.currentDocuments(accounts) : undefined;
   await Promise.all(accounts.map((account) => compareAccount(office, account, documents)));
+  if (office.newDocuments.length === 0) accounts.forEach((account, at) => compareEndedDebits(account, before[at], waiting));
   await compareNewDocuments(office);
   await comparePreview(office);
 }
