@@ -13,7 +13,8 @@ enum { NOTICE_DAYS = 430, ACCOUNT_DAYS = 120, DAY_S = 86400, BYTES_MAX = 1 << 30
 
 struct search {
     struct archive *archive;
-    json_t *latest; /* by case: the record of the last document that states a payment */
+    json_t *latest;     /* by case: the record of the last document that states a payment */
+    time_t last_issued; /* older files are not read; 0: unknown */
     struct dues *dues;
     int32_t today;
     struct arena arena;
@@ -63,7 +64,7 @@ static bool is_recent(const struct search *s, const char *key)
     const time_t days = strncmp(key, "notice-", strlen("notice-")) ? ACCOUNT_DAYS : NOTICE_DAYS;
     snprintf(name, sizeof name, FOLDER_ARCHIVE "%s" ARCHIVE_RECORD_SUFFIX, key);
     return folder_find(s->archive->request.folder, name, path) && stat(path, &facts) == 0 &&
-           facts.st_mtime >= time(NULL) - days * DAY_S;
+           facts.st_mtime >= s->last_issued - days * DAY_S;
 }
 
 /* `directory verify` reports a record that cannot be read. */
@@ -186,6 +187,10 @@ err overtaken_add(struct archive *a, const char *directory, bool checks_letters,
     struct search s = {
         .archive = a, .latest = json_object(), .today = registry_day(law, time(NULL))};
     arena_init(&s.arena, BYTES_MAX);
+    struct stat facts;
+    if (stat(arena_printf(&s.arena, "%s/" FOLDER_ARCHIVE, a->request.folder->path), &facts) == 0) {
+        s.last_issued = facts.st_mtime;
+    }
     err e = folder_archive_walk(a->request.folder, &s, &law->session->why, note_document);
     if (!failed(e) && json_object_size(s.latest) > 0) {
         const json_t *letters = checks_letters ? json_object_get(report, "letters") : NULL;

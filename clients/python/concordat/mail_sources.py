@@ -1,4 +1,5 @@
 """Turns rows of the ledger into items of the outbox. A source's first run adds none."""
+import contextlib
 import dataclasses
 import logging
 import time
@@ -229,11 +230,23 @@ class Tasks:
             return None
         return inquiries.payments(self._contract.name, party, str(keys[0])) if party else []
 
+    def _withdrawn_orders(self, task: Row) -> dict[str, list[str]]:
+        """By case, their batches. After one she may have to transfer, so each is a new notice."""
+        found: dict[str, list[str]] = {}
+        if self._follows_dues(task):
+            with contextlib.suppress(OthersData):
+                for row in self._ledger.rows(self._contract.name, "bank_item",
+                                             where={"state": "withdrawn"}):
+                    found.setdefault(row["who"], []).append(row["batch"])
+        return found
+
     def _survey(self, source: str, task: Row, known: set[str], inquiries: Inquiries) -> Survey:
-        survey = Survey()
+        survey, withdrawn = Survey(), self._withdrawn_orders(task)
         for keys, row in list(self.rows(task)):
             id_ = digest(source, keys, row.get(task["to"]), row.get(task.get("since", "")))
             survey.notices[id_] = keys, row
+            for batch in withdrawn.get(str(keys[0]), ()) if withdrawn else ():
+                survey.notices[digest(id_, batch)] = keys, row
             due = row.get(task.get("due", ""))
             due = due.date() if isinstance(due, datetime) else due if isinstance(
                 due, date) else None

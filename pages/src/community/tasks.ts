@@ -132,7 +132,10 @@ async function billingSteps(of: Community, shown: string | undefined): Promise<S
 async function letterSteps(of: Community): Promise<Step[]> {
   const post = await postOf(of.name);
   if (post === undefined) return [];
-  const toWrite = groupsOf(post.unwritten.filter(({ kind }) => kind === "invoice"), "of").map(
+  const toWrite = groupsOf(
+    post.unwritten.filter(({ kind }) => kind === "invoice"),
+    "of",
+  ).map(
     ([period, { length }]): Step => ({
       name: "write",
       period,

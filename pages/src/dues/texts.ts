@@ -77,7 +77,7 @@ function goTogether(a: Payment, b: Payment): boolean {
 
 const sumOf = (payments: Payment[]) => payments.reduce((sum, { cents }) => sum + cents, 0);
 
-/** All that moves on the first day. A payment without a day is due at once, unless nothing moves. */
+/** All that moves on the first day. A payment without one is due at once, unless it is carried. */
 export function firstFigureOf(all: Dues[]): Figure | undefined {
   const rankOf = ({ payments: [next] }: Dues) =>
     !next ? "c" : next.method === "carried" ? "b" : `a${next.day ?? ""}`;

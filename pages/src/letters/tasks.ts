@@ -32,8 +32,13 @@ async function readPost(office: Office): Promise<Post | undefined> {
   const names = new Set(waiting.unwritten);
   const unwritten = due.filter(({ name, day }) => names.has(name) && day >= waiting.since);
   const renewals = waiting.not_debited.map((one) => renewalOf(one.write, one.case));
-  const isRenewed = ({ kind, of }: Due) => renewals.some((one) => one.kind === kind && one.of === of);
-  return { ...waiting, office, unwritten: [...unwritten.filter((one) => !isRenewed(one)), ...renewals] };
+  const isRenewed = ({ kind, of }: Due) =>
+    renewals.some((one) => one.kind === kind && one.of === of);
+  return {
+    ...waiting,
+    office,
+    unwritten: [...unwritten.filter((one) => !isRenewed(one)), ...renewals],
+  };
 }
 
 /** Undefined if she issues nothing under the contract, or if its archive is at another gateway. */
@@ -74,7 +79,9 @@ async function tasksIn(office: Office): Promise<Task[]> {
   const toWrite = groupsOf(due, "kind").map(([kind, some]) =>
     task(t(`letters.write.${kind}`), t("letters.count", { count: format.number(some.length) })),
   );
-  return !isEnergy && byPost(post).length > 0 ? [...toWrite, task(t("letters.post"), countText(post))] : toWrite;
+  return !isEnergy && byPost(post).length > 0
+    ? [...toWrite, task(t("letters.post"), countText(post))]
+    : toWrite;
 }
 
 export async function letterTasks(): Promise<Promise<Task[]>[]> {

@@ -77,7 +77,9 @@ export function ToPost({ post }: { post: Post }) {
   const outdated = useLive(() => outdatedOf(office, letters), [all.join()]).value ?? [];
   // She must get a notice, so that is written again rather than dropped.
   const stale = letters.filter(({ document }) => outdated.includes(document));
-  const renewals = stale.flatMap(({ kind, number }) => (kind === "notice" ? renewalOf(kind, number) : []));
+  const renewals = stale.flatMap(({ kind, number }) =>
+    kind === "notice" ? renewalOf(kind, number) : [],
+  );
   const dropped = stale.filter(({ kind }) => kind !== "notice").map(({ document }) => document);
   const waiting = all.filter((document) => !outdated.includes(document));
   // The list is live, and a letter that was written after she printed is not in her pile.
@@ -129,7 +131,10 @@ export function ToPost({ post }: { post: Post }) {
             <Notice tone="warn">
               <p>{t("letters.outdated.help")}</p>
               {renewals.length > 0 && (
-                <Action label={t("letters.outdated.renew", { count: format.number(renewals.length) })} run={renew} />
+                <Action
+                  label={t("letters.outdated.renew", { count: format.number(renewals.length) })}
+                  run={renew}
+                />
               )}
               {dropped.length > 0 && (
                 <Action

@@ -528,6 +528,13 @@ def taxes(mail: Mail) -> None:
     lea, omar = (text_of(message) for _, message in sorted(run("payers").items()))
     check("Please transfer €600.00" in lea and "620" not in lea, "a superseded notice is not sent")
     check("has changed since" in omar and "€" not in omar, "nor an outdated amount stated")
+    bank = story.folder / "tax-debits"
+    story.run("bank", "export", tax.CONTRACT, "--due", story.today() + timedelta(60),
+              "--only=collect", "--out", bank, party=tax.OFFICE)
+    [order] = bank.glob("*.xml")
+    story.run("bank", "withdraw", tax.CONTRACT, order.stem, "TF-1002", "--reason=AC04",
+              party=tax.OFFICE)
+    equal([*run("payers")], ["1002"], "he whose debit has failed for good is told of his task")
 
 
 def own_presentation(mail: Mail) -> None:

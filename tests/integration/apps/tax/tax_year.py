@@ -221,6 +221,9 @@ def write_off(city):
 def debit_ends(city):
     """Omar is told of a direct debit. Then the amount changes, and then his mandate ends."""
     def waiting():
+        noon = datetime.datetime(YEAR, 8, 20, 12).timestamp()
+        for record in city.work.glob("directory/*/issued/notice-TF-9*.json"):
+            os.utime(record, (noon, noon))  # the file system keeps the real time
         report = json.loads(city.run(f"letter list-waiting {TAX} --check --json"))
         [letter] = [one for one in report["letters"] if one["number"] == "TF-9"]
         return letter.get("outdated", False), "TF-9" in [one["case"] for one in
