@@ -195,8 +195,8 @@ static void compare_section(const struct comparison *c, const struct section *s,
     const json_t *old = json_object_get(before, s->name);
     const json_t *new = json_object_get(after, s->name);
     for (size_t i = 0; i < json_array_size(new); i++) {
-        const json_t *entry = json_array_get(new, i);
-        compare_entry(c, s, find_entry(old, s->key, entry), entry);
+        const json_t *item = json_array_get(new, i);
+        compare_entry(c, s, find_entry(old, s->key, item), item);
     }
     for (size_t i = 0; i < json_array_size(old); i++) {
         if (find_entry(new, s->key, json_array_get(old, i)) == NULL) {

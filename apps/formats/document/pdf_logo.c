@@ -252,6 +252,7 @@ err pdf_logo_convert(struct bytes file, uint32_t backdrop, struct arena *a, stru
                      struct errtext *reterr)
 {
     struct conversion *c =
+        // cppcheck-suppress invalidFunctionArg ; an anonymous mapping has no file
         mmap(NULL, sizeof *c, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     require(c != MAP_FAILED);
     const pid_t child = fork();

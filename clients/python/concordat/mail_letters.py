@@ -72,7 +72,7 @@ def document_letter(config: Config, contract: Contract, notice: Letter,
                     documents: list[tuple[Row, bytes]]) -> Letter:
     """Its text is that of the document that requests the money."""
     requesting = paid_with(documents[0][0])
-    (record, pdf), *others = sorted(documents, key=lambda one: one[0]["number"] != requesting)
+    (record, pdf), *others = sorted(documents, key=lambda one: bool(one[0]["number"] != requesting))
     details = record["details"]
     mail = details.get("mail", {})
     letter = replace(notice, text="invoice" if record["kind"] == "invoice" else "letter",

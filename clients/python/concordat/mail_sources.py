@@ -166,7 +166,7 @@ class Tasks:
             funder = self._funders.of_budget(row.get(task["funder_of"], ""), row.get("holder"))
             if funder is None:
                 raise HiddenAddressee("awarded")
-            return funder
+            return str(funder)
         to = task["to"]
         name, _, field = to.partition(".")
         if not field:

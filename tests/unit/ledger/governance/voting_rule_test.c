@@ -24,9 +24,14 @@ static const char ALARM[] =
     "\"broken\"\n}\n";
 
 static struct world w;
-static uint32_t serial;
 static uint64_t last;  /* proposal */
 static uint64_t tried; /* actions, as a bit set */
+
+static uint32_t next_serial(void)
+{
+    static uint32_t serial;
+    return ++serial;
+}
 
 /* ---- requests ---- */
 
@@ -90,13 +95,13 @@ static void send_as(struct plan plan, const char *institution)
 
 static struct ledger_proposal propose(const struct ask *ask)
 {
-    send_as(council_propose(&w, ++serial, ask), "energie");
+    send_as(council_propose(&w, next_serial(), ask), "energie");
     return council_show(&w, ++last);
 }
 
 static enum ledger_proposal_state vote(struct bytes institution, const char *ballot)
 {
-    send_as(council_vote(&w, ++serial, last, ballot), world_text(&w, institution));
+    send_as(council_vote(&w, next_serial(), last, ballot), world_text(&w, institution));
     return council_show(&w, last).state;
 }
 
@@ -121,7 +126,7 @@ static void try_each_no(const struct ask *ask)
         assert_int_equal(vote(who, "no"), ends ? PROPOSAL_REFUSED : PROPOSAL_OPEN);
         assert_int_equal(council_show(&w, last).vetoed, vetoes);
         if (!ends) {
-            send_as(council_withdraw(&w, ++serial, last), "energie");
+            send_as(council_withdraw(&w, next_serial(), last), "energie");
         }
         members = p.vote_count;
     }
@@ -170,7 +175,7 @@ static uint64_t arm(void)
     const struct plan plan = {.actions = {{"alarm", "arm", "{}"}},
                               .signers = {KEY_TELLER},
                               .on_behalf = "teller",
-                              .serial = ++serial};
+                              .serial = next_serial()};
     assert_int_equal(world_do(&w, &plan).end, LEDGER_ACCEPTED);
     return w.head.position - 1;
 }
@@ -214,7 +219,7 @@ static void decide_on_members(void)
     decide("node_remove", ARGS("node", "5"));
     decide("institution_add", newcomer());
     const struct bytes key = ARGS("party", "shop", "key", "5");
-    send_as((struct plan){.actions = {{"ledger", "party_add", NULL, key}}, .serial = ++serial},
+    send_as((struct plan){.actions = {{"ledger", "party_add", NULL, key}}, .serial = next_serial()},
             "sigra");
     assert_int_equal(decide("institution_remove", ARGS("institution", "sigra")).needed, 3);
     decide("key_revoke", key);
