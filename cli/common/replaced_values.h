@@ -5,8 +5,8 @@
 
 #include "clients/core/session_ask.h"
 
-/* Prints one line for each value on standard error, or why they cannot be told. The node gets the encoded body without
- * signatures, so it cannot record the request. */
+/* Prints one line for each value on standard error, or why they cannot be told. The node gets the
+ * encoded body without signatures, so it cannot record the request. */
 void replaced_values_show(struct session *s, struct bytes body, const struct bytes *signers,
                           size_t signer_count);
 

@@ -3,7 +3,7 @@
 
 #include "rules/tools/retention.h"
 
-/* Whether the date comes from the event's arguments or from a stored row, and not from the clock. */
+/* Whether the date comes from an argument or a stored row, and not from the clock. */
 static bool depends_on_case(const struct event *e, const struct node *n)
 {
     if (n == NULL || n->kind == NODE_LITERAL) {
