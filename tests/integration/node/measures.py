@@ -48,7 +48,7 @@ def add_measure(bench):
     check("CHF is not a measure of this ledger" in early,
           f"nobody knows the measure yet: {early.splitlines()[0]}")
     agree(bench, 1, "measure_add", f"line={LINE}")
-    check("contracts can count in one more measure" in bench.run("proposal", "show", "1").stdout,
+    check("CHF is added as a currency or unit" in bench.run("proposal", "show", "1").stdout,
           "whoever votes reads in plain words what about")
     shown = bench.json("ledger", "list-settings")["measures"]
     check(shown[-1]["line"] == LINE and shown[-1]["added_height"] > 0 and
