@@ -362,7 +362,7 @@ async function correctPrices(stage, page) {
     await page.sees(/Until then: 20(\.0+)?\s?%/); // the contract's own value: no row has set it
     await page.sees(/New: 10(\.0+)?\s?%/);
   });
-  await expect(vat.first()).toContainText(/10\s%.*20\s% through 31 Oct 2022/);
+  await expect(vat.first()).toContainText(/10\s%.*20\s% until 31 Oct 2022/);
   await open(page, "Ben Maier");
   await page.press("member.price.change");
   await page.enter("arg.since", "1.11.2022");
