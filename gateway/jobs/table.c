@@ -292,7 +292,7 @@ static const struct job JOBS[] = {
     {"directory-unsent", JOB_MANAGERS, "letter list-waiting --json --limit 250", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"due", JOB_TEXT, JOB_ARGUMENT | JOB_MANY},
-        {"check", JOB_FLAG, 0},
+        {"mark-outdated", JOB_FLAG, 0},
         {"owner", JOB_PARTY, JOB_NEEDED},
     }},
     {"directory-print", JOB_MANAGERS, "letter print --json --pdf out/letters.pdf", {

@@ -118,7 +118,8 @@ static err list_waiting(struct directory_command *c, struct archive *a)
         return err_ok();
     }
     TRY(sent_list_waiting(a, limit, &report));
-    const err e = overtaken_add(a, given_value(g, "directory"), given_has(g, "check"), report);
+    const err e =
+        overtaken_add(a, given_value(g, "directory"), given_has(g, "mark-outdated"), report);
     if (failed(e)) {
         json_decref(report);
         return e;
@@ -151,7 +152,7 @@ static int run_list(const struct given *g)
 
 static const struct option LIST_OPTIONS[] = {
     {"limit", "COUNT", "list at most so many letters; default: 1000", false},
-    {"check", NULL, "also mark the letters whose payments have changed since", false},
+    {"mark-outdated", NULL, "also mark the letters whose payments have changed since", false},
     COMMON};
 
 const struct command LETTER_LIST_WAITING = {

@@ -59,7 +59,7 @@ export async function listWaiting(contract: string, due: string[] = []): Promise
 
 /** The keys of those whose payments have changed. This reads each recipient's dues. */
 export async function listOutdated(contract: string): Promise<string[]> {
-  const { output } = await run("directory-unsent", { contract, check: "true" });
+  const { output } = await run("directory-unsent", { contract, "mark-outdated": "true" });
   const { letters }: Waiting = JSON.parse(output);
   return letters.filter(({ outdated }) => outdated).map(({ document }) => document);
 }

@@ -224,7 +224,7 @@ def debit_ends(city):
         noon = datetime.datetime(YEAR, 8, 20, 12).timestamp()
         for record in city.work.glob("directory/*/issued/notice-TF-9*.json"):
             os.utime(record, (noon, noon))  # the file system keeps the real time
-        report = json.loads(city.run(f"letter list-waiting {TAX} --check --json"))
+        report = json.loads(city.run(f"letter list-waiting {TAX} --mark-outdated --json"))
         [letter] = [one for one in report["letters"] if one["number"] == "TF-9"]
         return letter.get("outdated", False), "TF-9" in [one["case"] for one in
                                                          report["not_debited"]]
