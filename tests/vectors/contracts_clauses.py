@@ -13,7 +13,8 @@ CONTRACTS = Path(__file__).resolve().parents[2] / "contracts"
 CONDITIONS = {
     "care": {"11.2": "as far as it reaches", "25": "suspended"},
     "care-office": {"5": "filed afterwards"},
-    "care-recovery": {"1": "up to 42 days", "8": "unless small"},
+    "care-recovery": {"1": "up to {first_days} + {second_days} + {third_days} days",
+                      "8": "unless small"},
     "certificates": {"7": "needs no consent", "12": "change of owner", "14": "its devices"},
     "documents": {"1": "one period", "7": "only if given"},
     "local": {"2": "as a business", "4": "other members", "7": "once a month", "11": "funded"},
