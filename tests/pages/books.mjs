@@ -256,12 +256,12 @@ async function returnedPayment(stage, page) {
   stage.ok("a payment and its return are one row each, with the reason in words");
 
   const ben = await stage.signIn(BEN, { at: "#/" });
-  await ben.sees("dues.reason.returned.why", { why: ben.t("bank.reason.AM04") });
+  await ben.sees(/Please transfer €14\.40/); // the returned €7.00 do not count
   await step(stage, ben, "books-returned-home");
   await ben.go("#/my/account");
   await ben.sees("my.why.debit_returned", { reason: ben.t("bank.reason.AM04") });
   await ben.context().close();
-  stage.ok("his own pages say that it came back");
+  stage.ok("he is asked for the whole amount, and his account says what came back");
 }
 
 async function rejectedDebit(stage, page) {

@@ -20,7 +20,10 @@ function everyAlarmHasATitle(stage) {
   );
   assert.deepEqual(
     names(read("pages/words/operator.tsv"), /^operator\.finding\.([a-z-]+)\t/gm),
-    names(read("cli/doctor/verdict.c"), /add\(s, "([a-z-]+)"/g),
+    new Set([
+      ...names(read("cli/doctor/verdict.c"), /add\(s, "([a-z-]+)"/g),
+      ...names(read("clients/core/mail_state.c"), /"(mail-[a-z-]+)"/g),
+    ]),
   );
 }
 
