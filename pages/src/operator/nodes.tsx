@@ -113,7 +113,8 @@ export function Nodes({ status, old }: { status: Status; old: boolean }) {
   const { nodes, pending } = status;
   return (
     <Card title={t("operator.nodes")}>
-      <div class="nodes">
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it */}
+      <div class="nodes" tabIndex={0}>
         <Table caption={t("operator.nodes")} columns={columnsOf(old)} rows={nodes} />
       </div>
       {pending.map(({ node, what, why }) => (
