@@ -144,9 +144,14 @@ async function post(stage, office) {
   await step(stage, office, "tax-letters");
   assert.match(await printed(office, "letters.print"), /OM-2.*85,00.*TF-1001.*Surface mesurée/); // as corrected
   await office.press("letters.mark");
-  await office.sees("letters.none");
+  await office.sees("letters.posted", { count: 2 });
+  // The other three were paid after they had been written.
+  await office.press(office.getByRole("button", { name: office.t("letters.outdated.renew", { count: 3 }) }));
+  const renewed = office.getByRole("row", { name: /TF-1003/ }).filter({ hasText: office.t("archive.reissued") });
+  await renewed.filter({ hasNotText: office.t("letters.outdated") }).waitFor();
+  await office.getByText(office.t("letters.outdated.help")).waitFor({ state: "detached" });
   await step(stage, office, "tax-posted");
-  stage.ok("a new notice is a task until it is written, and a letter until it is posted");
+  stage.ok("a new notice is a task until it is written, and a letter until it is posted; outdated ones are renewed");
 }
 
 /** The file is as the mail service writes it, which tests/integration/apps/directory/mail_service.py checks. */
