@@ -59,7 +59,7 @@ function checkCall(callee: Node, args: Node[], names: Names, events: string[]): 
   const [given = {}] = args.map((arg) => check(arg));
   for (const field of (name === "matching" && item.fields && given.fields?.keys()) || [])
     expectOneOf("field", field, item.fields?.keys() ?? []);
-  if (name === "dues") return { fields: namesOf(["open", "overdue"]) };
+  if (name === "dues") return { fields: namesOf(["open", "overdue", "method"]) };
   return name === "history" ? given : item;
 }
 
