@@ -52,7 +52,7 @@ function Failures({ motion }: { motion: Motion }) {
 }
 
 /** Certificates and long keys are compared by their hash. */
-function Octets({ digits }: { digits: string }) {
+function Bytes({ digits }: { digits: string }) {
   const load = useLoad(async () => {
     const bytes = Uint8Array.from(digits.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
     return `SHA-256 ${hex(new Uint8Array(await crypto.subtle.digest("SHA-256", bytes)))}`;
@@ -63,7 +63,7 @@ function Octets({ digits }: { digits: string }) {
 /** All arguments, so that nothing is voted on unseen. */
 function Arguments({ motion }: { motion: Motion }) {
   const shown = (name: string, value: string) =>
-    /(^|_)key$|^certificate$/.test(name) ? <Octets digits={value} /> : value;
+    /(^|_)key$|^certificate$/.test(name) ? <Bytes digits={value} /> : value;
   // The policy has its own section. A pruning's height is where its time and position are.
   const items = Object.entries(spokenArguments(motion)).filter(
     ([name]) => name !== "policy" && name !== "height",
