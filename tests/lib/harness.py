@@ -5,8 +5,6 @@ Each test is a program: harness.main(test) gives it a Lab and ends with 0, 1 or 
 import argparse
 import contextlib
 import datetime
-import importlib.machinery
-import importlib.util
 import json
 import linecache
 import os
@@ -22,24 +20,15 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 ROOT = os.path.dirname(os.path.dirname(HERE))
 sys.path.append(ROOT)  # for the stories in apps/ and deploy/
 os.environ["LC_ALL"] = "C.UTF-8"  # checks look for English words
+sys.dont_write_bytecode = True
+
+from deploy import labs as lab_module  # noqa: E402
 
 FOUNDED_AT = {}  # the folder of a test: the level at which its ledger was founded
 
 
 class Skip(Exception):
     """The machine lacks something; the test prints SKIP and why."""
-
-
-def load_lab_module():
-    loader = importlib.machinery.SourceFileLoader("lab", os.path.join(ROOT, "deploy", "lab"))
-    spec = importlib.util.spec_from_loader("lab", loader)
-    module = importlib.util.module_from_spec(spec)
-    sys.dont_write_bytecode = True
-    loader.exec_module(module)
-    return module
-
-
-lab_module = load_lab_module()
 
 
 def check(fact, text):
@@ -137,6 +126,7 @@ class Bench:
 
     def __init__(self, build, folder):
         self.build, self.folder = build, folder
+        self.further = []  # the benches of further_ledger()
         self.lab = lab_module.Lab(os.path.join(folder, "lab"))
         self.cli = lab_module.binary(build, "concordat")
         self.expected = None  # words in a log that the test itself has caused
@@ -144,9 +134,13 @@ class Bench:
         self.strict_reads = False
         self.auditor_profile = None
 
-    def up(self, nodes=3, election_ms=1000, options=(), apart=True, parties=(), **keys):
-        """parties: those that the test will register; the clients' certificates name them."""
+    def up(self, nodes=3, election_ms=1000, options=(), apart=True, parties=(), hosts=(),
+           **keys):
+        """parties: those that the test will register; the clients' certificates name them.
+        hosts: the only institutions with nodes; of two, each has two, as in ville and ville2."""
         options = [*options, "--level", str(self.level), *(["--apart"] if apart else [])]
+        if hosts:
+            options.append(f"--hosts={','.join(hosts)}")
         if self.level > lab_module.default_level(self.cli):
             options.append("--draft")
         if self.strict_reads and self.level >= 3:
@@ -160,8 +154,27 @@ class Bench:
         FOUNDED_AT[self.folder] = self.level
         self.lab.load()
 
+    def further_ledger(self, name):
+        """The bench of another lab, in a subfolder. It is stopped and checked with this one."""
+        bench = Bench(self.build, os.path.join(self.folder, name))
+        bench.level, bench.strict_reads = self.level, self.strict_reads
+        os.makedirs(bench.folder, exist_ok=True)
+        self.further.append(bench)
+        return bench
+
+    def site(self, institution, paths):
+        """The address of one site for this lab and others, as in paths={"/care/": bench}."""
+        address = lab_module.run([os.path.join(ROOT, "deploy", "lab"), "site", "--dir",
+                                  self.lab.folder, "--institution", institution,
+                                  *(f"--path={path}={b.lab.folder}" for path, b in paths.items())])
+        for bench in (self, *paths.values()):
+            bench.lab.load()
+        return address.strip()
+
     def down(self):
         """Stops everything; a node that was told by a sanitizer must not pass unseen."""
+        for bench in self.further:
+            bench.down()
         if os.path.exists(self.lab.file):
             self.lab.load()
             subprocess.run([os.path.join(ROOT, "deploy", "lab"), "down", "--keep-data", "--dir",
@@ -171,7 +184,7 @@ class Bench:
         """What sanitizers or internal errors wrote into the nodes' logs."""
         marks = ("ERROR: AddressSanitizer", "runtime error:", "ERROR: LeakSanitizer",
                  "WARNING: ThreadSanitizer", "internal error at", "concordat: fatal")
-        found = []
+        found = [finding for bench in self.further for finding in bench.findings()]
         for name in [*self.lab.facts.get("nodes", {}), *self.lab.gateways()]:
             with contextlib.suppress(OSError):
                 with open(self.lab.path(name, "log.txt"), errors="replace") as f:
@@ -217,7 +230,7 @@ class Bench:
         until = (today or datetime.date.today()) + datetime.timedelta(days=300)
         for contract in contracts or sorted({c["name"] for c in self.lines("contract", "list")}):
             keys = [f"--key={name}={self.lab.path(name, 'keys', 'governance.key')}"
-                    for name in self.nodes]
+                    for name in self.lab.institutions()]
             proposal = self.json("propose", "action", "sight_grant", "--arg=party=auditor",
                                  f"--arg=contract={contract}", "--arg=place=*",
                                  f"--arg=until={until}", keys[0])["proposal"]
