@@ -10,6 +10,7 @@
 #include "proto/service.h"
 #include "server/credentials.h"
 #include "server/heads/attest.h"
+#include "server/members/hosts.h"
 #include "server/parts.h"
 #include "server/request/outcome.h"
 #include "server/request/sequence.h"
@@ -226,6 +227,10 @@ static const char *why_stranger(const struct node *n, const struct tls_peer *pee
     if (!bytes_equal(bytes_text(peer->identity.origin), ledger_origin(n->ledger))) {
         return "the certificate is for another ledger";
     }
+    if (hosts_exclude_institution(n, bytes_text(peer->identity.institution))) {
+        return "only institutions that run a node read this ledger, and yours runs none; sign your "
+               "vote or request with --out FILE, and send the file to a host";
+    }
     const char *why = credentials_ended(n, peer);
     return why == NULL && peer->expiry_forgiven && !is_for_late(path) ? CREDENTIALS_LATE : why;
 }
@@ -325,6 +330,11 @@ enum grpc_status services_admit(struct grpc_call *call, struct errtext *reterr)
         refusal_mark(call, no.reason, no.retry);
         (void)err_fail(reterr, ERR_DENIED, "%s", no.text);
         return (enum grpc_status)reason_grpc_status(no.reason);
+    }
+    if (why == NULL && session && pass.kind == PASS_PERSON &&
+        hosts_exclude_party(n, bytes_text(pass.party))) {
+        why = "the institution that registered this party runs no node, and reads nothing of this "
+              "ledger; a host's officer must register the party";
     }
     if (why == NULL) {
         tell_change(call, "concordat-authorities", ledger_institutions_height(n->ledger));
