@@ -4,6 +4,7 @@
 
 #include "base/name.h"
 #include "base/require.h"
+#include "proto/genesis_hosts.h"
 #include "proto/wire.h"
 
 /* Officers sign as the party ledger.INSTITUTION.NAME, institutions as ledger.INSTITUTION. */
@@ -83,13 +84,7 @@ static err institution_check(const struct genesis *g, uint32_t at, struct errtex
     TRY(texts_check(in->ca_certs, in->ca_cert_count, false, "ca_certs", reterr));
     TRY(keys_check((const uint8_t(*)[32])in->governance_keys, in->governance_key_count,
                    "governance_keys", reterr));
-    TRY(officers_check(in, reterr));
-    for (uint32_t i = 0; i < g->node_count; i++) {
-        if (bytes_equal(g->nodes[i].institution, in->name)) {
-            return err_ok();
-        }
-    }
-    return err_fail(reterr, ERR_INVALID, "no node");
+    return officers_check(in, reterr);
 }
 
 static err node_check(const struct genesis *g, uint32_t at, struct errtext *reterr)
@@ -118,6 +113,22 @@ static err node_check(const struct genesis *g, uint32_t at, struct errtext *rete
         if (bytes_equal(other->transport_key, n->transport_key)) {
             return err_fail(reterr, ERR_INVALID, "transport_key: that of another node");
         }
+    }
+    return err_ok();
+}
+
+/* A majority of institutions cosigns tree heads, which only nodes can do. */
+static err hosts_check(const struct genesis *g, struct errtext *reterr)
+{
+    const uint32_t hosts = genesis_host_count(g);
+    const uint32_t needed = threshold_count(THRESHOLD_MAJORITY, g->institution_count);
+    if (hosts < needed) {
+        return err_fail(reterr, ERR_INVALID, "nodes: of %u institutions, at least %u are needed",
+                        hosts, needed);
+    }
+    if (g->node_count < VOTERS_MIN) {
+        return err_fail(reterr, ERR_INVALID, "nodes: %u, at least %d are needed", g->node_count,
+                        VOTERS_MIN);
     }
     return err_ok();
 }
@@ -257,6 +268,7 @@ err genesis_check(const struct genesis *g, struct arena *a, struct errtext *rete
             return err_wrapf(reterr, e, "nodes[%u]", i);
         }
     }
+    TRY(hosts_check(g, reterr));
     for (uint32_t i = 0; i < g->party_count; i++) {
         err e = party_check(g, i, reterr);
         if (failed(e)) {

@@ -47,7 +47,8 @@ descriptor_tables = custom_target(
 proto_lib = static_library(
   'proto',
   files(
-    'block.c', 'envelope.c', 'genesis.c', 'genesis_annex.c', 'genesis_build.c', 'genesis_check.c', 'reason.c',
+    'block.c', 'envelope.c', 'genesis.c', 'genesis_annex.c', 'genesis_build.c', 'genesis_check.c',
+    'genesis_hosts.c', 'reason.c',
     'key_attributes.c',
     'clocks.c', 'margin.c', 'status_parts.c',
     'persons.c', 'query.c', 'record.c', 'schema.c', 'service.c', 'shape.c', 'timers.c', 'wire.c',

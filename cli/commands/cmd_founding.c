@@ -16,6 +16,7 @@
 #include "cli/genesis/genesis_level.h"
 #include "cli/genesis/genesis_show.h"
 #include "crypto/keyfile.h"
+#include "proto/genesis_hosts.h"
 
 #define DIR_OPTION                                                                                 \
     {"dir", "DIR", "directory created by `founding keygen`; default: founding", false}
@@ -36,6 +37,11 @@ static const struct option KEYS_OPTIONS[] = {
      "concordat.example/roquefort",
      false},
     {"host", "NAME", "DNS name or address at which others reach the node", true},
+    {"second-host", "NAME",
+     "the same for a second node, on another server with the same ports;\n"
+     "in a ledger with only two hosts, each runs two nodes",
+     true},
+    {"no-node", NULL, "run no node: vote as a non-hosting member, and read nothing", false},
     {"officer", "NAME", "officer who will register this institution's parties", true},
     {"party", "NAME", "party of this institution, as named in the contracts", true},
     {"trial", NULL,
@@ -91,27 +97,43 @@ static err ask_passphrase(const struct given *g, struct arena *a, struct bytes *
     return passphrase_new(whose, true, ret, reterr);
 }
 
+/* NULL: the options say which nodes the institution runs. */
+static const char *why_no_layout(const struct given *g)
+{
+    static const char *const OF_NODES[] = {"host", "second-host", "peer-port", "client-port"};
+    if (!given_has(g, "origin") || (!given_has(g, "host") && !given_has(g, "no-node"))) {
+        return "founding keygen needs --origin NAME and --host NAME (or --no-node)";
+    }
+    for (size_t i = 0; i < sizeof OF_NODES / sizeof *OF_NODES; i++) {
+        if (given_has(g, "no-node") && given_has(g, OF_NODES[i])) {
+            return "--no-node takes no host and no port";
+        }
+    }
+    return NULL;
+}
+
 static int run_keys(const struct given *g)
 {
     struct errtext why;
     struct arena a;
     struct founder f;
     char origin[ORIGIN_BYTES_MAX + 1];
-    const char *lists[4][OPTION_VALUES_MAX];
+    const char *lists[5][OPTION_VALUES_MAX];
     struct found_keys keys = {
         .keygen = keygen_given(g),
         .dir = folder(g),
         .institution = g->arguments[0],
         .origin = origin,
-        .hosts = keygen_given_list(g, "host", lists[0]),
+        .hosts = {keygen_given_list(g, "host", lists[0]),
+                  keygen_given_list(g, "second-host", lists[4])},
         .officers = keygen_given_list(g, "officer", lists[1]),
         .parties = keygen_given_list(g, "party", lists[2]),
         .peer_port = PEER_PORT,
         .client_port = CLIENT_PORT,
     };
     keys.keygen.pkcs11 = keygen_given_list(g, "pkcs11", lists[3]);
-    if (!given_has(g, "origin") || keys.hosts.count == 0) {
-        return complain(EXIT_USAGE, "founding keygen needs --origin NAME and --host NAME");
+    if (why_no_layout(g) != NULL) {
+        return complain(EXIT_USAGE, "%s", why_no_layout(g));
     }
     int size = snprintf(origin, sizeof origin, "%s%s", given_value(g, "origin"),
                         given_has(g, "trial") ? "/trial" : "");
@@ -142,7 +164,10 @@ const struct command FOUNDING_KEYGEN = {
     "Also writes one public file to send to the institution that runs `founding join`.",
     KEYS_OPTIONS,
     "  concordat founding keygen ville --origin concordat.example/roquefort \\\n"
-    "      --host ledger.ville.example --officer anna --party pmo.roquefort\n",
+    "      --host ledger.ville.example --officer anna --party pmo.roquefort\n"
+    "  concordat founding keygen ville --origin concordat.example/care --dir care \\\n"
+    "      --host ledger.ville.example --second-host ledger2.ville.example\n"
+    "  concordat founding keygen energie --origin concordat.example/care --dir care --no-node\n",
     run_keys};
 
 /* ---- join ---- */
@@ -220,10 +245,11 @@ static int run_join(const struct given *g)
 const struct command FOUNDING_JOIN = {
     "founding join",
     "FILE...",
-    INSTITUTIONS_MIN,
+    1,
     INSTITUTIONS_MAX,
     "Build the genesis from all institutions' files (step 2)\n\n"
-    "Only one institution runs this step.",
+    "Only one institution runs this step. A ledger has three to seven institutions, of\n"
+    "which a majority runs nodes.",
     JOIN_OPTIONS,
     "  concordat founding join ville-founder.json energie-founder.json social-founder.json \\\n"
     "      --zone Europe/Paris --contract community.rules\n",
@@ -313,12 +339,24 @@ static err sign_and_keep(const struct given *g, const struct founder *own,
 {
     const char *path = found_genesis_signature_path(own, a);
     TRY(found_genesis_sign(own, f, given_has(g, "never-ran"), a, reterr));
+    /* Without a node it needs nobody's signature, so this is its last step. */
+    const bool is_host = genesis_nodes_of(f->genesis, bytes_text(own->institution)) > 0;
+    const char *profile = is_host ? NULL : founder_path(own, a, "profile.json");
+    if (!is_host) {
+        TRY(found_files_write(&(struct found_files){.own = *own, .genesis = f}, a, reterr));
+    }
     if (g->json) {
-        show_json_line(json_pack("{s:s}", "signature", path));
+        json_t *shown = json_pack("{s:s,s:s*}", "signature", path, "profile", profile);
+        genesis_show_add_hosts(f->genesis, shown);
+        show_json_line(shown);
+        return err_ok();
+    }
+    printf("\nSigned. Send this file to all the others:\n  %s\n", path);
+    if (is_host) {
+        printf("When theirs have come: concordat founding finish *.sig%s\n",
+               given_has(g, "dir") ? arena_printf(a, " --dir %s", own->dir) : "");
     } else {
-        printf("\nSigned. Send this file to all the others:\n  %s\n"
-               "When theirs have come: concordat founding finish *.sig%s\n",
-               path, given_has(g, "dir") ? arena_printf(a, " --dir %s", own->dir) : "");
+        printf("That is all, since you run no node. Votes are signed with %s.\n", profile);
     }
     return err_ok();
 }
@@ -363,7 +401,7 @@ const struct command FOUNDING_SIGN = {"founding sign",
 static const struct option FINISH_OPTIONS[] = {
     DIR_OPTION,
     {"data", "DIR", "data directory of the node; default: data, next to node.yaml", false},
-    {"listen", "ADDRESS", "address that the node listens on; default: all interfaces", false},
+    {"listen", "ADDRESS", "address that the first node listens on; default: all interfaces", false},
     {"gateway", "URL",
      "public URL of your gateway; also writes its configuration.\n"
      "INSTITUTION=URL adds another institution's gateway for failover",
@@ -374,17 +412,27 @@ static const struct option FINISH_OPTIONS[] = {
 static void show_finished(const struct found_files *files, bool json, struct arena *a)
 {
     const struct founder *own = &files->own;
-    const char *node = founder_path(own, a, "node");
+    const size_t nodes = found_genesis_node_count(own, files->genesis, a);
+    const char *node = nodes > 0 ? founder_path(own, a, founder_node_folder(0, a)) : NULL;
+    const char *second = nodes > 1 ? founder_path(own, a, founder_node_folder(1, a)) : NULL;
     const char *profile = founder_path(own, a, "profile.json");
     const char *officer = found_files_officer(files, a);
     const bool has_gateway = found_files_gateway(files, bytes_text(own->institution)) != NULL;
     const char *gateway = has_gateway ? founder_path(own, a, "gateway") : NULL;
     if (json) {
-        show_json_line(json_pack("{s:s,s:s,s:s*,s:s*}", "node", node, "profile", profile, "officer",
-                                 officer, "gateway", gateway));
+        show_json_line(json_pack("{s:s*,s:s*,s:s,s:s*,s:s*}", "node", node, "second_node", second,
+                                 "profile", profile, "officer", officer, "gateway", gateway));
         return;
     }
-    printf("All have signed.\n  %s/   for the node's machine\n  %s   for people\n", node, profile);
+    if (node == NULL) {
+        printf("All have signed.\n  %s   for signing votes\n", profile);
+        return;
+    }
+    printf("All have signed.\n  %s/   for the node's machine\n", node);
+    if (second != NULL) {
+        printf("  %s/   for the second node's machine\n", second);
+    }
+    printf("  %s   for people\n", profile);
     if (officer != NULL) {
         printf("  %s   for audit, export and node transfer\n", officer);
     }

@@ -8,10 +8,12 @@
 #include "base/hex.h"
 #include "base/utf8.h"
 #include "cli/genesis/current_ca.h"
+#include "cli/genesis/found_genesis.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
 #include "net/address.h"
 #include "net/url.h"
+#include "proto/genesis_hosts.h"
 #include "storage/dir.h"
 
 static bool is_own(const struct found_files *f, struct bytes institution)
@@ -57,6 +59,11 @@ err found_files_add_gateway(struct found_files *files, const char *option, struc
                         "--gateway: '%.*s' is not a founder; `concordat founding show` lists them",
                         (int)name.size, name.data);
     }
+    if (genesis_nodes_of(files->genesis->genesis, name) == 0) {
+        return err_fail(reterr, ERR_INVALID,
+                        "--gateway: '%.*s' runs no node, and so no gateway for this ledger",
+                        (int)name.size, name.data);
+    }
     if (!url_origin(url, origin, sizeof origin) || !utf8_valid(bytes_text(url))) {
         return err_fail(reterr, ERR_INVALID,
                         "--gateway: '%.80s' is not a gateway URL; write https://ledger.example, "
@@ -77,12 +84,12 @@ err found_files_add_gateway(struct found_files *files, const char *option, struc
 
 /* All of the machine, because its address for others is often that of a router; but a ledger that
  * lives on the loopback device stays there. */
-static err listen_at(const struct found_files *f, struct bytes address, struct arena *a,
-                     const char **ret, struct errtext *reterr)
+static err listen_at(const char *listen, struct bytes address, struct arena *a, const char **ret,
+                     struct errtext *reterr)
 {
     struct address at;
     TRY(address_parse(arena_text(a, address), &at, reterr));
-    const char *host = f->listen != NULL                                                 ? f->listen
+    const char *host = listen != NULL                                                    ? listen
                        : strncmp(at.host, "127.", 4) == 0 || strcmp(at.host, "::1") == 0 ? at.host
                        : strchr(at.host, ':') != NULL                                    ? "::"
                                                       : "0.0.0.0";
@@ -105,12 +112,12 @@ static const char *with_setting(const char *text, const char *key, const char *v
 }
 
 /* The operator's file, changed only by the options that she has given. */
-static err update_node(const struct found_files *f, const char *const values[3], struct arena *a,
-                       const char **ret, struct errtext *reterr)
+static err update_node(const struct found_files *f, const char *path, const char *const values[3],
+                       struct arena *a, const char **ret, struct errtext *reterr)
 {
     struct buf file;
     buf_init(&file, KEYFILE_BYTES_MAX);
-    const err e = keyfile_read_public(founder_path(&f->own, a, "node/node.yaml"), &file, reterr);
+    const err e = keyfile_read_public(path, &file, reterr);
     *ret = arena_text(a, buf_bytes(&file));
     buf_done(&file);
     if (f->data != NULL) {
@@ -123,21 +130,15 @@ static err update_node(const struct found_files *f, const char *const values[3],
     return e;
 }
 
-static err write_node(const struct found_files *f, struct arena *a, struct errtext *reterr)
+static err write_node(const struct found_files *f, size_t index, struct arena *a,
+                      struct errtext *reterr)
 {
-    const struct genesis *g = f->genesis->genesis;
-    const struct node_entry *node = NULL;
+    const struct node_entry *node = found_genesis_node(&f->own, f->genesis, index, a);
+    const char *path = founder_node_path(&f->own, index, a, "node.yaml");
     const char *peer;
     const char *client;
-    for (uint32_t i = 0; i < g->node_count; i++) {
-        node = is_own(f, g->nodes[i].institution) ? &g->nodes[i] : node;
-    }
-    if (node == NULL) {
-        return err_fail(reterr, ERR_INVALID, "the document has no node of '%s'",
-                        f->own.institution);
-    }
-    TRY(listen_at(f, node->peer_address, a, &peer, reterr));
-    TRY(listen_at(f, node->client_address, a, &client, reterr));
+    TRY(listen_at(f->listen, node->peer_address, a, &peer, reterr));
+    TRY(listen_at(f->listen, node->client_address, a, &client, reterr));
     json_t *data = json_string(f->data == NULL ? "data" : f->data);
     if (data == NULL) {
         return err_fail(reterr, ERR_INVALID, "--data: a path in UTF-8 is expected");
@@ -157,14 +158,14 @@ static err write_node(const struct found_files *f, struct arena *a, struct errte
         "private_key: node.key\n"
         "head_key: head.key\n",
         f->own.origin, f->own.institution, arena_text(a, node->name), quoted, client, peer);
-    const err e = has_file(f, "node/node.yaml", a)
-                      ? update_node(f, (const char *[]){quoted, client, peer}, a, &text, reterr)
-                      : err_ok();
+    const err e =
+        access(path, F_OK) == 0
+            ? update_node(f, path, (const char *[]){quoted, client, peer}, a, &text, reterr)
+            : err_ok();
     free(quoted);
     json_decref(data);
     TRY(e);
-    return keyfile_write_public(founder_path(&f->own, a, "node/node.yaml"), bytes_text(text),
-                                reterr);
+    return keyfile_write_public(path, bytes_text(text), reterr);
 }
 
 /* ---- the profile ---- */
@@ -208,9 +209,20 @@ static err write_authorities(const struct found_files *f, const char *folder, co
     return err_ok();
 }
 
+/* A gateway forwards to one node: its institution's first. */
+static const char *gateway_of(const struct found_files *f, const struct node_entry *n)
+{
+    for (const struct node_entry *before = f->genesis->genesis->nodes; before < n; before++) {
+        if (bytes_equal(before->institution, n->institution)) {
+            return NULL;
+        }
+    }
+    return found_files_gateway(f, n->institution);
+}
+
 static json_t *node_json(const struct found_files *f, const struct node_entry *n, struct arena *a)
 {
-    const char *url = found_files_gateway(f, n->institution);
+    const char *url = gateway_of(f, n);
     json_t *node = json_pack("{s:s,s:s}", "name", arena_text(a, n->name), "address",
                              arena_text(a, n->client_address));
     if (url != NULL) {
@@ -220,14 +232,19 @@ static json_t *node_json(const struct found_files *f, const struct node_entry *n
     return node;
 }
 
-static json_t *nodes_json(const struct found_files *f, struct arena *a)
+/* In the order in which they are asked: the own node with that index, other own ones, the rest. */
+static json_t *nodes_json(const struct found_files *f, size_t index, struct arena *a)
 {
     const struct genesis *g = f->genesis->genesis;
+    const struct node_entry *first = found_genesis_node(&f->own, f->genesis, index, a);
     json_t *list = json_array();
-    for (int own = 1; own >= 0; own--) { /* the own node is asked first */
+    if (first != NULL) {
+        json_array_append_new(list, node_json(f, first, a));
+    }
+    for (int own = 1; own >= 0; own--) {
         for (uint32_t i = 0; i < g->node_count; i++) {
             const struct node_entry *n = &g->nodes[i];
-            if (is_own(f, n->institution) == (own == 1)) {
+            if (n != first && is_own(f, n->institution) == (own == 1)) {
                 json_array_append_new(list, node_json(f, n, a));
             }
         }
@@ -273,7 +290,7 @@ static err write_gateway(const struct found_files *f, const char *id, struct are
 {
     TRY(dir_make(founder_path(&f->own, a, "gateway"), reterr));
     json_t *cas = json_array();
-    json_t *nodes = nodes_json(f, a);
+    json_t *nodes = nodes_json(f, 0, a);
     json_t *profile = json_pack("{s:s,s:s,s:o,s:o}", "origin", f->own.origin, "ledger_id", id,
                                 "nodes", nodes, "ca", cas);
     const json_t *own = json_array_get(nodes, 0);
@@ -321,16 +338,16 @@ const char *found_files_officer(const struct found_files *files, struct arena *a
 }
 
 /* For the backup job. It has no signing keys, and is installed with the node's other files. */
-static err write_backup_profile(const struct found_files *f, const char *id, struct arena *a,
-                                struct errtext *reterr)
+static err write_backup_profile(const struct found_files *f, size_t index, const char *id,
+                                struct arena *a, struct errtext *reterr)
 {
     json_t *cas = json_array();
     json_t *profile =
         json_pack("{s:s,s:s,s:o,s:o,s:s,s:s}", "origin", f->own.origin, "ledger_id", id, "nodes",
-                  nodes_json(f, a), "ca", cas, "cert", "client.crt", "key", "client.key");
-    err e = write_authorities(f, "node", "ca-", cas, a, reterr);
+                  nodes_json(f, index, a), "ca", cas, "cert", "client.crt", "key", "client.key");
+    err e = write_authorities(f, founder_node_folder(index, a), "ca-", cas, a, reterr);
     if (!failed(e)) {
-        e = write_json(founder_path(&f->own, a, "node/profile.json"), profile, a, reterr);
+        e = write_json(founder_node_path(&f->own, index, a, "profile.json"), profile, a, reterr);
     }
     json_decref(profile);
     return e;
@@ -344,7 +361,7 @@ static err write_profile(const struct found_files *f, struct arena *a, struct er
     hex_encode(bytes_of(f->genesis->id, sizeof f->genesis->id), id);
     err e = write_authorities(f, ".", "authorities/", cas, a, reterr);
     json_t *profile = json_pack("{s:s,s:s,s:o,s:o,s:s,s:s}", "origin", f->own.origin, "ledger_id",
-                                id, "nodes", nodes_json(f, a), "ca", cas, "cert",
+                                id, "nodes", nodes_json(f, 0, a), "ca", cas, "cert",
                                 "client/client.crt", "key", "client/client.key");
     if (!failed(e)) {
         add_people(f, profile, a);
@@ -356,8 +373,10 @@ static err write_profile(const struct found_files *f, struct arena *a, struct er
         json_object_set_new(profile, "key", json_string("officer-tls/officer.key"));
         e = write_json(officer, profile, a, reterr);
     }
-    if (!failed(e) && has_file(f, "node/client.crt", a)) {
-        e = write_backup_profile(f, id, a, reterr);
+    for (size_t i = 0; i < found_genesis_node_count(&f->own, f->genesis, a) && !failed(e); i++) {
+        if (access(founder_node_path(&f->own, i, a, "client.crt"), F_OK) == 0) {
+            e = write_backup_profile(f, i, id, a, reterr);
+        }
     }
     if (!failed(e) && found_files_gateway(f, bytes_text(f->own.institution)) != NULL) {
         e = write_gateway(f, id, a, reterr);
@@ -383,7 +402,10 @@ err found_files_write(const struct found_files *files, struct arena *a, struct e
 {
     struct found_files f = *files;
     err e = read_rotated_ca(files, a, &f.rotated_ca, reterr);
-    e = failed(e) ? e : write_node(&f, a, reterr);
+    for (size_t i = 0; i < found_genesis_node_count(&f.own, f.genesis, a) && !failed(e); i++) {
+        f.listen = i == 0 ? files->listen : NULL; /* the second server has other addresses */
+        e = write_node(&f, i, a, reterr);
+    }
     e = failed(e) ? e : write_profile(&f, a, reterr);
     cert_free(f.rotated_ca);
     return e;

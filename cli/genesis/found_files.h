@@ -8,7 +8,7 @@ struct found_files {
     struct founder own;
     const struct genesis_file *genesis;
     const char *data;   /* directory of the node's data; NULL: beside its node.yaml */
-    const char *listen; /* address without a port; NULL: all of the machine */
+    const char *listen; /* of the first node, without a port; NULL: all of the machine */
     const char *gateways[INSTITUTIONS_MAX]; /* URLs, in the genesis' order; NULL: none */
     struct cert *rotated_ca; /* found_files_write finds it; NULL: the genesis has the CA */
 };
@@ -24,7 +24,7 @@ const char *found_files_gateway(const struct found_files *files, struct bytes in
  * for it. */
 const char *found_files_officer(const struct found_files *files, struct arena *a);
 
-/* Writes DIR/node/node.yaml and the profiles for people, the officer and the backup job;
+/* Writes each node's node.yaml and backup profile, and the profiles for people and the officer;
  * DIR/gateway too, if the own institution has a gateway. Settings in an existing node.yaml or
  * gateway.yaml are kept. IO, INVALID, NOT_FOUND. */
 err found_files_write(const struct found_files *files, struct arena *a,

@@ -25,6 +25,14 @@ err found_genesis_make(struct genesis *from, struct genesis_file *ret,
 err found_genesis_check_part(const struct founder *own, const struct genesis_file *f,
                              struct arena *a, struct errtext *reterr) ERR_MUST_USE;
 
+/* The entry of the node whose files are in the subfolder with that index, or NULL. */
+const struct node_entry *found_genesis_node(const struct founder *own, const struct genesis_file *f,
+                                            size_t index, struct arena *a);
+
+/* How many nodes of the genesis have a subfolder here. */
+size_t found_genesis_node_count(const struct founder *own, const struct genesis_file *f,
+                                struct arena *a);
+
 /* INSTITUTION.sig in the working directory. */
 const char *found_genesis_signature_path(const struct founder *own, struct arena *a);
 

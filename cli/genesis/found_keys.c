@@ -22,18 +22,51 @@ static err check_party_names(const char *option, struct text_list names, struct 
     return err_ok();
 }
 
-static const char *host_of(const struct found_keys *keys)
+static size_t node_count(const struct found_keys *keys)
 {
-    require(keys->hosts.count > 0);
-    return keys->hosts.items[keys->hosts.count - 1];
+    size_t count = 0;
+    while (count < FOUNDER_NODES_MAX && keys->hosts[count].count > 0) {
+        count++;
+    }
+    return count;
+}
+
+static const char *host_of(const struct found_keys *keys, size_t node)
+{
+    require(node < node_count(keys));
+    return keys->hosts[node].items[keys->hosts[node].count - 1];
 }
 
 /* "ledger.ville.example:7102"; an IPv6 address gets its brackets. */
-static const char *address_of(const struct found_keys *keys, uint64_t port, struct arena *a)
+static const char *address_of(const char *host, uint64_t port, struct arena *a)
 {
-    const char *host = host_of(keys);
     return strchr(host, ':') == NULL ? arena_printf(a, "%s:%u", host, (unsigned)port)
                                      : arena_printf(a, "[%s]:%u", host, (unsigned)port);
+}
+
+static struct founder_addresses addresses_of(const struct found_keys *keys, size_t node,
+                                             struct arena *a)
+{
+    return (struct founder_addresses){address_of(host_of(keys, node), keys->peer_port, a),
+                                      address_of(host_of(keys, node), keys->client_port, a)};
+}
+
+static err check_hosts(const struct found_keys *keys, struct arena *a, struct errtext *reterr)
+{
+    for (size_t i = 0; i < node_count(keys); i++) {
+        const struct founder_addresses at = addresses_of(keys, i, a);
+        if (!name_address_valid(bytes_text(at.peer)) ||
+            !name_address_valid(bytes_text(at.client))) {
+            return err_fail(reterr, ERR_INVALID, "%s '%s': a DNS name or an address is expected",
+                            i == 0 ? "--host" : "--second-host", host_of(keys, i));
+        }
+        if (i > 0 && strcmp(host_of(keys, i), host_of(keys, 0)) == 0) {
+            return err_fail(reterr, ERR_INVALID,
+                            "--second-host '%s' is the first node's address: name another server",
+                            host_of(keys, i));
+        }
+    }
+    return err_ok();
 }
 
 err found_keys_check(const struct found_keys *keys, struct arena *a, struct errtext *reterr)
@@ -52,11 +85,7 @@ err found_keys_check(const struct found_keys *keys, struct arena *a, struct errt
     TRY(check_party_names("officer", keys->officers, reterr));
     TRY(check_party_names("party", keys->parties, reterr));
     TRY(keygen_check_pkcs11(&keys->keygen, keys->officers, keys->parties, reterr));
-    if (!name_address_valid(bytes_text(address_of(keys, keys->peer_port, a))) ||
-        !name_address_valid(bytes_text(address_of(keys, keys->client_port, a)))) {
-        return err_fail(reterr, ERR_INVALID, "--host '%s': a DNS name or an address is expected",
-                        host_of(keys));
-    }
+    TRY(check_hosts(keys, a, reterr));
     if (access(keys->dir, F_OK) == 0) {
         return err_fail(reterr, ERR_EXISTS,
                         "%s is there already. Each ledger gets keys of its own: name a new folder "
@@ -93,16 +122,26 @@ static err write_certificates(const struct found_keys *keys, const struct founde
     /* The profile holds these parties' keys, so its certificate reads as them. */
     struct text_list readers = keys->parties;
     readers.count = readers.count < IDENTITY_PARTIES_MAX ? readers.count : IDENTITY_PARTIES_MAX;
-    struct certificate_order orders[] = {
-        {.kind = IDENTITY_NODE, .name = f->institution, .dir = "node", .hosts = keys->hosts},
-        {.kind = IDENTITY_CLIENT, .name = "people", .dir = "client", .parties = readers},
-        {.kind = IDENTITY_OFFICER, .name = "officer", .dir = "officer-tls"},
-        {.kind = IDENTITY_CLIENT, .name = "backup", .dir = "node"},
-    };
+    struct certificate_order orders[2 + 2 * FOUNDER_NODES_MAX];
+    size_t count = 0;
+    for (size_t i = 0; i < node_count(keys); i++) {
+        orders[count++] = (struct certificate_order){.kind = IDENTITY_NODE,
+                                                     .name = founder_node_name(f, i, a),
+                                                     .dir = founder_node_folder(i, a),
+                                                     .hosts = keys->hosts[i]};
+    }
+    orders[count++] = (struct certificate_order){
+        .kind = IDENTITY_CLIENT, .name = "people", .dir = "client", .parties = readers};
+    orders[count++] = (struct certificate_order){
+        .kind = IDENTITY_OFFICER, .name = "officer", .dir = "officer-tls"};
+    for (size_t i = 0; i < node_count(keys); i++) {
+        orders[count++] = (struct certificate_order){
+            .kind = IDENTITY_CLIENT, .name = "backup", .dir = founder_node_folder(i, a)};
+    }
     const struct keygen in_files = {.on_file = keys->keygen.on_file}; /* a node uses no token */
     struct issuer by;
     err e = issuer_read(founder_path(f, a, "institution"), &by, reterr);
-    for (size_t i = 0; i < sizeof orders / sizeof *orders && !failed(e); i++) {
+    for (size_t i = 0; i < count && !failed(e); i++) {
         orders[i].keygen = &in_files;
         orders[i].dir = founder_path(f, a, orders[i].dir);
         orders[i].days = CERTIFICATE_DAYS;
@@ -116,12 +155,14 @@ err found_keys_write(const struct found_keys *keys, struct arena *a, struct foun
                      struct errtext *reterr)
 {
     TRY(found_keys_check(keys, a, reterr));
-    const struct founder_addresses at = {address_of(keys, keys->peer_port, a),
-                                         address_of(keys, keys->client_port, a)};
+    struct founder_addresses at[FOUNDER_NODES_MAX] = {{NULL, NULL}};
+    for (size_t i = 0; i < node_count(keys); i++) {
+        at[i] = addresses_of(keys, i, a);
+    }
     err e = write_keys(keys, a, reterr);
     e = failed(e) ? e : founder_read(keys->dir, ret, reterr);
     e = failed(e) ? e : write_certificates(keys, ret, a, reterr);
-    e = failed(e) ? e : founder_write(ret, &at, reterr);
+    e = failed(e) ? e : founder_write(ret, at, node_count(keys), reterr);
     struct errtext why;
     /* The folder is new, and nobody has seen these keys. */
     if (failed(e) && failed(dir_remove(keys->dir, &why))) {

@@ -8,7 +8,8 @@
 struct found_keys {
     struct keygen keygen;
     const char *dir, *institution, *origin;
-    struct text_list hosts; /* at least one; the last is the node's address */
+    /* Of each node, the last being its address. Empty from the first node that it does not run. */
+    struct text_list hosts[FOUNDER_NODES_MAX];
     struct text_list officers, parties;
     uint64_t peer_port, client_port;
     struct bytes passphrase; /* of the signing keys; empty: none */

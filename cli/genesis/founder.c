@@ -21,6 +21,27 @@ const char *founder_path(const struct founder *f, struct arena *a, const char *n
     return arena_printf(a, "%s/%s", f->dir, name);
 }
 
+static const char *numbered(const char *stem, size_t index, struct arena *a)
+{
+    return index == 0 ? stem : arena_printf(a, "%s%zu", stem, index + 1);
+}
+
+const char *founder_node_folder(size_t index, struct arena *a)
+{
+    return numbered("node", index, a);
+}
+
+const char *founder_node_path(const struct founder *f, size_t index, struct arena *a,
+                              const char *name)
+{
+    return arena_printf(a, "%s/%s/%s", f->dir, founder_node_folder(index, a), name);
+}
+
+const char *founder_node_name(const struct founder *f, size_t index, struct arena *a)
+{
+    return numbered(f->institution, index, a);
+}
+
 const char *founder_file(const struct founder *f, struct arena *a)
 {
     return arena_printf(a, "%s/%s-founder.json", f->dir, f->institution);
@@ -115,27 +136,47 @@ static void take_party(const struct writing *w, json_t *to, const char *name, js
                                         w->f->institution, "keys", key));
 }
 
-static err describe(struct writing *w, const struct founder_addresses *at, json_t *root)
+static err describe_node(struct writing *w, size_t index, const struct founder_addresses *at,
+                         json_t *nodes)
+{
+    struct arena *a = &w->arena;
+    const char *folder = founder_node_folder(index, a);
+    json_t *certificate = NULL;
+    json_t *head_key = NULL;
+    TRY(text_of(w, arena_printf(a, "%s/node.crt", folder), &certificate));
+    const err e = text_of(w, arena_printf(a, "%s/head.key.pub", folder), &head_key);
+    if (failed(e)) {
+        json_decref(certificate);
+        return e;
+    }
+    json_array_append_new(
+        nodes, json_pack("{s:s,s:s,s:s,s:s,s:o,s:o}", "institution", w->f->institution, "name",
+                         founder_node_name(w->f, index, a), "peer", at->peer, "client", at->client,
+                         "certificate", certificate, "head_key", head_key));
+    return err_ok();
+}
+
+static err describe(struct writing *w, const struct founder_addresses *at, size_t node_count,
+                    json_t *root)
 {
     const char *name = w->f->institution;
     json_t *ca = NULL;
     json_t *governance = NULL;
-    json_t *certificate = NULL;
-    json_t *head_key = NULL;
+    json_t *nodes = json_array();
     json_t *officers = json_object();
     json_t *parties = json_array();
     json_object_set_new(root, "origin", json_string(w->f->origin));
     err e = text_of(w, "institution/ca.crt", &ca);
     e = failed(e) ? e : text_of(w, "institution/governance.key.pub", &governance);
-    e = failed(e) ? e : text_of(w, "node/node.crt", &certificate);
-    e = failed(e) ? e : text_of(w, "node/head.key.pub", &head_key);
+    for (size_t i = 0; i < node_count && !failed(e); i++) {
+        e = describe_node(w, i, &at[i], nodes);
+    }
     e = failed(e) ? e : each_key(w, "institution", "officer-", officers, take_officer);
     e = failed(e) ? e : each_key(w, "parties", "", parties, take_party);
     if (failed(e)) {
         json_decref(ca);
         json_decref(governance);
-        json_decref(certificate);
-        json_decref(head_key);
+        json_decref(nodes);
         json_decref(officers);
         json_decref(parties);
         return e;
@@ -143,21 +184,18 @@ static err describe(struct writing *w, const struct founder_addresses *at, json_
     json_object_set_new(root, "institutions",
                         json_pack("[{s:s,s:[o],s:[o],s:o}]", "name", name, "ca", ca, "governance",
                                   governance, "officers", officers));
-    json_object_set_new(root, "nodes",
-                        json_pack("[{s:s,s:s,s:s,s:s,s:o,s:o}]", "institution", name, "name", name,
-                                  "peer", at->peer, "client", at->client, "certificate",
-                                  certificate, "head_key", head_key));
+    json_object_set_new(root, "nodes", nodes);
     json_object_set_new(root, "parties", parties);
     return err_ok();
 }
 
-err founder_write(const struct founder *f, const struct founder_addresses *at,
+err founder_write(const struct founder *f, const struct founder_addresses *nodes, size_t node_count,
                   struct errtext *reterr)
 {
     struct writing w = {.f = f, .reterr = reterr};
     json_t *root = json_object();
     arena_init(&w.arena, 1 << 20);
-    err e = describe(&w, at, root);
+    err e = describe(&w, nodes, node_count, root);
     if (!failed(e)) {
         char *text = json_dumps(root, JSON_INDENT(2));
         e = keyfile_write_public(founder_file(f, &w.arena), bytes_text(text), reterr);
@@ -187,8 +225,8 @@ static err load(const char *path, json_t **ret, struct errtext *reterr)
             "%s:%d:%d: %s (NAME-founder.json of `concordat founding keygen` is expected)", path,
             where.line, where.column, where.text);
     }
-    if (json_array_size(institutions) != 1 ||
-        json_array_size(json_object_get(root, "nodes")) == 0 || *text_at(root, "origin") == '\0') {
+    if (json_array_size(institutions) != 1 || !json_is_array(json_object_get(root, "nodes")) ||
+        *text_at(root, "origin") == '\0') {
         json_decref(root);
         return err_fail(reterr, ERR_INVALID,
                         "%s: this is not the file that `concordat founding keygen` makes "

@@ -8,9 +8,10 @@
 
 #include "cli/genesis/genesis_file.h"
 
-enum { FOUNDER_BYTES_MAX = 1 << 20 };
+enum { FOUNDER_BYTES_MAX = 1 << 20, FOUNDER_NODES_MAX = 2 };
 
-/* A folder that `founding keygen` has filled: DIR/institution, node, client, parties. */
+/* A folder that `founding keygen` has filled: DIR/institution, client, parties, and a subfolder
+ * for each of its nodes. */
 struct founder {
     const char *dir;
     char institution[NAME_BYTES_MAX + 1];
@@ -23,6 +24,16 @@ err founder_read(const char *dir, struct founder *ret, struct errtext *reterr) E
 /* The path of DIR/NAME, in the arena. */
 const char *founder_path(const struct founder *f, struct arena *a, const char *name);
 
+/* The subfolder of the institution's node with that index: "node", "node2". */
+const char *founder_node_folder(size_t index, struct arena *a);
+
+/* The path of a file in that subfolder, in the arena. */
+const char *founder_node_path(const struct founder *f, size_t index, struct arena *a,
+                              const char *name);
+
+/* The name of that node: "ville", "ville2". */
+const char *founder_node_name(const struct founder *f, size_t index, struct arena *a);
+
 /* DIR/NAME-founder.json, in the arena. */
 const char *founder_file(const struct founder *f, struct arena *a);
 
@@ -30,7 +41,7 @@ const char *founder_file(const struct founder *f, struct arena *a);
 struct founder_addresses {
     const char *peer, *client; /* host:port */
 };
-err founder_write(const struct founder *f, const struct founder_addresses *at,
+err founder_write(const struct founder *f, const struct founder_addresses *nodes, size_t node_count,
                   struct errtext *reterr) ERR_MUST_USE;
 
 /* Adds one such file to a description: its institution, nodes (with the next numbers) and parties.

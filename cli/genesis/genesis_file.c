@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "cli/common/command.h"
 #include "cli/common/law.h"
+#include "cli/genesis/genesis_layout.h"
 #include "cli/genesis/genesis_level.h"
 #include "cli/governance/proposals.h"
 #include "crypto/keyfile.h"
@@ -166,6 +167,7 @@ static err check_levels(const struct genesis_file *f, struct errtext *reterr)
 err genesis_file_make(struct genesis *from, struct genesis_file *ret, struct errtext *reterr)
 {
     TRY(genesis_level_check(from, reterr));
+    TRY(genesis_layout_check(from, reterr));
     begin(ret);
     genesis_sort(from);
     genesis_encode(from, &ret->wire);

@@ -10,6 +10,7 @@
 #include "crypto/sha256.h"
 #include "crypto/sign.h"
 #include "ledger/state/level.h"
+#include "proto/genesis_hosts.h"
 
 struct hash_text {
     char text[2 * SHA256_SIZE + 1];
@@ -146,6 +147,18 @@ static json_t *thresholds_json(const struct genesis *g)
     return list;
 }
 
+void genesis_show_add_hosts(const struct genesis *g, json_t *to)
+{
+    json_t *hosts = json_array();
+    json_t *others = json_array();
+    for (uint32_t i = 0; i < g->institution_count; i++) {
+        const struct bytes name = g->institutions[i].name;
+        json_array_append_new(genesis_nodes_of(g, name) > 0 ? hosts : others, show_text(name));
+    }
+    json_object_set_new(to, "hosts", hosts);
+    json_object_set_new(to, "non_hosting", others);
+}
+
 static void add_rest(const struct genesis_file *f, json_t *doc)
 {
     const struct genesis *g = f->genesis;
@@ -162,6 +175,7 @@ static void add_rest(const struct genesis_file *f, json_t *doc)
     json_object_set_new(doc, "level", json_integer((json_int_t)g->level));
     json_object_set_new(doc, "draft", json_boolean(g->draft));
     json_object_set_new(doc, "strict_reads", json_boolean(g->strict_reads));
+    genesis_show_add_hosts(g, doc);
 }
 
 json_t *genesis_show_json(const struct genesis_file *f)
@@ -303,6 +317,30 @@ static void print_level(const struct genesis *g)
     }
 }
 
+static void print_members(const struct genesis *g, bool hosting)
+{
+    const char *separator = "";
+    for (uint32_t i = 0; i < g->institution_count; i++) {
+        const struct bytes name = g->institutions[i].name;
+        if ((genesis_nodes_of(g, name) > 0) == hosting) {
+            printf("%s%.*s", separator, (int)name.size, (const char *)name.data);
+            separator = ", ";
+        }
+    }
+}
+
+static void print_hosts(const struct genesis *g)
+{
+    printf("hosts       ");
+    print_members(g, true);
+    printf(": each holds all data\n");
+    if (genesis_host_count(g) < g->institution_count) {
+        printf("non-hosting ");
+        print_members(g, false);
+        printf(": may vote, but runs no node and reads nothing\n");
+    }
+}
+
 void genesis_show_text(const struct genesis_file *f)
 {
     const struct genesis *g = f->genesis;
@@ -313,8 +351,11 @@ void genesis_show_text(const struct genesis_file *f)
     printf("ledger      %.*s\nid          %s\nmade        %s\n", (int)g->origin.size,
            (const char *)g->origin.data, id, when);
     print_level(g);
-    printf("days        of %.*s\nread by     %s\n", (int)g->zone.size, (const char *)g->zone.data,
-           g->public_reading ? "anybody: hashes of records; members: everything" : "members alone");
+    const char *readers = genesis_host_count(g) < g->institution_count ? "hosts" : "members";
+    printf("days        of %.*s\n", (int)g->zone.size, (const char *)g->zone.data);
+    printf("read by     %s%s%s\n", g->public_reading ? "anybody: hashes of records; " : "", readers,
+           g->public_reading ? ": everything" : " alone");
+    print_hosts(g);
     printf("receipts    wait %" PRIu32 " ms at most for a signed head of the tree\n",
            g->head_interval_ms);
     printf("a request   of at most %" PRIu32 " events and %" PRIu32 " bytes; %" PRIu64 " steps, "

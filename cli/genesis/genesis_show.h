@@ -11,6 +11,9 @@ enum { PART_TEXT_SIZE = 8 * 5 }; /* "1f2e 3d4c ...": eight groups and a NUL */
 /* All of it; the caller owns the reference. */
 json_t *genesis_show_json(const struct genesis_file *f);
 
+/* Sets "hosts" and "non_hosting", two lists of names. */
+void genesis_show_add_hosts(const struct genesis *g, json_t *to);
+
 /* "valid" or "FALSE" for each institution that has signed. */
 json_t *genesis_show_signers(const struct genesis_sig *sig);
 

@@ -187,7 +187,7 @@ static err take_nodes(struct spec *s, const json_t *root, struct node_entry **re
                       uint32_t *ret_count)
 {
     const json_t *list;
-    TRY(take_list(s, root, "nodes", false, &list));
+    TRY(take_list(s, root, "nodes", true, &list));
     uint32_t count = (uint32_t)json_array_size(list);
     struct node_entry *nodes = arena_new(s->a, count, sizeof *nodes);
     for (uint32_t i = 0; i < count; i++) {

@@ -377,6 +377,61 @@ def exchanged(folder, files, join):
     check("do not sign" in said, "a key that was exchanged is noticed by its owner")
 
 
+def two_hosts(folder):
+    os.makedirs(folder)
+
+    def keys(name, home, *more, code=0):
+        return run("founding", "keygen", name, "--origin", ORIGIN, "--no-passphrase", "--dir", home,
+                   *more, cwd=folder, code=code)
+
+    def join(*homes, code=0):
+        files = [f"{home}/{home.partition('.')[0]}-founder.json" for home in homes]
+        return run("founding", "join", *files, "--zone", "UTC", cwd=folder, code=code)
+
+    def read(path):
+        with open(f"{folder}/{path}", encoding="utf-8") as f:
+            return f.read()
+
+    for name in ("ville", "social"):
+        keys(name, name, "--host", f"{name}.example", "--second-host", f"second.{name}.example")
+        keys(name, f"{name}.one", "--host", f"{name}.example")
+    keys("social", "social.none", "--no-node")
+    keys("energie", "energie", "--no-node")
+    check("takes no host" in keys("x", "x", "--no-node", "--host", "x.example", code=2),
+          "a member without a node has no address")
+    check("another server" in keys("x", "x", "--host", "x.example", "--second-host", "x.example",
+                                   code=2), "two nodes need two servers")
+    check("--no-node" in join("ville", "social", code=2), "two founders are told of a third")
+    said = join("ville", "social.one", "energie", code=2)
+    check("ville would run 2 of the 3" in said and "--second-host" in said, "voters two and one")
+    check("--second-host" in join("ville.one", "social.one", "energie", code=2), "one and one")
+    check("only 1 of 3" in join("ville", "social.none", "energie", code=2), "a single host")
+    join("ville", "social", "energie")
+    sign = ["founding", "sign", "genesis.bin", "--yes", "--dir"]
+    said = run(*sign, "ville", cwd=folder)
+    check("hosts       social, ville:" in said and "non-hosting energie:" in said, "who holds data")
+    run(*sign, "social", cwd=folder)
+    signed = json.loads(run(*sign, "energie", "--json", cwd=folder))
+    check((signed["hosts"], signed["non_hosting"]) == (["social", "ville"], ["energie"]), "as JSON")
+    check("energie" in json.loads(read(signed["profile"]))["governance"],
+          "after two commands, the non-hosting member has a profile for its votes")
+    finish = ["founding", "finish", *[f"{name}.sig" for name in NAMES], "--dir"]
+    check("runs no node" in run(*finish, "energie", "--gateway", "https://energie.example",
+                                cwd=folder, code=2), "it can have no gateway")
+    run(*finish, "energie", cwd=folder)
+    check(not os.path.exists(f"{folder}/energie/node"), "and gets no node's files")
+    run(*finish, "ville", "--listen", "192.0.2.1", "--gateway", "https://ville.example", cwd=folder)
+    check("192.0.2.1:7102" in read("ville/node/node.yaml"), "--listen is for the first server")
+    second = read("ville/node2/node.yaml")
+    check("node: ville2\n" in second and "0.0.0.0:7102" in second, "the second has its own files")
+    check(sorted(os.listdir(f"{folder}/ville/node")) == sorted(os.listdir(f"{folder}/ville/node2")),
+          "the same as the first")
+    nodes = json.loads(read("ville/node2/profile.json"))["nodes"]
+    check([(n["name"], "gateway" in n) for n in nodes] ==
+          [("ville2", False), ("ville", True), ("social", False), ("social2", False)],
+          "its backups ask it first, and the gateway is that of the first node")
+
+
 def main():
     with tempfile.TemporaryDirectory() as folder:
         certificates(folder)
@@ -387,6 +442,7 @@ def main():
         shown(f"{folder}/twice")
         levels(f"{folder}/twice")
         found(f"{folder}/found", secret)
+        two_hosts(f"{folder}/two")
     print("keys, certificates, passphrases, founding documents: as stated")
 
 

@@ -110,9 +110,20 @@ static void c_officer(struct genesis *g)
 {
     g->institutions[0].officers[0].name = bytes_text("-a");
 }
-static void c_no_node(struct genesis *g)
+static void c_two_hosts(struct genesis *g)
 {
     g->nodes[0].institution = bytes_text("ville");
+    g->nodes[0].name = bytes_text("second");
+}
+static void c_one_host(struct genesis *g)
+{
+    c_two_hosts(g);
+    g->nodes[1].institution = bytes_text("ville");
+    g->nodes[1].name = bytes_text("third");
+}
+static void c_two_nodes(struct genesis *g)
+{
+    g->node_count = 2;
 }
 static void c_node_id(struct genesis *g)
 {
@@ -193,9 +204,11 @@ static void each_broken_rule_has_its_text(void **state)
         {c_no_ca, "genesis: institutions[0]: ca_certs: missing"},
         {c_no_key, "genesis: institutions[0]: governance_keys: missing"},
         {c_officer, "genesis: institutions[0]: officers[0]: not a name, or too long"},
-        {c_no_node, "genesis: institutions[0]: no node"},
+        {c_two_hosts, ""},
+        {c_one_host, "genesis: nodes: of 1 institutions, at least 2 are needed"},
+        {c_two_nodes, "genesis: nodes: 2, at least 3 are needed"},
         {c_node_id, "genesis: nodes[1]: id: 0 or not in ascending order"},
-        {c_node_in, "genesis: institutions[1]: no node"},
+        {c_node_in, "genesis: nodes[1]: institution: not known"},
         {c_node_name, "genesis: nodes[1]: name: not the name of a node"},
         {c_node_port, "genesis: nodes[1]: address: not host:port"},
         {c_node_host, "genesis: nodes[1]: address: not host:port"},
@@ -221,8 +234,9 @@ static void each_broken_rule_has_its_text(void **state)
         struct genesis *again = NULL;
         err e = genesis_decode(buf_bytes(&out), &a, &again, &text);
         assert_string_equal(text.text, CASES[i].text);
-        assert_int_equal(e.code, i == 0 ? ERR_OK : ERR_INVALID);
-        assert_true((again != NULL) == (i == 0));
+        const bool valid = CASES[i].text[0] == '\0';
+        assert_int_equal(e.code, valid ? ERR_OK : ERR_INVALID);
+        assert_true((again != NULL) == valid);
         buf_done(&out);
         arena_done(&a);
     }
