@@ -33,7 +33,7 @@ struct council_book *book_new(struct world *w)
     b->pages = mem_new(b->capacity, sizeof *b->pages);
     b->count = 1;
     keyring_found(&b->keys, w->founders);
-    roster_begin(&b->pages[0].nodes, w->founders, w->founders);
+    roster_begin(&b->pages[0].nodes, w->first_nodes, w->hosts);
     for (uint32_t i = 0; i < COUNCIL_SETTINGS; i++) {
         b->pages[0].values[i] = council_setting(i)->values[0];
     }
@@ -577,7 +577,7 @@ void book_change(struct council_book *b, uint64_t number, const struct ledger_ou
 
 void book_epoch(struct council_book *b, uint32_t nodes)
 {
-    roster_begin(&now(b)->nodes, nodes, b->world->founders);
+    roster_begin(&now(b)->nodes, nodes, b->world->hosts);
 }
 
 void book_vote_down(struct council_book *b)

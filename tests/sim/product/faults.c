@@ -295,14 +295,14 @@ static bool is_known(const struct machine *m)
  * found the ledger again among themselves, if they met nobody else: no node can know better. */
 static bool would_found_again(const struct world *w, const struct machine *m)
 {
-    uint32_t empty = m->number < w->founders;
+    uint32_t empty = m->number < w->first_nodes;
     if (w->epoch > 1) {
         return false; /* the keys of the genesis are gone */
     }
-    for (uint32_t i = 0; i < w->founders; i++) {
+    for (uint32_t i = 0; i < w->first_nodes; i++) {
         empty += w->machines[i]->wiped;
     }
-    return 2 * empty > w->founders;
+    return 2 * empty > w->first_nodes;
 }
 
 static bool has_history(const struct machine *m)

@@ -222,7 +222,7 @@ static void equip(struct fixture *f, uint64_t id)
     require(machine_running() == NULL); /* what is random here belongs to no history */
     *row = (struct node_entry){
         .id = id,
-        .institution = bytes_text(arena_printf(a, "inst%u", number % f->nodes + 1)),
+        .institution = bytes_text(arena_printf(a, "inst%u", number % hosts_of(f->nodes) + 1)),
         .name = bytes_text(arena_printf(a, "n%u", number + 1)),
         .peer_address = bytes_text(arena_printf(a, "node%u.example:7002", number + 1)),
         .client_address = bytes_text(arena_printf(a, "node%u.example:7001", number + 1)),
@@ -266,7 +266,7 @@ static void sign_genesis(struct fixture *f, struct bytes wire)
     genesis_ledger_id(wire, f->ledger_id);
     memcpy(sig.ledger_id, f->ledger_id, sizeof sig.ledger_id);
     genesis_signing_input(f->ledger_id, input);
-    for (uint32_t i = 0; i < f->nodes; i++) {
+    for (uint32_t i = 0; i < founders_of(f->nodes); i++) {
         struct sign_key *govern = signing_key((struct key_name){.institution = i});
         struct genesis_signature one = {.institution =
                                             bytes_text(arena_printf(&f->arena, "inst%u", i + 1))};
@@ -291,7 +291,7 @@ static void found(struct fixture *f, struct bytes contracts[4])
     for (uint32_t i = 0; i < SIM_INSTITUTIONS_MAX; i++) {
         f->authorities[i] = authorise(f, i);
     }
-    for (uint32_t i = 0; i < f->nodes; i++) {
+    for (uint32_t i = 0; i < founders_of(f->nodes); i++) {
         institute(f, i, &institutions[i]);
     }
     for (uint32_t i = 0; i < f->nodes; i++) {
@@ -308,7 +308,7 @@ static void found(struct fixture *f, struct bytes contracts[4])
         .limits = genesis_limits_default(),
         .head_interval_ms = 1000,
         .institutions = institutions,
-        .institution_count = f->nodes,
+        .institution_count = founders_of(f->nodes),
         .nodes = nodes,
         .node_count = f->nodes,
         .level = f->level,
@@ -609,7 +609,7 @@ static const char *encode_args(struct fixture *f, const struct request *r, struc
 static struct bytes sign_request(struct fixture *f, const struct request *r, struct bytes body)
 {
     struct key_name keys[SIM_INSTITUTIONS_MAX];
-    const uint32_t count = signing_who(r, (UINT32_C(1) << f->nodes) - 1, keys);
+    const uint32_t count = signing_who(r, (UINT32_C(1) << founders_of(f->nodes)) - 1, keys);
     return count == 0
                ? signing_with(&f->arena, r->kind == REQUEST_PAY ? &f->office : &f->teller, 1, body)
                : signing_by(&f->arena, keys, count, body);

@@ -605,14 +605,14 @@ void machine_start_after(struct machine *m, uint64_t after_ns)
 struct machine *machine_new(struct world *w, uint32_t number)
 {
     struct machine *m = mem_new(1, sizeof *m);
-    uint64_t *random = w->epoch > 1           ? &w->random_recover
-                       : number < w->founders ? &w->random
-                                              : &w->random_member;
+    uint64_t *random = w->epoch > 1              ? &w->random_recover
+                       : number < w->first_nodes ? &w->random
+                                                 : &w->random_member;
     m->world = w;
     m->number = number;
     m->epoch = w->epoch;
     m->id = node_id(w->epoch, number);
-    m->institution = number % w->founders + 1;
+    m->institution = number % w->hosts + 1;
     m->checker = w->checker;
     m->model = w->model;
     m->inputs_tail = &m->inputs;

@@ -233,6 +233,15 @@ test(
   suite: 'sim',
 )
 
+# Two institutions run two voters each, and one of them loses both disks.
+test(
+  'product_two_hosts',
+  sim_product,
+  args: ['--nodes', '4', '--level', '4', '--steps', '3000', '--count', sim_sanitized ? '3' : '12'],
+  suite: 'sim',
+  timeout: 300,
+)
+
 # All machines but one burn, twice.
 test(
   'product_burn',

@@ -12,6 +12,7 @@
 #include "tests/sim/product/check.h"
 #include "tests/sim/product/model.h"
 #include "tests/sim/product/polls.h"
+#include "tests/sim/product/recover.h"
 #include "tests/sim/product/releases.h"
 #include "tests/sim/product/rpc.h"
 #include "tests/sim/product/signing.h"
@@ -126,6 +127,9 @@ static bool is_settled(const struct world *w)
 bool officer_may_lose(const struct world *w, const struct machine *m)
 {
     uint32_t hurt = officer_hurt(w) | tails_lost(w) | bit(m->number + 1);
+    if (w->first_nodes == SIM_TWO_HOSTS && !recovery_is_idle(w)) {
+        return false; /* the disks that are left must both be there */
+    }
     return is_settled(w) && w->officer->request == 0 && has_quorum(officer_voters(w), hurt);
 }
 

@@ -24,6 +24,7 @@ enum {
     APART_MS = 4000, /* so long before a fire the one that is spared hears nothing, at most */
     STOP_MS = 4000,  /* so long after it the others still run, at most */
     GHOST_MS = 10000,
+    HOST_LOST_MS = 300000, /* a host with two sound disks is found well within this time */
     TEXT_BYTES = 64,
 };
 
@@ -103,6 +104,21 @@ static uint32_t choose_fire(struct world *w, uint32_t spared)
     for (uint32_t i = 0; 2 * __builtin_popcount(voters & ~set) > __builtin_popcount(voters); i++) {
         require(i < w->nodes);
         set |= UINT32_C(1) << i & voters & ~spared;
+    }
+    return set;
+}
+
+/* The other host's machines; 0: the disks of this one's cannot make up for them. */
+static uint32_t choose_host(const struct world *w, const struct machine *spared)
+{
+    uint32_t set = 0;
+    for (uint32_t i = 0; i < w->nodes; i++) {
+        const struct machine *m = w->machines[i];
+        if (m->institution != spared->institution) {
+            set |= UINT32_C(1) << i;
+        } else if (!is_sound(m)) {
+            return 0;
+        }
     }
     return set;
 }
@@ -268,8 +284,8 @@ static void describe_nodes(struct plan *p, struct recovery *r)
 {
     struct world *w = p->world;
     const uint32_t least = p->key_count / 2 + 1 > VOTERS_MIN ? p->key_count / 2 + 1 : VOTERS_MIN;
-    r->node_count =
-        random_below(w, 2) == 0 ? w->founders : least + random_below(w, VOTERS_MAX + 1 - least);
+    const bool as_founded = w->first_nodes == SIM_TWO_HOSTS || random_below(w, 2) == 0;
+    r->node_count = as_founded ? w->first_nodes : least + random_below(w, VOTERS_MAX + 1 - least);
     for (uint32_t i = 0; i < r->node_count; i++) {
         const struct node_entry *row = fixture_node(w->fixture, node_id(w->epoch + 1, i));
         r->nodes[i] = (struct ledger_node){
@@ -542,6 +558,19 @@ static void count_undecidable(const struct plan *p)
     }
 }
 
+/* Three of the four voters have each commit, so at least one of each host's. */
+static void check_host_lost(const struct plan *p, uint64_t acknowledged, uint64_t lost)
+{
+    struct world *w = p->world;
+    if (p->head.height < acknowledged || lost > 0) {
+        violation(w, "a host is lost, and %llu requests: %zu disks reach block %llu of %llu",
+                  (unsigned long long)lost, p->count, (unsigned long long)p->head.height,
+                  (unsigned long long)acknowledged);
+    }
+    w->counts.hosts_lost++;
+    w->counts.hosts_lagging += check_common(p->owners[0]) != check_common(p->owners[p->count - 1]);
+}
+
 static void go_on(struct world *w)
 {
     struct plan *p = mem_new(1, sizeof *p);
@@ -556,10 +585,15 @@ static void go_on(struct world *w)
     refuse(p);
     p->document = sign(p, &p->forms, p->key_count / 2 + 1);
     count_undecidable(p);
+    const uint64_t acknowledged = model_floor(w->model);
+    const uint64_t lost_before = w->counts.lost;
     struct model *past = model_of_past(w->model);
     model_recovery_begin(w->model, check_common(p->owners[p->best]));
     begin_all(p);
     model_recovery_end(w->model);
+    if (w->first_nodes == SIM_TWO_HOSTS && !w->options.burn) {
+        check_host_lost(p, acknowledged, w->counts.lost - lost_before);
+    }
     check_lost(p, past);
     end_epoch(w, past, p->head.position);
     begin_epoch(p);
@@ -581,8 +615,15 @@ static void on_wait(struct happening *event)
         fire(w);
         break;
     case RECOVERY_BURN:
-        if (is_sound(m) && !w->healing) {
+        if (w->healing) {
+            break;
+        }
+        if (w->first_nodes != SIM_TWO_HOSTS && is_sound(m)) {
             burn(w, choose_fire(w, UINT32_C(1) << m->number));
+        } else if (w->first_nodes == SIM_TWO_HOSTS && choose_host(w, m) != 0) {
+            burn(w, choose_host(w, m));
+        } else if (w->first_nodes == SIM_TWO_HOSTS) {
+            wait_for(w, RECOVERY_FIRE, NULL, STOP_MS);
         }
         break;
     case RECOVERY_GO_ON:
@@ -604,10 +645,21 @@ static void on_wait(struct happening *event)
 
 struct sim_recovery *recovery_new(struct world *w)
 {
-    if (w->chance[FAULT_RECOVER] > 0 && random_below(w, 2) == 0) {
+    const bool needed = w->first_nodes == SIM_TWO_HOSTS && !w->options.burn && !w->options.liveness;
+    if (needed || (w->chance[FAULT_RECOVER] > 0 && random_below(w, 2) == 0)) {
         wait_for(w, RECOVERY_FIRE, NULL, FIRST_FIRE_MS);
     }
     return mem_new(1, sizeof(struct sim_recovery));
+}
+
+void recovery_lose_host(struct world *w)
+{
+    const uint64_t until_ns = w->now_ns + HOST_LOST_MS * NS_PER_MS;
+    while (w->counts.hosts_lost == 0) {
+        if (!world_step(w) || w->now_ns > until_ns) {
+            violation(w, "no host was lost, so the history shows nothing");
+        }
+    }
 }
 
 void recovery_free_machines(struct world *w)

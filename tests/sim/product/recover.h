@@ -22,6 +22,10 @@ void recovery_free_machines(struct world *w);
 /* All machines but this one are lost for good, now. */
 void recovery_burn(struct world *w, struct machine *survivor);
 
+/* With two hosts, each fire takes both machines of one, and nothing that was acknowledged may be
+ * lost. This lets the faults go on until that has happened once. */
+void recovery_lose_host(struct world *w);
+
 /* No majority is lost for which nothing was done yet. */
 bool recovery_is_idle(const struct world *w);
 

@@ -4,11 +4,11 @@
 #include "base/require.h"
 #include "ledger/ledger.h"
 
-void roster_begin(struct roster *r, uint32_t nodes, uint32_t founders)
+void roster_begin(struct roster *r, uint32_t nodes, uint32_t hosts)
 {
-    *r = (struct roster){.founders = (uint8_t)founders};
+    *r = (struct roster){.hosts = (uint8_t)hosts};
     for (uint32_t i = 0; i < nodes; i++) {
-        r->posts[i] = (struct post){(uint8_t)(i % founders + 1), LEDGER_WISH_VOTER};
+        r->posts[i] = (struct post){(uint8_t)(i % hosts + 1), LEDGER_WISH_VOTER};
     }
 }
 
@@ -41,7 +41,7 @@ static uint8_t owner_of_fresh(const struct roster *r, struct member_deed deed)
     if (deed.what != MEMBER_ADD) {
         return r->posts[deed.node - 1].owner;
     }
-    return (uint8_t)(deed.node != 0 ? deed.node : (deed.fresh - 1) % r->founders + 1);
+    return (uint8_t)(deed.node != 0 ? deed.node : (deed.fresh - 1) % r->hosts + 1);
 }
 
 static const char *fresh_clause(const struct roster *r, struct member_deed deed, uint32_t members)

@@ -7,15 +7,15 @@
 #include "tests/sim/product/world.h"
 
 struct roster {
-    uint8_t founders;
+    uint8_t hosts;
     struct post {
         uint8_t owner; /* institution 1, 2, ... */
         uint8_t wish;  /* enum ledger_wish; 0: it was never there */
     } posts[SIM_NODES_MAX];
 };
 
-/* An epoch begins with so many nodes, of the founders. */
-void roster_begin(struct roster *r, uint32_t nodes, uint32_t founders);
+/* An epoch begins with so many nodes, of these institutions in turn. */
+void roster_begin(struct roster *r, uint32_t nodes, uint32_t hosts);
 
 /* The institutions that have a node, by bit: others sign no heads. */
 uint32_t roster_institutions(const struct roster *r);

@@ -30,7 +30,7 @@ enum { QUIET_EVERY = 64, STEPS_DEFAULT = 20000, SIGNED_BYTES_MAX = 64 << 20 };
 #define HEAL_NS (180 * NS_PER_S) /* all must be well again after that */
 
 static const char HELP[] =
-    "usage: sim [--seed S] [--count N] [--steps N] [--nodes 3|5|7] [--off FAULT[,FAULT...]]\n"
+    "usage: sim [--seed S] [--count N] [--steps N] [--nodes N] [--off FAULT[,FAULT...]]\n"
     "           [--profile NAME] [--trace] [--minimise] [--seeds FILE]\n"
     "\n"
     "Runs whole nodes, with clients and faults, in one thread and virtual time: one seed, one\n"
@@ -39,7 +39,9 @@ static const char HELP[] =
     "  --seed S       the first seed (1)\n"
     "  --count N      so many seeds, one after the other (1)\n"
     "  --steps N      events with faults; then all heals and must become well (20000)\n"
-    "  --nodes N      3, 5 or 7; by default the seed says\n"
+    "  --nodes N      3, 5 or 7; by default the seed says. 4: two institutions run two voters "
+    "each\n"
+    "                 and a third none; one host loses both disks, and no answer may be lost\n"
     "  --level N      founds the ledger at this level (1); from 2, institutions vote at once\n"
     "  --off F,...    these faults never happen; a list of all: --off help\n"
     "  --profile NAME general (all faults), calm (none), network, disks, crashes: some classes\n"
@@ -190,6 +192,9 @@ static void run_phases(struct world *w)
     bool directed = o->slow_leader || o->wrong_clock || o->burn || o->liveness;
     while (!directed && w->steps < o->steps && world_step(w)) {
     }
+    if (!directed && w->first_nodes == SIM_TWO_HOSTS) {
+        recovery_lose_host(w);
+    }
     if (o->slow_leader) {
         directed_slow_leader(w);
     }
@@ -218,13 +223,18 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
     struct world w = {.options = *o, .random = o->seed};
     seed_streams(&w);
     arena_init(&w.signed_anew, SIGNED_BYTES_MAX);
-    w.founders = o->nodes != 0 ? o->nodes : 3 + 2 * (uint32_t)(draw_below(&w.random, 8) / 3);
-    w.nodes = w.begun = w.founders;
+    w.first_nodes = o->nodes != 0 ? o->nodes : 3 + 2 * (uint32_t)(draw_below(&w.random, 8) / 3);
+    w.nodes = w.begun = w.first_nodes;
+    w.founders = founders_of(w.first_nodes);
+    w.hosts = hosts_of(w.first_nodes);
     w.epoch = 1;
-    if (fixtures[w.founders] == NULL) {
-        fixtures[w.founders] = fixture_new(w.founders, o->level, o->timers);
+    if (w.first_nodes == SIM_TWO_HOSTS) { /* its promise holds for this layout alone */
+        w.options.off |= faults_parse("member,join");
     }
-    w.fixture = fixtures[w.founders];
+    if (fixtures[w.first_nodes] == NULL) {
+        fixtures[w.first_nodes] = fixture_new(w.first_nodes, o->level, o->timers);
+    }
+    w.fixture = fixtures[w.first_nodes];
     w.net = seam_net_new();
     w.checker = checker_new(&w);
     w.model = model_new(&w);
@@ -406,8 +416,8 @@ static void parse(int argc, char **argv, struct run *run)
             i++;
         }
     }
-    if (o->nodes != 0 && o->nodes != 3 && o->nodes != 5 && o->nodes != 7) {
-        fprintf(stderr, "sim: --nodes is 3, 5 or 7\n");
+    if (o->nodes != 0 && (o->nodes < 3 || o->nodes == 6 || o->nodes > 7)) {
+        fprintf(stderr, "sim: --nodes is 3, 4, 5 or 7\n");
         exit(2);
     }
     if (o->prune) {

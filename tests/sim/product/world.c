@@ -19,6 +19,16 @@ uint32_t node_epoch(uint64_t id)
     return id < EPOCH_NODE_IDS ? 1 : (uint32_t)(id / EPOCH_NODE_IDS);
 }
 
+uint32_t founders_of(uint32_t nodes)
+{
+    return nodes == SIM_TWO_HOSTS ? 3 : nodes;
+}
+
+uint32_t hosts_of(uint32_t nodes)
+{
+    return nodes == SIM_TWO_HOSTS ? 2 : nodes;
+}
+
 uint32_t node_number(uint64_t id)
 {
     require(id % EPOCH_NODE_IDS > 0 && id % EPOCH_NODE_IDS <= SIM_NODES_MAX);

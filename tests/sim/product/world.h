@@ -43,6 +43,7 @@ enum {
     SIM_NODES_MAX = 24,       /* machines of one epoch: those that begin it and those that join */
     SIM_EPOCHS_MAX = 4,       /* of one history */
     SIM_CLIENTS_MAX = 6,
+    SIM_TWO_HOSTS = 4, /* nodes: two of each of two institutions, and a third one has none */
 };
 
 /* 2026-11-02T08:00:00Z: the wall clock when a history starts, a minute after its genesis. */
@@ -85,7 +86,7 @@ enum sim_fault {
 struct options {
     uint64_t seed;
     uint64_t steps;   /* with faults; then all heals and the history ends by itself */
-    uint32_t nodes;   /* 3, 5 or 7; 0: by the seed */
+    uint32_t nodes;   /* 3, 5, 7 or SIM_TWO_HOSTS; 0: one of the former, by the seed */
     uint32_t level;   /* that the ledger is founded at */
     uint32_t off;     /* bit f: fault f never happens */
     bool trace;       /* prints every step */
@@ -224,6 +225,8 @@ struct swarm_book;
     X(late_voids, "... or void for that")                                                          \
     X(old_answers, "answers to what a revoked key had signed")                                     \
     X(burnt, "machines burnt")                                                                     \
+    X(hosts_lost, "one of two hosts lost, and nothing acknowledged")                               \
+    X(hosts_lagging, "... though one of the other's disks lacked some")                            \
     X(recoveries, "ledgers recovered")                                                             \
     X(recovered_again, "... that were before")                                                     \
     X(log_only, "blocks that came in from a log alone")                                            \
@@ -268,10 +271,12 @@ struct world {
     uint64_t random_space;
     struct happening **heap;
     size_t heap_count, heap_capacity;
-    uint32_t founders; /* institutions, each with a node in the genesis */
-    uint32_t epoch;    /* 1: there was no recovery */
-    uint32_t begun;    /* machines with which it began */
-    uint32_t nodes;    /* machines so far: those after them have joined */
+    uint32_t first_nodes; /* in the genesis */
+    uint32_t founders;    /* institutions in the genesis */
+    uint32_t hosts;       /* the first so many of them have nodes, in turn */
+    uint32_t epoch;       /* 1: there was no recovery */
+    uint32_t begun;       /* machines with which it began */
+    uint32_t nodes;       /* machines so far: those after them have joined */
     struct machine *machines[SIM_NODES_MAX];
     struct net *net; /* what lies between the machines */
     struct client *clients[SIM_CLIENTS_MAX];
@@ -333,6 +338,10 @@ uint64_t node_id(uint32_t epoch, uint32_t number);
 uint32_t node_epoch(uint64_t id);
 /* 0, 1, ... in its epoch. */
 uint32_t node_number(uint64_t id);
+
+/* Of a ledger that is founded with so many nodes. */
+uint32_t founders_of(uint32_t nodes);
+uint32_t hosts_of(uint32_t nodes);
 
 /* ---- random: SplitMix64; each kind of decision has its own stream ---- */
 uint64_t draw(uint64_t *stream);
