@@ -430,6 +430,9 @@ def two_hosts(folder):
     check([(n["name"], "gateway" in n) for n in nodes] ==
           [("ville2", False), ("ville", True), ("social", False), ("social2", False)],
           "its backups ask it first, and the gateway is that of the first node")
+    nodes = json.loads(read("ville/gateway/profile.json"))["nodes"]
+    check([n["institution"] for n in nodes] == ["ville", "ville", "social", "social"],
+          "the gateway can tell that four nodes are two institutions")
 
 
 def main():
