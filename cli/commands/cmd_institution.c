@@ -6,6 +6,7 @@
 
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
+#include "clients/core/node_table.h"
 #include "rules/rules.h"
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
@@ -90,7 +91,36 @@ static int run_remove(const struct given *g)
 
 /* ---- list ---- */
 
-static void print_table(const struct institutions_reply *r)
+static bool is_host(const struct nodes_reply *table, struct bytes institution)
+{
+    for (size_t i = 0; i < table->node_count; i++) {
+        const struct node_entry_shown *n = &table->nodes[i];
+        if (n->wish != NODE_WISH_REMOVED && bytes_equal(n->institution, institution)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only if some member is none. */
+static void print_hosts(const struct institutions_reply *r, const struct nodes_reply *table)
+{
+    const char *before = "\nOnly these run a node and hold the data: ";
+    bool all = true;
+    for (size_t i = 0; i < r->institution_count; i++) {
+        const struct institution_shown *one = &r->institutions[i];
+        all = all && (one->left_height != 0 || is_host(table, one->name));
+    }
+    for (size_t i = 0; i < r->institution_count && !all; i++) {
+        if (is_host(table, r->institutions[i].name)) {
+            printf("%s%.*s", before, TEXT(r->institutions[i].name));
+            before = ", ";
+        }
+    }
+    printf("%s", all ? "" : "\n");
+}
+
+static void print_table(const struct institutions_reply *r, const struct nodes_reply *table)
 {
     printf("%-14s %8s  %s\n", "INSTITUTION", "SINCE", "UNTIL");
     for (size_t i = 0; i < r->institution_count; i++) {
@@ -102,25 +132,44 @@ static void print_table(const struct institutions_reply *r)
             printf("left in block %llu\n", (unsigned long long)one->left_height);
         }
     }
+    print_hosts(r, table);
 }
 
-static void print_json(const struct institutions_reply *r)
+static void print_json(const struct institutions_reply *r, const struct nodes_reply *table)
 {
     json_t *j = show_at(&r->at);
+    json_t *hosts = json_array();
     json_t *list = json_array();
     for (size_t i = 0; i < r->institution_count; i++) {
         const struct institution_shown *one = &r->institutions[i];
         json_array_append_new(list, json_pack("{s:o,s:I,s:I}", "name", show_text(one->name),
                                               "joined_height", (json_int_t)one->joined_height,
                                               "left_height", (json_int_t)one->left_height));
+        if (is_host(table, one->name)) {
+            json_array_append_new(hosts, show_text(one->name));
+        }
     }
+    json_object_set_new(j, "hosts", hosts);
     json_object_set_new(j, "institutions", list);
     show_json_line(j);
 }
 
 static int run_list(const struct given *g)
 {
-    return govern_list(g, print_json, print_table);
+    struct session s;
+    struct institutions_reply *r = NULL;
+    struct nodes_reply *table = NULL;
+    const int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    err e = govern_ask(&s, &r);
+    e = failed(e) ? e : node_table_ask(&s, false, &table);
+    if (failed(e)) {
+        return session_fail(&s, e);
+    }
+    (g->json ? print_json : print_table)(r, table);
+    return session_close(&s, EXIT_DONE);
 }
 
 const struct command INSTITUTION_ADD = {
@@ -158,7 +207,7 @@ const struct command INSTITUTION_LIST = {"institution list",
                                          "",
                                          0,
                                          0,
-                                         "List current and former institutions",
+                                         "List current and former institutions, and the hosts",
                                          LIST_OPTIONS,
                                          "  concordat institution list\n",
                                          run_list};

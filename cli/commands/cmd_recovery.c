@@ -18,6 +18,7 @@
 #include "cli/recovery/recovery_cas.h"
 #include "cli/recovery/recovery_file.h"
 #include "cli/recovery/recovery_height.h"
+#include "cli/recovery/recovery_hosts.h"
 #include "storage/dir.h"
 
 #define FUTURE_NS (NS_PER_S * 3600) /* more than the clocks of two machines plausibly differ */
@@ -326,6 +327,7 @@ static err propose(const struct plan *p, struct arena *a, struct recovery_file *
     memcpy(r.base, p->base->head.block_hash, sizeof(r.base));
     TRY(recovery_nodes(given_value(p->given, "nodes"), a, &r, reterr));
     TRY(recovery_cas_take(p->given, ledger, a, &r, reterr));
+    recovery_hosts_warn_nodes(ledger, &r);
     TRY(recovery_file_write(path, ledger_id(ledger), on_behalf, &r, p->annex, reterr));
     err e = recovery_file_read(path, a, ret, reterr);
     for (size_t i = 0; !failed(e) && (key = given_each(p->given, "key", i)) != NULL; i++) {
@@ -421,6 +423,7 @@ static int plan_tell(struct plan *p)
         return complain_err(e, &p->why);
     }
     warn_future(p);
+    recovery_hosts_warn_sources(p->best->ledger, p->sources, p->count);
     return p->doubtful ? EXIT_REFUSED : EXIT_DONE;
 }
 

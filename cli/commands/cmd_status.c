@@ -107,6 +107,22 @@ static json_t *receipts_json(const struct status_reply *r)
                            "failures_survived", (int)r->receipt_failures_survived);
 }
 
+/* The institutions that run a node, and so hold the data. */
+static json_t *hosts_json(const struct status_reply *r)
+{
+    json_t *hosts = json_array();
+    for (size_t i = 0; i < r->node_count; i++) {
+        size_t first = 0;
+        while (!bytes_equal(r->nodes[first].institution, r->nodes[i].institution)) {
+            first++;
+        }
+        if (first == i) {
+            json_array_append_new(hosts, show_text(r->nodes[i].institution));
+        }
+    }
+    return hosts;
+}
+
 static json_t *status_json(const struct status_reply *r)
 {
     json_t *nodes = json_array();
@@ -132,6 +148,7 @@ static json_t *status_json(const struct status_reply *r)
     json_object_update(j, rest);
     json_decref(rest);
     json_object_set_new(j, "receipts", receipts_json(r));
+    json_object_set_new(j, "hosts", hosts_json(r));
     json_object_set_new(j, "nodes", nodes);
     json_object_set_new(j, "alarms", alarms);
     json_object_set_new(j, "pending", show_pending(r->pending, r->pending_count));
@@ -207,8 +224,23 @@ static void print_node(const struct node_status *n)
            (int)n->software_version.size, (const char *)n->software_version.data);
 }
 
+/* Only if some member is none. */
+static void print_hosts(const struct status_reply *r)
+{
+    json_t *hosts = hosts_json(r);
+    if (json_array_size(hosts) < r->institutions) {
+        for (size_t i = 0; i < json_array_size(hosts); i++) {
+            printf("%s%s", i == 0 ? "hosts      " : ", ",
+                   json_string_value(json_array_get(hosts, i)));
+        }
+        printf(": only these of the %u institutions hold the data\n", r->institutions);
+    }
+    json_decref(hosts);
+}
+
 static void print_margins(const struct status_reply *r)
 {
+    print_hosts(r);
     printf("quorum     %u of %u voters answer, %u needed; survives %u more failure%s\n",
            r->voters_reachable, r->voters, r->quorum, r->failures_survived,
            r->failures_survived == 1 ? "" : "s");

@@ -1,5 +1,6 @@
 #include "cli/governance/margin_change.h"
 
+#include "base/name.h"
 #include "base/require.h"
 #include "cli/common/probe.h"
 #include "cli/governance/govern.h"
@@ -8,6 +9,7 @@
 
 struct membership {
     struct bytes signers[NODES_MAX]; /* the institution of each node */
+    bool votes[NODES_MAX];
     size_t count;
     uint32_t voters, institutions;
 };
@@ -37,16 +39,37 @@ enum node_wish margin_change_wish(struct bytes action, enum node_wish before)
 static void add_node(struct membership *m, struct bytes institution, enum node_wish wish)
 {
     if (wish != NODE_WISH_REMOVED && m->count < NODES_MAX) {
+        m->votes[m->count] = wish == NODE_WISH_VOTER;
         m->signers[m->count++] = institution;
         m->voters += wish == NODE_WISH_VOTER;
     }
+}
+
+static uint32_t nodes_of(const struct membership *m, struct bytes institution, bool voters_only)
+{
+    uint32_t count = 0;
+    for (size_t i = 0; i < m->count; i++) {
+        count += bytes_equal(m->signers[i], institution) && (m->votes[i] || !voters_only);
+    }
+    return count;
+}
+
+static struct bytes commits_alone(const struct membership *m)
+{
+    for (size_t i = 0; i < m->count; i++) {
+        if (2 * nodes_of(m, m->signers[i], true) > m->voters) {
+            return m->signers[i];
+        }
+    }
+    return bytes_text("");
 }
 
 static struct margins margins_of(const struct membership *m)
 {
     const uint32_t commits = margin_of_commits(m->voters, m->voters);
     return (struct margins){m->voters, m->institutions, commits,
-                            margin_of_receipts(m->signers, m->count, m->institutions, commits)};
+                            margin_of_receipts(m->signers, m->count, m->institutions, commits),
+                            commits_alone(m)};
 }
 
 err margin_change_ask(struct session *s, struct bytes action, struct bytes args,
@@ -72,10 +95,13 @@ err margin_change_ask(struct session *s, struct bytes action, struct bytes args,
         add_node(&after, n->institution,
                  n->id == id ? margin_change_wish(action, n->wish) : n->wish);
     }
+    struct bytes new_host = bytes_text("");
     if (is(action, "node_add")) {
-        add_node(&after, proposal_argument(&change, "institution"), NODE_WISH_STANDBY);
+        const struct bytes owner = proposal_argument(&change, "institution");
+        new_host = nodes_of(&before, owner, false) == 0 ? owner : new_host;
+        add_node(&after, owner, NODE_WISH_STANDBY);
     }
-    *ret = (struct margin_change){margins_of(&before), margins_of(&after)};
+    *ret = (struct margin_change){margins_of(&before), margins_of(&after), new_host};
     return err_ok();
 }
 
@@ -120,6 +146,21 @@ static void warn(const struct margin_change *c, uint32_t signing)
     }
 }
 
+static void warn_of_hosts(const struct margin_change *c, struct arena *a)
+{
+    const struct bytes alone = c->after.commits_alone;
+    if (c->new_host.size > 0 && name_institution_valid(c->new_host)) {
+        complain(EXIT_DONE, "warning: %s runs no node today, and would receive all data",
+                 arena_text(a, c->new_host));
+    }
+    if (alone.size > 0 && !bytes_equal(alone, c->before.commits_alone)) {
+        complain(EXIT_DONE,
+                 "warning: %s would run most voters, and so commit requests that no other "
+                 "institution has stored",
+                 arena_text(a, alone));
+    }
+}
+
 void margin_change_warn(const struct session *s, struct bytes action, struct bytes args)
 {
     struct session probe;
@@ -131,6 +172,7 @@ void margin_change_warn(const struct session *s, struct bytes action, struct byt
     if (!failed(margin_change_ask(&probe, action, args, &change))) {
         const bool majority_grows = change.after.receipts.needed > change.before.receipts.needed;
         warn(&change, majority_grows ? cosigners_ask(&probe) : UINT32_MAX);
+        warn_of_hosts(&change, &probe.arena);
     }
     probe_close(&probe);
 }

@@ -11,10 +11,12 @@ struct margins {
     uint32_t voters, institutions;
     uint32_t commits;
     struct receipt_margin receipts;
+    struct bytes commits_alone; /* the institution that runs most voters; empty: none does */
 };
 
 struct margin_change {
     struct margins before, after;
+    struct bytes new_host; /* the institution that gets its only node; empty: none does */
 };
 
 /* Whether the governance action is about a node, or adds or removes an institution. */
@@ -27,8 +29,7 @@ enum node_wish margin_change_wish(struct bytes action, enum node_wish before);
 err margin_change_ask(struct session *s, struct bytes action, struct bytes args,
                       struct margin_change *ret) ERR_MUST_USE;
 
-/* Warns on standard error if the action, of any kind, would lower a margin. Says nothing if no node
- * answers, because requests can be written offline. */
+/* Warns on standard error if the action, of any kind, would lower a margin or make a new host. Says nothing if no node answers, because requests can be written offline. */
 void margin_change_warn(const struct session *s, struct bytes action, struct bytes args);
 
 #endif

@@ -14,6 +14,7 @@
 #include "cli/governance/margin_change.h"
 #include "cli/governance/predecessors.h"
 #include "cli/governance/provenance_show.h"
+#include "cli/governance/sentences.h"
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
 #include "clients/core/node_table.h"
@@ -564,6 +565,9 @@ static err membership_difference(struct session *s, const struct proposal_shown 
                           "failures_survived", two(c.before.commits, c.after.commits),
                           "receipt_failures_survived",
                           two(c.before.receipts.failures, c.after.receipts.failures));
+    if (c.new_host.size > 0) {
+        json_object_set_new(ret->json, "new_host", show_text(c.new_host));
+    }
     const err e =
         bytes_has_prefix(p->action, bytes_text("node_")) ? node_difference(s, p, ret) : err_ok();
     if (failed(e)) {
@@ -641,7 +645,11 @@ static void print_two(const json_t *both, const struct reader *r, enum word word
 static void print_membership(const struct proposal_diff *d, const struct reader *r)
 {
     const json_t *receipts = json_object_get(d->json, "receipt_failures_survived");
+    const char *new_host = json_string_value(json_object_get(d->json, "new_host"));
     putchar('\n');
+    if (new_host != NULL) {
+        printf("%s\n\n", sentences_new_host(new_host, r));
+    }
     if (d->after.wish != NODE_WISH_UNSPECIFIED) {
         printf("%s\n", TOLD(r, WORD_NODE_BEFORE, node_words(r, &d->before, false)));
         printf("%s\n", TOLD(r, WORD_NODE_AFTER, node_words(r, &d->after, d->next_key)));

@@ -6,7 +6,8 @@
  *    "voters":{"before":3,"after":4},"failures_survived":{"before":1,"after":1},
  *    "receipt_failures_survived":{"before":0,"after":1}}
  *
- * A proposal about an institution has the latter without "node".
+ * A proposal about an institution has the latter without "node". One that gives an institution its
+ * only node names it as "new_host".
  * A contract has "provenance" (provenance_show.h) and, while it is open, the keys of
  * version_review.h. An open resume or cancellation of timers has those of brake_review.h.
  * A proposal with a read policy has "policy" (cli/common/policy_show.h); null if it drops one. */

@@ -144,6 +144,11 @@ const char *sentences_title(const struct proposal_shown *p, const struct reader 
     return action_sentence(p, r, "do");
 }
 
+const char *sentences_new_host(const char *institution, const struct reader *r)
+{
+    return FILL(r, row(r, "new_host"), {"institution", institution});
+}
+
 /* ---- settings ---- */
 
 static const char *days_in_words(const struct reader *r, uint64_t days)

@@ -20,6 +20,9 @@ const char *sentences_title(const struct proposal_shown *p, const struct reader 
 /* What holds after it and before it, and what cannot be undone. */
 struct sentences sentences_change(const struct proposal_shown *p, const struct reader *r);
 
+/* The warning that a node would give this institution all data. */
+const char *sentences_new_host(const char *institution, const struct reader *r);
+
 /* How it is decided, as far as the node has stated that. */
 struct sentences sentences_rule(const struct proposal_shown *p, const struct reader *r);
 

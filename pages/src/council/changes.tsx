@@ -1,6 +1,7 @@
 /** What a proposal changes. */
 
 import { hex } from "../shell/hex";
+import { institutionName } from "../shell/institution-names";
 import { Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
@@ -33,10 +34,20 @@ function Voters({ when, count, spare }: { when: keyof Two; count: number; spare:
 function Failures({ motion }: { motion: Motion }) {
   return (
     <Loaded load={useDifference(motion)}>
-      {({ voters, failures_survived: spare, receipt_failures_survived: receipts }) =>
+      {({
+        voters,
+        failures_survived: spare,
+        receipt_failures_survived: receipts,
+        new_host: host,
+      }) =>
         voters &&
         spare && (
           <>
+            {host && (
+              <Notice tone="warn">
+                {t("council.new_host", { institution: institutionName(host) })}
+              </Notice>
+            )}
             <h3>{t("council.failures")}</h3>
             <Voters when="before" count={voters.before} spare={spare.before} />
             <Voters when="after" count={voters.after} spare={spare.after} />

@@ -41,6 +41,8 @@ export interface Difference extends Review {
   voters?: Two;
   failures_survived?: Two;
   receipt_failures_survived?: Two;
+  /** The institution that would get its only node, and so all data. */
+  new_host?: string;
 }
 
 export function useDifference({ proposal: { number } }: Motion) {

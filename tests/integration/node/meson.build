@@ -62,6 +62,7 @@ scripts += {
   'state_migration': [files('state_migration.py'), []], # builds the released commit first
   'tiles': [files('tiles.py'), []],
   'timers': [files('timers.py'), []],
+  'two_hosts': [files('two_hosts.py'), []],
   'upgrade': [files('upgrade.py'), []], # builds the released commit first
   'void_blocks': [files('void_blocks.py'), []],
 }

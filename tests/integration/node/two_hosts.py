@@ -1,0 +1,256 @@
+"""A ledger in which two institutions run two voters each, and a third one only votes."""
+import argparse
+import importlib
+import json
+import os
+import shutil
+import sys
+import time
+from datetime import datetime
+from pathlib import Path
+from typing import Any
+
+import grpc
+import harness
+import python_package
+from consortium import ORIGIN, PARTY, PATIENCE_S, Consortium, Node, eventually, new_addresses
+from harness import check, equal
+
+HOSTS, OUTSIDER = ("ville", "social"), "energie"
+SERVERS = {"node": "127.0.0.1", "node2": "127.0.0.2"}
+AHEAD_S = 200 * 86400
+DEADLINE = ["--deadline", 60]
+
+
+class TwoHosts:
+    def __init__(self, bench: harness.Bench) -> None:
+        self.ledger = Consortium(bench.build, Path(bench.folder, "ledger"))
+        self.verifier = os.path.join(bench.build, "verify", "concordat-verify")
+        sys.path.insert(0, python_package.wheel(bench.build))
+        self.library = importlib.import_module("concordat")
+        self.methods = importlib.import_module("concordat.wire").METHODS
+        self.folder = self.ledger.folder
+        self.profile = self.folder / "ville/profile.json"
+        self.nodes: dict[str, Node] = {}
+        self.payments = 0
+
+    def run(self, *words: object, **options: Any) -> str:
+        return str(self.ledger.run(*words, **{"profile": self.profile, **options}))
+
+    def json(self, *words: object, **options: Any) -> Any:
+        return json.loads(self.run(*words, "--json", **options).splitlines()[-1])
+
+    def last_command(self) -> str:
+        """With its standard error."""
+        return (self.folder / "commands.log").read_text().rpartition("\n$ ")[2]
+
+    def found(self, level: int) -> None:
+        keygen = ["founding", "keygen", "--origin", ORIGIN, "--no-passphrase", "--officer", "anna"]
+        for host in HOSTS:
+            client, peer = (address.split(":")[1] for address in new_addresses())
+            self.ledger.run(*keygen, host, "--dir", host, "--host", SERVERS["node"],
+                            "--second-host", SERVERS["node2"], "--client-port", client,
+                            "--peer-port", peer, *(["--party", PARTY] if host == "ville" else []))
+            for folder, server in SERVERS.items():
+                name = host + folder.removeprefix("node")
+                self.nodes[name] = Node(name, self.folder / host / folder, f"{server}:{client}",
+                                        f"{server}:{peer}")
+        self.ledger.run(*keygen, OUTSIDER, "--dir", OUTSIDER, "--no-node", "--party", "billing")
+        members = [*HOSTS, OUTSIDER]
+        self.ledger.run("founding", "join", *[f"{name}/{name}-founder.json" for name in members],
+                        "--zone", "Europe/Paris", "--level", level,
+                        "--contract", f"{harness.ROOT}/contracts/transfer.rules")
+        for name in members:
+            self.ledger.run("founding", "sign", "genesis.bin", "--dir", name, "--yes")
+        for host in HOSTS:
+            self.ledger.run("founding", "finish", *[f"{name}.sig" for name in members],
+                            "--dir", host)
+
+    def wait_for_all(self) -> Any:
+        def look() -> Any:
+            status = self.json("status", "--cluster-only", codes=(0, 1))
+            assert status["voters_reachable"] == 4 and status["receipts"]["cosigners"] == 2, status
+            return status
+        return eventually(look)
+
+    def pay(self, *options: object) -> Any:
+        self.payments += 1
+        return self.json("submit", "transfer.roquefort", "pay", "--as", PARTY, "--arg",
+                         "debtor=tom", "--arg", f"creditor={PARTY}", "--arg", "amount=1.00 EUR",
+                         *DEADLINE, *options)
+
+
+def wrong_clocks(t: TwoHosts) -> None:
+    clock = t.folder / "clock"
+    t.ledger.preload_clock()
+    clock.write_text(f"{AHEAD_S:<20}")
+    for name in ("ville", "ville2"):
+        t.ledger.start(t.nodes[name])
+    t.ledger.environment = None
+    t.ledger.start(t.nodes["social"])
+
+    def check_time(when: str) -> None:
+        t.pay()
+        for leader in ("ville", "social"):
+            eventually(lambda: t.run("node", "transfer", leader,
+                                     profile=t.folder / leader / "officer.json"))
+            t.pay()
+            status = t.json("status", "--node", "ville", codes=(0, 1))
+            own_s, block_s = (datetime.fromisoformat(status[key][:19] + "+00:00").timestamp()
+                              - time.time() for key in ("clock", "time"))
+            check(own_s > AHEAD_S - 60 and abs(block_s) < 60,
+                  f"{when}, {leader} leads: ledger time is off by {block_s:.0f} s, the city's "
+                  f"clocks by {own_s / 86400:.0f} days")
+
+    check_time("one node has never started")
+    t.ledger.start(t.nodes["social2"])
+    t.wait_for_all()
+    check_time("all nodes run")
+    with open(clock, "r+", encoding="ascii") as file:  # it is mapped
+        file.write(f"{0:<20}")
+
+
+def hosts_are_named(t: TwoHosts) -> None:
+    status = t.wait_for_all()
+    equal((status["hosts"], status["failures_survived"]), (list(HOSTS), 1), "the status")
+    check("hosts      ville, social:" in t.run("status", codes=(0, 1)), "names the hosts")
+    equal(t.json("institution", "list")["hosts"], sorted(HOSTS), "the list of institutions")
+    check("hold the data: social, ville" in t.run("institution", "list"), "in words too")
+    t.ledger.run("node", "keygen", OUTSIDER, "--institution-dir", f"{OUTSIDER}/institution",
+                 "--dir", "wished", "--host", SERVERS["node"])
+    wished = Node(OUTSIDER, t.folder / "wished", *new_addresses())
+    number = t.json("proposal", "new", "node", "add", OUTSIDER, "--institution", OUTSIDER,
+                    *wished.address_options(), *wished.key_options())["proposal"]["number"]
+    check("energie runs no node today" in t.last_command(), "who proposes a third host is warned")
+    check("Warning: energie runs no node today" in t.run("proposal", "show", number, "--lang=en"),
+          "and so is who votes")
+    equal(t.json("proposal", "show", number)["difference"]["new_host"], OUTSIDER, "as JSON")
+    t.run("proposal", "withdraw", number)
+    t.run("node", "remove", "social2", "--out", "remove.request")
+    check("ville would run most voters" in t.last_command(), "voters two and one get a warning")
+
+
+def receipts_survive(t: TwoHosts) -> None:
+    t.run("ledger", "get-policy", "--out", "policy")
+    for name, node in t.nodes.items():
+        node.kill()
+        t.pay("--receipt", f"{name}.receipt")
+        t.run("receipt", "verify", f"{name}.receipt", "--policy", "policy", profile=None)
+        t.ledger.run("receipt", f"{name}.receipt", "--policy", "policy", program=t.verifier)
+        record = t.library.verify_receipt((t.folder / f"{name}.receipt").read_text(),
+                                          (t.folder / "policy").read_text())
+        equal(record.contract, "transfer.roquefort", f"a receipt verifies while {name} is down")
+        t.ledger.start(node)
+        t.wait_for_all()
+
+
+def refused_methods(t: TwoHosts, node: Node, certificate: str) -> set[str]:
+    cas = b"".join(path.read_bytes() for path in (t.folder / "ville/authorities").iterdir())
+    own = [(t.folder / f"{certificate}.{end}").read_bytes() for end in ("key", "crt")]
+    refused = set()
+    with grpc.secure_channel(node.client, grpc.ssl_channel_credentials(cas, *own),
+                             [("grpc.enable_http_proxy", 0)]) as channel:
+        for name, method in t.methods.items():
+            call = channel.unary_stream(method.path)(b"", timeout=PATIENCE_S, wait_for_ready=True)
+            try:
+                next(call, None)
+            except grpc.RpcError as error:
+                if "yours runs none" in error.details():
+                    refused.add(name)
+            call.cancel()
+    return refused
+
+
+def outsider_reads_nothing(t: TwoHosts) -> None:
+    for node, certificate in (("ville", "client/client"), ("social2", "officer-tls/officer")):
+        refused = refused_methods(t, t.nodes[node], f"{OUTSIDER}/{certificate}")
+        equal(set(t.methods) - refused, set(),
+              f"{node} refuses the non-hosting member's {certificate} on {len(refused)} methods")
+    equal(refused_methods(t, t.nodes["ville"], "social/client/client"), set(), "but not a host's")
+    for home, party, codes in (("ville", PARTY, (0,)), (OUTSIDER, "billing", (1,))):
+        profile = json.loads((t.folder / home / "profile.json").read_text())
+        del profile["cert"], profile["key"]
+        (t.folder / home / "person.json").write_text(json.dumps({**profile, "person": party}))
+        t.run("proposal", "list", profile=t.folder / home / "person.json", codes=codes)
+    check("runs no node" in t.last_command(), "nor does a party of its own read")
+
+
+def outsider_votes(t: TwoHosts) -> None:
+    position = t.pay()["outcomes"][0]["position"]
+    number = t.json("erase", position)["proposal"]["number"]
+    t.run("proposal", "vote", number, "yes", "--out", "vote.request",
+          profile=t.folder / OUTSIDER / "profile.json")
+    t.run("submit", "vote.request")
+    erasure = t.json("erasure", "status", position, "--wait", PATIENCE_S)
+    equal(sum(node["confirmed"] is not None for node in erasure["nodes"]), 4,
+          "its offline vote passes an erasure, which four nodes confirm")
+
+
+def host_is_lost(t: TwoHosts) -> None:
+    """It ceases to exist, and a successor takes its seat."""
+    t.nodes["ville2"].kill()
+    t.pay()
+    for node in t.nodes.values():
+        node.kill()
+    for name in ("social", "social2"):
+        shutil.rmtree(t.nodes[name].folder / "data")
+    sources = [t.nodes[name].folder / "data" for name in ("ville2", "ville")]
+    t.ledger.run("recovery", "plan", sources[0])
+    check("pass both" in t.last_command(), "one of a host's two disks is not enough")
+    t.ledger.run("institution", "keygen", "social", "--origin", ORIGIN, "--dir", "successor")
+    cas, rows = {"ville": "ville/institution", "social": "successor"}, []
+    for name, old in t.nodes.items():
+        host = name.removesuffix("2")
+        new = t.nodes[name] = Node(name, t.folder / "new" / name, old.client, old.peer)
+        shutil.copytree(old.folder, new.folder,
+                        ignore=shutil.ignore_patterns("data", "*.key*", "node.crt"))
+        t.ledger.run("node", "keygen", name, "--institution-dir", cas[host],
+                     "--dir", new.folder, "--host", new.client.split(":")[0])
+        rows.append({"institution": host, "name": name, "peer": new.peer, "client": new.client,
+                     "certificate": f"new/{name}/node.crt", "head_key": f"new/{name}/head.key.pub"})
+    (t.folder / "nodes.json").write_text(json.dumps({"nodes": rows}))
+    t.ledger.run("recovery", "propose", *sources, "--nodes", "nodes.json", "--institution", "ville",
+                 "--key", "ville/institution/governance.key", "--ca", "social=successor/ca.crt",
+                 "--out", "recovery.request")
+    check("warning" not in t.last_command(), "both disks and the same layout are")
+    t.ledger.run("recovery", "start", "recovery.request", *sources, "--data", "early", codes=(1,))
+    t.ledger.run("recovery", "sign", "recovery.request",
+                 "--key", f"{OUTSIDER}/institution/governance.key")
+    for node in t.nodes.values():
+        t.ledger.run("recovery", "start", "recovery.request", *sources, "--from-snapshot",
+                     "--data", node.folder / "data")
+        t.ledger.start(node)
+    equal(t.wait_for_all()["epoch"], 2, "the non-hosting member's signature completes a recovery")
+    t.pay("--node", "social")
+    profile = json.loads(t.profile.read_text())
+    profile["nodes"] = [node for node in profile["nodes"] if node["name"] == "social2"]
+    (t.folder / "ville/returning.json").write_text(json.dumps(profile))
+    with t.library.Ledger(t.folder / "ville/returning.json") as client:  # it learns the new CA
+        balance = client.balance("transfer.roquefort", "wallet", PARTY)
+        equal(str(balance), f"{t.payments}.00 EUR", "no acknowledged payment is lost")
+        t.library.verify_receipt((t.folder / "ville.receipt").read_text(), client.policy())
+    equal(refused_methods(t, t.nodes["ville"], f"{OUTSIDER}/client/client"), set(t.methods),
+          "and it still reads nothing")
+
+
+def main(bench: harness.Bench, args: argparse.Namespace) -> None:
+    t = TwoHosts(bench)
+    try:
+        t.found(args.level)
+        if harness.sanitized(bench.build):
+            harness.skip_part("wrong clocks", "a sanitizer and a clock both want to load first")
+            for node in t.nodes.values():
+                t.ledger.start(node)
+        else:
+            wrong_clocks(t)
+        hosts_are_named(t)
+        receipts_survive(t)
+        outsider_reads_nothing(t)
+        outsider_votes(t)
+        host_is_lost(t)
+    finally:
+        t.ledger.close()
+
+
+if __name__ == "__main__":
+    harness.main(main)
