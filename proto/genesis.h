@@ -111,7 +111,7 @@ struct genesis {
 uint32_t genesis_annex_count(const struct genesis *g);
 
 /* Decodes and checks a genesis: every list ascending, names and addresses well formed, every
- * institution named exists, a majority of them has a node, no key used twice, limits within those of
+ * institution named exists, a majority has nodes, no key used twice, limits within those of
  * base/limits.h. Certificates and contracts are not looked into. *ret is in the arena; views point
  * into wire. INVALID with the path, LIMIT, UNSUPPORTED (version). The arena needs GENESIS_ARENA_MAX
  * bytes at most. */

@@ -29,7 +29,8 @@ enum node_wish margin_change_wish(struct bytes action, enum node_wish before);
 err margin_change_ask(struct session *s, struct bytes action, struct bytes args,
                       struct margin_change *ret) ERR_MUST_USE;
 
-/* Warns on standard error if the action, of any kind, would lower a margin or make a new host. Says nothing if no node answers, because requests can be written offline. */
+/* Warns on standard error if the action, of any kind, would lower a margin or make a new host.
+ * Says nothing if no node answers, because requests can be written offline. */
 void margin_change_warn(const struct session *s, struct bytes action, struct bytes args);
 
 #endif
