@@ -99,12 +99,16 @@ static void note_party(struct call *c, struct bytes request)
     arena_done(&a);
 }
 
-static void note_session(const struct call *c, struct bytes reply)
+static void note_session(struct call *c, struct bytes reply)
 {
     struct open_reply *r = NULL;
     struct arena a;
     arena_init(&a, SESSION_ARENA_MAX);
     if (!failed(open_reply_decode(reply, &a, &r, NULL))) {
+        if (c->party[0] == '\0') { /* the node has found her by her key */
+            free(c->party);
+            c->opening.party = c->party = mem_text(arena_text(&a, r->party));
+        }
         const uint64_t lasts_ms = r->lasts_ms < UINT32_MAX ? r->lasts_ms : UINT32_MAX;
         rate_limit_note_session(&c->gateway->callers, r->session, c->opening,
                                 loop_now_ns(c->gateway->loop) + lasts_ms * NS_PER_MS);

@@ -66,12 +66,24 @@ static json_t *sign_in_json(const struct settings *s)
                      s->require_passkey, "sign_out_s", (json_int_t)s->sign_out_s);
 }
 
+/* What the web UI needs to show several ledgers as one site. */
+static json_t *shared_site_json(const struct gateway *g)
+{
+    const struct settings *s = g->settings;
+    json_t *paths = s->site_path_count > 0 ? json_array() : NULL;
+    for (size_t i = 0; i < s->site_path_count; i++) {
+        json_array_append_new(paths, json_string(s->site_paths[i]));
+    }
+    return json_pack("{so* ss* so}", "site_paths", paths, "site_root", s->site_root, "hosts",
+                     network_hosts(&g->network));
+}
+
 static err open_pages(struct gateway *g, struct errtext *reterr)
 {
     buf_init(&g->policy, WEB_HEAD_BYTES_MAX);
     buf_init(&g->public_profile, SITE_FILE_BYTES_MAX);
     TRY(network_read(g->settings, &g->network, reterr));
-    network_put_policy(&g->network, &g->policy);
+    network_put_policy(&g->network, g->settings, &g->policy);
     TRY(job_queue_new(g, &g->desk, reterr));
     TRY(issuer_open(&g->issuer, g->settings, &g->network, reterr));
     TRY(public_queue_new(g, &g->public_queue, reterr));
@@ -86,6 +98,9 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
         json_t *more = json_pack("{so so* so* so*}", "desk", jobs, "branding",
                                  branding_json(g->settings), "sign_in", sign_in_json(g->settings),
                                  "failover", failover_names(&g->failover));
+        if (settings_share_site(g->settings)) {
+            json_object_update_new(more, shared_site_json(g));
+        }
         network_put_public(&g->network, more, &g->public_profile);
     }
     return g->settings->pages == NULL

@@ -111,16 +111,36 @@ void network_done(struct network *n)
 }
 
 /* Our own URL is named, too: the page may have come by another name of this machine. */
-void network_put_policy(const struct network *n, struct buf *b)
+void network_put_policy(const struct network *n, const struct settings *s, struct buf *b)
 {
     buf_put_text(b, "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; "
                     "font-src 'self'; connect-src 'self'");
     for (size_t i = 0; i < n->origin_count; i++) {
         buf_printf(b, " %s", n->origins[i]);
     }
-    buf_put_text(b, "; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
-                    "require-trusted-types-for 'script'; trusted-types 'none'");
+    /* The ledgers of one site load each other's pages in hidden frames. */
+    buf_printf(b,
+               "; base-uri 'none'; form-action 'none'; frame-ancestors %s; "
+               "require-trusted-types-for 'script'; trusted-types 'none'",
+               settings_share_site(s) ? "'self'; frame-src 'self'" : "'none'");
     buf_put_u8(b, 0);
+}
+
+json_t *network_hosts(const struct network *n)
+{
+    const json_t *nodes = json_object_get(n->profile, "nodes");
+    json_t *hosts = json_array();
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        const char *institution = text_of(json_array_get(nodes, i), "institution");
+        bool skip = institution[0] == '\0';
+        for (size_t before = 0; before < i; before++) {
+            skip |= strcmp(text_of(json_array_get(nodes, before), "institution"), institution) == 0;
+        }
+        if (!skip) {
+            json_array_append_new(hosts, json_string(institution));
+        }
+    }
+    return hosts;
 }
 
 void network_put_public(const struct network *n, json_t *more, struct buf *b)

@@ -30,7 +30,10 @@ struct profile;
 bool network_node_profile(const struct settings *s, const struct network *n, struct profile *ret);
 
 /* The Content-Security-Policy of the pages, with a NUL. */
-void network_put_policy(const struct network *n, struct buf *b);
+void network_put_policy(const struct network *n, const struct settings *s, struct buf *b);
+
+/* The institutions that run the profile's nodes, with or without a gateway: a new JSON array. */
+struct json_t *network_hosts(const struct network *n);
 
 /* What anybody may know of the profile, as JSON, with the members of `more`, which it takes. */
 void network_put_public(const struct network *n, struct json_t *more, struct buf *b);

@@ -53,10 +53,16 @@ void security_renew_limits(struct security_log *log)
     }
 }
 
+/* Pages ask each ledger of a site for a passkey's party, and most people have none on some. */
+static bool is_missed_lookup(const struct call *c, enum reason reason)
+{
+    return reason == REASON_UNKNOWN_KEY && c->party != NULL && c->party[0] == '\0';
+}
+
 void security_note_error(const struct call *c, struct bytes reason)
 {
     enum reason parsed = REASON_NONE;
-    if (reason_parse(reason, &parsed) && reason_is_denial(parsed)) {
+    if (reason_parse(reason, &parsed) && reason_is_denial(parsed) && !is_missed_lookup(c, parsed)) {
         security_note(c, opens_session(c) ? SECURITY_SIGN_IN_FAILED : SECURITY_DENIED, reason);
     }
 }

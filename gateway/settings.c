@@ -11,7 +11,7 @@
 enum { TEXT = CONFIG_TEXT, PATH = CONFIG_PATH, NUMBER = CONFIG_U32, LEVEL = CONFIG_LEVEL };
 enum { BOOL = CONFIG_BOOL };
 enum { ADDRESS = CONFIG_CUSTOM, INSTALLED, STATE, ORIGINS, PROXIES, TOKENS, CONTRACTS, PARTIES };
-enum { GRANTS = PARTIES + 1 };
+enum { GRANTS = PARTIES + 1, SITE_PATHS };
 
 /* A row: name, kind, required, maximum of a number, value, description. The value is the default
  * of a NUMBER, an ADDRESS and, if the file exists, an INSTALLED path; otherwise an example. */
@@ -53,6 +53,11 @@ static const struct config_key KEYS[] = {
      "directory of the web UI, or `none`; if left out, the installed web UI, if present"},
     {AT(presentations), PATH, false, 0, "presentations",
      "directory with `*.ui.json` files for your own contracts; if left out, none"},
+    {AT(site_paths), SITE_PATHS, false, 0, "[/care/, /energy/]",
+     "paths at which this site's proxy serves the gateways of further ledgers, which then share "
+     "its passkeys and home page; if left out, none"},
+    {AT(site_root), TEXT, false, 0, "/",
+     "path of the gateway that lists this one in its `site_paths`; if left out, none"},
     {AT(directory), STATE, false, 0, "/var/lib/concordat-gateway/directory",
      "writable folder for managers' lists of names, addresses and bank accounts, or `none`; if "
      "left out, `$STATE_DIRECTORY/directory` under systemd, otherwise none"},
@@ -186,6 +191,28 @@ static bool is_grant(const char *text)
             prefix[strspn(prefix, "abcdefghijklmnopqrstuvwxyz0123456789._-")] == '\0');
 }
 
+/* Pages put it before a file's name, so it must not lead to another origin, as "//host/" would. */
+static bool is_site_path(const char *text)
+{
+    return text[0] == '/' && text[strlen(text) - 1] == '/' && strstr(text, "//") == NULL &&
+           text[strspn(text, "abcdefghijklmnopqrstuvwxyz0123456789-_/")] == '\0';
+}
+
+static err take_site_path(const struct config_value *v, const char *text, struct settings *s)
+{
+    if (!is_site_path(text) || strcmp(text, "/") == 0) {
+        return config_value_refuse(v, "write paths in lower case with a slash at each end, as in "
+                                      "[/care/, /energy/]");
+    }
+    for (size_t i = 0; i < s->site_path_count; i++) {
+        if (strcmp(s->site_paths[i], text) == 0) {
+            return config_value_refuse(v, "list each path once");
+        }
+    }
+    s->site_paths[s->site_path_count++] = text;
+    return err_ok();
+}
+
 static err take_item(const struct config_value *v, const struct config_key *k, void *target)
 {
     struct settings *s = target;
@@ -208,6 +235,9 @@ static err take_item(const struct config_value *v, const struct config_key *k, v
         return is_grant(text) ? err_ok()
                               : config_value_refuse(v, "write CONTRACT, CONTRACT=PREFIX or \"*\", "
                                                        "as in [solar.roq, monnaie.galet=galet.]");
+    }
+    if (k->kind == SITE_PATHS) {
+        return take_site_path(v, text, s);
     }
     if (k->kind == PROXIES) {
         return proxies_add(&s->trusted_proxies, text)
@@ -288,6 +318,16 @@ err gateway_settings_load(const char *path, struct settings *ret, struct errtext
         return err_fail(reterr, ERR_INVALID, "%s: invitations: give a `registrar`, who signs them",
                         path);
     }
+    if (ret->site_root != NULL && !is_site_path(ret->site_root)) {
+        return err_fail(reterr, ERR_INVALID,
+                        "%s: site_root: write a path with a slash at each end, usually /", path);
+    }
+    if (ret->site_root != NULL && ret->site_path_count > 0) {
+        return err_fail(reterr, ERR_INVALID,
+                        "%s: give site_paths to the site's first gateway, and site_root to the "
+                        "others; none has both",
+                        path);
+    }
     if (ret->metrics != NULL && failed(address_parse(ret->metrics, &(struct address){0}, reterr))) {
         return err_wrapf(reterr, (err){ERR_INVALID}, "%s: metrics", path);
     }
@@ -303,6 +343,11 @@ err gateway_settings_load(const char *path, struct settings *ret, struct errtext
 void settings_done(struct settings *s)
 {
     arena_done(&s->arena);
+}
+
+bool settings_share_site(const struct settings *s)
+{
+    return s->site_root != NULL || s->site_path_count > 0;
 }
 
 void settings_print_example(FILE *to)

@@ -38,6 +38,9 @@ struct settings {
     const char *pages, *profile;  /* NULL: none */
     const char *desk, *registrar; /* likewise */
     const char *presentations;    /* likewise */
+    const char *site_paths[SETTINGS_LIST_MAX];
+    size_t site_path_count;
+    const char *site_root; /* NULL: none */
     const char *managers[SETTINGS_LIST_MAX];
     size_t manager_count;
     struct settings_contracts invitations; /* "*", CONTRACT or CONTRACT=PREFIX */
@@ -67,6 +70,9 @@ err gateway_settings_load(const char *path, struct settings *ret,
                           struct errtext *reterr) ERR_MUST_USE;
 
 void settings_done(struct settings *s);
+
+/* Whether its pages share an origin with those of other ledgers. */
+bool settings_share_site(const struct settings *s);
 
 /* A file with all keys, their meaning and their defaults. */
 void settings_print_example(FILE *to);

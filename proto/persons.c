@@ -27,6 +27,7 @@ SHAPE(open_request);
 static const struct shape_field FIELDS_open_reply[] = {
     F_VALUE(open_reply, session),
     F_VALUE(open_reply, lasts_ms),
+    F_VALUE(open_reply, party),
 };
 SHAPE(open_reply);
 

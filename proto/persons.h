@@ -26,6 +26,7 @@ struct open_request {
 struct open_reply {
     struct bytes session;
     uint64_t lasts_ms;
+    struct bytes party;
 };
 
 struct looks_request {

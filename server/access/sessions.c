@@ -259,12 +259,24 @@ static bool is_signed(const struct node *n, const struct open_request *q)
     return holds;
 }
 
+/* The party that the request names, or else the one that has or had its key. Empty: none. */
+static struct bytes party_of(const struct node *n, const struct open_request *q)
+{
+    uint8_t key_id[SHA256_SIZE];
+    if (q->party.size > 0) {
+        return q->party;
+    }
+    sign_key_id(q->public_key, key_id);
+    return ledger_key_party(n->ledger, key_id);
+}
+
 /* A name that nobody has and a name with other keys get the same answer. */
 static struct refusal take_party(const struct node *n, const struct open_request *q, struct pass *p)
 {
     struct ledger_party party = {.key_count = 0};
-    const bool known = name_party_valid(q->party) && !name_party_reserved(q->party) &&
-                       ledger_party_find(n->ledger, q->party, &party);
+    const struct bytes name = party_of(n, q);
+    const bool known = name_party_valid(name) && !name_party_reserved(name) &&
+                       ledger_party_find(n->ledger, name, &party);
     uint32_t i = 0;
     while (i < party.key_count &&
            memcmp(party.keys[i].public_key, q->public_key, SIGN_PUBLIC_SIZE) != 0) {
@@ -283,14 +295,14 @@ static struct refusal take_party(const struct node *n, const struct open_request
         return refusal_of(REASON_KEY_REVOKED,
                           "this key has expired; use another one, or ask for a new invitation");
     }
-    if (q->auditor && !is_appointed(n, q->party)) {
+    if (q->auditor && !is_appointed(n, name)) {
         return refusal_of(
             REASON_DENIED,
             "this party has no grant at present; the institutions vote on one (sight_grant)");
     }
     p->kind = q->auditor ? PASS_AUDITOR : PASS_PERSON;
     p->key = i;
-    memcpy(p->party, q->party.data, q->party.size);
+    memcpy(p->party, name.data, name.size);
     if (is_closed(n, p)) { /* or a recorded request would open the session again */
         return refusal_of(REASON_SESSION_ENDED,
                           "the challenge is older than a sign-out; ask for another one");
@@ -331,12 +343,26 @@ static void answer_opened(struct node *n, struct grpc_call *call, const struct p
     char text[PASS_TEXT_SIZE];
     struct buf reply;
     pass_print(p, own_key(&n->sessions), text);
-    const struct open_reply r = {bytes_text(text),
-                                 (end_ns(n, p) - loop_now_ns(n->loop)) / NS_PER_MS};
+    const struct open_reply r = {
+        bytes_text(text), (end_ns(n, p) - loop_now_ns(n->loop)) / NS_PER_MS, bytes_text(p->party)};
     buf_init(&reply, SESSION_MESSAGE_BYTES_MAX);
     open_reply_encode(&r, &reply);
     grpc_call_reply(call, buf_bytes(&reply));
     buf_done(&reply);
+}
+
+/* Pages ask each ledger of a site for a passkey's party, and most people have none on some. Such a
+ * miss claims no name and guesses nothing, so it is no failed sign-in. */
+static void note_opening(const struct node *n, const struct grpc_call *call,
+                         const struct open_request *q, enum reason reason)
+{
+    if (reason == REASON_NONE) {
+        security_note_session(call, SECURITY_SIGN_IN, party_of(n, q), q->public_key, reason);
+    } else if (reason_is_denial(reason) && (reason != REASON_UNKNOWN_KEY || q->party.size > 0)) {
+        /* Without a valid signature, even the time of a lookup must not tell of the key. */
+        const struct bytes who = reason == REASON_KEY_REVOKED ? party_of(n, q) : q->party;
+        security_note_session(call, SECURITY_SIGN_IN_FAILED, who, q->public_key, reason);
+    }
 }
 
 void sessions_open_call(struct grpc_call *call, struct bytes message)
@@ -355,11 +381,7 @@ void sessions_open_call(struct grpc_call *call, struct bytes message)
         no = refusal_of(REASON_BUSY, "too many open a session at once; try later, or another node");
     } else {
         no = judge(n, q, &p);
-        if (no.reason == REASON_NONE || reason_is_denial(no.reason)) {
-            security_note_session(
-                call, no.reason == REASON_NONE ? SECURITY_SIGN_IN : SECURITY_SIGN_IN_FAILED,
-                q->party, q->public_key, no.reason);
-        }
+        note_opening(n, call, q, no.reason);
     }
     arena_done(&a);
     if (no.reason != REASON_NONE) {

@@ -141,6 +141,20 @@ def pages(town: Town) -> None:
         equal(gateway.ask("GET", "/", tag).body, b"new", "SIGHUP takes new pages, if whole")
 
 
+def shared_site(town: Town) -> None:
+    site = os.path.dirname(write(town.bench.lab.path("blank", "index.html"), "blank"))
+    shared: list[dict[str, Any]] = [{"site_paths": ["/care/", "/energy/"]}, {"site_root": "/"}]
+    for more in shared:
+        with Gateway(town.bench, pages=site, profile=town.bench.lab.profile, desk="none",
+                     **more) as gateway:
+            policy = gateway.ask("HEAD", "/").headers["content-security-policy"]
+            told = gateway.ask("GET", "/profile.json").json()
+            check("; frame-ancestors 'self'; frame-src 'self';" in policy and
+                  {key: told[key] for key in told if key.startswith("site_")} == more and
+                  told["hosts"] == ["ville", "energie", "social"],
+                  f"with {more}, the pages learn of the site and may frame each other")
+
+
 def settings(town: Town) -> None:
     def changed(**members: Any) -> str:
         return write(town.bench.lab.path(f"{len(cases)}.json"),
@@ -152,6 +166,9 @@ def settings(town: Town) -> None:
         ({"desk": "missing"}, "desk: "), ({"desk": "none"}, "need the job runner"),
         ({"pages": site, "institution_iban": "FR4900000000000000000000010"}, "institution_iban: "),
         ({"managers": "a, b"}, "a party's name"),
+        ({"site_paths": ["/care"]}, "a slash at each end"), ({"site_root": "//a/"}, "site_root: "),
+        ({"site_paths": ["/care/", "/care/"]}, "each path once"),
+        ({"site_paths": ["/care/"], "site_root": "/"}, "none has both"),
         ({"registrar": town.bench.lab.profile}, 'one key under "officers"')]
     cases.append(({"profile": changed()}, "everything is in order"))
     cases.append(({"profile": changed(nodes=nodes[1:])}, "give the node 'ville'"))
@@ -386,6 +403,7 @@ def main(bench: Any, _: Any) -> None:
     os.environ.update(TMPDIR=os.path.join(bench.folder, "tmp"), OF_THE_GATEWAY="1")
     os.mkdir(os.environ["TMPDIR"])
     pages(town)
+    shared_site(town)
     settings(town)
     keys(town)
     stand_in = StandIn(town)

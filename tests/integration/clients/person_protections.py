@@ -5,6 +5,7 @@ import re
 import signal
 
 import harness
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from gateways import Gateway
 from harness import check, equal, wait_for
 from person_home import ends
@@ -63,8 +64,10 @@ def sign_out(town):
 def node_log(town):
     bench = town.bench
     before = len(security_lines(bench.log("social")))
-    eva = Reader(town, "social").open("eva")
+    eva = Reader(town, "social")
+    eva.session = eva.start("Persons/Open", **eva.signed("", key=town.key("eva"))).session
     stranger = Reader(town, "social")
+    stranger.ask("Persons/Open", **stranger.signed("", key=Ed25519PrivateKey.generate()))  # no line
     stranger.ask("Persons/Open", **stranger.signed("lea", key=town.key("tom")))
     equal(eva.ask("Query/Balance", account={"contract": MEALS, "place": "credit[tom]"}),
           "OTHERS_DATA", "a read is denied")
@@ -108,7 +111,8 @@ def gateway_log(town):
                 name: base64.b64encode(value).decode() if isinstance(value, bytes) else value
                 for name, value in request.items()})
 
-        session = sign_in("eva").json()["session"]
+        session = sign_in("", key=town.key("eva")).json()["session"]
+        sign_in("", key=Ed25519PrivateKey.generate())  # no line
         eva = {"concordat-session": session}
         sign_in("lea", key=town.key("tom"))
         gateway.call("Query/Balance", {"account": {"contract": MEALS, "place": "credit[tom]"}}, eva)

@@ -10,6 +10,7 @@ import time
 import harness
 import person_reads_model
 import persons_table
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from harness import check, equal
 from person_home import Home, ends
 from persons_town import GRANTS, MEALS, PAY, Reader, Town
@@ -128,10 +129,20 @@ def opening(town):
             ("for another role", {**here.signed("court"), "auditor": True}, "BAD_SIGNATURE"),
             ("another's key", here.signed("lea", key=town.key("tom")), "UNKNOWN_KEY"),
             ("nobody's name", here.signed("nobody", key=town.key("tom")), "UNKNOWN_KEY"),
+            ("no name, and a new key", here.signed("", key=Ed25519PrivateKey.generate()),
+             "UNKNOWN_KEY"),
+            ("no name, and another's public key",
+             {**here.signed("", key=town.key("tom")), "public_key": relayed["public_key"]},
+             "BAD_SIGNATURE"),
+            ("a name removed after signing", {**here.signed("lea"), "party": ""}, "BAD_SIGNATURE"),
             ("an auditor without a grant", here.signed("lea", True), "DENIED"),
             ("nothing", {}, "BAD_REQUEST"), ("too much", {"party": "x" * 2000}, "TOO_LARGE")):
         got = here.ask("Persons/Open", **request)
         check(got == right, f"{what}: {got}")
+    found = here.ask("Persons/Open", **here.signed("", key=town.key("lea")))
+    here.session = found.session
+    check(found.party == "lea" and here.ask("Query/Balance", account=WALLET).postings > 0,
+          "without a name, the node finds the party by its key")
     gateway = town.certified("ville", "ville", "officer")
     for session in ("", there.open("lea").session, relayed["challenge"]):
         gateway.session = session
