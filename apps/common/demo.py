@@ -5,6 +5,7 @@ lists are in apps/NAME/demo. Browser tests start from the same program, with --j
 """
 import argparse
 import contextlib
+import copy
 import datetime
 import json
 import re
@@ -59,9 +60,16 @@ class Story:
         self.args = argparse.Namespace()  # the command line, if main() runs the story
         self.roles: dict[str, dict[str, str]] = {}  # each has an "address", and its job as "hint"
         self.facts: dict[str, Any] = {}  # added to the output of --json
+        self.ending: list[str] = []  # lines that follow the roles
         self.zone_override: str | None = None
         self._lab_options = lab_options
         self._zone = "UTC"
+
+    def further_ledger(self, name: str) -> "Story":
+        """Shares the roles and facts. Its lab lies inside this one's, and is removed with it."""
+        story = copy.copy(self)
+        story.folder = self.folder / f"{name}-ledger"
+        return story
 
     def step(self, text: str) -> None:
         print(f"== {text}", file=sys.stderr, flush=True)
@@ -91,10 +99,12 @@ class Story:
                     if node["name"] == institution)
 
     def found(self, zone: str, managers: Sequence[str] = (), options: Sequence[str] = (),
-              invitations: Sequence[str] = ()) -> None:
+              invitations: Sequence[str] = (), hosts: Sequence[str] = ()) -> None:
         """Managers may upload files to a gateway, and `invitations` is its setting of that name.
-        `options` go to `deploy/lab up`."""
-        self.step("Start a ledger of three institutions, with strict reads")
+        `options` go to `deploy/lab up`. With `hosts`, the other institution has no node."""
+        self.step("Start a ledger of three institutions, with strict reads"
+                  + (f"; only {' and '.join(hosts)} host it" if hosts else ""))
+        options = [*options, *([f"--hosts={','.join(hosts)}"] if hosts else [])]
         self._zone = zone = self.zone_override or zone
         self.lab("up", "--build", self.build, "--zone", zone, "--apart", "--strict-reads",
                  "--gateways", "--gateway-host", "localhost", *PROTECTIONS, *self._lab_options,
@@ -222,6 +232,8 @@ def report(story: Story, args: argparse.Namespace) -> None:
     for role, entry in story.roles.items():
         print(f"  {role:{width}}  {entry['address']}")
         print(f"  {'':{width}}  {entry['hint']}")
+    if story.ending:
+        print("", *story.ending, sep="\n")
     if args.keep:
         print(f"\nStop and remove the ledger with: deploy/lab down --dir {story.folder}")
     elif sys.stdin.isatty() and sys.stdout.isatty():
