@@ -69,7 +69,8 @@ class TwoHosts:
     def wait_for_all(self) -> Any:
         def look() -> Any:
             status = self.json("status", "--cluster-only", codes=(0, 1))
-            assert status["voters_reachable"] == 4 and status["receipts"]["cosigners"] == 2, status
+            assert status["failures_survived"] == 1, status
+            assert status["receipts"]["failures_survived"] == 1, status
             return status
         return eventually(look)
 
@@ -89,11 +90,15 @@ def wrong_clocks(t: TwoHosts) -> None:
     t.ledger.environment = None
     t.ledger.start(t.nodes["social"])
 
+    def make_leader(name: str) -> None:
+        t.run("node", "transfer", name, profile=t.folder / name / "officer.json", codes=(0, 1))
+        nodes = t.json("status", "--node", name, codes=(0, 1))["nodes"]
+        assert [node["name"] for node in nodes if node["role"] == "leader"] == [name], nodes
+
     def check_time(when: str) -> None:
         t.pay()
         for leader in ("ville", "social"):
-            eventually(lambda: t.run("node", "transfer", leader,
-                                     profile=t.folder / leader / "officer.json"))
+            eventually(lambda: make_leader(leader))
             t.pay()
             status = t.json("status", "--node", "ville", codes=(0, 1))
             own_s, block_s = (datetime.fromisoformat(status[key][:19] + "+00:00").timestamp()
@@ -111,11 +116,12 @@ def wrong_clocks(t: TwoHosts) -> None:
 
 
 def hosts_are_named(t: TwoHosts) -> None:
-    status = t.wait_for_all()
-    equal((status["hosts"], status["failures_survived"]), (list(HOSTS), 1), "the status")
+    equal(t.wait_for_all()["hosts"], list(HOSTS), "the status")
     check("hosts      ville, social:" in t.run("status", codes=(0, 1)), "names the hosts")
     equal(t.json("institution", "list")["hosts"], sorted(HOSTS), "the list of institutions")
     check("hold the data: social, ville" in t.run("institution", "list"), "in words too")
+    check("2 of 3 institutions sign, and 2 are needed" in t.run(
+        "doctor", "--node-config", t.nodes["ville2"].config, codes=(0, 1)), "doctor counts them")
     t.ledger.run("node", "keygen", OUTSIDER, "--institution-dir", f"{OUTSIDER}/institution",
                  "--dir", "wished", "--host", SERVERS["node"])
     wished = Node(OUTSIDER, t.folder / "wished", *new_addresses())
