@@ -30,6 +30,7 @@ install_data('concordat-directory-backup', install_dir: get_option('bindir'), in
 foreach unit : [
   'concordat-node.service', 'concordat-gateway.service', 'concordat-backup.service',
   'concordat-backup.timer', 'concordat-directory-backup.service', 'concordat-directory-backup.timer',
+  'concordat-mail.service',
 ]
   install_data('systemd' / unit, install_dir: get_option('systemdunitdir'))
   configure_file(

@@ -2,19 +2,22 @@
 import base64
 import io
 import json
+import os
 import shlex
 import string
 import tarfile
 from pathlib import Path
 from typing import Any
+from urllib.parse import urlsplit
 
 from . import changes, document, settings as settings_file
 from .document import Value
-from .errors import Failure
+from .errors import EXIT_USAGE, Failure
 from .folder import Folder
 from .layout import Layout
-from .ledger import last_known
+from .ledger import Node, last_known
 from .render import Renderer
+from .settings import Settings
 
 TEMPLATE = Path(__file__).with_name("template.yaml")
 EXAMPLES = {
@@ -32,6 +35,11 @@ EXAMPLES = {
     "mail": "# mail:\n#   relay: {host: smtp.ville.example, username: ledger, "
             "password_file: smtp.password}\n#   from: office@ville.example\n"
             "#   language: fr\n#   contracts: [solar.roquefort]\n"}
+# Only the settings of a further ledger, or of a host with two nodes, have these.
+FURTHER = {
+    "second_server": "# The machine of your second node, which runs nothing else of this ledger.\n",
+    "second_node": "# Where its node.yaml differs from that of the first node.\n",
+    "site": "# The folder of the ledger whose host name and proxy this one shares.\n"}
 NEW_BACKUPS = {"ledger": "/mnt/backup/ledger", "directory": "/mnt/backup/directory"}
 
 
@@ -44,6 +52,11 @@ def block(key: str, value: Value) -> str:
 def text_of(folder: Folder, values: dict[str, Any]) -> bytes:
     blocks = EXAMPLES | {key: block(key, value) for key, value in values.items() if value}
     blocks["server"] += blocks.get("instance", "")
+    blocks["further"] = "".join(f"{comment}{blocks[key]}\n" for key, comment in FURTHER.items()
+                                if key in blocks)
+    if "site" in blocks:  # that site's proxy serves the residents
+        blocks["proxy"] = "".join(f"# {line.replace('# ', '')}"
+                                  for line in EXAMPLES["proxy"].splitlines(True))
     if "protections" in blocks:
         blocks["server"] += ("\n# Adopted as it ran. See docs/how-to/operate/protect-sign-in.md.\n"
                              + blocks["protections"] + blocks.get("registrar", ""))
@@ -53,7 +66,7 @@ def text_of(folder: Folder, values: dict[str, Any]) -> bytes:
 
 def values_of(folder: Folder, service: str) -> dict[str, Value]:
     name = f"{service}/{service}.yaml"
-    return document.read(folder.path / name).values() if folder.has(name) else {}
+    return document.read(folder.locate(name)).values() if folder.has(name) else {}
 
 
 def gateway_urls(folder: Folder, profile: str) -> dict[str, Any]:
@@ -65,7 +78,9 @@ def gateway_urls(folder: Folder, profile: str) -> dict[str, Any]:
 def renderer_of(folder: Folder, values: dict[str, Any]) -> Renderer:
     text = document.lines({key: value for key, value in values.items() if value})
     settings = settings_file.interpret(document.parse("settings.yaml", text.encode()))
-    return Renderer(settings, folder, last_known(folder, "genesis.bin"))
+    if folder.is_second:
+        settings = settings.for_second_server(folder.institution)
+    return Renderer(settings, folder, last_known(folder.first, "genesis.bin"))
 
 
 def differences(actual: dict[str, Value], defaults: dict[str, Value]) -> dict[str, Value]:
@@ -76,26 +91,77 @@ def finish(folder: Folder, values: dict[str, Any]) -> None:
     """The folder's files are now the command's own, to be replaced."""
     folder.remember(written={name: changes.digest(folder.read(name)) for name in (
         "node/node.yaml", "gateway/gateway.yaml", "mail/mail.yaml") if folder.has(name)})
+    if (second := folder.second()).has(config := "node/node.yaml"):
+        second.remember(written={config: changes.digest(second.read(config))})
     folder.write("settings.yaml", text_of(folder, values))
 
 
-def start(folder: Folder, instance: str) -> None:
+def server_of(node: Node) -> str:
+    return f"root@{node.client.rpartition(':')[0].strip('[]')}"
+
+
+def own_node_values(folder: Folder, values: dict[str, Any]) -> dict[str, Value]:
+    renderer = renderer_of(folder, values)
+    own = differences(values_of(folder, "node"), renderer.node() | {"head_key": "head.key"})
+    return {key: value for key, value in own.items() if (key, value) != ("data", "data")}
+
+
+def branding(folder: Folder, model: Folder, settings: Settings) -> dict[str, Value]:
+    """Also copies the logo."""
+    values = {key: value for key, value in settings.gateway.values().items()
+              if key.startswith("institution_")}
+    logo = str(values.get("institution_logo") or "/")
+    if not logo.startswith("/"):
+        values["institution_logo"] = name = Path(logo).name
+        folder.write(f"gateway/{name}", model.read(f"gateway/{logo}"))
+    return values
+
+
+def like(folder: Folder, instance: str, model: Folder, given: dict[str, Any]) -> dict[str, Any]:
+    """The settings that put a further ledger on the server and the site of `model`."""
+    settings = settings_file.read(model.path / "settings.yaml")
+    if model.institution != folder.institution or urlsplit(settings.url).path:
+        raise Failure(f"--like: {model.path} is not the first ledger of {folder.institution}; name "
+                      "the folder of the ledger whose gateway is at /", EXIT_USAGE)
+    ledger = last_known(folder, "genesis.bin")
+    if ledger.own(folder).client == last_known(model, "genesis.bin").own(model).client:
+        raise Failure(f"this ledger and that of {model.path} have the same address; found it again "
+                      "with another --client-port and --peer-port", EXIT_USAGE)
+    stores = {"ledger": settings.backups.ledger, "directory": settings.backups.directory}
+    values: dict[str, Any] = {
+        "server": settings.server, "gateway": branding(folder, model, settings),
+        "backups": given["backups"] | {key: f"{place}-{instance}"
+                                       for key, place in stores.items() if place}}
+    url = given["url"] or f"{settings.url}/{instance}"
+    if settings.url and url.startswith(f"{settings.url}/"):
+        hosts = {node.institution for node in ledger.nodes} - {folder.institution}
+        others = {name: other + url.removeprefix(settings.url)
+                  for name, other in settings.other_gateways.items() if name in hosts}
+        values |= {"site": os.path.relpath(model.path.resolve(), folder.path.resolve()),
+                   "url": url, "other_gateways": others | given["other_gateways"]}
+    return values
+
+
+def start(folder: Folder, instance: str, model: Folder | None) -> None:
     """For a new installation. What the operator gave to `founding finish` stays."""
-    own = last_known(folder, "genesis.bin").own(folder)
-    host = own.client.rpartition(":")[0]
+    ledger, second = last_known(folder, "genesis.bin"), folder.second()
+    own = ledger.own(folder)
     suffix = f"-{instance}" if instance else ""
     values: dict[str, Any] = {
-        "server": f"root@{host.strip('[]')}", "instance": instance,
+        "server": server_of(own), "instance": instance,
         "backups": {key: path + suffix for key, path in NEW_BACKUPS.items()},
         **gateway_urls(folder, "profile.json")}
-    values["url"] = values["url"] or f"https://{host}"
-    renderer = renderer_of(folder, values)
-    values["node"] = differences(values_of(folder, "node"), renderer.node_defaults() | {
-        "head_key": "head.key"})
-    if values["node"].get("data") == "data":
-        del values["node"]["data"]
-    values["gateway"] = differences(values_of(folder, "gateway"), renderer.gateway_defaults() | {
-        "node_address": own.client, "listen": "127.0.0.1:7180"})
+    values |= like(folder, instance, model, values) if model else {}
+    values["url"] = values["url"] or f"https://{own.client.rpartition(':')[0]}"
+    defaults = renderer_of(folder, values).gateway_defaults()
+    values["node"] = own_node_values(folder, values)
+    values["gateway"] = values.get("gateway", {}) | differences(
+        values_of(folder, "gateway"),
+        defaults | {"node_address": own.client, "listen": "127.0.0.1:7180"})
+    if second.has_node():
+        has_server = values["server"] != "none"
+        values["second_server"] = server_of(ledger.own(second)) if has_server else "none"
+        values["second_node"] = own_node_values(second, values)
     (folder.path / "proxy").mkdir(0o700, exist_ok=True)
     finish(folder, values)
 
@@ -139,6 +205,7 @@ def adopt(folder: Folder, server: str, instance: str, found: dict[str, Any]) -> 
     node, gateway = values_of(folder, "node"), values_of(folder, "gateway") if has_gateway else {}
     values: dict[str, Any] = {
         "server": server, "instance": instance, "protections": "off", "proxy": "none",
+        "second_server": "none" if folder.second().has_node() else "",
         "registrar": "none" if has_gateway and "registrar" not in gateway else "",
         "backups": adopted_backups(folder, found), "mail": values_of(folder, "mail"),
         "staff": {path.parent.name: {"account": path.read_text().strip()}

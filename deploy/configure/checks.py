@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 import ssl
+from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
@@ -56,9 +57,8 @@ def check_proxy(site: str) -> None:
         raise Failure(done.stderr.strip(), section="proxy")
 
 
-def check_in_place(folder: Path) -> None:
+def check_in_place(configs: Iterable[Path]) -> None:
     """Without a server, with those programs that this machine has."""
-    for service, program in PROGRAMS.items():
-        config = folder / service / f"{service}.yaml"
-        if config.exists() and shutil.which(program):
-            check(service, config)
+    for config in configs:
+        if config.exists() and shutil.which(PROGRAMS[config.stem]):
+            check(config.stem, config)

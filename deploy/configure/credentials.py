@@ -59,14 +59,14 @@ def certificate(folder: Folder, subfolder: str, name: str, parties: list[str] | 
         return
     if folder.step(f"issue the certificate of {name}"
                    + (f", which reads as {', '.join(parties)}" if parties else "")):
-        (folder.path / subfolder).mkdir(0o700, parents=True, exist_ok=True)
+        folder.locate(subfolder).mkdir(0o700, parents=True, exist_ok=True)
         run(folder.program, *NEW_CERTIFICATE, name, "--institution-dir", folder.ca, "--force",
-            "--dir", folder.path / subfolder, *(f"--party={party}" for party in parties or []))
+            "--dir", folder.locate(subfolder), *(f"--party={party}" for party in parties or []))
         folder.remember(parties=known | {subfolder: parties or []})
 
 
 def secret(folder: Folder, name: str, purpose: str) -> None:
-    if not folder.has(name) and folder.step(f"create {purpose} in {folder.path / name}"):
+    if not folder.has(name) and folder.step(f"create {purpose} in {folder.locate(name)}"):
         folder.write(name, f"{secrets.token_hex(32)}\n".encode())
 
 
@@ -120,6 +120,8 @@ def needs_credential_key(settings: Settings) -> bool:
 
 def obsolete(settings: Settings, folder: Folder) -> list[str]:
     """The subfolders of staff and tokens that the settings no longer name."""
+    if folder.is_second:
+        return []
     staff = [path.parent for path in folder.path.glob("gateway/staff/*/account")
              if path.parent.name not in settings.staff]
     tokens = [path for path in folder.path.glob("gateway/tokens/*")

@@ -1,5 +1,6 @@
 """YAML in which scalars stay text, so that `no` and `010` mean what was typed."""
 import codecs
+import copy
 import difflib
 import json
 import re
@@ -56,6 +57,13 @@ class Section:
 
     def section(self, key: str) -> "Section":
         return Section(self.path, self._nodes.get(key), self._lines.get(key, self.line))
+
+    def inheriting(self, base: "Section", but: Sequence[str]) -> "Section":
+        """With those keys of `base` that it lacks."""
+        merged = copy.copy(self)
+        merged._nodes = {key: base._nodes[key] for key in base if key not in but} | self._nodes
+        merged._lines = {key: base._lines[key] for key in base if key not in but} | self._lines
+        return merged
 
     def value(self, key: str) -> Value:
         if is_blank(self._nodes[key]):

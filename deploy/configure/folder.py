@@ -1,4 +1,5 @@
 """An institution's folder, as `concordat founding` makes it, and what was done with it so far."""
+import copy
 import functools
 import json
 import os
@@ -12,6 +13,8 @@ from .errors import EXIT_USAGE, Failure, attempt, run
 PRIVATE = changes.Access(0o600)
 RECORD = "configured.json"
 FILE_BYTES_MAX = 8 << 20
+# What a host's second server has of its own.
+SECOND = {"node": "node2", "next": "next2", "systemd": "systemd2", RECORD: "configured2.json"}
 
 
 class Folder:
@@ -20,28 +23,53 @@ class Folder:
         """`is_new`: it has only keys so far."""
         self.path, self.program, self.dry_run, self.report = path, program, dry_run, report
         names = sorted(path.glob("*/institution"))
+        if names and not (path / "node").exists():
+            raise Failure(f"{path} has no node, so there is no server to configure. A member that "
+                          "hosts nothing only keeps this folder, to vote; a host must restore its "
+                          "subfolder `node`", EXIT_USAGE)
         if not names or not (is_new or (path / "profile.json").exists()):
             raise Failure(f"{path} is not a finished founding folder; name the one of "
                           "`concordat founding finish`, or use --join for a running ledger",
                           EXIT_USAGE)
         self.institution = names[0].read_text(encoding="utf-8").split()[0]
-        self.record: dict[str, Any] = self.json(RECORD) if self.has(RECORD) else {}
+        self.first = self
+        self.record = self._read_record()
+
+    def _read_record(self) -> dict[str, Any]:
+        return dict(self.json(RECORD)) if self.has(RECORD) else {}
+
+    def second(self) -> "Folder":
+        """The same folder as the second server sees it: `node` means node2, and so on."""
+        view = copy.copy(self.first)
+        view.record = view._read_record()
+        return view
+
+    @property
+    def is_second(self) -> bool:
+        return self is not self.first
+
+    def locate(self, name: str) -> Path:
+        top, _, rest = name.partition("/")
+        return self.path / (SECOND.get(top, top) if self.is_second else top) / rest
 
     def has(self, name: str) -> bool:
-        return (self.path / name).exists()
+        return self.locate(name).exists()
+
+    def has_node(self) -> bool:
+        return self.has("node/head.key.pub") or self.has("next/head.key.pub")
 
     def read(self, name: str) -> bytes:
-        return (self.path / name).read_bytes()
+        return self.locate(name).read_bytes()
 
     def json(self, name: str) -> Any:
         try:
             return json.loads(self.read(name))
         except ValueError as error:
-            raise Failure(f"{self.path / name}: {error}; correct or restore it") from None
+            raise Failure(f"{self.locate(name)}: {error}; correct or restore it") from None
 
     def write(self, name: str, data: bytes | None) -> None:
         assert not self.dry_run
-        changes.write(self.path / name, data, PRIVATE)
+        changes.write(self.locate(name), data, PRIVATE)
 
     def remember(self, **facts: Any) -> None:
         if not self.dry_run and facts != {key: self.record.get(key) for key in facts}:
@@ -88,19 +116,20 @@ class Folder:
     def service_files(self) -> dict[str, bytes]:
         """All that the services' subfolders hold for the server."""
         files = {}
-        for service in layout.SERVICES:
-            for folder, subfolders, names in os.walk(self.path / service, followlinks=True):
-                here = PurePosixPath(Path(folder).relative_to(self.path))
+        for service in (one for one in layout.SERVICES if one in SECOND or not self.is_second):
+            top = self.locate(service)
+            for folder, subfolders, names in os.walk(top, followlinks=True):
+                here = PurePosixPath(service, Path(folder).relative_to(top))
                 subfolders[:] = [one for one in subfolders if layout.is_installed(here / one)]
                 for name in filter(layout.is_installed, (here / one for one in names)):
-                    if (self.path / name).stat().st_size > FILE_BYTES_MAX:
-                        raise Failure(f"{self.path / name} is larger than 8 MiB; move it away")
+                    if (path := self.locate(str(name))).stat().st_size > FILE_BYTES_MAX:
+                        raise Failure(f"{path} is larger than 8 MiB; move it away")
                     files[str(name)] = self.read(str(name))
         guarded = [key.read_bytes() for name in ("ca.key", "governance.key")
                    for key in self.path.glob(f"*/{name}")]
         for file, data in files.items():
             if data in guarded:
-                raise Failure(f"{self.path / file} is a CA or governance key, which must stay off "
+                raise Failure(f"{self.locate(file)} is a CA or governance key, which must stay off "
                               "the server; move it out of that subfolder")
         return files
 

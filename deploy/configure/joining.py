@@ -21,7 +21,7 @@ def own_part(folder: Folder) -> Any:
 
 
 def own_node(folder: Folder) -> Node:
-    [node] = own_part(folder)["nodes"]
+    node = own_part(folder)["nodes"][0]
     return Node(node["name"], folder.institution, node["client"], node["peer"], [node["head_key"]])
 
 
@@ -53,6 +53,9 @@ def read_received(folder: Folder, received: Path) -> tuple[Any, int]:
 
 def begin(folder: Folder, received: Path) -> str:
     """Writes what `founding finish` writes for a founder. Returns what to confirm."""
+    if folder.second().has_node():
+        raise Failure(f"{folder.path} has two nodes, but an institution joins with one; move that "
+                      "folder away, and create keys without --second-host", EXIT_USAGE)
     theirs, level = read_received(folder, received)
     for name in GENESIS_FILES:
         folder.write(f"node/{name}", (received / name).read_bytes())

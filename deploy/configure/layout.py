@@ -19,8 +19,8 @@ class Layout:
         return f"{name}@{self.instance}" if self.instance else name
 
     def group(self, service: str) -> str:
-        """For node and gateway, also their user."""
-        if self.instance and service in ("node", "gateway"):
+        """For node and gateway, also their user. The mail service runs as the gateway's."""
+        if self.instance and service in ("node", "gateway", "mail"):
             return f"concordat-{service}-{self.instance}"
         return {"node": "concordat", "gateway": "concordat-gateway", "mail": "concordat-mail",
                 "proxy": "root", "systemd": "root"}[service]
@@ -46,6 +46,10 @@ class Layout:
     @property
     def gateway_state(self) -> str:
         return self.named("/var/lib/concordat-gateway")
+
+    @property
+    def mail_state(self) -> str:
+        return self.named("/var/lib/concordat-mail")
 
 
 def is_installed(name: PurePosixPath) -> bool:

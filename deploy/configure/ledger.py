@@ -5,6 +5,7 @@ import ssl
 from dataclasses import asdict, dataclass
 from typing import Any
 
+from . import document
 from .errors import Failure, attempt, run
 from .folder import Folder, as_json
 
@@ -35,17 +36,28 @@ class Ledger:
         return next((node for node in self.nodes if key in node.head_keys), None)
 
     def own(self, folder: Folder) -> Node:
-        node = self.holder(folder, "next") or self.holder(folder, "node") or next(
-            (one for one in self.nodes  # a recovery brings keys that no node has heard of yet
-             if one.institution == folder.institution and not self.is_live), None)
+        # A recovery brings keys that no node has heard of yet.
+        node = self.holder(folder, "next") or self.holder(folder, "node") or (
+            None if self.is_live else self.by_name(folder))
         if node is None:
-            raise Failure(f"the ledger has no node with the keys in {folder.path / 'node'}; put "
+            raise Failure(f"the ledger has no node with the keys in {folder.locate('node')}; put "
                           "the current ones there, or use --replace-node. If the node was removed "
                           "for good, run `concordat node delete-data` on the server")
         return node
 
+    def by_name(self, folder: Folder) -> Node | None:
+        """The institution's node that the folder last ran. A first server takes any other."""
+        config, name = folder.locate("node/node.yaml"), None
+        if config.exists():
+            name = document.read(config).values().get("node")
+        nodes = [one for one in self.nodes if one.institution == folder.institution]
+        other = None if folder.is_second else next(
+            (one for one in nodes if one != self.holder(folder.second(), "node")), None)
+        return next((one for one in nodes if one.name == name), other)
+
 
 def last_known(folder: Folder, genesis: str) -> Ledger:
+    assert not folder.is_second
     if known := folder.record.get("ledger"):
         return Ledger(known["level"], [Node(**node) for node in known["nodes"]])
     shown = json.loads(run(folder.program, "genesis", "show", folder.path / "node" / genesis,
@@ -77,7 +89,7 @@ def ask(folder: Folder) -> Ledger | None:
     authorities = {one["name"]: "".join(ssl.DER_cert_to_PEM_cert(bytes.fromhex(ca["certificate"]))
                                         for ca in one["authorities"] if not ca["ended_height"])
                    for one in institutions}
-    folder.remember(ledger=asdict(ledger), authorities=authorities)
+    folder.first.remember(ledger=asdict(ledger), authorities=authorities)
     return ledger
 
 
@@ -87,15 +99,21 @@ def can_spare_node(folder: Folder) -> bool:
     return status.get("health") != "degraded" or bool(status["voters_reachable"] > status["quorum"])
 
 
+def ask_node(folder: Folder, node: Node) -> dict[str, Any]:
+    """Its table of nodes; empty if it does not answer."""
+    done = attempt(*folder.command("node", "list", "--node", node.name, "--deadline", 3, "--json"))
+    return dict(json.loads(done.stdout)) if done.returncode == 0 else {}
+
+
 def has_joined(folder: Folder, node: Node) -> bool:
     """Whether the node itself answers, and no change of members is pending."""
-    done = attempt(*folder.command("node", "list", "--node", node.name, "--deadline", 3, "--json"))
-    return done.returncode == 0 and not json.loads(done.stdout).get("pending")
+    table = ask_node(folder, node)
+    return bool(table) and not table.get("pending")
 
 
 def authorities(folder: Folder) -> dict[str, bytes]:
     """The CA certificates by file name. Until the ledger answers, they are the profile's."""
-    if known := folder.record.get("authorities"):
+    if known := folder.first.record.get("authorities"):
         return {f"{name}.crt": pem.encode() for name, pem in known.items() if pem}
     return {f"{name}.crt": folder.read(path) for path in folder.json("profile.json")["ca"]
             for name in [path.rpartition("/")[2].removesuffix(".crt")]}
@@ -106,12 +124,16 @@ def profile(folder: Folder, ledger: Ledger, urls: dict[str, str], prefix: str) -
     own = ledger.own(folder)
     nodes = sorted(ledger.nodes,
                    key=lambda node: (node != own, node.institution != own.institution))
-    unused = dict(urls)  # a gateway serves one node
+    # A gateway serves one node, and `founding keygen` names a host's first like the host.
+    first = ledger.own(folder.first)
+    served = {name: min((node for node in nodes if node.institution == name), default=None,
+                        key=lambda node: (node != first, node.name != node.institution))
+              for name in urls}
     known = folder.json("profile.json")
     return {"origin": known["origin"], "ledger_id": known["ledger_id"],
             "nodes": [{"name": node.name, "address": node.client, "institution": node.institution}
-                      | ({"gateway": unused.pop(node.institution)}
-                         if node.institution in unused else {}) for node in nodes],
+                      | ({"gateway": urls[node.institution]}
+                         if served.get(node.institution) == node else {}) for node in nodes],
             "ca": [prefix + name for name in authorities(folder)]}
 
 

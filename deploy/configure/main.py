@@ -13,7 +13,7 @@ from typing import Any
 from urllib.parse import urlsplit
 
 from . import adopt, changes, checks, credentials, joining, node_keys, rehearsal, remote, server
-from . import ledger as ledgers, settings as settings_file
+from . import ledger as ledgers, settings as settings_file, site
 from .errors import EXIT_FAILED, EXIT_USAGE, EXIT_WAITING, Failure
 from .folder import PRIVATE, Folder
 from .layout import SERVICES, Layout
@@ -33,10 +33,12 @@ EPILOG = """exit codes: 0 done, 1 failed or the doctor found a problem, 2 wrong 
 examples:
   concordat-configure --dry-run
   concordat-configure founding
+  concordat-configure care --instance care --like founding
   concordat-configure --adopt root@ledger.ville.example
   concordat-configure --join received
   concordat-configure --replace-node
   concordat-configure trial --remove"""
+LINKS_S = 15  # within which a node that answers again has reached all others
 GUARDED = ("node/node.yaml", "gateway/gateway.yaml", "mail/mail.yaml", "proxy/apache.conf")
 
 
@@ -51,7 +53,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--renew", action="store_true",
         help="renew all certificates now; default: 180 days before the first expires")
     add("--replace-node", action="store_true",
-        help="the server's disk is lost: propose a new node, and restore the backups")
+        help="a server's disk is lost: propose a new node, and restore the backups")
     add("--remove", action="store_true",
         help="delete a test ledger (--trial) from the server, with its data and local backups")
     add("--force", action="store_true",
@@ -64,6 +66,8 @@ def parse_arguments() -> argparse.Namespace:
         help="first run: for an institution that is added to a running ledger; DIR has the files "
         "that a member sent")
     add("--instance", metavar="NAME", default="", help="first run: for a host's further ledger")
+    add("--like", metavar="FOLDER", type=Path,
+        help="with --instance: share the server, site and branding of that folder's ledger")
     add("--offline", action="store_true",
         help="only write the folder's files, without the ledger, a server or checks")
     add("--program", metavar="FILE", default="concordat", help="the `concordat` to run")
@@ -97,19 +101,40 @@ class Output:
         for text in reply["steps"]:
             self.report({"action": "step", "text": text})
 
-    def report_findings(self, findings: list[dict[str, str]]) -> None:
-        self.findings = findings
+    def report_findings(self, findings: list[dict[str, str]], second_server: str) -> None:
+        """A second server adds only what the first has not found."""
+        mark = {"server": second_server} if second_server else {}
+        findings = [one | mark for one in findings if one not in self.findings]
+        self.findings += findings
+        where = f" on {second_server}" if second_server else ""
         for one in findings if not self.as_json else []:
             if one["level"] != "ok":
-                self.say(f"{one['level']:8} {one['part']}: {one['text']}\n"
+                self.say(f"{one['level']:8} {one['part']}{where}: {one['text']}\n"
                          f"{'':8} remedy: {one['remedy']}")
 
 
 class Run:
-    def __init__(self, args: argparse.Namespace, folder: Folder, output: Output) -> None:
-        self.args, self.folder, self.output = args, folder, output
-        self.settings: Settings = settings_file.read(folder.path / "settings.yaml")
-        self.has_server = self.settings.server != "none" and not args.offline
+    """For one server. That of a host's first server also leads that of its second."""
+
+    def __init__(self, args: argparse.Namespace, folder: Folder, output: Output,
+                 settings: Settings) -> None:
+        self.args, self.folder, self.output, self.settings = args, folder, output, settings
+        self.has_server = settings.server != "none" and not args.offline
+        self.is_replaced = False
+        self.further = {} if folder.is_second else site.read(folder)
+        self.servers = [self] if folder.is_second else [self, *self.second_server()]
+
+    def second_server(self) -> list["Run"]:
+        settings, second = self.settings, self.folder.second()
+        if settings.second_server and not second.has_node():
+            raise settings.top.error("second_server", f"{second.locate('node')} has no keys; they "
+                                     "come from `founding keygen --second-host`, or see "
+                                     "docs/how-to/operate/add-remove-nodes.md")
+        if not settings.second_server and second.has_node() and self.has_server:
+            raise settings.top.error("server", f"{second.locate('node')} has a second node; add "
+                                     "its `second_server`, or delete it if the node was removed")
+        return [Run(self.args, second, self.output, settings.for_second_server(second.institution))
+                ] if settings.second_server else []
 
     def wait(self, what: str, condition: Callable[[Ledger], object]) -> Ledger:
         deadline, announced = time.monotonic() + self.args.wait, False
@@ -127,13 +152,24 @@ class Run:
         genesis = self.settings.node.text("genesis", ".+", "a file name", "genesis.bin")
         return live or ledgers.last_known(self.folder, genesis)
 
-    def replace_node(self, ledger: Ledger) -> Ledger:
-        folder = self.folder
+    def lost_server(self, ledger: Ledger) -> "Run":
         if not ledger.is_live:
             raise Failure("a replacement needs a quorum, and the ledger has none; see "
                           "docs/how-to/operate/disaster-recovery.md")
-        has_run = folder.record.get("node_started") == folder.read("node/head.key.pub").decode()
-        if ledger.holder(folder, "next") or (folder.has("node/nodes.txt") and not has_run):
+        if len(self.servers) == 1:
+            return self
+        # With a quorum, at most one of a host's two voters is silent.
+        lost = [one for one in self.servers if not ledgers.ask_node(
+            self.folder, node_keys.node_to_replace(one.folder, ledger))] or [
+            one for one in self.servers if node_keys.is_being_replaced(one.folder, ledger)]
+        if not lost:
+            raise Failure("both of your nodes answer, so neither is lost; leave out "
+                          "--replace-node, or stop the one to replace", EXIT_USAGE)
+        return lost[0]
+
+    def replace_node(self, ledger: Ledger) -> Ledger:
+        folder, self.is_replaced = self.folder, True
+        if node_keys.is_being_replaced(folder, ledger):
             return ledger  # an earlier run got that far
         if self.has_server and self.call("probe", data=self.data())["has_data"]:
             raise Failure("the server still has the node's data; to replace the node all the "
@@ -166,7 +202,7 @@ class Run:
         folder.remember(is_joining=False)
 
     def remove(self) -> int:
-        folder, settings = self.folder, self.settings
+        folder = self.folder
         profile = folder.json("profile.json")
         if not profile["origin"].endswith(rehearsal.TRIAL_SUFFIX):
             raise Failure(f"--remove deletes only a test ledger from its server, and "
@@ -176,11 +212,14 @@ class Run:
         if not self.has_server:
             raise Failure("the settings say `server: none`. Name the server that runs it, or stop "
                           f"what you started by hand and delete {folder.path}.", EXIT_USAGE)
-        renderer = Renderer(settings, folder, ledgers.last_known(folder, "genesis.bin"))
-        self.output.report_server(self.call(
-            "remove", ledger_id=profile["ledger_id"], installed=folder.record.get("installed", {}),
-            data=self.data(), directory=renderer.directory(), dry_run=folder.dry_run,
-            ledger_backups=settings.backups.ledger))
+        ledger = ledgers.last_known(folder, "genesis.bin")
+        for one in (one for one in self.servers if one.has_server):
+            self.output.report_server(one.call(
+                "remove", ledger_id=profile["ledger_id"], data=one.data(), dry_run=folder.dry_run,
+                installed=one.folder.record.get("installed", {}),
+                directory=Renderer(one.settings, one.folder, ledger).directory(),
+                ledger_backups=one.settings.backups.ledger))
+        self.leave_site()
         self.output.say("This was a dry run: nothing was changed." if folder.dry_run else
                         f"{profile['origin']} is removed from the server. Delete {folder.path}.")
         return 0
@@ -202,7 +241,10 @@ class Run:
             files={name: base64.b64encode(data).decode() for name, data in files.items()},
             installed=record.get("installed", {}), force=self.args.force, dry_run=folder.dry_run,
             data=self.data(), ledger_backups=self.settings.backups.ledger,
-            expect_data=record.get("node_started") == head_key and not self.args.replace_node,
+            expect_data=record.get("node_started") == head_key and not self.is_replaced,
+            other_nodes=[node.name for view in (folder.first, folder.second())
+                         if view.is_second != folder.is_second
+                         and (node := renderer.ledger.holder(view, "node"))],
             directory=renderer.directory(), institution=folder.institution,
             may_restart_node=self.args.force or ledgers.can_spare_node(folder),
             expect_directory=record.get("has_directory_backup") and not self.args.force)
@@ -228,9 +270,9 @@ class Run:
         removed = {str(path.relative_to(folder.path)): ""
                    for name in credentials.obsolete(settings, folder)
                    for path in (folder.path / name).iterdir()}
-        profiles = ledgers.own_profiles(folder, renderer.ledger, renderer.urls,
-                                        settings.protections)
-        planned = changes.plan(files | profiles, written | removed, lambda name: folder.path / name)
+        profiles = {} if folder.is_second else ledgers.own_profiles(
+            folder, renderer.ledger, renderer.urls, settings.protections)
+        planned = changes.plan(files | profiles, written | removed, folder.locate)
         if not self.args.force:
             changes.refuse_edits([one for one in planned if one.name in GUARDED], written)
         has_changed = False
@@ -241,7 +283,8 @@ class Run:
                 if self.has_server:
                     has_changed = self.install(renderer, self.wanted_on_server(planned))
                 elif not self.args.offline and not folder.dry_run:
-                    checks.check_in_place(folder.path)
+                    checks.check_in_place(folder.locate(name) for name in GUARDED[:2]
+                                          if name in files)
         except Failure as failure:
             raise settings.explain(failure, files) from None
         if self.has_server:
@@ -268,7 +311,8 @@ class Run:
                           has_changed=has_changed, is_new_node=is_new_node)
         folder.remember(is_new_node=False)
         self.output.report_server(reply)
-        self.output.report_findings(reply["findings"])
+        self.output.report_findings(reply["findings"],
+                                    self.settings.server if folder.is_second else "")
         return bool(reply["good"])
 
     def refuse_new_host(self) -> None:
@@ -279,16 +323,11 @@ class Run:
                 "url", f"all passkeys belong to {old}, so each user would need her paper code or a "
                 "new invitation; to change it all the same, add --force")
 
-    def run(self) -> int:
+    def prepare(self, ledger: Ledger) -> Renderer:
+        """Creates the credentials that the files need."""
         folder, settings = self.folder, self.settings
-        if not self.args.offline:
-            credentials.renew(folder, self.args.renew)
-        is_joining = folder.record.get("is_joining") and not self.args.offline
-        ledger = self.join_as_standby() if is_joining else self.known_ledger()
-        if self.args.replace_node:
-            ledger = self.replace_node(ledger)
         node_keys.take_over(folder, ledger)
-        renderer = Renderer(settings, folder, ledger)
+        renderer = Renderer(settings, folder, ledger, self.further)
         renderer.files()  # refuses what it can, before credentials are created
         if self.has_server:
             self.refuse_new_host()
@@ -296,16 +335,103 @@ class Run:
         credentials.create(settings, folder, ledger)
         if ledger.is_live:
             credentials.retire_registrar(settings, folder, ledger)
-        has_changed = self.write(renderer)
+        return renderer
+
+    def write_second(self, second: "Run", renderer: Renderer, changed: Node | None) -> bool:
+        """`changed`: the first node, if it may be restarting. Both down would stop the ledger."""
+        if changed and second.has_server and renderer.ledger.is_live and not self.folder.dry_run:
+            self.wait(f"the node {changed.name}, before {renderer.own.name} gets its turn",
+                      lambda _: ledgers.has_joined(self.folder, changed))
+            deadline = time.monotonic() + LINKS_S
+            while not ledgers.can_spare_node(self.folder) and time.monotonic() < deadline:
+                time.sleep(1)
+        if second.has_server:
+            self.output.say(f"second server: {second.settings.server}")
+        try:
+            return second.write(renderer)
+        except Failure as failure:
+            raise Failure(f"second server: {failure}\nThat concerns only the second server; the "
+                          "first has the new settings.", failure.code) from None
+
+    def open_site(self, path: str) -> "Run | None":
+        """None if that folder is not here."""
+        where = Path(os.path.relpath((self.folder.path / path).resolve()))
+        if not (where / "settings.yaml").exists() or where.samefile(self.folder.path):
+            return None
+        args = argparse.Namespace(**vars(self.args) | {"force": False})
+        return Run(args, open_folder(where, args, self.output), self.output,
+                   settings_file.read(where / "settings.yaml"))
+
+    def find_site(self) -> "Run | None":
+        """A folder that is restored alone leaves its site as it is."""
+        settings = self.settings
+        root = self.open_site(settings.site) if settings.site else None
+        if root:
+            site.check(settings, self.folder, root.settings, root.folder)
+        elif settings.site and [settings.site, settings.url] != self.folder.record.get("site"):
+            raise settings.top.error("site", f"{self.folder.path / settings.site} is not another "
+                                     "ledger's folder; name it, relative to this one")
+        return root
+
+    def show_on_site(self, instance: str, entry: site.Entry | None) -> None:
+        """Adds, changes or removes a further ledger's path on this ledger's site."""
+        if self.further.get(instance) == entry:
+            return
+        self.output.say(f"updating the site of {self.folder.path}")
+        self.further.pop(instance, None)
+        self.further |= {instance: entry} if entry else {}
+        ledger = self.known_ledger()
+        self.write(self.prepare(ledger))
+        if ledger.is_live:
+            credentials.register_all(self.settings, self.folder, ledger)
+        if entry and not self.settings.proxy:
+            self.output.say(f"Let your own proxy pass {entry.path} to http://{entry.gateway}/.")
+        self.announce_change()
+
+    def leave_site(self) -> None:
+        if (joined := self.folder.record.get("site")) and (root := self.open_site(joined[0])):
+            root.show_on_site(self.settings.instance, None)
+        self.folder.remember(site=None)
+
+    def join_site(self, root: "Run | None", renderer: Renderer) -> None:
+        settings = self.settings
+        if root:
+            root.show_on_site(settings.instance,
+                              site.entry_of(settings, renderer.gateway_address()))
+            self.folder.remember(site=[settings.site, settings.url])
+        elif not settings.site:
+            self.leave_site()
+
+    def announce_change(self) -> None:
+        if self.has_server and not self.folder.dry_run and any(
+                [one.folder.announce_change() for one in self.servers]):
+            self.output.say(f"{self.folder.path} has changed: update its off-site copy.")
+
+    def run(self) -> int:
+        folder, settings = self.folder, self.settings
+        root = self.find_site()
+        if not self.args.offline:
+            credentials.renew(folder, self.args.renew)
+        is_joining = folder.record.get("is_joining") and not self.args.offline
+        ledger = self.join_as_standby() if is_joining else self.known_ledger()
+        if self.args.replace_node:
+            ledger = self.lost_server(ledger).replace_node(ledger)
+        renderers = {one: one.prepare(ledger) for one in self.servers}
+        own = renderers[self].own
+        has_changed = self.write(renderers[self])
+        self.join_site(root, renderers[self])
+        for second in self.servers[1:]:
+            has_changed |= self.write_second(second, renderers[second],
+                                             own if has_changed else None)
         if is_joining and not folder.dry_run:
-            self.join_as_voter(renderer.own)
+            self.join_as_voter(own)
         good = True
-        if self.has_server and not folder.dry_run:
-            good = self.verify(renderer, has_changed)
-        elif ledger.is_live:
-            credentials.register_all(settings, folder, ledger)
-        if self.has_server and not folder.dry_run and folder.announce_change():
-            self.output.say(f"{folder.path} has changed: update its off-site copy.")
+        for one in self.servers:
+            if one.has_server and not folder.dry_run:
+                good &= one.verify(renderers[one], has_changed)
+            elif ledger.is_live:
+                credentials.register_all(one.settings, one.folder, ledger)
+        self.announce_change()
         if folder.dry_run:
             self.output.say("This was a dry run: nothing was changed.")
         elif self.has_server:
@@ -314,7 +440,30 @@ class Run:
         return 0 if good else EXIT_FAILED
 
 
+def open_folder(path: Path, args: argparse.Namespace, output: Output) -> Folder:
+    """Locks it until the command ends."""
+    folder = Folder(path, args.program, args.dry_run, output.report, bool(args.join))
+    try:
+        fcntl.flock(os.open(path, os.O_DIRECTORY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        raise Failure(f"another run is using {path}; wait for it") from None
+    return folder
+
+
+def model_of(args: argparse.Namespace, output: Output) -> Folder | None:
+    if not args.like:
+        return None
+    if args.adopt or not args.instance:
+        raise Failure("--like sets up a further ledger; give its name with --instance, and leave "
+                      "out --adopt", EXIT_USAGE)
+    if not (args.like / "settings.yaml").exists():
+        raise Failure(f"--like: {args.like} has no settings.yaml; name the folder of your first "
+                      "ledger", EXIT_USAGE)
+    return Folder(args.like, args.program, True, output.report)
+
+
 def first_run(args: argparse.Namespace, folder: Folder, output: Output) -> int:
+    model = model_of(args, output)
     if args.dry_run:
         raise Failure(f"{folder.path} has no settings.yaml yet; the first run only writes it, so "
                       "leave out --dry-run", EXIT_USAGE)
@@ -328,7 +477,7 @@ def first_run(args: argparse.Namespace, folder: Folder, output: Output) -> int:
         found = remote.call(args.adopt, "collect", instance=args.instance)
         adopt.adopt(folder, args.adopt, args.instance, found)
     else:
-        adopt.start(folder, args.instance)
+        adopt.start(folder, args.instance, model)
     output.report({"action": "create", "file": str(folder.path / "settings.yaml"), "diff": ""})
     output.say(f"Review and edit it, then run `concordat-configure {folder.path}`. Nothing was "
                "installed.")
@@ -338,19 +487,15 @@ def first_run(args: argparse.Namespace, folder: Folder, output: Output) -> int:
 def configure(args: argparse.Namespace, output: Output) -> int:
     if not shutil.which(args.program):
         raise Failure(f"{args.program} is not installed; install it, or give --program", EXIT_USAGE)
-    folder = Folder(args.folder, args.program, args.dry_run, output.report, bool(args.join))
-    try:
-        fcntl.flock(os.open(args.folder, os.O_DIRECTORY), fcntl.LOCK_EX | fcntl.LOCK_NB)
-    except BlockingIOError:
-        raise Failure(f"another run is using {args.folder}; wait for it") from None
+    folder = open_folder(args.folder, args, output)
     if not folder.has("settings.yaml") and args.remove:
         raise Failure(f"{args.folder} has no settings.yaml, so it has no server", EXIT_USAGE)
     if not folder.has("settings.yaml"):
         return first_run(args, folder, output)
-    if args.adopt or args.join or args.instance:
-        raise Failure(f"--adopt, --join and --instance are for the first run; move "
+    if args.adopt or args.join or args.instance or args.like:
+        raise Failure(f"--adopt, --join, --instance and --like are for the first run; move "
                       f"{args.folder / 'settings.yaml'} away to start over", EXIT_USAGE)
-    run = Run(args, folder, output)
+    run = Run(args, folder, output, settings_file.read(folder.path / "settings.yaml"))
     return run.remove() if args.remove else run.run()
 
 

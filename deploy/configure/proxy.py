@@ -7,9 +7,11 @@ from .document import Section
 from .folder import Folder
 from .layout import Layout
 from .settings import A_FILE, HOST, WORD, Settings
+from .site import Site
 
 DELIVERED = Path(__file__).parent.parent / "proxy/apache.conf"
 SITE, A_SITE = f"https://{HOST}/?", "an https:// URL without a path"
+ROOT_PASS = "    ProxyPass / ${PUBLIC_GATEWAY}/"
 STAFF_KEYS = "url issuer client_id client_secret_file acr certificate private_key".split()
 
 
@@ -56,17 +58,32 @@ def staff_site(settings: Settings, proxy: Section, folder: Folder,
     return {name: value for name, value in values.items() if (name, value) != ("STAFF_ACR", "none")}
 
 
-def configuration(settings: Settings, folder: Folder, layout: Layout, listen: str) -> bytes:
+def with_paths(delivered: str, further: Site) -> str:
+    """Apache takes the first ProxyPass that matches. The pages need the slash after their path."""
+    [root] = [line for line in delivered.splitlines(True) if line.startswith(ROOT_PASS)]
+    lines = ["    RewriteEngine On\n"] if further else []
+    for entry in further.values():
+        lines += [f"    RewriteRule ^{entry.path.rstrip('/')}$ {entry.path} [R=301,L]\n",
+                  root.replace(ROOT_PASS, f"    ProxyPass {entry.path} http://{entry.gateway}/")]
+    return delivered.replace(root, "".join([*lines, root]))
+
+
+def configuration(settings: Settings, folder: Folder, layout: Layout, listen: str,
+                  further: Site) -> bytes:
+    """On another ledger's site, only the staff have a virtual host."""
     proxy = settings.proxy
     assert proxy is not None
     proxy.allow(["certificate", "private_key", "staff"])
-    url = settings.top.text("url", SITE, f"{A_SITE}, which the proxy needs").rstrip("/")
-    values = site("PUBLIC", url, proxy, folder, layout) | {"PUBLIC_GATEWAY": f"http://{listen}"}
+    values = {}
+    if not settings.site:
+        url = settings.top.text("url", SITE, f"{A_SITE}, which the proxy needs unless `site` names "
+                                "another ledger's folder").rstrip("/")
+        values = site("PUBLIC", url, proxy, folder, layout) | {"PUBLIC_GATEWAY": f"http://{listen}"}
     if "staff" in proxy:
         values |= staff_site(settings, proxy, folder, layout) | {
             "STAFF_GATEWAY": f"http://{listen}"}
     ports = sorted({port for name, port in values.items() if name.endswith("_PORT")} - {"443"})
-    delivered = DELIVERED.read_text(encoding="utf-8")
+    delivered = with_paths(DELIVERED.read_text(encoding="utf-8"), further)
     return "\n".join([
         "# Written by concordat-configure. Change settings.yaml instead.",
         *(f'Define {name} "{value}"' for name, value in values.items()),

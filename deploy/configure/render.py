@@ -2,9 +2,10 @@
 from pathlib import PurePosixPath
 from typing import Any
 
-from . import credentials, document, proxy
+from . import credentials, document, proxy, site
 from .document import Section, Value
 from .folder import Folder, as_json
+from .joining import GENESIS_FILES
 from .layout import Layout
 from .ledger import Ledger, authorities, profile
 from .settings import Settings
@@ -14,7 +15,6 @@ CLIENT_PORT, GATEWAY_PORT, NODE_METRICS_PORT, GATEWAY_METRICS_PORT = 7101, 7180,
 NODE_PROTECTIONS = {"security_log_per_s": "20", "person_quota_mib": "8"}
 GATEWAY_PROTECTIONS = {"security_log_per_s": "20", "signed_changes": "true", "sign_out_s": "1800",
                        "require_passkey": "true", "job_failover": "true"}
-MAIL_STATE = "/var/lib/concordat-mail"
 CERTIFICATE = {"cert": "client.crt", "key": "client.key"}
 
 
@@ -41,15 +41,18 @@ def yaml_file(values: dict[str, Value]) -> bytes:
 
 
 class Renderer:
-    def __init__(self, settings: Settings, folder: Folder, ledger: Ledger) -> None:
+    def __init__(self, settings: Settings, folder: Folder, ledger: Ledger,
+                 further: site.Site | None = None) -> None:
+        """`further`: the other ledgers on its site."""
         self.settings, self.folder, self.ledger = settings, folder, ledger
+        self.further = dict(sorted((further or {}).items()))
         self.layout = Layout(settings.instance)
         self.own = ledger.own(folder)
         institutions = sorted({node.institution for node in ledger.nodes})
         for name in settings.other_gateways:
             if name not in institutions:
                 raise settings.top.section("other_gateways").error(
-                    name, f"is no institution of the ledger; these are {', '.join(institutions)}. "
+                    name, f"is no host of the ledger; these are {', '.join(institutions)}. "
                     "If it has left, or its node was removed, delete this line")
             if name != folder.institution and settings.other_gateways[name] == settings.url:
                 raise settings.top.error("url", f"is the gateway of {name}; write your own")
@@ -100,8 +103,12 @@ class Renderer:
         if self._has_staff():
             values["token_dir"] = "staff"
         if settings.mail:
-            state = str(settings.mail.values().get("state") or MAIL_STATE)
+            state = str(settings.mail.values().get("state") or self.layout.mail_state)
             values["mail_status"] = str(PurePosixPath("../mail", state, "status.json"))
+        if settings.site:
+            values["site_root"] = "/"
+        if self.further:
+            values["site_paths"] = [entry.path for entry in self.further.values()]
         if settings.protections:
             values |= GATEWAY_PROTECTIONS | {"metrics": self._local(GATEWAY_METRICS_PORT)}
         return values
@@ -117,9 +124,14 @@ class Renderer:
             raise self.settings.gateway.error("tokens", "write a list in brackets")
         return values | ({"tokens": values.get("tokens", []) + tokens} if tokens else {})
 
+    def gateway_address(self) -> str:
+        return reach(str(self.gateway().get("listen")))
+
     def mail(self, section: Section) -> dict[str, Value]:
         defaults = {"gateway": self.settings.url, "profile": "client.json",
                     "name": self.gateway().get("institution_name")}
+        if self.settings.instance:  # the service's own defaults are the first ledger's
+            defaults |= {"state": self.layout.mail_state, "directory": self._gateway_directory()}
         values = overridden(defaults, section)
         values.pop("parties", None)
         return values
@@ -138,6 +150,10 @@ class Renderer:
     def _node_files(self) -> dict[str, bytes]:
         node, backups = self.node(), self.settings.backups
         files = {"node/node.yaml": yaml_file(node)}
+        if self.folder.is_second:
+            files |= {name: self.folder.first.read(name)
+                      for name in (f"node/{one}" for one in GENESIS_FILES)
+                      if self.folder.first.has(name)}
         if self.folder.has("node/client.crt") or backups.ledger:
             files |= self._authorities("node/ca-")
             files["node/profile.json"] = self._profile("ca-", **CERTIFICATE)
@@ -165,13 +181,16 @@ class Renderer:
                                 f'Environment="DIRECTORY={self.directory()}"', *local,
                                 f'ReadWritePaths="{self.directory()}"')}
 
+    def _gateway_directory(self) -> str:
+        return self.settings.gateway.text(
+            "directory", r"none|/[^\"\\%\n]+", "an absolute path, or none",
+            f"{self.layout.gateway_state}/directory")
+
     def directory(self) -> str:
         """That of people lists and issued documents, if it is backed up; else ""."""
         if not self.settings.url or not self.settings.backups.directory:
             return ""
-        path = self.settings.gateway.text(
-            "directory", r"none|/[^\"\\%\n]+", "an absolute path, or none",
-            f"{self.layout.gateway_state}/directory")
+        path = self._gateway_directory()
         return "" if path == "none" else path
 
     def _gateway_files(self) -> dict[str, bytes]:
@@ -188,13 +207,13 @@ class Renderer:
             files[f"gateway/staff/{name}/account"] = f"{reader.account}\n".encode()
         if settings.proxy:
             files["proxy/apache.conf"] = proxy.configuration(
-                settings, folder, self.layout, reach(str(gateway.get("listen"))))
+                settings, folder, self.layout, self.gateway_address(), self.further)
         if self.directory():
             files |= self._directory_backup_files()
         return files
 
     def files(self) -> dict[str, bytes]:
-        files = self._node_files()
+        files = self._node_files() | site.files(self.further)
         if self.settings.url:
             files |= self._gateway_files()
         if mail := self.settings.mail:

@@ -28,7 +28,6 @@ CONFIGS = {"node": "node/node.yaml", "gateway": "gateway/gateway.yaml", "mail": 
            "proxy": "proxy/apache.conf"}
 PROGRAMS = {"node": "/usr/bin/concordatd", "gateway": "/usr/bin/concordat-gateway",
             "mail": "/etc/concordat-mail", "proxy": "/usr/sbin/apache2ctl"}
-MAIL_STATE = "/var/lib/concordat-mail"
 APACHE_MODULES = ("ssl", "headers", "rewrite", "proxy_http")
 OIDC_MODULE = "/etc/apache2/mods-available/auth_openidc.load"
 # Files that their readers open at each use, and those that a reload applies. Others restart.
@@ -156,12 +155,16 @@ def probe(_: Layout, request: Request) -> Request:
     return {"has_data": os.path.exists(os.path.join(request["data"], "identity"))}
 
 
-def refuse_other_institution(layout: Layout, institution: str) -> None:
+def refuse_other_node(layout: Layout, request: Request) -> None:
     config = Path(layout.path(CONFIGS["node"]))
-    found = re.search(r"(?m)^institution: *[\"']?([\w.-]+)",
-                      config.read_text(errors="replace") if config.exists() else "")
-    if found and found[1] != institution:
-        raise Failure(f"this server runs the node of {found[1]}; correct `server` in the settings")
+    found = dict(re.findall(r"(?m)^(institution|node): *[\"']?([\w.-]+)",
+                            config.read_text(errors="replace") if config.exists() else ""))
+    if (institution := found.get("institution")) not in (None, request["institution"]):
+        raise Failure(f"this server runs the node of {institution}; correct `server` in the "
+                      "settings")
+    if found.get("node") in request.get("other_nodes", []):
+        raise Failure(f"this server runs your other node, {found['node']}; correct `server` and "
+                      "`second_server` in the settings")
 
 
 def refuse_missing_mounts(files: dict[str, bytes], request: Request) -> None:
@@ -191,7 +194,7 @@ def wrong_access(layout: Layout, files: dict[str, bytes]) -> dict[str, Access]:
 def install(layout: Layout, request: Request) -> Request:
     files = {name: base64.b64decode(data) for name, data in request["files"].items()}
     require_packages(files)
-    refuse_other_institution(layout, request["institution"])
+    refuse_other_node(layout, request)
     refuse_missing_mounts(files, request)
     has_data = probe(layout, request)["has_data"]
     rehearsal.refuse_other_ledger(layout, request["ledger_id"], has_data, request["ledger_backups"])
@@ -218,6 +221,8 @@ def install(layout: Layout, request: Request) -> Request:
         return reply
     for service in ("node", "gateway") if layout.instance else ():
         run("systemd-sysusers", "--inline", f"u {layout.group(service)} -")
+    if layout.instance and CONFIGS["mail"] in files:
+        run("systemd-sysusers", "--inline", f"g {layout.group('mail')} -")
     for path, access in repairs.items():
         os.chown(path, access.user, access.group)
         os.chmod(path, access.mode)
@@ -260,7 +265,8 @@ def remove(layout: Layout, request: Request) -> Request:
              *(unit_of(layout, service) for service in services if service != "proxy")]
     for unit in [] if request["dry_run"] else units:
         stop(unit)
-    folders = [request["data"], request["directory"], MAIL_STATE if "mail" in services else ""]
+    folders = [request["data"], request["directory"],
+               layout.mail_state if "mail" in services else ""]
     paths = rehearsal.stored_files(layout, ledger_id, folders, request["ledger_backups"])
     if not request["dry_run"]:
         rehearsal.delete(paths)
@@ -278,8 +284,8 @@ def diagnose(layout: Layout) -> Request:
     options = [f"--{service}-config={layout.path(CONFIGS[service])}"
                for service in ("node", "gateway", "mail")
                if os.path.exists(layout.path(CONFIGS[service]))]
-    environment = os.environ | {"STATE_DIRECTORY": layout.gateway_state}
-    done = attempt("concordat", "doctor", "--json", *options, env=environment)
+    done = attempt("concordat", "doctor", "--json",
+                   *([f"--instance={layout.instance}"] if layout.instance else options))
     if not done.stdout:
         raise Failure(f"`concordat doctor` failed: {done.stderr.strip()}")
     return dict(json.loads(done.stdout))

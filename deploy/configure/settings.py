@@ -1,14 +1,18 @@
 """settings.yaml (docs/reference/settings.md). The services check their own sections later."""
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from . import document
 from .document import Section
 from .errors import EXIT_USAGE, Failure
 
-KEYS = ("server instance protections url other_gateways registrar node gateway proxy staff tokens "
-        "mail backups").split()
+KEYS = ("server second_server instance site protections url other_gateways registrar node "
+        "second_node gateway proxy staff tokens mail backups").split()
+FIRST_NODE_KEYS = ("node", "listen_client", "listen_peer")  # a second node does not inherit them
+SERVER = r"\w[\w.@:/\[\]-]*"
+A_SERVER = "an SSH destination such as root@ledger.ville.example, local or none"
+SITE_PATH = "/[a-z][a-z0-9-]*"
 NAME = "[a-z0-9][a-z0-9._-]*"
 PARTY = "[a-z0-9][a-z0-9._:-]*"
 HOST = r"(?:[a-z0-9][a-z0-9.-]*|\[[0-9a-f:]+\])(?::[1-9]\d{0,4})?"
@@ -32,13 +36,16 @@ class Backups:
     encrypt: bool
     directory: str  # a restic repository; "": none
     environment: dict[str, str]
+    second_ledger: str = ""  # on the second server
 
 
 @dataclass(frozen=True)
 class Settings:
     top: Section
     server: str
+    second_server: str  # "": there is no second node
     instance: str
+    site: str  # the folder of the ledger at /, relative to this one; "": a host name of its own
     protections: bool
     url: str  # "": there is no gateway
     other_gateways: dict[str, str]
@@ -51,12 +58,22 @@ class Settings:
     mail: Section | None
     backups: Backups
 
+    def for_second_server(self, institution: str) -> "Settings":
+        """It runs a node and its backups. Its profile names the first server's gateway."""
+        return replace(
+            self, server=self.second_server, second_server="", site="", url="", registrar="",
+            other_gateways=self.other_gateways | ({institution: self.url} if self.url else {}),
+            node=self.top.section("second_node").inheriting(self.node, FIRST_NODE_KEYS),
+            gateway=Section("", None), proxy=None, staff={}, tokens={}, mail=None,
+            backups=Backups(self.backups.second_ledger, self.backups.encrypt, "", {}))
+
     def explain(self, failure: Failure, rendered: dict[str, bytes]) -> Failure:
         """Says where the settings have what a service refused in its own file."""
         name, text = failure.section, str(failure)
         if not name:
             return failure
-        section = Section("", None) if self.top.is_none(name) else self.top.section(name)
+        section = (self.node if name == "node" else
+                   Section("", None) if self.top.is_none(name) else self.top.section(name))
         key = ""
         if found := re.search(rf"\S*{name}\.yaml:(\d+)(?::\d+)?: (.*)", text, re.S):
             own = rendered[f"{name}/{name}.yaml"].decode().split("\n")
@@ -96,10 +113,14 @@ def read_readers(section: Section, accounts: bool) -> dict[str, Reader]:
 def read_backups(top: Section, instance: str) -> Backups:
     if top.is_none("backups"):
         return Backups("", False, "", {})
-    section = top.section("backups").allow(["ledger", "encrypt", "directory", "environment"])
+    section = top.section("backups").allow(
+        ["ledger", "second_ledger", "encrypt", "directory", "environment"])
     suffix = f"@{instance}" if instance else ""
-    ledger = section.text("ledger", f"none|(/{WORD}){{2}}", "a folder such as /mnt/backup",
-                          LEDGER_BACKUPS + suffix).rstrip("/")
+    folder, a_folder = f"none|(/{WORD}){{2}}", "a folder such as /mnt/backup"
+    ledger = section.text("ledger", folder, a_folder, LEDGER_BACKUPS + suffix).rstrip("/")
+    # Another name by default, because both servers may mount the same share.
+    second = section.text("second_ledger", folder, a_folder,
+                          ledger if ledger == "none" else f"{ledger}-2").rstrip("/")
     directory = section.text("directory", rf"none|(/{WORD}){{2}}|[a-z0-9]+:[^\s\"\\]+",
                              "a folder such as /mnt/directory, or a restic repository",
                              DIRECTORY_BACKUPS + suffix).rstrip("/")
@@ -113,7 +134,7 @@ def read_backups(top: Section, instance: str) -> Backups:
     return Backups("" if ledger == "none" else ledger, section.flag("encrypt", True),
                    "" if directory == "none" else directory,
                    {name: variables.text(name, r"[^\n\"\\]*", "one line without quotes")
-                    for name in variables})
+                    for name in variables}, "" if second == "none" else second)
 
 
 def optional(top: Section, key: str) -> Section | None:
@@ -132,8 +153,9 @@ def interpret(top: Section) -> Settings:
     others = top.section("other_gateways")
     settings = Settings(
         top=top, instance=instance,
-        server=top.text("server", r"\w[\w.@:/\[\]-]*",
-                        "an SSH destination such as root@ledger.ville.example, local or none"),
+        server=top.text("server", SERVER, A_SERVER),
+        second_server=top.text("second_server", SERVER, A_SERVER, ""),
+        site=top.text("site", ".+", "the first ledger's folder, such as ../founding", ""),
         protections=top.flag("protections", True),
         url=top.text("url", URL, A_URL, "").rstrip("/"),
         other_gateways={name: others.text(name, URL, A_URL).rstrip("/") for name in others},
@@ -146,8 +168,16 @@ def interpret(top: Section) -> Settings:
     for key in ("gateway", "proxy", "staff", "tokens", "mail"):
         if not settings.url and optional(top, key):
             raise top.error(key, "needs a gateway; add its `url`, or remove this section")
-    if instance and settings.mail:
-        raise top.error("mail", "runs only for a host's first ledger; remove it or `instance`")
+    if settings.second_server == settings.server != "none":
+        raise top.error("second_server", "is the same as `server`; name another machine, so that "
+                                         "the ledger survives the loss of one")
+    if optional(top, "second_node") and not settings.second_server:
+        raise top.error("second_node", "needs a `second_server`; add it, or remove this section")
+    if settings.site and not instance:
+        raise top.error("site", "is for a host's further ledger; add its `instance`")
+    if settings.site:
+        top.text("url", rf"https?://{HOST}{SITE_PATH}/?",
+                 "the site's URL with a path, such as https://ledger.ville.example/care")
     if settings.staff and settings.proxy and "staff" not in settings.proxy:
         raise top.error("staff", "needs an identity provider; add it as `staff` under `proxy`")
     return settings

@@ -4,7 +4,7 @@
 
 # Where to install: an SSH destination, as root or with passwordless sudo.
 $server
-# Your gateway's address for residents. Passkeys belong to this host name, so keep it for good.
+$further# Your gateway's address for residents. Passkeys belong to this host name, so keep it for good.
 $url
 # Other institutions' gateways, which the web UI uses while yours is down.
 $other_gateways

@@ -405,7 +405,7 @@ groups:
   - name: concordat-figures
     rules:
       - alert: ConcordatNotScraped
-        expr: "up{job='concordat'} == 0"
+        expr: "up{job=~'concordat(@.+)?'} == 0"
         for: 15s
         labels: {severity: warning}
         annotations:
@@ -468,7 +468,7 @@ groups:
           summary: "Nearly all connection slots of {{ $labels.instance }} are in use"
           remedy: "raise `clients_max`, and the limit of open files (LimitNOFILE=)"
       - alert: ConcordatGatewayDown
-        expr: "up{job='concordat-gateway'} == 0"
+        expr: "up{job=~'concordat-gateway(@.+)?'} == 0"
         for: 1m
         labels: {severity: critical}
         annotations:

@@ -31,7 +31,7 @@ ABOUT = "{{ with $labels.node }}{{ . }}: {{ end }}"
 
 # Name, severity, how long, expression, summary, remedy.
 METRIC_ALERTS = [
-    ("ConcordatNotScraped", "warning", "15s", "up{job='concordat'} == 0",
+    ("ConcordatNotScraped", "warning", "15s", "up{job=~'concordat(@.+)?'} == 0",
      "Prometheus cannot scrape {{ $labels.instance }}",
      "start concordatd there, or check its log; if it runs, compare `metrics:` in its node.yaml "
      "with the target"),
@@ -75,7 +75,7 @@ METRIC_ALERTS = [
 ]
 
 GATEWAY_ALERTS = [
-    ("ConcordatGatewayDown", "critical", "1m", "up{job='concordat-gateway'} == 0",
+    ("ConcordatGatewayDown", "critical", "1m", "up{job=~'concordat-gateway(@.+)?'} == 0",
      "The gateway {{ $labels.instance }} does not answer",
      "start concordat-gateway there, then run `concordat doctor`"),
     ("ConcordatGatewayCredential", "warning", "0s", "concordat_gateway_credential_problems > 0",

@@ -14,3 +14,10 @@ scrape_configs:
   - job_name: concordat-gateway # remove it if this machine has no gateway
     static_configs:
       - targets: ["127.0.0.1:9465"]
+  # A further ledger needs jobs of its own, because the alerts compare the nodes of a job.
+  # - job_name: concordat@care
+  #   static_configs:
+  #     - targets: ["127.0.0.1:9564"]
+  # - job_name: concordat-gateway@care
+  #   static_configs:
+  #     - targets: ["127.0.0.1:9565"]

@@ -3,6 +3,7 @@ scripts += {
   'ca_rotation_clients': [files('ca_rotation_clients.py'), []],
   'certificate_expiry': [files('certificate_expiry.py'), []],
   'configure': [files('configure.py'), []],
+  'configure_files': [files('configure_files.py'), []],
   'doctor': [files('doctor.py'), []],
   'expired_cas': [files('expired_cas.py'), []],
   'founded_again': [files('founded_again.py'), []],
