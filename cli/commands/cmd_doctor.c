@@ -10,11 +10,14 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/doctor/doctor.h"
+#include "cli/doctor/instances.h"
 #include "clients/core/addresses.h"
 
 enum { ARENA_BYTES_MAX = 256 << 20 };
 
 static const struct option OPTIONS[] = {
+    {"instance", "NAME", "check this further ledger of the machine", false},
+    {"all", NULL, "check all ledgers that are installed here", false},
     {"node-config", "FILE", "default: /etc/concordat/node.yaml", false},
     {"gateway-config", "FILE", "default: /etc/concordat-gateway/gateway.yaml", false},
     {"mail-config", "FILE", "default: /etc/concordat-mail/mail.yaml", false},
@@ -22,12 +25,12 @@ static const struct option OPTIONS[] = {
 };
 
 static const struct service {
-    const char *option, *packaged;
+    const char *option, *dir, *file;
     void (*check)(struct doctor *d, const char *config);
 } SERVICES[] = {
-    {"node-config", "/etc/concordat/node.yaml", doctor_check_node},
-    {"gateway-config", "/etc/concordat-gateway/gateway.yaml", doctor_check_gateway},
-    {"mail-config", "/etc/concordat-mail/mail.yaml", doctor_check_mail},
+    {"node-config", INSTANCE_NODE_DIR, "node.yaml", doctor_check_node},
+    {"gateway-config", INSTANCE_GATEWAY_DIR, "gateway.yaml", doctor_check_gateway},
+    {"mail-config", INSTANCE_MAIL_DIR, "mail.yaml", doctor_check_mail},
 };
 enum { SERVICE_COUNT = sizeof SERVICES / sizeof *SERVICES };
 
@@ -37,15 +40,27 @@ static bool may_exist(const char *path)
     return access(path, F_OK) == 0 || errno == EACCES;
 }
 
-/* NULL: this service is not checked. */
-static const char *config_of(const struct given *g, const struct service *service)
+static bool names_files(const struct given *g)
 {
+    bool names = false;
     for (size_t i = 0; i < SERVICE_COUNT; i++) {
-        if (given_has(g, SERVICES[i].option)) {
-            return given_value(g, service->option);
-        }
+        names = names || given_has(g, SERVICES[i].option);
     }
-    return may_exist(service->packaged) ? service->packaged : NULL;
+    return names;
+}
+
+/* NULL: this service is not checked. */
+static const char *config_of(const struct given *g, struct doctor *d, const struct service *service)
+{
+    return names_files(g) ? given_value(g, service->option)
+                          : instance_file(&d->arena, service->dir, d->instance, service->file);
+}
+
+/* The user's default profile is that of one ledger only. */
+static bool uses_own_profile(const struct given *g, const struct doctor *d)
+{
+    return d->instance[0] == '\0' && !given_has(g, "all") ? profile_available(g)
+                                                          : given_value(g, "profile") != NULL;
 }
 
 /* A profile in the folder of node.yaml; or NULL. */
@@ -68,29 +83,30 @@ static const char *own_directory(struct doctor *d, const struct profile *p)
 static void check_ledger(const struct given *g, struct doctor *d)
 {
     const struct diagnosis part = doctor_part(d, "profile");
-    const char *of_backup = node_profile(d, config_of(g, &SERVICES[0]), "profile.json");
-    d->lists_profile = node_profile(d, config_of(g, &SERVICES[0]), "lists/profile.json");
+    const char *node_config = config_of(g, d, &SERVICES[0]);
+    const bool is_own = uses_own_profile(g, d);
+    const char *of_backup = node_profile(d, node_config, "profile.json");
+    d->lists_profile = node_profile(d, node_config, "lists/profile.json");
     const struct profile_host host = {0};
     struct profile p;
     struct errtext why;
-    if (!profile_available(g) && of_backup == NULL) {
+    if (!is_own && of_backup == NULL) {
         diagnosis_add(part, DIAGNOSIS_SKIPPED, "give --profile FILE", "the ledger was not asked");
-        doctor_find_removal(d, config_of(g, &SERVICES[0]), NULL);
+        doctor_find_removal(d, node_config, NULL);
         return;
     }
-    if (failed(profile_available(g) ? profile_load(g, &p, &why)
-                                    : profile_read(of_backup, &host, &p, &why))) {
+    if (failed(is_own ? profile_load(g, &p, &why) : profile_read(of_backup, &host, &p, &why))) {
         diagnosis_add(part, DIAGNOSIS_PROBLEM, "correct the profile", "%s", why.text);
-        doctor_find_removal(d, config_of(g, &SERVICES[0]), NULL);
+        doctor_find_removal(d, node_config, NULL);
         return;
     }
     d->profile = arena_text(&d->arena, bytes_text(p.path));
-    d->own_directory = profile_available(g) ? own_directory(d, &p) : NULL;
+    d->own_directory = is_own ? own_directory(d, &p) : NULL;
     addresses_find(&p, NULL);
-    doctor_find_removal(d, config_of(g, &SERVICES[0]), &p);
+    doctor_find_removal(d, node_config, &p);
     doctor_check_ledger(d, &p);
     profile_done(&p);
-    if (of_backup != NULL && profile_available(g) && !d->is_removed &&
+    if (of_backup != NULL && is_own && !d->is_removed &&
         !failed(profile_read(of_backup, &host, &p, &why))) {
         const struct diagnosis backups = doctor_part(d, "backups");
         if (p.cert != NULL && diagnosis_certificate(backups, p.cert, DIAGNOSIS_RENEW)) {
@@ -119,8 +135,9 @@ static void print_findings(const json_t *findings)
             if (!diagnosis_is(f, level)) {
                 continue;
             }
-            printf("%-8s %-12s %s\n", diagnosis_text(f, "level"), diagnosis_text(f, "part"),
-                   diagnosis_text(f, "text"));
+            const char *instance = diagnosis_text(f, "instance");
+            printf("%-8s %-12s %s%s%s\n", diagnosis_text(f, "level"), diagnosis_text(f, "part"),
+                   instance, instance[0] == '\0' ? "" : ": ", diagnosis_text(f, "text"));
             if (level != DIAGNOSIS_OK) {
                 printf("%21s remedy: %s\n", "", diagnosis_text(f, "remedy"));
             }
@@ -131,36 +148,93 @@ static void print_findings(const json_t *findings)
            count_level(findings, DIAGNOSIS_SKIPPED));
 }
 
-static int run(const struct given *g)
+static void check_instance(const struct given *g, const char *instance, json_t *all)
 {
-    struct doctor d = {.findings = json_array()};
-    bool has_subject = profile_available(g);
-    for (size_t i = 0; i < SERVICE_COUNT; i++) {
-        has_subject = has_subject || config_of(g, &SERVICES[i]) != NULL;
-    }
-    if (!has_subject) {
-        json_decref(d.findings);
-        return complain(EXIT_USAGE, "this machine has no installation; give --profile, "
-                                    "--node-config, --gateway-config or --mail-config");
-    }
+    struct doctor d = {.findings = json_array(), .instance = instance};
     arena_init(&d.arena, ARENA_BYTES_MAX);
     check_ledger(g, &d);
     for (size_t i = 0; i < SERVICE_COUNT; i++) {
-        const char *config = config_of(g, &SERVICES[i]);
+        const char *config = config_of(g, &d, &SERVICES[i]);
         if (config != NULL) {
             SERVICES[i].check(&d, config);
         }
     }
     doctor_check_own_directory(&d);
-    const bool good = count_level(d.findings, DIAGNOSIS_PROBLEM) == 0;
-    if (g->json) {
-        show_json_line(json_pack("{sb sO}", "good", good, "findings", d.findings));
-    } else {
-        print_findings(d.findings);
+    for (size_t i = 0; instance[0] != '\0' && i < json_array_size(d.findings); i++) {
+        json_t *f = json_array_get(d.findings, i);
+        const char *remedy = json_string_value(json_object_get(f, "remedy"));
+        json_object_set_new(f, "instance", show_text(bytes_text(instance)));
+        if (remedy != NULL) {
+            json_object_set_new(f, "remedy",
+                                show_text(bytes_text(instance_remedy(&d.arena, remedy, instance))));
+        }
     }
+    json_array_extend(all, d.findings);
     json_decref(d.findings);
     arena_done(&d.arena);
-    return good ? EXIT_DONE : EXIT_REFUSED;
+}
+
+static int check_named(const struct given *g, struct instances installed, json_t *findings)
+{
+    const char *name = given_value(g, "instance");
+    for (size_t i = 0; i < installed.count; i++) {
+        if (strcmp(installed.names[i], name) == 0) {
+            check_instance(g, name, findings);
+            return EXIT_DONE;
+        }
+    }
+    return complain(EXIT_USAGE,
+                    "--instance: this machine has no " INSTANCE_NODE_DIR
+                    "@%s; --all checks those that it has",
+                    name);
+}
+
+/* Without an option, further ledgers change the exit code only where there is no first one. */
+static int check_chosen(const struct given *g, struct instances installed, json_t *findings)
+{
+    const bool all = given_has(g, "all");
+    const bool named = given_value(g, "instance") != NULL;
+    const bool has_first = installed.count > 0 && installed.names[0][0] == '\0';
+    if (all + named + names_files(g) > 1 || (all && given_value(g, "profile") != NULL)) {
+        return complain(EXIT_USAGE, "give only one of --all, --instance and the services' files; "
+                                    "--all takes no --profile");
+    }
+    if (named) {
+        return check_named(g, installed, findings);
+    }
+    if (!all && (has_first || names_files(g) || profile_available(g))) {
+        check_instance(g, "", findings);
+        for (size_t i = has_first; i < installed.count && !names_files(g); i++) {
+            diagnosis_add((struct diagnosis){findings, "instances"}, DIAGNOSIS_SKIPPED,
+                          "add --all, or --instance with its name", "the ledger %s was not tried",
+                          installed.names[i]);
+        }
+        return EXIT_DONE;
+    }
+    for (size_t i = 0; i < installed.count; i++) {
+        check_instance(g, installed.names[i], findings);
+    }
+    return installed.count > 0
+               ? EXIT_DONE
+               : complain(EXIT_USAGE, "this machine has no installation; give --profile, "
+                                      "--node-config, --gateway-config or --mail-config");
+}
+
+static int run(const struct given *g)
+{
+    json_t *findings = json_array();
+    struct arena a;
+    arena_init(&a, ARENA_BYTES_MAX);
+    const int code = check_chosen(g, instances_find(&a), findings);
+    const bool good = count_level(findings, DIAGNOSIS_PROBLEM) == 0;
+    if (code == EXIT_DONE && g->json) {
+        show_json_line(json_pack("{sb sO}", "good", good, "findings", findings));
+    } else if (code == EXIT_DONE) {
+        print_findings(findings);
+    }
+    json_decref(findings);
+    arena_done(&a);
+    return code != EXIT_DONE || good ? code : EXIT_REFUSED;
 }
 
 const struct command DOCTOR = {
@@ -176,5 +250,6 @@ const struct command DOCTOR = {
     "problem.",
     OPTIONS,
     "  concordat doctor\n"
+    "  concordat doctor --all\n"
     "  concordat doctor --gateway-config gateway.yaml --profile founding/profile.json --json\n",
     run};

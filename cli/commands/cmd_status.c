@@ -9,6 +9,7 @@
 #include "base/limits.h"
 #include "cli/commands/status.h"
 #include "cli/commands/status_installation.h"
+#include "cli/commands/status_ledgers.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/doctor/gateway_survey.h"
@@ -20,6 +21,7 @@ enum { STATUS_WELL = 0, STATUS_DEGRADED = 1, STATUS_NO_QUORUM = 2, STATUS_ARENA 
 #define STATUS_DEADLINE_NS (UINT64_C(4) * NS_PER_S)
 
 static const struct option OPTIONS[] = {
+    {"all", NULL, "show all ledgers of this server, or of this folder", false},
     {"node", "NAME", "query only this node; default: the first that responds", false},
     {"strict", NULL, "let the installation's verdict set the exit code", false},
     {"cluster-only", NULL, "ask no gateway, and give no verdict on the installation", false},
@@ -394,9 +396,9 @@ static void warn_of_expiry(const struct profile *p)
     json_decref(d.findings);
 }
 
-/* `gateways` is NULL if the installation is left out. Returns the exit code. */
-static int show(const struct given *g, const struct profile *p, const struct status_reply *r,
-                json_t *gateways)
+/* `gateways` is NULL if the installation is left out. Only the table is printed here. */
+static void show(const struct given *g, const struct profile *p, const struct status_reply *r,
+                 json_t *gateways, struct ledger_report *ret)
 {
     enum health verdict = r->health;
     json_t *installation = gateways == NULL ? NULL : status_installation(p, r, gateways, &verdict);
@@ -404,7 +406,7 @@ static int show(const struct given *g, const struct profile *p, const struct sta
         json_t *status = status_json(r);
         status_add_recent(status, r, given_has(g, "history"));
         json_object_set(status, "installation", installation != NULL ? installation : json_null());
-        show_json_line(status);
+        ret->json = status;
     } else {
         show_plain_output();
         print_status(r);
@@ -416,26 +418,47 @@ static int show(const struct given *g, const struct profile *p, const struct sta
         }
     }
     json_decref(installation);
-    return health_code(given_has(g, "strict") ? verdict : r->health);
+    ret->health = given_has(g, "strict") ? verdict : r->health;
+    ret->code = health_code(ret->health);
 }
 
-static int ask_and_show(const struct given *g, const struct profile *p, const char *only)
+static void ask_and_show(const struct given *g, const struct profile *p, const char *only,
+                         struct ledger_report *ret)
 {
     const bool whole = given_has(g, "strict") || (only == NULL && !given_has(g, "cluster-only"));
     struct gateway_survey survey;
     struct status_reply *r = NULL;
-    struct errtext why;
     struct arena a;
     arena_init(&a, STATUS_ARENA);
     if (whole) {
         gateway_survey_start(p, &survey);
     }
-    const err e = ask(p, only, (struct status_request){given_has(g, "history")}, &a, &r, &why);
+    *ret = (struct ledger_report){.code = EXIT_UNKNOWN};
+    ret->error = ask(p, only, (struct status_request){given_has(g, "history")}, &a, &r, &ret->why);
     json_t *gateways = whole ? gateway_survey_finish(&survey) : NULL;
-    const int code = failed(e) ? complain_err(e, &why) : show(g, p, r, gateways);
+    if (!failed(ret->error)) {
+        show(g, p, r, gateways, ret);
+    }
     json_decref(gateways);
     arena_done(&a);
-    return code;
+}
+
+static void report_one_of_several(const struct given *g, struct profile *p,
+                                  struct ledger_report *ret)
+{
+    warn_of_expiry(p);
+    addresses_find(p, NULL);
+    ask_and_show(g, p, NULL, ret);
+}
+
+static int show_only_ledger(const struct given *g, const struct profile *p, const char *only)
+{
+    struct ledger_report report;
+    ask_and_show(g, p, only, &report);
+    if (report.json != NULL) {
+        show_json_line(report.json);
+    }
+    return failed(report.error) ? complain_err(report.error, &report.why) : report.code;
 }
 
 static int run(const struct given *g)
@@ -447,6 +470,9 @@ static int run(const struct given *g)
     if (given_has(g, "strict") && given_has(g, "cluster-only")) {
         return complain(EXIT_USAGE, "--strict needs the installation; leave out --cluster-only");
     }
+    if (given_has(g, "all") || g->argument_count > 0) {
+        return status_of_ledgers(g, report_one_of_several);
+    }
     err e = profile_load(g, &p, &why);
     if (failed(e)) {
         return complain(EXIT_UNKNOWN, "%s", why.text); /* 2 would mean that there is no quorum */
@@ -456,7 +482,7 @@ static int run(const struct given *g)
     for (size_t i = 0; i < p.node_count && !known; i++) {
         known = strcmp(p.nodes[i].name, only) == 0;
     }
-    const int code = known ? ask_and_show(g, &p, only)
+    const int code = known ? show_only_ledger(g, &p, only)
                            : complain(EXIT_USAGE, "%s: no node is called '%s'", p.path, only);
     profile_done(&p);
     return code;
@@ -464,17 +490,21 @@ static int run(const struct given *g)
 
 const struct command STATUS = {
     "status",
-    "",
+    "[FOLDER...]",
     0,
-    0,
+    ARGUMENTS_MAX,
     "Show the leader, quorum, replication lag and alarms\n\n"
     "Works with any reachable node, even without a quorum. Exit codes: 0 healthy, 1\n"
     "degraded, 2 no quorum (or usage error), 3 no node reachable, or no profile.\n\n"
     "It ends with a verdict on the installation, which also counts the profile's\n"
     "gateways, backups and mail. That changes the exit code only with --strict.\n"
-    "--node implies --cluster-only, unless --strict is given.",
+    "--node implies --cluster-only, unless --strict is given.\n\n"
+    "With FOLDERs or their profiles, it shows each ledger and exits with the worst\n"
+    "code. --all takes the ledgers that are installed on this server; elsewhere, each\n"
+    "subfolder with a profile.json.",
     OPTIONS,
     "  concordat status\n"
     "  concordat status --strict\n"
+    "  concordat status founding care energy\n"
     "  concordat status --node ville --json\n",
     run};

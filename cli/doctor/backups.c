@@ -187,7 +187,7 @@ static void report_directory_check(struct doctor *d, struct backup_reading check
                       "the directory's backup has not been read for %lld days", hours / 24);
     } else if (check.seconds < 0) {
         diagnosis_add(backups, DIAGNOSIS_SKIPPED,
-                      "start concordat-directory-backup, which reads it",
+                      "run `systemctl start concordat-directory-backup`, which reads it",
                       "the directory's backup has not been read yet");
     } else {
         diagnosis_add(backups, DIAGNOSIS_OK, NULL,

@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "cli/doctor/instances.h"
 #include "cli/doctor/tool.h"
 
 /* nginx refuses more than 1 MiB by default. */
@@ -125,20 +126,27 @@ static void check_sign_up(struct doctor *d, const json_t *report)
 }
 
 /* The service gets its default directory from systemd. */
-static void set_state_directory(const char *config)
+static struct tool_result diagnose(struct doctor *d, const char *config)
 {
-    static const char PACKAGED[] = "/etc/concordat-gateway/gateway.yaml";
-    if (strcmp(config, PACKAGED) == 0) {
-        (void)setenv("STATE_DIRECTORY", STATE_DIRECTORY, 0);
+    const char *packaged =
+        instance_file(&d->arena, INSTANCE_GATEWAY_DIR, d->instance, "gateway.yaml");
+    const bool sets_state =
+        packaged != NULL && strcmp(config, packaged) == 0 && getenv("STATE_DIRECTORY") == NULL;
+    if (sets_state) {
+        (void)setenv("STATE_DIRECTORY", instance_name(&d->arena, STATE_DIRECTORY, d->instance), 0);
     }
+    const struct tool_result r = doctor_run_as_service(
+        d, getenv("STATE_DIRECTORY"),
+        (const char *[]){"concordat-gateway", "--config", config, "--diagnose", NULL});
+    if (sets_state) {
+        (void)unsetenv("STATE_DIRECTORY"); /* the next instance has another */
+    }
+    return r;
 }
 
 void doctor_check_gateway(struct doctor *d, const char *config)
 {
-    set_state_directory(config);
-    const struct tool_result r = doctor_run_as_service(
-        d, getenv("STATE_DIRECTORY"),
-        (const char *[]){"concordat-gateway", "--config", config, "--diagnose", NULL});
+    const struct tool_result r = diagnose(d, config);
     json_t *report = json_loads(r.output, 0, NULL);
     if (report == NULL) {
         diagnosis_add(doctor_part(d, "gateway"), DIAGNOSIS_SKIPPED,

@@ -16,7 +16,8 @@ static bool check_access(struct doctor *d, const char *config)
         const struct tool_result r = run_mail(d, config, CHECKS[i]);
         if (r.exit != 0) {
             diagnosis_add(doctor_part(d, "mail"), DIAGNOSIS_PROBLEM,
-                          "correct this, and restart concordat-mail", "%s", r.error);
+                          "correct this, and run `systemctl restart concordat-mail`", "%s",
+                          r.error);
             return false;
         }
     }
