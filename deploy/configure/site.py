@@ -7,6 +7,9 @@ from . import document
 from .folder import Folder, as_json
 from .settings import HOST, SITE_PATH, Settings
 
+# The folders of a gateway's own address, which a further ledger would hide.
+RESERVED = ("desk", "tile")
+
 
 @dataclass(frozen=True)
 class Entry:
@@ -48,6 +51,8 @@ def check(settings: Settings, folder: Folder, root: Settings, root_folder: Folde
     host, _, name = settings.url.rpartition("/")
     if host != root.url:
         raise top.error("url", f"is not on the site of {where}; write {root.url}/{name}")
+    if name in RESERVED:
+        raise top.error("url", f"the first gateway uses /{name}/ itself; choose another path")
     if root.proxy and root.server != settings.server:
         raise top.error("server", f"the proxy of {where} runs on {root.server}; write the same")
     if root.server != "none" and "node_started" not in root_folder.record:

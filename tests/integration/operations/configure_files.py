@@ -22,6 +22,7 @@ KEYS = ("node/client.crt node/backup.key node/genesis.bin node/lists/client.crt 
         "gateway/backup.password gateway/arms.svg proxy/tls.crt proxy/tls.key").split()
 WRONG = [  # in the further ledger's settings: old text, new text, and what the message says
     ("example/care\n", "example/my/care\n", "the site's URL with a path"),
+    ("example/care\n", "example/desk\n", "uses /desk/ itself"),
     ("url: https://ledger.ville", "url: https://www.ville",
      "write https://ledger.ville.example/care"),
     ("server: root@ledger.v", "server: root@other.v", "runs on root@ledger.ville.example"),

@@ -1,48 +1,43 @@
-"""Runs the guide to a separate care ledger. Background jobs replace the systemd units, which
-systemd_instances.py tests."""
+"""Runs the guide to a separate care ledger, each command as the person whom it names. Then each of
+a host's two nodes is lost and replaced."""
+import re
+from pathlib import Path
+
 import guide
 import harness
 
-SETUP = r"""
-keys() {
-    concordat found keys "$1" --origin concordat.example/care --host 127.0.0.1 --dir "$1" \
-        --officer officer --no-passphrase --client-port "$2" --peer-port "$3" "${@:4}"
-    cp "$1/$1-founder.json" .
-}
-others_create_keys() {
-    keys dam "${PORTS[@]:2:2}" --party gemeente.dam
-    keys betaal "${PORTS[@]:4:2}" --party betaalkantoor
-}
-others_sign() {
-    for name in dam betaal; do concordat found sign genesis.bin --dir $name --yes >/dev/null; done
-}
-others_start() {
-    for name in dam betaal; do
-        concordat found finish ./*.sig --dir $name --listen 127.0.0.1
-        concordatd --config $name/node/node.yaml 2>$name.log &
-    done
-}
-concordat-configure() {
-    "$ROOT/deploy/concordat-configure" "$@"
-    if [ "${2-}" = --instance ]; then
-        printf '%s\n' 'server: none' 'instance: care' 'backups: none' 'node: {metrics: ~}' \
-            >care/settings.yaml
-    else
-        concordatd --config care/node/node.yaml >zorg.log 2>&1 &
-    fi
-}
-"""
+PAGE = "how-to/operate/care-ledger.md"
+PEOPLE = {"Anna": "ville", "Bruno": "energie", "Chloé": "social",
+          "Anna and Chloé": "ville social", "All three": "ville social energie"}
+BLOCK = re.compile(rf"^({'|'.join(PEOPLE)}):\n\n(```sh\n(.*?)^```)$", re.M | re.S)
+HOSTS = ["ledger.ville", "ledger2.ville", "ledger.social", "ledger2.social"]
+
+
+def as_its_people(block: re.Match[str]) -> str:
+    first, _, others = PEOPLE[block[1]].partition(" ")
+    return f"<!-- test: at {first} -->\n{block[2]}\n<!-- test: also {others} -->"
+
+
+def count_commands() -> None:
+    text = Path(harness.ROOT, "docs", PAGE).read_text(encoding="utf-8").partition("\n## 4.")[0]
+    typed = dict.fromkeys(("ville", "social", "energie"), 0)
+    for block in BLOCK.finditer(text):
+        for name in PEOPLE[block[1]].split():
+            typed[name] += len(block[3].replace("\\\n", "").splitlines())
+    harness.equal(len(BLOCK.findall(text)), text.count("```sh"), "each block says who runs it")
+    harness.equal(typed, {"ville": 6, "social": 5, "energie": 2}, f"commands to found it: {typed}")
 
 
 def main(bench, _args):
     """Care on a ledger of its own."""
-    ports = [str(port) for port in harness.lab_module.free_ports(6, 0)]
-    guide.run(bench, "how-to/operate/care-ledger.md", [
-        (r"\b7201\b", ports[0]), (r"\b7202\b", ports[1]),
-        ("ledger.zorg.example", "127.0.0.1 --no-passphrase"),
-        ("founding sign", "founding sign --yes"),
-        ("founding finish", "founding finish --listen 127.0.0.1"),
-    ], setup=f"PORTS=({' '.join(ports)})\n{SETUP}")
+    count_commands()
+    ports = [str(port) for port in harness.lab_module.free_ports(9, 0)]
+    guide.run(bench, PAGE, [
+        (BLOCK, as_its_people), (r"\b7201\b", ports[7]), (r"\b7202\b", ports[8]),
+        *((f"{host}.example", f"127.0.0.{i + 1}") for i, host in enumerate(HOSTS)),
+        ("founding keygen", "founding keygen --no-passphrase"),
+        ("founding sign", "founding sign --yes"), (r"\Z", "<!-- test: afterwards -->"),
+    ], setup=f"PORTS=({' '.join(ports)})\n. {Path(__file__).resolve().with_suffix('.sh')}")
 
 
 if __name__ == "__main__":
