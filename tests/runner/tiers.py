@@ -88,6 +88,7 @@ FULL_ONLY = [
     "office_energy_upgrade",                  # CI runs a story on this release
     "community_upgrade",                      # CI upgrades the contract in `templates`
     "care_apply",                             # CI creates a scheme in `guide_care`
+    "care_ledger_restore",                    # CI founds it in `guide_care_ledger`
     "care_funders_upgrade",                   # CI upgrades the contracts in `care_upgrade`
     "caseload_import",                        # CI reads the files in `caseload`
     "office_retention_upgrade",               # CI upgrades one contract in `legal_holds`

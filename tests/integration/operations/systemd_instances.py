@@ -1,6 +1,7 @@
 """The template units under a real systemd. Three nodes share one host. concordat-configure installs
 two of them, and adopts the third, which was installed by hand as release 0.3 described.
 A rehearsal on the same server is refused as the real ledger, and removed."""
+import json
 import os
 import re
 import shutil
@@ -136,10 +137,25 @@ def follow_guide(machine, ledger, addresses):
     shell(machine, "systemctl is-active concordat-backup@care.timer\n"
                    "concordat backup list /var/lib/concordat-backup@care --proved-within 1")
     equal(eventually(lambda: health(addresses["care"])), 200, "the gateway reaches its node")
+    several_ledgers(machine)
     shutil.copy(ledger.institutions[0].governance_key, machine.path("root/care/founding/node/a"))
     check("must stay off the server" in configure(machine, "care"),
           "no governance key is installed")
     os.remove(machine.path("root/care/founding/node/a"))
+
+
+def several_ledgers(machine):
+    shell(machine, "mv /var/lib/concordat-backup@care /var/away")
+    findings = json.loads(shell(machine, "concordat doctor --json || [ $? = 1 ]"))["findings"]
+    shell(machine, "mv /var/away /var/lib/concordat-backup@care")
+    equal({one["instance"] for one in findings}, set(NAMES), "the doctor tries each instance")
+    check("`journalctl -u concordat-backup@care`" in json.dumps(findings),
+          "and names that instance's unit")
+    check("no /etc/concordat@car;" in shell(machine, "! concordat doctor --instance car 2>&1"),
+          "a mistyped instance is refused")
+    ledgers = json.loads(shell(machine, "concordat status --all --json || [ $? = 1 ]"))["ledgers"]
+    equal([one["profile"] for one in ledgers if one["status"]],
+          [f"/etc/concordat@{name}/profile.json" for name in sorted(NAMES)], "status shows each")
 
 
 def adopt(machine, address):

@@ -1,5 +1,5 @@
-"""Runs the guide to a separate care ledger, each command as the person whom it names. Then each of
-a host's two nodes is lost and replaced."""
+"""Runs the guide to a separate care ledger, each command as the person whom it names. With
+--restore, each of a host's two nodes is then lost and replaced."""
 import re
 from pathlib import Path
 
@@ -28,7 +28,7 @@ def count_commands() -> None:
     harness.equal(typed, {"ville": 6, "social": 5, "energie": 2}, f"commands to found it: {typed}")
 
 
-def main(bench, _args):
+def main(bench, args):
     """Care on a ledger of its own."""
     count_commands()
     ports = [str(port) for port in harness.lab_module.free_ports(9, 0)]
@@ -36,9 +36,10 @@ def main(bench, _args):
         (BLOCK, as_its_people), (r"\b7201\b", ports[7]), (r"\b7202\b", ports[8]),
         *((f"{host}.example", f"127.0.0.{i + 1}") for i, host in enumerate(HOSTS)),
         ("founding keygen", "founding keygen --no-passphrase"),
-        ("founding sign", "founding sign --yes"), (r"\Z", "<!-- test: afterwards -->"),
+        ("founding sign", "founding sign --yes"),
+        (r"\Z", f"<!-- test: {'restore_each' if args.restore else 'stop_care'} -->"),
     ], setup=f"PORTS=({' '.join(ports)})\n. {Path(__file__).resolve().with_suffix('.sh')}")
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, restore=False)

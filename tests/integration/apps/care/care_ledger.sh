@@ -7,12 +7,12 @@ for name in ville social; do
     on $name
     echo "url: http://127.0.0.1:${PORTS[6]}" >>founding/settings.yaml
 done
-rm ../*/genesis.bin ../*/*.sig
+cp genesis.bin ../ville
 
 # Delivers what the last person had to send, and goes to another one's machine.
 at() {
     local file other profile=${CONCORDAT_PROFILE#"$PWD"}
-    for file in care/*-founder.json genesis.bin ./*.sig scheme.request; do
+    for file in care/*-founder.json genesis.bin "${PWD##*/}.sig" scheme.request; do
         for other in "${ALL[@]}"; do
             if [ -e "$file" ] && [ "$PWD" != "$MACHINES/$other" ]; then cp "$file" "../$other"; fi
         done
@@ -27,7 +27,7 @@ also() { for name; do at "$name" && eval "$BLOCK"; done; }
 concordat-configure() {
     "$ROOT/deploy/concordat-configure" "$@"
     if [ "${2-}" = --instance ]; then
-        sed -i 's/^node:$/&\n  metrics: ~/; s|^  \(ledger\|directory\): /.*|  \1: none|' care/settings.yaml
+        sed -Ei 's/^node:$/&\n  metrics: ~/; s,^(  \w+): /mnt/.*,\1: none,' care/settings.yaml
         return
     fi
     for node in node node2; do
@@ -60,15 +60,18 @@ restore() {
     [ "$(cat "care/$1/head.key.pub")" != "$lost" ]
 }
 
-afterwards() {
-    [ "$(states)" = "good good" ]
+restore_each() {
     { "$ROOT/deploy/concordat-configure" care --replace-node 2>&1 || true; } | grep 'neither is lost'
     restore node2 node 1
     restore node node2 2
     for node in ville ville2; do
         concordat row list roquefort.registers doubt --node $node | grep test-4711
     done
-    kill -KILL "$(cat node.care)" "$(cat node2.care)" "$(cat ../social/node.care)" "$(cat ../social/node2.care)"
+}
+
+stop_care() {
+    [ "$(states)" = "good good" ]
+    cat ../*/node*.care | xargs kill -KILL
     [ "$(states)" = "3 unreachable good" ]
     concordat status care missing founding >"$OUTPUT" || [ $? = 3 ]
     expect 'ledger concordat.example/roquefort, good .* concordat.example/care unreachable'
