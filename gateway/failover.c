@@ -10,6 +10,7 @@
 #include "gateway/http/limits.h"
 #include "gateway/tls_files.h"
 #include "net/grpc.h"
+#include "proto/methods.h"
 
 static err load_tls(const json_t *paths, struct tls_ctx **ret, struct errtext *reterr)
 {
@@ -34,18 +35,25 @@ static err load_tls(const json_t *paths, struct tls_ctx **ret, struct errtext *r
     return e;
 }
 
-err failover_open(struct failover *f, const struct network *n, const json_t *cas,
-                  struct grpc_channel_options options, struct errtext *reterr)
+err failover_open(struct failover *f, const struct settings *s, const struct network *n,
+                  const json_t *cas, struct grpc_channel_options options, struct errtext *reterr)
 {
     const json_t *nodes = json_object_get(n->profile, "nodes");
     const json_t *own = json_object_get(json_array_get(n->shown, 0), "name");
     require(json_array_size(nodes) <= NETWORK_NODES_MAX);
-    TRY(load_tls(cas, &options.tls, reterr));
+    f->takes_jobs = s->job_failover;
     for (size_t i = 0; i < json_array_size(nodes); i++) {
+        json_t *listed = json_array_get(nodes, i);
         struct failover_node node;
-        if (json_unpack(json_array_get(nodes, i), "{ss ss ss}", "name", &node.name, "institution",
-                        &node.institution, "address", &node.address) == 0 &&
-            strcmp(node.name, json_string_value(own)) != 0) {
+        if (json_unpack(listed, "{ss ss ss}", "name", &node.name, "institution", &node.institution,
+                        "address", &node.address) != 0 ||
+            strcmp(node.name, json_string_value(own)) == 0) {
+            continue;
+        }
+        node.is_sibling = strcmp(node.institution, s->institution) == 0 &&
+                          json_object_get(listed, "gateway") == NULL;
+        if (f->takes_jobs || node.is_sibling) {
+            TRY(options.tls == NULL ? load_tls(cas, &options.tls, reterr) : err_ok());
             options.address = node.address;
             node.upstream = upstream_new(&options, "failover", UPLINK_CHANNELS_MAX);
             f->nodes[f->count++] = node;
@@ -79,10 +87,35 @@ const struct failover_node *failover_take(const struct failover *f, struct bytes
     return NULL;
 }
 
+bool failover_admits(const struct failover *f, const struct failover_node *node, const char *method,
+                     bool own_is_away)
+{
+    static const char *const FOR_ACCESS_LOG[] = {METHOD_CHALLENGE, METHOD_OPEN, METHOD_LOOKS,
+                                                 METHOD_CLOSE, METHOD_HEALTH_CHECK};
+    for (size_t i = 0; i < sizeof FOR_ACCESS_LOG / sizeof *FOR_ACCESS_LOG; i++) {
+        if (node->is_sibling && strcmp(method, FOR_ACCESS_LOG[i]) == 0) {
+            return true;
+        }
+    }
+    return f->takes_jobs && own_is_away;
+}
+
+json_t *failover_siblings(const struct failover *f)
+{
+    json_t *names = NULL;
+    for (size_t i = 0; i < f->count; i++) {
+        if (f->nodes[i].is_sibling) {
+            names = names != NULL ? names : json_array();
+            json_array_append_new(names, json_string(f->nodes[i].name));
+        }
+    }
+    return names;
+}
+
 json_t *failover_names(const struct failover *f)
 {
-    json_t *names = f->count > 0 ? json_array() : NULL;
-    for (size_t i = 0; i < f->count; i++) {
+    json_t *names = f->takes_jobs && f->count > 0 ? json_array() : NULL;
+    for (size_t i = 0; names != NULL && i < f->count; i++) {
         json_array_append_new(names, json_pack("{ss ss}", "name", f->nodes[i].name, "institution",
                                                f->nodes[i].institution));
     }

@@ -95,9 +95,10 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
                 json_array_append_new(jobs, json_string(job_table_at(i)->name));
             }
         }
-        json_t *more = json_pack("{so so* so* so*}", "desk", jobs, "branding",
-                                 branding_json(g->settings), "sign_in", sign_in_json(g->settings),
-                                 "failover", failover_names(&g->failover));
+        json_t *more =
+            json_pack("{so so* so* so* so*}", "desk", jobs, "branding", branding_json(g->settings),
+                      "sign_in", sign_in_json(g->settings), "failover",
+                      failover_names(&g->failover), "siblings", failover_siblings(&g->failover));
         if (settings_share_site(g->settings)) {
             json_object_update_new(more, shared_site_json(g));
         }

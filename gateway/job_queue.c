@@ -431,10 +431,10 @@ err job_queue_new(struct gateway *g, struct job_queue **ret, struct errtext *ret
     TAILQ_INIT(&d->tasks);
     loop_task_init(&d->advance, advance, d);
     err e = job_profiles_open(&d->rights, s, &g->network, reterr);
-    if (!failed(e) && s->job_failover) {
+    if (!failed(e)) {
         const struct grpc_channel_options node = {
             .loop = g->loop, .expect_node = true, .pool = g->pool};
-        e = failover_open(&g->failover, &g->network, d->rights.authorities, node, reterr);
+        e = failover_open(&g->failover, s, &g->network, d->rights.authorities, node, reterr);
     }
     e = failed(e) ? e : pool_new(g->loop, DESK_RUNNING_MAX, DESK_TASKS_MAX, &d->pool, reterr);
     if (failed(e)) {

@@ -230,9 +230,11 @@ static bool admit(struct call *c)
     if (c->uplink == NULL) {
         response_refuse(c, 401, REASON_DENIED,
                         "this gateway does not know that token; ask its operator");
-    } else if (c->via != NULL && !upstream_is_away(g->tokens.anonymous)) {
-        response_refuse(c, 0, REASON_BUSY,
-                        FAILOVER_PREFIX " serves only while /health fails; use the usual path");
+    } else if (c->via != NULL &&
+               !failover_admits(&g->failover, c->via, c->method != NULL ? c->method->path : "",
+                                upstream_is_away(g->tokens.anonymous))) {
+        response_refuse(c, 0, REASON_BUSY, FAILOVER_PREFIX " serves only %s; use the usual path",
+                        g->failover.takes_jobs ? "while /health fails" : "the access log");
     } else if (c->form != CALL_UNARY && g->stream_count >= g->settings->streams_max) {
         response_refuse(c, 0, REASON_BUSY,
                         "this gateway has no place for more streams; try later, or another one");
