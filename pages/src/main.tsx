@@ -9,24 +9,39 @@ import { render } from "preact";
 import { App, start } from "./app/app";
 import { guardVisits } from "./entry/guard";
 import { followVisits } from "./shell/live";
+import { loadModule } from "./shell/modules";
 import { outlast } from "./shell/outage";
 import { survivePageTranslation } from "./shell/translated";
-import { language, loadFirstWords } from "./shell/words";
+import { FRAME_ADDRESS, loadWholeSite, offerWholeSite } from "./shell/whole-site";
+import { language, loadFirstWords, loadSiteWords } from "./shell/words";
 
-guardVisits();
-followVisits();
-survivePageTranslation();
-// There are no texts yet to say it with.
-const unavailable = new Text("Unavailable · indisponible · niet beschikbaar · nicht verfügbar …");
-const tell = () => document.body.append(unavailable);
-addEventListener("outage", tell);
-const words = outlast(() => loadFirstWords(language())).finally(() => {
-  removeEventListener("outage", tell);
-  unavailable.remove();
+function show(): void {
+  guardVisits();
+  followVisits();
+  survivePageTranslation();
+  // There are no texts yet to say it with.
+  const unavailable = new Text("Unavailable · indisponible · niet beschikbaar · nicht verfügbar …");
+  const tell = () => document.body.append(unavailable);
+  addEventListener("outage", tell);
+  const words = outlast(() => loadFirstWords(language())).finally(() => {
+    removeEventListener("outage", tell);
+    unavailable.remove();
+  });
+  const started = start(words);
+  started.catch(() => undefined); // the page shows why
+  words.then(
+    () => render(<App started={started} />, document.body),
+    (error) => document.body.append(`${error}`),
+  );
+}
+
+offerWholeSite(async () => {
+  const code = loadModule("whole-site.js", () => import("./ledgers/whole-site"));
+  return (await Promise.all([code, loadSiteWords(language())]))[0].WHOLE_SITE;
 });
-const started = start(words);
-started.catch(() => undefined); // the page shows why
-words.then(
-  () => render(<App started={started} />, document.body),
-  (error) => document.body.append(`${error}`),
-);
+if (parent === window || location.hash !== FRAME_ADDRESS) show();
+// The page that has this frame names a ledger that stays silent.
+else
+  loadWholeSite()
+    .then((whole) => whole.answerParent())
+    .catch(() => undefined);

@@ -190,7 +190,7 @@ export class Lab {
   async #well() {
     await this.until("all nodes and gateways answer", async () => {
       const health = ({ gateway }) => fetch(`${gateway}/health`).catch(() => ({ ok: false }));
-      const answers = await Promise.all(this.profile.nodes.map(health));
+      const answers = await Promise.all(this.profile.nodes.filter(({ gateway }) => gateway).map(health));
       const status = await this.#status();
       return answers.every(({ ok }) => ok) && status.leader_id && status.failures_survived > 0;
     });

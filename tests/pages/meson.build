@@ -21,6 +21,7 @@ foreach name : [
   'home',
   'key_sequences',
   'signin',
+  'site',
   'outbox',
   'own_community',
   'person_size',

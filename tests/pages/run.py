@@ -5,6 +5,7 @@ NAME `check` runs `pages/build --check` instead. Other options go to the test: -
 lab there, or makes it, and leaves it running; --shots DIR saves a screenshot of each screen.
 """
 import argparse
+import glob
 import os
 import shutil
 import signal
@@ -36,8 +37,8 @@ def play(script: str, options: list[str], programs: str, pages: str) -> int:
             if node.poll() is None:
                 os.killpg(node.pid, signal.SIGKILL)  # Chromium ends with its pipe
                 node.wait()
-            lab = os.path.join(scratch, "lab")
-            if os.path.exists(os.path.join(lab, "lab.json")):
+            for facts in glob.glob(os.path.join(scratch, "lab*", "lab.json")):
+                lab = os.path.dirname(facts)
                 subprocess.run([os.path.join(ROOT, "deploy", "lab"), "down", "--dir", lab],
                                stdout=subprocess.DEVNULL)
 

@@ -60,6 +60,8 @@ async function keepKey({ party, jwk }) {
 class Stage extends Lab {
   #browser;
   #faults = [];
+  /** Those of a site's other ledgers, whose gateways the pages may call too. */
+  furtherLabs = [];
 
   constructor(options) {
     super(options.lab);
@@ -83,7 +85,7 @@ class Stage extends Lab {
   }
 
   #watch(context) {
-    const gateways = this.profile.nodes.map(({ gateway }) => gateway);
+    const gateways = [this, ...this.furtherLabs].flatMap(({ profile }) => profile.nodes.map(({ gateway }) => gateway));
     const ours = (url) => gateways.includes(new URL(url).origin) || url.startsWith("data:");
     context.on("request", (request) => {
       if (!ours(request.url())) this.#faults.push(`a request to ${request.url()}`);
@@ -93,7 +95,9 @@ class Stage extends Lab {
       // Chromium itself reports each call that is refused, and all that finds no gateway.
       const call = /\/(concordat\.v1\.|grpc\.health\.|desk\b|manager\/|health$)/.test(message.location().url);
       const missed = message.text().startsWith(`Failed to load resource${call ? "" : ": net::"}`);
-      if (message.type() !== "error" || missed) return;
+      // A site's proxy answers for a gateway that is down.
+      const isProxied = this.furtherLabs.length > 0 && message.text().includes("status of 503");
+      if (message.type() !== "error" || missed || isProxied) return;
       this.#faults.push(`console: ${message.text()} (${message.location().url})`);
     });
     return context.addInitScript(() => {
@@ -214,6 +218,7 @@ class Stage extends Lab {
 
   async close() {
     await (await this.#browser)?.close();
+    for (const lab of this.furtherLabs) await lab.close(this.options.lab !== undefined);
     await super.close(this.options.lab !== undefined);
   }
 }

@@ -82,6 +82,7 @@ FULL_ONLY = [
     "deploy_order_earlier",                   # CI walks the templates of the last release
     "product_51", "product_101", "product_151",  # more seeds of `product_1`
     "pages_dues_story_long",                  # CI takes eight steps in `pages_dues_story`
+    "pages_site",                             # three ledgers; CI has `pages_unit`
     "rules_matrix",                           # builds with other compilers
     "office_nodes_*",                         # CI runs the bank files with `office_energy`
     "office_caseload*",                       # CI runs care's story of two families

@@ -100,6 +100,7 @@ export class Link {
   #channel: Channel | undefined;
   #connecting: Promise<Channel> | undefined;
   #session: Session | undefined;
+  #party = "";
   #probe: Promise<"well" | "cut off" | "hung"> | undefined;
   readonly #closing = new Limit();
 
@@ -138,6 +139,12 @@ export class Link {
   async session(limit: Limit, fresh: boolean): Promise<string> {
     if (fresh) this.#session = undefined;
     return (await this.#ready(limit))[1];
+  }
+
+  /** Whose session it is, as this node has said. Throws Miss. */
+  async party(limit: Limit): Promise<string> {
+    await this.#ready(limit);
+    return this.#party;
   }
 
   /** Ends the key's sessions at this node, if it has one here. An unreachable node is left. */
@@ -232,6 +239,7 @@ export class Link {
     const fields = { challenge, node, party, auditor, publicKey, signature };
     const opened = await ask<OpenReply>(Persons.method.open, fields);
     word(opened.session);
+    this.#party = party || word(opened.party);
     return opened;
   }
 

@@ -5,7 +5,7 @@ import { visit } from "../shell/visit";
 import { t, type Word } from "../shell/words";
 import { listsInForce, ownEntries, pendingIn } from "./accounts";
 
-async function loadAlerts(): Promise<{ word: Word; service: string }[]> {
+export async function loadAlerts(): Promise<{ word: Word; service: string }[]> {
   const lists = await listsInForce();
   const alerts: { word: Word; service: string }[] = [];
   for (const { list, entry } of await ownEntries(lists)) {

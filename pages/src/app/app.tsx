@@ -15,9 +15,11 @@ import { outlast } from "../shell/outage";
 import { loadFirstPresentations, PHRASES } from "../shell/presentation";
 import { Problem } from "../shell/problem";
 import { loadSite, site } from "../shell/site";
-import { currentVisit, resume, type Visit } from "../shell/visit";
+import type { Menu } from "../shell/task";
+import { currentVisit, lacksPasskey, resume } from "../shell/visit";
+import { joinWholeSite, wholeSite } from "../shell/whole-site";
 import { chooseLanguage, type Language, language, t, UserError } from "../shell/words";
-import { AREAS, type Area, admits, type Menu, menuOf, NO_MENU, servicesAt } from "./areas";
+import { AREAS, type Area, admits, menuOf, NO_MENU, servicesAt } from "./areas";
 import { Header, Links } from "./header";
 import { Home } from "./home";
 import { loadScreens, loadTexts, prefetchScreens } from "./later";
@@ -30,14 +32,10 @@ export async function start(words: Promise<void>): Promise<void> {
   await Promise.all([outlast(loadSite), outlast(() => loadFirstPresentations(language())), words]);
   applyColor();
   prefetchScreens();
+  if (site().root) await outlast(joinWholeSite);
   await resume();
   purgeDrafts();
   for (const event of ["visit", "storage", "pageshow"]) addEventListener(event, purgeDrafts);
-}
-
-function lacksPasskey(visit: Visit | undefined): boolean {
-  const identity = visit?.identity;
-  return !!identity && "signer" in identity && !identity.passkey && site().signIn.require_passkey;
 }
 
 /** The browser would open it, and what was entered might be gone. */
@@ -71,7 +69,8 @@ function Screen({ menu }: { menu: Load<Menu> }) {
   const isOpen =
     area?.for === "anybody" || (first === "keys" && ["leave", "paper"].includes(`${path}`));
   if (lacksPasskey(visitor) && !isOpen) return <PasskeyRequired />;
-  if (isStart && visitor?.signer) return <Home menu={menu} />;
+  const Start = wholeSite()?.Home ?? Home;
+  if (isStart && visitor?.signer) return <Start menu={menu} />;
   if (area && admits(area, visitor)) return <AreaScreen name={area.name} path={path} />;
   if (visitor) return <Nowhere />;
   const isForStaff = first === "staff" || (!isStart && area?.for === "both");
@@ -80,6 +79,8 @@ function Screen({ menu }: { menu: Load<Menu> }) {
 
 function Footer() {
   const links = useLoad(() => servicesAt("footer", undefined), []).value ?? [];
+  const [isOpen, setOpen] = useState(false);
+  const whole = wholeSite();
   return (
     <footer>
       <p class="links">
@@ -87,9 +88,10 @@ function Footer() {
         <LegalLinks />
       </p>
       <Contact />
-      <details>
+      <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>{t("shell.about")}</summary>
         <p>{t("shell.served", { institution: hostName() })}</p>
+        {isOpen && whole && <whole.Hosts />}
       </details>
     </footer>
   );

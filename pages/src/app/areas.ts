@@ -16,7 +16,7 @@ import { hasDirectory } from "../shell/names";
 import { orElse } from "../shell/outage";
 import { contractsSignedByVisitor } from "../shell/roles";
 import { site } from "../shell/site";
-import type { Service, Task } from "../shell/task";
+import type { Menu, Service, Task } from "../shell/task";
 import { type Visit, visit } from "../shell/visit";
 import { t, type Word } from "../shell/words";
 import { signatureTasks } from "../signing/queue";
@@ -165,11 +165,6 @@ export async function servicesAt(place: Area["place"], visitor: Visit | undefine
     (area) => area.services?.().catch(orElse([linkTo(area)])) ?? [linkTo(area)],
   );
   return (await Promise.all(all)).flat();
-}
-
-export interface Menu extends Record<"records" | "services" | "tools", Service[]> {
-  /** She works for an institution, and gets the desktop layout. */
-  isOffice: boolean;
 }
 
 export const NO_MENU: Menu = { isOffice: false, records: [], services: [], tools: [] };

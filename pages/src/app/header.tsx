@@ -9,10 +9,10 @@ import { Brand } from "../shell/institution";
 import { useLoad } from "../shell/load";
 import { Name, partyName } from "../shell/names";
 import { site } from "../shell/site";
-import type { Service } from "../shell/task";
+import type { Menu, Service } from "../shell/task";
 import type { Visit } from "../shell/visit";
 import { type Language, language, languageNames, t } from "../shell/words";
-import { type Menu, servicesAt } from "./areas";
+import { servicesAt } from "./areas";
 import { SearchBox } from "./search-box";
 
 export function Links({ services, place }: { services: Service[]; place?: string }) {

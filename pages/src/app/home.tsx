@@ -1,4 +1,5 @@
 /** The home page: what waits for the visitor in all services, and what was decided. */
+import type { ComponentChildren } from "preact";
 import * as format from "../shell/format";
 import { Icon } from "../shell/icon";
 import { Badge, Card, Columns, Page } from "../shell/layout";
@@ -6,11 +7,11 @@ import { ledgerNow } from "../shell/live";
 import { type Load, Loaded, useLive } from "../shell/load";
 import { useNames } from "../shell/names";
 import { Problem } from "../shell/problem";
-import { dataAttributes, deadlineOf, type Service, type Task } from "../shell/task";
+import { dataAttributes, deadlineOf, type Menu, type Service, type Task } from "../shell/task";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
 import { offices } from "../view/offices";
-import { AREAS, type Menu } from "./areas";
+import { AREAS } from "./areas";
 import { loadScreens } from "./later";
 import { ServiceCards } from "./service-cards";
 
@@ -20,13 +21,28 @@ async function officeTasks(): Promise<Promise<Task[]>[]> {
   return (await Promise.all(OFFICE_TASKS.map((tasks) => tasks()))).flat();
 }
 
-async function loadTasks() {
+export interface Agenda {
+  waiting: Task[];
+  decided: Task[];
+  failures: unknown[];
+  /** Another ledger of the site has not answered. */
+  isPartial?: boolean;
+}
+
+export async function loadTasks(): Promise<Agenda> {
   const parts = await Promise.all(
     [officeTasks(), ...AREAS.map((area) => area.tasks?.() ?? [])].map(async (some) =>
       Promise.allSettled(await some),
     ),
   );
   const all = parts.flat().flatMap((part) => (part.status === "fulfilled" ? part.value : []));
+  const failures = parts
+    .flat()
+    .flatMap((part) => (part.status === "rejected" ? [part.reason] : []));
+  return agendaOf(all, failures);
+}
+
+export function agendaOf(all: Task[], failures: unknown[]): Agenda {
   const keyOf = ({ href, title, subject, row }: Task) =>
     JSON.stringify([href, title, subject, row]);
   const distinct = [...new Map(all.map((task) => [keyOf(task), task])).values()];
@@ -43,7 +59,7 @@ async function loadTasks() {
     decided: distinct
       .filter(({ decided }) => decided)
       .sort((a, b) => moreLast(a, b) || `${b.decided}`.localeCompare(`${a.decided}`)),
-    failures: parts.flat().flatMap((part) => (part.status === "rejected" ? [part.reason] : [])),
+    failures,
   };
 }
 
@@ -100,9 +116,12 @@ function Services({ services }: { services: Service[] }) {
   );
 }
 
-type Agenda = Awaited<ReturnType<typeof loadTasks>>;
-
-function ToDo({ waiting, failures }: Agenda) {
+function ToDo({
+  waiting,
+  failures,
+  isPartial,
+  children,
+}: Agenda & { children: ComponentChildren }) {
   return (
     <>
       {failures.length > 0 && (
@@ -110,12 +129,13 @@ function ToDo({ waiting, failures }: Agenda) {
           <p>{t("home.incomplete")}</p>
         </Problem>
       )}
-      {waiting.length + failures.length === 0 && (
+      {waiting.length + failures.length === 0 && !isPartial && (
         <p class="all-done">
           <Icon name="check" /> {t("home.nothing")}
         </p>
       )}
       {waiting.length > 0 && <Tasks tasks={waiting} />}
+      {children}
     </>
   );
 }
@@ -129,15 +149,16 @@ function News({ decided }: Agenda) {
   );
 }
 
-type Props = { agenda: Load<Agenda>; services: Service[] };
+/** `children` end the list of things to do. */
+type Props = { agenda: Load<Agenda>; services: Service[]; children: ComponentChildren };
 
-function ForStaff({ agenda, services }: Props) {
+function ForStaff({ agenda, services, children }: Props) {
   return (
     <Loaded load={agenda}>
       {(loaded) => (
         <Columns>
           <Card title={t("home.waiting")}>
-            <ToDo {...loaded} />
+            <ToDo {...loaded}>{children}</ToDo>
           </Card>
           <div>
             <News {...loaded} />
@@ -149,14 +170,14 @@ function ForStaff({ agenda, services }: Props) {
   );
 }
 
-function ForResident({ agenda, services }: Props) {
+function ForResident({ agenda, services, children }: Props) {
   return (
     <>
       <Card title={t("home.waiting")}>
-        <Loaded load={agenda}>{(loaded) => <ToDo {...loaded} />}</Loaded>
+        <Loaded load={agenda}>{(loaded) => <ToDo {...loaded}>{children}</ToDo>}</Loaded>
       </Card>
       <div class={agenda.state === "loading" ? "held-back" : undefined}>
-        <ServiceCards services={services} />
+        {(services.length > 0 || !agenda.value?.isPartial) && <ServiceCards services={services} />}
       </div>
       {agenda.value && <News {...agenda.value} />}
     </>
@@ -176,7 +197,15 @@ function Greeting() {
 }
 
 export function Home({ menu }: { menu: Load<Menu> }) {
-  const agenda = useLive(loadTasks, [language()]);
+  return <HomePage menu={menu} agenda={useLive(loadTasks, [language()])} />;
+}
+
+export function HomePage(props: {
+  menu: Load<Menu>;
+  agenda: Load<Agenda>;
+  children?: ComponentChildren;
+}) {
+  const { menu, agenda, children } = props;
   const isResident = menu.value?.isOffice === false;
   const today = format.time(ledgerNow(), { weekday: "long", day: "numeric", month: "long" });
   const Body = isResident ? ForResident : ForStaff;
@@ -188,7 +217,11 @@ export function Home({ menu }: { menu: Load<Menu> }) {
         lead={isResident ? today : undefined}
       >
         <Loaded load={menu}>
-          {({ services }) => <Body agenda={agenda} services={services} />}
+          {({ services }) => (
+            <Body agenda={agenda} services={services}>
+              {children}
+            </Body>
+          )}
         </Loaded>
       </Page>
     </div>

@@ -5,9 +5,9 @@ import { PauseNotice } from "../shell/pause-notice";
 import { loadPauses } from "../shell/pauses";
 import { contractLabel, contractTitle, isKindOf } from "../shell/presentation";
 import { contractsSignedByVisitor } from "../shell/roles";
-import type { Service } from "../shell/task";
+import type { Menu, Service } from "../shell/task";
 import { visit } from "../shell/visit";
-import { AREAS, type Menu } from "./areas";
+import { AREAS } from "./areas";
 
 /** Their screens lead to all of the visitor's services. */
 const OVERVIEWS = ["", "forms", "sign", "person"];

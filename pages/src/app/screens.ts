@@ -1,4 +1,6 @@
 /** The screen of each area. They are a file of their own, which the home page does not wait for. */
+// With all of the first load, so that the bundler makes one shared chunk.
+import "./app";
 import { h } from "preact";
 import { Accounts } from "../accounts";
 import { Vote } from "../ballot";
@@ -17,13 +19,14 @@ import { Council } from "../council";
 import { ReportPage, TillPage } from "../currency";
 import { Lists } from "../directory";
 import { Documents } from "../documents";
-import { KeysPage } from "../entry/keys";
+import { makePaper } from "../entry/enrol";
+import { KeysPage, knownKeys, revokeDevices } from "../entry/keys";
 import { Forms } from "../forms";
 import { Invitations } from "../invitations";
 import { LettersPage } from "../letters";
 import { mailTasks } from "../letters/mail";
 import { letterTasks } from "../letters/tasks";
-import { AccessLog } from "../looks";
+import { AccessLog, describeLog, exportData } from "../looks";
 import { My } from "../my";
 import { OperatorPage } from "../operator";
 import { PeoplePage } from "../people";
@@ -59,6 +62,15 @@ export const SCREENS = {
   sign: Sign,
   till: TillPage,
   vote: Vote,
+};
+
+/** What these screens ask the site's other ledgers, whose own pages answer in hidden frames. */
+export const ANSWERS = {
+  keys: knownKeys,
+  devices: revokeDevices,
+  paper: makePaper,
+  log: describeLog,
+  export: exportData,
 };
 
 /** Only staff have these, so a resident's first load does without them. */

@@ -1,11 +1,14 @@
 /** A resident's services, each on a card that loads its figure, and fails, by itself. */
 import { Icon } from "../shell/icon";
-import { useLive } from "../shell/load";
-import { dataAttributes, type Service } from "../shell/task";
+import { type Load, useLive } from "../shell/load";
+import { dataAttributes, type Figure, type Service } from "../shell/task";
 import { language, t } from "../shell/words";
 
-function MainFigure({ figure }: { figure: NonNullable<Service["figure"]> }) {
-  const { state, value, again } = useLive(figure, [language()]);
+function LiveFigure({ figure }: { figure: NonNullable<Service["figure"]> }) {
+  return <MainFigure {...useLive(figure, [language()])} />;
+}
+
+function MainFigure({ state, value, again }: Load<Figure | undefined>) {
   if (state === "loading") return <p class="figure" aria-busy="true" />;
   if (state === "failed") {
     return (
@@ -27,14 +30,15 @@ function MainFigure({ figure }: { figure: NonNullable<Service["figure"]> }) {
 
 /** The whole card is its title's target. */
 function ServiceCard({ service }: { service: Service }) {
-  const { href, title, icon = "building", figure, shortcut } = service;
+  const { href, title, icon = "building", figure, loadedFigure, shortcut } = service;
   return (
     <li class="card service">
       <h3>
         <Icon name={icon} />
         <a href={href}>{title()}</a>
       </h3>
-      {figure && <MainFigure figure={figure} />}
+      {figure && <LiveFigure figure={figure} />}
+      {loadedFigure && <MainFigure {...loadedFigure} />}
       {shortcut && (
         <a class="button" href={shortcut.href}>
           {shortcut.title()}

@@ -26,16 +26,16 @@ async function checkOf(kind: Kind, secret: string): Promise<string> {
   return symbolsOf(hash.subarray(0, CHECK_SYMBOLS));
 }
 
-export async function deriveSigner(domain: string, party: string, ...secret: string[]) {
-  const seed = await hashLines(domain, site().profile.ledger_id, party, ...secret);
+export async function deriveSigner(party: string, lines: string[]) {
+  const seed = await hashLines(...lines);
   return WebCryptoSigner.from(party, await keysOfPkcs8(Uint8Array.of(...PKCS8, ...seed)));
 }
 
-const signerOf = (party: string, secret: string) =>
-  deriveSigner("concordat/code/v1", party, secret);
+const signerOf = (party: string, secret: string, ledger = site().profile.ledger_id) =>
+  deriveSigner(party, ["concordat/code/v1", ledger, party, secret]);
 
 /** As people type it, or the whole address that ends with it. Throws UserError. */
-export async function readCode(party: string, typed: string) {
+export async function readCode(party: string, typed: string, ledger?: string) {
   const symbols = typed
     .normalize("NFKC")
     .replace(/^.*#\/join\/[^/]*\//s, "")
@@ -49,7 +49,7 @@ export async function readCode(party: string, typed: string) {
   const secret = symbols.slice(0, SECRET_SYMBOLS);
   for (const kind of ["once", "paper"] as const) {
     const whole = secret + (await checkOf(kind, secret));
-    if (symbols === whole) return { kind, signer: await signerOf(party, secret) };
+    if (symbols === whole) return { kind, signer: await signerOf(party, secret, ledger) };
   }
   throw new UserError(t("entry.code.typo"));
 }

@@ -9,6 +9,7 @@ import { outageIfSlow } from "../shell/outage";
 import { site } from "../shell/site";
 import { forget, keep, recall, recallAll } from "../shell/store";
 import { isKeyRefused, OWN, signIn, visit } from "../shell/visit";
+import { type ObtainPasskey, wholeSite } from "../shell/whole-site";
 import { t, UserError } from "../shell/words";
 import { type Kind, paperCode, readCode } from "./code";
 import { confirmPresence, createPasskey } from "./passkey";
@@ -108,16 +109,20 @@ export type Admission = Kind | "replaced" | "direct" | "officer";
 export const TEMPORARY_PASSKEY = "temporary/";
 
 /** The code stays valid unless the passkey works. */
-async function signUpWithPasskey(code: { kind: Kind; signer: WebCryptoSigner }, stays: boolean) {
+async function signUpWithPasskey(
+  code: { kind: Kind; signer: WebCryptoSigner },
+  stays: boolean,
+  obtain: ObtainPasskey = createPasskey,
+) {
   const { party } = code.signer;
   await requireChangeable(code.signer);
-  const identity = await createPasskey(party, party);
-  const text = identity.signer.publicText;
-  const seconds = code.kind === "paper" && !stays ? TEMPORARY_KEY_S : undefined;
+  const { signer, assertion, isTemporary = !stays } = await obtain(party);
+  const text = signer.publicText;
+  const seconds = code.kind === "paper" && isTemporary ? TEMPORARY_KEY_S : undefined;
   if (seconds) await keep(TEMPORARY_PASSKEY + text, true);
   const add = { text, purpose: "passkey", seconds } as const;
-  await exchange(code, identity.signer, { add, revoke: await keyToMakeRoom(code.signer, text) });
-  await signIn(identity);
+  await exchange(code, signer, { add, revoke: await keyToMakeRoom(code.signer, text) });
+  await signIn({ signer, passkey: assertion.id });
   return code.kind;
 }
 
@@ -140,11 +145,15 @@ async function signUpWithBrowser(begun: Own, code: { kind: Kind; signer: WebCryp
   }
 }
 
-/** Gives nothing if this browser had used the code before. `stays`: its key outlasts signing out. */
+/**
+ * Gives nothing if this browser had used the code before. `stays`: its key outlasts signing out.
+ * `obtain`: she wants a passkey that she has to open this account too.
+ */
 export async function signUp(
   party: string,
   typed: string,
   stays: boolean,
+  obtain?: ObtainPasskey,
 ): Promise<Admission | undefined> {
   const code = await readCode(party, typed);
   const state = await outageIfSlow(standing(code.signer));
@@ -156,7 +165,7 @@ export async function signUp(
     await goOn(own).catch((error) => Promise.reject(isKeyRefused(error) ? used : error));
     return own.code?.kind;
   }
-  if (site().signIn.require_passkey) return signUpWithPasskey(code, stays);
+  if (obtain || site().signIn.require_passkey) return signUpWithPasskey(code, stays, obtain);
   // An invitation must add a key, or it would not end.
   const reused = own?.code || code.kind === "paper" ? own : undefined;
   const { keys } = reused ?? (await WebCryptoSigner.generate(party));
@@ -182,23 +191,25 @@ async function dropBrowserKey({ party, keys }: Own): Promise<void> {
   await changeKeys(signerInUse(), { revoke: [publicText] }).catch(() => undefined);
 }
 
-/** Registers a new passkey, which replaces the key stored in this browser. */
-export async function addPasskey(): Promise<void> {
+/** Registers a passkey, by default a new one, which replaces the key stored in this browser. */
+export async function addPasskey(
+  obtain: ObtainPasskey = (party) => createPasskey(party, knownName(party)),
+): Promise<void> {
   const old = signerInUse();
   await requireChangeable(old);
   await confirmPresence();
-  const identity = await createPasskey(old.party, knownName(old.party));
-  await changeKeys(old, { add: { text: identity.signer.publicText, purpose: "passkey" } });
+  const { signer, assertion } = await obtain(old.party);
+  await changeKeys(old, { add: { text: signer.publicText, purpose: "passkey" } });
+  await wholeSite()?.carryOver(assertion);
   const stored = await recall<Own>(OWN + old.publicText);
-  await signIn(identity);
+  await signIn({ signer, passkey: assertion.id });
   if (stored) await dropBrowserKey(stored);
 }
 
-/** Registers a new paper code, and revokes the earlier ones. */
+/** Registers a new paper code, and revokes the earlier ones. The caller confirms her presence. */
 export async function makePaper() {
   const inUse = signerInUse();
   const { party } = inUse;
-  await confirmPresence();
   const { keys } = await heldKeys(visit().ledger, party);
   const recorded = keys.filter(({ purpose }) => purpose === "paper").map(({ text }) => text);
   if (recorded.includes(inUse.publicText)) throw new UserError(t("keys.paper.in_use"));
@@ -210,7 +221,7 @@ export async function makePaper() {
   const add = { text: signer.publicText, purpose: "paper" } as const;
   const position = await changeKeys(inUse, { add, revoke });
   await keep(`paper/${party}`, [...known.filter((key) => !revoke.includes(key)), add.text]);
-  return { code, position };
+  return { party, code, position };
 }
 
 /** Gives the keys that this browser knows their purposes, while a registrar is still there. */

@@ -12,6 +12,7 @@ import {
   storedVisitor,
   type Visit,
 } from "../shell/visit";
+import { wholeSite } from "../shell/whole-site";
 import { t, UserError } from "../shell/words";
 import { upgradeKeys } from "./enrol";
 import { leaveUnattended } from "./leave";
@@ -22,7 +23,7 @@ const INPUTS = ["pointerdown", "keydown", "wheel"];
 
 let asking: Visit | undefined;
 
-const idleLimitMs = () => site().signIn.sign_out_s * 1000 || Infinity;
+const idleLimitMs = () => (wholeSite()?.signOutS() ?? site().signIn.sign_out_s) * 1000 || Infinity;
 const isIdle = () => idleMs() >= idleLimitMs();
 
 async function ask(visit: Visit): Promise<void> {

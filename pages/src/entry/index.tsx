@@ -11,6 +11,7 @@ import { problemText } from "../shell/problem";
 import { site } from "../shell/site";
 import { canKeep } from "../shell/store";
 import { isKeyRefused, signIn, whyEnded } from "../shell/visit";
+import { type ObtainPasskey, wholeSite } from "../shell/whole-site";
 import { t, UserError } from "../shell/words";
 import { isSupported } from "./browser";
 import { type Admission, goOn, type Own, ownKeys, signUp } from "./enrol";
@@ -76,11 +77,13 @@ function Welcome({ forStaff, children }: { forStaff?: boolean; children: Compone
 
 function ByCode(props: { party?: string; code?: string }) {
   const [party, setParty] = useState(props.party ?? "");
-  const [code, setCode] = useState(props.code ?? "");
+  const whole = wholeSite();
+  const [code, setCode] = useState(() => props.code ?? whole?.takeForwardedCode() ?? "");
   const [stays, setStays] = useState(false);
   const { require_passkey: needsPasskey } = site().signIn;
-  async function run(): Promise<void> {
-    const kind = await signUp(partyOf(party), code, stays);
+  async function run(obtain?: ObtainPasskey): Promise<void> {
+    if (await whole?.forwardCode(partyOf(party), code)) return;
+    const kind = await signUp(partyOf(party), code, stays, obtain);
     // The way back does not lead to the code.
     location.replace(addressAfter(kind));
   }
@@ -99,6 +102,7 @@ function ByCode(props: { party?: string; code?: string }) {
           value={code}
           onValue={setCode}
         />
+        {whole && <whole.AddToPasskey run={run} />}
         {!(needsPasskey && props.code) && (
           <label>
             <input type="checkbox" checked={stays} onChange={() => setStays(!stays)} />
@@ -199,6 +203,7 @@ export function Entry(props: { forStaff: boolean }) {
   const ended = whyEnded();
   const kept = useLoad(ownKeys, [ended]).value ?? [];
   const [forStaff, setForStaff] = useState(props.forStaff);
+  const whole = wholeSite();
   return (
     <Welcome forStaff={forStaff}>
       {ended !== undefined && (
@@ -206,6 +211,7 @@ export function Entry(props: { forStaff: boolean }) {
           {isKeyRefused(ended) ? t("entry.ended") : problemText(ended)}
         </Notice>
       )}
+      {whole && <whole.Elsewhere />}
       {kept.map((own) => (
         <Kept key={own.party} own={own} />
       ))}

@@ -1,5 +1,6 @@
 /** My keys: which count, ending one, and the second key on paper. */
 
+import { Fragment } from "preact";
 import { useState } from "preact/hooks";
 import { QrCode } from "../qr/qr-code";
 import { href } from "../shell/address";
@@ -7,11 +8,12 @@ import { Action } from "../shell/controls";
 import * as format from "../shell/format";
 import { hostName } from "../shell/institution-names";
 import { Card, Facts, Notice, Nowhere, Page } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Loaded, useLoad, Waiting } from "../shell/load";
 import { Problem } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { recall } from "../shell/store";
 import { OWN, visit } from "../shell/visit";
+import { type Answer, askOthers, wholeSite } from "../shell/whole-site";
 import { t, UserError } from "../shell/words";
 import { DEVICES } from "./browser";
 import { addPasskey, makePaper, paperKeys, signerInUse } from "./enrol";
@@ -47,7 +49,7 @@ function usesPasskey(): boolean {
   return "signer" in identity && identity.passkey !== undefined;
 }
 
-async function knownKeys(): Promise<Known[]> {
+export async function knownKeys(): Promise<Known[]> {
   const { ledger, party } = visit();
   const inUse = signerInUse().publicText;
   const [papers, isStored] = await Promise.all([paperKeys(party), recall(OWN + inUse)]);
@@ -59,6 +61,33 @@ async function knownKeys(): Promise<Known[]> {
     return isBrowserKey(key) ? "elsewhere" : "other";
   }
   return (await heldKeys(ledger, party)).keys.map((key) => ({ ...key, kind: kindOf(key) }));
+}
+
+/** The keys on one ledger. On a site of several it has a `name`, and the others have a `path`. */
+interface KeyGroup {
+  name: string | undefined;
+  path: string;
+  keys: Known[];
+}
+
+/** This ledger's come first. `others` is undefined until they have answered. */
+function useKeyGroups(keys: Known[]) {
+  const others = useLoad(() => askOthers<Known[]>("keys"), [keys]).value;
+  const groups: KeyGroup[] = [
+    { name: wholeSite()?.ownName(), path: "", keys },
+    ...(others ?? []).flatMap(({ name, path, value }) =>
+      value ? { name, path, keys: value } : [],
+    ),
+  ];
+  return { groups, others, all: groups.flatMap((group) => group.keys) };
+}
+
+/** Names the site's ledgers that are not included. `screen`: where she can do it there. */
+function Missing(props: { answers: Answer<unknown>[] | undefined; screen?: string }) {
+  const whole = wholeSite();
+  if (whole === undefined) return null;
+  const address = props.screen ? href("keys", props.screen) : href("keys");
+  return props.answers ? <whole.Missing answers={props.answers} address={address} /> : <Waiting />;
 }
 
 function nameOf({ kind, device }: Known): string {
@@ -80,28 +109,46 @@ function KeyFacts({ one }: { one: HeldKey }) {
   );
 }
 
-function Sheet({ code, position }: { code: string; position: bigint | undefined }) {
+type PaperCode = Awaited<ReturnType<typeof makePaper>>;
+
+/** A code for each ledger: one for all would open them to any site at which it is typed. */
+async function makeSheet(): Promise<{ own: PaperCode; others: Answer<PaperCode>[] }> {
+  await confirmPresence();
+  const own = await makePaper();
+  return { own, others: await askOthers<PaperCode>("paper", { isConfirmed: true }) };
+}
+
+function Sheet({ own, others }: Awaited<ReturnType<typeof makeSheet>>) {
   const address = new URL(".", location.href).href;
+  const further = others.flatMap(({ name, value }) => (value ? { name, ...value } : []));
+  const codes = [{ name: wholeSite()?.ownName(), ...own }, ...further];
+  const join = further.length > 0 ? href("join") : href("join", own.party);
   return (
     <>
       <Notice tone="warn" focus>
         {t("keys.paper.once")}
       </Notice>
+      <Missing answers={others.filter(({ state }) => state !== "out")} screen="paper" />
       <section class="card sheet">
         <h2>{t("keys.paper.sheet", { origin: hostName() })}</h2>
-        <p class="code" data-code>
-          {code}
-        </p>
+        {codes.map(({ name, party, code }) => (
+          <Fragment key={code}>
+            {name && <h3>{name}</h3>}
+            <p class="code" data-code>
+              {code}
+            </p>
+            <Facts items={[[t("entry.name"), party]]} />
+          </Fragment>
+        ))}
         <Facts
           items={[
-            [t("entry.name"), visit().party],
             [t("keys.paper.address"), address],
             [t("keys.paper.made"), format.time(new Date())],
           ]}
         />
         <p>{t("keys.paper.use")}</p>
         {/* Without the code, which would stay in the browser's history. */}
-        <QrCode text={address + href("join", visit().party)} label={t("keys.paper.address")} />
+        <QrCode text={address + join} label={t("keys.paper.address")} />
       </section>
       <div class="buttons">
         <button type="button" class="primary" onClick={() => print()}>
@@ -111,12 +158,13 @@ function Sheet({ code, position }: { code: string; position: bigint | undefined 
           {t("keys.paper.done")}
         </a>
       </div>
-      {position !== undefined && <Receipt position={position} />}
+      {own.position !== undefined && <Receipt position={own.position} />}
     </>
   );
 }
 
 function Passkey() {
+  const whole = wholeSite();
   if (usesPasskey()) {
     return (
       <Notice tone="good" live="status">
@@ -128,6 +176,7 @@ function Passkey() {
   return (
     <Card title={t("passkey.title")}>
       <p>{t("passkey.why")}</p>
+      {whole && <whole.AddToPasskey run={addPasskey} />}
       <div class="buttons">
         <Action kind="primary" label={t("passkey.create")} run={addPasskey} />
       </div>
@@ -161,7 +210,7 @@ function Restored({ how }: { how: string | undefined }) {
 }
 
 function Paper({ keys, welcome }: { keys: Known[]; welcome: boolean }) {
-  const [made, setMade] = useState<Awaited<ReturnType<typeof makePaper>>>();
+  const [made, setMade] = useState<Awaited<ReturnType<typeof makeSheet>>>();
   const obstacle = useLoad(() => requireChangeable(signerInUse()), []).error;
   if (made) return <Sheet {...made} />;
   if (obstacle instanceof NoRegistrar) return <Problem error={obstacle} />;
@@ -178,6 +227,7 @@ function Paper({ keys, welcome }: { keys: Known[]; welcome: boolean }) {
       {welcome && <Passkey />}
       <Card title={welcome ? t("keys.paper") : undefined}>
         <p>{t("keys.paper.why")}</p>
+        {wholeSite() && <p>{t("site.paper")}</p>}
         {welcome && <EvictionWarning />}
         {keys.some(({ kind, text }) => kind === "paper" && text !== signerInUse().publicText) && (
           <p>{t("keys.paper.replaces")}</p>
@@ -192,7 +242,7 @@ function Paper({ keys, welcome }: { keys: Known[]; welcome: boolean }) {
             kind={isNextStep ? "primary" : undefined}
             name="paper-code"
             label={t("keys.paper.make")}
-            run={async () => setMade(await makePaper())}
+            run={async () => setMade(await makeSheet())}
           />
           <a class="button" href={welcome ? href() : href("keys")}>
             {t(welcome ? "keys.later" : "shell.cancel")}
@@ -228,22 +278,17 @@ async function revokeAndLeave(): Promise<void> {
   location.replace(href());
 }
 
-async function revokeOthers(keys: Known[]) {
-  await confirmPresence();
-  return { position: await changeKeys(signerInUse(), { revoke: keys.map(({ text }) => text) }) };
-}
-
 function End({ one, keys }: { one: Known; keys: Known[] }) {
   const [ended, setEnded] = useState<{ position: bigint | undefined }>();
   const present = one.text === signerInUse().publicText;
   async function run(): Promise<void> {
-    if (!present) return setEnded(await revokeOthers([one]));
     await confirmPresence();
-    await revokeAndLeave();
+    if (present) return revokeAndLeave();
+    setEnded({ position: await changeKeys(signerInUse(), { revoke: [one.text] }) });
   }
   if (ended) return <Ended text={t("keys.ended")} {...ended} />;
   return (
-    <Card title={nameOf(one)}>
+    <Card title={[wholeSite()?.ownName(), nameOf(one)].filter(Boolean).join(" · ")}>
       <p>
         <KeyFacts one={one} />
       </p>
@@ -259,42 +304,88 @@ function End({ one, keys }: { one: Known; keys: Known[] }) {
   );
 }
 
-function KeyList({ keys, endable }: { keys: Known[]; endable?: boolean }) {
+function KeyList({ name, path, keys, endable }: KeyGroup & { endable?: boolean }) {
+  const Heading = endable ? "h2" : "h3";
   return (
-    <ul class="card keys">
-      {keys.map((key) => (
-        <li key={key.text}>
-          <p>
-            <strong>{nameOf(key)}</strong>
-            <KeyFacts one={key} />
-          </p>
-          {endable && (
-            <a class="button" href={href("keys", "end", key.text)}>
-              {t("keys.end")}
-              <span class="unseen"> {markOf(key)}</span>
-            </a>
-          )}
-        </li>
-      ))}
-    </ul>
+    <>
+      {name && <Heading>{name}</Heading>}
+      <ul class="card keys">
+        {keys.map((key) => (
+          <li key={key.text}>
+            <p>
+              <strong>{nameOf(key)}</strong>
+              <KeyFacts one={key} />
+            </p>
+            {endable && (
+              <a class="button" href={path + href("keys", "end", key.text)}>
+                {t("keys.end")}
+                <span class="unseen"> {markOf(key)}</span>
+              </a>
+            )}
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}
+
+function KeyLists({ groups, only }: { groups: KeyGroup[]; only(key: Known): boolean }) {
+  const chosen = groups.map((group) => ({ ...group, keys: group.keys.filter(only) }));
+  return (
+    <>{chosen.map((group) => group.keys.length > 0 && <KeyList key={group.path} {...group} />)}</>
+  );
+}
+
+const endsWithDevices = (key: Known, endsUnknown: boolean) =>
+  isOtherDevice(key) || (endsUnknown && key.kind === "other");
+
+/** Whoever has a lost phone may have added a key since the list was shown, so it is read again. */
+export async function revokeDevices(endsUnknown: boolean): Promise<bigint | undefined> {
+  const ending = (await knownKeys()).filter((key) => endsWithDevices(key, endsUnknown));
+  return changeKeys(signerInUse(), { revoke: ending.map(({ text }) => text) });
+}
+
+/** `left`: how many keys of unknown purpose stay. */
+function DevicesEnded(props: {
+  position: bigint | undefined;
+  answers: Answer<unknown>[];
+  left: number;
+}) {
+  const { position, answers, left } = props;
+  const isPartial = answers.some(({ state }) => state === "away" || state === "apart");
+  const warning = isPartial
+    ? t("site.devices.partly")
+    : left > 0 && t("keys.devices.left", { count: left });
+  return (
+    <>
+      <Missing answers={answers} screen="devices" />
+      <Ended
+        tone={warning ? "warn" : "good"}
+        text={warning || t("keys.devices.done")}
+        position={position}
+      />
+    </>
   );
 }
 
 function OtherDevices({ keys }: { keys: Known[] }) {
-  const [ended, setEnded] = useState<{ position: bigint | undefined }>();
+  const { groups, others, all } = useKeyGroups(keys);
+  const [ended, setEnded] = useState<{
+    position: bigint | undefined;
+    answers: Answer<unknown>[];
+  }>();
   const [endsUnknown, setEndsUnknown] = useState(false);
-  const ends = (key: Known) => isOtherDevice(key) || (endsUnknown && key.kind === "other");
-  const count = keys.filter(({ kind }) => kind === "other").length;
-  // Whoever has a lost phone may have added a key since this list was shown.
+  const ends = (key: Known) => endsWithDevices(key, endsUnknown);
+  const count = all.filter(({ kind }) => kind === "other").length;
   async function run(): Promise<void> {
-    setEnded(await revokeOthers((await knownKeys()).filter(ends)));
+    await confirmPresence();
+    const elsewhere = askOthers("devices", { isConfirmed: true, input: endsUnknown });
+    setEnded({ position: await revokeDevices(endsUnknown), answers: await elsewhere });
   }
-  if (ended && count > 0 && !endsUnknown) {
-    return <Ended tone="warn" text={t("keys.devices.left", { count })} {...ended} />;
-  }
-  if (ended) return <Ended text={t("keys.devices.done")} {...ended} />;
+  if (ended) return <DevicesEnded {...ended} left={endsUnknown ? 0 : count} />;
   return (
     <>
+      <Missing answers={others} screen="devices" />
       {count > 0 && (
         <Notice tone="warn">
           <p>{t("keys.devices.unknown")}</p>
@@ -308,10 +399,10 @@ function OtherDevices({ keys }: { keys: Known[] }) {
           </label>
         </Notice>
       )}
-      {keys.some(ends) && <h2>{t("keys.devices.ending")}</h2>}
-      {keys.some(ends) && <KeyList keys={keys.filter(ends)} />}
+      {all.some(ends) && <h2>{t("keys.devices.ending")}</h2>}
+      <KeyLists groups={groups} only={ends} />
       <h2>{t("keys.devices.staying")}</h2>
-      <KeyList keys={keys.filter((key) => !ends(key))} />
+      <KeyLists groups={groups} only={(key) => !ends(key)} />
       {usesPasskey() && <p>{t("keys.devices.shared")}</p>}
       <div class="buttons">
         <Action kind="danger" label={t("keys.devices")} run={run} />
@@ -324,16 +415,35 @@ function OtherDevices({ keys }: { keys: Known[] }) {
 }
 
 function List({ keys }: { keys: Known[] }) {
+  const { groups, others, all } = useKeyGroups(keys);
+  const whole = wholeSite();
+  const isPartial = others?.some(({ state }) => state === "away" || state === "apart");
+  const mayAdd = !usesPasskey() || others?.some(({ passkey }) => passkey === "other");
+  const lacksThisPasskey = (group: KeyGroup) =>
+    others?.some(({ path, passkey }) => path === group.path && passkey !== "same");
   return (
     <>
-      <KeyList keys={keys} endable />
-      <p class="hint">{t("keys.count", { count: keys.length, most: KEYS_MAX })}</p>
+      {groups.map((group) => (
+        <Fragment key={group.path}>
+          <KeyList {...group} endable />
+          <p class="hint">{t("keys.count", { count: group.keys.length, most: KEYS_MAX })}</p>
+          {usesPasskey() && lacksThisPasskey(group) && (
+            <Notice tone="info">
+              <a href={group.path + href("keys")}>
+                {t("site.passkey.lacks", { name: `${group.name}` })}
+              </a>
+            </Notice>
+          )}
+        </Fragment>
+      ))}
+      <Missing answers={others} />
+      {whole && mayAdd && <whole.AddToPasskey run={addPasskey} />}
       <div class="buttons">
         <a class="button primary" href={href("keys", "paper")}>
           {t("keys.paper.new")}
         </a>
         {offersPasskeys() && <Action label={t("passkey.create")} run={addPasskey} />}
-        {keys.some((key) => isOtherDevice(key) || key.kind === "other") && (
+        {(isPartial || all.some((key) => endsWithDevices(key, true))) && (
           <a class="button" href={href("keys", "devices")}>
             {t("keys.devices")}
           </a>

@@ -5,6 +5,7 @@ import { endDraftsInAllTabs } from "../shell/drafts";
 import { site } from "../shell/site";
 import { forget, keep, recall } from "../shell/store";
 import { currentVisit, OWN, signOut, visit } from "../shell/visit";
+import { wholeSite } from "../shell/whole-site";
 import { type Own, paperKeys, signerInUse, TEMPORARY_PASSKEY } from "./enrol";
 import { changeKeys, heldKeys } from "./registry";
 
@@ -50,29 +51,36 @@ async function dropKeyInUse(): Promise<void> {
   await Promise.all([forget(name), Promise.race([revoked.catch(() => {}), late])]);
 }
 
-/** Ends the visit, also at the staff's sign-in proxy. Without a reason, she has asked for it. */
+/** False if the key is her only one, which then stays. */
+export async function dropTemporaryKey(): Promise<boolean> {
+  const isTemporary = (await temporaryKey()) !== undefined;
+  if (isTemporary && !(await hasPasskeyOrPaper())) return false;
+  if (isTemporary || (await usesTemporaryPasskey())) await dropKeyInUse();
+  return true;
+}
+
+/**
+ * Ends the visit, also on the site's other ledgers and at the staff's sign-in proxy. Without a
+ * reason, she has asked for it.
+ */
 export async function endVisit(why?: unknown): Promise<void> {
   if (why === undefined) history.replaceState(null, "", href());
+  const undecided = await wholeSite()?.leaveOthers(why === undefined);
   await signOut(why);
   if (why === undefined) endDraftsInAllTabs();
   if (site().staff) location.assign("oidc/back?logout=");
+  if (undecided) location.assign(undecided + href("keys", "leave"));
 }
 
 /** The button. Her only key is revoked only after she has confirmed that. */
 export async function leave(): Promise<void> {
-  if (await temporaryKey()) {
-    if (!(await hasPasskeyOrPaper())) return go("keys", "leave");
-    await dropKeyInUse();
-  } else if (await usesTemporaryPasskey()) {
-    await dropKeyInUse();
-  }
-  await endVisit();
+  if (await dropTemporaryKey()) await endVisit();
+  else go("keys", "leave");
 }
 
 /** She is not there to ask, so her only key stays. */
 export async function leaveUnattended(why: unknown): Promise<void> {
-  const isSpare = (await temporaryKey()) && (await hasPasskeyOrPaper());
-  if (isSpare || (await usesTemporaryPasskey())) await dropKeyInUse();
+  await dropTemporaryKey();
   await endVisit(why);
 }
 

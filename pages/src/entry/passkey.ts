@@ -7,11 +7,14 @@ import type { WebCryptoSigner } from "concordat";
 import { showPrompt } from "../shell/prompt";
 import { institution, site } from "../shell/site";
 import { isKeyRefused, signIn, visit } from "../shell/visit";
+import { type Assertion, loadWholeSite, type NewPasskey, wholeSite } from "../shell/whole-site";
 import { t, UserError } from "../shell/words";
 import { isMarkedAsBrowser } from "./browser";
 import { deriveSigner } from "./code";
 
 const DOMAIN = "concordat/passkey/v1";
+/** In a user handle, in place of the party: the passkey is for all ledgers of a site. */
+export const ANY_PARTY = "*";
 const USER_HANDLE_BYTES_MAX = 64;
 const FLAGS_OFFSET = 32;
 const USER_VERIFIED = 0x04;
@@ -31,10 +34,11 @@ export function offersPasskeys(): boolean {
 }
 
 /** The party is not known before the user picks a passkey, so it is mixed in afterwards. */
-function commonOptions() {
+async function commonOptions() {
+  const ledger = (await wholeSite()?.firstLedger()) ?? site().profile.ledger_id;
   return {
     challenge: crypto.getRandomValues(new Uint8Array(32)),
-    extensions: { prf: { eval: { first: utf8(`${DOMAIN}\n${site().profile.ledger_id}\n`) } } },
+    extensions: { prf: { eval: { first: utf8(`${DOMAIN}\n${ledger}\n`) } } },
   };
 }
 
@@ -49,36 +53,53 @@ async function ceremony(
   return credential as PublicKeyCredential;
 }
 
-async function authenticate(id?: ArrayBuffer): Promise<PublicKeyCredential> {
+export async function authenticate(id?: ArrayBuffer): Promise<Assertion> {
   const publicKey: PublicKeyCredentialRequestOptions = {
-    ...commonOptions(),
+    ...(await commonOptions()),
     userVerification: "required",
     allowCredentials: id ? [{ type: "public-key", id }] : [],
   };
   const credential = await ceremony((signal) => navigator.credentials.get({ publicKey, signal }));
   // The browser only requests verification; the relying party must check it (section 7.2).
-  const { authenticatorData } = credential.response as AuthenticatorAssertionResponse;
+  const { authenticatorData, userHandle } = credential.response as AuthenticatorAssertionResponse;
   const flags = new DataView(authenticatorData).getUint8(FLAGS_OFFSET);
   if ((flags & USER_VERIFIED) === 0) throw new UserError(t("passkey.cancelled"));
-  return credential;
-}
-
-async function signerOf(party: string, credential: PublicKeyCredential): Promise<WebCryptoSigner> {
   const output = credential.getClientExtensionResults().prf?.results?.first;
   const secret = new Uint8Array((output as ArrayBuffer | undefined) ?? []);
+  const [holder = ""] = new TextDecoder().decode(userHandle ?? undefined).split(" ");
+  return { id: credential.rawId, holder, secret };
+}
+
+/** `lines` come before the secret and the counter in the seed. */
+export async function passkeySigner(
+  party: string,
+  lines: string[],
+  secret: Uint8Array,
+): Promise<WebCryptoSigner> {
   if (secret.length !== 32) throw unsupported();
   for (let counter = 0; ; counter++) {
-    const signer = await deriveSigner(DOMAIN, party, base64Encode(secret), `${counter}`);
+    const signer = await deriveSigner(party, [...lines, base64Encode(secret), `${counter}`]);
     if (!isMarkedAsBrowser(signer.publicText)) return signer;
   }
 }
 
+/** The key of a passkey whose user handle has the party. */
+export function namedSigner(party: string, secret: Uint8Array, ledger = site().profile.ledger_id) {
+  return passkeySigner(party, [DOMAIN, ledger, party], secret);
+}
+
+/** Also if the site has only one ledger left. */
+async function siteSigner(party: string, { secret }: Assertion): Promise<WebCryptoSigner> {
+  return (await loadWholeSite()).unnamedSigner(party, secret, site().profile.ledger_id);
+}
+
 /** The caller registers the key. */
-export async function createPasskey(party: string, displayName: string) {
+export async function createPasskey(party: string, displayName = party): Promise<NewPasskey> {
+  const holder = wholeSite() ? ANY_PARTY : party;
   // An authenticator overwrites a passkey that has the same handle, perhaps the only working one.
-  const id = utf8(`${party} ${crypto.randomUUID()}`).slice(0, USER_HANDLE_BYTES_MAX);
+  const id = utf8(`${holder} ${crypto.randomUUID()}`).slice(0, USER_HANDLE_BYTES_MAX);
   const publicKey: PublicKeyCredentialCreationOptions = {
-    ...commonOptions(),
+    ...(await commonOptions()),
     rp: { name: institution().name ?? "Concordat" },
     user: { id, name: party, displayName },
     pubKeyCredParams: ALGORITHMS.map((alg) => ({ type: "public-key", alg })),
@@ -89,17 +110,19 @@ export async function createPasskey(party: string, displayName: string) {
     throw unsupported();
   }
   // Only an assertion shows that she can sign in later; some authenticators answer only one of them.
-  const signer = await signerOf(party, await authenticate(created.rawId));
-  return { signer, passkey: created.rawId };
+  const assertion = { ...(await authenticate(created.rawId)), holder };
+  const signer = await (holder === party
+    ? namedSigner(party, assertion.secret)
+    : siteSigner(party, assertion));
+  return { signer, assertion };
 }
 
 export async function signInWithPasskey(): Promise<void> {
-  const credential = await authenticate();
-  const { userHandle } = credential.response as AuthenticatorAssertionResponse;
-  const [party = ""] = new TextDecoder().decode(userHandle ?? undefined).split(" ");
-  if (!/^[a-z0-9._:-]+$/.test(party)) throw new UserError(t("passkey.unknown"));
-  const signer = await signerOf(party, credential);
-  await signIn({ signer, passkey: credential.rawId }).catch((cause) => {
+  const assertion = await authenticate();
+  const { id, holder, secret } = assertion;
+  if (wholeSite() || holder === ANY_PARTY) return (await loadWholeSite()).signIn(assertion);
+  if (!/^[a-z0-9._:-]+$/.test(holder)) throw new UserError(t("passkey.unknown"));
+  await signIn({ signer: await namedSigner(holder, secret), passkey: id }).catch((cause) => {
     throw isKeyRefused(cause) ? new UserError(t("passkey.unknown"), { cause }) : cause;
   });
 }
@@ -108,6 +131,9 @@ export async function signInWithPasskey(): Promise<void> {
 export async function confirmPresence(): Promise<void> {
   const { identity, party } = visit();
   if (!("signer" in identity) || identity.passkey === undefined) return;
-  const { publicText } = await signerOf(party, await authenticate(identity.passkey));
-  if (publicText !== identity.signer.publicText) throw new UserError(t("passkey.unknown"));
+  const assertion = await authenticate(identity.passkey);
+  const isInUse = ({ publicText }: WebCryptoSigner) => publicText === identity.signer.publicText;
+  // An assertion for a given passkey need not have its user handle, so both kinds are tried.
+  if (isInUse(await namedSigner(party, assertion.secret))) return;
+  if (!isInUse(await siteSigner(party, assertion))) throw new UserError(t("passkey.unknown"));
 }

@@ -2,10 +2,13 @@
  * Saves the file of `concordat party export`. A gateway runs the command with a session that is
  * valid only at its own node, so the page adds the access logs, in the command's format.
  */
+
 import type { LooksReply } from "concordat/proto/persons";
+import { strToU8, zipSync } from "fflate";
 import { save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import { visit } from "../shell/visit";
+import { type Answer, askOthers, wholeSite } from "../shell/whole-site";
 import { t, UserError } from "../shell/words";
 
 /** A node's name, and its log unless it is unavailable. */
@@ -34,7 +37,12 @@ function lineOf([node, log]: NodeLog): object {
   };
 }
 
-export async function download(pending: Promise<NodeLog>[]): Promise<void> {
+export interface DataFile {
+  name: string;
+  text: string;
+}
+
+export async function dataFile(pending: Promise<NodeLog>[]): Promise<DataFile> {
   const [work, logs] = await Promise.all([desk("party-export", {}), Promise.all(pending)]);
   const [file] = work.files;
   if (work.exit !== 0 || !file)
@@ -43,5 +51,29 @@ export async function download(pending: Promise<NodeLog>[]): Promise<void> {
   // Other lines stay text: JSON.parse would round 64-bit integers.
   const lines = new TextDecoder().decode(file.content).split("\n");
   const merged = lines.flatMap((line) => (line.startsWith(OMITTED) ? added : line));
-  save(`${visit().party}.jsonl`, merged.join("\n"));
+  return { name: `${visit().party}.jsonl`, text: merged.join("\n") };
+}
+
+/**
+ * Each ledger of a site keeps a file of its own, because she hands it to that ledger's institution
+ * when she asks for erasure. Gives the other ledgers' answers.
+ */
+export async function download(own: Promise<DataFile>): Promise<Answer<DataFile>[]> {
+  const [file, answers] = await Promise.all([own, askOthers<DataFile>("export")]);
+  const expected = answers.filter(({ state }) => state !== "out");
+  if (expected.length === 0) {
+    save(file.name, file.text);
+    return expected;
+  }
+  const files = [{ name: wholeSite()?.ownName(), value: file }, ...expected].map(
+    ({ name, value }) =>
+      value
+        ? [`${name}/${value.name}`, strToU8(value.text)]
+        : [
+            `${name}/${t("site.export.missing.file")}.txt`,
+            strToU8(`${t("site.export.missing", { name: `${name}` })}\n`),
+          ],
+  );
+  save(`${t("site.export.file")}.zip`, zipSync(Object.fromEntries(files)));
+  return expected;
 }

@@ -1,5 +1,5 @@
 /** When somebody last used the pages, in any tab. Work that she waits for counts as use. */
-import { browserStorage } from "./web-storage";
+import { siteStorage } from "./web-storage";
 
 const ITEM = "last-input";
 const NOTE_EVERY_MS = 1000;
@@ -10,7 +10,7 @@ let running = 0;
 export function noteActivity(): void {
   if (Math.abs(Date.now() - noted) < NOTE_EVERY_MS) return;
   noted = Date.now();
-  browserStorage.setItem(ITEM, `${noted}`);
+  siteStorage.setItem(ITEM, `${noted}`);
 }
 
 export async function asActivity<T>(work: Promise<T> | T): Promise<T> {
@@ -24,6 +24,6 @@ export async function asActivity<T>(work: Promise<T> | T): Promise<T> {
 }
 
 export function idleMs(): number {
-  if (running > 0 || browserStorage.getItem(ITEM) === null) noteActivity();
-  return Date.now() - Number(browserStorage.getItem(ITEM));
+  if (running > 0 || siteStorage.getItem(ITEM) === null) noteActivity();
+  return Date.now() - Number(siteStorage.getItem(ITEM));
 }

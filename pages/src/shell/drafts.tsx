@@ -6,7 +6,7 @@
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { site } from "./site";
 import { currentVisit } from "./visit";
-import { browserStorage, tabStorage } from "./web-storage";
+import { siteStorage, siteTabStorage } from "./web-storage";
 import { t } from "./words";
 
 const ROOT = "draft/";
@@ -27,31 +27,34 @@ export interface SavedDraft<T> {
   id: DraftVersion;
 }
 
-const prefix = () => `${ROOT}${site().profile.ledger_id}/${currentVisit()?.party}/`;
+const ledgerPrefix = () => `${ROOT}${site().profile.ledger_id}/`;
+const prefix = () => `${ledgerPrefix()}${currentVisit()?.party}/`;
 
 function load<T>(key: string): { version: string; edits: Partial<T>; restored: boolean } {
-  const stored = tabStorage.getItem(key);
+  const stored = siteTabStorage.getItem(key);
   return { version: "", edits: {}, ...JSON.parse(stored ?? "{}"), restored: stored !== null };
 }
 
 /** Drafts outlast a session that times out, but not a sign-out in any tab, or another's sign-in. */
 export function purgeDrafts(): void {
-  const last = browserStorage.getItem(SIGN_OUT) ?? "";
-  const hasSignedOut = last !== (tabStorage.getItem(SIGN_OUT) ?? last);
-  for (const key of tabStorage.keys().filter((one) => one.startsWith(ROOT))) {
-    if (hasSignedOut || (currentVisit() && !key.startsWith(prefix()))) tabStorage.removeItem(key);
+  const last = siteStorage.getItem(SIGN_OUT) ?? "";
+  const hasSignedOut = last !== (siteTabStorage.getItem(SIGN_OUT) ?? last);
+  for (const key of siteTabStorage.keys().filter((one) => one.startsWith(ROOT))) {
+    const isAnothers =
+      currentVisit() && key.startsWith(ledgerPrefix()) && !key.startsWith(prefix());
+    if (hasSignedOut || isAnothers) siteTabStorage.removeItem(key);
   }
-  tabStorage.setItem(SIGN_OUT, last);
+  siteTabStorage.setItem(SIGN_OUT, last);
 }
 
 export function endDraftsInAllTabs(): void {
-  browserStorage.setItem(SIGN_OUT, crypto.randomUUID());
+  siteStorage.setItem(SIGN_OUT, crypto.randomUUID());
   purgeDrafts();
 }
 
 /** A draft that was edited since is kept. */
 export function discardVersion({ key, version }: DraftVersion): void {
-  if (load(key).version === version) tabStorage.removeItem(key);
+  if (load(key).version === version) siteTabStorage.removeItem(key);
   dispatchEvent(new CustomEvent("draft-discarded", { detail: version }));
 }
 
@@ -80,9 +83,9 @@ export function useDraft<T>(
     const [version, edits] = [crypto.randomUUID(), { ...draft.edits, ...fields }];
     render({ ...Object.assign(draft, { version, edits }) });
     try {
-      tabStorage.setItem(key, JSON.stringify({ version, edits: redact(edits) }));
+      siteTabStorage.setItem(key, JSON.stringify({ version, edits: redact(edits) }));
     } catch {
-      tabStorage.removeItem(key); // the storage is full; an outdated draft would mislead
+      siteTabStorage.removeItem(key); // the storage is full; an outdated draft would mislead
     }
   }
   const { edits, restored, version } = draft;

@@ -1,5 +1,6 @@
 /** What the gateway that served this page says of the ledger and its other gateways. */
 import { type Profile, Unavailable } from "concordat";
+import { setStorageScope } from "./web-storage";
 
 type Detail =
   | "name"
@@ -28,7 +29,19 @@ const DEFAULT_POLICY: SignInPolicy = {
   sign_out_s: 0,
 };
 
+/** Where a ledger is on a site that shows several. */
+export interface Place {
+  path: string;
+  /** Of its storage in the browser. */
+  scope: string;
+  /** Its gateway's `sign_out_s`. */
+  signOutS: number;
+}
+
 export interface Site {
+  place: Place;
+  /** The path of the site's first ledger, if it has several. */
+  root: string | undefined;
   signIn: SignInPolicy;
   institution: Institution;
   /** The address for residents. Staff may reach this gateway by another. */
@@ -58,7 +71,12 @@ export async function fetchJson<T>(name: string): Promise<T> {
   return (await fetchFile<T>(name)).content;
 }
 
-interface Served extends Profile {
+export interface Served extends Profile {
+  site_paths?: string[];
+  site_root?: string;
+  hosts?: string[];
+  /** The institution's nodes without a gateway, whose access logs this one serves. */
+  siblings?: string[];
   desk?: string[];
   failover?: Profile["nodes"];
   branding?: Institution;
@@ -83,15 +101,27 @@ export async function loadSite(): Promise<Site> {
     failover = [],
     branding: institution = {},
     sign_in: signIn = DEFAULT_POLICY,
-    ...profile
+    site_paths: paths,
+    site_root: root,
+    origin,
+    ledger_id,
+    nodes: listed,
   } = content;
   // The reader may know this gateway by another name than the profile does.
   const gateway = new URL(".", location.href).href.replace(/\/$/, "");
-  const nodes = profile.nodes.map((node, index) => (index === 0 ? { ...node, gateway } : node));
-  const publicUrl = (profile.nodes[0]?.gateway ?? gateway).replace(/\/$/, "");
+  const nodes = listed.map((node, index) => (index === 0 ? { ...node, gateway } : node));
+  const publicUrl = (listed[0]?.gateway ?? gateway).replace(/\/$/, "");
+  const path = new URL(".", location.href).pathname;
+  // At a host of its own, such as that for staff, a further ledger is alone.
+  const isFurther = root !== undefined && root !== path;
+  const scope = isFurther ? ledger_id : "";
+  setStorageScope(scope);
   loaded = {
+    place: { path, scope, signOutS: signIn.sign_out_s },
+    root: staff ? undefined : isFurther ? root : paths && path,
     profile: {
-      ...profile,
+      origin,
+      ledger_id,
       nodes: staff ? nodes.slice(0, 1) : nodes.filter((node) => node.gateway),
     },
     staff,

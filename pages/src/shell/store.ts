@@ -1,4 +1,8 @@
-/** What this browser keeps between visits. IndexedDB can hold keys that no script can read. */
+/**
+ * What this browser keeps between visits. IndexedDB can hold keys that no script can read. Each
+ * ledger of a site has a database of its own, which `scope` names.
+ */
+import { storageScope } from "./web-storage";
 
 function result<T>(request: IDBRequest<T>): Promise<T> {
   return new Promise((resolve, reject) => {
@@ -7,8 +11,12 @@ function result<T>(request: IDBRequest<T>): Promise<T> {
   });
 }
 
-async function within<T>(mode: IDBTransactionMode, ask: (kept: IDBObjectStore) => IDBRequest<T>) {
-  const opening = indexedDB.open("concordat", 1);
+async function within<T>(
+  scope: string,
+  mode: IDBTransactionMode,
+  ask: (kept: IDBObjectStore) => IDBRequest<T>,
+) {
+  const opening = indexedDB.open(scope ? `concordat/${scope}` : "concordat", 1);
   opening.onupgradeneeded = () => opening.result.createObjectStore("kept");
   const database = await result(opening);
   const transaction = database.transaction("kept", mode, { durability: "strict" });
@@ -20,13 +28,15 @@ async function within<T>(mode: IDBTransactionMode, ask: (kept: IDBObjectStore) =
   return request.result;
 }
 
-export function recall<T>(name: string): Promise<T | undefined> {
-  return within("readonly", (kept) => kept.get(name));
+export function recall<T>(name: string, scope = storageScope()): Promise<T | undefined> {
+  return within(scope, "readonly", (kept) => kept.get(name));
 }
 
 /** All whose names begin so. */
-export function recallAll<T>(prefix: string): Promise<T[]> {
-  return within("readonly", (kept) => kept.getAll(IDBKeyRange.bound(prefix, `${prefix}\uffff`)));
+export function recallAll<T>(prefix: string, scope = storageScope()): Promise<T[]> {
+  return within(scope, "readonly", (kept) =>
+    kept.getAll(IDBKeyRange.bound(prefix, `${prefix}\uffff`)),
+  );
 }
 
 /** False if the browser blocks site data. */
@@ -37,10 +47,10 @@ export function canKeep(): Promise<boolean> {
   );
 }
 
-export async function keep(name: string, value: unknown): Promise<void> {
-  await within("readwrite", (kept) => kept.put(value, name));
+export async function keep(name: string, value: unknown, scope = storageScope()): Promise<void> {
+  await within(scope, "readwrite", (kept) => kept.put(value, name));
 }
 
-export async function forget(name: string): Promise<void> {
-  await within("readwrite", (kept) => kept.delete(name));
+export async function forget(name: string, scope = storageScope()): Promise<void> {
+  await within(scope, "readwrite", (kept) => kept.delete(name));
 }

@@ -1,5 +1,6 @@
 /** What the services put on the home page. */
 import type { IconName } from "./icon";
+import type { Load } from "./load";
 
 export interface Task {
   /** Where it is done, or read. */
@@ -46,8 +47,15 @@ export interface Service {
   shortcut?: { href: string; title(): string } | undefined;
   /** Read again whenever the ledger changes. Resolves to undefined if there is nothing to show. */
   figure?(): Promise<Figure | undefined>;
+  /** In place of `figure`, for a service of another ledger of this site. */
+  loadedFigure?: Load<Figure | undefined> | undefined;
   /** Replace this entry on a resident's home page, if it stands for several services. */
   cards?: Service[] | undefined;
+}
+
+export interface Menu extends Record<"records" | "services" | "tools", Service[]> {
+  /** She works for an institution, and gets the desktop layout. */
+  isOffice: boolean;
 }
 
 /** In milliseconds; tasks without a deadline come last. */

@@ -13,9 +13,9 @@ import { Operator } from "concordat/proto/operator";
 import { askOnce, NoGateway } from "./once";
 import { outageIfSlow } from "./outage";
 import { matchPresentations } from "./presentation";
-import { homeNodes, site } from "./site";
+import { homeNodes, type Place, site } from "./site";
 import { canKeep, forget, keep, recall } from "./store";
-import { tabStorage } from "./web-storage";
+import { storageScope, tabStorage } from "./web-storage";
 
 /** On a contract version's last day, how long its roles are taken as current. */
 const LAST_DAY_REFRESH_MS = 60_000;
@@ -23,7 +23,7 @@ const LAST_DAY_REFRESH_MS = 60_000;
 /** A party by its key, or staff by a token; `abroad`: other institutions' gateways may see it. */
 export type Identity = KeyIdentity | { token: string; abroad: boolean };
 
-interface KeyIdentity {
+export interface KeyIdentity {
   signer: WebCryptoSigner;
   /** The id of the credential from which the key was derived. */
   passkey?: ArrayBuffer;
@@ -36,16 +36,30 @@ export interface Visitor {
   passkey?: ArrayBuffer;
   /** Of a sign-in by passkey, in milliseconds. */
   expires?: number;
+  /** Missing in the records of release 0.4 and earlier. */
+  place?: Place;
 }
 
-/** A working day at a till. */
-const PASSKEY_VISIT_MS = 12 * 3_600_000;
+/** The visitors of all of a site's ledgers are in the first one's store, where each finds them. */
+export const visitorName = (scope = storageScope()) => (scope ? `visitor/${scope}` : "visitor");
 
-export async function storedVisitor(): Promise<Visitor | undefined> {
-  const visitor = await recall<Visitor>("visitor");
+export const forgetVisitor = (scope = storageScope()) => forget(visitorName(scope), "");
+
+/** A working day at a till. */
+export const PASSKEY_VISIT_MS = 12 * 3_600_000;
+
+export async function storedVisitor(scope = storageScope()): Promise<Visitor | undefined> {
+  const visitor = await recall<Visitor>(visitorName(scope), "");
   if (Date.now() < (visitor?.expires ?? Infinity)) return visitor;
-  await forget("visitor");
+  await forgetVisitor(scope);
   return undefined;
+}
+
+export async function keepVisitor({ signer, passkey }: KeyIdentity, place: Place) {
+  const expires = passkey && Date.now() + PASSKEY_VISIT_MS;
+  const visitor: Visitor = { party: signer.party, keys: signer.keys, passkey, expires, place };
+  await keep(visitorName(place.scope), visitor, "");
+  return visitor;
 }
 
 /** Before its public half, the name in the store of a key that this browser has made. */
@@ -213,10 +227,7 @@ export async function signIn(identity: Identity): Promise<void> {
     tabStorage.setItem("token", JSON.stringify(identity));
   } else {
     tabStorage.removeItem("token");
-    const { signer, passkey } = identity;
-    const expires = passkey && Date.now() + PASSKEY_VISIT_MS;
-    await keep("visitor", { party: signer.party, keys: signer.keys, passkey, expires });
-    next.expires = expires || Infinity;
+    next.expires = (await keepVisitor(identity, site().place)).expires ?? Infinity;
   }
   become(next);
 }
@@ -228,7 +239,7 @@ export async function signOut(why?: unknown): Promise<void> {
     // Another tab may have replaced this key by a passkey, and revoked it.
     const isReplaced = isKeyRefused(why) && !identity.passkey && (await storedVisitor())?.passkey;
     if (isReplaced) return resume();
-    await forget("visitor");
+    await forgetVisitor();
     const revoked = why instanceof Refused && why.reason === "KEY_REVOKED";
     if (revoked) await forget(OWN + identity.signer.publicText);
   }
@@ -242,11 +253,20 @@ export async function resume(): Promise<void> {
   const token = tabStorage.getItem("token");
   if (token) return become(await Visit.open(JSON.parse(token)));
   const kept = (await canKeep()) ? await storedVisitor() : undefined;
-  if (kept === undefined) return;
+  if (kept) await resumeAs(kept);
+}
+
+export async function resumeAs(kept: Visitor): Promise<void> {
   const signer = await WebCryptoSigner.from(kept.party, kept.keys);
   const next = await Visit.open({ signer, passkey: kept.passkey });
   next.expires = kept.expires ?? Infinity;
   become(next);
+}
+
+/** The site requires a passkey, and she has come with another key. */
+export function lacksPasskey(visit: Visit | undefined): boolean {
+  const identity = visit?.identity;
+  return !!identity && "signer" in identity && !identity.passkey && site().signIn.require_passkey;
 }
 
 export function isKeyRefused(error: unknown): boolean {

@@ -26,5 +26,29 @@ function open(name: "localStorage" | "sessionStorage"): Texts {
   }
 }
 
-export const browserStorage = open("localStorage");
-export const tabStorage = open("sessionStorage");
+/** Storage is per origin, so these are shared by all ledgers of a site. */
+export const siteStorage = open("localStorage");
+export const siteTabStorage = open("sessionStorage");
+
+let scope = "";
+
+/** Empty for a site's first or only ledger; otherwise this ledger's id. */
+export const storageScope = (): string => scope;
+
+export function setStorageScope(ledger: string): void {
+  scope = ledger;
+}
+
+function scoped(all: Texts): Texts {
+  const prefix = () => scope && `${scope}/`;
+  return {
+    getItem: (key) => all.getItem(prefix() + key),
+    setItem: (key, value) => all.setItem(prefix() + key, value),
+    removeItem: (key) => all.removeItem(prefix() + key),
+    keys: () =>
+      all.keys().flatMap((key) => (key.startsWith(prefix()) ? key.slice(prefix().length) : [])),
+  };
+}
+
+export const browserStorage = scoped(siteStorage);
+export const tabStorage = scoped(siteTabStorage);

@@ -2,7 +2,7 @@
 
 import { LANGUAGES, type WORDS } from "../gen/words";
 import { fetchJsonOnce } from "./site";
-import { browserStorage } from "./web-storage";
+import { siteStorage } from "./web-storage";
 
 export type Word = keyof typeof WORDS;
 export type Language = (typeof LANGUAGES)[number];
@@ -11,17 +11,18 @@ const known = (tag: string | null): Language | undefined =>
   LANGUAGES.find((one) => one === tag?.slice(0, 2));
 
 let chosen: Language =
-  known(browserStorage.getItem("language")) ?? navigator.languages.map(known).find(Boolean) ?? "en";
+  known(siteStorage.getItem("language")) ?? navigator.languages.map(known).find(Boolean) ?? "en";
 
 const catalogs: Partial<Record<Language, Record<string, string>>> = {};
 
 /** `first` has only the texts that the code of the first load names (pages/first_words.py). */
-async function addWords(file: "first" | "words", tag: Language): Promise<void> {
+async function addWords(file: "first" | "whole-site" | "words", tag: Language): Promise<void> {
   const texts = await fetchJsonOnce<Record<string, string>>(`${file}.${tag}.json`);
   catalogs[tag] = Object.assign(catalogs[tag] ?? {}, texts);
 }
 
 export const loadFirstWords = (tag: Language) => addWords("first", tag);
+export const loadSiteWords = (tag: Language) => addWords("whole-site", tag);
 export const loadWords = (tag: Language) => addWords("words", tag);
 
 export function language(): Language {
@@ -37,7 +38,7 @@ export function locale(): string {
 /** Its words must be loaded. */
 export function chooseLanguage(tag: Language): void {
   chosen = tag;
-  browserStorage.setItem("language", chosen);
+  siteStorage.setItem("language", chosen);
 }
 
 export function languageNames(): [Language, string][] {

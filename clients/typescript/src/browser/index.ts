@@ -114,14 +114,25 @@ export class Ledger extends BaseLedger {
 
   /** What shows that node's gateway who calls, for a fetch of one's own. `fresh`: a new session. */
   async headers(node: string, options: { fresh?: boolean } = {}): Promise<Record<string, string>> {
-    checkTypes({ node });
     checkOptions(options, ["fresh"]);
+    const fresh = options.fresh ?? false;
+    const session = await this.#askAt(node, (link, limit) => link.session(limit, fresh));
+    return credentials(session, this.#token);
+  }
+
+  /** The party that has the signer's key, which that node finds if the signer's party is "". */
+  party(node: string): Promise<string> {
+    return this.#askAt(node, (link, limit) => link.party(limit));
+  }
+
+  async #askAt(node: string, ask: (link: Link, limit: Limit) => Promise<string>): Promise<string> {
+    checkTypes({ node });
     const link = this.#links.find(({ name }) => name === node);
     if (link === undefined) {
       throw new BadArgument("node", `'${node}' has no gateway`, "name a node of the profile");
     }
-    const session = await new Limit(SILENCE_MS)
-      .during((limit) => link.session(limit, options.fresh ?? false))
+    return new Limit(SILENCE_MS)
+      .during((limit) => ask(link, limit))
       .catch((error) => {
         if (!(error instanceof Miss)) throw error;
         const { reason, retry } = error.facts;
@@ -130,6 +141,5 @@ export class Ledger extends BaseLedger {
           ? refusal(reason, what)
           : new Unavailable(what, "try again, or at another gateway");
       });
-    return credentials(session, this.#token);
   }
 }

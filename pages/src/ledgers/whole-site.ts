@@ -1,0 +1,38 @@
+/** One site for several ledgers (docs/internals/web-ui.md). Each path runs its own pages. */
+// With all of the first load, so that the bundler makes one shared chunk.
+import "../app/app";
+import { site } from "../shell/site";
+import type { WholeSite } from "../shell/whole-site";
+import { askOthers } from "./accounts";
+import { answerParent } from "./answer";
+import { forwardCode, takeForwardedCode } from "./codes";
+import { unnamedSigner } from "./derive";
+import { SiteHome } from "./home";
+import { leaveOthers, signOutS, watchIdleness } from "./leave";
+import { AddToPasskey, Elsewhere, Hosts, Missing } from "./notices";
+import { carryOver, signInEverywhere } from "./passkey";
+import { firstLedger, nameOf } from "./paths";
+
+export const WHOLE_SITE: WholeSite = {
+  async begin() {
+    // Safari opens a passkey prompt only soon after a press, so this must not wait until then.
+    firstLedger().catch(() => undefined);
+    await watchIdleness();
+  },
+  answerParent,
+  ownName: () => nameOf(site().place.path),
+  firstLedger: async () => (await firstLedger()).id,
+  signOutS,
+  askOthers,
+  unnamedSigner,
+  signIn: signInEverywhere,
+  carryOver,
+  forwardCode,
+  takeForwardedCode,
+  leaveOthers,
+  Home: SiteHome,
+  Missing,
+  AddToPasskey,
+  Elsewhere,
+  Hosts,
+};
