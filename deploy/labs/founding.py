@@ -58,9 +58,11 @@ def home_of(lab: Lab, party: str, args: Namespace) -> str:
 
 
 def party_options(lab: Lab, name: str, args: Namespace) -> list[str]:
-    """Under strict reads, an institution's certificate names its parties and the managers."""
+    """Under strict reads, a host's certificate names its parties and the managers."""
+    if not args.strict_reads or name not in lab.hosts():
+        return []
     own = [party for party in PARTIES if home_of(lab, party, args) == name or reads_all(args)]
-    return [f"--party={party}" for party in own + args.manager] if args.strict_reads else []
+    return [f"--party={party}" for party in own + args.manager]
 
 
 def make_officer(lab: Lab, name: str, args: Namespace) -> None:
