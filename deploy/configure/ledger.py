@@ -126,14 +126,15 @@ def profile(folder: Folder, ledger: Ledger, urls: dict[str, str], prefix: str) -
                    key=lambda node: (node != own, node.institution != own.institution))
     # A gateway serves one node, and `founding keygen` names a host's first like the host.
     first = ledger.own(folder.first)
-    served = {name: min((node for node in nodes if node.institution == name), default=None,
-                        key=lambda node: (node != first, node.name != node.institution))
-              for name in urls}
+    served: dict[str, Node] = {}
+    for node in sorted(nodes, key=lambda node: (node != first, node.name != node.institution)):
+        served.setdefault(node.institution, node)
     known = folder.json("profile.json")
     return {"origin": known["origin"], "ledger_id": known["ledger_id"],
             "nodes": [{"name": node.name, "address": node.client, "institution": node.institution}
                       | ({"gateway": urls[node.institution]}
-                         if served.get(node.institution) == node else {}) for node in nodes],
+                         if node.institution in urls and served[node.institution] == node else {})
+                      for node in nodes],
             "ca": [prefix + name for name in authorities(folder)]}
 
 

@@ -337,11 +337,12 @@ class Run:
             credentials.retire_registrar(settings, folder, ledger)
         return renderer
 
-    def write_second(self, second: "Run", renderer: Renderer, changed: Node | None) -> bool:
-        """`changed`: the first node, if it may be restarting. Both down would stop the ledger."""
-        if changed and second.has_server and renderer.ledger.is_live and not self.folder.dry_run:
-            self.wait(f"the node {changed.name}, before {renderer.own.name} gets its turn",
-                      lambda _: ledgers.has_joined(self.folder, changed))
+    def write_second(self, second: "Run", renderer: Renderer, has_changed: bool) -> bool:
+        """After a change, the first node may be restarting. Both down would stop the ledger."""
+        if has_changed and renderer.ledger.is_live and not self.folder.dry_run:
+            first = renderer.ledger.own(self.folder)
+            self.wait(f"the node {first.name}, before {renderer.own.name} gets its turn",
+                      lambda _: ledgers.has_joined(self.folder, first))
             deadline = time.monotonic() + LINKS_S
             while not ledgers.can_spare_node(self.folder) and time.monotonic() < deadline:
                 time.sleep(1)
@@ -417,14 +418,12 @@ class Run:
         if self.args.replace_node:
             ledger = self.lost_server(ledger).replace_node(ledger)
         renderers = {one: one.prepare(ledger) for one in self.servers}
-        own = renderers[self].own
         has_changed = self.write(renderers[self])
         self.join_site(root, renderers[self])
         for second in self.servers[1:]:
-            has_changed |= self.write_second(second, renderers[second],
-                                             own if has_changed else None)
+            has_changed |= self.write_second(second, renderers[second], has_changed)
         if is_joining and not folder.dry_run:
-            self.join_as_voter(own)
+            self.join_as_voter(renderers[self].own)
         good = True
         for one in self.servers:
             if one.has_server and not folder.dry_run:
