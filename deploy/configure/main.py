@@ -294,7 +294,7 @@ class Run:
         folder.remember(written={name: changes.digest(data) for name, data in files.items()})
         return has_changed
 
-    def verify(self, renderer: Renderer, has_changed: bool) -> bool:
+    def verify(self, renderer: Renderer, has_changed: bool, only_backup: bool = False) -> bool:
         folder = self.folder
         ledger = self.wait("the other institutions' nodes", lambda _: True)
         before = len(self.output.events)
@@ -308,7 +308,7 @@ class Run:
                       lambda _: ledgers.has_joined(folder, renderer.own))
         reply = self.call("verify", ledger_backups=self.settings.backups.ledger,
                           directory=renderer.directory(), has_registered=has_registered,
-                          has_changed=has_changed, is_new_node=is_new_node)
+                          has_changed=has_changed, is_new_node=is_new_node, only_backup=only_backup)
         folder.remember(is_new_node=False)
         self.output.report_server(reply)
         self.output.report_findings(reply["findings"],
@@ -424,6 +424,9 @@ class Run:
             has_changed |= self.write_second(second, renderers[second], has_changed)
         if is_joining and not folder.dry_run:
             self.join_as_voter(renderers[self].own)
+        for second in self.servers[1:]:  # else the first server's doctor would miss its backup
+            if second.has_server and not folder.dry_run:
+                second.verify(renderers[second], has_changed, only_backup=True)
         good = True
         for one in self.servers:
             if one.has_server and not folder.dry_run:

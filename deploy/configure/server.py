@@ -300,6 +300,8 @@ def verify(layout: Layout, request: Request) -> Request:
         steps += backups.first_backup(layout, request["ledger_backups"], request["is_new_node"])
     if request["directory"]:
         attempt("systemctl", "start", layout.named("concordat-directory-backup"))
+    if request.get("only_backup"):
+        return {"steps": steps, "good": True, "findings": []}
     deadline = time.monotonic() + (DOCTOR_S if request["has_changed"] or steps else 0)
     while not (report := diagnose(layout))["good"] and time.monotonic() < deadline:
         time.sleep(2)
