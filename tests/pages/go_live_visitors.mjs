@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { createInterface } from "node:readline";
 import { chromium } from "playwright";
-import { addAuthenticator, comeBack } from "./journey.mjs";
+import { addAuthenticator, comeBack, evict } from "./journey.mjs";
 import { withKeyboard } from "./keyboard.mjs";
 import { PATIENCE_MS } from "./lab.mjs";
 import { serveProvider } from "./sso_servers.mjs";
@@ -44,6 +44,12 @@ async function download() {
   return { text, sha256: createHash("sha256").update(readFileSync(path)).digest("hex") };
 }
 
+async function passkeyPrompts() {
+  const { cdp, authenticatorId } = resident.authenticator;
+  const { credentials } = await cdp.send("WebAuthn.getCredentials", { authenticatorId });
+  return credentials.reduce((sum, { signCount }) => sum + signCount, 0);
+}
+
 const steps = {
   async signUp({ address, month }) {
     resident = await open(address);
@@ -64,6 +70,31 @@ const steps = {
     await resident.bringToFront();
     await comeBack(resident, invoicePage);
     return download();
+  },
+
+  async addAccount(address) {
+    await resident.goto(address);
+    await resident.press("site.passkey.add");
+    await resident.sees("passkey.created");
+    return "added";
+  },
+
+  async approveAndDownload() {
+    const { origin } = new URL(resident.url());
+    await evict(resident);
+    const before = await passkeyPrompts();
+    await resident.press("passkey.sign_in");
+    await resident.press(resident.locator('.tasks a[href*="/care/"]').first());
+    await resident.press("care.sign.submit");
+    await resident.sees("care.done.submit");
+    await resident.goto(`${origin}/${invoicePage}`);
+    return { ...(await download()), prompts: (await passkeyPrompts()) - before };
+  },
+
+  async seeCare() {
+    await resident.goto(`${new URL(resident.url()).origin}/care`);
+    await resident.isSignedIn();
+    return new URL(resident.url()).pathname;
   },
 
   async signIn(account) {

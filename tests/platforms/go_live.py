@@ -1,11 +1,15 @@
 #!/usr/bin/python3
 """The operators' guides, in order, from packages on clean Debian machines in a private network.
 
-Three operators go live from a fourth machine. A resident downloads her invoice and a staff member
-signs in. Two years pass, certificates are renewed, and a server is deleted and restored."""
+Three operators go live from a fourth machine, and a resident downloads her invoice. Then:
+
+  two_years  A staff member signs in, certificates are renewed, and a server is restored.
+  two_hosts  Two of the three add a care ledger. After one passkey prompt, the resident approves her
+             child's care and downloads that invoice. Each of the city's servers is restored."""
 import argparse
 import contextlib
 import datetime
+import functools
 import glob
 import json
 import os
@@ -27,13 +31,18 @@ from harness import check, equal, note, wait_for  # noqa: E402
 from network import Network  # noqa: E402
 
 OPERATORS = {"Anna": "ville", "Bruno": "energie", "Chloé": "social"}
+TEAMS = {"Anna and Chloé": ["ville", "social"], **{who: [name] for who, name in OPERATORS.items()}}
+CARE_HOSTS = TEAMS["Anna and Chloé"]
 HOSTS = {"hub": ["login.ville.example"], "desk": [],
-         **{name: [f"ledger.{name}.example"] for name in OPERATORS.values()}}
+         **{name: [f"ledger.{name}.example"] for name in OPERATORS.values()},
+         **{f"{name}2": [f"ledger2.{name}.example"] for name in CARE_HOSTS}}
 HOSTS["ville"].append("staff.ledger.ville.example")
 COMMANDS_MAX = 10
 DAY_S = 86400
 ZONE = zoneinfo.ZoneInfo("Europe/Paris")
 SHIFTED = {"LD_PRELOAD": "/usr/lib/clock.so", "CLOCK": "/usr/lib/clock"}
+RELAY = "relay: {host: 127.0.0.1, port: 2525, tls: none}\n  interval_s: 1"
+CHILD, PARENT, CAREGIVER = (f"roquefort.office.{one}" for one in ("c1005", "r3009", "z5005"))
 PEOPLE = """member number;name;street;postcode;city;vat;register;meter;price;note;iban;email
 organiser;Soleil;1 rue Haute;12250;Roquefort;FR00000000001;000000001;;;;FR1420041010050500013M02606
 1;Léa Martin;3 rue Haute;12250;Roquefort;;;09900000000001;;;;lea@mail.example
@@ -46,8 +55,7 @@ def blocks(page, language):
     text = (CHECKOUT / f"docs/how-to/operate/{page}.md").read_text(encoding="utf-8")
     for block in re.finditer(rf"^ *```{language}\n(.*?)^ *```$", text, re.M | re.S):
         name = text[:block.start()].rstrip().rpartition("\n")[2].removesuffix(":")
-        yield ([OPERATORS[name]] if name in OPERATORS else list(OPERATORS.values()),
-               textwrap.dedent(block[1]))
+        yield TEAMS.get(name, list(OPERATORS.values())), textwrap.dedent(block[1])
 
 
 def prepare_root(base, folder, debs, command):
@@ -67,14 +75,19 @@ class Operator:
     def __init__(self, desk, name):
         self.desk, self.name = desk, name
         self.home = Path(desk.home, name)
-        self.settings = self.home / "founding/settings.yaml"
+        self.folder = "founding"  # of the ledger that she works on
         self.home.mkdir()
         (self.home / "passphrase").touch(0o600)
         (self.home / "passphrase").write_text(f"known only to {name}\n")
 
+    @property
+    def settings(self):
+        return self.home / self.folder / "settings.yaml"
+
     def command(self, text):
         return self.desk.command(f"cd {self.name}; export CONCORDAT_PASSPHRASE_FILE=$PWD/passphrase"
-                                 f" CONCORDAT_PROFILE=$PWD/founding/profile.json; set -e\n{text}")
+                                 f" CONCORDAT_PROFILE=$PWD/{self.folder}/profile.json\n"
+                                 f"set -e\n{text}")
 
     def run(self, text):
         return subprocess.run(**self.command(text), input="yes\n", capture_output=True, text=True,
@@ -97,6 +110,7 @@ class Town:
     def __init__(self, folder, network, stack):
         self.folder, self.network, self.stack = Path(folder), network, stack
         self.servers, self.operators, self.visitors = {}, {}, None
+        self.desk = None  # the operators' machine
         self.clock = self.folder / "clock"
         self.clock.write_text(f"{0:<20}")
         self.clock.chmod(0o644)
@@ -121,9 +135,9 @@ class Town:
         host.must("update-ca-certificates")
         return host
 
-    def add_server(self, name, root, desk):
+    def add_server(self, name, root):
         host = self.servers[name] = self.boot(name, root)
-        host.machine.write("root/.ssh/authorized_keys", desk.must("cat .ssh/id_ed25519.pub"))
+        host.machine.write("root/.ssh/authorized_keys", self.desk.must("cat .ssh/id_ed25519.pub"))
         host.must("rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl start multi-user.target")
 
     def start_visitors(self, built):
@@ -150,9 +164,39 @@ class Town:
         assert not (isinstance(result, dict) and "error" in result), result["error"]
         return result
 
-    def vote(self, number):
-        wait_for(lambda: self.operators["energie"].run(f"concordat vote {number} yes"),
+    def vote(self, number, voter="energie"):
+        wait_for(lambda: self.operators[voter].run(f"concordat vote {number} yes"),
                  f"proposal {number} passes", lambda done: done.returncode == 0, 120)
+
+    def follow(self, who, block):
+        """Runs a guide's block, and delivers the files that its people then send to the others."""
+        people = [self.operators[name] for name in who]
+        if re.fullmatch(r"concordat-configure( \w+)?\n", block):
+            installation.together(people, block)
+            return
+        for sender in people:
+            sender.must(block)
+            for pattern in (f"{sender.folder}/*-founder.json", "genesis.bin", f"{sender.name}.sig",
+                            "*.request"):
+                for path in sender.home.glob(pattern):
+                    for receiver in set(self.operators.values()) - {sender}:
+                        shutil.copy(path, receiver.home)
+
+    def lose_server(self, name, root):
+        """A new machine takes its name and its backups."""
+        self.servers[name].stop()
+        shutil.rmtree(self.servers[name].machine.folder)
+        self.add_server(name, root)
+        self.desk.must(f"ssh-keygen -R {HOSTS[name][0]}")
+
+    def replace_node(self, command, number, voter):
+        """As Anna. Returns what the command says."""
+        with subprocess.Popen(**self.operators["ville"].command(command), stdout=subprocess.PIPE,
+                              text=True, stderr=subprocess.STDOUT) as process:
+            self.vote(number, voter)
+            said = process.communicate(timeout=300)[0]
+        check(process.returncode == 0, said)
+        return said
 
 
 def go_live(town):
@@ -162,16 +206,7 @@ def go_live(town):
     for who, block in blocks("go-live", "sh"):
         for name in who:
             typed[name] += len(block.replace("\\\n", "").splitlines())
-        if block == "concordat-configure\n":
-            installation.together(list(operators.values()), block)
-            continue
-        for name in who:
-            operators[name].must(block)
-        for sender in operators.values():
-            for pattern in ("founding/*-founder.json", "genesis.bin", "*.sig"):
-                for path in sender.home.glob(pattern):
-                    for receiver in set(operators.values()) - {sender}:
-                        shutil.copy(path, receiver.home)
+        town.follow(who, block)
         for name in who if "founding/proxy" in block else []:
             swap = {"ville": name, name: "ville"}
             operators[name].edit(re.sub(f"ville|{name}", lambda one: swap[one[0]], settings))
@@ -311,8 +346,7 @@ def bill_a_month(town):
          "aiosmtpd", "-n", "-l", "127.0.0.1:2525", "-c", "aiosmtpd.handlers.Mailbox",
          town.folder / "mailbox"]))
     town.stack.callback(relay.terminate)
-    anna.edit(re.sub(r"relay: .*", "relay: {host: 127.0.0.1, port: 2525, tls: none}\n"
-                     "  interval_s: 1", next(blocks("send-email", "yaml"))[1]))
+    anna.edit(re.sub(r"relay: .*", RELAY, next(blocks("send-email", "yaml"))[1]))
     anna.must(next(blocks("send-email", "sh"))[1])
 
     office = Path(server.machine.path("srv/roq"))
@@ -376,8 +410,8 @@ def pass_time(town, day):
         server.must("systemctl start concordat-backup concordat-directory-backup")
 
 
-def renew(town, desk):
-    for host in (desk, *town.servers.values()):
+def renew(town):
+    for host in (town.desk, *town.servers.values()):
         shift_clock(host)
     pass_time(town, 800)
     anna = town.operators["ville"]
@@ -393,25 +427,143 @@ def renew(town, desk):
     use_token(town)
 
 
-def restore(town, server_root, desk):
-    anna, lost = town.operators["ville"], town.servers["ville"]
-    lost.stop()
-    shutil.rmtree(lost.machine.folder)
-    town.add_server("ville", server_root, desk)
+def restore(town, server_root):
+    town.lose_server("ville", server_root)
     shift_clock(town.servers["ville"])
-    anna.must("ssh-keygen -R ledger.ville.example")
-    check("--replace-node" in anna.run("concordat-configure").stderr,
+    check("--replace-node" in town.operators["ville"].run("concordat-configure").stderr,
           "the old node is not started on an empty disk")
     _, command = next(blocks("restore-a-machine", "sh"))
-    with subprocess.Popen(**anna.command(command), stdout=subprocess.PIPE, text=True,
-                          stderr=subprocess.STDOUT) as process:
-        town.vote(3)
-        said = process.communicate(timeout=300)[0]
-    check(process.returncode == 0 and "restore the access log" in said, said)
+    check("restore the access log" in town.replace_node(command, 3, "energie"), "it is restored")
     use_token(town)
 
 
-def run(folder, debs, base, built):
+def two_years(town, server_root, _):
+    refuse_wrong_settings(town)
+    survive_mistakes(town)
+    add_services(town)
+    use_token(town)
+    invoice = download_invoice(town, bill_a_month(town))
+    renew(town)
+    restore(town, server_root)
+    equal(town.visit("comeBack")["sha256"], invoice["sha256"],
+          "on day 827 and a new machine, her passkey downloads the same invoice")
+    check("anna" in town.visit("signIn", "7f3c9a1e"), "the staff member still signs in")
+
+
+def prepare_second_root(base, folder, debs):
+    root = os.path.join(folder, "second")
+    prepare_root(base, root, debs, "sudo apt install ./concordat_*.deb"
+                 " ./concordat-{configure,node}_*.deb curl openssh-server")
+    return root
+
+
+def found_care(town):
+    anna = town.operators["ville"]
+    for operator in town.operators.values():
+        operator.folder = "care"
+    [(_, scheme)] = blocks("care-ledger", "yaml file=roquefort.yaml")
+    (anna.home / "roquefort.yaml").write_text(scheme, encoding="utf-8")
+    for who, block in blocks("care-ledger", "sh"):
+        town.follow(who, block)
+    [(_, shown)] = blocks("care-ledger", "yaml")
+    equal(set(shown.splitlines()) - set(anna.settings.read_text(encoding="utf-8").splitlines()),
+          set(), "the settings are as the guide shows them, without an edit")
+    equal(json.loads(anna.must("concordat-configure care --json"))["changes"], [],
+          "a second run changes nothing")
+    equal(town.servers["energie"].must("find /etc /var /mnt -name '*concordat*care*'"), "",
+          "the supplier's server has nothing of it")
+
+
+def check_server(town, name, instances):
+    """`instances` are as the doctor names them."""
+    server = town.servers[name]
+    findings = json.loads(server.must("concordat doctor --all --json"))["findings"]
+    equal({one.get("instance") for one in findings if one["part"] == "backups"
+           and "is verified" in one["text"]}, instances, f"{name}: each ledger has its backups")
+    equal([one["state"] for one in json.loads(server.must("concordat status --all --json"))[
+        "ledgers"]], ["good"] * len(instances), f"{name}: status shows each ledger")
+
+
+def restart_in_turn(town):
+    anna = town.operators["ville"]
+    right = anna.settings.read_text(encoding="utf-8")
+    anna.edit("server: root@ledger.ville.example\nsecond_server: ledger.ville.example\n")
+    check("runs your other node" in anna.run("concordat-configure care --force").stderr,
+          "one node is never installed over the other")
+    anna.settings.write_text(right, encoding="utf-8")
+    anna.edit("node:\n  memory_mib: 256\n")
+    equal(anna.must("concordat-configure care").count("restart concordat-node@care"), 2,
+          "a setting restarts both nodes")
+    log = "journalctl -u concordat-node@care --output=short-unix --grep '^%s ' | tail -n 1"
+    started, stopping = (float(town.servers[name].must(log % word).split()[0])
+                         for name, word in (("ville", "Started"), ("ville2", "Stopping")))
+    check(started < stopping, "the first serves again before the second stops")
+
+
+def send_timesheet(town):
+    """As in docs/how-to/use/care.md. Returns the invitation of the child's parent."""
+    anna = town.operators["ville"]
+    subprocess.run([CHECKOUT / "apps/care/demo/caseload.py", anna.home / "caseload.csv",
+                    "--clients", "5"], check=True)
+    day = (datetime.date.today().replace(day=1) - datetime.timedelta(1)).replace(day=3)
+    (anna.home / "hours.csv").write_text(f"Client number;Date;Hours\n1005;{day};3:00\n")
+    anna.must(f"""concordat care import caseload roquefort.care caseload.csv --as roquefort.office
+        concordat party write-profile {CAREGIVER} --dir caregiver
+        concordat key new {CAREGIVER} --out caregiver/{CAREGIVER}.key
+        concordat key add {CAREGIVER} --key caregiver/{CAREGIVER}.key.pub --as ville.anna""")
+    anna.edit(f"mail:\n  {RELAY}\n  from: office@ville.example\n  contracts: [roquefort.care]\n"
+              f"  parties: [{CHILD}]\n  mailboxes: {{{CHILD}: parent@mail.example}}\n")
+    anna.must("concordat-configure care")
+    wait_for(lambda: town.servers["ville"].run("cat /var/lib/concordat-mail@care/status.json"),
+             "the care ledger's mail service has had its first run", lambda done: done.stdout)
+    anna.must("concordat care import hours roquefort.care hours.csv"
+              " --profile caregiver/profile.json")
+    wait_for(lambda: any(b"parent@mail.example" in text and b"ledger.ville.example/care" in text
+                         for path in town.folder.glob("mailbox/new/*")
+                         for text in [path.read_bytes()]), "the parent gets a notice by e-mail")
+    return json.loads(anna.must(f"concordat party invite {PARENT} --as ville.anna --json"))
+
+
+def restore_both(town, server_root, second_root):
+    anna = town.operators["ville"]
+    _, first = next(blocks("restore-a-machine", "sh"))
+    [further] = [text for _, text in blocks("restore-a-machine", "console") if " care " in text]
+    town.lose_server("ville2", second_root)
+    check("--replace-node" in anna.run("concordat-configure care").stderr,
+          "the second node is not started on an empty disk")
+    check("restore the access log" in town.replace_node(further, 1, "social"), "it is restored")
+    check_server(town, "ville2", {"care"})
+
+    town.lose_server("ville", server_root)
+    town.operators["energie"].folder = "founding"
+    town.replace_node(first, 3, "energie")
+    town.replace_node(further, 2, "social")
+    check_server(town, "ville", {None, "care"})
+
+
+def two_hosts(town, server_root, make_second_root):
+    second_root = make_second_root()
+    town.operators["ville"].edit("gateway:\n  institution_name: Ville de Roquefort\n"
+                                 "  managers: [roq.office]\n")
+    invoice = download_invoice(town, bill_a_month(town))
+    for name in CARE_HOSTS:
+        town.add_server(f"{name}2", second_root)
+    found_care(town)
+    check_server(town, "ville", {None, "care"})
+    restart_in_turn(town)
+    town.visit("addAccount", send_timesheet(town)["address"])
+    visit = town.visit("approveAndDownload")
+    equal((visit["prompts"], visit["sha256"]), (1, invoice["sha256"]),
+          "after one passkey prompt, the parent approves care and downloads her energy invoice")
+    restore_both(town, server_root, second_root)
+    equal(town.visit("comeBack")["sha256"], invoice["sha256"], "on new machines, her passkey works")
+    equal(town.visit("seeCare"), "/care/", "and opens the care ledger")
+
+
+STORIES = {"two_years": two_years, "two_hosts": two_hosts}
+
+
+def run(folder, debs, base, built, story):
     """`base` is a Debian base system, and `built` where the browser tests' libraries may go."""
     assert web_site.build(built) == 0, "the browser tests' libraries are not installed"
     server_root, desk_root = (os.path.join(folder, name) for name in ("server", "desk"))
@@ -422,43 +574,36 @@ def run(folder, debs, base, built):
                  "sudo apt install ./concordat_*.deb ./concordat-configure_*.deb curl")
     with Network(HOSTS) as network, contextlib.ExitStack() as stack:
         town = Town(folder, network, stack)
-        desk = town.boot("desk", desk_root)
+        desk = town.desk = town.boot("desk", desk_root)
         desk.must("mkdir -pm 700 .ssh; ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519;"
                   " echo StrictHostKeyChecking accept-new >.ssh/config")
         for name in OPERATORS.values():
-            town.add_server(name, server_root, desk)
+            town.add_server(name, server_root)
             operator = town.operators[name] = Operator(desk, name)
             for file in ("tls.crt", "tls.key"):
                 shutil.copy(town.folder / file, operator.home)
         town.start_visitors(built)
         try:
             go_live(town)
-            refuse_wrong_settings(town)
-            survive_mistakes(town)
-            add_services(town)
-            use_token(town)
-            invoice = download_invoice(town, bill_a_month(town))
-            renew(town, desk)
-            restore(town, server_root, desk)
-            equal(town.visit("comeBack")["sha256"], invoice["sha256"],
-                  "on day 827 and a new machine, her passkey downloads the same invoice")
-            check("anna" in town.visit("signIn", "7f3c9a1e"), "the staff member still signs in")
+            story(town, server_root, functools.partial(prepare_second_root, base, folder, debs))
         except AssertionError:
             print(town.servers["ville"].run("journalctl -n 20 -u 'concordat*' --output=cat").stdout)
             raise
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("debs", help="the folder of deploy/package")
     parser.add_argument("base", help="a Debian base system with systemd; made if it is missing")
+    parser.add_argument("--story", choices=STORIES, default="two_years")
     args = parser.parse_args()
     if not os.path.exists(args.base):
         release = next(r for r in roots.CODENAMES if glob.glob(f"{args.debs}/*+deb{r}_*.deb"))
         roots.bootstrap(release, args.base, installation.SYSTEM)
     with tempfile.TemporaryDirectory(prefix="concordat-go-live-") as folder:
         os.chmod(folder, 0o755)
-        run(folder, args.debs, args.base, str(CHECKOUT / "build/pages"))
+        run(folder, args.debs, args.base, str(CHECKOUT / "build/pages"), STORIES[args.story])
 
 
 if __name__ == "__main__":
