@@ -510,9 +510,9 @@ def send_timesheet(town):
     anna.must(f"""concordat care import caseload roquefort.care caseload.csv --as roquefort.office
         concordat party write-profile {CAREGIVER} --dir caregiver
         concordat key new {CAREGIVER} --out caregiver/{CAREGIVER}.key
-        concordat key add {CAREGIVER} --key caregiver/{CAREGIVER}.key.pub --as ville.anna""")
+        concordat party add {CAREGIVER} --key caregiver/{CAREGIVER}.key.pub --as ville.anna""")
     anna.edit(f"mail:\n  {RELAY}\n  from: office@ville.example\n  contracts: [roquefort.care]\n"
-              f"  parties: [{CHILD}]\n  mailboxes: {{{CHILD}: parent@mail.example}}\n")
+              f"  parties: [{CAREGIVER}]\n  mailboxes: {{{CHILD}: parent@mail.example}}\n")
     anna.must("concordat-configure care")
     wait_for(lambda: town.servers["ville"].run("cat /var/lib/concordat-mail@care/status.json"),
              "the care ledger's mail service has had its first run", lambda done: done.stdout)
