@@ -85,10 +85,14 @@ const steps = {
     const before = await passkeyPrompts();
     await resident.press("passkey.sign_in");
     await resident.press(resident.locator('.tasks a[href*="/care/"]').first());
+    await resident.control("care.sign.submit").waitFor();
+    const unsigned = await passkeyPrompts();
     await resident.press("care.sign.submit");
     await resident.sees("care.done.submit");
+    const toSign = (await passkeyPrompts()) - unsigned; // as for every signature, on one ledger too
     await resident.goto(`${origin}/${invoicePage}`);
-    return { ...(await download()), prompts: (await passkeyPrompts()) - before };
+    const invoice = await download();
+    return { ...invoice, toSign, toSignIn: (await passkeyPrompts()) - before - toSign };
   },
 
   async seeCare() {
