@@ -22,7 +22,7 @@ longest = [
   'snapshot', 'void_blocks',
 ]
 # Twelve years on two ledgers, while the other stages are built.
-timeouts = {'office_retention_history': 3600}
+timeouts = {'office_retention_history': 3600, 'separation': 3600}
 
 # These run again as NAME_level1 in the full tier: ledgers founded by release 0.1 have another
 # storage layout and no read access control.

@@ -102,6 +102,7 @@ FULL_ONLY = [
     "bench_city",                             # the benchmark, at a tiny scale
     "directory_edits",                        # CI edits a person in the browser
     "demo",                                   # CI runs its steps in other tests
+    "separation",                             # eleven nodes, and a search of their memory
     "guide_france",                           # CI runs its steps in `demo_energy_lyon`
     "real_community_*",                       # CI runs them with generated readings
     "decades", "slow_disk", "idle",           # minutes of waiting

@@ -31,12 +31,7 @@ def entries(data):
 def contents(path):
     """Tables and packs are decoded, with their keys and their superseded entries."""
     yield path.name.encode()
-    yield from file_search.contents(str(path))
-    if path.suffix == ".sst":
-        for line in output("sst_dump", f"--file={path}", "--command=scan",
-                           "--output_hex").splitlines():
-            if line.startswith(b"'"):
-                yield bytes.fromhex(line.split(b"'")[1].decode())
+    yield from file_search.contents(str(path), keys=True)
 
 
 def holders(paths, marks):
