@@ -23,6 +23,10 @@ class Clock:
         with open(self.path, "r+", encoding="utf-8") as f:
             f.write(f"{int(days * DAY):<20}")
 
+    def advance(self, days):
+        with open(self.path, encoding="utf-8") as f:
+            self.go(int(f.read()) / DAY + days)
+
     def next_year(self):
         self.years += 1
         self.go(self.years * 365)

@@ -178,7 +178,8 @@ err bank_history_compare(struct bank_history *h, const struct past_order *past,
     TRY(read_payment(h, past, &ret->payment));
     if (ret->payment == NULL) {
         const int32_t ordered = bank_tables_day_ordered(h->tables, past->batch);
-        ret->old_iban = holders_replaced_iban(&h->tables->holders, account->party, ordered);
+        ret->old_iban =
+            issuer_list_replaced_iban(&h->tables->holders.source, account->party, ordered);
         ret->new_mandate = account->signed_day > past->batch->due;
         return err_ok();
     }
@@ -309,7 +310,8 @@ err bank_history_of(struct bank_history *h, const struct sepa_holder *account,
         accepted = accepted->older;
     }
     if (accepted == NULL) {
-        ret->previous_iban = holders_replaced_iban(&h->tables->holders, account->party, 0);
+        ret->previous_iban =
+            issuer_list_replaced_iban(&h->tables->holders.source, account->party, 0);
         for (const struct past_order *p = newest; p != NULL && ret->previous_iban == NULL;
              p = p->older) {
             struct account_difference d;
@@ -342,7 +344,7 @@ err bank_history_previous_own(struct bank_history *h, const char **ret)
         TRY(bank_history_file(h, latest, &file));
     }
     if (file == NULL || file->own == NULL) {
-        *ret = holders_replaced_iban(&b->holders, b->own->party, 0);
+        *ret = issuer_list_replaced_iban(&b->holders.source, b->own->party, 0);
     } else {
         *ret = strcmp(file->own->iban, b->own->iban) == 0 ? NULL : file->own->iban;
     }

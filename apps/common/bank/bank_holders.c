@@ -162,21 +162,8 @@ int holders_load(const struct issuer_list_request *request, struct holders *ret)
     for (size_t i = 0; i < people->count; i++) {
         take_person(&f, NULL, &people->list[i], &ret->list[i]);
     }
-    index_by(ret->source.changed, "party", &ret->changes);
     index_by(ret->source.shared, "iban", &ret->sharers);
     return findings_report(&f) ? EXIT_DONE : EXIT_USAGE;
-}
-
-const char *holders_replaced_iban(const struct holders *h, const char *party, int32_t day)
-{
-    const json_t *change = map_get(&h->changes, bytes_text(party));
-    const struct bytes old = text_of(change, "old");
-    int32_t changed = 0;
-    if (old.size == 0 || bytes_equal(old, text_of(change, "new")) ||
-        !rules_day_parse(text_of(change, "day"), &changed) || changed <= day) {
-        return NULL;
-    }
-    return json_string_value(json_object_get(change, "old"));
 }
 
 json_t *holders_sharing(const struct holders *h, const struct sepa_holder *account)
@@ -203,7 +190,6 @@ const struct sepa_holder *holders_find(const struct holders *h, const char *part
 void holders_done(struct holders *h)
 {
     free(h->list);
-    map_done(&h->changes);
     map_done(&h->sharers);
     issuer_list_done(&h->source);
     *h = (struct holders){0};

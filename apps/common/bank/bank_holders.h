@@ -8,7 +8,6 @@
 struct holders {
     struct issuer_list source;
     struct sepa_holder *list; /* owned; one for each person, perhaps without an IBAN */
-    struct map changes;       /* of source.changed, by party */
     struct map sharers;       /* of source.shared, by IBAN */
 };
 
@@ -32,9 +31,6 @@ const struct sepa_holder *holders_find(const struct holders *h, const char *part
  * European Economic Area have otherwise. False if her row lacks the city or the country. */
 bool holders_with_address(const struct holders *h, const struct sepa_holder *account,
                           struct sepa_holder *ret);
-
-/* Her former IBAN, if the list's versions show a change after that day; otherwise NULL. */
-const char *holders_replaced_iban(const struct holders *h, const char *party, int32_t day);
 
 /* A new array of the first few other parties with this IBAN; NULL if there are none. */
 json_t *holders_sharing(const struct holders *h, const struct sepa_holder *account);

@@ -82,8 +82,8 @@ static bool has_changed(struct bank_tables *b, const struct bank_plans *plans,
     if (b->holders.source.registered) {
         return issuer_list_account(&b->holders.source, account->party).changed_s > batch->made_s;
     }
-    return holders_replaced_iban(&b->holders, account->party, bank_tables_day_ordered(b, batch)) !=
-           NULL;
+    return issuer_list_replaced_iban(&b->holders.source, account->party,
+                                     bank_tables_day_ordered(b, batch)) != NULL;
 }
 
 struct bank_obstacle bank_obstacle_to_file(struct bank_tables *b, const struct bank_plans *plans,

@@ -383,13 +383,11 @@ static err load_list(struct bank_tables *b, const char *issuer)
 {
     holders_done(&b->holders);
     b->issuer = issuer;
-    const struct issuer_list_request request = {
-        .law = &b->law,
-        .folder = &b->folder,
-        .issuer = b->issuer,
-        .path = b->settings.people,
-        .changes_since = 1, /* all: a party's last order may be years old */
-        .dry_run = !b->settings.keeps_version};
+    const struct issuer_list_request request = {.law = &b->law,
+                                                .folder = &b->folder,
+                                                .issuer = b->issuer,
+                                                .path = b->settings.people,
+                                                .dry_run = !b->settings.keeps_version};
     const int code = holders_load(&request, &b->holders);
     if (code != EXIT_DONE) {
         const enum err_code refusal = code == EXIT_UNKNOWN ? ERR_TIMEOUT : ERR_DENIED;

@@ -343,11 +343,11 @@ static err load_registered(struct loading *l)
 
 /* ---- the result ---- */
 
-static void note_changed_account(struct loading *l, const struct person *p, int32_t since)
+static void note_changed_account(struct loading *l, const struct person *p)
 {
-    char ibans[2][COMMITTED_VALUE_SIZE];
-    char day[CIVIL_DATE_TEXT_MAX];
-    int64_t changed_s = 0;
+    if (p == NULL || p->cells[PEOPLE_IBAN][0] == '\0') {
+        return;
+    }
     const char *party = p->cells[PEOPLE_PARTY];
     const struct index_versions versions = index_versions(l->list.stored.index, party);
     if (versions.count < 2) {
@@ -358,29 +358,30 @@ static void note_changed_account(struct loading *l, const struct person *p, int3
     if (row == NULL || !committed_value_equal(&row->person, p, PEOPLE_IBAN)) {
         return;
     }
+    int64_t changed_s = 0;
     const struct index_row *old = index_previous_account(versions, row, &changed_s);
-    const int32_t changed = registry_day(l->request->law, changed_s);
-    if (old != NULL && changed >= since) {
-        civil_day_print(changed, day);
-        json_array_append_new(l->result->changed,
-                              json_pack("{ss so ss ss ss}", "party", party, "name",
-                                        show_text(bytes_text(p->cells[PEOPLE_NAME])), "old",
-                                        committed_value(&old->person, PEOPLE_IBAN, ibans[0]), "new",
-                                        committed_value(p, PEOPLE_IBAN, ibans[1]), "day", day));
+    if (old == NULL) {
+        return;
     }
+    char ibans[2][COMMITTED_VALUE_SIZE];
+    const int32_t day = registry_day(l->request->law, changed_s);
+    json_object_set_new(l->result->changed, party,
+                        json_pack("{ss ss si}", "old",
+                                  committed_value(&old->person, PEOPLE_IBAN, ibans[0]), "new",
+                                  committed_value(p, PEOPLE_IBAN, ibans[1]), "day", day));
 }
 
 static void note_accounts(struct loading *l)
 {
     const struct people *people = &l->result->people;
-    int32_t since = l->request->changes_since;
-    if (since == 0) {
-        since = registry_day(l->request->law, time(NULL)) - CHANGES_DAYS;
+    const char *one = l->recipient != NULL ? l->recipient : l->request->only;
+    if (one != NULL) {
+        /* A new IBAN ends her hold, so her own dues depend on it as the export does. */
+        note_changed_account(l, people_find(people, one));
+        return;
     }
     for (size_t i = 0; i < people->count && has_history(l); i++) {
-        if (people->list[i].cells[PEOPLE_IBAN][0] != '\0') {
-            note_changed_account(l, &people->list[i], since);
-        }
+        note_changed_account(l, &people->list[i]);
     }
     json_decref(l->result->shared);
     l->result->shared = shared_accounts_find(people);
@@ -409,9 +410,7 @@ static err load(struct loading *l)
     if (l->findings.fault_count > 0) {
         return err_ok();
     }
-    if (r->only == NULL && l->recipient == NULL) {
-        note_accounts(l);
-    }
+    note_accounts(l);
     if (result->registered) {
         take_accounts(l);
     }
@@ -421,7 +420,7 @@ static err load(struct loading *l)
 int issuer_list_load(const struct issuer_list_request *request, struct issuer_list *ret)
 {
     struct loading l = {.request = request, .why = &request->law->session->why, .result = ret};
-    *ret = (struct issuer_list){.changed = json_array(), .shared = json_array()};
+    *ret = (struct issuer_list){.changed = json_object(), .shared = json_array()};
     people_init(&ret->people);
     const err e = load(&l);
     const int code = findings_report(&l.findings) ? EXIT_DONE : EXIT_USAGE;
@@ -436,19 +435,37 @@ struct account_status issuer_list_account(const struct issuer_list *list, const 
     return p == NULL ? payable : list->accounts[p - list->people.list];
 }
 
-void issuer_list_warn(const struct issuer_list *list)
+static const char *change_text(const json_t *change, const char *name)
 {
-    for (size_t i = 0; i < json_array_size(list->changed); i++) {
-        const json_t *change = json_array_get(list->changed, i);
-        const char *party = json_string_value(json_object_get(change, "party"));
-        if (strcmp(party, list->owner) != 0) {
-            continue;
-        }
-        complain(EXIT_DONE, "the account of %s changed on %s from %s to %s", party,
-                 json_string_value(json_object_get(change, "day")),
-                 json_string_value(json_object_get(change, "old")),
-                 json_string_value(json_object_get(change, "new")));
+    return json_string_value(json_object_get(change, name));
+}
+
+static int32_t change_day(const json_t *change)
+{
+    return (int32_t)json_integer_value(json_object_get(change, "day"));
+}
+
+const char *issuer_list_replaced_iban(const struct issuer_list *list, const char *party,
+                                      int32_t day)
+{
+    const json_t *change = json_object_get(list->changed, party);
+    if (change == NULL || change_day(change) <= day) {
+        return NULL;
     }
+    const char *old = change_text(change, "old");
+    return old[0] == '\0' || strcmp(old, change_text(change, "new")) == 0 ? NULL : old;
+}
+
+void issuer_list_warn(const struct issuer_list *list, const struct law *law)
+{
+    const json_t *change = json_object_get(list->changed, list->owner);
+    if (change == NULL || change_day(change) < registry_day(law, time(NULL)) - CHANGES_DAYS) {
+        return;
+    }
+    char day[CIVIL_DATE_TEXT_MAX];
+    civil_day_print(change_day(change), day);
+    complain(EXIT_DONE, "the account of %s changed on %s from %s to %s", list->owner, day,
+             change_text(change, "old"), change_text(change, "new"));
 }
 
 void issuer_list_done(struct issuer_list *list)

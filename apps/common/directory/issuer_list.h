@@ -13,10 +13,9 @@ struct issuer_list_request {
     struct law *law;
     struct folder *folder; /* locked, and left so, if a version is kept */
     const char *issuer;
-    const char *path;      /* of --people; NULL: her stored list, or else her predecessor's */
-    const char *only;      /* NULL: everybody. Otherwise this party and the issuer may be all */
-    int32_t changes_since; /* the first day whose changed accounts are reported; 0: 35 days ago */
-    bool dry_run;          /* keeps no version */
+    const char *path; /* of --people; NULL: her stored list, or else her predecessor's */
+    const char *only; /* NULL: everybody. Otherwise this party and the issuer may be all */
+    bool dry_run;     /* keeps no version */
 };
 
 struct issuer_list {
@@ -26,7 +25,7 @@ struct issuer_list {
     char path[PATH_MAX];             /* of the file, for messages */
     char owner[PARTY_SIZE];          /* the issuer, or the predecessor whose list this is */
     struct account_status *accounts; /* owned; one for each person, or NULL */
-    json_t *changed;                 /* [{party, name, old, new, day}]; empty with `only` */
+    json_t *changed;                 /* {party: {old, new, day}}; with `only`, just hers */
     json_t *shared;                  /* [{iban, parties: []}]; empty with `only` */
 };
 
@@ -37,8 +36,12 @@ int issuer_list_load(const struct issuer_list_request *request, struct issuer_li
 
 struct account_status issuer_list_account(const struct issuer_list *list, const char *party);
 
+/* Her former IBAN, if the list's versions show a change after that day; otherwise NULL. */
+const char *issuer_list_replaced_iban(const struct issuer_list *list, const char *party,
+                                      int32_t day);
+
 /* Warns if the owner's own account has changed, to which her documents ask people to pay. */
-void issuer_list_warn(const struct issuer_list *list);
+void issuer_list_warn(const struct issuer_list *list, const struct law *law);
 
 /* Accepts an all-zero struct. */
 void issuer_list_done(struct issuer_list *list);

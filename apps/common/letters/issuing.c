@@ -58,7 +58,7 @@ static err open_archive(struct issuing *run)
                         run->issuer);
     }
     if (as_issuer && r->writes) {
-        issuer_list_warn(&run->list);
+        issuer_list_warn(&run->list, r->law);
     }
     return err_ok();
 }

@@ -279,11 +279,20 @@ def only_bill(desk: Desk, since: str) -> None:
     check("X-2" in report["left"][2]["likely"], "and suggests the unpaid bills of the account")
 
 
-def closed_account(desk: Desk) -> None:
+def closed_account(desk: Desk, clock: Any) -> None:
     """A rejection stays on the list until the bill is paid."""
     def unsettled() -> list[tuple[str, str, bool]]:
         listed = json.loads(desk.run("list-waiting", "--json").stdout)["rejections"]
         return [(one["holder"], one["open"], one["held"]) for one in listed if one["who"] == "X-2"]
+
+    def without_archive() -> tuple[list[str], bool]:
+        """How he is told to pay, and whether he is debited, where the rejected file is missing."""
+        where = ("--directory", desk.path("no-archive"))
+        desk.bench.run("directory", "store", desk.people, "--contract", desk.contract, "--owner",
+                       desk.own, *where)
+        cases = desk.bench.json("dues", "show", desk.contract, "bob", *where)["cases"]
+        return ([one["method"] for case in cases if case["id"] == "X-2" for one in case["payments"]],
+                "X-2" in ordered(desk.export("--only", "collect", "--dry-run", *where)))
 
     desk.day += datetime.timedelta(30)
     desk.next_day()
@@ -291,7 +300,10 @@ def closed_account(desk: Desk) -> None:
     owed = next(one["amount"] for one in batch["orders"] if one["who"] == "X-2")
     desk.bench.run("bank", "withdraw", desk.contract, batch["batch"], "X-2", "--reason", "AC04")
     equal(unsettled(), [("bob", owed, True)], "a closed account is on hold")
+    equal(without_archive(), (["transfer"], False), "so he is asked to transfer")
+    clock.advance(2)
     bank_files.move_account(desk, "bob", 31)
+    equal(without_archive(), (["debit"], True), "but not once he is debited again")
     equal(unsettled(), [("bob", owed, False)], "a new account ends the hold")
     desk.submit("bank.gateway", ("bank_received", {"ref": "counter", "who": "X-2", "amount": owed,
                                                    "booked": str(desk.day)}))
@@ -330,7 +342,7 @@ def tax(bench: Any, clock: Any) -> None:
     check("names nothing" in left["cause"] and left["why"].startswith(left["cause"] + "; --assign"),
           "without the number of a bill nothing is booked")
     punctual_debit(desk, clock, since)
-    closed_account(desk)
+    closed_account(desk, clock)
 
 
 def main(bench: Any, _args: object) -> None:
