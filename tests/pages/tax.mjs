@@ -95,10 +95,11 @@ async function debited(stage) {
   await page.route("**/desk/dues", (route) => route.fulfill({ status: 404, json: {} }));
   await page.reload();
   await showsDues(page, "TF-1002", ["unknown", 99681, page.t("dues.see_bill")]);
+  await page.sees("dues.reason.unavailable");
   await expect(page.locator(".dues-transfer")).toHaveCount(0);
   await step(stage, page, "tax-unknown");
   await page.context().close();
-  stage.ok("without the job, the page has the balance and guesses no method");
+  stage.ok("without the job, the page has the balance, guesses no method and says why");
 }
 
 async function objections(stage, office, page) {

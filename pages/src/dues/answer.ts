@@ -51,11 +51,12 @@ const PATIENCE_MS = 8000;
 const DIRECTORY = "registry.directory";
 
 const nameOf = ({ contract }: SchemaReply) => contract?.name ?? "";
+const bankOrderOf = ({ events }: SchemaReply) => events.find(({ name }) => name === "bank_order");
 
 /** Has a job take names, addresses and mandates from the issuer's stored list, if there is one. */
 export async function issuerOption(schema: SchemaReply): Promise<Record<string, string>> {
   const [roles, { owners }] = await Promise.all([headerParties(schema), listsOf(nameOf(schema))]);
-  const [orderer] = schema.events.find(({ name }) => name === "bank_order")?.signers?.parties ?? [];
+  const [orderer] = bankOrderOf(schema)?.signers?.parties ?? [];
   const issuers = roles.organiser ? [roles.organiser] : [roles.office, orderer];
   const issuer = issuers.find((one) => one && owners.includes(one));
   return issuer ? { "list-of": issuer } : {};
@@ -127,12 +128,15 @@ async function keptAnswer(schema: SchemaReply, party: string): Promise<Kept> {
   return kept;
 }
 
+const hasJobFor = (party: string) =>
+  site().desk.includes(party === visit().party ? "dues" : "dues-of");
+
 /** All her cases; undefined while the gateway cannot tell. Only managers may name another party. */
 export async function casesOf(
   schema: SchemaReply,
   party = visit().party,
 ): Promise<Dues[] | undefined> {
-  if (!site().desk.includes(party === visit().party ? "dues" : "dues-of")) return undefined;
+  if (!hasJobFor(party)) return undefined;
   return current(["dues", nameOf(schema), party], async () => {
     const { cases } = await keptAnswer(schema, party);
     return new Promise<Dues[] | undefined>((resolve) => {
@@ -151,11 +155,14 @@ export async function duesOf(
   { party = visit().party, id = party }: { party?: string | undefined; id?: string | undefined },
   balance: () => Promise<unknown>,
 ): Promise<Dues | undefined> {
-  const found = (await casesOf(schema, party))?.find((one) => one.id === id);
+  const cases = await casesOf(schema, party);
+  const found = cases?.find((one) => one.id === id);
   if (found) return found;
   const open = await balance();
   if (!(open instanceof Amount) || open.unit !== "EUR" || open.decimals !== 2) return undefined;
   const cents = Number(open.count);
-  const payments: Payment[] = cents === 0 ? [] : [{ cents, method: "unknown", day: null }];
+  const hasFailed = cases === undefined && hasJobFor(party) && bankOrderOf(schema) !== undefined;
+  const why = hasFailed ? { reason: "unavailable" } : {};
+  const payments: Payment[] = cents === 0 ? [] : [{ cents, method: "unknown", day: null, ...why }];
   return { id, open_cents: cents, payments };
 }

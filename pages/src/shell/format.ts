@@ -40,10 +40,16 @@ export function energy(value: Amount, decimals = 1): string {
   return amount(new Amount(value.count, value.decimals + 3, "kWh"), { decimals });
 }
 
+/** Intl writes "1 janvier", where French and the PDFs have "1er janvier". */
+function written(moment: Date, options: Intl.DateTimeFormatOptions): string {
+  const spellsMonth = options.dateStyle === "long" || options.month === "long";
+  const text = formatOf(Intl.DateTimeFormat, options).format(moment);
+  return spellsMonth && locale().startsWith("fr") ? text.replace(/(?<=^|\s)1(?=\s)/, "1er") : text;
+}
+
 /** "2026-07-01" */
 export function day(iso: string, options: Intl.DateTimeFormatOptions = { dateStyle: "long" }) {
-  const format = formatOf(Intl.DateTimeFormat, { ...options, timeZone: "UTC" });
-  return format.format(new Date(`${iso}T00:00:00Z`));
+  return written(new Date(`${iso}T00:00:00Z`), { ...options, timeZone: "UTC" });
 }
 
 /** "2026-07", or a day of it. */
@@ -55,7 +61,7 @@ export function time(
   moment: Date,
   options: Intl.DateTimeFormatOptions = { dateStyle: "long", timeStyle: "short" },
 ): string {
-  return formatOf(Intl.DateTimeFormat, options).format(moment);
+  return written(moment, options);
 }
 
 export function list(items: readonly string[]): string {

@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { hours, lastDayCodec, spelled, typedMinutes } from "pages/care/durations";
 import { typedDay, typedDuration, typedTime, writtenDuration } from "pages/values/days";
+import * as format from "pages/shell/format";
 import { chooseLanguage, loadWords, t } from "pages/shell/words";
 
 globalThis.fetch = async (name) => new Response(readFileSync(name));
@@ -47,6 +48,13 @@ test("only an English reader may mean the month first", (context) => {
   context.after(() => chooseLanguage("en"));
   chooseLanguage("fr");
   assert.equal(typedDay("1/7/2024"), "2024-07-01");
+});
+
+test("French writes the first of a month as an ordinal", (context) => {
+  context.after(() => chooseLanguage("en"));
+  chooseLanguage("fr");
+  assert.equal(format.day("2027-01-01"), "1er janvier 2027");
+  assert.equal(format.day("2027-01-21"), "21 janvier 2027");
 });
 
 test("a time that the clock skips or repeats is refused", () => {
