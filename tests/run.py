@@ -132,7 +132,7 @@ def select_builds(args, results):
             # -g1 is enough for stack traces, and compiles and links faster than -g.
             options = [*stage.options, "-Dc_args=-g1", *["-Dwerror=true"] * args.strict]
             build = Build(name, stage.folder)
-            failure = build.configure(options, CC=CCACHE + stage.compiler)
+            failure = build.configure(options, CC=CCACHE + stage.compiler, CC_LD=stage.linker)
         build.spare_targets = (name == "plain" and args.strict and args.part in (None, "tools")
                                and not (args.names or args.suites))
         build.selected = [test for test in build.registered if is_selected(args, name, test)]

@@ -1,5 +1,6 @@
 // `deploy/demo care` from the invitation to the payment: in Dutch, on phones, by keyboard, under
 // strict reads, each role with its own passkey. Nobody types an identifier.
+// Corrections, recoveries and budgets follow, unless it is run with --until-paid.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -728,6 +729,7 @@ async function test(given) {
   await decide(...officers);
   await failedOrder(mother);
   const bank = await pay(bram, mother);
+  if (stage.options["until-paid"]) return;
   await removeDay(...officers.toReversed());
   assert.deepEqual(await rowsOf("rijnstad.gemeente", CARE, "claim"), [], "the city reads the office's claims");
   const linde = await corrections(officers, mother);
@@ -741,4 +743,4 @@ async function test(given) {
   await delegate(mother);
 }
 
-await play(test, { story: "care" });
+await play(test, { story: "care", options: { "until-paid": { type: "boolean" } } });

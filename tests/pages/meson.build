@@ -41,6 +41,14 @@ foreach name : [
   )
 endforeach
 test(
+  'pages_care_until_paid',
+  find_program('/usr/bin/python3', 'python3'),
+  args: [files('run.py'), '--build', meson.project_build_root(), 'care_story', '--until-paid'],
+  suite: 'integration',
+  depends: [concordat, concordatd, concordat_gateway, concordat_verify, wrong_clock],
+  timeout: 1200,
+)
+test(
   'pages_every_value',
   find_program('/usr/bin/python3', 'python3'),
   args: [files('run.py'), '--build', meson.project_build_root(), 'every_value'],

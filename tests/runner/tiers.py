@@ -18,6 +18,7 @@ class Stage:
     suites: tuple[str, ...]
     ci_suites: tuple[str, ...]
     on_request: tuple[str, ...] = ()  # suites that run only when they or their tests are named
+    linker: str = "bfd"
     whole_product: bool = True        # build all that is installed, besides the tests' dependencies
 
 
@@ -35,7 +36,8 @@ ASAN = ("-Db_sanitize=address,undefined", "-Doptimization=1")
 STAGES = {
     "plain": Stage("build-test", "gcc", (), PLAIN, PLAIN),
     "asan": Stage("build-asan", "gcc", ASAN, ("unit", "vectors", "sim", "sanitized"),
-                  ("unit", "sanitized"), on_request=("integration",)),
+                  ("unit", "sanitized"), on_request=("integration",),
+                  linker="mold"),  # for hundreds of large test programs, in a third of the time
     "tsan": Stage("build-tsan", "gcc", ("-Db_sanitize=thread", "-Doptimization=1"), ("threads",),
                   ("threads",), whole_product=False),
     "fuzz": Stage("build-fuzz", "clang", ("-Dfuzz=true", *ASAN), ("fuzz-smoke",), (),
@@ -79,8 +81,15 @@ FULL_ONLY = [
     "rolling_upgrade_0_*", "policy_upgrade",  # CI builds only the latest release, and opens
     "upgrade", "state_migration",                      # the stored data of all in `compat`
     "compat_*",                               # CI opens the fixtures of releases
-    "deploy_order_earlier",                   # CI walks the templates of the last release
+    "deploy_order*",                          # CI upgrades delivered contracts in `templates`
     "product_51", "product_101", "product_151",  # more seeds of `product_1`
+    "driver_51", "driver_101", "driver_151",  # more seeds of `driver_1`
+    "contracts_quality",                      # CI runs `contracts_examples`, without mutations
+    "pages_care_story",                       # CI runs it until the first payment
+    "pages_tax", "pages_books", "pages_home",  # CI has tax and energy bills in `pages_dues_story`
+    "policy_oracle",                          # CI runs each policy's own tests
+    "member_dates",                           # CI imports member lists in `own_community`
+    "import_on_busy_machine",                 # CI imports in `import_files`
     "pages_dues_story_long",                  # CI takes eight steps in `pages_dues_story`
     "pages_site",                             # three ledgers; CI has `pages_unit`
     "rules_matrix",                           # builds with other compilers
@@ -92,9 +101,7 @@ FULL_ONLY = [
     "care_ledger_restore",                    # CI founds it in `guide_care_ledger`
     "care_funders_upgrade",                   # CI upgrades the contracts in `care_upgrade`
     "caseload_import",                        # CI reads the files in `caseload`
-    "office_retention_upgrade",               # CI upgrades one contract in `legal_holds`
-    "office_retention_history",               # CI forgets rows, and prunes in `pruning`
-    "office_retention_run",                   # CI runs the command in `office_retention`
+    "office_retention*",                      # CI has `contracts_forgetting_*` and `legal_holds`
     "import_files_rare",                      # CI imports the usual days in `import_files`
     "community_prices",                       # CI reads the files in `energy_price_files`
     "producer_years",                         # CI bills producers in `producer_sales`
@@ -131,6 +138,7 @@ APPLICATIONS = [
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
     "pages_care_desk",
+    "pages_care_until_paid",
     "pages_care_story", "pages_cases", "pages_currency", "pages_documents", "pages_sensors",
     "pages_tax", "demo_energy*", "pages_energy", "pages_accounts", "pages_books", "pages_home",
     # guides

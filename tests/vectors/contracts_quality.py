@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Every contract that is delivered: it compiles, its own tests pass, it is in the common layout, and
-its tests notice at least 90 of 100 small changes to it.
+its tests notice at least 90 of 100 small changes to it. --no-mutations leaves the last out.
 
-usage: contracts_quality.py CONCORDAT CONTRACT..."""
+usage: contracts_quality.py [--no-mutations] CONCORDAT CONTRACT..."""
 import glob
 import os
 import subprocess
@@ -17,6 +17,9 @@ def has_retention(path):
 
 
 def main():
+    mutates = "--no-mutations" not in sys.argv
+    if not mutates:
+        sys.argv.remove("--no-mutations")
     if len(sys.argv) < 3:
         raise SystemExit(__doc__)
     failures = 0
@@ -27,9 +30,10 @@ def main():
         written = [source, *glob.glob(folder + "/modules/*")] if os.path.exists(source) else [path]
         # Most of these expansions is copies and generated sweeps; the source has each rule once.
         as_written = name == "tax.rules" or has_retention(path)
-        for words in (("check", path), ("test", path),
+        mutation = ("mutate", "--least", LEAST, source if as_written else path)
+        for words in (("check", path),
                       *(("fmt", "--check", file) for file in [*written, *test_files]),
-                      ("mutate", "--least", LEAST, source if as_written else path)):
+                      ("test", path), *[mutation] * mutates):
             done = subprocess.run([sys.argv[1], "rules", *words], capture_output=True,
                                   text=True, timeout=1200, check=False)
             if done.returncode != 0:

@@ -172,6 +172,13 @@ if get_option('b_sanitize') == 'none' # a judgement on texts, and long
     suite: 'vectors',
     timeout: 900,
   )
+  test(
+    'contracts_examples',
+    python,
+    args: [files('contracts_quality.py'), '--no-mutations', concordat, contract_files],
+    suite: 'vectors',
+    timeout: 300,
+  )
 endif
 
 # Cases from real life, each with what must come out: every file of cases/.

@@ -28,7 +28,8 @@ from apps.common.demo import Story
 from apps.tax import story as tax
 
 SOLAR, MANAGER, MAILER, REQUESTS = "solar.roq", "roq.office", "mailer", "registry.requests"
-GATEWAY, MEMBERS = "https://ledger.ville.example", 200
+GATEWAY, MEMBERS = "https://ledger.ville.example", 40
+BEFORE_KILL = 12  # messages that arrive before the service is killed
 LANGUAGES = ["en", "Français", "nl-BE", "de"]
 
 
@@ -295,7 +296,7 @@ def invoices(mail: Mail) -> None:
     relay, marker = mail.relay, mail.story.folder / "directory/.backup"
     marker.touch()
     os.utime(marker, (0, 0))  # as `concordat-directory-backup init` leaves it
-    relay.hang_at = 60
+    relay.hang_at = BEFORE_KILL
     with contextlib.ExitStack() as later:
         with mail.service():
             issued = issue_invoices(mail.story)
@@ -307,17 +308,18 @@ def invoices(mail: Mail) -> None:
             check(stuck["oldest_queued"] <= stuck["round_ended"], "and its oldest message")
             check(stuck["failing_since"] <= stuck["alive"], "and since when it fails")
             later.enter_context(relay.running())
-            wait_for(lambda: len(relay.received) == 60, "60 messages arrive after the outage")
+            wait_for(lambda: len(relay.received) == BEFORE_KILL, "they arrive after the outage")
         mail.story.run("directory", "split-archive", SOLAR, party=MANAGER)
         with mail.service():
-            wait_for(lambda: mail.log.read_text().count("sent document") == MEMBERS - 60,
+            wait_for(lambda: mail.log.read_text().count("sent document") == MEMBERS - BEFORE_KILL,
                      "the rest is sent after SIGKILL, from the split archive")
         messages, relay.hang_at = relay.take(), 0
         got = {message["To"]: attachment(message) for message in messages}
         refused = issued.pop("m7@members.example")
-        check(len(got) == 199 and got == issued, "199 of 200 members get their archived invoice")
+        check(len(got) == MEMBERS - 1 and got == issued, "the others get their archived invoice")
         ids = collections.Counter((message["To"], message["Message-ID"]) for message in messages)
-        check(sorted(ids.values()) == [1] * 198 + [2] and len({id_ for _, id_ in ids}) == 199,
+        check(sorted(ids.values()) == [1] * (MEMBERS - 2) + [2]
+              and len({id_ for _, id_ in ids}) == MEMBERS - 1,
               "the one repeat has the same Message-ID, and all others differ")
         equal({message["Subject"].split()[0] for message in messages},
               {"Invoice", "Facture", "Factuur", "Rechnung"}, "each is in its member's language")
@@ -631,11 +633,11 @@ def retention(mail: Mail) -> None:
     lost, archived = sorted(records)[:2]
     records[lost].unlink()
     with contextlib.closing(sqlite3.connect(outbox)) as db, db:
-        for name, number in ("invoice-pruned", 1), (lost, 2), (archived, 150):
+        for name, number in ("invoice-pruned", 1), (lost, 2), (archived, 30):
             db.execute("INSERT INTO item VALUES (?, ?, 'post', 'document', ?, ?, ?, 0, 0, '')",
                        (name, f"{SOLAR} documents", SOLAR, f"{SOLAR}.m{number}",
                         json.dumps({"name": name})))
-    prune_member(story, 150)
+    prune_member(story, 30)
 
     def after_a_run() -> list[Any]:
         subprocess.run(mail.command("--once", contracts=[SOLAR]), env=mail.environment,
@@ -657,10 +659,10 @@ def retention(mail: Mail) -> None:
     away.replace(index)
     equal(after_a_run(), [[(MEMBERS + 2,)], [(lost,)]],
           "a pruned person and document go, and a document that was only lost stays")
-    check(b".m150" not in outbox.read_bytes(), "she has left the file")
+    check(b".m30" not in outbox.read_bytes(), "she has left the file")
     with mail.service():
-        prune_member(story, 151)
-        wait_for(lambda: b".m151" not in outbox.read_bytes(), "a running service follows too")
+        prune_member(story, 31)
+        wait_for(lambda: b".m31" not in outbox.read_bytes(), "a running service follows too")
     equal(mail.relay.take(), [], "nothing is sent again")
 
 
