@@ -80,7 +80,8 @@ export const paymentsInLetter = (text) => sentencesIn(text, IN_LETTERS);
 
 /** The table of a tax notice, which has no methods, and a past due date for what is due at once. */
 export function instalmentsInLetter(text) {
-  const [, table = ""] = /(?:Instalment due|Direct debit) on To pay((?: (?:\d{1,2} \w+ \d{4} )?€[\d,.]+)+)/.exec(plain(text)) ?? [];
+  const part = /(?:Instalment due|Direct debit) on To pay((?: (?:\d{1,2} \w+ \d{4} )?€[\d,.]+)+)/g;
+  const table = [...plain(text).matchAll(part)].map(([, rows]) => rows).join(""); // each page has the heading
   return matchesOf(table, "(?:DAY )?AMOUNT").map(({ groups }) => ({
     cents: centsOf(groups.amount),
     day: dayOf(groups.day),
