@@ -67,7 +67,11 @@ export function AllocationCard(props: { meter: Meter; day: string; readings: Rea
   return (
     <Card title={t("my.key")}>
       <Loaded load={load}>{(explanation) => <Rules explanation={explanation} />}</Loaded>
-      {counts.length > 0 && <Facts items={counts} />}
+      {counts.length > 0 && (
+        <div class="amounts">
+          <Facts items={counts} />
+        </div>
+      )}
     </Card>
   );
 }

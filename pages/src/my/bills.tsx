@@ -241,13 +241,15 @@ function OwnSales({ contract, sales }: { contract: string; sales: Sales }) {
   return (
     <>
       <Card title={t("my.sales.declare")}>
-        <Facts
-          items={[
-            [t("my.sales.energy"), euros(sum("energy_cents"))],
-            [t("my.line.excise"), euros(sum("excise_cents"))],
-            ...vat,
-          ]}
-        />
+        <div class="amounts">
+          <Facts
+            items={[
+              [t("my.sales.energy"), euros(sum("energy_cents"))],
+              [t("my.line.excise"), euros(sum("excise_cents"))],
+              ...vat,
+            ]}
+          />
+        </div>
         <p class="hint">{t("my.sales.help")}</p>
       </Card>
       <Card title={t("my.sales.invoices")}>
