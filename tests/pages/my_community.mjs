@@ -173,7 +173,7 @@ async function correction(stage, page, send) {
   await showsDues(page, "school", ...dues);
   const note = page.locator(".my-paper").filter({ hasText: "Credit note from barn" });
   await expect(note).toContainText(/already billed\s*21\.000\skWh/);
-  await expect(note).toContainText(/VAT at 10%€2\.73.*VAT at 20%-€2\.73.*VAT -€0\.33/);
+  await expect(note).toContainText(/VAT at 10%€2\.73.*VAT at 20%-€2\.73.*VAT at 10% on €3\.36 €0\.34VAT at 20% on -€3\.36 -€0\.67/);
   await stage.audit(page, "my-correction");
   const used = [{ meter: "school.in", energy: Array(96).fill(1000) }];
   await send("metering_day", { day: "2025-11-02", no: 1, made: [], used });

@@ -179,6 +179,16 @@ export class Tax extends Office {
     return `#/cases/${this.contract}/mine/bill!${id}`;
   }
 
+  /** A payment may undo a reminder's fee. The contract then orders no refund for an hour. */
+  async importStatement(...how) {
+    const accounts = await super.importStatement(...how);
+    const holds = this.accounts.map(({ party }) => this.town.run(party, ["row", "list", `${this.contract}/setting_off`]));
+    if ((await Promise.all(holds)).flat().some(({ row }) => Date.parse(row.until) > this.town.now())) {
+      await this.town.letMinutesPass(61);
+    }
+    return accounts;
+  }
+
   /** By case. A notice gets a new version whenever its payments change. */
   async currentDocuments(accounts) {
     const paths = await this.written(

@@ -204,8 +204,12 @@ export class Town {
     await Promise.all([...this.pages.values()].map((page) => page.evaluate(wakeUp)));
   }
 
+  now() {
+    return Date.now() + aheadS * 1000;
+  }
+
   async letMinutesPass(count) {
-    const timeMs = Date.now() + aheadS * 1000 + count * 60_000;
+    const timeMs = this.now() + count * 60_000;
     assert.equal(isoDay(timeMs), this.today);
     await this.#moveClock(timeMs);
   }
