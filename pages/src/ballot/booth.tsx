@@ -86,7 +86,7 @@ function Choose(props: Selection & { onChosen(chosen: number[]): void; onDone():
         ))}
       </fieldset>
       <p role="status" class={chosen.length > most ? "error" : undefined}>
-        {t("ballot.chosen", { count: chosen.length, most })}
+        {t("ballot.chosen", { count: chosen.length, most })}.
         <TotalCost election={election} chosen={chosen} />
       </p>
     </Form>
