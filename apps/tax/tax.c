@@ -41,7 +41,9 @@ static struct letter letter_of(struct arena *a, const struct tax_bill *b,
     struct letter letter = {.id = {"notice", b->debt.id, b->debt.payer, facts},
                             .state = state_of(a, b),
                             .asks_payment = true};
-    if (reminded != NULL) {
+    if (reminded == NULL) {
+        letter.unprinted = " debited=";
+    } else {
         letter.id.kind = "reminder";
         letter.id.number = arena_printf(a, "%s-%lld", b->debt.id, (long long)reminded->no);
     }

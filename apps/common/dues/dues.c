@@ -104,3 +104,11 @@ err dues_means_of_debt(struct dues *d, const char *party, int32_t day, struct du
     enter(d, party);
     return leave(d, dues_find_means(d, party, true, day, ret));
 }
+
+err dues_of_orders(struct dues *d, const char *party, const char *id, struct arena *a,
+                   struct dues_case *ret)
+{
+    *ret = (struct dues_case){.id = id, .reference = id, .last_issued = NO_DAY};
+    enter(d, party);
+    return leave(d, dues_add_orders(d, party, a, ret));
+}

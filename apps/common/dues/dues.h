@@ -66,6 +66,10 @@ struct dues_means {
 err dues_means_of_debt(struct dues *d, const char *party, int32_t day,
                        struct dues_means *ret) ERR_MUST_USE;
 
+/* Only the open orders of one bill or account of hers. They need no reads of her own. */
+err dues_of_orders(struct dues *d, const char *party, const char *id, struct arena *a,
+                   struct dues_case *ret) ERR_MUST_USE;
+
 /* ---- for a caller that reads many tax bills at once ---- */
 
 struct dues_instalment {

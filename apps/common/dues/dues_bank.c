@@ -48,6 +48,16 @@ static err read_history(struct dues *d)
     return bank_visible_read(b, &d->bank_files, &d->history);
 }
 
+/* Of those that the bank has answered. She should have funds for the ones that it has not. */
+static bool last_debit_failed(const struct bank_history *h, const char *holder)
+{
+    const struct past_order *p = bank_history_before(h, holder, &NEXT);
+    while (p != NULL && (!p->batch->collects || p->order->state == MATCH_OPEN)) {
+        p = p->older;
+    }
+    return p != NULL && bank_history_has_failed(h, p->order);
+}
+
 err dues_add_orders(struct dues *d, const char *holder, struct arena *a, struct dues_case *c)
 {
     TRY(read_history(d));
@@ -57,10 +67,12 @@ err dues_add_orders(struct dues *d, const char *holder, struct arena *a, struct 
         if (o->state != MATCH_OPEN || strcmp(o->who, c->id) != 0) {
             continue;
         }
+        const bool is_retry = o->cents > 0 && last_debit_failed(&d->history, holder);
         const struct payment order = {.cents = o->cents,
                                       .day = o->due,
                                       .due = NO_DAY,
                                       .method = o->cents > 0 ? PAYMENT_DEBIT : PAYMENT_PAYOUT,
+                                      .reason = is_retry ? PAYMENT_RETURNED : PAYMENT_USUAL,
                                       .ordered = true};
         dues_append(c, order, a);
         for (size_t i = c->count - 1; i > 0 && c->payments[i - 1].day > c->payments[i].day; i--) {

@@ -102,8 +102,10 @@ static void print_waiting(const json_t *report)
     }
     for (size_t i = 0; i < json_array_size(not_debited); i++) {
         const json_t *one = json_array_get(not_debited, i);
-        printf("%s announces a direct debit, but %s must now transfer; write a new %s\n",
-               text_of(one, "document"), text_of(one, "who"), text_of(one, "write"));
+        const bool transfers = json_is_true(json_object_get(one, "transfer"));
+        printf("%s announces a direct debit, but %s %s; write a new %s\n", text_of(one, "document"),
+               text_of(one, "who"), transfers ? "must now transfer" : "is debited another amount",
+               text_of(one, "write"));
     }
     print_mail(report);
 }
@@ -163,7 +165,7 @@ const struct command LETTER_LIST_WAITING = {
     "List the documents that are neither posted nor e-mailed\n\n"
     "Documents issued more than 30 days before the first `letter mark-posted` count as sent.\n"
     "Names the people whom a warning by e-mail has not reached, and says if mail is stuck.\n"
-    "Names those who were told of a direct debit and must now transfer.\n"
+    "Names those who were told of a direct debit that will not take place as announced.\n"
     "Also says which of the documents that you name are not written yet.\n"
     "notice-NUMBER@relieved=CENTS names the version of a tax notice that shows this relief.",
     LIST_OPTIONS,
@@ -187,6 +189,32 @@ static err read_files(struct archive *a, const struct given *g, struct arena *ar
     return e;
 }
 
+/* A job's page has checked them already. */
+static void warn_of_outdated(struct directory_command *c, struct archive *a)
+{
+    if (c->folder.in_job) {
+        return;
+    }
+    json_t *letters = json_array();
+    json_t *report = json_pack("{so}", "letters", letters);
+    for (size_t i = 0; i < document_count(c->given); i++) {
+        json_array_append_new(letters, json_pack("{ss}", "document", documents_of(c->given)[i]));
+    }
+    if (failed(overtaken_add(a, given_value(c->given, "directory"), true, report))) {
+        complain(EXIT_DONE, "warning: the letters may be outdated: %s", c->session.why.text);
+    }
+    for (size_t i = 0; i < json_array_size(letters); i++) {
+        const json_t *one = json_array_get(letters, i);
+        if (json_object_get(one, "outdated") != NULL) {
+            complain(EXIT_DONE,
+                     "warning: the payments of %s have changed since it was written; write it "
+                     "again with `concordat letter write`, and post that version",
+                     text_of(one, "document"));
+        }
+    }
+    json_decref(report);
+}
+
 static err print_letters(struct directory_command *c, struct archive *a)
 {
     const size_t count = document_count(c->given);
@@ -204,12 +232,14 @@ static err print_letters(struct directory_command *c, struct archive *a)
     e = failed(e) ? e : output_save(path, &joined, NULL, why);
     buf_done(&joined);
     arena_done(&arena);
-    if (!failed(e) && c->given->json) {
+    TRY(e);
+    warn_of_outdated(c, a);
+    if (c->given->json) {
         show_json_line(json_pack("{sI}", "letters", (json_int_t)count));
-    } else if (!failed(e)) {
+    } else {
         printf("written: %s\n", path);
     }
-    return e;
+    return err_ok();
 }
 
 static err open_and_print(struct directory_command *c)

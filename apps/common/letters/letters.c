@@ -68,6 +68,11 @@ const char *letters_payments_text(const struct dues_case *c, struct arena *a)
     return text;
 }
 
+bool letters_states_amount(const char *text, int64_t cents, struct arena *a)
+{
+    return strstr(text, arena_printf(a, "; %lld ", (long long)cents)) != NULL;
+}
+
 /* Each payment of the text ends in its method. */
 static bool has_method(const char *text, enum payment_method method, struct arena *a)
 {
@@ -102,6 +107,34 @@ static void save_payments(struct letters *l, const struct dues_case *c)
     save_ended_debit(l, archived, text);
 }
 
+static const char *without_part(const char *state, const char *name, struct arena *a)
+{
+    const char *part = strstr(state, name);
+    if (part == NULL) {
+        return state;
+    }
+    return arena_printf(a, "%.*s%s", (int)(part - state), state, part + 1 + strcspn(part + 1, " "));
+}
+
+/* The archived state if the letter would read the same, so that nobody gets it twice. */
+static const char *state_to_save(struct letters *l, const struct letter *letter)
+{
+    const struct details stored = {l->plan.archived.state, true};
+    const char *state = NULL;
+    const char *payments = NULL;
+    details_text(stored, "ledger", &state);
+    details_text(stored, "payments", &payments);
+    if (letter->unprinted == NULL || state == NULL || payments == NULL) {
+        return letter->state;
+    }
+    const char *current = letters_payments_text(letter->dues, &l->arena);
+    const bool reads_the_same =
+        current != NULL && strcmp(current, payments) == 0 &&
+        strcmp(without_part(state, letter->unprinted, &l->arena),
+               without_part(letter->state, letter->unprinted, &l->arena)) == 0;
+    return reads_the_same ? state : letter->state;
+}
+
 /* Today's details. Whoever has left the list keeps her archived ones. */
 static err save_details(struct letters *l, const struct letter *letter)
 {
@@ -110,7 +143,7 @@ static err save_details(struct letters *l, const struct letter *letter)
     const struct details archived = {plan->archived.listed, true};
     struct contact sender = listed_contact(l, l->issuing.issuer);
     struct contact recipient = listed_contact(l, letter->id.who);
-    const char *state = letter->state;
+    const char *state = state_to_save(l, letter);
     int32_t date = l->date;
     char iban[SEPA_ID_SIZE];
     plan->follows_state = state != NULL;

@@ -51,6 +51,8 @@ struct letter {
     struct archive_id id;
     /* What else it shows of the ledger, or NULL. Each change makes a new version of the letter. */
     const char *state;
+    /* A part of the state that shows only in the payments, as in " debited="; or NULL. */
+    const char *unprinted;
     bool asks_payment;
     const struct dues_case *dues; /* or NULL. Other payments also make a new version */
 };
@@ -61,6 +63,9 @@ err letters_begin(struct letters *l, const struct letter *letter) ERR_MUST_USE;
 
 /* The payments as a letter's record has them. NULL if a method is unknown. */
 const char *letters_payments_text(const struct dues_case *c, struct arena *a);
+
+/* Whether one of the payments of such a text has this amount. */
+bool letters_states_amount(const char *text, int64_t cents, struct arena *a);
 
 /* For a letter that would not be issued today, but can still be reprinted. */
 err letters_is_archived(struct letters *l, const struct archive_id *id, bool *ret) ERR_MUST_USE;

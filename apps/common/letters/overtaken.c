@@ -112,20 +112,51 @@ static bool states_other_payments(struct search *s, const json_t *record, const 
 }
 
 /* The means need no reads of her own, so only the few who have lost their debit cost any. */
-static err add_if_not_debited(struct search *s, const json_t *record, json_t *found)
+static err must_transfer(struct search *s, const json_t *record, bool *ret)
 {
-    const char *who = archive_record_text(record, "who");
     const struct dues_case *c = NULL;
     struct dues_means means;
-    TRY(dues_means_of_debt(s->dues, who, s->today, &means));
+    TRY(dues_means_of_debt(s->dues, archive_record_text(record, "who"), s->today, &means));
     TRY(means.method == PAYMENT_TRANSFER ? find_case(s, record, &c) : err_ok());
     /* A current letter may state an order that is still open, and the transfer after it. */
-    if (c != NULL && payment_any(c->payments, c->count, PAYMENT_TRANSFER) &&
-        (is_kind(record, "invoice") || states_other_payments(s, record, c))) {
+    *ret = c != NULL && payment_any(c->payments, c->count, PAYMENT_TRANSFER) &&
+           (is_kind(record, "invoice") || states_other_payments(s, record, c));
+    return err_ok();
+}
+
+/* As when an order was withdrawn and made again after a relief. An account's next invoice explains
+ * its debit, but a tax bill has only its notice. */
+static err is_debited_otherwise(struct search *s, const json_t *record, bool *ret)
+{
+    const char *stated = json_string_value(detail(record, "state", "payments"));
+    struct dues_case ordered = {0};
+    *ret = false;
+    if (stated == NULL || !is_kind(record, "notice")) {
+        return err_ok();
+    }
+    arena_reset(&s->arena);
+    TRY(dues_of_orders(s->dues, archive_record_text(record, "who"), case_of(record, &s->arena),
+                       &s->arena, &ordered));
+    for (size_t i = 0; i < ordered.count; i++) {
+        const int64_t cents = ordered.payments[i].cents;
+        *ret |= cents > 0 && !letters_states_amount(stated, cents, &s->arena);
+    }
+    return err_ok();
+}
+
+static err add_if_not_debited(struct search *s, const json_t *record, json_t *found)
+{
+    bool transfers = false;
+    bool differs = false;
+    TRY(must_transfer(s, record, &transfers));
+    TRY(transfers ? err_ok() : is_debited_otherwise(s, record, &differs));
+    if (transfers || differs) {
         const bool is_bill = is_kind(record, "notice") || is_kind(record, "reminder");
         json_array_append_new(
-            found, json_pack("{ss ss ss ss}", "document", archive_record_text(record, "key"), "who",
-                             who, "case", c->id, "write", is_bill ? "notice" : "statement"));
+            found,
+            json_pack("{ss ss ss ss sb}", "document", archive_record_text(record, "key"), "who",
+                      archive_record_text(record, "who"), "case", case_of(record, &s->arena),
+                      "write", is_bill ? "notice" : "statement", "transfer", transfers));
     }
     return err_ok();
 }

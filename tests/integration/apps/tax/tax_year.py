@@ -219,7 +219,7 @@ def write_off(city):
 
 
 def debit_ends(city):
-    """Omar is told of a direct debit. Then the amount changes, and then his mandate ends."""
+    """Omar is told of a direct debit. Then the amount and the order change, and his mandate ends."""
     def waiting():
         noon = datetime.datetime(YEAR, 8, 20, 12).timestamp()
         for record in city.work.glob("directory/*/issued/notice-TF-9*.json"):
@@ -237,6 +237,13 @@ def debit_ends(city):
         city.story.submit([OFFICE, CONTROLLER], TAX, "relieve", id="TF-9", amount="20 EUR",
                           reason=reason)
 
+    def export():
+        report = city.run(f"bank export {TAX} --due {debit_day('10-04')} --only collect --out ends")
+        return re.findall(r"DD\d{6}-\d+-\w+", report)[-1]
+
+    def versions():
+        return len(list(city.work.glob("directory/*/issued/notice-TF-9*.json")))
+
     city.story.submit(OFFICE, TAX, "assess", id="TF-9", payer=OMAR, kind="land", base="2200 EUR",
                       base_day=f"{YEAR}-01-01", object="AB 9")
     says(write(), "Nous prélèverons 620,00")
@@ -244,12 +251,28 @@ def debit_ends(city):
     relieve("Cave")
     equal(waiting(), (True, False), "one whose debit has changed is outdated")
     says(write(), "Nous prélèverons 600,00", "réduite de 20,00")
+    before, batch = versions(), export()
+    write()
+    equal(versions(), before, "the order that it announces makes no new version")
+    relieve("Remise")
+    says(write(), "Nous prélèverons 600,00")
+    equal(waiting(), (False, False), "a notice may state an order that takes too much")
+    city.run(f"bank withdraw {TAX} {batch} --reason MS03 TF-9")
+    batch = export()
+    equal(waiting(), (True, True), "the office learns that another amount is ordered")
+    equal(city.dues(OMAR, OMAR)["TF-9"],
+          [(58000, str(debit_day("10-04")), "debit", "ordered", "returned")],
+          "he still reads that the last debit has failed")
+    says(city.run(f"letter print {TAX} notice-TF-9+{versions()} --pdf post.pdf"), "have changed")
+    says(write(), "Nous prélèverons 580,00")
+    equal(waiting(), (False, False), "until it has written to him")
+    city.run(f"bank withdraw {TAX} {batch}")
     city.run(f"directory edit {TAX} {OMAR} --set mandate= --set signed=")
     equal(waiting(), (True, True), "the office learns that he must now transfer")
-    says(write(), "Merci de virer 600,00", "ne sera pas prélevée")
+    says(write(), "Merci de virer 580,00", "ne sera pas prélevée")
     equal(waiting(), (False, False), "until it has written to him")
     relieve("Grenier")
-    says(write(), "Merci de virer 580,00", "ne sera pas prélevée")
+    says(write(), "Merci de virer 560,00", "ne sera pas prélevée")
 
 
 def instalments_after_an_order(city):
