@@ -36,6 +36,7 @@ def main(bench, args):
         (BLOCK, as_its_people), (r"\b7201\b", ports[7]), (r"\b7202\b", ports[8]),
         *((f"{host}.example", f"127.0.0.{i + 1}") for i, host in enumerate(HOSTS)),
         ("founding keygen", "founding keygen --no-passphrase"),
+        ("concordat status", r"eventually \g<0>"),  # as the doctor waits for all links
         ("founding sign", "founding sign --yes"),
         (r"\Z", f"<!-- test: {'restore_each' if args.restore else 'stop_care'} -->"),
     ], setup=f"PORTS=({' '.join(ports)})\n. {Path(__file__).resolve().with_suffix('.sh')}")
