@@ -76,11 +76,20 @@ static void print_mail(const json_t *report)
     }
 }
 
+static const char *change_text(const char *change)
+{
+    if (strcmp(change, "order") == 0) {
+        return "is debited another amount, or earlier";
+    }
+    return strcmp(change, "debit") == 0 ? "is now debited and must not transfer"
+                                        : "is no longer debited and must transfer";
+}
+
 static void print_waiting(const json_t *report)
 {
     const json_t *letters = json_object_get(report, "letters");
     const json_t *unwritten = json_object_get(report, "unwritten");
-    const json_t *not_debited = json_object_get(report, "not_debited");
+    const json_t *to_correct = json_object_get(report, "to_correct");
     show_plain_output();
     if (json_array_size(letters) == 0) {
         printf("no letter waits that was issued since %s\n", text_of(report, "since"));
@@ -100,12 +109,10 @@ static void print_waiting(const json_t *report)
     for (size_t i = 0; i < json_array_size(unwritten); i++) {
         printf("not written yet: %s\n", json_string_value(json_array_get(unwritten, i)));
     }
-    for (size_t i = 0; i < json_array_size(not_debited); i++) {
-        const json_t *one = json_array_get(not_debited, i);
-        const bool transfers = json_is_true(json_object_get(one, "transfer"));
-        printf("%s announces a direct debit, but %s %s; write a new %s\n", text_of(one, "document"),
-               text_of(one, "who"), transfers ? "must now transfer" : "is debited another amount",
-               text_of(one, "write"));
+    for (size_t i = 0; i < json_array_size(to_correct); i++) {
+        const json_t *one = json_array_get(to_correct, i);
+        printf("%s is outdated: %s %s; write a new %s\n", text_of(one, "document"),
+               text_of(one, "who"), change_text(text_of(one, "change")), text_of(one, "write"));
     }
     print_mail(report);
 }
@@ -165,7 +172,7 @@ const struct command LETTER_LIST_WAITING = {
     "List the documents that are neither posted nor e-mailed\n\n"
     "Documents issued more than 30 days before the first `letter mark-posted` count as sent.\n"
     "Names the people whom a warning by e-mail has not reached, and says if mail is stuck.\n"
-    "Names those who were told of a direct debit that will not take place as announced.\n"
+    "Names those who were told of a payment that will not take place as announced.\n"
     "Also says which of the documents that you name are not written yet.\n"
     "notice-NUMBER@relieved=CENTS names the version of a tax notice that shows this relief.",
     LIST_OPTIONS,

@@ -1,5 +1,7 @@
 #include "apps/common/letters/letters.h"
 
+#include <stdlib.h>
+
 #include "apps/common/letters/details.h"
 #include "apps/common/letters/document_output.h"
 #include "apps/common/people/contacts.h"
@@ -68,9 +70,18 @@ const char *letters_payments_text(const struct dues_case *c, struct arena *a)
     return text;
 }
 
-bool letters_states_amount(const char *text, int64_t cents, struct arena *a)
+bool letters_announces_debit(const char *text, const struct payment *order, struct arena *a)
 {
-    return strstr(text, arena_printf(a, "; %lld ", (long long)cents)) != NULL;
+    const char *amount = arena_printf(a, "; %lld ", (long long)order->cents);
+    for (const char *at = strstr(text, amount); at != NULL; at = strstr(at + 1, amount)) {
+        char *method = NULL;
+        const long day = strtol(at + strlen(amount), &method, 10); /* NO_DAY is before any */
+        if (strtol(method, NULL, 10) == PAYMENT_DEBIT &&
+            (order->day == NO_DAY || day <= order->day)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Each payment of the text ends in its method. */

@@ -64,8 +64,8 @@ err letters_begin(struct letters *l, const struct letter *letter) ERR_MUST_USE;
 /* The payments as a letter's record has them. NULL if a method is unknown. */
 const char *letters_payments_text(const struct dues_case *c, struct arena *a);
 
-/* Whether one of the payments of such a text has this amount. */
-bool letters_states_amount(const char *text, int64_t cents, struct arena *a);
+/* Whether such a text has a debit of this order's amount, and promises no later day for it. */
+bool letters_announces_debit(const char *text, const struct payment *order, struct arena *a);
 
 /* For a letter that would not be issued today, but can still be reprinted. */
 err letters_is_archived(struct letters *l, const struct archive_id *id, bool *ret) ERR_MUST_USE;

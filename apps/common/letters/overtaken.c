@@ -41,19 +41,31 @@ static const json_t *detail(const json_t *record, const char *part, const char *
     return json_object_get(json_object_get(json_object_get(record, "details"), part), name);
 }
 
-static bool announces_debit(const json_t *record)
+/* PAYMENT_UNKNOWN unless it asks for money. */
+static enum payment_method announced_method(const json_t *record)
 {
     const json_t *payment = detail(record, "mail", "payment");
-    return json_integer_value(json_object_get(payment, "cents")) > 0 &&
-           json_is_false(json_object_get(payment, "transfer"));
+    const json_t *transfer = json_object_get(payment, "transfer");
+    if (json_integer_value(json_object_get(payment, "cents")) <= 0 || !json_is_boolean(transfer)) {
+        return PAYMENT_UNKNOWN;
+    }
+    return json_is_true(transfer) ? PAYMENT_TRANSFER : PAYMENT_DEBIT;
+}
+
+static int compare_texts(const json_t *record, const json_t *other, const char *name)
+{
+    return strcmp(archive_record_text(record, name), archive_record_text(other, name));
 }
 
 /* Times are cut to seconds. Of two documents in one second, that with the transfer counts. */
 static bool is_later(const json_t *record, const json_t *other)
 {
-    const int order =
-        strcmp(archive_record_text(record, "archived"), archive_record_text(other, "archived"));
-    return order != 0 ? order > 0 : !announces_debit(record);
+    if (compare_texts(record, other, "kind") == 0 && compare_texts(record, other, "number") == 0) {
+        return json_integer_value(json_object_get(record, "revision")) >
+               json_integer_value(json_object_get(other, "revision"));
+    }
+    const int order = compare_texts(record, other, "archived");
+    return order != 0 ? order > 0 : announced_method(record) != PAYMENT_DEBIT;
 }
 
 static bool is_recent(const struct search *s, const char *key)
@@ -111,26 +123,30 @@ static bool states_other_payments(struct search *s, const json_t *record, const 
     return stated != NULL && current != NULL && strcmp(current, stated) != 0;
 }
 
-/* The means need no reads of her own, so only the few who have lost their debit cost any. */
-static err must_transfer(struct search *s, const json_t *record, bool *ret)
+/* *ret stays NULL unless a debit has become a transfer, or the reverse. The means need no reads of
+ * her own, so only the few whom this concerns cost any. */
+static err find_other_method(struct search *s, const json_t *record, const char **ret)
 {
+    const bool was_debit = announced_method(record) == PAYMENT_DEBIT;
+    const enum payment_method other = was_debit ? PAYMENT_TRANSFER : PAYMENT_DEBIT;
     const struct dues_case *c = NULL;
     struct dues_means means;
     TRY(dues_means_of_debt(s->dues, archive_record_text(record, "who"), s->today, &means));
-    TRY(means.method == PAYMENT_TRANSFER ? find_case(s, record, &c) : err_ok());
+    TRY(means.method == other ? find_case(s, record, &c) : err_ok());
     /* A current letter may state an order that is still open, and the transfer after it. */
-    *ret = c != NULL && payment_any(c->payments, c->count, PAYMENT_TRANSFER) &&
-           (is_kind(record, "invoice") || states_other_payments(s, record, c));
+    if (c != NULL && payment_any(c->payments, c->count, other) &&
+        (is_kind(record, "invoice") || states_other_payments(s, record, c))) {
+        *ret = was_debit ? "transfer" : "debit";
+    }
     return err_ok();
 }
 
 /* As when an order was withdrawn and made again after a relief. An account's next invoice explains
  * its debit, but a tax bill has only its notice. */
-static err is_debited_otherwise(struct search *s, const json_t *record, bool *ret)
+static err find_other_order(struct search *s, const json_t *record, const char **ret)
 {
     const char *stated = json_string_value(detail(record, "state", "payments"));
     struct dues_case ordered = {0};
-    *ret = false;
     if (stated == NULL || !is_kind(record, "notice")) {
         return err_ok();
     }
@@ -138,25 +154,26 @@ static err is_debited_otherwise(struct search *s, const json_t *record, bool *re
     TRY(dues_of_orders(s->dues, archive_record_text(record, "who"), case_of(record, &s->arena),
                        &s->arena, &ordered));
     for (size_t i = 0; i < ordered.count; i++) {
-        const int64_t cents = ordered.payments[i].cents;
-        *ret |= cents > 0 && !letters_states_amount(stated, cents, &s->arena);
+        const struct payment *order = &ordered.payments[i];
+        if (order->cents > 0 && !letters_announces_debit(stated, order, &s->arena)) {
+            *ret = "order";
+        }
     }
     return err_ok();
 }
 
-static err add_if_not_debited(struct search *s, const json_t *record, json_t *found)
+static err add_if_changed(struct search *s, const json_t *record, json_t *found)
 {
-    bool transfers = false;
-    bool differs = false;
-    TRY(must_transfer(s, record, &transfers));
-    TRY(transfers ? err_ok() : is_debited_otherwise(s, record, &differs));
-    if (transfers || differs) {
+    const char *change = NULL;
+    TRY(find_other_method(s, record, &change));
+    TRY(change == NULL ? find_other_order(s, record, &change) : err_ok());
+    if (change != NULL) {
         const bool is_bill = is_kind(record, "notice") || is_kind(record, "reminder");
-        json_array_append_new(
-            found,
-            json_pack("{ss ss ss ss sb}", "document", archive_record_text(record, "key"), "who",
+        json_t *one =
+            json_pack("{ss ss ss ss ss}", "document", archive_record_text(record, "key"), "who",
                       archive_record_text(record, "who"), "case", case_of(record, &s->arena),
-                      "write", is_bill ? "notice" : "statement", "transfer", transfers));
+                      "write", is_bill ? "notice" : "statement", "change", change);
+        json_array_append_new(found, one);
     }
     return err_ok();
 }
@@ -176,12 +193,13 @@ static err mark_if_outdated(struct search *s, json_t *letter)
     return e;
 }
 
-static err compare(struct search *s, const json_t *letters, json_t *not_debited)
+static err compare(struct search *s, const json_t *letters, json_t *to_correct)
 {
     for (void *at = json_object_iter(s->latest); at != NULL;
          at = json_object_iter_next(s->latest, at)) {
         const json_t *record = json_object_iter_value(at);
-        TRY(announces_debit(record) ? add_if_not_debited(s, record, not_debited) : err_ok());
+        const bool asks = announced_method(record) != PAYMENT_UNKNOWN;
+        TRY(asks ? add_if_changed(s, record, to_correct) : err_ok());
     }
     for (size_t i = 0; i < json_array_size(letters); i++) {
         TRY(mark_if_outdated(s, json_array_get(letters, i)));
@@ -190,7 +208,7 @@ static err compare(struct search *s, const json_t *letters, json_t *not_debited)
 }
 
 static err compare_with_list(struct search *s, const char *directory, const json_t *letters,
-                             json_t *not_debited)
+                             json_t *to_correct)
 {
     const struct archive_request *source = &s->archive->request;
     const struct issuer_list_request request = {
@@ -200,7 +218,7 @@ static err compare_with_list(struct search *s, const char *directory, const json
     if (issuer_list_load(&request, &list) == EXIT_DONE && list.found) {
         s->dues = dues_new(&(struct dues_request){
             .archive = s->archive, .list = &list, .directory = directory, .today = s->today});
-        e = compare(s, letters, not_debited);
+        e = compare(s, letters, to_correct);
         dues_free(s->dues);
     }
     issuer_list_done(&list);
@@ -210,8 +228,8 @@ static err compare_with_list(struct search *s, const char *directory, const json
 err overtaken_add(struct archive *a, const char *directory, bool checks_letters, json_t *report)
 {
     struct law *law = a->request.law;
-    json_t *not_debited = json_array();
-    json_object_set_new(report, "not_debited", not_debited);
+    json_t *to_correct = json_array();
+    json_object_set_new(report, "to_correct", to_correct);
     if (!dues_supports(law)) {
         return err_ok();
     }
@@ -225,7 +243,7 @@ err overtaken_add(struct archive *a, const char *directory, bool checks_letters,
     err e = folder_archive_walk(a->request.folder, &s, &law->session->why, note_document);
     if (!failed(e) && json_object_size(s.latest) > 0) {
         const json_t *letters = checks_letters ? json_object_get(report, "letters") : NULL;
-        e = compare_with_list(&s, directory, letters, not_debited);
+        e = compare_with_list(&s, directory, letters, to_correct);
     }
     arena_done(&s.arena);
     json_decref(s.latest);

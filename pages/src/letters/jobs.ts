@@ -38,7 +38,7 @@ export interface Waiting {
   last_posted: { time: string; documents: string[] } | null;
   unwritten: string[];
   /** The cases whose last document announces a debit, while she must now transfer. */
-  not_debited: { document: string; case: string; write: "notice" | "statement" }[];
+  to_correct: { document: string; case: string; write: "notice" | "statement" }[];
   mail: { stuck: boolean; waiting: number | null; oldest_age_s: number | null };
   warnings: Warning[];
 }

@@ -31,7 +31,7 @@ async function readPost(office: Office): Promise<Post | undefined> {
   );
   const names = new Set(waiting.unwritten);
   const unwritten = due.filter(({ name, day }) => names.has(name) && day >= waiting.since);
-  const renewals = waiting.not_debited.map((one) => renewalOf(one.write, one.case));
+  const renewals = waiting.to_correct.map((one) => renewalOf(one.write, one.case));
   const isRenewed = ({ kind, of }: Due) =>
     renewals.some((one) => one.kind === kind && one.of === of);
   return {

@@ -45,7 +45,7 @@ export async function writeDue(contract: string, kind: Due["kind"], due: Due[], 
   return [...said.values()];
 }
 
-export function Unwritten({ post: { office, unwritten, not_debited } }: { post: Post }) {
+export function Unwritten({ post: { office, unwritten, to_correct } }: { post: Post }) {
   const list = `${office.contract} people`;
   const [people] = useList(list);
   const [findings, setFindings] = useState<Finding[]>([]);
@@ -56,8 +56,8 @@ export function Unwritten({ post: { office, unwritten, not_debited } }: { post: 
   return (
     <Card title={t("letters.unwritten")}>
       <p>{t("letters.unwritten.help", { count: format.number(unwritten.length) })}</p>
-      {not_debited.length > 0 && (
-        <p>{t("letters.not_debited", { count: format.number(not_debited.length) })}</p>
+      {to_correct.length > 0 && (
+        <p>{t("letters.to_correct", { count: format.number(to_correct.length) })}</p>
       )}
       <div class="buttons">
         {groupsOf(unwritten, "kind").map(([kind, due]) => (

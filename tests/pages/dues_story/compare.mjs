@@ -175,11 +175,13 @@ async function compareAccount(office, account, documents) {
 
 const waitingLetters = async (office) => (await office.run("letter", "list-waiting", office.contract))[0];
 
-/** The office knew, before it wrote again, of each case whose debit had become a transfer. */
-function compareEndedDebits(account, before, { not_debited: listed }) {
+/** The office knew, before it wrote again, of each case whose debit had become a transfer, or the reverse. */
+function compareEndedDebits(account, before, { to_correct: listed }) {
   for (const [id, payments] of account.stated) {
     const hasEnded = before.get(id)?.[0]?.method === "debit" && payments.some(({ method }) => method === "transfer");
     assert.ok(!hasEnded || listed.some((one) => one.case === id), `nobody is to tell ${account.name} to transfer ${id}`);
+    const hasBegun = before.get(id)?.[0]?.method === "transfer" && payments.some(({ method }) => method === "debit");
+    assert.ok(!hasBegun || listed.some((one) => one.case === id), `nobody is to tell ${account.name} not to transfer ${id}`);
   }
 }
 

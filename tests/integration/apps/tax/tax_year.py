@@ -227,7 +227,7 @@ def debit_ends(city):
         report = json.loads(city.run(f"letter list-waiting {TAX} --mark-outdated --json"))
         [letter] = [one for one in report["letters"] if one["number"] == "TF-9"]
         return letter.get("outdated", False), "TF-9" in [one["case"] for one in
-                                                         report["not_debited"]]
+                                                         report["to_correct"]]
 
     def write():
         city.run(f"letter write tax-notice {TAX} bill:TF-9 --lang fr --pdf again.pdf")
@@ -237,8 +237,8 @@ def debit_ends(city):
         city.story.submit([OFFICE, CONTROLLER], TAX, "relieve", id="TF-9", amount="20 EUR",
                           reason=reason)
 
-    def export():
-        report = city.run(f"bank export {TAX} --due {debit_day('10-04')} --only collect --out ends")
+    def export(day="10-04"):
+        report = city.run(f"bank export {TAX} --due {debit_day(day)} --only collect --out ends")
         return re.findall(r"DD\d{6}-\d+-\w+", report)[-1]
 
     def versions():
@@ -273,6 +273,17 @@ def debit_ends(city):
     equal(waiting(), (False, False), "until it has written to him")
     relieve("Grenier")
     says(write(), "Merci de virer 560,00", "ne sera pas prélevée")
+    city.run(f"directory edit {TAX} {OMAR} --set mandate=NEW-1 --set signed={YEAR}-08-20")
+    equal(waiting(), (True, True), "the office learns that he must not transfer after all")
+    says(write(), "Nous prélèverons 560,00")
+    equal(waiting(), (False, False), "until it has written to him")
+    city.run(f"directory confirm {TAX} {OMAR} --iban {play_bank.iban('FR', 2)}", party=OMAR)
+    later = export("10-11")
+    equal(waiting(), (True, False), "a later debit needs no letter")
+    write()
+    city.run(f"bank withdraw {TAX} {later}")
+    export()
+    equal(waiting(), (True, True), "an earlier one does")
 
 
 def instalments_after_an_order(city):
