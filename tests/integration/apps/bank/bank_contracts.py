@@ -291,7 +291,8 @@ def closed_account(desk: Desk, clock: Any) -> None:
         desk.bench.run("directory", "store", desk.people, "--contract", desk.contract, "--owner",
                        desk.own, *where)
         cases = desk.bench.json("dues", "show", desk.contract, "bob", *where)["cases"]
-        return ([one["method"] for case in cases if case["id"] == "X-2" for one in case["payments"]],
+        [payments] = (case["payments"] for case in cases if case["id"] == "X-2")
+        return ([one["method"] for one in payments],
                 "X-2" in ordered(desk.export("--only", "collect", "--dry-run", *where)))
 
     desk.day += datetime.timedelta(30)

@@ -219,7 +219,7 @@ def write_off(city):
 
 
 def debit_ends(city):
-    """Omar is told of a direct debit. Then the amount and the order change, and his mandate ends."""
+    """Omar is told of a direct debit. Then its amount, his mandate and its day change."""
     def waiting():
         noon = datetime.datetime(YEAR, 8, 20, 12).timestamp()
         for record in city.work.glob("directory/*/issued/notice-TF-9*.json"):
