@@ -237,7 +237,7 @@ def configuration(mail: Mail) -> None:
     check([one.addr_spec for one in message["From"].addresses] == ["office@ville.example"]
           and not {"Bcc", "X"} & set(message.keys()), "a name stays text in a header")
     report = mail.run("--check")
-    check("202 entries" in report and "task approve: 1 rows now\n" in report
+    check(f"{MEMBERS + 2} entries" in report and "task approve: 1 rows now\n" in report
           and "only a part of claim" in report, "--check shows what the profile reads")
     equal(mail.once(), [], "the first run announces no old rows")
 
