@@ -87,6 +87,9 @@ FULL_ONLY = [
     "contracts_quality",                      # CI runs `contracts_examples`, without mutations
     "pages_care_story",                       # CI runs it until the first payment
     "pages_tax", "pages_books", "pages_home",  # CI has tax and energy bills in `pages_dues_story`
+    "pages_energy",                           # and the demo's commands in `demo_energy`
+    "second_implementation",                  # CI compares with fixed vectors
+    "contracts_kinds", "contracts_strangers",  # CI runs each contract's examples and policy tests
     "policy_oracle",                          # CI runs each policy's own tests
     "member_dates",                           # CI imports member lists in `own_community`
     "import_on_busy_machine",                 # CI imports in `import_files`
@@ -151,6 +154,8 @@ SLOW_UNDER_ASAN = [
     "snapshot", "server_layout", "cli_founding", "cli_manual", "storage_logfault", "*_property",
     "audit", "audit_export", "ledger_accounts", "ledger_capacity", "ledger_erasures",
     "ledger_proposals", "ledger_restart", "bills", "import_files", "members",
+    "ledger_sweep", "ledger_brakes", "ledger_timer_queues", "ledger_timers_refused",
+    "ledger_institutions", "ledger_postings",
 ]
 
 # The only skips that the ci and full tiers accept: a test, and words of its SKIP line.
