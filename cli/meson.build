@@ -56,9 +56,25 @@ cli_dep = declare_dependency(
   include_directories: root_inc,
   dependencies: cli_deps,
 )
+# The command loads RocksDB when it first opens a store.
+lazy_rocksdb = custom_target(
+  input: [concordatd, storage_sources],
+  output: 'lazy_rocksdb.c',
+  command: [
+    find_program('../storage/lazy_rocksdb.py'), '@OUTPUT@', '@INPUT@', '--', cc.cmd_array(),
+  ],
+)
+# RocksDB finds the checksum of storage/kv_rocks.c only if it is exported.
+concordat_link_args = ['-Wl,--export-dynamic-symbol=_ZN7rocksdb6crc32c6ExtendEjPKcm']
+if get_option('b_sanitize') != 'none'
+  # A sanitizer looks up the functions that throw C++ exceptions only at the start.
+  concordat_link_args += '-Wl,--push-state,--no-as-needed,-l:libstdc++.so.6,--pop-state'
+endif
 concordat = executable(
   'concordat',
   'main.c',
+  lazy_rocksdb,
+  link_args: concordat_link_args,
   c_args: cli_args,
   link_with: cli_lib,
   link_depends: pdf_module,  # loaded at run time

@@ -494,6 +494,11 @@ class Invitations(Documents):
     def test_other_commands_do_not_load_the_renderer(self):
         self.assertNotRegex(run("ldd", CONCORDAT).stdout, "pango|cairo|qpdf|fontconfig")
 
+    def test_commands_start_without_rocksdb(self):
+        libraries = run("ldd", CONCORDAT).stdout
+        self.assertIn("libcrypto", libraries)
+        self.assertNotIn("rocksdb", libraries)
+
 
 def svg(content: str) -> bytes:
     return ('<svg xmlns="http://www.w3.org/2000/svg" xmlns:xlink="http://www.w3.org/1999/xlink" '
