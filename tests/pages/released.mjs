@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { addAuthenticator } from "./journey.mjs";
 import { BUILD, PAGES, ROOT } from "./lab.mjs";
 
-const COMMITS = { "0.2.0": "f2ea034", "0.3.0": "d630bc42" };
+const COMMITS = { "0.2.0": "f2ea034", "0.3.0": "d630bc42", "0.4.0": "a8992262" };
 export const NODES = ["ville", "energie", "social"];
 export const GATEWAYS = NODES.map((node) => `${node}/gateway`);
 

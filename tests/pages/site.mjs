@@ -3,8 +3,10 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { strFromU8, unzipSync } from "fflate";
+import { signAndReturn } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
 import { evict, step } from "./journey.mjs";
+import { Release, restart } from "./released.mjs";
 import { CONTRACT, LAB_OPTIONS, Town } from "./site_town.mjs";
 import { play } from "./stage.mjs";
 
@@ -40,13 +42,20 @@ async function showsOnly(page, ...ledgers) {
   await expect(page.locator(".service .figure strong")).toHaveText(ledgers.map(() => "€12.50"));
 }
 
-async function comeBack(page, ...ledgers) {
-  await evict(page);
+async function promptsDuring(page, work) {
   const prompts = async () => (await passkeysOn(page)).reduce((sum, { signCount }) => sum + signCount, 0);
   const before = await prompts();
-  await page.press("passkey.sign_in");
-  await showsOnly(page, ...ledgers);
-  assert.equal((await prompts()) - before, 1, "one prompt");
+  await work();
+  return (await prompts()) - before;
+}
+
+async function comeBack(page, ...ledgers) {
+  await evict(page);
+  const prompts = await promptsDuring(page, async () => {
+    await page.press("passkey.sign_in");
+    await showsOnly(page, ...ledgers);
+  });
+  assert.equal(prompts, 1, "one prompt");
 }
 
 async function enterCode(page, { party, code }) {
@@ -127,6 +136,20 @@ async function ownData(stage, town, { page, resident }) {
   const named = files.map(([, content]) => parties.filter((party) => strFromU8(content).includes(party)));
   assert.deepEqual(named, parties.map((party) => [party]));
   stage.ok("the access log covers all ledgers and each host's second node, and the export has a file for each");
+}
+
+async function signing(stage, town, { page }) {
+  async function acknowledge({ path }) {
+    await page.go(`${path}#/cases/${CONTRACT}`);
+    await page.press(page.getByRole("link", { name: /acknowledge/i }));
+    await signAndReturn(page);
+  }
+  await comeBack(page, ...town.ledgers);
+  assert.equal(await promptsDuring(page, () => acknowledge(town.care)), 0);
+  await page.evaluate(() => sessionStorage.setItem("signed-in-at", Date.now() - 301_000));
+  assert.equal(await promptsDuring(page, () => acknowledge(town.energy)), 1);
+  await page.go("/");
+  stage.ok("her sign-in confirms a signature on any ledger, but only for five minutes");
 }
 
 async function signOut(stage, town, { page }) {
@@ -241,13 +264,13 @@ async function lostPhone(stage, town, { page: lost, resident }) {
   await page.context().close();
 }
 
-/** The gateway of the social services has one ledger, and the same host name as the site. */
+/** The gateway of the social services has the same host name as the site, and serves the pages of release 0.4. */
 async function olderPasskey(stage, town) {
   const { tax, care } = town;
+  const { site } = new Release("0.4.0");
+  await restart(stage, ["social/gateway"], (text) => text.replace(/^pages:.*/m, `pages: ${JSON.stringify(site)}`));
   const [page, resident] = [await town.phone({ node: "social" }), await town.resident(tax, care)];
-  const before = town.requests.length;
   await createPasskey(page, tax, resident);
-  assert.ok(!town.requests.slice(before).some(({ url }) => url.includes("whole-site")));
   assert.ok(atob((await passkeysOn(page))[0].userHandle).startsWith(`${resident.tax.party} `));
   await page.goto(town.origin);
   await comeBack(page, tax);
@@ -255,7 +278,7 @@ async function olderPasskey(stage, town) {
   await page.press("keys.paper.make");
   await expect(page.locator("[data-code]")).toHaveCount(2);
   await comeBack(page, tax, care);
-  stage.ok("a passkey from before the site had several ledgers signs in, and takes a care account");
+  stage.ok("a passkey that release 0.4 has made signs in, and takes a care account");
   await page.context().close();
 }
 
@@ -280,6 +303,31 @@ async function browserKeys(stage, town) {
   await page.context().close();
 }
 
+/** The supplier's gateway is in no site. */
+async function oneLedger(stage, town) {
+  const [page, resident] = [await town.phone({ node: "energie" }), await town.resident(town.tax)];
+  const before = town.requests.length;
+  await createPasskey(page, town.tax, resident);
+  assert.ok(!town.requests.slice(before).some(({ url }) => url.includes("whole-site")));
+  stage.ok("a site with one ledger loads none of this");
+  await page.context().close();
+}
+
+async function keyFile(stage, town) {
+  const { care, energy } = town;
+  const officer = "care.officer";
+  const key = await care.lab.party(officer);
+  const page = await town.phone({ at: `${energy.path.slice(1)}#/staff` });
+  await page.upload("entry.file", key);
+  await page.press("entry.file.go");
+  await page.waitForURL(`${town.origin}${care.path}`);
+  await page.isSignedIn();
+  const told = town.requests.filter(({ text }) => text.includes(officer));
+  assert.deepEqual([...new Set(told.map(({ url }) => town.ledgerOf(url).name))], ["care"]);
+  stage.ok("a key file on the wrong page signs in to its own ledger, and no other learns the name");
+  await page.context().close();
+}
+
 async function separation(stage, town) {
   const sent = town.requests.map(({ url, text }) => ({ to: town.ledgerOf(url), text }));
   for (const ledger of town.ledgers) {
@@ -299,8 +347,8 @@ await play(
     const town = new Town(stage);
     await town.up();
     const runs = (part) => stage.options.only?.includes(part.name) ?? true;
-    for (const part of [invitations, olderPasskey, browserKeys].filter(runs)) await part(stage, town);
-    const parts = [ownData, signOut, outage, lostPhone].filter(runs);
+    for (const part of [invitations, olderPasskey, oneLedger, browserKeys, keyFile].filter(runs)) await part(stage, town);
+    const parts = [ownData, signing, signOut, outage, lostPhone].filter(runs);
     const person = parts.length > 0 && (await settled(town));
     for (const part of parts) await part(stage, town, person);
     await separation(stage, town);

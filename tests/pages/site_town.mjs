@@ -25,6 +25,7 @@ async function furnish({ lab, name, task, title }) {
   await lab.run("contract", "deploy", lab.scratch("site.rules", readFileSync(new URL("site.rules", import.meta.url))));
   const view = [
     { name: "total", if: "me in notice", let: { open: "notice[me].amount" }, figures: ["open"], card: "open" },
+    { name: "reply", if: "me in notice", actions: [{ event: "acknowledge" }] },
     { name: "notices", rows: "notice", where: "who == me", columns: ["amount"], attention: "true" },
   ];
   const labels = { "title": { en: title }, "view.notices.attention": { en: task }, "field.open": { en: "Amount" } };

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import type { Values as Cells } from "../directory/fields";
 import { editPerson, removeMeter, tryEdit } from "../directory/person";
-import { confirmPresence } from "../entry/passkey";
+import { confirmSigning } from "../entry/passkey";
 import { insist, submitAll } from "../outbox/requests";
 import { Field, Form } from "../shell/controls";
 import { t, UserError } from "../shell/words";
@@ -41,7 +41,7 @@ async function replace({ member, meter, number }: Props, right: string | undefin
   for (const { action, args } of events.filter(({ action }) => action !== "settle_day")) {
     insist((args.owner ?? args.who) === party, `${action} ${args.meter}`);
   }
-  await (rows.length > 0 ? editPerson(edit) : confirmPresence());
+  await (rows.length > 0 ? editPerson(edit) : confirmSigning());
   await submitAll(requests);
   await removeMeter(of.name, party, { meter: number, price });
 }

@@ -1,6 +1,6 @@
 /** The requests that wait for the visitor, those that she has sent, and declining one. */
 import { useState } from "preact/hooks";
-import { confirmPresence } from "../entry/passkey";
+import { confirmSigning } from "../entry/passkey";
 import { Action, Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Table } from "../shell/layout";
@@ -33,7 +33,7 @@ export function Queue() {
     return Promise.all([waitingRequests("who"), waitingRequests("sender"), answeredRequests()]);
   }, []);
   const head = t("cosign.request");
-  const withdraw = (one: Waiting) => confirmPresence().then(() => withdrawRequest(one));
+  const withdraw = (one: Waiting) => confirmSigning().then(() => withdrawRequest(one));
   return (
     <Loaded load={load}>
       {([waiting, sent, answered]) => (
@@ -113,7 +113,7 @@ export function Decline({ waiting, onDeclined }: { waiting: Waiting; onDeclined(
     if (size === 0) throw new UserError(t("cosign.decline.why"));
     if (size > REASON_BYTES_MAX)
       throw new UserError(t("forms.text.long", { count: REASON_BYTES_MAX }));
-    await confirmPresence();
+    await confirmSigning();
     await declineRequest(waiting, reason.trim());
     onDeclined();
   }

@@ -125,6 +125,7 @@ function ByFile() {
   }
   async function run(): Promise<void> {
     if (keys === undefined) throw new UserError(t("entry.file.none"));
+    if (await wholeSite()?.forwardKeyFile(partyOf(party), keys)) return;
     const signer = await WebCryptoSigner.from(partyOf(party), keys);
     await signIn({ signer }).catch((cause) => {
       throw isKeyRefused(cause) ? new UserError(t("entry.file.unknown"), { cause }) : cause;

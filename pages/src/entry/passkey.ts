@@ -127,6 +127,11 @@ export async function signInWithPasskey(): Promise<void> {
   });
 }
 
+/** Before she signs a request. A change of keys always needs confirmPresence. */
+export async function confirmSigning(): Promise<void> {
+  if (!wholeSite()?.hasJustSignedIn()) await confirmPresence();
+}
+
 /** Asks again for the passkey that this visit began with, if any. Throws UserError. */
 export async function confirmPresence(): Promise<void> {
   const { identity, party } = visit();

@@ -3,7 +3,7 @@
 import { stored } from "../directory/list";
 import { findPerson } from "../directory/person";
 import { REGISTRY } from "../directory/registry";
-import { confirmPresence } from "../entry/passkey";
+import { confirmSigning } from "../entry/passkey";
 import { LANGUAGES } from "../gen/words";
 import {
   type Actor,
@@ -62,7 +62,7 @@ export async function runAndSeal<Args>(name: string, order: Order, as: Actor = v
   const isSeal = ({ contract, action, args }: Event<{ list_of?: string }>) =>
     contract === REGISTRY && action === "seal" && args.list_of === order.options?.contract;
   const seals = all.filter(({ events }) => events.every(isSeal));
-  if (seals.length > 0) await confirmPresence();
+  if (seals.length > 0) await confirmSigning();
   await submitAll(seals);
   return {
     ...work,

@@ -5,6 +5,7 @@ import { authenticate } from "../entry/passkey";
 import { site } from "../shell/site";
 import { recall } from "../shell/store";
 import { forgetVisitor, keepVisitor, signIn } from "../shell/visit";
+import { siteTabStorage } from "../shell/web-storage";
 import type { Assertion, NewPasskey } from "../shell/whole-site";
 import { t, UserError } from "../shell/words";
 import {
@@ -18,6 +19,16 @@ import {
 import { isNamedOn, keysOn } from "./derive";
 import { type Finding, findAt, whyNotFound } from "./find";
 import { allPaths, ledgerAt, nameOf, ownLedger } from "./paths";
+
+/** In this tab's storage: when a passkey last signed her in, in milliseconds. */
+const SIGNED_IN_AT = "signed-in-at";
+const JUST_NOW_MS = 5 * 60_000;
+
+/** Somebody who comes for one task, on whichever ledger, then answers a single prompt. */
+export function hasJustSignedIn(): boolean {
+  const ageMs = Date.now() - Number(siteTabStorage.getItem(SIGNED_IN_AT));
+  return ageMs >= 0 && ageMs < JUST_NOW_MS;
+}
 
 const isHere = ({ path }: Finding) => path === site().place.path;
 const knownIn = (findings: Finding[]) => findings.filter((one) => one.is === "known");
@@ -46,6 +57,7 @@ export async function signInEverywhere(assertion: Assertion): Promise<void> {
   // Whoever was signed in may be somebody else.
   for (const { place } of await otherAccounts()) await forgetVisitor(place.scope);
   await signInElsewhere(findings, assertion);
+  siteTabStorage.setItem(SIGNED_IN_AT, `${Date.now()}`);
   const known = knownIn(findings);
   const own = known.find(isHere);
   if (own) return signIn({ signer: own.signer, passkey: assertion.id });

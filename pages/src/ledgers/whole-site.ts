@@ -5,12 +5,12 @@ import { site } from "../shell/site";
 import type { WholeSite } from "../shell/whole-site";
 import { askOthers } from "./accounts";
 import { answerParent } from "./answer";
-import { forwardCode, takeForwardedCode } from "./codes";
 import { unnamedSigner } from "./derive";
+import { forwardCode, forwardKeyFile, takeForwardedCode } from "./forward";
 import { SiteHome } from "./home";
 import { leaveOthers, signOutS, watchIdleness } from "./leave";
 import { AddToPasskey, Elsewhere, Hosts, Missing } from "./notices";
-import { carryOver, signInEverywhere } from "./passkey";
+import { carryOver, hasJustSignedIn, signInEverywhere } from "./passkey";
 import { firstLedger, nameOf } from "./paths";
 
 export const WHOLE_SITE: WholeSite = {
@@ -26,7 +26,9 @@ export const WHOLE_SITE: WholeSite = {
   askOthers,
   unnamedSigner,
   signIn: signInEverywhere,
+  hasJustSignedIn,
   carryOver,
+  forwardKeyFile,
   forwardCode,
   takeForwardedCode,
   leaveOthers,

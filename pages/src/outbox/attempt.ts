@@ -3,7 +3,7 @@ import { fromBinary } from "@bufbuild/protobuf";
 import { base64Encode } from "@bufbuild/protobuf/wire";
 import type { Request, Time } from "concordat";
 import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
-import { confirmPresence } from "../entry/passkey";
+import { confirmSigning } from "../entry/passkey";
 import type { DraftVersion } from "../shell/drafts";
 import { cancelPrompt } from "../shell/prompt";
 import { forget, keep } from "../shell/store";
@@ -62,9 +62,9 @@ export class Attempt {
   }
 
   /** Returns when she confirmed. */
-  async #confirmPresence(): Promise<number> {
+  async #confirmSigning(): Promise<number> {
     this.#isPrompting = true;
-    await confirmPresence().finally(() => {
+    await confirmSigning().finally(() => {
       this.#isPrompting = false;
     });
     return Date.now();
@@ -75,7 +75,7 @@ export class Attempt {
     const { intent, item } = this;
     let request: Request;
     try {
-      const [pressed] = await Promise.all([this.#confirmPresence(), this.#stored]);
+      const [pressed] = await Promise.all([this.#confirmSigning(), this.#stored]);
       const [notAfter, remote = [], fingerprint] = await Promise.all([
         nextExpiry(visit().ledger),
         intent.findDuplicates?.(),

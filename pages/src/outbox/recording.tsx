@@ -2,7 +2,7 @@
 
 import type { Done, Outcome } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { confirmPresence } from "../entry/passkey";
+import { confirmSigning } from "../entry/passkey";
 import { Action } from "../shell/controls";
 import { Notice } from "../shell/layout";
 import { retryUnknownNames } from "../shell/names";
@@ -75,7 +75,7 @@ export function Recording(props: {
     return () => removeEventListener("beforeunload", warn);
   }, [answered === undefined || ended]);
   async function record(): Promise<void> {
-    await confirmPresence();
+    await confirmSigning();
     if (answered === undefined) await props.check?.();
     setAnswered(run.answers.length);
     for (const request of requests.slice(run.answers.length)) {

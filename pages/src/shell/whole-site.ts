@@ -63,10 +63,14 @@ export interface WholeSite {
   unnamedSigner(party: string, secret: Uint8Array, ledger: string): Promise<WebCryptoSigner>;
   /** On every ledger that knows the passkey. */
   signIn(assertion: Assertion): Promise<void>;
+  /** Whether her passkey has signed her in within the last five minutes, in this tab. */
+  hasJustSignedIn(): boolean;
   /** Adds a passkey to the other accounts that she has opened with this visit's passkey. */
   carryOver(assertion: Assertion): Promise<void>;
   /** True if the code is another ledger's, whose page then opens with it. Throws if it is none's. */
   forwardCode(party: string, typed: string): Promise<boolean>;
+  /** The same for a key file, with which she is then signed in there. */
+  forwardKeyFile(party: string, keys: CryptoKeyPair): Promise<boolean>;
   takeForwardedCode(): string | undefined;
   /** Gives the path of a ledger where she must still decide about her only key, if `mayAsk`. */
   leaveOthers(mayAsk: boolean): Promise<string | undefined>;

@@ -3,7 +3,7 @@
 import { type Request, Time } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { confirmPresence } from "../entry/passkey";
+import { confirmSigning } from "../entry/passkey";
 import { nextExpiry } from "../outbox/clock";
 import { href } from "../shell/address";
 import { Action, save } from "../shell/controls";
@@ -74,7 +74,7 @@ export function SignAndPassOn(props: {
 }) {
   const [signed, setSigned] = useState<{ request: Request; who?: string | undefined }>();
   async function run(): Promise<void> {
-    await confirmPresence();
+    await confirmSigning();
     const request = await props.sign(new Time((await nextExpiry(visit().ledger)).ns + WEEK_NS));
     // Her signature must not be lost: if the queue fails, she gets the link.
     const who = await askNextSigner(request, [...(props.earlier ?? []), visit().party]).catch(
