@@ -315,15 +315,16 @@ async function oneLedger(stage, town) {
 
 async function keyFile(stage, town) {
   const { care, energy } = town;
-  const officer = "care.officer";
-  const key = await care.lab.party(officer);
-  const page = await town.phone({ at: `${energy.path.slice(1)}#/staff` });
+  const officer = "meter.reader";
+  const key = await energy.lab.party(officer);
+  const page = await town.phone({ at: `${care.path.slice(1)}#/staff` });
   await page.upload("entry.file", key);
   await page.press("entry.file.go");
-  await page.waitForURL(`${town.origin}${care.path}`);
+  await page.waitForURL(`${town.origin}${energy.path}`);
   await page.isSignedIn();
-  const told = town.requests.filter(({ text }) => text.includes(officer));
-  assert.deepEqual([...new Set(told.map(({ url }) => town.ledgerOf(url).name))], ["care"]);
+  const told = () => town.requests.filter(({ text }) => text.includes(officer));
+  await stage.until("her page has called its ledger", async () => told().length > 0);
+  assert.deepEqual([...new Set(told().map(({ url }) => town.ledgerOf(url).name))], ["energy"]);
   stage.ok("a key file on the wrong page signs in to its own ledger, and no other learns the name");
   await page.context().close();
 }
