@@ -113,7 +113,7 @@ static void slot_end(struct slot *s)
     require(d->busy > 0);
     s->busy = false;
     d->busy--;
-    if (!d->stopped) {
+    if (!d->stopped && !maker_finished(d->o.maker)) {
         slot_next(s);
     }
 }

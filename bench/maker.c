@@ -34,9 +34,10 @@ struct maker {
     struct bytes contract; /* its name: a view into the program */
     struct signer office;
     struct signer *debtors; /* options->keys of them */
-    uint64_t random; /* state of the generator of transfers */
-    int64_t *cents;  /* of each account, as it must be */
-    bool *asked;     /* of each account: cents is what a node said */
+    uint64_t random;        /* state of the generator of transfers */
+    int64_t *cents;         /* of each account, as it must be */
+    bool *asked;            /* of each account: cents is what a node said */
+    uint32_t opened;        /* with --open: the accounts below have been credited */
     struct event *events;
     struct buf json, args, body, envelope;
 };
@@ -167,11 +168,30 @@ void maker_free(struct maker *m)
 
 /* ---- making ---- */
 
-static void choose(struct maker *m, struct transfer *t)
+static uint32_t transfers_of_event(const struct maker *m)
 {
-    t->debtor = next_below(m, m->options->keys > 0 ? m->options->keys : m->options->accounts);
-    t->creditor = next_below(m, m->options->accounts - 1);
-    t->creditor += t->creditor >= t->debtor ? 1 : 0;
+    return m->options->list > 0 ? m->options->list : 1;
+}
+
+static const char *action_of(const struct maker *m)
+{
+    return m->options->list > 0 ? "pay_all" : "pay";
+}
+
+/* A debtor that signs pays all the transfers of its request. */
+static void choose(struct maker *m, const struct made *made, struct transfer *t)
+{
+    const struct options *o = m->options;
+    t->debtor = o->keys == 0           ? next_below(m, o->accounts)
+                : t == made->transfers ? next_below(m, o->keys)
+                                       : made->transfers[0].debtor;
+    if (o->open) {
+        m->opened += m->opened % o->accounts == t->debtor ? 1 : 0; /* the debit opens it */
+        t->creditor = m->opened++ % o->accounts;
+    } else {
+        t->creditor = next_below(m, o->accounts - 1);
+        t->creditor += t->creditor >= t->debtor ? 1 : 0;
+    }
     t->cents = 1 + next_below(m, CENTS_MAX);
     require(t->debtor != t->creditor);
     require(t->creditor < m->options->accounts);
@@ -192,21 +212,34 @@ static void put_note(struct maker *m)
     buf_put_text(&m->json, "\"");
 }
 
-/* Appends the arguments of one transfer to m->args. */
-static err put_args(struct maker *m, const struct transfer *t, struct errtext *reterr)
+static void put_transfer(struct maker *m, const struct transfer *t)
 {
     char debtor[MAKER_NAME_MAX];
     char creditor[MAKER_NAME_MAX];
     maker_account(m, t->debtor, debtor);
     maker_account(m, t->creditor, creditor);
-    buf_clear(&m->json);
     buf_printf(&m->json, "{\"debtor\":\"%s\",\"creditor\":\"%s\",\"amount\":\"%u.%02u EUR\"",
                debtor, creditor, t->cents / 100, t->cents % 100);
     if (m->options->note > 0) {
         put_note(m);
     }
     buf_put_u8(&m->json, '}');
-    return rules_args_from_json(m->program, bytes_text("pay"), buf_bytes(&m->json), &m->args,
+}
+
+/* Chooses the transfers of one event, and appends its arguments to m->args. */
+static err put_args(struct maker *m, struct made *made, size_t event, struct errtext *reterr)
+{
+    const uint32_t count = transfers_of_event(m);
+    buf_clear(&m->json);
+    buf_put_text(&m->json, m->options->list > 0 ? "{\"items\":[" : "");
+    for (uint32_t i = 0; i < count; i++) {
+        struct transfer *t = &made->transfers[event * count + i];
+        choose(m, made, t);
+        buf_put_text(&m->json, i > 0 ? "," : "");
+        put_transfer(m, t);
+    }
+    buf_put_text(&m->json, m->options->list > 0 ? "]}" : "");
+    return rules_args_from_json(m->program, bytes_text(action_of(m)), buf_bytes(&m->json), &m->args,
                                 reterr);
 }
 
@@ -215,11 +248,10 @@ static err make_events(struct maker *m, struct made *made, struct errtext *reter
     size_t at = 0;
     buf_clear(&m->args);
     for (uint32_t i = 0; i < m->options->events; i++) {
-        choose(m, &made->transfers[i]);
         size_t before = m->args.size;
-        TRY(put_args(m, &made->transfers[i], reterr));
+        TRY(put_args(m, made, i, reterr));
         m->events[i] = (struct event){.contract = m->contract,
-                                      .action = bytes_text("pay"),
+                                      .action = bytes_text(action_of(m)),
                                       .args = {NULL, m->args.size - before}};
     }
     if (m->args.overflow) {
@@ -235,7 +267,8 @@ static err make_events(struct maker *m, struct made *made, struct errtext *reter
 static void made_init(const struct maker *m, struct made *ret)
 {
     if (ret->transfers == NULL) {
-        ret->transfers = mem_new(m->options->events, sizeof *ret->transfers);
+        ret->transfers =
+            mem_new((size_t)m->options->events * transfers_of_event(m), sizeof *ret->transfers);
         buf_init(&ret->message, MADE_BYTES_MAX);
     }
     buf_clear(&ret->message);
@@ -303,12 +336,20 @@ void made_done(struct made *made)
 
 /* ---- keeping account ---- */
 
+bool maker_finished(const struct maker *m)
+{
+    return m->opened >= m->options->accounts;
+}
+
 void maker_accepted(struct maker *m, const struct made *made, size_t index)
 {
     require(index < m->options->events);
-    const struct transfer *t = &made->transfers[index];
-    m->cents[t->debtor] -= t->cents;
-    m->cents[t->creditor] += t->cents;
+    const uint32_t count = transfers_of_event(m);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct transfer *t = &made->transfers[index * count + i];
+        m->cents[t->debtor] -= t->cents;
+        m->cents[t->creditor] += t->cents;
+    }
 }
 
 void maker_account(const struct maker *m, uint32_t number, char *ret_text)

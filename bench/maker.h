@@ -21,7 +21,7 @@ struct transfer {
 struct made {
     struct buf message; /* an encoded SubmitRequest */
     uint8_t request_id[REQUEST_ID_SIZE];
-    struct transfer *transfers; /* owned; as many as events a request */
+    struct transfer *transfers; /* owned; all of its events, in order */
 };
 
 /* Reads and compiles the contract, reads the key. The maker keeps views of options' texts. IO,
@@ -45,7 +45,10 @@ void maker_ask(struct maker *m, struct made *ret);
 /* Accepts an all-zero struct. */
 void made_done(struct made *made);
 
-/* Counts a transfer that the ledger accepted; index < events a request. */
+/* With --open: whether a request has been made for every account. */
+bool maker_finished(const struct maker *m);
+
+/* Counts the transfers of an event that the ledger accepted; index < events a request. */
 void maker_accepted(struct maker *m, const struct made *made, size_t index);
 
 /* Takes the answer to maker_ask: the first one of an account is kept as what it must hold; false: a

@@ -25,6 +25,8 @@ static const char HELP[] =
     "  --prefix TEXT      first part of the accounts' names (load)\n"
     "  --keys N           the first N accounts are the debtors, and each signs with its own key,\n"
     "                     derived from --party-key; --list-keys prints names and public keys\n"
+    "  --list N           each event is 'pay_all', with a list of N transfers\n"
+    "  --open             credits the accounts in order, and ends after the last one\n"
     "  --rate N           requests a second, all clients together (as many as go)\n"
     "  --reads            asks for balances of accounts instead of sending transfers\n"
     "  --watch N          instead of load: receives N records, by --clients streams\n"
@@ -77,6 +79,8 @@ enum option_id {
     OPTION_COSIGNED,
     OPTION_KEYS,
     OPTION_LIST_KEYS,
+    OPTION_LIST,
+    OPTION_OPEN,
     OPTION_HELP,
 };
 
@@ -108,6 +112,8 @@ static const struct option TABLE[] = {
     {"note", required_argument, NULL, OPTION_NOTE},
     {"keys", required_argument, NULL, OPTION_KEYS},
     {"list-keys", no_argument, NULL, OPTION_LIST_KEYS},
+    {"list", required_argument, NULL, OPTION_LIST},
+    {"open", no_argument, NULL, OPTION_OPEN},
     {"help", no_argument, NULL, OPTION_HELP},
     {NULL, 0, NULL, 0},
 };
@@ -201,6 +207,10 @@ static bool take(struct options *o, enum option_id id, const char *text)
         return take_number(text, 1, OPTIONS_ACCOUNTS_MAX, &o->keys);
     case OPTION_LIST_KEYS:
         return o->list_keys = true;
+    case OPTION_LIST:
+        return take_number(text, 1, OPTIONS_LIST_MAX, &o->list);
+    case OPTION_OPEN:
+        return o->open = true;
     case OPTION_HELP:
         break;
     }
@@ -260,9 +270,8 @@ int options_parse(int argc, char **argv, struct options *ret)
                 optind < argc ? argv[optind] : absent);
         return 2;
     }
-    if (ret->keys > ret->accounts || (ret->keys > 0 && (ret->events > 1 || ret->acks != NULL))) {
-        fputs("concordat-load: --keys needs as many --accounts, --events 1 and no --acks\n",
-              stderr);
+    if (ret->keys > ret->accounts || (ret->keys > 0 && ret->acks != NULL)) {
+        fputs("concordat-load: --keys needs as many --accounts, and no --acks\n", stderr);
         return 2;
     }
     return -1;

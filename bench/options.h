@@ -15,6 +15,7 @@ enum {
     OPTIONS_ACCOUNTS_MAX = 1 << 22,
     OPTIONS_RATE_MAX = 1000000, /* requests a second */
     OPTIONS_WATCH_MAX = 1 << 30,
+    OPTIONS_LIST_MAX = 1000, /* as in docs/examples/transfer-lists.rules */
     OPTIONS_NOTE_MAX = 4096, /* bytes(n) of the contract language goes so far */
 };
 
@@ -40,6 +41,8 @@ struct options {
     bool list_keys;      /* instead of load: print their public keys */
     bool cosigned;       /* a transfer is answered once its receipt is cosigned */
     uint32_t note;       /* random bytes that each transfer carries; 0: none */
+    uint32_t list;       /* transfers in the list of an event `pay_all`; 0: the event is `pay` */
+    bool open;           /* the accounts are credited in order, and the load ends with the last */
 };
 
 /* Reads the command line. Returns -1 to go on; else the exit code, after what there was to say. */

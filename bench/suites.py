@@ -1,4 +1,5 @@
 """The suites: each yields figures, and raises Trouble when the ledger does not hold what it must."""
+import argparse
 import glob
 import json
 import os
@@ -6,6 +7,7 @@ import socket
 import statistics
 import subprocess
 import time
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import community_data as community
@@ -19,13 +21,20 @@ FILLED = "filled"  # prefix of the accounts that a ledger is filled with
 CONNECTIONS_MAX = 64  # that a node takes with one certificate: more clients share them
 RESIDENT = "resident"  # prefix of the accounts that sign their own payments
 PAYMENTS, PAYMENTS_SOURCE = "payments.bench", os.path.join(ROOT, "bench", "payments.rules")
+LISTED = "listed"  # prefix of the accounts of the lists of transfers
+LISTS = "transfer.lists"
+LISTS_SOURCE = os.path.join(ROOT, "docs", "examples", "transfer-lists.rules")
+LIST_TRANSFERS = 1000  # in one event, as in one statement of bench/peers/pg
 CHECKED = "counts, balances, equal digests, trial balance zero"
 
 
+def deploy_once(bench: harness.Bench, name: str, source: str) -> None:
+    if name not in [c["name"] for c in bench.lines("contract", "list")]:
+        bench.run("contract", "deploy", source)
+
+
 def deploy_transfers(bench):
-    known = [c["name"] for c in bench.lines("contract", "list")]
-    if CONTRACT not in known:
-        bench.run("contract", "deploy", os.path.join(ROOT, "contracts", "transfer.rules"))
+    deploy_once(bench, CONTRACT, os.path.join(ROOT, "contracts", "transfer.rules"))
 
 
 # ---- transfers ----
@@ -35,6 +44,7 @@ class Transfers:
     the last one that had it."""
 
     cents = {}  # what accounts must hold, by prefix: of all suites, which share a lab
+    opened: dict[str, int] = {}  # how many accounts exist, by prefix
 
     def __init__(self, bench, args):
         self.bench, self.args, self.runs = bench, args, 0
@@ -64,35 +74,54 @@ class Transfers:
                 size_after - size_before != result["all_events"]:
             raise Trouble(f"{size_after - size_before} records instead of {result['all_events']}")
         cents = self.held(prefix, result["cents"])
-        check_accounts(self.bench, cents, PAYMENTS if "keys" in options else CONTRACT)
+        check_accounts(self.bench, cents, {RESIDENT: PAYMENTS, LISTED: LISTS}.get(prefix, CONTRACT))
+        transfers = result["events"] * options.get("list", 1)
         figure = {"figure": name, "clients": options["clients"],
                   "in_flight": options.get("in_flight", 1),
                   "events_a_request": result["events_a_request"],
                   "accounts": options["accounts"], "keys": options.get("keys", 1),
                   "records_before": size_before, "filled": getattr(self.bench, "filled", 0),
-                  "rate_per_s": round(result["events"] / (result["measured_ns"] / 1e9), 1)}
+                  "rate_per_s": round(transfers / (result["measured_ns"] / 1e9), 1)}
+        if "list" in options:  # then all figures "per record" are per transfer
+            figure.update(unit="transfers/s", what=f"{options['list']} an event")
         for key in TIMES:
             figure[key + "_ms"] = round(result[key + "_ns"] / 1e6, 3)
         if before is not None and after is not None:
-            figure.update(cost_figures(before, after, result["events"]))
+            figure.update(cost_figures(before, after, transfers))
         figure.update(records=result["events"], resent=result["resent"],
                       gap_ms=round(result["gap_ns"] / 1e6, 1),
                       client_make_us=round(result["make_ns"] / 1e3, 1),
                       client_cpu_s_per_1000_records=round(
-                          result["client_cpu_ns"] / 1e6 / max(1, result["events"]), 5),
+                          result["client_cpu_ns"] / 1e6 / max(1, transfers), 5),
                       checked=CHECKED)
         figure["prefix"], figure["cents"] = prefix, cents
         return figure
 
-    def singles(self, name: str, **options: object) -> dict:
-        """A figure of one transfer a request, each signed by its debtor unless --keys is 1."""
+    def open(self, **ledger: object) -> dict:
+        """Opens the accounts of these options, unless --fresh, and returns the options."""
+        prefix, accounts = str(ledger["prefix"]), int(str(ledger["accounts"]))
+        if not self.args.fresh and self.opened.get(prefix, 0) < accounts:
+            events = 1 if "list" in ledger else 1000
+            self.run("opening", open=True, events=events, in_flight=4, warmup=0, seconds=3600,
+                     **ledger)
+            self.opened[prefix] = accounts
+        return ledger
+
+    def residents(self, accounts: int) -> dict:
+        """The options for transfers that their debtors sign, or the office if --keys is 1."""
         keys = self.args.keys
-        if keys > 1:
-            options.update(prefix=RESIDENT, keys=keys, contract=PAYMENTS_SOURCE,
-                           accounts=max(keys, options.get("accounts", self.args.accounts)))
-            if RESIDENT not in self.cents:
-                self.register(self.load.command(list_keys=True, **options))
-        return self.run(name, **options)
+        if keys == 1:
+            return {"prefix": FILLED, "accounts": accounts}
+        options = {"prefix": RESIDENT, "keys": keys, "contract": PAYMENTS_SOURCE,
+                   "accounts": max(keys, accounts)}
+        if RESIDENT not in self.cents:
+            self.register(self.load.command(list_keys=True, **options))
+            self.cents[RESIDENT] = {}
+        return options
+
+    def singles(self, name: str, **options: object) -> dict:
+        """A figure of one transfer a request."""
+        return self.run(name, **self.open(**self.residents(self.args.accounts)), **options)
 
     def register(self, list_keys: list[str]) -> None:
         bench = self.bench
@@ -106,13 +135,21 @@ class Transfers:
         with ThreadPoolExecutor(8) as pool:
             list(pool.map(add, subprocess.check_output(list_keys, text=True).splitlines()))
 
+    def is_filled(self) -> bool:
+        if self.args.fill is not None:
+            return check_state(self.bench) >= self.args.fill
+        return all(glob.glob(self.bench.lab.path(name, "data", "checkpoints", "0*", "manifest"))
+                   for name in self.bench.nodes)
+
     def past_first_snapshot(self) -> "Transfers":
-        """A new ledger is faster than one in use: it has taken no snapshot and merged no tables."""
-        manifests = [self.bench.lab.path(name, "data", "checkpoints", "0*", "manifest")
-                     for name in self.bench.nodes]
-        while not self.args.fresh and not all(map(glob.glob, manifests)):
-            fill(self, check_state(self.bench) + 200000, self.args.batch_accounts)
+        """A new ledger is faster than one in use: it has taken no snapshot and merged no tables.
+        Many parties sign, so that every table of the request index covers every party's ids."""
+        while not self.args.fresh and not self.is_filled():
+            figure = self.run("filling", events=100, in_flight=32, warmup=0,
+                              seconds=2 if self.args.fill else 10,
+                              **self.residents(self.args.batch_accounts))
             self.bench.filled = check_state(self.bench)
+            self.args.progress(f"{self.bench.filled} records, {figure['rate_per_s']:.0f}/s")
         return self
 
 
@@ -130,13 +167,23 @@ def suite_many(bench, args):
 def suite_batch(bench, args):
     """Requests of many transfers; then the best shape of them at 70 % of its rate, for the tail."""
     transfers, best = Transfers(bench, args).past_first_snapshot(), None
+    ledger = transfers.open(prefix=FILLED, accounts=args.batch_accounts)
     for events in args.event_counts:
         for in_flight in args.in_flights:
-            figure = transfers.run("batch", events=events, in_flight=in_flight,
-                                   accounts=args.batch_accounts)
+            figure = transfers.run("batch", events=events, in_flight=in_flight, **ledger)
             best = figure if best is None or figure["rate_per_s"] > best["rate_per_s"] else best
             yield figure
-    yield steady(transfers, args.pace or best, args.seconds, accounts=args.batch_accounts)
+    yield steady(transfers, args.pace or best, args.seconds, **ledger)
+
+
+def suite_lists(bench: harness.Bench, args: argparse.Namespace) -> Iterator[dict]:
+    """Requests of one event, which has a list of transfers."""
+    transfers = Transfers(bench, args).past_first_snapshot()
+    deploy_once(bench, LISTS, LISTS_SOURCE)
+    ledger = transfers.open(prefix=LISTED, accounts=args.batch_accounts, contract=LISTS_SOURCE,
+                            list=LIST_TRANSFERS)
+    for in_flight in args.in_flights:
+        yield transfers.run("lists", in_flight=in_flight, **ledger)
 
 
 def steady(transfers, best, seconds, **options):
@@ -220,7 +267,8 @@ def suite_rules(bench, args):
 def suite_reads(bench, args):
     """Balances of accounts that hold something, through a quorum and from one node alone."""
     transfers = Transfers(bench, args).past_first_snapshot()
-    filled = transfers.run("filling", events=100, in_flight=4, seconds=2, warmup=0)
+    filled = transfers.run("filling", events=100, in_flight=4, seconds=2, warmup=0,
+                           **transfers.open(prefix=FILLED, accounts=args.accounts))
     local = {"local": True}
     for name, clients, in_flight, where in (("reads", 1, 1, {}), ("reads", 64, 1, {}),
                                             ("reads, local", 64, 1, local),
@@ -375,14 +423,15 @@ def suite_growth(bench, args):
         size = fill(transfers, millions * 1000000, args.growth_accounts)
         for name, options in (("one", {}), ("many", {"clients": 64}),
                               ("batch", {"events": 1000, "in_flight": 4})):
-            run = transfers.run if name == "batch" else transfers.singles
-            figure = run(f"growth, {name}", prefix=FILLED, accounts=args.growth_accounts, **options)
+            ledger = {"prefix": FILLED, "accounts": args.growth_accounts} if name == "batch" \
+                else transfers.residents(args.growth_accounts)
+            figure = transfers.run(f"growth, {name}", **ledger, **options)
             figure["size"] = size
             figure["disk_bytes_per_record"] = [d // size for d in disk_bytes(bench)]
             yield figure
 
 
-SUITES = {"one": suite_one, "many": suite_many, "batch": suite_batch, "import": suite_import,
-          "rules": suite_rules, "reads": suite_reads, "watch": suite_watch,
+SUITES = {"one": suite_one, "many": suite_many, "batch": suite_batch, "lists": suite_lists,
+          "import": suite_import, "rules": suite_rules, "reads": suite_reads, "watch": suite_watch,
           "restart": suite_restart, "steady": suite_steady, "failover": suite_failover,
           "growth": suite_growth}

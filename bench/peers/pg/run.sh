@@ -2,8 +2,12 @@
 # Measures a PostgreSQL primary and two standbys with quorum commit, mutual TLS and fsync.
 # The server is that of the first pg_config in PATH.
 set -euo pipefail
-out=$(realpath "${1:?usage: run.sh OUT.jsonl [ROUNDS [SECONDS [TRANSFERS]]]}")
-rounds=${2:-3} seconds=${3:-30} transfers=${4:-0}
+out=$(realpath "${1:?usage: run.sh OUT.jsonl [ROUNDS [SECONDS [TRANSFERS [bare|indexed]]]]}")
+rounds=${2:-3} seconds=${3:-30} transfers=${4:-0} schema=${5:-bare}
+if [ "$schema" != bare ] && [ "$schema" != indexed ]; then
+    echo "pg: the schema is 'bare' or 'indexed', not '$schema'" >&2
+    exit 2
+fi
 here=$(cd "$(dirname "$0")" && pwd)
 work=$(mktemp -d "$out.XXXXXX")
 PATH=$(pg_config --bindir):$PATH
@@ -52,6 +56,7 @@ for i in 1 2; do
     start standby$i $((PGPORT + i))
 done
 timeout 120 psql -Xq -v ON_ERROR_STOP=1 -f "$here/schema.sql" # commits wait for a standby
+[ "$schema" = bare ] || psql -Xq -v ON_ERROR_STOP=1 -f "$here/indexes.sql"
 
 printf '{"version": "%s"}\n' "$(postgres --version)" >"$out"
 for _ in $(seq "$rounds"); do

@@ -30,7 +30,8 @@ CLIENTS = os.path.join(harness.ROOT, "tests", "clients")
 # In the order in which their examples build on each other.
 PAGES = ("reference/python.md", "reference/typescript.md", "reference/c.md",
          "how-to/use/submit-exactly-once.md", "reference/clients.md",
-         "how-to/use/watch-the-ledger.md", "how-to/use/mirror-into-sql.md")
+         "how-to/use/watch-the-ledger.md", "how-to/use/mirror-into-sql.md",
+         "how-to/use/send-many-transfers.md")
 PYTHON = "venv/bin/python"
 PAY = {"profile": "profile.json", "as": "pmo.roquefort", "timeout": 120,
        "contract": "transfer.roquefort", "event": "pay"}
@@ -218,6 +219,10 @@ def main(bench, _args):
     bench.up(3)
     for name in ("solar", "transfer"):
         bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", name + ".rules"))
+    lists = os.path.join(harness.ROOT, "docs", "examples", "transfer-lists.rules")
+    [event] = re.findall(r"^```rules\n(.*?)^```", texts[-1], re.S | re.M)
+    check(event in read(lists).decode(), "the page quotes its example contract")
+    bench.run("contract", "deploy", lists)
     install(bench)
     examples(bench, page)
     for ending in ("py", "mjs"):
