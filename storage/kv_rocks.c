@@ -36,6 +36,7 @@ enum {
     NEW_TABLES_MAX = 128,     /* of a family, not merged: then writes wait, none is slowed before */
     NEW_TABLES_GATHERED = 48, /* then merged into the others, which are all written again: with a
                                * million accounts 4 (RocksDB's own) cost a third of all time */
+    NEW_TABLES_SEARCHED = 8,  /* fewer cost more in merges than they save in lookups (ADR 19) */
     TURNS = 8,            /* of merging: a majority answers fast while one node is busy with it */
     NEW_TABLES_APART = 4, /* from one turn to the next */
     LEVELS = 7,           /* RocksDB's own number */
@@ -233,6 +234,12 @@ static rocksdb_options_t *options_of_family(const struct kv *kv, const struct kv
         const bool few_files = o->files_max != 0 && o->files_max < NEW_TABLES_GATHERED;
         rocksdb_options_set_level0_file_num_compaction_trigger(
             x, few_files ? (int)o->files_max / 2 : NEW_TABLES_GATHERED + later);
+    }
+    if (family->point_lookup && !family->gathers && !family->wordy) {
+        /* A new key, such as a request id, is looked for in every new table, so these are merged
+         * soon. Each merge rewrites the first level, even for a few keys, so that stays small. */
+        rocksdb_options_set_level0_file_num_compaction_trigger(x, NEW_TABLES_SEARCHED);
+        rocksdb_options_set_max_bytes_for_level_base(x, TABLE_FILE_BYTES);
     }
     set_compression(x, family, kv->layout);
     rocksdb_block_based_options_destroy(table);

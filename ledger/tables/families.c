@@ -13,7 +13,7 @@ static const struct kv_family FAMILIES[FAMILIES_COUNT] = {
     [FAMILY_ACCOUNTS] = {.name = "accounts", .point_lookup = true, .gathers = true},
     [FAMILY_ROWS] = {.name = "rows", .point_lookup = true, .wordy = true},
     [FAMILY_TIMERS] = {.name = "timers"},
-    [FAMILY_REQUESTS] = {.name = "requests", .point_lookup = true, .gathers = true},
+    [FAMILY_REQUESTS] = {.name = "requests", .point_lookup = true},
     [FAMILY_VOIDS] = {.name = "voids", .point_lookup = true},
     [FAMILY_BLOCKS] = {.name = "blocks", .wordy = true},
     [FAMILY_RECORDS] = {.name = "records", .sequence = true, .folding = &RECORDS_FOLDING},
