@@ -30,6 +30,7 @@ struct block_queue {
     struct queue_party *turn_first, **turn_last;
     struct queue_party *skipped; /* chained by next, the last one first */
     size_t count;      /* queued */
+    size_t bytes;      /* of their envelopes */
     uint32_t governed; /* governance requests taken since queue_begin */
 };
 
