@@ -160,7 +160,11 @@ struct node {
     /* query.c: queries that are read piece by piece */
     struct long_queries {
         size_t large_count; /* open queries of over QUERY_BYTES_MAX */
-        struct query *first, **last;
+        struct query_queue {
+            struct query *first, **last;
+            size_t count;
+        } pages, scans;  /* a query moves on to the second when it costs more than a full page */
+        bool scans_turn; /* they alternate */
         struct loop_task task;
         const void *trial; /* backtest.c: the one that is computed; NULL: none */
     } long_queries;

@@ -20,14 +20,18 @@
 #include "server/service/query.h"
 
 enum {
-    PIECE_ITEMS = 16, /* postings: some 0.1 ms */
-    TURNS_MAX = 8,    /* long queries that are read in turns: each holds what it has read so far */
+    PIECE_ITEMS = 16,      /* postings: some 0.1 ms */
+    TURNS_MAX = 8,         /* pages that are read in turns: each holds what it has read so far */
+    SCANS_MAX = 64,        /* likewise, but further ones are refused */
+    PAGE_PIECES_MAX = 128, /* twice those of a full page; a query that needs more is a scan */
     LARGE_MAX = 1024, /* queries over QUERY_BYTES_MAX at once: less memory than READS_MAX others */
 };
 
 struct query {
     struct read_wait wait;      /* first */
-    struct query *next, **prev; /* of those that are read piece by piece; prev NULL: it is none */
+    struct query_queue *queue;  /* of those that are read piece by piece; NULL: it is in none */
+    struct query *next, **prev;
+    size_t pieces;
     struct node *node;
     const struct query_kind *kind;
     struct grpc_call_ref ref;
@@ -424,25 +428,27 @@ static const struct query_kind *find_kind(const char *path)
 }
 
 /* Behind so many others. */
-static void long_add(struct query *q, size_t others)
+static void long_add(struct query *q, struct query_queue *queue, size_t others)
 {
-    struct long_queries *all = &q->node->long_queries;
-    struct query **at = others < SIZE_MAX ? &all->first : all->last;
+    struct query **at = others < SIZE_MAX ? &queue->first : queue->last;
     for (; *at != NULL && others > 0; others--) {
         at = &(*at)->next;
     }
+    q->queue = queue;
     q->next = *at;
     q->prev = at;
     *at = q;
-    *(q->next == NULL ? &all->last : &q->next->prev) = &q->next;
+    *(q->next == NULL ? &queue->last : &q->next->prev) = &q->next;
+    queue->count++;
 }
 
 static void long_take(struct query *q)
 {
-    if (q->prev != NULL) {
+    if (q->queue != NULL) {
         *q->prev = q->next;
-        *(q->next == NULL ? &q->node->long_queries.last : &q->next->prev) = q->prev;
-        q->prev = NULL;
+        *(q->next == NULL ? &q->queue->last : &q->next->prev) = q->prev;
+        q->queue->count--;
+        q->queue = NULL;
     }
 }
 
@@ -516,28 +522,49 @@ static void finish(struct query *q, struct grpc_call *call)
     }
 }
 
-/* Those that are read piece by piece, in turns: a short one does not wait for a long one. */
+/* False: it has to end, with its failure. */
+static bool await_turn(struct query *q)
+{
+    struct long_queries *all = &q->node->long_queries;
+    if (++q->pieces <= PAGE_PIECES_MAX) {
+        long_add(q, &all->pages, TURNS_MAX - 1);
+    } else if (all->scans.count < SCANS_MAX) {
+        long_add(q, &all->scans, SIZE_MAX);
+    } else {
+        q->failure =
+            err_fail(&q->why, ERR_AGAIN,
+                     "%d long scans are running already; retry, or narrow the query", SCANS_MAX);
+    }
+    return q->queue != NULL;
+}
+
+static bool any_long(const struct long_queries *all)
+{
+    return all->pages.count + all->scans.count > 0;
+}
+
+/* Those that are read piece by piece, in turns. All scans together get every second piece, so a
+ * page does not wait for them. */
 static void run_long(struct loop_task *task)
 {
     struct node *n = task->ctx;
     struct long_queries *all = &n->long_queries;
-    if (!lane_enter(n, task, all->first != NULL)) {
+    if (!lane_enter(n, task, any_long(all))) {
         return;
     }
-    while (all->first != NULL && !lane_over(n)) {
-        struct query *q = all->first;
+    while (any_long(all) && !lane_over(n)) {
+        all->scans_turn = all->pages.count == 0 || (all->scans.count > 0 && !all->scans_turn);
+        struct query *q = all->scans_turn ? all->scans.first : all->pages.first;
         struct grpc_call *call = grpc_server_find(n->grpc, q->ref);
         bool more = false;
         require(call != NULL); /* a call that goes takes its query along: query_cancel */
         q->failure = q->kind->piece(n, q->request, &q->arena, &more, &q->why);
         long_take(q);
-        if (more && !failed(q->failure)) {
-            long_add(q, TURNS_MAX - 1);
-        } else {
+        if (!more || failed(q->failure) || !await_turn(q)) {
             finish(q, call);
         }
     }
-    lane_leave(n, task, all->first != NULL);
+    lane_leave(n, task, any_long(all));
 }
 
 static void read_ready(struct read_wait *w, const struct refusal *refusal)
@@ -552,7 +579,7 @@ static void read_ready(struct read_wait *w, const struct refusal *refusal)
         refusal = no.reason == REASON_NONE ? NULL : &no;
     }
     if (call != NULL && refusal == NULL && q->kind->piece != NULL) {
-        long_add(q, SIZE_MAX);
+        long_add(q, &q->node->long_queries.pages, SIZE_MAX);
         loop_post(q->node->loop, &q->node->long_queries.task);
     } else if (call != NULL && refusal == NULL) {
         finish(q, call);
@@ -566,7 +593,8 @@ static void read_ready(struct read_wait *w, const struct refusal *refusal)
 
 void query_init(struct node *n)
 {
-    n->long_queries.last = &n->long_queries.first;
+    n->long_queries.pages.last = &n->long_queries.pages.first;
+    n->long_queries.scans.last = &n->long_queries.scans.first;
     loop_task_init(&n->long_queries.task, run_long, n);
 }
 
