@@ -11,7 +11,7 @@ rules_lib = static_library(
     'explain/explain.c', 'explain/explain_amount.c', 'explain/explain_words.c',
     'explain/placeholders.c', 'tools/event_summary.c',
     'host/compiler.c', 'host/event_shape.c', 'host/lookup.c',
-    'host/named_effects.c', 'host/query.c', 'host/row_filter.c',
+    'host/named_effects.c', 'host/query.c', 'host/row_filter.c', 'host/row_texts.c',
     'model/args.c', 'model/args_print.c', 'model/canon.c', 'model/civil.c', 'model/digits.c',
     'model/input.c', 'model/json.c', 'model/num.c', 'model/order.c', 'model/place.c',
     'model/program.c', 'model/span.c', 'model/unit.c', 'model/unit_name.c', 'model/value.c',

@@ -16,7 +16,7 @@ static const char *const TITLES[DISK_WORK_COUNT] = {
     [DISK_WORK_MIGRATION] = "the storage format migration",
     [DISK_WORK_DOWNLOAD] = "the download of a snapshot",
     [DISK_WORK_REPLAY] = "the repair of the state from the log",
-    [DISK_WORK_INDEX] = "the party index",
+    [DISK_WORK_INDEX] = "the row or party index",
 };
 
 uint64_t disk_budget_reserve(const struct node *n)

@@ -2,7 +2,9 @@
 
 #include <stdio.h>
 
+#include "base/log.h"
 #include "crypto/random.h"
+#include "ledger/state/row_index.h"
 #include "server/config/memory_limit.h"
 #include "server/monitor/disk_probe.h"
 #include "server/parts.h"
@@ -10,6 +12,20 @@
 #include "storage/spill.h"
 
 enum { CONTRACTS_MEMORY_DIVISOR = 8 };
+
+static err open_row_index(struct node *n, struct errtext *reterr)
+{
+    if (n->config.index_mib == 0) {
+        return row_index_disable(n->ledger, reterr);
+    }
+    TRY(row_index_enable(n->ledger, reterr));
+    if (row_index_is_building(n->ledger)) {
+        log_info("this node builds its row index in the background; until then lists %s",
+                 row_index_phase(n->ledger) == ROW_INDEX_ADOPTED ? "use that of the snapshot"
+                                                                 : "scan their tables");
+    }
+    return err_ok();
+}
 
 err node_open_state(struct node *n, struct errtext *reterr)
 {
@@ -31,6 +47,10 @@ err node_open_state(struct node *n, struct errtext *reterr)
     TRY(kv_open(path, &kv, &n->kv, reterr));
     random_bytes(options.map_seed, sizeof options.map_seed);
     err e = ledger_open(n->kv, n->genesis, &options, &n->ledger, reterr);
+    if (!failed(e) && failed(e = open_row_index(n, reterr))) {
+        ledger_close(n->ledger);
+        n->ledger = NULL;
+    }
     if (failed(e)) {
         kv_close(n->kv);
         n->kv = NULL;

@@ -10,6 +10,7 @@ const struct ledger_result *ledger_apply_finish(struct ledger *l)
     require(ap->phase == APPLY_DONE);
     bool timers_changed = l->timers.overlay.count > 0 || l->brakes.changed;
     l->brakes.changed = false;
+    row_index_write(l);
     rows_write(&l->rows, l->batch);
     rows_write(&l->timers, l->batch);
     accounts_write(&l->accounts, l->batch);

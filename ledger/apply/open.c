@@ -203,6 +203,7 @@ static err load(struct ledger *l, struct errtext *reterr)
     TRY(brakes_load(l, reterr));
     TRY(erasures_height(l->kv, &l->erasures.height, reterr));
     TRY(days_load(l, reterr));
+    TRY(row_index_load(l, reterr));
     TRY(tiles_load(l->tiles, &l->head, reterr));
     TRY(accounts_load(&l->accounts, reterr));
     compile_used_contracts(l);
@@ -306,6 +307,7 @@ void ledger_close(struct ledger *l)
     rows_done(&l->proposals);
     rows_done(&l->closed);
     buf_done(&l->history.cursor);
+    buf_done(&l->row_index.next_row);
     erasures_done(&l->erasures);
     parties_done(&l->parties);
     read_policies_done(&l->read_policies);

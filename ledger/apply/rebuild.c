@@ -6,6 +6,7 @@
 #include "base/cursor.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "ledger/state/row_entries.h"
 #include "ledger/state/state.h"
 #include "ledger/state/stored.h"
 #include "ledger/tables/families.h"
@@ -136,6 +137,9 @@ err remake_apply(struct kv *from, struct kv *to, const struct ledger_options *op
     TRY(e);
     e = check_begun(from, l, reterr);
     if (!failed(e)) {
+        e = row_index_enable(l, reterr);
+    }
+    if (!failed(e)) {
         e = blocks_apply(from, l, &until, watch, reterr);
     }
     ledger_close(l);
@@ -154,15 +158,18 @@ err remake_compare(struct kv *from, struct kv *to, struct errtext *reterr)
                          : err_ok();
 }
 
-/* Everything of `to` in the family goes, everything of `from` comes. */
+/* Everything of `to` in the family goes, everything of `from` comes. Each state keeps its own
+ * row index. */
 static err family_copy(struct kv *from, struct kv *to, size_t family, struct kv_batch *b,
                        struct errtext *reterr)
 {
     static const uint8_t LAST = 0xff; /* above all keys: they are words or numbers */
-    const struct kv_range all = {.family = family};
+    const struct bytes end =
+        family == FAMILY_LOCAL ? bytes_text(ROW_INDEX_KEY) : bytes_of(&LAST, 1);
+    const struct kv_range all = {.family = family, .upper = end};
     struct bytes key;
     struct bytes value;
-    kv_batch_delete_range(b, to, family, bytes_of(&LAST, 0), bytes_of(&LAST, sizeof(LAST)));
+    kv_batch_delete_range(b, to, family, bytes_of(&LAST, 0), end);
     struct kv_iter *it = kv_iter_open(from, &all);
     while (kv_iter_next(it, &key, &value)) {
         kv_batch_put(b, to, family, key, value);

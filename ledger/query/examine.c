@@ -316,7 +316,8 @@ err ledger_adopt(struct kv *kv, struct errtext *reterr)
     struct kv_batch *b = kv_batch_new();
     kv_batch_delete_range(b, kv, FAMILY_HEADS, bytes_of(LAST, 0), bytes_of(LAST, sizeof(LAST)));
     kv_batch_delete(b, kv, FAMILY_LOCAL, bytes_text(VOID_BLOCKS_KEY));
-    err e = kv_commit(kv, b, true, reterr);
+    err e = row_index_adopt(kv, b, reterr);
+    e = failed(e) ? e : kv_commit(kv, b, true, reterr);
     kv_batch_free(b);
     return e;
 }

@@ -20,6 +20,7 @@
 #include "ledger/state/read_policies.h"
 #include "ledger/state/recovery.h"
 #include "ledger/state/request.h"
+#include "ledger/state/row_index.h"
 #include "ledger/state/settings.h"
 #include "ledger/state/tiles.h"
 #include "ledger/state/timer_backlog.h"
@@ -108,6 +109,7 @@ struct ledger {
     struct rows rows, timers;
     struct rows proposals; /* of FAMILY_META: theirs alone */
     struct rows closed;    /* likewise, of ledger/state/closed.h */
+    struct row_index row_index;
     struct parties parties;
     struct contracts contracts;
     struct read_policies read_policies;

@@ -1,5 +1,5 @@
 /* The families of the state database (docs/reference/formats/state.md). Their numbers are the order
- * in which the database is opened; new ones come before FAMILIES_COUNT. */
+ * in which the database is opened; earlier releases refuse a state with a new one. */
 #ifndef LEDGER_FAMILIES_H
 #define LEDGER_FAMILIES_H
 
@@ -20,7 +20,7 @@ enum ledger_family_number {
     FAMILY_TREE,      /* full tiles of the tree over the records */
     FAMILIES_REPLICATED,
     /* this node's own */
-    FAMILY_LOCAL = FAMILIES_REPLICATED, /* applied Raft index */
+    FAMILY_LOCAL = FAMILIES_REPLICATED, /* applied Raft index, row index */
     FAMILY_TRACES,                      /* traces by position */
     FAMILY_INPUTS,                      /* what events read, by position */
     FAMILY_HEADS,                       /* complete checkpoints, by tree size */

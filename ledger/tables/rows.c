@@ -111,8 +111,7 @@ static void cache_set(struct rows *r, struct row_cached *old, struct bytes key, 
     free(map_put(&r->cache, key, fresh));
 }
 
-/* The row as the last finished block left it. */
-static bool committed_get(struct rows *r, struct bytes key, struct bytes *ret_row)
+static bool stored_get(struct rows *r, struct bytes key, bool keep, struct bytes *ret_row)
 {
     if (r->vacant.size > 0 && bytes_has_prefix(key, buf_bytes(&r->vacant))) {
         *ret_row = bytes_of(NULL, 0);
@@ -138,8 +137,21 @@ static bool committed_get(struct rows *r, struct bytes key, struct bytes *ret_ro
     }
     bool present = !failed(e);
     *ret_row = present ? buf_bytes(&r->got) : bytes_of(NULL, 0);
-    cache_set(r, NULL, key, present, *ret_row);
+    if (keep) {
+        cache_set(r, NULL, key, present, *ret_row);
+    }
     return present;
+}
+
+/* The row as the last finished block left it. */
+static bool committed_get(struct rows *r, struct bytes key, struct bytes *ret_row)
+{
+    return stored_get(r, key, true, ret_row);
+}
+
+bool rows_before(struct rows *r, struct bytes key, struct bytes *ret_row)
+{
+    return stored_get(r, key, false, ret_row);
 }
 
 static struct tree_node **shortcut_of(const struct rows *r, struct bytes key)
@@ -554,6 +566,17 @@ void rows_keep(struct rows *r)
     require(r->undo_on);
     r->undo_on = false;
     r->undo_count = 0;
+}
+
+void rows_each_change(const struct rows *r, void *to,
+                      void (*on_change)(void *to, struct bytes key, const struct bytes *row))
+{
+    for (const struct tree_node *n = tree_first(&r->overlay); n != NULL; n = n->next) {
+        const struct row_change *c = n->value;
+        if (c->changed) {
+            on_change(to, n->key, n->live ? &c->row : NULL);
+        }
+    }
 }
 
 void rows_write(struct rows *r, struct kv_batch *batch)

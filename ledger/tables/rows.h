@@ -76,6 +76,14 @@ void rows_mark(struct rows *r);
 void rows_rollback(struct rows *r);
 void rows_keep(struct rows *r);
 
+/* Calls on_change for every row that the block has written or removed (NULL), in key order. It may
+ * call rows_before. */
+void rows_each_change(const struct rows *r, void *to,
+                      void (*on_change)(void *to, struct bytes key, const struct bytes *row));
+
+/* The row as the last finished block left it. Not kept in the cache. */
+bool rows_before(struct rows *r, struct bytes key, struct bytes *ret_row);
+
 /* Adds the overlay to the batch in key order, brings the cache up to it and forgets it: to be
  * called when the batch is about to be committed or the process to die. */
 void rows_write(struct rows *r, struct kv_batch *batch);

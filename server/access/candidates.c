@@ -37,7 +37,6 @@ static bool set_add(struct search *s, struct tree *set, struct bytes text)
 
 static void add_value(struct search *s, struct tree *set, struct bytes value)
 {
-    s->scan = s->scan || !party_index_holds(value);
     (void)set_add(s, set, value);
 }
 
@@ -125,8 +124,8 @@ static void add_keys(struct search *s, const struct rules_hop *hop, const struct
     const struct bytes prefix = rules_declared_find(owner.program, hop->table).prefix;
     arena_init(&found, SEARCH_BYTES_MAX);
     for (const struct tree_node *n = tree_first(values); n != NULL && !s->scan; n = n->next) {
-        s->scan = !party_index_rows(s->who->node, prefix, n->key,
-                                    &(struct kv_range){.reverse = false}, &rows) ||
+        s->scan = !row_lookup(s->who->node->ledger, prefix, n->key,
+                              &(struct kv_range){.reverse = false}, &rows) ||
                   rows.count == rows.limit;
     }
     for (size_t i = 0; i < rows.count && !s->scan; i++) {
@@ -186,7 +185,7 @@ enum candidates_end candidates_rows(const struct sight *who, const struct ledger
         view_reach(&v, &table) > RULES_REACH_INDEXED) {
         return CANDIDATES_SCAN;
     }
-    if (!party_index_ready(who->node)) {
+    if (!row_lookup_ready(who->node->ledger)) {
         return CANDIDATES_NOT_YET;
     }
     search_init(&s, who);
@@ -198,7 +197,7 @@ enum candidates_end candidates_rows(const struct sight *who, const struct ledger
     }
     const struct bytes prefix = rules_declared_find(v.book.program, table.name).prefix;
     for (const struct tree_node *n = tree_first(&s.values); n != NULL && !s.scan; n = n->next) {
-        s.scan = !party_index_rows(who->node, prefix, n->key, range, matches);
+        s.scan = !row_lookup(who->node->ledger, prefix, n->key, range, matches);
     }
     return search_end(&s);
 }
@@ -279,7 +278,7 @@ enum candidates_end candidates_records(const struct sight *who, const struct byt
     if (!sight_listed(who)) {
         return CANDIDATES_SCAN;
     }
-    if (!party_index_ready(who->node)) {
+    if (!party_index_ready(who->node) || !row_lookup_ready(who->node->ledger)) {
         return CANDIDATES_NOT_YET;
     }
     search_init(&s, who);
@@ -290,6 +289,7 @@ enum candidates_end candidates_records(const struct sight *who, const struct byt
         add_contract(&s, contracts[i]);
     }
     for (const struct tree_node *n = tree_first(&s.values); n != NULL; n = n->next) {
+        s.scan = s.scan || !party_index_holds(n->key);
         add_term(&s, bytes_text(""), n->key);
     }
     for (const struct tree_node *n = tree_first(&s.terms); n != NULL && !s.scan; n = n->next) {

@@ -1,4 +1,4 @@
-/* Finds in the party index a superset of the rows or records that a caller may read.
+/* Finds in the indexes a superset of the rows or records that a caller may read.
  *
  *   own parties --mandate table--> holders --lookups of the policy, backwards--> identifiers
  *
@@ -13,7 +13,7 @@
 
 enum candidates_end {
     CANDIDATES_FOUND,
-    CANDIDATES_NOT_YET, /* scan this page: the index is behind */
+    CANDIDATES_NOT_YET, /* scan this page: an index is being built */
     CANDIDATES_SCAN,    /* scan all pages: the index does not help this read */
 };
 

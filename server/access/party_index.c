@@ -5,26 +5,19 @@
 #include <string.h>
 
 #include "base/cursor.h"
-#include "base/key_ranges.h"
 #include "base/log.h"
-#include "base/tree.h"
-#include "crypto/random.h"
 #include "crypto/sha256.h"
 #include "ledger/query/origin.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/history.h"
 #include "ledger/state/recovery.h"
-#include "ledger/tables/accounts.h"
-#include "ledger/tables/families.h"
-#include "ledger/tables/range.h"
-#include "ledger/tables/read.h"
-#include "rules/access/subjects.h"
+#include "ledger/state/row_index.h"
 #include "rules/model/json_split.h"
 #include "server/parts.h"
 #include "storage/dir.h"
 
 enum {
-    FORMAT = 1,
+    FORMAT = 2, /* 1 also had the rows: a release that expects them must rebuild it */
     STEP_RECORDS = 256,
     STEP_BYTES = 64 << 10, /* of effects: about a millisecond */
     CATCH_UP_STEPS = 2,    /* that a read takes itself rather than scan */
@@ -33,17 +26,15 @@ enum {
     RETRY_S = 60,
     IN_USE_S = 10, /* after a read, for which the index keeps pace with writes */
     RECENT_TERMS = 1024,
-    RECENT_ROWS = 8192, /* the running totals of a large energy community */
-    RECENT_ROW_BYTES_MAX = 256,
     TERM_KEY_SIZE = 1 + 8,
 };
 
 static const char AT_KEY[] = "at";
 
-static void start_key(struct buf *key, uint8_t kind, uint64_t term)
+static void start_key(struct buf *key, uint64_t term)
 {
     buf_clear(key);
-    buf_put_u8(key, kind);
+    buf_put_u8(key, 'p');
     buf_put_u64(key, term);
 }
 
@@ -64,8 +55,6 @@ void party_index_close(struct node *n)
     kv_close(n->index.kv);
     n->index.kv = NULL;
     n->index.size = 0;
-    map_done(&n->index.recent_rows);
-    buf_done(&n->index.next_row);
 }
 
 static void remove_index(struct node *n)
@@ -85,7 +74,7 @@ static uint64_t write_buffer_bytes(const struct node *n)
     return (uint64_t)n->config.index_mib << 19;
 }
 
-static bool has_space(const struct node *n)
+bool party_index_has_space(const struct node *n)
 {
     return write_buffer_bytes(n) <= disk_budget_room(n, DISK_WORK_INDEX);
 }
@@ -93,7 +82,7 @@ static bool has_space(const struct node *n)
 void party_index_second(struct node *n)
 {
     const struct disk_need need = {.peak_bytes = write_buffer_bytes(n)};
-    if (n->index.wanted) {
+    if (n->index.wanted || row_index_is_building(n->ledger)) {
         (void)disk_budget_ask(n, DISK_WORK_INDEX,
                               need); /* for the alarm: each step checks itself */
     }
@@ -107,7 +96,7 @@ void party_index_second(struct node *n)
 /* The first failure since the start is retried at once. */
 static void discard(struct node *n, const struct errtext *why)
 {
-    log_warn("the party index will be rebuilt, and reads scan meanwhile: %s", why->text);
+    log_warn("the party index will be rebuilt, and watches scan meanwhile: %s", why->text);
     remove_index(n);
     n->index.retry_ns = loop_now_ns(n->loop) + (n->index.retry_ns == 0 ? 0 : RETRY_S * NS_PER_S);
 }
@@ -152,10 +141,9 @@ static err open_index(struct node *n, struct arena *a, struct errtext *reterr)
                                        .files_max = OPEN_FILES};
     char path[PATH_MAX];
     path_of(n, path);
-    map_init(&n->index.recent_rows, random_u64(), random_u64());
-    buf_init(&n->index.next_row, ROW_BYTES_MAX);
     TRY(dir_make(path, reterr));
     TRY(kv_open(path, &options, &n->index.kv, reterr));
+    n->index.size = ledger_history(n->ledger)->cut.position;
     return load_size(n, a, reterr);
 }
 
@@ -179,7 +167,6 @@ struct adding {
     struct kv_batch *batch;
     struct origin_cursor origins;
     struct buf occurrences; /* of struct occurrence */
-    struct tree entries;    /* of rows; those that are not live are deleted */
     struct buf key, value;  /* scratch */
     const struct record *record;
     struct recent_term *recent; /* RECENT_TERMS, direct-mapped */
@@ -210,103 +197,13 @@ static void add_values(struct adding *x, struct bytes json)
     }
 }
 
-static bool has_values(struct bytes json)
-{
-    struct bytes value;
-    while (party_index_next_value(&json, &value)) {
-        if (party_index_holds(value)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether the keys of the row at this place are indexed already. Most writes only update a sum. */
-static bool is_recent_row(struct adding *x, struct bytes place, bool removed)
-{
-    struct map *recent = &x->node->index.recent_rows;
-    buf_clear(&x->value);
-    buf_put_bytes(&x->value, x->record->contract);
-    buf_put_bytes(&x->value, place);
-    if (removed || x->value.size > RECENT_ROW_BYTES_MAX) {
-        (void)map_remove(recent, buf_bytes(&x->value));
-        return false;
-    }
-    if (recent->count == RECENT_ROWS) {
-        map_done(recent);
-    }
-    return map_put(recent, buf_bytes(&x->value), recent) != NULL;
-}
-
-/* Sorted and without repetitions, they cost RocksDB less. */
-static void put_row_entries(struct adding *x)
-{
-    for (const struct tree_node *e = tree_first(&x->entries); e != NULL; e = e->next) {
-        if (e->live) {
-            kv_batch_put(x->batch, x->node->index.kv, 0, e->key, bytes_text(""));
-        } else {
-            kv_batch_delete(x->batch, x->node->index.kv, 0, e->key);
-        }
-    }
-}
-
-static void note_row_entry(struct adding *x, struct bytes key, bool present)
-{
-    struct tree_node *entry = tree_find(&x->entries, key);
-    if (entry == NULL) {
-        (void)tree_add(&x->entries, key, 1, present);
-    } else {
-        tree_set_live(&x->entries, entry, present);
-    }
-}
-
-static void note_row_values(struct adding *x, struct bytes table, struct bytes row_key,
-                            struct bytes json, bool present)
-{
-    for (struct bytes value; party_index_next_value(&json, &value);) {
-        if (party_index_holds(value)) {
-            start_key(&x->key, 'r', party_index_term(table, value));
-            buf_put_bytes(&x->key, after(row_key, table.size));
-            note_row_entry(x, buf_bytes(&x->key), present);
-        }
-    }
-}
-
-/* `rest` is what follows the table's name in the effect: ,[keys],{fields}] or ,[keys]] */
-static err add_row(struct adding *x, struct bytes name, struct bytes rest, bool removed,
-                   struct errtext *reterr)
-{
-    struct ledger_contract contract;
-    struct bytes fields = after(rest, 1);
-    const struct bytes keys = json_next_item(&fields);
-    size_t table = 0;
-    if (keys.size < 2 ||
-        !ledger_contract_find(x->node->ledger, x->record->contract, 0, &contract)) {
-        return err_fail(reterr, ERR_CORRUPT, "a record writes a row of no contract");
-    }
-    buf_clear(&x->key);
-    buf_put_text(&x->key, "[\"");
-    buf_put_bytes(&x->key, name);
-    buf_put_text(&x->key, keys.size > 2 ? "\"," : "\"");
-    buf_put_bytes(&x->key, after(keys, 1));
-    if (is_recent_row(x, buf_bytes(&x->key), removed) && !has_values(fields)) {
-        return err_ok();
-    }
-    buf_clear(&x->value);
-    TRY(rules_row_prefix(contract.program, buf_bytes(&x->key), &x->value, &table, reterr));
-    const struct bytes prefix = rules_declared_find(contract.program, name).prefix;
-    note_row_values(x, prefix, buf_bytes(&x->value), rest, !removed);
-    return err_ok();
-}
-
 /* Its strings are the kind, a clause unless it writes a row, a name, and values. */
 static err add_effect(struct adding *x, struct bytes effect, struct errtext *reterr)
 {
     struct bytes kind = bytes_text("");
     struct bytes name;
     (void)party_index_next_value(&effect, &kind);
-    const bool removed = bytes_equal(kind, bytes_text("del"));
-    const bool row = removed || bytes_equal(kind, bytes_text("put"));
+    const bool row = bytes_equal(kind, bytes_text("del")) || bytes_equal(kind, bytes_text("put"));
     if ((!row && !party_index_next_value(&effect, &name)) ||
         !party_index_next_value(&effect, &name) || effect.size == 0) {
         return err_fail(reterr, ERR_CORRUPT, "a recorded effect has no name");
@@ -319,7 +216,7 @@ static err add_effect(struct adding *x, struct bytes effect, struct errtext *ret
         add_term(x, x->record->contract, name);
     }
     add_values(x, effect);
-    return row ? add_row(x, name, effect, removed, reterr) : err_ok();
+    return err_ok();
 }
 
 static err add_signer(struct adding *x, struct errtext *reterr)
@@ -382,7 +279,7 @@ static void put_occurrences(struct adding *x)
             buf_put_u64(&x->value, all[i].position);
         }
         if (last) {
-            start_key(&x->key, 'p', all[i].term);
+            start_key(&x->key, all[i].term);
             buf_put_u64(&x->key, all[i].position);
             kv_batch_put(x->batch, x->node->index.kv, 0, buf_bytes(&x->key), buf_bytes(&x->value));
             buf_clear(&x->value);
@@ -390,7 +287,7 @@ static void put_occurrences(struct adding *x)
     }
 }
 
-/* Each record may need another contract compiled or paged in. */
+/* Finding a signer may need a large block. */
 static bool has_time(const struct adding *x)
 {
     return clock_monotonic_ns(&x->node->clock) - x->began_ns < STEP_NS_MAX;
@@ -416,7 +313,6 @@ static err add_records(struct adding *x, struct arena *a, struct errtext *reterr
                         (unsigned long long)query.from);
     }
     put_occurrences(x);
-    put_row_entries(x);
     buf_put_u8(&x->value, FORMAT);
     buf_put_u32(&x->value, ledger_epoch(n->ledger).number);
     buf_put_u64(&x->value, x->record->position + 1);
@@ -427,74 +323,15 @@ static err add_records(struct adding *x, struct arena *a, struct errtext *reterr
     return err_ok();
 }
 
-static err add_stored_row(struct adding *x, struct bytes key, struct bytes row,
-                          struct errtext *reterr)
-{
-    struct ledger_contract contract;
-    struct bytes owner;
-    struct bytes name;
-    if (!account_key_split(key, &owner, &name, NULL) || /* rows have keys of the same form */
-        !ledger_contract_find(x->node->ledger, owner, 0, &contract)) {
-        return err_fail(reterr, ERR_CORRUPT, "a row belongs to no contract");
-    }
-    const struct rules_declared table = rules_declared_find(contract.program, name);
-    buf_clear(&x->value);
-    if (table.prefix.size == 0 || failed(rules_key_print(contract.program, key, &x->value)) ||
-        failed(rules_row_print(contract.program, table.index, row, &x->value))) {
-        return err_fail(reterr, ERR_CORRUPT, "a stored row does not decode");
-    }
-    note_row_values(x, table.prefix, key, buf_bytes(&x->value), true);
-    return err_ok();
-}
-
-/* The next rows, in place of the pruned records that wrote them. Rows that change meanwhile are
- * corrected by the records from the cut on. */
-static err add_stored_rows(struct adding *x, struct errtext *reterr)
-{
-    struct node *n = x->node;
-    struct buf *next = &n->index.next_row;
-    struct kv_iter *it = range_open(n->kv, FAMILY_ROWS, bytes_text(""), buf_bytes(next));
-    struct bytes key;
-    struct bytes row;
-    err e = err_ok();
-    buf_clear(next);
-    for (size_t count = 0, bytes = 0; !failed(e) && kv_iter_next(it, &key, &row); count++) {
-        if (count == STEP_RECORDS || bytes >= STEP_BYTES || (count > 0 && !has_time(x))) {
-            buf_put_bytes(next, key);
-            break;
-        }
-        bytes += key.size + row.size;
-        e = add_stored_row(x, key, row, reterr);
-    }
-    TRY(iter_end(it, e, reterr));
-    put_row_entries(x);
-    return kv_commit(n->index.kv, x->batch, false, reterr);
-}
-
-/* If the cut moves while rows are added, the next records are refused and it begins again. */
-static err add_next(struct adding *x, struct arena *a, struct errtext *reterr)
-{
-    struct party_index *index = &x->node->index;
-    const uint64_t oldest = ledger_history(x->node->ledger)->cut.position;
-    if (index->size == 0 && oldest > 0) {
-        index->size = oldest;
-        return add_stored_rows(x, reterr);
-    }
-    return index->next_row.size > 0 ? add_stored_rows(x, reterr) : add_records(x, a, reterr);
-}
-
 static err add_batch(struct node *n, struct arena *a, struct errtext *reterr)
 {
-    struct arena entries;
-    struct adding x = {.node = n, .batch = kv_batch_new(), .entries = {.arena = &entries}};
+    struct adding x = {.node = n, .batch = kv_batch_new()};
     x.began_ns = clock_monotonic_ns(&n->clock);
-    arena_init(&entries, SIZE_MAX / 2); /* bounded by the step, as the batch is */
     x.recent = arena_new(a, RECENT_TERMS, sizeof *x.recent);
     buf_init(&x.occurrences, LEDGER_QUERY_ARENA_MAX);
     buf_init(&x.key, ROW_BYTES_MAX);
     buf_init(&x.value, ROW_BYTES_MAX);
-    const err e = add_next(&x, a, reterr);
-    arena_done(&entries);
+    const err e = add_records(&x, a, reterr);
     buf_done(&x.value);
     buf_done(&x.key);
     buf_done(&x.occurrences);
@@ -513,7 +350,7 @@ bool party_index_step(struct node *n)
     struct party_index *index = &n->index;
     struct errtext why;
     struct arena a;
-    if (!index->wanted || n->ledger == NULL || !has_space(n) ||
+    if (!index->wanted || n->ledger == NULL || !party_index_has_space(n) ||
         loop_now_ns(n->loop) < index->retry_ns || is_current(n) ||
         (index->kv != NULL && kv_busy(index->kv))) {
         return false;
@@ -546,8 +383,7 @@ bool party_index_keep_pace(struct node *n)
         return false;
     }
     const uint64_t added = index->size - before;
-    /* A step that loads stored rows adds no record. The next block must not wait for all rows. */
-    index->owed = added == 0 || added >= index->owed ? 0 : index->owed - added;
+    index->owed = added >= index->owed ? 0 : index->owed - added;
     return true;
 }
 
@@ -568,126 +404,36 @@ bool party_index_ready(struct node *n)
 
 /* ---- searches ---- */
 
-enum merged { MERGED, MERGE_BEYOND, MERGE_NO_ROOM };
-
-static enum merged merge(struct index_matches *m, struct bytes key, bool reverse)
-{
-    size_t low = 0;
-    for (size_t high = m->count; low < high;) {
-        const size_t middle = low + (high - low) / 2;
-        const int order = bytes_compare(m->keys[middle], key);
-        if (order == 0) {
-            return MERGED;
-        }
-        if ((order < 0) != reverse) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    uint8_t *copy = low == m->limit ? NULL : arena_try(m->arena, key.size, 1);
-    if (copy == NULL) {
-        return low == m->limit ? MERGE_BEYOND : MERGE_NO_ROOM;
-    }
-    m->count += m->count < m->limit;
-    memmove(m->keys + low + 1, m->keys + low, (m->count - low - 1) * sizeof *m->keys);
-    m->keys[low] = bytes_of(memcpy(copy, key.data, key.size), key.size);
-    return MERGED;
-}
-
-static bool end_search(struct node *n, struct kv_iter *it, enum merged last)
+static bool end_search(struct node *n, struct kv_iter *it, enum index_merge last)
 {
     struct errtext why;
     if (failed(kv_iter_close(it, &why))) {
         discard(n, &why);
         return false;
     }
-    return last != MERGE_NO_ROOM;
-}
-
-/* A bound outside the table is none. */
-static struct kv_iter *open_rows(struct kv *kv, struct bytes table, uint64_t term,
-                                 const struct kv_range *rows)
-{
-    struct buf lower;
-    struct buf upper;
-    buf_init(&lower, ROW_BYTES_MAX);
-    buf_init(&upper, ROW_BYTES_MAX);
-    start_key(&lower, 'r', term);
-    if (bytes_has_prefix(rows->upper, table)) {
-        start_key(&upper, 'r', term);
-        buf_put_bytes(&upper, after(rows->upper, table.size));
-    } else {
-        key_prefix_end(buf_bytes(&lower), &upper);
-    }
-    if (bytes_has_prefix(rows->lower, table)) {
-        buf_put_bytes(&lower, after(rows->lower, table.size));
-    }
-    const struct kv_range range = {0, buf_bytes(&lower), buf_bytes(&upper), rows->reverse, true};
-    struct kv_iter *it = kv_iter_open(kv, &range);
-    buf_done(&upper);
-    buf_done(&lower);
-    return it;
-}
-
-bool party_index_rows(struct node *n, struct bytes table, struct bytes value,
-                      const struct kv_range *range, struct index_matches *matches)
-{
-    struct kv_iter *it = open_rows(n->index.kv, table, party_index_term(table, value), range);
-    enum merged last = MERGED;
-    struct bytes key;
-    struct bytes empty;
-    struct buf row;
-    buf_init(&row, ROW_BYTES_MAX);
-    while (last == MERGED && kv_iter_next(it, &key, &empty)) {
-        buf_clear(&row);
-        buf_put_bytes(&row, table);
-        buf_put_bytes(&row, after(key, TERM_KEY_SIZE));
-        last = merge(matches, buf_bytes(&row), range->reverse);
-    }
-    buf_done(&row);
-    return end_search(n, it, last);
-}
-
-void party_index_drop_row(struct node *n, struct bytes table, struct bytes value, struct bytes row)
-{
-    struct errtext why;
-    struct buf key;
-    if (!is_current(n) || !has_space(n) || kv_busy(n->index.kv)) {
-        return;
-    }
-    struct kv_batch *batch = kv_batch_new();
-    buf_init(&key, ROW_BYTES_MAX);
-    start_key(&key, 'r', party_index_term(table, value));
-    buf_put_bytes(&key, after(row, table.size));
-    kv_batch_delete(batch, n->index.kv, 0, buf_bytes(&key));
-    if (failed(kv_commit(n->index.kv, batch, false, &why))) {
-        discard(n, &why);
-    }
-    buf_done(&key);
-    kv_batch_free(batch);
+    return last != INDEX_NO_ROOM;
 }
 
 bool party_index_records(struct node *n, uint64_t term, uint64_t from,
                          struct index_matches *matches)
 {
-    enum merged last = MERGED;
+    enum index_merge last = INDEX_MERGED;
     struct kv_prefix_room room;
     struct bytes key;
     struct bytes positions;
     struct buf first;
     buf_init(&first, TERM_KEY_SIZE + sizeof from);
-    start_key(&first, 'p', term);
+    start_key(&first, term);
     buf_put_u64(&first, from);
     struct kv_range range = kv_range_prefix(0, bytes_of(first.data, TERM_KEY_SIZE), &room);
     range.lower = buf_bytes(&first);
     range.fill_cache = true;
     struct kv_iter *it = kv_iter_open(n->index.kv, &range);
-    while (last == MERGED && kv_iter_next(it, &key, &positions)) {
-        for (size_t at = 0; last == MERGED && at + 8 <= positions.size; at += 8) {
+    while (last == INDEX_MERGED && kv_iter_next(it, &key, &positions)) {
+        for (size_t at = 0; last == INDEX_MERGED && at + 8 <= positions.size; at += 8) {
             const struct bytes position = bytes_of(positions.data + at, 8);
             if (bytes_compare(position, after(range.lower, TERM_KEY_SIZE)) >= 0) {
-                last = merge(matches, position, false);
+                last = index_matches_add(matches, position, false);
             }
         }
     }

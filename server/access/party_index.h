@@ -1,20 +1,21 @@
-/* This node's index from party names and identifiers to the rows and records that contain them.
+/* This node's index from party names and identifiers to the records that contain them, for watches.
+ * Lists use the row index (ledger/state/row_index.h).
+ *
  * It is derived from the records after they are applied, in a database of its own (data/index), so
  * it is in no digest, snapshot or backup. It knows no policy and holds only what survives an
  * erasure: effects, and on whose behalf a request was sent. The first read that needs it opens it;
- * if it is missing, damaged or of another history, it is rebuilt. Reads scan meanwhile. After a
- * pruning it begins with the rows of the state, and goes on with the records from the cut.
+ * if it is missing, damaged or of another history, it is rebuilt. Watches scan meanwhile. After a
+ * pruning it begins with the records from the cut.
  *
  *   "at"                                    u8 format, u32 epoch, u64 records, 32 last digest
  *   'p' u64 term, u64 last position         u64 positions of one batch, ascending
- *   'r' u64 term of the table, components   empty; may remain after the row has changed
  *
  * Loop thread only. */
 #ifndef SERVER_ACCESS_PARTY_INDEX_H
 #define SERVER_ACCESS_PARTY_INDEX_H
 
 #include "base/arena.h"
-#include "base/map.h"
+#include "ledger/query/row_lookup.h"
 #include "net/loop.h"
 #include "storage/kv.h"
 
@@ -26,7 +27,7 @@ struct party_index {
     uint64_t retry_ns;     /* loop time before which it stays closed */
     uint64_t examined;     /* rows and records that reads have judged, with or without it */
     bool wanted;           /* a read has asked for it */
-    struct loop_task task; /* calls party_index_step */
+    struct loop_task task; /* builds this and the row index (server/service/indexed.h) */
     uint32_t step_records; /* how many fill a step, judging by the last one */
     uint64_t in_use_until_ns;
     uint64_t removed_for; /* the height of the last sweep after which it was deleted */
@@ -34,8 +35,6 @@ struct party_index {
     /* The last request: one of thousands of events spans many steps, and its block is large. */
     uint8_t request_hash[32];
     uint64_t signer_term;
-    struct buf next_row;    /* while it is filled from the rows of a pruned state; else empty */
-    struct map recent_rows; /* set of rows whose keys were indexed lately */
 };
 
 void party_index_close(struct node *n);
@@ -43,6 +42,9 @@ void party_index_close(struct node *n);
 /* After a pruning, deletes it with the names that it holds; the next read rebuilds it. To be called
  * before purge_second, which reports when the disk is free of them. */
 void party_index_second(struct node *n);
+
+/* Whether the disk has room for a step of this index, or of the row index. */
+bool party_index_has_space(const struct node *n);
 
 /* Adds the next few records. False: there are none, or it cannot be written now, as on a
  * disk that is nearly full. */
@@ -72,22 +74,7 @@ bool party_index_holds(struct bytes value);
 /* Takes the next string value off canonical JSON, with its escapes. False: there is none. */
 bool party_index_next_value(struct bytes *json, struct bytes *ret);
 
-/* ---- searches; false if the index has failed, or the arena is full ---- */
-
-/* The first matches in order, without duplicates. Each search merges its own into them. */
-struct index_matches {
-    struct bytes *keys; /* room for `limit`; stored row keys, or positions as u64 */
-    size_t count, limit;
-    struct arena *arena;
-};
-
-/* Rows of a table, given by its key prefix, that contain or once contained the value. */
-bool party_index_rows(struct node *n, struct bytes table, struct bytes value,
-                      const struct kv_range *range, struct index_matches *matches);
-
-/* Forgets that the row with this stored key once contained the value. The index must be ready. */
-void party_index_drop_row(struct node *n, struct bytes table, struct bytes value, struct bytes row);
-
+/* The first positions from `from` on. False if the index has failed, or the arena is full. */
 bool party_index_records(struct node *n, uint64_t term, uint64_t from,
                          struct index_matches *matches);
 

@@ -83,7 +83,7 @@
     X(looks_mib, U32, OPTIONAL, 8, 16384, "",                                                      \
       "maximum size of the access log in MiB; above it, the oldest entries are deleted early")     \
     X(index_mib, U32, OPTIONAL, 0, 4096, "",                                                       \
-      "memory for the party index in MiB; 0 disables it, so that persons' lists and watches scan") \
+      "memory for the party index in MiB; 0 disables it and the row index, so that reads scan")    \
     X(disk_low_mib, U32, OPTIONAL, 0, 1 << 20, "",                                                 \
       "free disk space in MiB below which this node, as leader, refuses business requests; 0 "     \
       "disables the check")                                                                        \

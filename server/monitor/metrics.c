@@ -13,6 +13,7 @@
 #include "base/version.h"
 #include "ledger/state/capacity.h"
 #include "ledger/state/institutions.h"
+#include "ledger/state/row_index.h"
 #include "proto/service.h"
 #include "server/monitor/clock_skew.h"
 #include "server/monitor/prometheus.h"
@@ -283,6 +284,9 @@ static void show_requests(struct view *v)
             (double)n->index.examined);
     gauge(v, "concordat_index_records", "Records in the party index; 0 until a read needs it.",
           (double)n->index.size);
+    gauge(v, "concordat_row_index",
+          "0: off; 1: being built, so lists scan; 2: a snapshot's, while it is rebuilt; 3: built.",
+          row_index_phase(n->ledger));
     gauge(v, "concordat_requests_waiting", "Requests queued for a block.", (double)n->queue.count);
     gauge(v, "concordat_requests_unanswered", "Ledger requests in flight, including queued ones.",
           (double)n->inflight.count);

@@ -12,6 +12,7 @@
 #include "ledger/query/party_list.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/history.h"
+#include "ledger/state/row_index.h"
 #include "ledger/tables/families.h"
 #include "proto/persons.h"
 #include "rules/access/owners.h"
@@ -161,7 +162,7 @@ static err index_failed(struct errtext *reterr)
     return err_fail(reterr, ERR_AGAIN, "this node's party index is not available");
 }
 
-/* The index also has rows that named her once. */
+/* The index also has rows in which her name is only a string. */
 static err search_row(struct search *s, const struct rules_program *program, struct bytes key,
                       struct errtext *reterr)
 {
@@ -183,7 +184,7 @@ static err search_table(struct search *s, const struct rules_program *program, s
     struct kv_range range = {0};
     for (size_t i = 0; i < SEARCHES_MAX; i++) {
         struct index_matches rows = matches_in(s->arena);
-        if (!party_index_rows(s->who->node, prefix, s->name, &range, &rows)) {
+        if (!row_lookup(s->who->node->ledger, prefix, s->name, &range, &rows)) {
             return index_failed(reterr);
         }
         for (size_t k = 0; k < rows.count && !s->found; k++) {
@@ -375,6 +376,9 @@ static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
         TRY(list_parties(n, d, reterr));
         *ret_more = !d->is_listed || d->count > 0;
         return err_ok();
+    }
+    if (row_index_is_building(n->ledger)) { /* an adopted index might hide her rows */
+        return err_fail(reterr, ERR_AGAIN, "this node is building its row index; retry");
     }
     if (!party_index_ready(n)) {
         return party_index_step(n) || party_index_ready(n) ? err_ok() : index_failed(reterr);

@@ -1,8 +1,11 @@
 #include "server/service/indexed.h"
 
 #include "base/cursor.h"
+#include "base/log.h"
 #include "ledger/query/pages.h"
+#include "ledger/state/row_index.h"
 #include "server/access/candidates.h"
+#include "server/failure.h"
 #include "server/parts.h"
 
 enum {
@@ -10,14 +13,39 @@ enum {
     GAP_MAX = 8, /* records between two candidates: reading them is cheaper than a seek */
 };
 
+static bool builds_rows(const struct node *n)
+{
+    return n->ledger != NULL && row_index_is_building(n->ledger) && n->failure[0] == '\0' &&
+           n->failing[0] == '\0';
+}
+
+/* False: there is nothing to do, or it has to wait for the next second. */
+static bool build_rows(struct node *n)
+{
+    struct errtext why;
+    if (!builds_rows(n) || !party_index_has_space(n) || checkpoint_pauses(n) || kv_busy(n->kv)) {
+        return false;
+    }
+    if (failed(row_index_build(n->ledger, &why))) {
+        node_fail_as_leader(n, "the row index cannot be built: %s", why.text);
+        return false;
+    }
+    if (!row_index_is_building(n->ledger)) {
+        log_info("this node has built its row index");
+    }
+    return true;
+}
+
+/* One step of the row index in each turn, so that a list never waits for more. */
 static void run_steps(struct loop_task *task)
 {
     struct node *n = task->ctx;
-    bool more = true;
     if (!lane_enter(n, task, true)) {
         return;
     }
-    while (more && !lane_over(n)) {
+    const bool built = build_rows(n);
+    bool more = true;
+    while (!built && more && !lane_over(n)) {
         more = party_index_step(n);
     }
     lane_leave(n, task, more);
@@ -30,7 +58,7 @@ void indexed_init(struct node *n)
 
 void indexed_second(struct node *n)
 {
-    if (n->index.wanted) {
+    if (n->index.wanted || builds_rows(n)) {
         loop_post(n->loop, &n->index.task);
     }
 }
@@ -59,9 +87,8 @@ err indexed_rows(struct indexed_read *read, const struct ledger_rows_query *quer
     const struct ledger *l = read->who->node->ledger;
     struct ledger_rows_query few = *query;
     struct kv_range range;
-    const struct row_condition *condition =
-        read->who->node->config.index_mib > 0 ? read->search->indexed : NULL;
-    if (!may_help(read) && condition == NULL) {
+    const struct row_condition *condition = read->search->indexed;
+    if (!row_lookup_ready(l) || (!may_help(read) && condition == NULL)) {
         return ledger_query_rows_begin(l, query, a, ret, reterr);
     }
     few.limit = FEW;
@@ -76,20 +103,15 @@ err indexed_rows(struct indexed_read *read, const struct ledger_rows_query *quer
     if (may_help(read) && (condition == NULL || condition->selectivity != ROW_IDENTIFIER)) {
         take_end(read, candidates_rows(read->who, &query->place, &range, &matches));
     }
-    const bool searches = !read->used && condition != NULL;
-    if (searches) {
+    if (!read->used && condition != NULL) {
         matches.count = 0;
-        read->used = row_search_candidates(read->search, read->who->node, &range, &matches);
+        read->used = row_search_candidates(read->search, l, &range, &matches);
     }
     if (!read->used) {
         return ledger_query_rows_begin(l, query, a, ret, reterr);
     }
     const struct ledger_row_keys keys = {matches.keys, matches.count, query->limit};
-    TRY(ledger_query_rows_at(l, &keys, a, ret, reterr));
-    if (searches) {
-        row_search_drop_stale(read->search, read->who->node, &matches, ret);
-    }
-    return err_ok();
+    return ledger_query_rows_at(l, &keys, a, ret, reterr);
 }
 
 static uint64_t position_at(const struct index_matches *matches, size_t index)

@@ -1,4 +1,4 @@
-/* Pages of rows and records for a search or a restricted caller: the party index's candidates
+/* Pages of rows and records for a search or a restricted caller: an index's candidates
  * where it helps, otherwise all. Loop thread only. */
 #ifndef SERVER_SERVICE_INDEXED_H
 #define SERVER_SERVICE_INDEXED_H
@@ -6,7 +6,7 @@
 #include "server/access/access_control.h"
 #include "server/service/row_search.h"
 
-/* Maintains the index in the background, once a second, in turns with long reads. */
+/* Builds the row index and maintains the party index, in turns with long reads. */
 void indexed_init(struct node *n);
 void indexed_second(struct node *n);
 

@@ -15,7 +15,7 @@
 
 struct node;
 
-enum { LANE_TASKS = 4 }; /* long queries, watchers, decisions, the party index */
+enum { LANE_TASKS = 4 }; /* long queries, watchers, decisions, the indexes */
 
 struct lane {
     struct loop_task *waiting[LANE_TASKS]; /* whose turn it is first */

@@ -3,7 +3,6 @@
 #include <string.h>
 
 #include "rules/access/subjects.h"
-#include "server/parts.h"
 
 err row_search_take(struct row_search *s, const struct rows_request *q, struct ledger_place place,
                     struct errtext *reterr)
@@ -53,7 +52,7 @@ err row_search_resume(struct row_search *s, const struct ledger *l, struct errte
     return e;
 }
 
-/* The index holds texts as JSON writes them, and none that look like amounts or dates. */
+/* The index holds texts as JSON writes them. */
 static bool is_indexed(const struct row_condition *c)
 {
     for (size_t i = 0; i < c->count; i++) {
@@ -63,9 +62,6 @@ static bool is_indexed(const struct row_condition *c)
                 strchr("\"\\", text.data[k]) != NULL) {
                 return false;
             }
-        }
-        if (!party_index_holds(text)) {
-            return false;
         }
     }
     return c->selectivity != ROW_NO_TEXT;
@@ -98,50 +94,12 @@ static struct bytes table_prefix(const struct row_search *s)
     return rules_declared_find(s->program, rules_program_table(s->program, s->table)->name).prefix;
 }
 
-bool row_search_candidates(const struct row_search *s, struct node *n, const struct kv_range *range,
-                           struct index_matches *matches)
+bool row_search_candidates(const struct row_search *s, const struct ledger *l,
+                           const struct kv_range *range, struct index_matches *matches)
 {
-    bool found = party_index_ready(n);
+    bool found = row_lookup_ready(l);
     for (size_t i = 0; found && i < s->indexed->count; i++) {
-        found = party_index_rows(n, table_prefix(s), s->indexed->texts[i], range, matches);
+        found = row_lookup(l, table_prefix(s), s->indexed->texts[i], range, matches);
     }
     return found;
-}
-
-/* In any key or field: the entry also serves searches of the others, and read rights. */
-static bool has_value(const struct row_search *s, const struct bytes *stored, struct bytes value)
-{
-    struct buf json;
-    buf_init(&json, ROW_BYTES_MAX);
-    bool found = failed(rules_key_print(s->program, stored[0], &json)) ||
-                 failed(rules_row_print(s->program, s->table, stored[1], &json)) || json.overflow;
-    struct bytes rest = buf_bytes(&json);
-    for (struct bytes next; !found && party_index_next_value(&rest, &next);) {
-        found = bytes_equal(next, value);
-    }
-    buf_done(&json);
-    return found;
-}
-
-void row_search_drop_stale(const struct row_search *s, struct node *n,
-                           const struct index_matches *matches, const struct ledger_rows *page)
-{
-    const struct bytes owner = rules_program_table(s->program, s->table)->owner;
-    if (s->indexed->selectivity != ROW_WORD || !bytes_equal(owner, s->place.contract)) {
-        return; /* another contract's table may have fields that this one does not print */
-    }
-    size_t row = 0;
-    for (size_t i = 0; i < matches->count && !bytes_equal(matches->keys[i], page->token); i++) {
-        const struct bytes *stored = &page->stored[2 * row];
-        const bool exists = row < page->stored_count && bytes_equal(stored[0], matches->keys[i]);
-        row += exists;
-        if (exists && row_search_matches(s, stored[0], stored[1])) {
-            continue;
-        }
-        for (size_t k = 0; k < s->indexed->count; k++) {
-            if (!exists || !has_value(s, stored, s->indexed->texts[k])) {
-                party_index_drop_row(n, table_prefix(s), s->indexed->texts[k], matches->keys[i]);
-            }
-        }
-    }
 }

@@ -1,12 +1,12 @@
-/* The conditions of a rows query (RowsRequest.where), and the party index's help with them. Loop
+/* The conditions of a rows query (RowsRequest.where), and the row index's help with them. Loop
  * thread only. */
 #ifndef SERVER_SERVICE_ROW_SEARCH_H
 #define SERVER_SERVICE_ROW_SEARCH_H
 
 #include "ledger/ledger.h"
+#include "ledger/query/row_lookup.h"
 #include "proto/query.h"
 #include "rules/host/row_filter.h"
-#include "server/access/party_index.h"
 
 struct row_search {
     struct row_filter filter;            /* without conditions, every row matches */
@@ -33,13 +33,8 @@ err row_search_resume(struct row_search *s, const struct ledger *l,
 
 bool row_search_matches(const struct row_search *s, struct bytes key, struct bytes row);
 
-/* The first keys of rows that contain, or once contained, a value of `indexed`. False: scan. */
-bool row_search_candidates(const struct row_search *s, struct node *n, const struct kv_range *range,
-                           struct index_matches *matches);
-
-/* Removes the candidates that have lost their word from the index, so that a search for open cases
- * does not slow down with all that were ever open. `page` holds their rows, read in this turn. */
-void row_search_drop_stale(const struct row_search *s, struct node *n,
-                           const struct index_matches *matches, const struct ledger_rows *page);
+/* The first keys of rows that contain a value of `indexed`. False: scan. */
+bool row_search_candidates(const struct row_search *s, const struct ledger *l,
+                           const struct kv_range *range, struct index_matches *matches);
 
 #endif

@@ -1,4 +1,4 @@
-"""Lists and watches from a node with the party index equal those from a node that scans, while
+"""Lists and watches from a node with the row and party indexes equal those from a node that scans, while
 policies, mandates and looked-up rows change at random. Long run: --rounds 200 --seed N."""
 import glob
 import os
@@ -105,8 +105,27 @@ def compare(d, draw, what):
     check(work[0] < work[1], f"{what}: equal answers, examining {work[0]:.0f} of {work[1]:.0f}")
 
 
+def check_scans_block_no_page(d):
+    """Each scan judges thousands of rows, in far more pieces than a full page takes."""
+    d.do("p4", FILES, "file", *(dict(id="id9", target="none", seal=n.to_bytes(4, "big"), no=1)
+                                for n in range(12000)), batch=500)
+    set_policy(d, 'access 1 for version 1\nallow "x" on table stamp to anyone as who '
+                  'if this.folder == "nowhere" && has(deputy[who, who])\n')
+    reader = d.person("p7")
+    patiently(reader, "Contracts/List")
+    query = d.schema.message(d.schema.calls["Query/Rows"].input_type, contract=FILES,
+                             place="stamp", local=True)
+    call = reader.channel.unary_unary("/concordat.v1.Query/Rows", type(query).SerializeToString)
+    scans = [call.future(query, metadata=[("concordat-session", reader.session)])
+             for _ in range(24)]
+    rows(reader, place="member")
+    ended = sum(scan.done() for scan in scans)
+    check(ended == 0 and all(scan.result(60) for scan in scans),
+          f"a page is answered before any of {len(scans)} earlier scans ({ended} have ended)")
+
+
 def main(bench, args):
-    """The party index against a full scan."""
+    """The indexes against a full scan."""
     harness.note(f"seed {args.seed}")
     draw = random.Random(args.seed)
     d = District(bench, "--strict-reads")
@@ -120,10 +139,10 @@ def main(bench, args):
     d.certificate("ville", "desk", "--officer", "--party=p2", "--party=p3")
     erased = change_rows(d, draw, 300)
     d.do("p4", FILES, "note", *(dict(id="id7", no=no, author="p2") for no in range(4, 300)))
-    # The index leaves out values that look like amounts, so p5 has to scan.
+    # The party index leaves out values that look like amounts, so p5's watches scan.
     d.do("p4", FILES, "assign", dict(target="3 kg", owner="p5", guests=[], no=9))
     d.do("p4", FILES, "file", dict(id="heavy", target="3 kg", seal=bytes(4), no=1))
-    check(not glob.glob(index), "a node has no index until a read needs it")
+    check(not glob.glob(index), "a node has no party index until a read needs it")
     d.do("p4", FILES, "drop", dict(id="id7", target="none", no=4))
     d.do("p4", FILES, "note", dict(id="id7", no=4, author="p2"))
     compare(d, draw, "no policy")
@@ -141,8 +160,13 @@ def main(bench, args):
     restart(d, "ville", 15, lambda: None)
     change_rows(d, draw, 60)
     compare(d, draw, "resumed")
+    change_rows(d, draw, 60)
     restart(d, "ville", 9, lambda: append(f"{index}/CURRENT", "damaged"))
-    compare(d, draw, "rebuilt after damage")
+    compare(d, draw, "after a crash, and rebuilt after damage")
+    check([d.metric("row_index", node) for node in ("ville", "energie")] == [3, 0] and
+          "row index" not in bench.log("ville"), "the row index never had to be built")
+
+    check_scans_block_no_page(d)
 
     set_policy(d, "not a policy")
     check(rows(d.person("p2"), place="sheet") == "OTHERS_DATA" and

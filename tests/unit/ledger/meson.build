@@ -19,7 +19,7 @@ foreach path : [
   'governance/govern', 'governance/proposals', 'governance/proposals_property',
   'governance/keys', 'governance/key_change', 'governance/restore',
   'governance/voting_rule',
-  'query/backtest', 'query/examine', 'query/prove', 'query/query',
+  'query/backtest', 'query/examine', 'query/prove', 'query/query', 'query/row_lookup',
   'state/days', 'state/erasures', 'state/grants', 'state/institutions',
   'state/institutions_property', 'state/level', 'state/measures', 'state/names', 'state/nodes',
   'state/parties', 'state/recovery', 'state/settings', 'state/timers', 'state/timers_refused',
