@@ -56,7 +56,7 @@ class Reader:
     def signed(self, party, auditor=False, **other):
         """An OpenRequest, as persons.proto says, but for what is given."""
         key = other.get("key") or self.town.key(party)
-        node = other.get("node", f"{self.node}/{self.node}")
+        node = other.get("node", f"{self.node.partition('.')[0]}/{self.node}")
         challenge = other.get("challenge") or self.start("Persons/Challenge").challenge
         lines = ("concordat/session/v1", other.get("ledger", self.town.ledger_id), node, party,
                  "auditor" if auditor else "person", challenge, "")

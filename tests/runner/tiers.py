@@ -90,6 +90,7 @@ FULL_ONLY = [
     "pages_energy",                           # and the demo's commands in `demo_energy`
     "second_implementation",                  # CI compares with fixed vectors
     "contracts_kinds", "contracts_strangers",  # CI runs each contract's examples and policy tests
+    "product_index",                          # CI has `ledger_row_lookup` and `party_index`
     "policy_oracle",                          # CI runs each policy's own tests
     "member_dates",                           # CI imports member lists in `own_community`
     "import_on_busy_machine",                 # CI imports in `import_files`

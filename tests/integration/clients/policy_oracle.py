@@ -1,6 +1,7 @@
 """Random reads by random roles, over all delivered contracts, agree with policy_oracle_model.py,
-both at a node with the party index and at one that scans. Each round is a new day with new rows,
-so mandates begin and end. Long run: --reads 100000 --rounds 10 --seed N --counts."""
+both at a node with indexes and at one that scans. Each round is a new day with new rows,
+so mandates begin and end. All lists are then compared after each of index_trials.py.
+Long run: --reads 100000 --rounds 10 --seed N --counts."""
 import collections
 import datetime
 import functools
@@ -14,6 +15,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import harness
+import index_trials
 import policy_oracle_model as model
 from district import District, patiently
 from harness import check
@@ -225,7 +227,8 @@ def write(d, c, draw, today):
             lab_client.stock.fill_fields(args.args, values.fields(event.arguments, event.name))
             body.events.add(contract=c.name, action=event.name, args=args.SerializeToString(),
                             legal_date=(LEGAL_DATE - datetime.date(1970, 1, 1)).days)
-        d.send(body)
+        position = d.send(body)[0].position
+    return position
 
 
 def found(bench, world):
@@ -316,6 +319,20 @@ def examined(d, reader):
     return int(d.metric("read_examined_total", reader.node) - before)
 
 
+def compare_lists(d, contracts, person, node):
+    """Returns the number of rows that she sees."""
+    def listed(reader, c, table):
+        page = patiently(reader, "Query/Rows", contract=c.name, place=table)
+        return page if page == NO else [row.json for row in page.rows]
+
+    readers, count = (d.person(person, node), d.person(person, SCANNING)), 0
+    for c, table in ((c, table) for c in contracts for table in c.listed):
+        indexed, scanned = (listed(reader, c, table) for reader in readers)
+        assert indexed == scanned, (person, node, c.name, table, indexed, scanned)
+        count += 0 if indexed == NO else len(indexed)
+    return count
+
+
 def main(bench, args):
     """Read policies against a second implementation."""
     harness.note(f"seed {args.seed}")
@@ -334,7 +351,7 @@ def main(bench, args):
             d.do(COUNCIL, "ledger", "setting_change", dict(name="strict_reads", value="true"))
         for c in contracts:
             if c in chosen or c.stem in IMPORTED:
-                write(d, c, draw, today)
+                erasable = write(d, c, draw, today)
         roles = sign_in(d, contracts, home, turn >= strict_from, channels)
         for c in contracts:
             if turn == 0:
@@ -355,6 +372,9 @@ def main(bench, args):
         harness.note(", ".join(f"{name}: {decided[name]}" for name in sorted({*names, *decided})))
     idle = sorted(names - set(decided))
     check(not idle, f"each of {len(names)} rules alone decided a read {idle or ''}")
+    for what, node in index_trials.trials(d, clock, erasable):
+        count = sum(compare_lists(d, contracts, person, node) for person in PEOPLE[:3])
+        check(count > 0, f"after {what}, {node} lists the same {count} rows as a scan")
 
 
 if __name__ == "__main__":

@@ -1,12 +1,14 @@
 """A cluster of an earlier release is upgraded node by node under load, and no request fails.
 
 Snapshots travel in both directions between the releases, and one node is downgraded on the way.
+Searches stay right, although only this release maintains the row index.
 """
 import json
 import os
 import re
 import subprocess
 import threading
+import time
 from concurrent.futures import ThreadPoolExecutor
 
 import harness
@@ -18,6 +20,8 @@ from harness import check, equal, wait_for
 RELEASES = {"0.2": ("f2ea034", 2), "0.3": ("d630bc42", 3), "0.4": ("a8992262", 4)}
 CONTRACT = os.path.join(harness.ROOT, "contracts", "released", "0.2", "transfer.rules")
 COMPACTED, INSTALLED = "the log begins at entry", "the state is that of height"
+NOTES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "rolling_upgrade.rules")
+BUILDS, BUILT = "builds its row index in the background", "has built its row index"
 ENTRIES_BEYOND_HEIGHT_MAX = 100  # one for each election, and blocks not yet applied
 
 
@@ -53,12 +57,37 @@ def wait_compacted(bench, stopped, leader):
                  lambda first: first > beyond, 400)
 
 
+def assign_notes(bench):
+    owner = f"o{time.monotonic_ns()}"
+    bench.run("submit", "test.notes", "assign", "--as", transfer_load.PARTY, f"--arg=owner={owner}",
+              "--deadline", "60")
+    return owner
+
+
+def check_search(bench, name, owner, after):
+    wait_for(lambda: BUILDS not in bench.log(name).rpartition(BUILT)[2], f"{name} has its index")
+    rows = bench.lines("row", "list", "test.notes", "note", f"--where=owner={owner}",
+                       "--node", name)
+    equal(len(rows), 20, f"{name} finds the rows after {after}")
+
+
+def roll_back_and_forth(bench, name, old, new):
+    """The old release changes rows beside an index that it does not know."""
+    releases.run_as(bench, name, old)
+    owner = assign_notes(bench)
+    bench.run("contract", "list", "--node", name)  # it has applied that
+    releases.run_as(bench, name, new)
+    check_search(bench, name, owner, "a rollback")
+    check(BUILDS in bench.log(name).rpartition(" starts with ")[2], f"{name} has rebuilt its index")
+
+
 def return_late(bench, name, build, leader):
     """Stops a node until the others have compacted their logs, then starts it as `build`."""
     installed = bench.log(name).count(INSTALLED)
     if bench.leader() != leader:
         bench.run("node", "transfer", leader, profile=bench.officer())
     bench.kill(name, 15)
+    owner = assign_notes(bench)
     wait_compacted(bench, name, leader)
     bench.lab.facts["concordatd"] = harness.lab_module.binary(build, "concordatd")
     bench.lab.save()
@@ -66,6 +95,8 @@ def return_late(bench, name, build, leader):
     bench.wait_well(180)
     check(bench.log(name).count(INSTALLED) > installed,
           f"{name}, as {releases.version_of(build)}, installs a snapshot of {leader}")
+    if build == bench.build:
+        check_search(bench, name, owner, f"a snapshot of {leader}")
 
 
 def replace_all(bench, old, new, newest):
@@ -76,6 +107,7 @@ def replace_all(bench, old, new, newest):
     # These two snapshots are confirmed by one node of each release.
     return_late(bench, second, old, leader=first)
     return_late(bench, second, new, leader=first)
+    roll_back_and_forth(bench, second, old, new)
     releases.run_as(bench, last, new, 9)
     return_late(bench, last, old, leader=first)
     if bench.level < newest:
@@ -93,6 +125,7 @@ def main(bench, args):
     bench.up(3, checkpoint_bytes=1 << 18, log_tail_bytes=1 << 16, log_segment_bytes=1 << 20)
     bench.build = new
     bench.run("contract", "deploy", CONTRACT)
+    bench.run("contract", "deploy", NOTES)
     stop = threading.Event()
     with ThreadPoolExecutor(1) as pool:
         load = pool.submit(run_load, bench, old, stop)

@@ -3,9 +3,11 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "ledger/state/row_index.h"
 #include "server/parts.h"
 #include "tests/sim/product/check.h"
 #include "tests/sim/product/check_heads.h"
+#include "tests/sim/product/check_index.h"
 #include "tests/sim/product/model.h"
 #include "tests/sim/product/officer.h"
 
@@ -23,6 +25,9 @@ static void read_final(struct machine *m, void *arg)
     require(!failed(e));
     check_sums(m);
     model_check_book(m);
+    if (m->world->options.index) {
+        check_index(m);
+    }
 }
 
 /* The machine takes part at the end. */
@@ -79,6 +84,9 @@ static const char *unwell(const struct machine *m)
     }
     if (m->node->lost_tail) {
         return "still abstains";
+    }
+    if (row_index_is_building(m->ledger)) {
+        return "still builds its row index";
     }
     bool uncovered = institutions_sign(m->world) && !heads_check_covers(m);
     return uncovered ? "has no signed head of all" : NULL;

@@ -340,7 +340,7 @@ static struct rules_program *compile(struct fixture *f, struct bytes text)
     return program;
 }
 
-struct fixture *fixture_new(uint32_t nodes, uint32_t level, bool swarm)
+struct fixture *fixture_new(uint32_t nodes, uint32_t level, bool swarm, bool indexed)
 {
     struct fixture *f = mem_new(1, sizeof *f);
     const char *root = getenv("TMPDIR");
@@ -361,8 +361,10 @@ struct fixture *fixture_new(uint32_t nodes, uint32_t level, bool swarm)
     f->office = key_of(1);
     f->teller = key_of(2);
     f->registry = rules_registry_default();
+    const char *clock =
+        indexed ? "tests/sim/product/clock_indexed.rules" : "tests/unit/ledger/clock.rules";
     struct bytes contracts[4] = {read_source(f, "contracts/released/0.4/transfer.rules"),
-                                 read_source(f, "tests/unit/ledger/clock.rules"),
+                                 read_source(f, clock),
                                  read_source(f, "tests/sim/product/swarm.rules"),
                                  read_source(f, "tests/sim/product/swarm_watcher.rules")};
     f->transfer = compile(f, contracts[0]);

@@ -44,7 +44,7 @@ struct request {
 
 /* Of this many nodes, founded at this level, perhaps with the contracts of swarm.h. Files are in a
  * temporary directory. */
-struct fixture *fixture_new(uint32_t nodes, uint32_t level, bool swarm);
+struct fixture *fixture_new(uint32_t nodes, uint32_t level, bool swarm, bool indexed);
 void fixture_free(struct fixture *f);
 
 const char *fixture_dir(const struct fixture *f);

@@ -497,6 +497,7 @@ static void start_config(const struct machine *m, struct config *ret)
         .heartbeat_ms = CONFIG_HEARTBEAT_MS,
         .block_ahead_max_s = 60,
         .workers = 2,
+        .index_mib = m->world->options.index,
         .disk_low_mib = m->world->options.small_disks ? DISK_LOW_MIB
                         : m->world->options.timers    ? SWARM_DISK_LOW_MIB
                                                       : 0,

@@ -18,7 +18,7 @@ sim_sources = files(
   'seam_grpc.c', 'seam_kv.c', 'seam_kv_peek.c', 'seam_kv_prune.c', 'seam_log.c', 'seam_loop.c', 'seam_peer.c', 'seam_probe.c', 'seam_product.c', 'seam_rand.c',
   'space.c',
   'liveness.c', 'pruning.c', 'seeds.c', 'signing.c', 'sim.c', 'tails.c', 'view.c', 'world.c',
-  'dishonest.c',
+  'dishonest.c', 'check_index.c',
 )
 
 sim_product = executable(
@@ -117,6 +117,14 @@ test(
   'product_pruning',
   sim_product,
   args: ['--prune', '--seed', '2001', '--count', sim_sanitized ? '6' : '30'],
+  suite: 'sim',
+  timeout: 600,
+)
+
+test(
+  'product_index',
+  sim_product,
+  args: ['--index', '--prune', '--seed', '4001', '--count', sim_sanitized ? '2' : '20'],
   suite: 'sim',
   timeout: 600,
 )

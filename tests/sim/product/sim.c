@@ -53,6 +53,7 @@ static const char HELP[] =
     "  --lagging      voters stop or lose their log tails while the others lag\n"
     "  --dishonest    a leader ignores requests; it must be named, and the others go on\n"
     "  --prune        history is pruned, from level 4; institutions vote on nothing else\n"
+    "  --index        nodes keep the row index, which must have every row's texts at the end\n"
     "  --small-disks  --prune with erasures, on disks that are nearly full\n"
     "  --timers       timers multiply and disks run low, from level 3; level 5 implies it, and\n"
     "                 institutions then pause the contract and cancel its timers\n"
@@ -232,7 +233,7 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
         w.options.off |= faults_parse("member,join");
     }
     if (fixtures[w.first_nodes] == NULL) {
-        fixtures[w.first_nodes] = fixture_new(w.first_nodes, o->level, o->timers);
+        fixtures[w.first_nodes] = fixture_new(w.first_nodes, o->level, o->timers, o->index);
     }
     w.fixture = fixtures[w.first_nodes];
     w.net = seam_net_new();
@@ -356,6 +357,10 @@ static bool take_flag(struct run *run, const char *name)
     }
     if (strcmp(name, "--small-disks") == 0) {
         run->options.small_disks = run->options.prune = true;
+        return true;
+    }
+    if (strcmp(name, "--index") == 0) {
+        run->options.index = true;
         return true;
     }
     if (strcmp(name, "--timers") == 0) {

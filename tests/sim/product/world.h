@@ -100,6 +100,7 @@ struct options {
     bool prune;       /* pruning.h */
     bool small_disks; /* space.h */
     bool timers;      /* swarm.h */
+    bool index;       /* check_index.h */
     bool expected;    /* a violation is what is looked for */
     uint64_t first;   /* seed of the first history of this run */
 };
