@@ -14,6 +14,7 @@ from functools import partial
 from typing import Any
 from unittest import mock
 
+import district  # type: ignore[import]
 import harness  # type: ignore[import]
 import measure
 import membership  # type: ignore[import]
@@ -25,6 +26,8 @@ from city_traffic import expect, percentiles
 Figure = dict[str, Any]
 Step = tuple[str, Callable[[], Figure]]
 MAINTENANCE_S = 4 * 3600
+QUIET, NEW_NODE, PRUNING = "payments, quiet", "lists, new node", "payments, pruning"
+LIST_SLOWDOWN_MAX = 5  # of the p99 during NEW_NODE and PRUNING, against QUIET
 
 
 def term(city: City) -> int:
@@ -36,7 +39,7 @@ def phase(city: City, work: Callable[[], None]) -> Figure:
     began, own_cpu = time.monotonic(), time.process_time()
     work()
     seconds = time.monotonic() - began
-    city.wait_indexed()  # what followers and the index still have to do belongs to this phase
+    city.wait_applied()  # what followers still have to do belongs to this phase
     records, after = city.head().size - size, measure.Cost(city.bench)
     return {"records": records, "seconds": round(seconds, 2),
             "rate_per_s": round(records / seconds), "unit": "records/s",
@@ -73,7 +76,7 @@ def workload(city: City) -> Iterator[Step]:
     for name, work in (("care budgets", city.care), ("energy communities", city.energy),
                        ("tax bills", city.bills)):
         yield name, partial(phase, city, partial(city.traffic.during, work, may_slow=True))
-    yield "payments, quiet", partial(payments, city, city.quiet)
+    yield QUIET, partial(payments, city, city.quiet)
     yield "payments, timers firing", partial(payments, city, city.timers)
     yield "total", total
     yield "check", check
@@ -140,11 +143,26 @@ def maintenance(city: City, absent: Any) -> Iterator[Step]:
         return figure
 
     def join() -> Figure:
-        figure = catch_up(city, add_node(city, "ville.2"))
+        machine = add_node(city, "ville.2")
+        city.town.addresses[machine.name] = f"127.0.0.1:{machine.client}"
+        figure = catch_up(city, machine)
         expect("the new node installed a snapshot", figure["from_snapshot"], True)
+        return figure
+
+    def new_node() -> Figure:
+        """All lists go to it, for at least as long as it rebuilds the snapshot's row index."""
+        def rebuild() -> None:
+            city.wait("row indexes built", lambda: int("has built its row" in bench.log("ville.2")),
+                      1, MAINTENANCE_S)
+
+        traffic, began = city.traffic, time.monotonic()
+        with mock.patch.object(traffic, "readers", [district.Reader(city.town, "ville.2")]):
+            traffic.during(rebuild, may_slow=False)
+        seconds = round(time.monotonic() - began, 2)
         bench.run("node", "promote", "ville.2", "--wait")
         measure.level(bench)
-        return figure
+        return {"seconds": seconds, "reads": len(traffic.reads), "summary": f"{seconds} s",
+                **percentiles(traffic.payments), **percentiles(traffic.reads, "read_")}
 
     def timed(work: Callable[[], Figure]) -> Figure:
         began = time.monotonic()
@@ -168,6 +186,7 @@ def maintenance(city: City, absent: Any) -> Iterator[Step]:
     yield "node joins by replay", partial(compared, "join", join_by_replay)
     yield "restart after SIGKILL", restart
     yield "node joins", partial(compared, "join", join)
+    yield NEW_NODE, new_node
     yield "backup", partial(timed, backup)
     yield "backup verification", partial(compared, "verify", verify)
     yield "verification, snapshot", partial(compared, "verify", partial(verify, "--from-snapshot"))
@@ -179,9 +198,8 @@ def pruning(city: City) -> Iterator[Step]:
     today = datetime.datetime.fromtimestamp(city.head().time_ns / 1e9, datetime.timezone.utc).date()
 
     def complete() -> int:
-        time.sleep(0.5)  # each question starts a process
-        shown = [bench.json("history", "show", "--node", node) for node in bench.nodes]
-        return sum(one["oldest_position"] > 0 and one["purged"] for one in shown)
+        shown = [district.patiently(town.clerk, "Archive/History") for town in city.via.values()]
+        return sum(one.cut.position > 0 and one.purged for one in shown)
 
     def work() -> None:
         city.advance(today + datetime.timedelta(days=431))
@@ -206,16 +224,26 @@ def pruning(city: City) -> Iterator[Step]:
                                     f"{figure['elections']} elections"}
 
     if bench.level >= 4:
-        yield "payments, pruning", prune
+        yield PRUNING, prune
 
 
-def attempt(city: City, name: str, step: Callable[[], Figure]) -> Figure:
+def compare_lists(figure: Figure, quiet: Figure) -> None:
+    slowdown = round(figure["read_p99_ms"] / quiet["read_p99_ms"], 2)
+    figure["read_p99_to_quiet"] = slowdown
+    if slowdown > LIST_SLOWDOWN_MAX:
+        raise AssertionError(f"lists' p99 is {figure['read_p99_ms']} ms, over {LIST_SLOWDOWN_MAX} "
+                             f"times the {quiet['read_p99_ms']} ms of the quiet ledger")
+
+
+def attempt(city: City, name: str, step: Callable[[], Figure], done: dict[str, Figure]) -> Figure:
     """A failure becomes part of the figure, so that a long run still measures the other steps."""
     city.args.progress(name)
-    figure = {"figure": "city", "what": name}
+    figure = done[name] = {"figure": "city", "what": name}
     try:
         figure |= step()
         city.traffic.check()
+        if name in (NEW_NODE, PRUNING):
+            compare_lists(figure, done[QUIET])
     except Exception as failure:
         traceback.print_exc()
         figure["failed"] = repr(failure)
@@ -231,8 +259,9 @@ def run(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
             with contextlib.redirect_stdout(io.StringIO()):  # the test helpers print their checks
                 city = City(bench, wall_clock.Clock(args.build, bench.folder), args)
                 absent = absent_node(city)
+            done: dict[str, Figure] = {}
             for name, step in itertools.chain(workload(city), maintenance(city, absent),
                                               pruning(city)):
-                yield attempt(city, name, step)
+                yield attempt(city, name, step, done)
         finally:
             bench.down()

@@ -65,8 +65,6 @@ class City:
             bench.run("contract", "deploy", str(ROOT / path))
         self.town.do("council.dam tax.office", TAX, "set_rate", {
             "kind": "land", "since": self.tax_day, "part": "1.25 pct", "free": "500 EUR"})
-        for node in bench.nodes:  # a node maintains its index from the first read that needs it
-            self.town.wait_indexed(self.town.person("kid.visser", node))
 
     def progress(self, what: str, done: int, total: int) -> None:
         if time.monotonic() - self.shown >= PROGRESS_S:
@@ -161,9 +159,9 @@ class City:
         self.bulk("bank.gateway", TAX, "pay", punctual, lambda i: {
             "ref": f"P{i}", "id": model.bill(i), "paid": model.euros(model.tax(i))})
 
-    def wait_indexed(self) -> None:
-        self.wait("index", lambda: int(min(self.town.metric("index_records", node)
-                                           for node in self.bench.nodes)), self.head().size)
+    def wait_applied(self) -> None:
+        for town in self.via.values():  # a linearizable read
+            district.patiently(town.clerk, "Contracts/List")
 
     def quiet(self) -> None:
         time.sleep(self.args.seconds)

@@ -17,7 +17,8 @@ import city_model as model
 import district  # type: ignore[import]
 
 PAYMENTS, TAX = "payments.bench", "city.tax"
-PAYMENTS_PER_READ, CALLS_MAX = 10, 32
+PAYMENTS_PER_READ, CALLS_MAX = 10, 32  # while latency is measured, there is a read for each payment
+READS_MIN = 500  # of a measurement, so that five lie beyond its p99
 LATE_S = 120
 
 
@@ -73,7 +74,7 @@ class Traffic:
         i = n * 104729 % self.size.residents
         billed = i < self.billed
         reader = copy.copy(self.readers[n % len(self.readers)])
-        for retries in (2, 1, 0):  # advancing the clock ends challenges and sessions
+        for retries in reversed(range(10)):  # advancing the clock ends challenges and sessions
             try:
                 reader.session = None
                 reply = reader.open(model.resident(i)).start("Query/Rows", contract=TAX,
@@ -82,7 +83,7 @@ class Traffic:
             except district.read_calls.grpc.RpcError:
                 if not retries:
                     raise
-                time.sleep(0.5)
+                time.sleep(0.1)
         found = [(row["key"], row["row"]["amount"])
                  for row in (json.loads(r.json) for r in reply.rows)]
         if found or billed:
@@ -113,7 +114,7 @@ class Traffic:
                     due = time.monotonic() + 1 / self.rate
                     continue
                 payers.submit(self.timed, self.pay, self.sent, due, self.payments)
-                visit, rest = divmod(self.sent, PAYMENTS_PER_READ)
+                visit, rest = divmod(self.sent, PAYMENTS_PER_READ if may_slow else 1)
                 if rest == 0:
                     readers.submit(self.timed, self.read, visit, due, self.reads)
                 self.sent += 1
@@ -128,6 +129,8 @@ class Traffic:
         thread.start()
         try:
             work()
+            while not may_slow and len(self.reads) < READS_MIN and thread.is_alive():
+                time.sleep(0.1)
         finally:
             stop.set()
             thread.join()
