@@ -1,4 +1,4 @@
-"""Decides who runs which node, and makes the keys, the genesis and the profiles."""
+"""Assigns nodes to institutions, and creates the keys, the genesis and the client profiles."""
 import json
 import os
 import shutil
@@ -47,12 +47,12 @@ def lay_out(lab: Lab, args: Namespace) -> None:
 
 
 def reads_all(args: Namespace) -> bool:
-    """Whether closed books need an arrangement, so that the lab's profile reads all of them."""
+    """Whether all parties belong to one institution, so that one profile can read their data."""
     return bool(args.level > 1 and not args.apart)
 
 
 def home_of(lab: Lab, party: str, args: Namespace) -> str:
-    """Only a host can read its parties, so the first one takes over from a non-hosting member."""
+    """The institution that registers a party. The first host replaces a non-hosting member."""
     hosts = lab.hosts()
     return PARTIES[party] if PARTIES[party] in hosts and not reads_all(args) else hosts[0]
 
@@ -142,7 +142,7 @@ def profile_node(lab: Lab, name: str, args: Namespace) -> dict[str, str]:
 
 
 def write_profiles(lab: Lab, public: dict[str, Any], args: Namespace) -> None:
-    """The lab's own, with every key, and each institution's, as `concordat found` leaves one."""
+    """Writes the lab's profile, which has every key, and one profile for each institution."""
     names = lab.institutions()
     write_json(lab.profile, {
         **public, "ca": [f"{n}/keys/ca.crt" for n in names],
