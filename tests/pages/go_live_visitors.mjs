@@ -85,14 +85,11 @@ const steps = {
     const before = await passkeyPrompts();
     await resident.press("passkey.sign_in");
     await resident.press(resident.locator('.tasks a[href*="/care/"]').first());
-    await resident.control("care.sign.submit").waitFor();
-    const unsigned = await passkeyPrompts();
     await resident.press("care.sign.submit");
     await resident.sees("care.done.submit");
-    const toSign = (await passkeyPrompts()) - unsigned; // as for every signature, on one ledger too
     await resident.goto(`${origin}/${invoicePage}`);
     const invoice = await download();
-    return { ...invoice, toSign, toSignIn: (await passkeyPrompts()) - before - toSign };
+    return { ...invoice, prompts: (await passkeyPrompts()) - before };
   },
 
   async seeCare() {

@@ -553,8 +553,8 @@ def two_hosts(town, server_root, make_second_root):
     restart_in_turn(town)
     town.visit("addAccount", send_timesheet(town)["address"])
     visit = town.visit("approveAndDownload")
-    equal((visit["toSignIn"], visit["toSign"], visit["sha256"]), (1, 1, invoice["sha256"]),
-          "after one prompt to sign in, the parent signs for care and downloads her energy invoice")
+    equal((visit["prompts"], visit["sha256"]), (1, invoice["sha256"]),
+          "after one passkey prompt, the parent approves care and downloads her energy invoice")
     restore_both(town, server_root, second_root)
     equal(town.visit("comeBack")["sha256"], invoice["sha256"], "on new machines, her passkey works")
     equal(town.visit("seeCare"), "/care/", "and opens the care ledger")
@@ -587,7 +587,9 @@ def run(folder, debs, base, built, story):
             go_live(town)
             story(town, server_root, functools.partial(prepare_second_root, base, folder, debs))
         except AssertionError:
-            print(town.servers["ville"].run("journalctl -n 20 -u 'concordat*' --output=cat").stdout)
+            for name, server in town.servers.items():
+                log = server.run("journalctl -n 30 -u 'concordat*' --output=with-unit").stdout
+                print(f"--- {name}\n{log}")
             raise
 
 
