@@ -228,8 +228,9 @@ static const char *why_stranger(const struct node *n, const struct tls_peer *pee
         return "the certificate is for another ledger";
     }
     if (hosts_exclude_institution(n, bytes_text(peer->identity.institution))) {
-        return "only institutions that run a node read this ledger, and yours runs none; sign your "
-               "vote or request with --out FILE, and send the file to a host";
+        return "your institution has no node in this ledger, and so reads nothing of it; to vote, "
+               "run `concordat proposal vote NUMBER yes --out vote.request`, and send that file to "
+               "a host";
     }
     const char *why = credentials_ended(n, peer);
     return why == NULL && peer->expiry_forgiven && !is_for_late(path) ? CREDENTIALS_LATE : why;

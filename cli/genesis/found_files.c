@@ -225,8 +225,11 @@ static json_t *node_json(const struct found_files *f, const struct node_entry *n
     const char *url = gateway_of(f, n);
     json_t *node = json_pack("{s:s,s:s}", "name", arena_text(a, n->name), "address",
                              arena_text(a, n->client_address));
-    /* A gateway counts each entry without an institution as one of its own. */
-    if (url != NULL || genesis_nodes_of(f->genesis->genesis, n->institution) > 1) {
+    const struct genesis *g = f->genesis->genesis;
+    /* A gateway counts each entry without an institution as one of its own, and the doctor
+     * recognizes a non-hosting member by these fields. */
+    if (url != NULL || genesis_nodes_of(g, n->institution) > 1 ||
+        genesis_host_count(g) < g->institution_count) {
         json_object_set_new(node, "institution", json_string(arena_text(a, n->institution)));
     }
     if (url != NULL) {

@@ -91,6 +91,26 @@ static void on_result(void *ctx, const struct client_result *result)
 {
 }
 
+/* Whether each of the profile's nodes belongs to another institution than its certificate. */
+static bool is_non_hosting(const struct profile *p)
+{
+    struct errtext why;
+    struct cert *cert = NULL;
+    struct cert_facts facts;
+    if (p->cert == NULL || failed(cert_read(p->cert, &cert, &why))) {
+        return false;
+    }
+    cert_read_facts(cert, &facts, NULL);
+    cert_free(cert);
+    for (size_t i = 0; i < p->written_count && facts.has_identity; i++) {
+        const char *host = p->written[i].institution;
+        if (host == NULL || strcmp(host, facts.identity.institution) == 0) {
+            return false;
+        }
+    }
+    return facts.has_identity;
+}
+
 enum diagnosis_reply diagnosis_credential(struct diagnosis d, const struct profile *p)
 {
     struct errtext why;
@@ -113,6 +133,12 @@ enum diagnosis_reply diagnosis_credential(struct diagnosis d, const struct profi
     }
     if (err_is(e, ERR_TIMEOUT) && alert.text[0] == '\0') {
         return DIAGNOSIS_NO_ANSWER;
+    }
+    if (err_is(e, ERR_DENIED) && alert.text[0] == '\0' && is_non_hosting(p)) {
+        diagnosis_add(d, DIAGNOSIS_SKIPPED,
+                      "none for a non-hosting member; see docs/reference/genesis.md", "%s",
+                      why.text);
+        return DIAGNOSIS_REFUSED;
     }
     const char *remedy = p->cert == NULL ? "register this key with `concordat key add`"
                                          : "if it was revoked or its key is wrong, replace both "

@@ -161,7 +161,7 @@ def refused_methods(t: TwoHosts, node: Node, certificate: str) -> set[str]:
             try:
                 next(call, None)
             except grpc.RpcError as error:
-                if "yours runs none" in error.details():
+                if "has no node in this ledger" in error.details():
                     refused.add(name)
             call.cancel()
     return refused
