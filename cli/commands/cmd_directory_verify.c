@@ -146,10 +146,10 @@ static void print_backup(struct backup_age backup)
     } else if (backup.check.damaged) {
         puts("backup: damaged; " BACKUP_DAMAGED_REMEDY);
     } else if (backup.seconds < 0) {
-        puts("backup: none yet; check concordat-directory-backup");
+        puts("backup: none yet; check its backup job");
     } else {
         printf("backup: %lld minutes old%s\n", (long long)backup.seconds / 60,
-               backup.overdue ? ", which is overdue; check concordat-directory-backup" : "");
+               backup.overdue ? ", which is overdue; check its backup job" : "");
     }
 }
 

@@ -153,22 +153,22 @@ static void check_instance(const struct given *g, const char *instance, json_t *
     struct doctor d = {.findings = json_array(), .instance = instance};
     arena_init(&d.arena, ARENA_BYTES_MAX);
     check_ledger(g, &d);
+    bool has_service = false;
     for (size_t i = 0; i < SERVICE_COUNT; i++) {
         const char *config = config_of(g, &d, &SERVICES[i]);
         if (config != NULL) {
             SERVICES[i].check(&d, config);
+            has_service = true;
         }
     }
     doctor_check_own_directory(&d);
     for (size_t i = 0; instance[0] != '\0' && i < json_array_size(d.findings); i++) {
-        json_t *f = json_array_get(d.findings, i);
-        const char *remedy = json_string_value(json_object_get(f, "remedy"));
-        json_object_set_new(f, "instance", show_text(bytes_text(instance)));
-        if (remedy != NULL) {
-            json_object_set_new(f, "remedy",
-                                show_text(bytes_text(instance_remedy(&d.arena, remedy, instance))));
-        }
+        json_object_set_new(json_array_get(d.findings, i), "instance",
+                            show_text(bytes_text(instance)));
     }
+    const bool follows_profile = instance[0] == '\0' && d.profile != NULL && !has_service;
+    instance_adapt_remedies(&d.arena, d.findings,
+                            follows_profile ? instance_of_profile(&d.arena, d.profile) : instance);
     json_array_extend(all, d.findings);
     json_decref(d.findings);
     arena_done(&d.arena);

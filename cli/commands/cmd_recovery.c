@@ -277,7 +277,8 @@ static void tell_next(const struct plan *p)
     const char *name = p->best->base != NULL ? p->best->base : p->best->name;
     printf("\nWhat now:\n"
            "  1. Stop the nodes of this ledger that are left, for good (systemctl disable --now\n"
-           "     concordat-node), and keep all disks as they are, also broken ones.\n"
+           "     concordat-node, or concordat-node@INSTANCE for a further ledger), and keep all\n"
+           "     disks as they are, also broken ones.\n"
            "  2. Check what is left: concordat ledger audit %s\n",
            name);
     if (p->best->base != NULL) {

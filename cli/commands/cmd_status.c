@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "base/hex.h"
+#include "base/instance.h"
 #include "base/limits.h"
 #include "cli/commands/status.h"
 #include "cli/commands/status_installation.h"
@@ -13,6 +14,7 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/doctor/gateway_survey.h"
+#include "cli/doctor/instances.h"
 #include "clients/core/addresses.h"
 #include "clients/core/client.h"
 #include "clients/core/diagnosis.h"
@@ -388,6 +390,10 @@ static void warn_of_expiry(const struct profile *p)
     if (p->cert != NULL) {
         (void)diagnosis_certificate(d, p->cert, DIAGNOSIS_RENEW);
     }
+    struct arena a;
+    arena_init(&a, STATUS_ARENA);
+    instance_adapt_remedies(&a, d.findings, instance_of_profile(&a, p->path));
+    arena_done(&a);
     const json_t *finding = json_array_get(d.findings, 0);
     if (diagnosis_is(finding, DIAGNOSIS_PROBLEM) && json_object_get(finding, "expires") != NULL) {
         complain(EXIT_DONE, "warning: %s; %s", diagnosis_text(finding, "text"),
@@ -396,12 +402,23 @@ static void warn_of_expiry(const struct profile *p)
     json_decref(d.findings);
 }
 
+static void adapt_remedies(struct arena *a, const char *instance, struct status_reply *r,
+                           json_t *installation)
+{
+    for (size_t i = 0; i < r->alarm_count; i++) {
+        const char *remedy = arena_text(a, r->alarms[i].remedy);
+        r->alarms[i].remedy = bytes_text(instance_remedy(a, remedy, instance));
+    }
+    instance_adapt_remedies(a, json_object_get(installation, "findings"), instance);
+}
+
 /* `gateways` is NULL if the installation is left out. Only the table is printed here. */
-static void show(const struct given *g, const struct profile *p, const struct status_reply *r,
-                 json_t *gateways, struct ledger_report *ret)
+static void show(const struct given *g, const struct profile *p, struct status_reply *r,
+                 json_t *gateways, struct arena *a, struct ledger_report *ret)
 {
     enum health verdict = r->health;
     json_t *installation = gateways == NULL ? NULL : status_installation(p, r, gateways, &verdict);
+    adapt_remedies(a, instance_of_profile(a, p->path), r, installation);
     if (g->json) {
         json_t *status = status_json(r);
         status_add_recent(status, r, given_has(g, "history"));
@@ -437,7 +454,7 @@ static void ask_and_show(const struct given *g, const struct profile *p, const c
     ret->error = ask(p, only, (struct status_request){given_has(g, "history")}, &a, &r, &ret->why);
     json_t *gateways = whole ? gateway_survey_finish(&survey) : NULL;
     if (!failed(ret->error)) {
-        show(g, p, r, gateways, ret);
+        show(g, p, r, gateways, &a, ret);
     }
     json_decref(gateways);
     arena_done(&a);

@@ -39,9 +39,10 @@ static bool check_health(struct doctor *d, const json_t *report)
     if (r.status < 0) {
         diagnosis_add(gateway, DIAGNOSIS_SKIPPED, "install curl", "%s", r.error);
     } else if (r.status != 200 && d->is_removed) {
-        diagnosis_add(gateway, DIAGNOSIS_PROBLEM,
-                      "disable concordat-gateway, or configure it for another node",
-                      "the gateway's node was removed from the ledger");
+        diagnosis_add(
+            gateway, DIAGNOSIS_PROBLEM,
+            "run `systemctl disable --now concordat-gateway`, or configure it for another node",
+            "the gateway's node was removed from the ledger");
     } else if (r.status == 0) {
         diagnosis_add(gateway, DIAGNOSIS_PROBLEM,
                       "start it, and see `journalctl -u concordat-gateway`",

@@ -2,9 +2,12 @@
 
 #include <errno.h>
 #include <glob.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+
+#include "base/instance.h"
 
 const char *instance_name(struct arena *a, const char *plain, const char *instance)
 {
@@ -50,28 +53,43 @@ struct instances instances_find(struct arena *a)
     return found;
 }
 
-static bool starts_with(const char *text, const char *start)
+/* The top-level key `instance` of a settings.yaml; or "". */
+static const char *instance_in_settings(struct arena *a, const char *path)
 {
-    return strncmp(text, start, strlen(start)) == 0;
+    char line[256];
+    char name[32] = "";
+    FILE *file = fopen(path, "re");
+    while (file != NULL && name[0] == '\0' && fgets(line, sizeof line, file) != NULL) {
+        (void)sscanf(line, "instance:%*[ \"']%31[a-z0-9-]", name);
+    }
+    if (file != NULL) {
+        (void)fclose(file);
+    }
+    return arena_printf(a, "%s", name);
 }
 
-const char *instance_remedy(struct arena *a, const char *remedy, const char *instance)
+const char *instance_of_profile(struct arena *a, const char *path)
 {
-    const char *done = "";
-    const char *rest = remedy;
-    for (const char *open = strchr(remedy, '`'); open != NULL && instance[0] != '\0';) {
-        const char *close = strchr(open + 1, '`');
-        if (close == NULL) {
-            break;
-        }
-        const char *unit = strstr(open, " concordat-");
-        if ((starts_with(open, "`systemctl ") || starts_with(open, "`journalctl ")) &&
-            unit != NULL && unit < close) {
-            const char *end = unit + 1 + strcspn(unit + 1, " .`");
-            done = arena_printf(a, "%s%.*s@%s", done, (int)(end - rest), rest, instance);
-            rest = end;
-        }
-        open = strchr(close + 1, '`');
+    if (instance_own()[0] != '\0') {
+        return instance_own();
     }
-    return arena_printf(a, "%s%s", done, rest);
+    char name[32];
+    if (sscanf(path, "/etc/concorda%*[a-z-]@%31[a-z0-9-]", name) == 1) {
+        return arena_printf(a, "%s", name);
+    }
+    const char *slash = strrchr(path, '/');
+    const int size = slash == NULL ? 0 : (int)(slash + 1 - path);
+    return instance_in_settings(a, arena_printf(a, "%.*ssettings.yaml", size, path));
+}
+
+void instance_adapt_remedies(struct arena *a, json_t *findings, const char *instance)
+{
+    for (size_t i = 0; i < json_array_size(findings); i++) {
+        json_t *finding = json_array_get(findings, i);
+        const char *remedy = json_string_value(json_object_get(finding, "remedy"));
+        if (remedy != NULL) {
+            json_object_set_new(finding, "remedy",
+                                json_string(instance_remedy(a, remedy, instance)));
+        }
+    }
 }

@@ -1,7 +1,8 @@
-/* The ledgers that are installed on this machine. An instance's units and directories end in
- * @NAME (deploy/systemd/template.sed); the first ledger's name is "". */
+/* The ledgers that are installed on this machine (base/instance.h). */
 #ifndef CLI_DOCTOR_INSTANCES_H
 #define CLI_DOCTOR_INSTANCES_H
+
+#include <jansson.h>
 
 #include "base/arena.h"
 
@@ -24,7 +25,11 @@ const char *instance_name(struct arena *a, const char *plain, const char *instan
  * that its reader says why it cannot be read. */
 const char *instance_file(struct arena *a, const char *dir, const char *instance, const char *file);
 
-/* A remedy whose `systemctl` and `journalctl` commands name the units of that instance. */
-const char *instance_remedy(struct arena *a, const char *remedy, const char *instance);
+/* That of the calling service, of the profile's directory in /etc, or of the settings.yaml beside
+ * the profile; else "". */
+const char *instance_of_profile(struct arena *a, const char *path);
+
+/* Applies instance_remedy to the "remedy" of each finding. */
+void instance_adapt_remedies(struct arena *a, json_t *findings, const char *instance);
 
 #endif

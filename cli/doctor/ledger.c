@@ -157,7 +157,7 @@ static void find_removed(struct doctor *d, const struct profile *p, bool ret[PRO
             if (row != NULL) {
                 diagnosis_add(doctor_part(d, "peers"), DIAGNOSIS_SKIPPED,
                               "run `concordat node update-profile` for each profile, also the "
-                              "gateway's; or run concordat-configure",
+                              "gateway's; or run `concordat-configure`",
                               "node %s was removed%s, but %s still lists it%s", p->written[i].name,
                               has_left(members, row->institution) ? " and its institution has left"
                                                                   : "",

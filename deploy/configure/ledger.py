@@ -42,7 +42,8 @@ class Ledger:
         if node is None:
             raise Failure(f"the ledger has no node with the keys in {folder.locate('node')}; put "
                           "the current ones there, or use --replace-node. If the node was removed "
-                          "for good, run `concordat node delete-data` on the server")
+                          "for good, run `concordat node delete-data` on the server, with the "
+                          "--config of this ledger")
         return node
 
     def by_name(self, folder: Folder) -> Node | None:

@@ -16,7 +16,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}node-unreachable: a node does not respond"
-          remedy: "start concordatd on {{ $labels.node }} (`systemctl start concordat-node`), or check its log (`journalctl -u concordat-node`)"
+          remedy: "start concordatd on {{ $labels.node }} (`systemctl start concordat-node{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}`), or check its log (`journalctl -u concordat-node{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}`)"
       - alert: ConcordatLinkOneWay
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='link-one-way'}) == 1"
         for: 10s
@@ -72,42 +72,42 @@ groups:
         labels: {severity: info, step: '180'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 180 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \" \" }} --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 60"
         for: 0s
         labels: {severity: info, step: '60'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 60 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \" \" }} --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 30"
         for: 0s
         labels: {severity: warning, step: '30'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 30 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \" \" }} --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 14"
         for: 0s
         labels: {severity: warning, step: '14'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 14 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \" \" }} --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 7"
         for: 0s
         labels: {severity: critical, step: '7'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has under 7 days left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \" \" }} --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}` (or SIGHUP)"
       - alert: ConcordatCertificateExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='certificate-expiring'}) == 0"
         for: 0s
         labels: {severity: critical, step: '0'}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}certificate-expiring: the named node's certificate has no time left; after it expires, clients refuse the node, but peer links keep working"
-          remedy: "`concordat-configure --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node` (or SIGHUP)"
+          remedy: "`concordat-configure{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \" \" }} --renew`; or by hand `concordat node keygen {{ $labels.node }} --institution-dir keys/{{ $labels.institution }} --dir node --renew`, then `systemctl reload concordat-node{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}` (or SIGHUP)"
       - alert: ConcordatAuthorityExpiring
         expr: "min by (job, alarm, institution, node) (concordat_alarm_step_days{alarm='authority-expiring'}) == 180"
         for: 0s
@@ -163,7 +163,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}backup-old: the `backups` directory holds no verified backup with data of the last three days"
-          remedy: "run `systemctl start concordat-backup`; if that fails, `journalctl -u concordat-backup` names the cause"
+          remedy: "run `systemctl start concordat-backup{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}`; if that fails, `journalctl -u concordat-backup{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}` names the cause"
       - alert: ConcordatDiskLow
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='disk-low'}) == 1"
         for: 0s
@@ -317,7 +317,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}refuse-peers-invalid: the named node started with an entry in `refuse_peers` that is unknown, ambiguous or the node itself; it ignores that entry"
-          remedy: "correct `refuse_peers` on {{ $labels.node }}, then `systemctl reload concordat-node`"
+          remedy: "correct `refuse_peers` on {{ $labels.node }}, then `systemctl reload concordat-node{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}`"
       - alert: ConcordatFramesMalformed
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='frames-malformed'}) == 1"
         for: 0s
@@ -473,21 +473,21 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The gateway {{ $labels.instance }} does not answer"
-          remedy: "start concordat-gateway there, then run `concordat doctor`"
+          remedy: "run `systemctl start concordat-gateway{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}` there, then `concordat doctor{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \" --instance \" }}`"
       - alert: ConcordatGatewayCredential
         expr: "concordat_gateway_credential_problems > 0"
         for: 0s
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.setting }} of {{ $labels.instance }} fails, or expires within 30 days"
-          remedy: "`concordat doctor` names the file and the remedy"
+          remedy: "`concordat doctor{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \" --instance \" }}` names the file and the remedy"
       - alert: ConcordatGatewayErrors
         expr: "sum by (job, instance) (rate(concordat_gateway_responses_total{class='5xx'}[5m])) > 0.05 * sum by (job, instance) (rate(concordat_gateway_responses_total[5m]))"
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "Over 5% of the calls to {{ $labels.instance }} fail"
-          remedy: "run `concordat doctor` there"
+          remedy: "run `concordat doctor{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \" --instance \" }}` there"
       - alert: ConcordatGatewayStreamsFull
         expr: "concordat_gateway_streams > 0.9 * concordat_gateway_streams_max"
         for: 5m
@@ -501,11 +501,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The people lists and documents of {{ $labels.instance }} have no recent backup"
-          remedy: "see `journalctl -u concordat-directory-backup`"
+          remedy: "see `journalctl -u concordat-directory-backup{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \"@\" }}`"
       - alert: ConcordatMail
         expr: "concordat_gateway_mail_problem > 0"
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.code }}: the mail service of {{ $labels.instance }} is not sending everything"
-          remedy: "`concordat doctor` there shows the queue, and names the remedy"
+          remedy: "`concordat doctor{{ reReplaceAll \"^[^@]*$\" \"\" $labels.job | reReplaceAll \".*@\" \" --instance \" }}` there shows the queue, and names the remedy"

@@ -8,6 +8,7 @@ usage: deploy/monitoring/make_rules.py            writes the file
 import importlib
 import json
 import os
+import re
 import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -77,7 +78,7 @@ METRIC_ALERTS = [
 GATEWAY_ALERTS = [
     ("ConcordatGatewayDown", "critical", "1m", "up{job=~'concordat-gateway(@.+)?'} == 0",
      "The gateway {{ $labels.instance }} does not answer",
-     "start concordat-gateway there, then run `concordat doctor`"),
+     "run `systemctl start concordat-gateway` there, then `concordat doctor`"),
     ("ConcordatGatewayCredential", "warning", "0s", "concordat_gateway_credential_problems > 0",
      "{{ $labels.setting }} of {{ $labels.instance }} fails, or expires within 30 days",
      "`concordat doctor` names the file and the remedy"),
@@ -120,12 +121,24 @@ def fill(remedy: str) -> str:
                                                                 "{{ $labels.institution }}")
 
 
+def for_instance(remedy: str) -> str:
+    """As lib/base/instance.c does. The job concordat@care belongs to the instance care."""
+    def named(prefix: str) -> str:
+        return '{{ reReplaceAll "^[^@]*$" "" $labels.job | reReplaceAll ".*@" "%s" }}' % prefix
+
+    for command, prefix in ((r"`(systemctl|journalctl) [^`]*concordat-[a-z-]+", "@"),
+                            (r"`concordat doctor(?=`)", " --instance "),
+                            (r"`concordat-configure", " ")):
+        remedy = re.sub(command, rf"\g<0>{named(prefix)}", remedy)
+    return remedy
+
+
 def rule(name: str, severity: str, wait: str, expression: str, summary: str, remedy: str,
          more: str = "") -> str:
     lines = [f"      - alert: {name}", f"        expr: {json.dumps(expression)}",
              f"        for: {wait}", f"        labels: {{severity: {severity}{more}}}",
              "        annotations:", f"          summary: {json.dumps(summary)}",
-             f"          remedy: {json.dumps(remedy)}"]
+             f"          remedy: {json.dumps(for_instance(remedy))}"]
     return "\n".join(lines) + "\n"
 
 

@@ -7,4 +7,5 @@ s/^(State|Cache)Directory=.*/&@%i/
 s/^(After=concordat-(node|gateway))/\1@%i/
 s/^(User|Group)=concordat$/&-node/
 s/^(User|Group)=.*/&-%i/
+s/^\[Service\]$/&\nEnvironment=CONCORDAT_INSTANCE=%i/
 s/`systemctl [a-z -]*concordat-[a-z]*/&@NAME/

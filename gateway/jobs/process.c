@@ -101,7 +101,8 @@ static const char *letterhead_folder(const struct job_process *w, struct arena *
 /* Nothing of the gateway's own, which may name its keys. */
 static char **make_environment(const struct job_process *w, struct place *p)
 {
-    static const char *const KEPT[] = {"TZDIR", "LD_LIBRARY_PATH", "ASAN_OPTIONS", "UBSAN_OPTIONS"};
+    static const char *const KEPT[] = {"TZDIR", "LD_LIBRARY_PATH", "ASAN_OPTIONS", "UBSAN_OPTIONS",
+                                       "CONCORDAT_INSTANCE"};
     struct arena *a = &p->arena;
     char **all = arena_new(a, ENVIRONMENT_MAX, sizeof *all);
     char **at = all;

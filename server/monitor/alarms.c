@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/arena.h"
+#include "base/instance.h"
 #include "base/log.h"
 #include "base/require.h"
 #include "server/parts.h"
@@ -154,7 +155,7 @@ const char *alarm_name(enum alarm_code code)
 const char *alarm_remedy(enum alarm_code code, const struct ledger_node *about, struct arena *a)
 {
     require(code < ALARM_COUNT);
-    const char *remedy = LIST[code].remedy;
+    const char *remedy = instance_remedy(a, LIST[code].remedy, instance_own());
     return about == NULL ? remedy
                          : alarm_fill(a, alarm_fill(a, remedy, "NODE", about->name), "INSTITUTION",
                                       about->institution);

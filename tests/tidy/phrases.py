@@ -19,6 +19,7 @@ FIXED_PHRASES = (
     "the legal date is",  # recorded by clause 0.3
     "check before use",  # the documented mark in a template's comments
     "rejected by",  # keywords of the contract language
+    "concordat doctor",  # a command's name
 )
 
 STRING = r'"(?:\\.|[^"\\\n])*"'

@@ -1,5 +1,6 @@
 """Decides who gets the letter for an item of the outbox, and what it contains."""
 import contextlib
+import os
 from dataclasses import replace
 
 from .errors import ConcordatError
@@ -112,8 +113,9 @@ def letter_for(config: Config, outbox: Outbox, contract: Contract, item: Item) -
     if not record:
         return replace(notice, text=item.detail.get("text", item.kind))
     if not contract.is_backed_up(record):
+        unit = f"concordat-directory-backup@{os.environ.get('CONCORDAT_INSTANCE', '')}".rstrip("@")
         raise Undeliverable("no backup has the document yet; if this lasts, see `journalctl -u "
-                            "concordat-directory-backup`", permanent=False)
+                            f"{unit}`", permanent=False)
     enclosures = enclosures_of(outbox, contract, item, record)
     return document_letter(config, contract, replace(notice, covers=tuple(enclosures)),
                            [(record, contract.content(record)), *enclosures.values()])

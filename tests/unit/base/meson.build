@@ -1,4 +1,4 @@
-foreach name : ['bytes', 'crc32c', 'log', 'map', 'slab', 'tree']
+foreach name : ['bytes', 'crc32c', 'instance', 'log', 'map', 'slab', 'tree']
   test(
     'base_' + name,
     executable(
