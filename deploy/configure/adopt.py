@@ -120,7 +120,7 @@ def branding(folder: Folder, model: Folder, settings: Settings) -> dict[str, Val
 def like(folder: Folder, instance: str, model: Folder, given: dict[str, Any]) -> dict[str, Any]:
     """The settings that put a further ledger on the server and the site of `model`."""
     settings = settings_file.read(model.path / "settings.yaml")
-    if model.institution != folder.institution or urlsplit(settings.url).path:
+    if not folder.may_share_site(model) or urlsplit(settings.url).path:
         raise Failure(f"--like: {model.path} is not the first ledger of {folder.institution}; name "
                       "the folder of the ledger whose gateway is at /", EXIT_USAGE)
     ledger = last_known(folder, "genesis.bin")

@@ -48,6 +48,10 @@ class Folder:
     def is_second(self) -> bool:
         return self is not self.first
 
+    def may_share_site(self, first: "Folder") -> bool:
+        """A successor goes by its predecessor's name in this ledger only."""
+        return first.institution == self.institution or bool(self.record.get("is_successor"))
+
     def locate(self, name: str) -> Path:
         top, _, rest = name.partition("/")
         return self.path / (SECOND.get(top, top) if self.is_second else top) / rest

@@ -1,5 +1,7 @@
-"""An institution that is added to a running ledger. Its keys are from `founding keygen`, and its
-node becomes a standby, and then a voter."""
+"""An institution that comes to a running ledger, with keys from `founding keygen`.
+
+A newcomer's node becomes a standby, and then a voter. A successor takes a host's seat under its
+name, and a recovery makes all its nodes voters at once."""
 import base64
 import json
 from dataclasses import asdict, replace
@@ -20,9 +22,14 @@ def own_part(folder: Folder) -> Any:
     return folder.json(f"{folder.institution}-founder.json")
 
 
+def own_nodes(folder: Folder) -> list[Node]:
+    return [Node(node["name"], folder.institution, node["client"], node["peer"], [node["head_key"]])
+            for node in own_part(folder)["nodes"]]
+
+
 def own_node(folder: Folder) -> Node:
-    node = own_part(folder)["nodes"][0]
-    return Node(node["name"], folder.institution, node["client"], node["peer"], [node["head_key"]])
+    [node] = own_nodes(folder)
+    return node
 
 
 def with_own_node(folder: Folder, ledger: Ledger) -> Ledger:
@@ -53,10 +60,15 @@ def read_received(folder: Folder, received: Path) -> tuple[Any, int]:
 
 def begin(folder: Folder, received: Path) -> str:
     """Writes what `founding finish` writes for a founder. Returns what to confirm."""
-    if folder.second().has_node():
-        raise Failure(f"{folder.path} has two nodes, but an institution joins with one; move that "
-                      "folder away, and create keys without --second-host", EXIT_USAGE)
     theirs, level = read_received(folder, received)
+    others = [one for one in theirs["nodes"]
+              if one.get("institution", one["name"]) != folder.institution]
+    is_successor = others != theirs["nodes"]
+    if folder.second().has_node() and not is_successor:
+        raise Failure(f"{folder.path} has two nodes, but {folder.institution} is no host of this "
+                      "ledger. Move that folder away, and create keys again: as a host's "
+                      "successor under that host's name, or as a newcomer without --second-host",
+                      EXIT_USAGE)
     for name in GENESIS_FILES:
         folder.write(f"node/{name}", (received / name).read_bytes())
     authorities = {f"authorities/{Path(name).name}": received / Path(name).name
@@ -66,7 +78,10 @@ def begin(folder: Folder, received: Path) -> str:
         folder.write(name, source.read_bytes())
     part, institution = own_part(folder), folder.institution
     profile = {
-        **{key: theirs[key] for key in ("origin", "ledger_id", "nodes")}, "ca": list(authorities),
+        "origin": theirs["origin"], "ledger_id": theirs["ledger_id"],
+        "nodes": [{"name": node.name, "address": node.client, "institution": institution}
+                  for node in own_nodes(folder) if is_successor] + others,
+        "ca": list(authorities),
         "cert": "client/client.crt", "key": "client/client.key",
         "parties": {one["name"]: f"parties/{one['name']}.key" for one in part.get("parties", [])},
         "governance": {institution: "institution/governance.key"},
@@ -75,11 +90,15 @@ def begin(folder: Folder, received: Path) -> str:
     folder.write("officer.json", as_json(
         profile | {"cert": "officer-tls/officer.crt", "key": "officer-tls/officer.key"}))
     members = [Node(one["name"], one.get("institution", one["name"]), one["address"], "", [])
-               for one in theirs["nodes"]]
-    folder.remember(is_joining=True, ledger=asdict(with_own_node(folder, Ledger(level, members))))
+               for one in others]
+    folder.remember(is_joining=not is_successor, is_successor=is_successor,
+                    awaits_key=is_successor,
+                    ledger=asdict(Ledger(level, [*members, *own_nodes(folder)])))
     folder.write("profile.json", as_json(profile))
     key = base64.b64decode(part["institutions"][0]["governance"][0].partition(":")[2])
-    return (f"Confirm by telephone:\n  the ledger's id: {theirs['ledger_id']}\n"
+    seat = (f"{institution} is a host already, so this folder is for its successor; see "
+            "docs/how-to/operate/disaster-recovery.md.\n" if is_successor else "")
+    return (f"{seat}Confirm by telephone:\n  the ledger's id: {theirs['ledger_id']}\n"
             f"  your governance key, as `request sign` shows it: {key.hex()}")
 
 
@@ -110,3 +129,19 @@ def register_people(folder: Folder) -> None:
         credentials.register(folder, f"ledger.{officer}", key, folder.institution)
     for party, key in profile["parties"].items():
         credentials.register(folder, party, key, folder.institution)
+
+
+def take_office(folder: Folder) -> bool:
+    """Returns whether the folder's governance key is valid. A successor's needs a vote, and a week
+    or more; then its officers and parties are registered."""
+    if not folder.record.get("awaits_key"):
+        return True
+    key = folder.read("institution/governance.key.pub").decode().strip()
+    if key not in (credentials.keys_of(folder, f"ledger.{folder.institution}") or []):
+        folder.report({"action": "note", "text": (
+            "your governance key is not valid yet, so nobody is registered; run this again once "
+            "the others' proposal `keys_restore` has taken effect")})
+        return False
+    register_people(folder)
+    folder.remember(awaits_key=False)
+    return True

@@ -63,8 +63,8 @@ def parse_arguments() -> argparse.Namespace:
         help="for the other institutions' nodes or votes; default: 600")
     add("--adopt", metavar="SERVER", help="first run: take the settings from a running server")
     add("--join", metavar="DIR", type=Path,
-        help="first run: for an institution that is added to a running ledger; DIR has the files "
-        "that a member sent")
+        help="first run: for an institution that is added to a running ledger, or that succeeds a "
+        "host; DIR has the files that a member sent")
     add("--instance", metavar="NAME", default="", help="first run: for a host's further ledger")
     add("--like", metavar="FOLDER", type=Path,
         help="with --instance: share the server, site and branding of that folder's ledger")
@@ -294,11 +294,15 @@ class Run:
         folder.remember(written={name: changes.digest(data) for name, data in files.items()})
         return has_changed
 
+    def register(self, ledger: Ledger) -> None:
+        if joining.take_office(self.folder):
+            credentials.register_all(self.settings, self.folder, ledger)
+
     def verify(self, renderer: Renderer, has_changed: bool, only_backup: bool = False) -> bool:
         folder = self.folder
         ledger = self.wait("the other institutions' nodes", lambda _: True)
         before = len(self.output.events)
-        credentials.register_all(self.settings, folder, ledger)
+        self.register(ledger)
         credentials.revoke_retired(folder, ledger)
         has_registered = len(self.output.events) > before
         folder.remember(node_started=folder.read("node/head.key.pub").decode())
@@ -384,7 +388,7 @@ class Run:
         ledger = self.known_ledger()
         self.write(self.prepare(ledger))
         if ledger.is_live:
-            credentials.register_all(self.settings, self.folder, ledger)
+            self.register(ledger)
         if entry and not self.settings.proxy:
             self.output.say(f"Let your own proxy pass {entry.path} to http://{entry.gateway}/.")
         self.announce_change()
@@ -432,7 +436,7 @@ class Run:
             if one.has_server and not folder.dry_run:
                 good &= one.verify(renderers[one], has_changed)
             elif ledger.is_live:
-                credentials.register_all(one.settings, one.folder, ledger)
+                one.register(ledger)
         self.announce_change()
         if folder.dry_run:
             self.output.say("This was a dry run: nothing was changed.")
@@ -470,7 +474,8 @@ def first_run(args: argparse.Namespace, folder: Folder, output: Output) -> int:
         raise Failure(f"{folder.path} has no settings.yaml yet; the first run only writes it, so "
                       "leave out --dry-run", EXIT_USAGE)
     if args.join:
-        if folder.has("profile.json") and not folder.record.get("is_joining"):
+        is_new = folder.record.get("is_joining") or folder.record.get("awaits_key")
+        if folder.has("profile.json") and not is_new:
             raise Failure(f"{folder.path} already has a ledger; leave out --join", EXIT_USAGE)
         output.say(joining.begin(folder, args.join))
     elif not args.offline and not ledgers.last_known(folder, "genesis.bin").holder(folder, "node"):

@@ -40,7 +40,7 @@ def entry_of(settings: Settings, gateway: str) -> Entry:
 def check(settings: Settings, folder: Folder, root: Settings, root_folder: Folder) -> None:
     """Whether the ledger of `root` can show that of `settings`."""
     top, where = settings.top, root_folder.path
-    if root_folder.institution != folder.institution:
+    if not folder.may_share_site(root_folder):
         raise top.error("site", f"{where} belongs to {root_folder.institution}; name the folder of "
                                 "your own first ledger")
     if not root.url or urlsplit(root.url).path:

@@ -1,5 +1,6 @@
 """Runs the guide to a separate care ledger, each command as the person whom it names. With
---restore, each of a host's two nodes is then lost and replaced."""
+--restore, each of a host's two nodes is then lost and replaced, and a successor takes the other
+host's seat."""
 import re
 from pathlib import Path
 
