@@ -1,19 +1,37 @@
 /* concordat: the command of operators, contract authors and members. */
 #include <malloc.h>
 #include <signal.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <sys/mman.h>
 
+#include "base/mem.h"
 #include "cli/commands/commands.h"
 #include "cli/common/dispatch.h"
 #include "crypto/secret.h"
+
+enum { MAPPED_BYTES_MIN = 32 << 20, HUGE_PAGE_BYTES = 2 << 20 };
+
+/* A large contract is compiled into thousands of small pages, whose faults cost as much as the
+ * compiler. So the heap grows once, untouched, and asks for huge pages beyond its first two
+ * megabytes, which are all that most other commands use. */
+static void prefer_huge_pages(void)
+{
+    const size_t size = MAPPED_BYTES_MIN - HUGE_PAGE_BYTES;
+    uint8_t *heap = mem_resize(NULL, size, 1);
+    const size_t small = 2 * HUGE_PAGE_BYTES - (uintptr_t)heap % HUGE_PAGE_BYTES;
+    (void)madvise(heap + small, (size - small) / HUGE_PAGE_BYTES * HUGE_PAGE_BYTES, MADV_HUGEPAGE);
+    free(heap);
+}
 
 /* By default glibc returns a compiled contract's memory to the kernel, and a command that compiles
  * many spends a quarter of its time on page faults. These are the limits that glibc itself reaches
  * after it has freed a large block. */
 static void keep_freed_memory(void)
 {
-    enum { MAPPED_BYTES_MIN = 32 << 20 };
     if (mallopt(M_MMAP_THRESHOLD, MAPPED_BYTES_MIN) == 1) {
         (void)mallopt(M_TRIM_THRESHOLD, 2 * MAPPED_BYTES_MIN);
+        prefer_huge_pages();
     }
 }
 

@@ -109,6 +109,10 @@ static struct rules_program *compile_for_ledger(const struct rules_env *env, str
                                                 const char *path)
 {
     struct rules_env told = *env;
+    struct rules_program *program = NULL;
+    if (!failed(rules_compile(env, text, &program, &(struct rules_diag){0}))) {
+        return program;
+    }
     if (env->level < RULES_LEVEL_LAST && law_level_needed(env, text) == 0) {
         told.level = RULES_LEVEL_LAST;
     }

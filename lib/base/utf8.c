@@ -22,10 +22,23 @@ static size_t sequence_size(const uint8_t *p, size_t left)
     return overlong || surrogate || too_large ? 0 : size;
 }
 
+static bool starts_with_ascii_word(const uint8_t *p, size_t left)
+{
+    uint64_t word;
+    if (left < sizeof word) {
+        return false;
+    }
+    memcpy(&word, p, sizeof word);
+    return (word & UINT64_C(0x8080808080808080)) == 0;
+}
+
 bool utf8_valid(struct bytes text)
 {
     for (size_t at = 0; at < text.size;) {
-        size_t size = sequence_size(text.data + at, text.size - at);
+        const size_t left = text.size - at;
+        size_t size = starts_with_ascii_word(text.data + at, left)
+                          ? sizeof(uint64_t)
+                          : sequence_size(text.data + at, left);
         if (size == 0) {
             return false;
         }

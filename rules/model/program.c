@@ -331,10 +331,17 @@ bool rules_args_to_json(const struct rules_program *program, struct bytes event,
 
 /* ---- look-ups ---- */
 
+/* Many names have the same size or beginning; few also end alike. */
+static bool is_named(struct bytes declared, struct bytes name)
+{
+    return declared.size == name.size && name.size > 0 &&
+           declared.data[name.size - 1] == name.data[name.size - 1] && bytes_equal(declared, name);
+}
+
 const struct event *program_event(const struct rules_program *p, struct bytes name)
 {
     for (size_t i = 0; i < p->event_count; i++) {
-        if (bytes_equal(p->events[i]->name, name)) {
+        if (is_named(p->events[i]->name, name)) {
             return p->events[i];
         }
     }
@@ -344,7 +351,7 @@ const struct event *program_event(const struct rules_program *p, struct bytes na
 const struct table *program_table(const struct rules_program *p, struct bytes name)
 {
     for (size_t i = 0; i < p->table_count; i++) {
-        if (bytes_equal(p->tables[i]->name, name)) {
+        if (is_named(p->tables[i]->name, name)) {
             return p->tables[i];
         }
     }
@@ -354,7 +361,7 @@ const struct table *program_table(const struct rules_program *p, struct bytes na
 const struct family *program_family(const struct rules_program *p, struct bytes name)
 {
     for (size_t i = 0; i < p->family_count; i++) {
-        if (bytes_equal(p->families[i]->name, name)) {
+        if (is_named(p->families[i]->name, name)) {
             return p->families[i];
         }
     }
@@ -364,7 +371,7 @@ const struct family *program_family(const struct rules_program *p, struct bytes 
 const struct term *program_term(const struct rules_program *p, struct bytes name)
 {
     for (size_t i = 0; i < p->term_count; i++) {
-        if (bytes_equal(p->terms[i]->name, name)) {
+        if (is_named(p->terms[i]->name, name)) {
             return p->terms[i];
         }
     }
@@ -374,7 +381,7 @@ const struct term *program_term(const struct rules_program *p, struct bytes name
 const struct definition *program_definition(const struct rules_program *p, struct bytes name)
 {
     for (size_t i = 0; i < p->definition_count; i++) {
-        if (bytes_equal(p->definitions[i]->name, name)) {
+        if (is_named(p->definitions[i]->name, name)) {
             return p->definitions[i];
         }
     }

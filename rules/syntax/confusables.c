@@ -156,6 +156,29 @@ static void refuse_character(struct compile *c, size_t at, enum stray_encoding e
     }
 }
 
+static bool is_unusual(uint8_t byte)
+{
+    return ((uint8_t)(byte - ' ') > '~' - ' ') & (byte != '\n');
+}
+
+size_t stray_skip_plain(struct bytes text, size_t at)
+{
+    enum { STEP = 32 }; /* of octets that the compiler tests at once */
+    for (; at + STEP <= text.size; at += STEP) {
+        uint8_t unusual = 0;
+        for (size_t i = 0; i < STEP; i++) {
+            unusual |= is_unusual(text.data[at + i]);
+        }
+        if (unusual != 0) {
+            break;
+        }
+    }
+    while (at < text.size && !is_unusual(text.data[at])) {
+        at++;
+    }
+    return at;
+}
+
 void stray_refuse_text(struct compile *c)
 {
     const enum stray_encoding encoding = stray_encoding_of(c->text);
@@ -165,11 +188,7 @@ void stray_refuse_text(struct compile *c)
     if (encoding == STRAY_UTF16_LE || encoding == STRAY_UTF16_BE) {
         compile_fail_at(c, 0, "%s", "the file is UTF-16, a contract is UTF-8" FMT_HINT);
     }
-    for (size_t at = 0; at < c->text.size;) {
-        if (stray_is_printable_ascii(c->text.data[at])) {
-            at++;
-            continue;
-        }
+    for (size_t at = 0; (at = stray_skip_plain(c->text, at)) < c->text.size;) {
         refuse_character(c, at, encoding);
         at += character_size(rest_of(c->text, at));
     }

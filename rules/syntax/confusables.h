@@ -44,10 +44,8 @@ void stray_refuse_sign(struct compile *c, size_t offset);
 /* the straight quote that nothing closes before `end`. */
 void stray_refuse_unclosed(struct compile *c, size_t offset, size_t end);
 
-/* Nearly all of a contract. No check of its encoding or of hidden characters objects to these. */
-static inline bool stray_is_printable_ascii(uint8_t byte)
-{
-    return byte >= ' ' && byte <= '~';
-}
+/* The first position from `at` that is neither printable ASCII nor a line feed, or the text's size.
+ * No check of a contract's encoding or of hidden characters objects to those. */
+size_t stray_skip_plain(struct bytes text, size_t at);
 
 #endif

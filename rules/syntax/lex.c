@@ -36,10 +36,11 @@ static const char *const reserved[] = {
 
 bool lex_reserved(bool bare, struct bytes name)
 {
-    size_t count = bare ? CEL_WORDS : sizeof reserved / sizeof reserved[0];
-    for (size_t i = 0; name.size > 0 && i < count; i++) {
-        if (name.data[0] == (uint8_t)reserved[i][0] && bytes_equal(name, bytes_text(reserved[i]))) {
-            return true;
+#pragma GCC unroll 64 /* so that the words are constants, and a name meets only those of its size */
+    for (size_t i = 0; i < sizeof reserved / sizeof reserved[0]; i++) {
+        if (name.size == strlen(reserved[i]) &&
+            memcmp(name.data, reserved[i], strlen(reserved[i])) == 0) {
+            return !bare || i < CEL_WORDS;
         }
     }
     return false;
@@ -87,11 +88,8 @@ static void check_text(struct compile *c)
         stray_refuse_text(c);
     }
     const uint8_t *t = c->text.data;
-    for (size_t i = 0; i < c->text.size && !c->bare; i++) {
-        if (stray_is_printable_ascii(t[i])) {
-            continue;
-        }
-        if ((t[i] < 0x20 && t[i] != '\n') || t[i] == 0x7F) {
+    for (size_t i = 0; !c->bare && (i = stray_skip_plain(c->text, i)) < c->text.size; i++) {
+        if (t[i] < 0x20 || t[i] == 0x7F) {
             compile_fail_at(c, i,
                             "a contract has no tabs, carriage returns or other control "
                             "characters; this one is %02x",
@@ -127,27 +125,34 @@ static void begin_line(struct lexer *x, size_t at)
 /* Blanks, line ends and comments. */
 static void skip_blank(struct lexer *x)
 {
-    for (; x->at < x->size; x->at++) {
-        if (x->text[x->at] == '\n') {
-            begin_line(x, x->at + 1);
-        } else if (x->text[x->at] == '/' && peek(x, 1) == '/') {
-            while (x->at + 1 < x->size && x->text[x->at + 1] != '\n') {
-                x->at++;
-            }
-        } else if (x->text[x->at] != ' ' &&
-                   !(x->c->bare && memchr("\t\r\f", x->text[x->at], 3) != NULL)) {
-            return;
+    size_t at = x->at;
+    for (; at < x->size; at++) {
+        const uint8_t c = x->text[at];
+        if (c == ' ') {
+            continue;
+        }
+        if (c == '\n') {
+            begin_line(x, at + 1);
+        } else if (c == '/' && at + 1 < x->size && x->text[at + 1] == '/') {
+            const uint8_t *end = memchr(x->text + at, '\n', x->size - at);
+            at = (end == NULL ? x->size : (size_t)(end - x->text)) - 1;
+        } else if (!x->c->bare || memchr("\t\r\f", c, 3) == NULL) {
+            break;
         }
     }
+    x->at = at;
 }
 
 /* The column of the present octet, counted on from the last token of the line. */
 static uint32_t column(struct lexer *x)
 {
-    for (; x->column_at < x->at; x->column_at++) {
-        x->column += (x->text[x->column_at] & 0xC0) != 0x80;
+    uint32_t counted = x->column;
+    size_t at = x->column_at;
+    for (; at < x->at; at++) {
+        counted += (x->text[at] & 0xC0) != 0x80;
     }
-    return x->column;
+    x->column_at = at;
+    return x->column = counted;
 }
 
 static void put_octet(struct lexer *x, uint32_t octet)
@@ -299,14 +304,10 @@ static void lex_number(struct lexer *x, struct token *t)
 
 static void lex_operator(struct lexer *x, struct token *t)
 {
-    static const char *const doubles[] = {"&&", "||", "==", "!=", "<=", ">="};
-    size_t size = 1;
-    for (size_t i = 0; i < sizeof doubles / sizeof doubles[0]; i++) {
-        if (peek(x, 0) == (uint8_t)doubles[i][0] && peek(x, 1) == (uint8_t)doubles[i][1]) {
-            size = 2;
-        }
-    }
-    uint8_t c = x->text[x->at];
+    const uint8_t c = x->text[x->at];
+    const bool compares = c == '=' || c == '!' || c == '<' || c == '>';
+    const size_t size =
+        (compares && peek(x, 1) == '=') || ((c == '&' || c == '|') && peek(x, 1) == c) ? 2 : 1;
     bool unknown = size == 1 && (c >= 0x80 || strchr("{}[]()<>=!?:,.+-*/%|", c) == NULL);
     if (names_strays(x->c) && (unknown || (c == '/' && peek(x, 1) == '*'))) {
         stray_refuse_sign(x->c, x->at);
@@ -335,9 +336,11 @@ static void lex_one(struct lexer *x, struct token *t)
         lex_string(x, t, raw, octets);
     } else if (is_name(c)) {
         size_t start = x->at;
-        while (is_name(peek(x, 0)) || is_digit(peek(x, 0))) {
-            x->at++;
+        size_t end = start + 1;
+        while (end < x->size && (is_name(x->text[end]) || is_digit(x->text[end]))) {
+            end++;
         }
+        x->at = end;
         t->kind = TOKEN_NAME;
         t->text = bytes_of(x->text + start, x->at - start);
         if (t->text.size > RULES_NAME_MAX) {
@@ -407,22 +410,47 @@ void lex_without_tests(struct compile *c)
     c->token_count = lex_outside_tests(x, c->tokens);
 }
 
+/* Gives the tokens a larger array, which does not count towards the arena's limit. */
+static void move_tokens(struct compile *c, size_t capacity)
+{
+    const struct arena before = *c->arena;
+    c->arena->size_max = SIZE_MAX;
+    struct token *more = arena_new(c->arena, capacity, sizeof *more);
+    c->arena->size_max = before.size_max;
+    c->arena->used = before.used;
+    if (c->token_count > 0) {
+        memcpy(more, c->tokens, c->token_count * sizeof *more);
+    }
+    c->tokens = more;
+}
+
+/* Counts an array of so many tokens towards the limit, without allocating it. */
+static void charge_tokens(struct compile *c, size_t count)
+{
+    const size_t size = count * sizeof *c->tokens;
+    if (size > c->arena->size_max - c->arena->used) {
+        (void)compile_new(c, count, sizeof *c->tokens); /* ends the compilation */
+    }
+    c->arena->used += size;
+}
+
+/* Ledgers record which texts are too large to be compiled. So the tokens are charged as arrays that
+ * double from 256, although one array that is sized by the text usually holds them all. */
 void lex_run(struct compile *c)
 {
+    enum { CHARGED_MIN = 256, USUAL_TOKEN_BYTES_MIN = 4 };
     struct lexer x = lexer_begin(c);
     size_t capacity = 0;
-    for (;;) {
+    size_t charged = 0;
+    do {
         skip_blank(&x);
+        if (c->token_count == charged) {
+            charged = charged == 0 ? CHARGED_MIN : charged * 2;
+            charge_tokens(c, charged);
+        }
         if (c->token_count == capacity) {
-            capacity = capacity == 0 ? 256 : capacity * 2;
-            struct token *more = compile_new(c, capacity, sizeof *more);
-            if (c->token_count > 0) {
-                memcpy(more, c->tokens, c->token_count * sizeof *more);
-            }
-            c->tokens = more;
+            capacity += CHARGED_MIN + capacity / 2 + (x.size - x.at) / USUAL_TOKEN_BYTES_MIN;
+            move_tokens(c, capacity);
         }
-        if (!lex_next(&x, &c->tokens[c->token_count++])) {
-            return;
-        }
-    }
+    } while (lex_next(&x, &c->tokens[c->token_count++]));
 }

@@ -64,7 +64,14 @@ static inline struct token *parse_ahead(struct parser *x, uint32_t n)
 }
 
 /* Takes the token if it is this word or operator. */
-bool parse_take(struct parser *x, const char *text);
+static inline bool parse_take(struct parser *x, const char *text)
+{
+    if (!token_is(parse_peek(x), text)) {
+        return false;
+    }
+    x->at++;
+    return true;
+}
 
 /* Says what the token before the present one was. */
 static inline void parse_mark(struct parser *x, enum token_role role)

@@ -6,15 +6,6 @@
 #include "base/limits.h"
 #include "base/require.h"
 
-bool parse_take(struct parser *x, const char *text)
-{
-    if (!token_is(parse_peek(x), text)) {
-        return false;
-    }
-    x->at++;
-    return true;
-}
-
 void parse_expect(struct parser *x, const char *text, const char *where)
 {
     if (!parse_take(x, text)) {
@@ -456,6 +447,9 @@ static struct node *parse_member(struct parser *x)
 
 static struct node *parse_unary(struct parser *x)
 {
+    if (parse_peek(x)->kind != TOKEN_OPERATOR) {
+        return parse_member(x);
+    }
     const char *op = token_is(parse_peek(x), "!") ? "!" : "-";
     uint32_t first = x->at;
     while (parse_take(x, op)) {
@@ -490,8 +484,9 @@ struct operator
 static bool take_operator(struct parser *x, const struct operator* ops, size_t count,
                           enum node_kind *ret)
 {
-    for (size_t i = 0; i < count; i++) {
-        if (parse_take(x, ops[i].text)) {
+    const struct bytes next = parse_peek(x)->text;
+    for (size_t i = 0; next.size > 0 && next.size <= 2 && i < count; i++) {
+        if (next.data[0] == (uint8_t)ops[i].text[0] && parse_take(x, ops[i].text)) {
             *ret = ops[i].kind;
             return true;
         }

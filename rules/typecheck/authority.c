@@ -28,13 +28,24 @@ static uint64_t made_of(struct checker *k, const struct node *n, bool stored)
     return m;
 }
 
+static bool is_open_event(const struct checker *k)
+{
+    return k->event != NULL && k->event->signed_by == SIGNED_BY_ANYONE;
+}
+
 void authority_bind(struct checker *k, uint32_t slot, const struct node *value)
 {
+    if (!is_open_event(k)) {
+        return;
+    }
     k->slots[slot] = (struct slot_facts){made_of(k, value, false), made_of(k, value, true)};
 }
 
 void authority_assume(struct checker *k, const struct node *n)
 {
+    if (!is_open_event(k)) {
+        return;
+    }
     while (n->kind == NODE_AND) {
         authority_assume(k, n->b);
         n = n->a;

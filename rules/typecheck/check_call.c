@@ -249,9 +249,9 @@ static const char *argument_types(struct checker *k, const struct node *n)
 static struct node *check_builtin(struct checker *k, struct node *n, bool method)
 {
     bool named = false;
-    for (size_t i = 0; builtin_at(i) != NULL; i++) {
-        const struct builtin *b = builtin_at(i);
-        if (!compile_knows(k->c, b->level)) {
+    const struct builtin *b = NULL;
+    for (size_t i = 0; (b = builtin_at(i)) != NULL; i++) {
+        if ((uint8_t)b->name[0] != n->name.data[0] || !compile_knows(k->c, b->level)) {
             continue;
         }
         named |= b->method == method && bytes_equal(n->name, bytes_text(b->name));
@@ -460,8 +460,9 @@ struct node *check_apply(struct checker *k, struct node *n)
     if (method && macro_named(k, n->name, n->count, &macro)) {
         return check_macro(k, n, macro);
     }
-    if (!method && program_definition(k->p, n->name) != NULL) {
-        return check_defined(k, n, program_definition(k->p, n->name));
+    const struct definition *defined = method ? NULL : program_definition(k->p, n->name);
+    if (defined != NULL) {
+        return check_defined(k, n, defined);
     }
     if (!method && compile_is_first(k->c, n->name)) {
         return check_first(k, n);
