@@ -96,6 +96,7 @@ struct setup {
     const struct country *country;
     struct prompt prompt;
     bool interactive;
+    bool tries_each;    /* value, before the contract is built with all of them */
     bool is_solar;      /* else the template is community */
     const char *seller; /* as it was given or answered, in lower case; or NULL */
     struct template_input input;
@@ -178,7 +179,9 @@ static err try_value(struct setup *s, const struct question *q, const char *valu
     }
     TRY(template_settings_put(&settings, setting_of(q->kind, q->name, text, &s->input.arena),
                               &s->why));
-    TRY(try_build(s, &settings));
+    if (s->tries_each) {
+        TRY(try_build(s, &settings));
+    }
     s->input.settings = settings;
     return err_ok();
 }
@@ -277,8 +280,6 @@ static err resolve_exemption(struct setup *s)
 
 static err resolve_all(struct setup *s)
 {
-    TRY(choose_country(s));
-    TRY(add_optional_contracts(s));
     const struct template_settings *sample = &s->input.from.defaults;
     const struct question name = {NULL, SETTING_NAME, "", TEXT(s, "solar.%s", s->name), NULL, NULL};
     const struct question questions[] = {
@@ -320,6 +321,22 @@ static err resolve_all(struct setup *s)
     TRY(resolve_roles(s));
     return template_build(&s->input.from, &s->input.settings, bytes_of(NULL, 0), &s->input.env,
                           &s->built, &s->why);
+}
+
+/* Each try compiles the contract three times. Without questions, it only serves to name the option
+ * that is wrong. */
+static err resolve_and_build(struct setup *s)
+{
+    TRY(choose_country(s));
+    TRY(add_optional_contracts(s));
+    const struct template_settings before = s->input.settings;
+    if (!s->interactive && !failed(resolve_all(s))) {
+        return err_ok();
+    }
+    template_close(&s->built.compiled);
+    s->input.settings = before;
+    s->tries_each = true;
+    return resolve_all(s);
 }
 
 static void ignore_file(const char *what, const char *path)
@@ -552,7 +569,7 @@ static int run(const struct given *g)
     prompt_init(&s.prompt, stdin, "stdin");
     s.interactive = s.prompt.terminal && !g->json;
     err e = choose_template(&s, settings);
-    e = failed(e) ? e : resolve_all(&s);
+    e = failed(e) ? e : resolve_and_build(&s);
     e = failed(e) ? e : template_check_strict(g, &s.input.from, &s.built, &s.why);
     e = failed(e) ? e : write_files(&s);
     if (!failed(e)) {
