@@ -1,19 +1,30 @@
-"""A node's memory with many communities in use, at the default `memory_mib`."""
+"""A node's memory and restart with many communities in use, at the default `memory_mib`.
+
+Each build deploys the contract that its own `community new` writes.
+"""
 import argparse
 import contextlib
 import io
 import os
+import signal
+import statistics
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Generator, Iterator
 from pathlib import Path
 from typing import Any
 
+import case_reads
 import harness  # type: ignore[import]
 import measure
 from facts import Trouble
 
 MEMORY_MIB_MAX = 1.25 * 512
 PLACEHOLDER = "zzname"
+RESTARTS = 3
+RESTART_RATIO_MAX = 0.6  # to release 0.4.0
+RATIO_COMMUNITIES_MIN = 1000  # with fewer, a start's fixed costs decide
+
+Figure = dict[str, Any]
 
 
 class Communities:
@@ -24,6 +35,7 @@ class Communities:
         self.town = district.District(bench, "--strict-reads", election_ms=args.election_ms)
         self.town.cosigned = False  # else each request waits for the next signed tree head
         self.town.register("ville", "resident")
+        self.contract_bytes = 0
         self.first_term = self.town.metric("raft_term")
 
     def each(self, what: str) -> Iterator[str]:
@@ -37,6 +49,7 @@ class Communities:
         home = Path(self.bench.folder, "template")
         self.bench.run("community", "new", PLACEHOLDER, f"--dir={home}", "--no-key", "--country=AT",
                        "--shares=operator", "--effective=2026-01-01", "--price=0.12")
+        self.contract_bytes = (home / PLACEHOLDER).with_suffix(".rules").stat().st_size
         for name in self.each("deploying"):
             self.town.register("ville", f"{name}.office")
             for suffix in ".rules", ".access":
@@ -59,12 +72,24 @@ class Communities:
             if len(rows) != 1:
                 raise Trouble(f"the resident reads {len(rows)} members of solar.{name}")
 
-    def restart(self) -> None:
-        self.bench.kill("ville")
+    def restart_once(self, stop_signal: int) -> tuple[float, float]:
+        """The seconds from a node's start until it answers, and its CPU seconds."""
+        self.bench.kill("ville", stop_signal)
+        began = time.monotonic()
         self.bench.start("ville")
-        harness.wait_for(lambda: self.bench.status("ville")[1], "the node answers", seconds=600)
+        with contextlib.redirect_stdout(io.StringIO()):
+            harness.wait_for(lambda: self.bench.status("ville")[1], "the node answers", seconds=600)
+        return time.monotonic() - began, case_reads.cpu_ns(self.bench.lab.pid("ville")) / 1e9
 
-    def measure(self, what: str, work: Callable[[], None]) -> dict[str, Any]:
+    def restart(self, what: str, stop_signal: int, times: int) -> Figure:
+        runs = [self.restart_once(stop_signal) for _ in range(times)]
+        seconds, cpu = (round(statistics.median(values), 2) for values in zip(*runs))
+        return {"figure": f"{len(self.names)} communities", "what": what, "seconds": seconds,
+                "cpu_s": cpu, "contract_bytes": self.contract_bytes,
+                "summary": f"{seconds} s, {cpu} s of CPU; contracts of {self.contract_bytes} B",
+                "rss_peak_mb": measure.Cost(self.bench).peak}
+
+    def measure(self, what: str, work: Callable[[], None]) -> Figure:
         began = time.monotonic()
         with contextlib.redirect_stdout(io.StringIO()):  # the test helpers print their checks
             work()
@@ -73,21 +98,46 @@ class Communities:
                 "elections": int(self.town.metric("raft_term") - self.first_term),
                 "summary": f"{seconds} s", "rss_peak_mb": measure.Cost(self.bench).peak}
 
+    def figures(self) -> Iterator[Figure]:
+        for what, work in (("deploy", self.deploy), ("admit a member", self.admit),
+                           ("read", self.read), ("read again", self.read)):
+            yield self.measure(what, work)
+        # A killed node also applies the blocks since its last flush again, deployments included.
+        yield self.restart("restart a killed node", signal.SIGKILL, 1)
+        yield self.restart("restart a node", signal.SIGTERM, RESTARTS)
+        yield self.measure("read after it", self.read)
 
-def suite_communities(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
-    bench = harness.Bench(args.build, os.path.join(outer.folder, "communities"))
-    bench.level, peak = max(args.level, 4), 0
+
+def measured(folder: str, build: str, args: argparse.Namespace,
+             label: str = "") -> Generator[Figure, None, dict[str, Figure]]:
+    bench = harness.Bench(build, folder)
+    bench.level, figures = max(args.level, 4), {}
     os.mkdir(bench.folder)
     try:
         with contextlib.redirect_stdout(io.StringIO()):
             all_ = Communities(bench, args)
-        for what, work in (("deploy", all_.deploy), ("admit a member", all_.admit),
-                           ("read", all_.read), ("read again", all_.read),
-                           ("restart a node", all_.restart), ("read after it", all_.read)):
-            figure = all_.measure(what, work)
-            peak = max(peak, *figure["rss_peak_mb"])
-            yield figure
+        for figure in all_.figures():
+            figures[figure["what"]] = figure
+            yield {**figure, "figure": figure["figure"] + label}
     finally:
         bench.down()
+    return figures
+
+
+def suite_communities(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
+    ours = yield from measured(os.path.join(outer.folder, "communities"), args.build, args)
+    peak = max(max(figure["rss_peak_mb"]) for figure in ours.values())
     if peak > MEMORY_MIB_MAX:
         raise Trouble(f"a node has used {peak} MiB")
+    if not args.earlier:
+        return
+    theirs = yield from measured(os.path.join(outer.folder, "earlier"), args.earlier, args,
+                                 ", earlier build")
+    ratios = {}
+    for what in "restart a killed node", "restart a node":
+        ratios[what], cpu = (round(ours[what][key] / theirs[what][key], 2)
+                             for key in ("seconds", "cpu_s"))
+        yield {"figure": "ratio to the earlier build", "what": what, "ratio": ratios[what],
+               "cpu_ratio": cpu, "summary": f"time {ratios[what]}, CPU {cpu}"}
+    if args.communities >= RATIO_COMMUNITIES_MIN and ratios["restart a node"] > RESTART_RATIO_MAX:
+        raise Trouble(f"a restart takes {ratios['restart a node']} of the earlier build's time")

@@ -54,8 +54,11 @@ static const struct ledger_contract *compiled(const struct contracts *c,
         const struct rules_env env = env_at(c, entry->is.height);
         struct rules_program *program = NULL;
         struct rules_diag diag;
-        const err e = rules_compile_compact(&env, entry->is.text, &program, &diag);
-        require(!failed(e)); /* it compiled when it was inserted */
+        if (failed(rules_compile_compact(&env, entry->is.text, &program, &diag))) {
+            die("the contract %.*s, which compiled when it was deployed, does not: %u:%u: %s",
+                (int)entry->is.name.size, (const char *)entry->is.name.data, diag.line, diag.column,
+                diag.message);
+        }
         entry->is.program = program;
         entry->program_pages = make_evictable(c, rules_program_pages(program));
         entry->compilations++;
@@ -272,13 +275,12 @@ static struct contract_entry entry_of(const struct rules_program *program, uint6
     return e;
 }
 
-/* Keeps the facts of the program, and frees it. */
-static const struct ledger_contract *insert(struct contracts *c, struct rules_program *program,
-                                            uint64_t height)
+/* Keeps the facts of the program, which may be an outline. */
+static const struct ledger_contract *insert(struct contracts *c,
+                                            const struct rules_program *program, uint64_t height)
 {
     struct contract_entry entry = entry_of(program, height);
     entry.text_pages = make_evictable(c, arena_frozen_pages(&entry.text_arena));
-    rules_program_free(program);
     if (c->count == c->capacity) {
         c->capacity = c->capacity * 2 + 16;
         c->list = mem_resize(c->list, c->capacity, sizeof(*c->list));
@@ -311,7 +313,8 @@ static void contract_put(const struct contracts *c, struct kv_batch *batch,
     buf_done(&value);
 }
 
-static err contract_read(struct contracts *c, struct bytes value, struct errtext *reterr)
+static err contract_read(struct contracts *c, struct bytes value, struct arena *scratch,
+                         struct errtext *reterr)
 {
     struct cursor at = cursor_of(value);
     uint8_t version = cursor_u8(&at);
@@ -320,10 +323,11 @@ static err contract_read(struct contracts *c, struct bytes value, struct errtext
     if (!cursor_done(&at) || version != CONTRACT_VALUE_VERSION) {
         return err_fail(reterr, ERR_CORRUPT, "a stored contract does not decode");
     }
-    struct rules_program *program = NULL;
+    const struct rules_program *program = NULL;
     struct rules_diag diag;
     const struct rules_env env = env_at(c, height);
-    if (failed(rules_compile_compact(&env, text, &program, &diag))) {
+    arena_reset(scratch);
+    if (failed(rules_outline(&env, text, scratch, &program, &diag))) {
         return err_fail(reterr, ERR_CORRUPT, "a stored contract does not compile: %u:%u: %s",
                         diag.line, diag.column, diag.message);
     }
@@ -339,9 +343,13 @@ err contracts_load(struct contracts *c, struct errtext *reterr)
     struct bytes key;
     struct bytes value;
     err e = err_ok();
+    struct arena scratch; /* for one text after another, so that its pages are touched once */
+    arena_init(&scratch, RULES_COMPILE_ARENA_MAX);
+    arena_reserve_pages(&scratch, COMPACT_PAGES_BYTES);
     while (!failed(e) && kv_iter_next(it, &key, &value)) {
-        e = contract_read(c, value, reterr);
+        e = contract_read(c, value, &scratch, reterr);
     }
+    arena_done(&scratch);
     struct errtext why;
     err closed = kv_iter_close(it, &why);
     if (!failed(e) && failed(closed)) {
@@ -465,6 +473,7 @@ enum deploy_end contracts_deploy(struct contracts *c, struct bytes text, uint64_
         return end;
     }
     *ret = insert(c, program, height);
+    rules_program_free(program);
     contract_put(c, batch, *ret);
     return DEPLOY_OK;
 }

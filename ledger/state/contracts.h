@@ -59,7 +59,7 @@ void contracts_init(struct contracts *c, struct kv *kv, const struct measures *m
 /* Frees the programs; accepts an all-zero struct. */
 void contracts_done(struct contracts *c);
 
-/* Reads and compiles the stored texts. CORRUPT, IO. */
+/* Reads and parses the stored texts, and compiles none. CORRUPT, IO. */
 err contracts_load(struct contracts *c, struct errtext *reterr) ERR_MUST_USE;
 
 void contracts_trim(struct contracts *c);

@@ -9,6 +9,12 @@
 err rules_compile_compact(const struct rules_env *env, struct bytes text,
                           struct rules_program **ret, struct rules_diag *reterr) ERR_MUST_USE;
 
+/* Parses a text that rules_compile has accepted, at a fraction of its cost. The result has the
+ * program's facts and roles, the names of its events, and the names and owners of its tables. It
+ * cannot be evaluated, lies wholly in `scratch`, and is not freed otherwise. INVALID, LIMIT. */
+err rules_outline(const struct rules_env *env, struct bytes text, struct arena *scratch,
+                  const struct rules_program **ret, struct rules_diag *reterr) ERR_MUST_USE;
+
 /* The read-only pages that hold a compact program, and nothing else. May be empty. */
 struct bytes rules_program_pages(const struct rules_program *p);
 

@@ -12,6 +12,16 @@
 #include "rules/syntax/parse.h"
 #include "rules/typecheck/check.h"
 
+static void keep_text(struct compile *c)
+{
+    c->program->tokens = c->tokens;
+    c->program->token_count = c->token_count;
+    struct rules_facts *f = &c->program->facts;
+    f->text = c->text;
+    c->env->sha256(c->text.data, c->text.size, f->text_hash);
+    canon_code_hash(c, f->code_hash);
+}
+
 static void compile_all(struct compile *c, bool compact)
 {
     (compact ? lex_without_tests : lex_run)(c);
@@ -20,12 +30,7 @@ static void compile_all(struct compile *c, bool compact)
         c->program->test_count = 0;
     }
     check_program(c);
-    c->program->tokens = c->tokens;
-    c->program->token_count = c->token_count;
-    struct rules_facts *f = &c->program->facts;
-    f->text = c->text;
-    c->env->sha256(c->text.data, c->text.size, f->text_hash);
-    canon_code_hash(c, f->code_hash);
+    keep_text(c);
 }
 
 static err compile(const struct rules_env *env, struct bytes text, bool compact,
@@ -80,6 +85,44 @@ err rules_compile_compact(const struct rules_env *env, struct bytes text,
     }
     arena_freeze(&(*ret)->arena);
     return e;
+}
+
+static void outline_all(struct compile *c)
+{
+    struct rules_program *p = c->program;
+    lex_run(c);
+    parse_contract(c);
+    keep_text(c);
+    p->facts.event_count = p->event_count;
+    p->facts.table_count = p->table_count;
+    for (size_t i = 0; i < p->event_count; i++) {
+        p->events[i]->facts.name = p->events[i]->name;
+    }
+    for (size_t i = 0; i < p->table_count; i++) {
+        p->tables[i]->facts.name = p->tables[i]->name;
+        p->tables[i]->facts.owner = p->tables[i]->owner;
+    }
+}
+
+err rules_outline(const struct rules_env *env, struct bytes text, struct arena *scratch,
+                  const struct rules_program **ret, struct rules_diag *reterr)
+{
+    require(text.size <= CONTRACT_BYTES_MAX);
+    struct rules_program *p = arena_new(scratch, 1, sizeof *p);
+    p->env = *env;
+    memset(reterr, 0, sizeof *reterr);
+    struct compile *c = arena_new(scratch, 1, sizeof *c); /* it changes after setjmp */
+    c->env = &p->env;
+    c->arena = scratch;
+    c->program = p;
+    c->diag = reterr;
+    c->text = arena_copy(scratch, text);
+    if (setjmp(c->fail) != 0) {
+        return (err){c->code};
+    }
+    outline_all(c);
+    *ret = p;
+    return err_ok();
 }
 
 struct bytes rules_program_pages(const struct rules_program *p)

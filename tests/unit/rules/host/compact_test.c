@@ -8,13 +8,47 @@
 
 #include <cmocka.h>
 
+#include "base/limits.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
 #include "rules/host/compact.h"
 #include "rules/model/program.h"
 
-/* Returns the bytes that the deployed program takes. */
-static size_t assert_compact(struct bytes text)
+static void assert_outline(const struct rules_program *full)
+{
+    const struct rules_program *outline = NULL;
+    struct rules_diag diag;
+    struct arena scratch;
+    arena_init(&scratch, RULES_COMPILE_ARENA_MAX);
+    assert_false(failed(rules_outline(&full->env, full->facts.text, &scratch, &outline, &diag)));
+    const struct rules_facts *ours = rules_program_facts(outline);
+    const struct rules_facts *theirs = rules_program_facts(full);
+    assert_true(bytes_equal(ours->contract, theirs->contract));
+    assert_true(bytes_equal(ours->title, theirs->title));
+    assert_true(ours->version == theirs->version && ours->replaces == theirs->replaces);
+    assert_int_equal(ours->effective, theirs->effective);
+    assert_memory_equal(ours->text_hash, theirs->text_hash, RULES_HASH_SIZE);
+    assert_memory_equal(ours->code_hash, theirs->code_hash, RULES_HASH_SIZE);
+    assert_int_equal(outline->party_count, full->party_count);
+    assert_int_equal(ours->event_count, theirs->event_count);
+    assert_int_equal(ours->table_count, theirs->table_count);
+    for (size_t i = 0; i < theirs->event_count; i++) {
+        assert_true(
+            bytes_equal(rules_program_event(outline, i)->name, rules_program_event(full, i)->name));
+    }
+    for (size_t i = 0; i < theirs->table_count; i++) {
+        assert_true(bytes_equal(rules_program_table(outline, i)->owner,
+                                rules_program_table(full, i)->owner));
+    }
+    arena_done(&scratch);
+}
+
+/* Bytes of the arena. */
+struct sizes {
+    size_t full, deployed;
+};
+
+static struct sizes assert_compact(struct bytes text)
 {
     const char *measures =
         "measure EUR to 0.01\nmeasure Wh to 0.001\nmeasure g to 1\nmeasure pct to 0.0001\n";
@@ -34,11 +68,12 @@ static size_t assert_compact(struct bytes text)
                             sizeof(struct rules_bound));
         assert_int_equal(kept->events[i]->body->at[0]->line, full->events[i]->body->at[0]->line);
     }
+    assert_outline(full);
+    const struct sizes sizes = {full->arena.used, kept->arena.used};
     rules_program_free(full);
-    const size_t size = kept->arena.used;
     rules_program_free(kept);
     rules_registry_free(registry);
-    return size;
+    return sizes;
 }
 
 static void test_a_community_is_small(void **state)
@@ -48,7 +83,10 @@ static void test_a_community_is_small(void **state)
     buf_init(&text, 1 << 20);
     assert_false(failed(
         keyfile_read_public(SOURCE_ROOT "/contracts/released/0.4/solar.rules", &text, NULL)));
-    assert_in_range(assert_compact(buf_bytes(&text)), 1, 2 << 20);
+    const struct sizes sizes = assert_compact(buf_bytes(&text));
+    assert_in_range(sizes.deployed, 1, 2 << 20);
+    /* As in release 0.4.0: ledgers record which texts are too large to be compiled. */
+    assert_int_equal(sizes.full, 4684752);
     buf_done(&text);
 }
 
