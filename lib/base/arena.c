@@ -100,6 +100,19 @@ void arena_reserve_pages(struct arena *a, size_t size)
     }
 }
 
+struct arena_mark arena_mark(const struct arena *a)
+{
+    return (struct arena_mark){a->chunks, a->chunks == NULL ? 0 : a->chunks->at};
+}
+
+/* Only the newest chunk is allocated from. */
+void arena_rewind(struct arena *a, struct arena_mark mark)
+{
+    if (a->chunks != NULL) {
+        a->chunks->at = a->chunks == mark.chunk ? mark.at : 0;
+    }
+}
+
 /* It is the oldest. NULL: there is none. */
 static struct arena_chunk *mapped_chunk(const struct arena *a)
 {

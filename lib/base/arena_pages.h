@@ -8,6 +8,16 @@
  * does not fit comes from the heap as usual. */
 void arena_reserve_pages(struct arena *a, size_t size);
 
+struct arena_mark {
+    const struct arena_chunk *chunk;
+    size_t at;
+};
+
+/* arena_rewind gives up what was allocated since the mark, so that its memory is used again. It
+ * still counts towards the limit. */
+struct arena_mark arena_mark(const struct arena *a);
+void arena_rewind(struct arena *a, struct arena_mark mark);
+
 /* Returns the unused pages to the kernel and makes the others read-only. Afterwards the arena can
  * only be read and freed. */
 void arena_freeze(struct arena *a);

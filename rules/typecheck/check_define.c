@@ -2,6 +2,7 @@
  * the expression stood in its place, with only the arguments in sight. */
 #include "rules/typecheck/check.h"
 
+#include "base/arena_pages.h"
 #include "base/limits.h"
 #include "base/require.h"
 #include "rules/syntax/parse.h"
@@ -109,7 +110,9 @@ void check_definitions(struct checker *k)
         }
         k->slot_count = 0;
         k->uses_first = false;
+        const struct arena_mark before = arena_mark(k->c->arena);
         (void)check_body(k, d, NULL, compile_new(k->c, (size_t)d->arg_count + 1, sizeof(uint32_t)));
+        arena_rewind(k->c->arena, before); /* nothing refers to this body: each use gets its own */
         if (k->uses_first) { /* a read policy must not write to the contract's definitions */
             d->uses_first = true;
         }
