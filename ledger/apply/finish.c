@@ -42,6 +42,7 @@ const struct ledger_result *ledger_apply_finish(struct ledger *l)
     }
     kv_batch_clear(l->batch);
     accounts_settle(&l->accounts);
+    contracts_committed(&l->contracts);
     l->head = ap->head;
     l->applied_index = ap->input.raft_index;
     if (timers_changed) {

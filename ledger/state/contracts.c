@@ -88,6 +88,14 @@ void contracts_trim(struct contracts *c)
     }
 }
 
+void contracts_committed(struct contracts *c)
+{
+    if (c->unflushed_bytes >= CONTRACTS_UNFLUSHED_BYTES_MAX) {
+        c->unflushed_bytes = 0;
+        kv_flush_begin(c->kv);
+    }
+}
+
 void contracts_done(struct contracts *c)
 {
     require(c != NULL);
@@ -475,5 +483,6 @@ enum deploy_end contracts_deploy(struct contracts *c, struct bytes text, uint64_
     *ret = insert(c, program, height);
     rules_program_free(program);
     contract_put(c, batch, *ret);
+    c->unflushed_bytes += text.size;
     return DEPLOY_OK;
 }

@@ -18,6 +18,9 @@
 /* Calls of contracts_trim, so blocks or seconds, for which an unused program is kept at least. */
 enum { CONTRACTS_IDLE_TRIMS = 4096 };
 
+/* A killed node compiles and tests the unflushed texts again; so many take about half a second. */
+enum { CONTRACTS_UNFLUSHED_BYTES_MAX = 1 << 20 };
+
 struct contract_names {
     struct bytes *list;
     size_t count;
@@ -51,6 +54,7 @@ struct contracts {
     struct spill *spill;             /* not owned; may be NULL */
     struct contract_entry *list;     /* owned; by name, then version */
     size_t count, capacity, trims;
+    size_t unflushed_bytes; /* of the texts deployed since contracts_committed began a flush */
 };
 
 void contracts_init(struct contracts *c, struct kv *kv, const struct measures *measures,
@@ -63,6 +67,9 @@ void contracts_done(struct contracts *c);
 err contracts_load(struct contracts *c, struct errtext *reterr) ERR_MUST_USE;
 
 void contracts_trim(struct contracts *c);
+
+/* After the commit of each block. */
+void contracts_committed(struct contracts *c);
 
 /* One version, or the highest if version is 0, deployed below that height; NULL if none. */
 const struct ledger_contract *contracts_find(const struct contracts *c, struct bytes name,
