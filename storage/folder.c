@@ -5,14 +5,17 @@
 #include <libgen.h>
 #include <stdatomic.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <sys/file.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/mem.h"
 #include "base/require.h"
 #include "storage/dir.h"
 #include "storage/folder_archive.h"
+#include "storage/folder_group.h"
 
 /* Files that are being written. The next writer deletes what a killed one left there. */
 #define SCRATCH ".tmp"
@@ -249,28 +252,88 @@ static err stage(const struct folder *f, const char *temporary, const char *name
     return append(path, bytes_text(line), reterr);
 }
 
-static err sync_private(const char *path, struct errtext *reterr)
+/* ---- groups ---- */
+
+struct folder_pending {
+    char temporary[PATH_MAX], path[PATH_MAX], parent[PATH_MAX];
+};
+
+/* Without `wait`, only begins to write the file, so that one commit of the file system's journal
+ * can serve a whole group. */
+static err sync_private(const char *path, bool wait, struct errtext *reterr)
 {
     const int fd = open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
     if (fd < 0) {
         return io_error("open", path, reterr);
     }
-    const bool synced = fchmod(fd, 0600) == 0 && fsync(fd) == 0;
-    const err e = synced ? err_ok() : io_error("sync", path, reterr);
+    if (!wait) {
+        (void)sync_file_range(fd, 0, 0, SYNC_FILE_RANGE_WRITE);
+    }
+    const bool done = wait ? fsync(fd) == 0 : fchmod(fd, 0600) == 0;
+    const err e = done ? err_ok() : io_error("sync", path, reterr);
     close(fd);
     return e;
+}
+
+static err group_add(struct folder_group *g, const char *temporary, const char *path,
+                     const char *parent, struct errtext *reterr)
+{
+    for (size_t i = 0; i < g->count; i++) {
+        if (strcmp(g->files[i].path, path) == 0) {
+            return err_fail(reterr, ERR_EXISTS, "%s would be written twice", path);
+        }
+    }
+    TRY(inherit_owner(temporary, parent, reterr));
+    TRY(sync_private(temporary, false, reterr));
+    g->files = mem_resize(g->files, g->count + 1, sizeof *g->files);
+    struct folder_pending *file = &g->files[g->count++];
+    snprintf(file->temporary, sizeof file->temporary, "%s", temporary);
+    snprintf(file->path, sizeof file->path, "%s", path);
+    snprintf(file->parent, sizeof file->parent, "%s", parent);
+    return err_ok();
+}
+
+static err group_install(const struct folder_group *g, struct errtext *reterr)
+{
+    for (size_t i = 0; i < g->count; i++) {
+        TRY(sync_private(g->files[i].temporary, true, reterr));
+    }
+    for (size_t i = 0; i < g->count; i++) {
+        if (rename(g->files[i].temporary, g->files[i].path) != 0) {
+            return io_error("store", g->files[i].path, reterr);
+        }
+    }
+    for (size_t i = 0; i < g->count; i++) {
+        if (i == 0 || strcmp(g->files[i].parent, g->files[i - 1].parent) != 0) {
+            TRY(dir_sync(g->files[i].parent, reterr));
+        }
+    }
+    return err_ok();
+}
+
+err folder_group_commit(struct folder_group *g, struct errtext *reterr)
+{
+    const err e = group_install(g, reterr);
+    folder_group_discard(g);
+    return e;
+}
+
+/* The temporary files go when the folder is closed. */
+void folder_group_discard(struct folder_group *g)
+{
+    free(g->files);
+    *g = (struct folder_group){0};
 }
 
 static err install(const char *temporary, const char *path, const char *parent,
                    struct errtext *reterr)
 {
-    TRY(inherit_owner(temporary, parent, reterr));
-    TRY(sync_private(temporary, reterr));
-    if (rename(temporary, path) != 0) {
-        return io_error("store", path, reterr);
-    }
-    return dir_sync(parent, reterr);
+    struct folder_group alone = {0};
+    TRY(group_add(&alone, temporary, path, parent, reterr));
+    return folder_group_commit(&alone, reterr);
 }
+
+/* ---- changes ---- */
 
 static err mark_if_unmarked(const struct folder *f, struct errtext *reterr)
 {
@@ -315,7 +378,8 @@ static void path_of_new_file(const struct folder *f, const char *name, char ret[
     join(destination(f), is_split ? split : name, ret);
 }
 
-err folder_move(struct folder *f, const char *temporary, const char *name, struct errtext *reterr)
+static err group_move(struct folder *f, struct folder_group *g, const char *temporary,
+                      const char *name, struct errtext *reterr)
 {
     char path[PATH_MAX];
     char copy[PATH_MAX];
@@ -334,15 +398,30 @@ err folder_move(struct folder *f, const char *temporary, const char *name, struc
     /* Not when locking: a command that is refused must not take the folder from another ledger. */
     TRY(mark_if_unmarked(f, reterr));
     return is_staged(f) ? stage(f, temporary, name, reterr)
-                        : install(temporary, path, parent, reterr);
+                        : group_add(g, temporary, path, parent, reterr);
 }
 
-err folder_put(struct folder *f, const char *name, struct bytes content, struct errtext *reterr)
+err folder_move(struct folder *f, const char *temporary, const char *name, struct errtext *reterr)
+{
+    struct folder_group alone = {0};
+    TRY(group_move(f, &alone, temporary, name, reterr));
+    return folder_group_commit(&alone, reterr);
+}
+
+err folder_group_put(struct folder *f, struct folder_group *g, const char *name,
+                     struct bytes content, struct errtext *reterr)
 {
     char temporary[PATH_MAX];
     folder_temporary(f, temporary);
     TRY(append(temporary, content, reterr));
-    return folder_move(f, temporary, name, reterr);
+    return group_move(f, g, temporary, name, reterr);
+}
+
+err folder_put(struct folder *f, const char *name, struct bytes content, struct errtext *reterr)
+{
+    struct folder_group alone = {0};
+    TRY(folder_group_put(f, &alone, name, content, reterr));
+    return folder_group_commit(&alone, reterr);
 }
 
 static err remove_in(const char *folder, const char *name, struct errtext *reterr)

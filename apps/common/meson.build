@@ -30,7 +30,7 @@ office_dep = declare_dependency(
       'letters/cmd_letter_letterhead.c', 'letters/stored_letterhead.c',
       'directory/backup_age.c', 'directory/cmd_directory_owner.c',
       'directory/folder.c', 'directory/folder_ledger.c',
-      'letters/details.c', 'letters/issuing.c',
+      'letters/details.c', 'letters/issuing.c', 'letters/letter_queue.c',
       'letters/cmd_party_invite.c', 'letters/document_output.c', 'letters/invitation.c',
       'archive/sent.c', 'letters/cmd_letter_post.c', 'letters/overtaken.c',
       'letters/doc_letters.c', 'letters/doc_tables.c', 'letters/labels.c',

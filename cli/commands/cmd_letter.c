@@ -146,7 +146,7 @@ static err write_kind(const struct letter_kind *kind, struct letters *l)
         l->date = l->issuing.today;
     }
     TRY(open_output(l->session.given, l));
-    TRY(kind->write(l));
+    TRY(letters_write(l, kind));
     TRY(output_finish(l->output));
     return issuing_finish(&l->issuing);
 }

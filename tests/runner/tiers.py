@@ -141,6 +141,7 @@ APPLICATIONS = [
     "care_hours",
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
+    "many_notices",
     "pages_care_desk",
     "pages_care_until_paid",
     "pages_care_story", "pages_cases", "pages_currency", "pages_documents", "pages_sensors",

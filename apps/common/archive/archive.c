@@ -69,6 +69,8 @@ void archive_done(struct archive *a)
 {
     json_decref(a->owners);
     json_decref(a->unsealed);
+    folder_group_discard(&a->contents);
+    folder_group_discard(&a->records);
     *a = (struct archive){0};
 }
 
@@ -255,6 +257,25 @@ err archive_content(struct archive *a, const struct archive_entry *entry, struct
                                   &a->request.law->session->why);
 }
 
+void archive_group_begin(struct archive *a)
+{
+    require(!a->grouping);
+    a->grouping = true;
+}
+
+/* A record must never be there without its content. */
+err archive_group_end(struct archive *a)
+{
+    struct errtext *why = &a->request.law->session->why;
+    a->grouping = false;
+    const err e = folder_group_commit(&a->contents, why);
+    if (failed(e)) {
+        folder_group_discard(&a->records);
+        return e;
+    }
+    return folder_group_commit(&a->records, why);
+}
+
 err archive_issue(struct archive *a, const struct archive_id *id, const struct archive_file *file,
                   struct archive_entry *entry)
 {
@@ -274,6 +295,11 @@ err archive_issue(struct archive *a, const struct archive_id *id, const struct a
         TRY(archive_write_off(a->request.folder, key, &a->request.law->session->why));
     }
     TRY(archive_record_store(a, id, entry->revision + 1, file, &record));
+    const err e = a->grouping ? err_ok() : archive_group_end(a);
+    if (failed(e)) {
+        json_decref(record);
+        return e;
+    }
     set_found(entry, entry->revision + 1, record);
     archive_seals_queue(a, record);
     return err_ok();

@@ -9,7 +9,7 @@
 #include <jansson.h>
 
 #include "clients/core/contract_fetch.h"
-#include "storage/folder.h"
+#include "storage/folder_group.h"
 
 struct unsigned_requests;
 
@@ -32,6 +32,8 @@ struct archive {
     bool unpaused;  /* as checked before the first document was issued */
     json_t *owners; /* the issuer, then her predecessors */
     json_t *unsealed;
+    bool grouping;
+    struct folder_group contents, records; /* issued, but not yet in place */
 };
 
 struct archive_id {
@@ -91,6 +93,11 @@ struct archive_file {
  * fails. IO, EXISTS, TIMEOUT; DENIED while the contract, or that of the seals, is paused. */
 err archive_issue(struct archive *a, const struct archive_id *id, const struct archive_file *file,
                   struct archive_entry *entry) ERR_MUST_USE;
+
+/* Documents that are issued between these two are synced together. Until the end has succeeded,
+ * they cannot be found, and must not be sent or sealed. IO. */
+void archive_group_begin(struct archive *a);
+err archive_group_end(struct archive *a) ERR_MUST_USE;
 
 /* Records the seals that the documents found or issued so far lack. With `unsent`, only adds the
  * requests to it. Warns if the profile has no key of the issuer. CONFLICT, DENIED, TIMEOUT. */

@@ -214,11 +214,13 @@ static json_t *new_record(const struct archive_request *request, const struct ar
                      "sha256", hash, "salt", salt, "details", file->details);
 }
 
-static err store_files(struct folder *folder, json_t *record, struct bytes content,
-                       struct buf *scratch, struct errtext *reterr)
+static err store_files(struct archive *a, json_t *record, struct bytes content, struct buf *scratch,
+                       struct errtext *reterr)
 {
     char name[NAME_SIZE];
-    err e = folder_put(folder, archive_record_text(record, "file"), content, reterr);
+    struct folder *folder = a->request.folder;
+    err e = folder_group_put(folder, &a->contents, archive_record_text(record, "file"), content,
+                             reterr);
     if (err_is(e, ERR_EXISTS)) { /* left by an interrupted run */
         e = archive_record_content(folder, record, scratch, reterr);
     }
@@ -228,10 +230,10 @@ static err store_files(struct folder *folder, json_t *record, struct bytes conte
     require(!scratch->overflow);
     snprintf(name, sizeof name, FOLDER_ARCHIVE "%s" ARCHIVE_RECORD_SUFFIX,
              archive_record_text(record, "key"));
-    return folder_put(folder, name, buf_bytes(scratch), reterr);
+    return folder_group_put(folder, &a->records, name, buf_bytes(scratch), reterr);
 }
 
-err archive_record_store(const struct archive *a, const struct archive_id *id, uint32_t revision,
+err archive_record_store(struct archive *a, const struct archive_id *id, uint32_t revision,
                          const struct archive_file *file, json_t **ret)
 {
     const struct archive_request *request = &a->request;
@@ -248,7 +250,7 @@ err archive_record_store(const struct archive *a, const struct archive_id *id, u
         json_object_set_new(record, "downloaded", json_true());
     }
     buf_init(&scratch, ARCHIVE_FILE_MAX);
-    const err e = store_files(request->folder, record, file->content, &scratch, why);
+    const err e = store_files(a, record, file->content, &scratch, why);
     buf_done(&scratch);
     *ret = failed(e) ? NULL : json_incref(record);
     json_decref(record);

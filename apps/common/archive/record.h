@@ -44,7 +44,7 @@ bool archive_record_of_ledger(const json_t *record, const struct profile *profil
 bool archive_record_is_owned(const struct archive *a, const json_t *record);
 
 /* Needs the folder's lock. *ret is as from archive_record_load. INVALID, EXISTS, IO. */
-err archive_record_store(const struct archive *a, const struct archive_id *id, uint32_t revision,
+err archive_record_store(struct archive *a, const struct archive_id *id, uint32_t revision,
                          const struct archive_file *file, json_t **ret) ERR_MUST_USE;
 
 #endif

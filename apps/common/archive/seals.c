@@ -162,6 +162,7 @@ err archive_seal(struct archive *a, struct unsigned_requests *unsent)
 {
     const size_t count = json_object_size(a->unsealed);
     const char *issuer = a->request.issuer;
+    require(!a->grouping);
     if (count == 0) {
         return err_ok();
     }

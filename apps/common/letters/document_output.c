@@ -18,6 +18,7 @@
 #include "apps/formats/document/pdf.h"
 #include "base/map.h"
 #include "base/mem.h"
+#include "base/require.h"
 #include "cli/common/command.h"
 #include "crypto/keyfile.h"
 
@@ -40,7 +41,7 @@ struct document_output {
     struct map stems;
     struct buf content, message;
     struct buf only_pdf; /* as issued, while the volume has one document */
-    struct arena arena;
+    struct arena arena, pdf_arena;
     struct mail_enclosure *enclosures; /* for the next e-mail */
     struct arena enclosure_arena;
     json_t *files;
@@ -182,6 +183,7 @@ err output_open(const struct output_paths *paths, struct document_output **ret, 
     buf_init(&o->only_pdf, CONTENT_BYTES_MAX);
     buf_init(&o->message, CONTENT_BYTES_MAX);
     arena_init(&o->arena, CONTENT_BYTES_MAX);
+    arena_init(&o->pdf_arena, CONTENT_BYTES_MAX);
     arena_init(&o->enclosure_arena, CONTENT_BYTES_MAX);
     if (paths->folder != NULL || paths->pdf != NULL || paths->mail != NULL) {
         TRY(pdf_load(&o->writer, why));
@@ -228,9 +230,16 @@ static const char *volume_path(struct document_output *o, size_t number)
                : arena_printf(&o->arena, "%.*s-%zu%s", (int)(end - path), path, number, end);
 }
 
-static err finish_volume(struct document_output *o)
+/* The PDF is in o->content. */
+static err save_volume(struct document_output *o)
 {
     const char *path = volume_path(o, ++o->volume_count);
+    note_file(o, path);
+    return output_save(path, &o->content, NULL, o->why);
+}
+
+static err finish_volume(struct document_output *o)
+{
     if (o->only_pdf.size > 0) {
         buf_put_bytes(&o->content, buf_bytes(&o->only_pdf));
     } else {
@@ -238,8 +247,19 @@ static err finish_volume(struct document_output *o)
     }
     o->writer->destroy(o->volume);
     o->volume = NULL;
-    note_file(o, path);
-    return output_save(path, &o->content, NULL, o->why);
+    return save_volume(o);
+}
+
+err output_save_volume(struct document_output *o, struct render_task task,
+                       const struct rendered *volume)
+{
+    require(o->volume == NULL);
+    for (size_t i = 0; i < volume->illegible; i++) {
+        note_problem(o, &o->no_font, &task.documents[volume->first_illegible]);
+    }
+    const bool as_issued = task.count == 1 && task.documents->pdf.size > 0;
+    buf_put_bytes(&o->content, as_issued ? task.documents->pdf : volume->file);
+    return save_volume(o);
 }
 
 static err add_to_volume(struct document_output *o, const struct document *d)
@@ -306,27 +326,32 @@ static err save_mail(struct document_output *o, const struct document *d, const 
                        &o->message, NULL, o->why);
 }
 
-static err put_pdf(struct document_output *o, const struct document *d)
+static err put_pdf(struct document_output *o, const struct document *d, const struct rendered *own)
 {
+    struct rendered here;
     if (d->pdf.size > 0) {
         buf_put_bytes(&o->content, d->pdf);
         return err_ok();
     }
-    struct pdf *pdf = o->writer->create();
-    if (!o->writer->add(pdf, d) && o->paths.pdf == NULL) {
+    if (own == NULL) {
+        arena_reset(&o->pdf_arena);
+        TRY(render_here((struct render_task){d, 1}, &o->pdf_arena, &here, o->why));
+        own = &here;
+    }
+    if (own->illegible > 0 && o->paths.pdf == NULL) {
         note_problem(o, &o->no_font, d);
     }
-    const err e = o->writer->finish(pdf, &o->content, o->why);
-    o->writer->destroy(pdf);
-    return e;
+    buf_put_bytes(&o->content, own->file);
+    return err_ok();
 }
 
-static err save_separately(struct document_output *o, const struct document *d, const char *stem)
+static err save_separately(struct document_output *o, const struct document *d, const char *stem,
+                           const struct rendered *own)
 {
     if (map_put(&o->stems, bytes_text(stem), o) != NULL) {
         return err_fail(o->why, ERR_EXISTS, "two documents have the file name %s; use --pdf", stem);
     }
-    TRY(put_pdf(o, d));
+    TRY(put_pdf(o, d, own));
     if (o->paths.mail != NULL) {
         TRY(save_mail(o, d, stem));
     }
@@ -341,7 +366,18 @@ static err save_separately(struct document_output *o, const struct document *d, 
     return err_ok();
 }
 
-err output_add(struct document_output *o, const struct document *d, const char *stem)
+bool output_has_separate_files(const struct document_output *o)
+{
+    return o->paths.folder != NULL || o->paths.mail != NULL;
+}
+
+bool output_has_volumes(const struct document_output *o)
+{
+    return o->paths.pdf != NULL;
+}
+
+err output_add_rendered(struct document_output *o, const struct document *d, const char *stem,
+                        const struct rendered *own)
 {
     if (o->paths.mail != NULL && !mail_address_valid(d->sender.email)) {
         return err_fail(o->why, ERR_INVALID,
@@ -349,13 +385,16 @@ err output_add(struct document_output *o, const struct document *d, const char *
                         d->sender.party);
     }
     o->count++;
-    if (o->paths.folder != NULL || o->paths.mail != NULL) {
-        TRY(save_separately(o, d, stem));
-    }
-    if (o->paths.pdf != NULL) {
-        TRY(add_to_volume(o, d));
+    if (output_has_separate_files(o)) {
+        TRY(save_separately(o, d, stem, own));
     }
     return o->paths.html == NULL ? err_ok() : add_to_html(o, d);
+}
+
+err output_add(struct document_output *o, const struct document *d, const char *stem)
+{
+    TRY(output_add_rendered(o, d, stem, NULL));
+    return output_has_volumes(o) ? add_to_volume(o, d) : err_ok();
 }
 
 err output_finish(struct document_output *o)
@@ -430,6 +469,7 @@ void output_free(struct document_output *o)
     buf_done(&o->only_pdf);
     buf_done(&o->message);
     arena_done(&o->arena);
+    arena_done(&o->pdf_arena);
     arena_done(&o->enclosure_arena);
     free(o);
 }

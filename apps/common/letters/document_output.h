@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "apps/formats/document/document.h"
+#include "apps/formats/document/render.h"
 #include "base/err.h"
 
 /* A PDF is built in memory. Further documents go to NAME-2.pdf, NAME-3.pdf and so on. */
@@ -35,6 +35,17 @@ const struct letterhead *output_load_letterhead(struct document_output *o, const
 /* `stem` is from output_stem. INVALID: e-mail needs the sender's address. EXISTS: the stem was
  * used before. IO. */
 err output_add(struct document_output *o, const struct document *d, const char *stem) ERR_MUST_USE;
+
+/* For a caller that renders all files itself. Whether it needs one for each document that lacks
+ * `pdf`, and one for every OUTPUT_VOLUME_MAX documents: */
+bool output_has_separate_files(const struct document_output *o);
+bool output_has_volumes(const struct document_output *o);
+
+/* As output_add, but leaves the volumes to output_save_volume. `own` is NULL unless needed. */
+err output_add_rendered(struct document_output *o, const struct document *d, const char *stem,
+                        const struct rendered *own) ERR_MUST_USE;
+err output_save_volume(struct document_output *o, struct render_task task,
+                       const struct rendered *volume) ERR_MUST_USE;
 
 /* Completes the files, and prints warnings on standard error. IO. */
 err output_finish(struct document_output *o) ERR_MUST_USE;

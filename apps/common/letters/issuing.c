@@ -7,7 +7,6 @@
 #include "apps/common/letters/stored_letterhead.h"
 #include "apps/common/people/contacts.h"
 #include "apps/formats/document/mail.h"
-#include "apps/formats/document/pdf.h"
 #include "base/require.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/unsigned.h"
@@ -103,6 +102,7 @@ int issuing_open(const struct issuing_request *request, struct issuing *ret)
     struct session *s = request->law->session;
     *ret = (struct issuing){.request = *request, .letterhead = &LETTERHEAD_PLAIN};
     arena_init(&ret->arena, BYTES_MAX);
+    arena_init(&ret->pdf_arena, BYTES_MAX);
     buf_init(&ret->pdf, BYTES_MAX);
     ret->issuer = arena_text(
         &ret->arena, rules_party_in_role(law_today(request->law), bytes_text(request->role)));
@@ -171,6 +171,7 @@ void issuing_done(struct issuing *run)
     issuer_list_done(&run->list);
     folder_close(&run->folder);
     buf_done(&run->pdf);
+    arena_done(&run->pdf_arena);
     arena_done(&run->arena);
 }
 
@@ -320,17 +321,15 @@ void issuing_decide(struct issuing *run, struct issuing_plan *plan)
     }
 }
 
-static err render(struct issuing *run, const struct document *d, bool *legible)
+static err render(struct issuing *run, const struct issuing_plan *plan, const struct document *d,
+                  struct rendered *ret)
 {
-    struct errtext *why = &session_of(run)->why;
-    const struct pdf_writer *writer = NULL;
-    TRY(pdf_load(&writer, why));
-    struct pdf *pdf = writer->create();
-    buf_clear(&run->pdf);
-    *legible = writer->add(pdf, d);
-    const err e = writer->finish(pdf, &run->pdf, why);
-    writer->destroy(pdf);
-    return e;
+    if (plan->rendered != NULL) {
+        *ret = *plan->rendered;
+        return err_ok();
+    }
+    arena_reset(&run->pdf_arena);
+    return render_here((struct render_task){d, 1}, &run->pdf_arena, ret, &session_of(run)->why);
 }
 
 /* The mail service sends this, so that its message says what the document says. */
@@ -348,14 +347,14 @@ static json_t *mail_of(const struct document *d)
 static err issue(struct issuing *run, struct issuing_plan *plan, struct document *d)
 {
     const bool lost = is_lost(plan);
-    bool legible = false;
+    struct rendered pdf;
     require(!d->no_payment);
-    TRY(render(run, d, &legible));
-    if (!legible) { /* the output tells which font to install */
+    TRY(render(run, plan, d, &pdf));
+    if (pdf.illegible > 0) { /* the output tells which font to install */
         note(run, ISSUING_INCOMPLETE, plan);
         return err_ok();
     }
-    d->pdf = buf_bytes(&run->pdf);
+    d->pdf = pdf.file;
     const struct details all = {
         json_pack("{sO sO}", "listed", plan->details.listed, "state", plan->details.state), false};
     details_language(all, &d->locale.language);
@@ -382,11 +381,19 @@ static const char *current_email(const struct issuing *run, const char *party, s
     return contact_clean(a, &contact).email;
 }
 
-static err reprint(struct issuing *run, const struct issuing_plan *plan, struct document *d)
+bool issuing_reprints_file(const struct issuing_plan *plan, const struct document *d)
 {
     enum rules_language original = d->locale.language;
+    if (plan->action != ISSUING_REPRINT) {
+        return false;
+    }
     details_language((struct details){plan->entry.details, true}, &original);
-    if (original == d->locale.language) {
+    return original == d->locale.language;
+}
+
+static err reprint(struct issuing *run, const struct issuing_plan *plan, struct document *d)
+{
+    if (issuing_reprints_file(plan, d)) {
         TRY(archive_content(&run->archive, &plan->entry, &run->pdf));
         d->pdf = buf_bytes(&run->pdf);
     }

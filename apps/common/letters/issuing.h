@@ -11,7 +11,7 @@
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
 #include "apps/common/dues/dues.h"
-#include "apps/formats/document/document.h"
+#include "apps/formats/document/render.h"
 #include "apps/formats/text/name_list.h"
 
 #define ISSUING_OPTIONS                                                                            \
@@ -57,7 +57,8 @@ struct issuing {
     struct archive archive;
     struct dues *dues; /* owned; see issuing_dues */
     struct arena arena;
-    struct buf pdf;
+    struct buf pdf;         /* the last reprint */
+    struct arena pdf_arena; /* of the last document that was rendered */
 };
 
 enum issuing_action { ISSUING_COPY, ISSUING_ISSUE, ISSUING_REPRINT };
@@ -85,6 +86,8 @@ struct issuing_plan {
     int32_t replaced_on; /* if it replaces an earlier version, else 0 */
     bool outdated;       /* --reissue would change it */
     bool no_payment;
+    /* The caller may set it for issuing_complete, which otherwise renders the document itself. */
+    const struct rendered *rendered;
 };
 
 /* Loads the list. Returns an exit code and prints the reason of a failure. *ret must not move, and
@@ -111,6 +114,9 @@ err issuing_check_mandate(struct issuing *run, struct issuing_plan *plan, int32_
 bool issuing_is_unconfirmed(const struct issuing *run, const char *party);
 
 void issuing_decide(struct issuing *run, struct issuing_plan *plan);
+
+/* Whether issuing_complete will set d->pdf to the archived file. */
+bool issuing_reprints_file(const struct issuing_plan *plan, const struct document *d);
 
 /* Archives a new document. Sets d->pdf, which lasts until the next call, and today's e-mail
  * addresses. CORRUPT, IO. */

@@ -3,10 +3,18 @@
 #include <stdlib.h>
 
 #include "apps/common/letters/details.h"
-#include "apps/common/letters/document_output.h"
+#include "apps/common/letters/letter_queue.h"
 #include "apps/common/people/contacts.h"
 #include "apps/formats/bank/sepa.h"
 #include "clients/core/rows.h"
+
+err letters_write(struct letters *l, const struct letter_kind *kind)
+{
+    l->queue = letter_queue_new(&l->issuing, l->output);
+    const err e = letter_queue_finish(l->queue, kind->write(l));
+    l->queue = NULL;
+    return e;
+}
 
 bool letters_wanted(const struct letters *l, const char *party)
 {
@@ -257,9 +265,5 @@ err letters_end(struct letters *l, const char *name)
         snprintf(l->first_unaddressed, sizeof l->first_unaddressed, "%s", lacking->party);
     }
     document_text(d, STYLE_SMALL, d->sender.note);
-    TRY(issuing_complete(&l->issuing, &l->plan, d, &l->session.why));
-    const err e = output_add(l->output, d, output_stem(&l->arena, name));
-    issuing_plan_done(&l->plan);
-    arena_reset(&l->arena);
-    return e;
+    return letter_queue_add(l->queue, &l->plan, d, output_stem(&l->arena, name));
 }

@@ -10,6 +10,7 @@
 #include "cli/common/session.h"
 
 struct document_output;
+struct letter_queue;
 struct table_scan;
 
 struct letters {
@@ -32,6 +33,7 @@ struct letters {
     struct arena arena;
     struct locale locale;
     struct document_output *output;
+    struct letter_queue *queue; /* while letters_write runs */
 };
 
 struct letter_kind {
@@ -40,6 +42,9 @@ struct letter_kind {
     err (*write)(struct letters *l);
     bool names_others; /* than sender and recipient */
 };
+
+/* Adds the letters of a kind to l->output. */
+err letters_write(struct letters *l, const struct letter_kind *kind) ERR_MUST_USE;
 
 /* Whether --to is absent or names this party. */
 bool letters_wanted(const struct letters *l, const char *party);
@@ -75,7 +80,7 @@ int32_t letters_date(const struct letters *l);
 const char *letters_name(struct letters *l, const char *party);
 int32_t letters_keep_day(struct letters *l, const char *name, int32_t day);
 
-/* Appends the sender's note and writes the letter. `name` is unique and names its files. */
+/* Appends the sender's note and queues the letter. `name` is unique and names its files. */
 err letters_end(struct letters *l, const char *name) ERR_MUST_USE;
 
 #endif

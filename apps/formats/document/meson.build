@@ -35,7 +35,9 @@ document_deps = [bank_dep, text_dep, list_dep, sodium_dep, dependency('libqrenco
 document_deps += meson.get_compiler('c').find_library('m')
 document_lib = static_library(
   'document',
-  files('contact.c', 'document.c', 'html.c', 'letterhead.c', 'mail.c', 'payment.c', 'pdf.c'),
+  files(
+    'contact.c', 'document.c', 'html.c', 'letterhead.c', 'mail.c', 'payment.c', 'pdf.c', 'render.c',
+  ),
   document_catalog,
   c_args: document_args,
   dependencies: document_deps,

@@ -14,6 +14,7 @@
 
 #include "storage/dir.h"
 #include "storage/folder_archive.h"
+#include "storage/folder_group.h"
 
 static char root[PATH_MAX];
 static struct errtext why;
@@ -172,6 +173,28 @@ static void a_second_copy_replaces_nothing_and_is_removed_too(void **state)
     folder_close(&f);
 }
 
+static void a_group_appears_at_its_commit(void **state)
+{
+    struct folder f = {.path = "sun"};
+    struct folder_group g = {0};
+    char path[PATH_MAX];
+    assert_false(failed(put(&f, "issued/a", "earlier")));
+    assert_true(err_is(folder_group_put(&f, &g, "issued/a", bytes_text("x"), &why), ERR_EXISTS));
+    assert_false(failed(folder_group_put(&f, &g, "issued/b", bytes_text("first"), &why)));
+    assert_true(err_is(folder_group_put(&f, &g, "issued/b", bytes_text("x"), &why), ERR_EXISTS));
+    assert_false(failed(folder_group_put(&f, &g, "issued/1/c", bytes_text("second"), &why)));
+    assert_false(folder_find(&f, "issued/b", path));
+    assert_false(failed(folder_group_commit(&g, &why)));
+    expect_file(&f, "issued/a", "earlier");
+    expect_file(&f, "issued/b", "first");
+    expect_file(&f, "issued/1/c", "second");
+    assert_false(failed(folder_group_put(&f, &g, "issued/d", bytes_text("dropped"), &why)));
+    folder_group_discard(&g);
+    assert_false(failed(folder_group_commit(&g, &why)));
+    assert_false(folder_find(&f, "issued/d", path));
+    folder_close(&f);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, enter_new_root, remove_root)
 
 int main(void)
@@ -179,6 +202,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(lists_are_replaced_but_documents_are_not),
         TEST(names_stay_inside),
+        TEST(a_group_appears_at_its_commit),
         TEST(a_reading_job_cannot_write),
         TEST(staged_changes_wait_for_the_commit),
         TEST(an_archive_is_flat_until_it_is_split),
