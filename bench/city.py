@@ -27,7 +27,6 @@ Figure = dict[str, Any]
 Step = tuple[str, Callable[[], Figure]]
 MAINTENANCE_S = 4 * 3600
 QUIET, NEW_NODE, PRUNING = "payments, quiet", "lists, new node", "payments, pruning"
-LIST_SLOWDOWN_MAX = 5  # of the p99 during NEW_NODE and PRUNING, against QUIET
 
 
 def term(city: City) -> int:
@@ -82,10 +81,8 @@ def workload(city: City) -> Iterator[Step]:
     yield "check", check
 
 
-def add_node(city: City, name: str) -> Any:
-    machine = membership.Machine(city.bench, "ville", name)
-    city.bench.run("node", "add", name, "--institution", "ville", *machine.said())
-    return machine
+def add_node(city: City, machine: Any) -> None:
+    city.bench.run("node", "add", machine.name, "--institution", "ville", *machine.said())
 
 
 def catch_up(city: City, machine: Any) -> Figure:
@@ -107,14 +104,15 @@ def catch_up(city: City, machine: Any) -> Figure:
 
 def absent_node(city: City) -> Any:
     """An empty node always gets a snapshot. One that stops before the load replays the log."""
-    machine = add_node(city, "ville.replay")
+    machine = membership.Machine(city.bench, "ville", "ville.replay")
+    add_node(city, machine)
     catch_up(city, machine)
     city.bench.kill(machine.name, 15)
     membership.forget(city.bench, machine.name)
     return machine
 
 
-def maintenance(city: City, absent: Any) -> Iterator[Step]:
+def maintenance(city: City, absent: Any, joiner: Any) -> Iterator[Step]:
     replay_cpu_s: dict[str, float] = {}
     bench, backups = city.bench, os.path.join(city.bench.folder, "backups")
 
@@ -143,9 +141,9 @@ def maintenance(city: City, absent: Any) -> Iterator[Step]:
         return figure
 
     def join() -> Figure:
-        machine = add_node(city, "ville.2")
-        city.town.addresses[machine.name] = f"127.0.0.1:{machine.client}"
-        figure = catch_up(city, machine)
+        add_node(city, joiner)
+        city.town.addresses[joiner.name] = f"127.0.0.1:{joiner.client}"
+        figure = catch_up(city, joiner)
         expect("the new node installed a snapshot", figure["from_snapshot"], True)
         return figure
 
@@ -227,11 +225,11 @@ def pruning(city: City) -> Iterator[Step]:
         yield PRUNING, prune
 
 
-def compare_lists(figure: Figure, quiet: Figure) -> None:
+def compare_lists(figure: Figure, quiet: Figure, most: float) -> None:
     slowdown = round(figure["read_p99_ms"] / quiet["read_p99_ms"], 2)
     figure["read_p99_to_quiet"] = slowdown
-    if slowdown > LIST_SLOWDOWN_MAX:
-        raise AssertionError(f"lists' p99 is {figure['read_p99_ms']} ms, over {LIST_SLOWDOWN_MAX} "
+    if slowdown > most:
+        raise AssertionError(f"lists' p99 is {figure['read_p99_ms']} ms, over {most:g} "
                              f"times the {quiet['read_p99_ms']} ms of the quiet ledger")
 
 
@@ -243,7 +241,7 @@ def attempt(city: City, name: str, step: Callable[[], Figure], done: dict[str, F
         figure |= step()
         city.traffic.check()
         if name in (NEW_NODE, PRUNING):
-            compare_lists(figure, done[QUIET])
+            compare_lists(figure, done[QUIET], city.args.list_slowdown)
     except Exception as failure:
         traceback.print_exc()
         figure["failed"] = repr(failure)
@@ -259,8 +257,10 @@ def run(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
             with contextlib.redirect_stdout(io.StringIO()):  # the test helpers print their checks
                 city = City(bench, wall_clock.Clock(args.build, bench.folder), args)
                 absent = absent_node(city)
+                # Now: this process would find a certificate of the advanced clock not yet valid.
+                joiner = membership.Machine(bench, "ville", "ville.2")
             done: dict[str, Figure] = {}
-            for name, step in itertools.chain(workload(city), maintenance(city, absent),
+            for name, step in itertools.chain(workload(city), maintenance(city, absent, joiner),
                                               pruning(city)):
                 yield attempt(city, name, step, done)
         finally:

@@ -80,8 +80,8 @@ class Traffic:
                 reply = reader.open(model.resident(i)).start("Query/Rows", contract=TAX,
                                                              place="bill")
                 break
-            except district.read_calls.grpc.RpcError:
-                if not retries:
+            except district.read_calls.grpc.RpcError as error:
+                if not retries or error.code().name == "DEADLINE_EXCEEDED":
                     raise
                 time.sleep(0.1)
         found = [(row["key"], row["row"]["amount"])

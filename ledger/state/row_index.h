@@ -39,7 +39,7 @@ bool row_index_is_building(const struct ledger *l);
 err row_index_enable(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 err row_index_disable(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
-/* Indexes the next rows, in about half a millisecond, and commits. Also while a block is being
+/* Indexes the next rows, in about a millisecond, and commits. Also while a block is being
  * applied. After an error the ledger must be closed. */
 err row_index_build(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 

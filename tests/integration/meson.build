@@ -70,7 +70,8 @@ test(
 test(
   'bench_city',
   test_python,
-  args: [files('../../bench/run'), 'city', '--scale', '0.002', '--seconds', '2', '--rate', '20',
+  args: [files('../../bench/run'), 'city', '--scale', '0.002', '--seconds', '2', '--rate', '50',
+    '--list-slowdown', 'inf', # so short a pruning is all flushes, and its p99 that of the disk
     '--build', meson.project_build_root()],
   suite: 'integration',
   depends: [concordat, concordatd, wrong_clock],

@@ -12,8 +12,12 @@ JOINER, BUILT, SCANS = "ville.2", "has built its row index", "lists scan their t
 DAY_S = 86400
 
 
-def join(d: Any) -> None:
-    machine = membership.Machine(d.bench, "ville", JOINER)
+def new_machine(d: Any) -> Any:
+    """Call it before the clock advances, or its certificate is not yet valid for this process."""
+    return membership.Machine(d.bench, "ville", JOINER)
+
+
+def join(d: Any, machine: Any) -> None:
     d.bench.run("node", "add", JOINER, "--institution", "ville", *machine.said())
     machine.start()
     d.addresses[JOINER] = f"127.0.0.1:{machine.client}"
@@ -42,13 +46,13 @@ def prune(d: Any, clock: Any) -> None:
                  lambda shown: shown.cut.position > 0 and shown.purged, 300)
 
 
-def trials(d: Any, clock: Any, erasable: int) -> Iterator[tuple[str, str]]:
+def trials(d: Any, clock: Any, machine: Any, erasable: int) -> Iterator[tuple[str, str]]:
     """Yields what has happened, and the node whose lists must still equal a scan."""
     restart(d, "ville", 9, lambda: None)
     yield "a crash", "ville"
     d.agree("erase", position=str(erasable))
     yield "an erasure", "ville"
-    join(d)
+    join(d, machine)
     yield "a snapshot", JOINER
     wait_for(lambda: BUILT in d.bench.log(JOINER), "the new node builds its own index")
     prune(d, clock)

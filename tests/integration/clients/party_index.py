@@ -1,4 +1,4 @@
-"""Lists and watches from a node with the row and party indexes equal those from a node that scans, while
+"""Lists and watches from a node with indexes equal those from a node that scans, while
 policies, mandates and looked-up rows change at random. Long run: --rounds 200 --seed N."""
 import glob
 import os

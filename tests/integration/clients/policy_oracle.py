@@ -339,6 +339,7 @@ def main(bench, args):
     draw, world, channels = random.Random(args.seed), model.World(), {}
     clock, first_day = Clock(bench.build, bench.folder), int(time.time() // 86400) + 1
     d, contracts, home = found(bench, world)
+    machine = index_trials.new_machine(d)
     decided, tally, mandates = collections.Counter(), collections.Counter(), set()
     for turn in range(args.rounds + EXTRA_ROUNDS_MAX):
         chosen = [c for c in contracts if turn < args.rounds or c.needed - set(decided)]
@@ -372,7 +373,7 @@ def main(bench, args):
         harness.note(", ".join(f"{name}: {decided[name]}" for name in sorted({*names, *decided})))
     idle = sorted(names - set(decided))
     check(not idle, f"each of {len(names)} rules alone decided a read {idle or ''}")
-    for what, node in index_trials.trials(d, clock, erasable):
+    for what, node in index_trials.trials(d, clock, machine, erasable):
         count = sum(compare_lists(d, contracts, person, node) for person in PEOPLE[:3])
         check(count > 0, f"after {what}, {node} lists the same {count} rows as a scan")
 

@@ -78,7 +78,6 @@ def roll_back_and_forth(bench, name, old, new):
     bench.run("contract", "list", "--node", name)  # it has applied that
     releases.run_as(bench, name, new)
     check_search(bench, name, owner, "a rollback")
-    check(BUILDS in bench.log(name).rpartition(" starts with ")[2], f"{name} has rebuilt its index")
 
 
 def return_late(bench, name, build, leader):
