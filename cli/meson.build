@@ -45,7 +45,7 @@ cli_lib = static_library(
     'governance/key_options.c', 'recovery/archive.c', 'recovery/recovery_begin.c',
     'recovery/recovery_cas.c', 'recovery/recovery_file.c', 'recovery/replaying.c',
     'recovery/recovery_annex.c', 'recovery/recovery_followup.c', 'recovery/recovery_height.c',
-    'recovery/recovery_hosts.c',
+    'recovery/recovery_hosts.c', 'recovery/recovery_members.c',
   ),
   include_directories: root_inc,
   c_args: cli_args,

@@ -229,8 +229,8 @@ static const char *why_stranger(const struct node *n, const struct tls_peer *pee
     }
     if (hosts_exclude_institution(n, bytes_text(peer->identity.institution))) {
         return "your institution has no node in this ledger, and so reads nothing of it; to vote, "
-               "run `concordat proposal vote NUMBER yes --out vote.request`, and send that file to "
-               "a host";
+               "sign with `concordat proposal vote NUMBER yes --out vote.request`, best with "
+               "--proof, and let a host submit that file";
     }
     const char *why = credentials_ended(n, peer);
     return why == NULL && peer->expiry_forgiven && !is_for_late(path) ? CREDENTIALS_LATE : why;

@@ -1,9 +1,10 @@
-/* concordat proposal list, show, vote, withdraw: what institutions decide together. */
+/* concordat proposal list, show, export, verify, vote, withdraw: deciding together. */
 #include "cli/commands/commands.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "apps/common/retention/hold_list.h"
 #include "base/hex.h"
@@ -12,7 +13,9 @@
 #include "cli/governance/backtest.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/history.h"
+#include "cli/governance/margin_change.h"
 #include "cli/governance/proposal_diff.h"
+#include "cli/governance/proposal_proof.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/version_review.h"
 #include "rules/rules.h"
@@ -214,6 +217,107 @@ const struct command PROPOSAL_SHOW = {
     "  concordat proposal show 7 --text > tariff.rules\n",
     run_show};
 
+/* ---- export, verify ---- */
+
+static const struct option EXPORT_OPTIONS[] = {
+    {"out", "FILE", "output file; default: standard output", false},
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static int run_export(const struct given *g)
+{
+    struct session s;
+    uint64_t number;
+    if (!read_number(g->arguments[0], &number)) {
+        return EXIT_USAGE;
+    }
+    const int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    const err e = proposal_proof_export(&s, number, given_value(g, "out"));
+    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+}
+
+const struct command PROPOSAL_EXPORT = {
+    "proposal export",
+    "NUMBER",
+    1,
+    1,
+    "Write an open proposal and its proof to a file\n\n"
+    "For whoever votes without access to a node, such as a non-hosting member. Needs\n"
+    "an officer's profile.",
+    EXPORT_OPTIONS,
+    "  concordat proposal export 7 --out 7.proposal --profile care/officer.json\n",
+    run_export};
+
+#define TRUST_OPTION                                                                               \
+    {"policy", "FILE", "trust policy of the ledger (`concordat ledger get-policy`)", false}
+
+static const struct option VERIFY_OPTIONS[] = {
+    TRUST_OPTION,
+    {"arg", "NAME", "print only this argument, byte for byte: `text` is a contract", false},
+    {"lang", "LANG", "output language: en, fr, nl or de; default: from the locale", false},
+    {NULL, NULL, NULL, false},
+};
+
+static int print_argument(const struct proposal_shown *p, const char *name)
+{
+    const struct bytes value = proposal_argument(p, name);
+    if (value.size == 0) {
+        return complain(EXIT_USAGE, "--arg %s: the proposal has no text or bytes of that name",
+                        name);
+    }
+    fwrite(value.data, 1, value.size, stdout);
+    return EXIT_DONE;
+}
+
+static int run_verify(const struct given *g)
+{
+    struct arena a;
+    struct errtext why;
+    struct proposal_proof proof;
+    struct reader reader = {.arena = &a};
+    int code = EXIT_DONE;
+    if (!given_has(g, "policy")) {
+        return complain(EXIT_USAGE, "proposal verify needs --policy FILE");
+    }
+    if (!reader_language(given_value(g, "lang"), &reader.language)) {
+        return complain(EXIT_USAGE, "--lang is en, fr, nl or de");
+    }
+    arena_init(&a, PROPOSAL_PROOF_ARENA_MAX);
+    const err e =
+        proposal_proof_verify(g->arguments[0], given_value(g, "policy"), &a, &proof, &why);
+    if (!given_has(g, "arg") || isatty(STDOUT_FILENO) == 1) {
+        show_plain_output(); /* a text that goes to a file keeps its hash */
+    }
+    if (failed(e)) {
+        code = complain_err(e, &why);
+    } else if (given_has(g, "arg")) {
+        code = print_argument(&proof.proposal, given_value(g, "arg"));
+    } else if (g->json) {
+        show_json_line(proposal_proof_json(&proof));
+    } else {
+        proposal_proof_print(&proof, &reader);
+    }
+    arena_done(&a);
+    return code;
+}
+
+const struct command PROPOSAL_VERIFY = {
+    "proposal verify",
+    "FILE",
+    1,
+    1,
+    "Verify and show an exported proposal, offline\n\n"
+    "Proves that the ledger gave this number to this content. It does not tell\n"
+    "whether the proposal is still open. Exits with 1 if the file is not proved.",
+    VERIFY_OPTIONS,
+    "  concordat proposal verify 7.proposal --policy care.policy\n"
+    "  concordat proposal verify 7.proposal --policy care.policy --arg text > new.rules\n",
+    run_verify};
+
 /* ---- vote ---- */
 
 static const struct option VOTE_OPTIONS[] = {
@@ -223,9 +327,40 @@ static const struct option VOTE_OPTIONS[] = {
      "`concordat submit FILE`",
      false},
     {"ledger", "ID", "ledger ID, for --out and --key without a profile", false},
+    {"proof", "FILE",
+     "with --out and --policy: sign only if this file of `proposal export`\n"
+     "proves the proposal, and show it",
+     false},
+    TRUST_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
+
+/* Shows what the number stands for; DENIED if the file proves another one, or nothing. */
+static err check_proof(const struct given *g, const uint8_t ledger_id[32], uint64_t number,
+                       struct errtext *reterr)
+{
+    const char *path = given_value(g, "proof");
+    struct arena a;
+    struct proposal_proof proof;
+    struct reader reader = {.arena = &a};
+    arena_init(&a, PROPOSAL_PROOF_ARENA_MAX);
+    err e = proposal_proof_verify(path, given_value(g, "policy"), &a, &proof, reterr);
+    if (!failed(e) && memcmp(proof.ledger_id, ledger_id, sizeof proof.ledger_id) != 0) {
+        e = err_fail(reterr, ERR_DENIED, "%s is of another ledger, %s: use that ledger's --profile",
+                     path, arena_text(&a, proof.origin));
+    } else if (!failed(e) && proof.proposal.number != number) {
+        e = err_fail(reterr, ERR_DENIED, "%s is proposal %llu, not %llu", path,
+                     (unsigned long long)proof.proposal.number, (unsigned long long)number);
+    } else if (!failed(e) && !g->json) {
+        (void)reader_language(NULL, &reader.language);
+        show_plain_output();
+        proposal_proof_print(&proof, &reader);
+        putchar('\n');
+    }
+    arena_done(&a);
+    return e;
+}
 
 /* Signs without asking anybody. */
 static err save_vote(const struct given *g, const struct profile *p, const struct buf *args,
@@ -247,8 +382,8 @@ static err save_vote(const struct given *g, const struct profile *p, const struc
         hex_encode(bytes_of(p->ledger_id, 32), id);
         printf(g->json
                    ? "{\"request\":\"%s\",\"proposal\":%s,\"vote\":\"%s\",\"ledger_id\":\"%s\"}\n"
-                   : "%s: proposal %s, %s, of the ledger %s; anybody enters it with `concordat "
-                     "submit`, while votes count\n",
+                   : "%s: proposal %s, %s, of the ledger %s; anybody at a host enters it with "
+                     "`concordat submit`, while votes count\n",
                given_value(g, "out"), g->arguments[0], g->arguments[1], id);
     }
     signers_done(&signers);
@@ -257,7 +392,7 @@ static err save_vote(const struct given *g, const struct profile *p, const struc
 }
 
 /* Of a profile the ledger's id alone is needed, and keys unless they are given. */
-static int run_save(const struct given *g, const struct buf *args)
+static int run_save(const struct given *g, uint64_t number, const struct buf *args)
 {
     struct errtext why;
     struct profile p = {.path = "--ledger"};
@@ -268,8 +403,17 @@ static int run_save(const struct given *g, const struct buf *args)
     } else if (failed(hex_decode(bytes_text(id), p.ledger_id, sizeof p.ledger_id))) {
         e = err_fail(&why, ERR_INVALID, "--ledger: 64 hexadecimal digits are expected");
     }
+    if (!failed(e) && given_has(g, "proof")) {
+        e = check_proof(g, p.ledger_id, number, &why);
+    }
     if (!failed(e)) {
         e = save_vote(g, &p, args, &why);
+    }
+    if (!failed(e) && !given_has(g, "proof")) {
+        (void)complain(EXIT_DONE,
+                       "note: this vote counts for whatever has or gets the number %s. If you "
+                       "cannot read the ledger yourself, sign with --proof",
+                       g->arguments[0]);
     }
     profile_done(&p);
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
@@ -312,6 +456,7 @@ static int send_votes(const struct given *g, const uint64_t *numbers, size_t cou
         put_vote(g, numbers[i], &args);
         if (strcmp(g->arguments[count], "yes") == 0) {
             version_review_warn_vote(&s, numbers[i]);
+            margin_change_warn_vote(&s, numbers[i]);
             e = history_check_vote(&s, numbers[i], &prunes);
         }
         if (prunes && !failed(e)) {
@@ -346,6 +491,10 @@ static int run_vote(const struct given *g)
     if (given_has(g, "ledger") && !given_has(g, "out")) {
         return complain(EXIT_USAGE, "--ledger goes with --out FILE: a vote is sent by a profile");
     }
+    if (given_has(g, "proof") != given_has(g, "policy") ||
+        (given_has(g, "proof") && !given_has(g, "out"))) {
+        return complain(EXIT_USAGE, "--proof FILE goes with --policy FILE and --out FILE");
+    }
     if (!given_has(g, "out")) {
         return send_votes(g, numbers, count);
     }
@@ -354,7 +503,7 @@ static int run_vote(const struct given *g)
     }
     buf_init(&args, 256);
     put_vote(g, numbers[0], &args);
-    int code = run_save(g, &args);
+    int code = run_save(g, numbers[0], &args);
     buf_done(&args);
     return code;
 }
@@ -368,13 +517,15 @@ const struct command PROPOSAL_VOTE = {
     "The proposal is approved by the vote that reaches the threshold. While it is\n"
     "open, an institution can vote again; its last vote counts. To sign offline, you\n"
     "need the key, the proposal number and the ledger ID; `proposal show` prints the\n"
-    "command.",
+    "command. If you cannot read the ledger yourself, add --proof.",
     VOTE_OPTIONS,
     "  concordat proposal vote 7 yes\n"
     "  concordat proposal vote 8 9 10 yes\n"
     "  concordat proposal vote 7 no --key ville=governance.key\n"
     "  concordat proposal vote 7 yes --ledger a5d60b33...4ebe5f \\\n"
-    "      --key ville=governance.key --out vote.request\n",
+    "      --key ville=governance.key --out vote.request\n"
+    "  concordat proposal vote 7 yes --proof 7.proposal --policy care.policy \\\n"
+    "      --out vote.request\n",
     run_vote};
 
 /* ---- withdraw ---- */

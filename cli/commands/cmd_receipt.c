@@ -11,7 +11,6 @@
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/trust_refresh.h"
-#include "proto/chunks.h"
 #include "proto/envelope.h"
 #include "verify/run.h"
 
@@ -27,80 +26,16 @@ static const struct option GET_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-/* Takes one record off the stream. */
-struct content {
-    struct session *s;
-    const char *prefix;
-    uint64_t position;
-    struct chunks chunks;
-    bool done, written;
-    err e;
-};
-
-static err write_content(struct content *c, const struct watch_entry *w)
+static err write_content(struct session *s, uint64_t position, const char *prefix)
 {
-    char path[4096];
-    (void)snprintf(path, sizeof path, "%s.outcome", c->prefix);
-    TRY(proofs_write(path, w->outcome, &c->s->why));
-    (void)snprintf(path, sizeof path, "%s.effects", c->prefix);
-    if (w->sifted) {
+    struct record_content c;
+    TRY(proofs_content(s, position, &c));
+    TRY(proofs_write(arena_printf(&s->arena, "%s.outcome", prefix), c.outcome, &s->why));
+    if (c.sifted) {
         session_note_sifted("effects that concern others are left out; if there are any, the "
                             ".effects file does not verify against the receipt");
     }
-    return proofs_write(path, w->effects, &c->s->why);
-}
-
-static void on_message(void *ctx, struct bytes message)
-{
-    struct content *c = ctx;
-    struct watch_reply *r = NULL;
-    if (failed(c->e) || c->written) {
-        return;
-    }
-    c->e = chunks_watch_decode(&c->chunks, message, &c->s->arena, &r, &c->s->why);
-    if (!failed(c->e) && r->entry_count > 0 && r->entries[0].position == c->position) {
-        c->e = write_content(c, &r->entries[0]);
-        c->written = true;
-    }
-}
-
-static void on_done(void *ctx, const struct client_result *r)
-{
-    struct content *c = ctx;
-    c->done = true;
-    if (r->end != CLIENT_ANSWERED && !failed(c->e) && !c->written) {
-        c->e = err_fail(&c->s->why, r->end == CLIENT_REFUSED ? ERR_DENIED : ERR_TIMEOUT,
-                        "%s: %.300s", r->node, r->text);
-    }
-}
-
-/* The record's outcome and effects: the stream is left after the first record. */
-static err get_content(struct content *c)
-{
-    struct session *s = c->s;
-    struct watch_request q = {.from_position = c->position, .until_now = true, .chunks = true};
-    buf_clear(&s->request);
-    watch_request_encode(&q, &s->request);
-    struct client_call call = {.path = METHOD_WATCH,
-                               .message = buf_bytes(&s->request),
-                               .on_message = on_message,
-                               .on_done = on_done,
-                               .ctx = c};
-    chunks_init(&c->chunks);
-    /* A stream is not retried by the client: the node may be down, or not the officer's own. */
-    for (size_t i = 0; i == 0 || (i <= s->profile.node_count && err_is(c->e, ERR_TIMEOUT)); i++) {
-        c->done = false;
-        c->e = err_ok();
-        client_start(s->client, &call);
-        while (!c->done && !c->written && !failed(c->e)) {
-            client_turn(s->client, NS_PER_S);
-        }
-    }
-    chunks_done(&c->chunks);
-    TRY(c->e);
-    return c->written ? err_ok()
-                      : err_fail(&s->why, ERR_NOT_FOUND, "the node does not show record %llu",
-                                 (unsigned long long)c->position);
+    return proofs_write(arena_printf(&s->arena, "%s.effects", prefix), c.effects, &s->why);
 }
 
 static bool read_get(const struct given *g, struct get_receipt_request *q, uint8_t id[])
@@ -153,8 +88,7 @@ static int run_get(const struct given *g)
         e = proofs_write(given_value(g, "out"), r->receipt, &s.why);
     }
     if (!failed(e) && given_value(g, "content") != NULL) {
-        struct content c = {.s = &s, .prefix = given_value(g, "content"), .position = r->position};
-        e = get_content(&c);
+        e = write_content(&s, r->position, given_value(g, "content"));
     }
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }

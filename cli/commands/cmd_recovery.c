@@ -19,6 +19,7 @@
 #include "cli/recovery/recovery_file.h"
 #include "cli/recovery/recovery_height.h"
 #include "cli/recovery/recovery_hosts.h"
+#include "cli/recovery/recovery_members.h"
 #include "storage/dir.h"
 
 #define FUTURE_NS (NS_PER_S * 3600) /* more than the clocks of two machines plausibly differ */
@@ -82,7 +83,14 @@ static err base_choose(struct plan *p, const char *scratch)
         TRY(recovery_height_open(p->given, r, height, &p->rewound, &p->why));
         p->base = p->than = &p->rewound;
     }
-    return recovery_annex_new(p->base->ledger, &p->annex, &p->why);
+    TRY(recovery_annex_new(p->base->ledger, &p->annex, &p->why));
+    json_int_t logs = 0;
+    for (size_t i = 0; i < p->count; i++) {
+        logs += p->sources[i].readable && p->sources[i].has_log;
+    }
+    json_object_set_new(p->annex, "members", recovery_members_new(p->base->ledger));
+    json_object_set_new(p->annex, "logs", json_integer(logs));
+    return err_ok();
 }
 
 static bool goes_back(const struct plan *p)
@@ -292,6 +300,12 @@ static void tell_next(const struct plan *p)
         printf(
             "     `concordat ledger export` cannot write it: its state keeps no cosigned head.\n");
     }
+    if (p->best->kept_head < p->best->cosigned) {
+        printf("     Other sources prove that %" PRIu64
+               " records are cosigned. An audit or export of\n"
+               "     this one counts only the %" PRIu64 " whose signatures it keeps itself.\n",
+               p->best->cosigned, p->best->kept_head);
+    }
     printf("  3. Go on with new nodes: concordat recovery propose --help\n");
     if (goes_back(p)) {
         printf("     Pass the same sources, and --height %" PRIu64 ".\n", p->base->head.height);
@@ -328,11 +342,11 @@ static err propose(const struct plan *p, struct arena *a, struct recovery_file *
     memcpy(r.base, p->base->head.block_hash, sizeof(r.base));
     TRY(recovery_nodes(given_value(p->given, "nodes"), a, &r, reterr));
     TRY(recovery_cas_take(p->given, ledger, a, &r, reterr));
-    recovery_hosts_warn_nodes(ledger, &r);
+    recovery_hosts_warn_nodes(p->annex, &r);
     TRY(recovery_file_write(path, ledger_id(ledger), on_behalf, &r, p->annex, reterr));
     err e = recovery_file_read(path, a, ret, reterr);
     for (size_t i = 0; !failed(e) && (key = given_each(p->given, "key", i)) != NULL; i++) {
-        e = recovery_file_sign(ret, key, reterr);
+        e = recovery_file_sign(ret, p->annex, key, reterr);
         e = failed(e) ? e : recovery_file_read(path, a, ret, reterr);
     }
     if (failed(e)) {
@@ -424,7 +438,7 @@ static int plan_tell(struct plan *p)
         return complain_err(e, &p->why);
     }
     warn_future(p);
-    recovery_hosts_warn_sources(p->best->ledger, p->sources, p->count);
+    recovery_hosts_warn_sources(p->annex);
     return p->doubtful ? EXIT_REFUSED : EXIT_DONE;
 }
 

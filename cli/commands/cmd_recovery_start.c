@@ -13,6 +13,7 @@
 #include "cli/recovery/recovery_annex.h"
 #include "cli/recovery/recovery_begin.h"
 #include "cli/recovery/recovery_height.h"
+#include "cli/recovery/recovery_hosts.h"
 #include "ledger/state/history.h"
 #include "storage/dir.h"
 #include "storage/owner.h"
@@ -28,8 +29,13 @@ static int run_sign(const struct given *g)
     const char *key = NULL;
     arena_init(&a, RECOVERY_FILE_ARENA_MAX);
     err e = recovery_file_read(g->arguments[0], &a, &f, &why);
+    json_t *annex = failed(e) ? NULL : recovery_file_annex(&f);
+    if (!failed(e)) { /* before a passphrase is asked for */
+        recovery_hosts_warn_nodes(annex, &f.recovery);
+        recovery_hosts_warn_sources(annex);
+    }
     for (size_t i = 0; !failed(e) && (key = given_each(g, "key", i)) != NULL; i++) {
-        e = recovery_file_sign(&f, key, &why);
+        e = recovery_file_sign(&f, annex, key, &why);
         e = failed(e) ? e : recovery_file_read(g->arguments[0], &a, &f, &why);
     }
     if (!failed(e) && g->json) {
@@ -38,6 +44,7 @@ static int run_sign(const struct given *g)
         show_plain_output();
         recovery_file_tell(&f);
     }
+    json_decref(annex);
     arena_done(&a);
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
@@ -65,6 +72,7 @@ const struct command RECOVERY_SIGN = {
 
 struct start {
     const struct given *given;
+    struct arena *arena; /* of the document */
     struct recovery_file document;
     json_t *annex; /* the document's; NULL: it has none */
     struct recovery_source *sources;
@@ -213,7 +221,9 @@ static err start_run(struct start *s, const char *data)
                                          .scratch = s->scratch,
                                          .trust = given_has(s->given, "trust"),
                                          .silent = s->given->json};
-    TRY(recovery_begin(&s->document, source, &place, &s->id, &s->why));
+    struct recovery_file counted;
+    TRY(recovery_file_drop_strangers(&s->document, source->ledger, s->arena, &counted, &s->why));
+    TRY(recovery_begin(&counted, source, &place, &s->id, &s->why));
     if (!given_has(s->given, "no-access-log")) {
         access_logs_merge(s, data);
     }
@@ -225,7 +235,7 @@ static int run_start(const struct given *g)
     char parent[SCRATCH_PATH_SIZE];
     struct arena a;
     const char *data = given_value(g, "data");
-    struct start s = {.given = g, .count = g->argument_count - 1};
+    struct start s = {.given = g, .arena = &a, .count = g->argument_count - 1};
     if (data == NULL || data[0] == '\0') {
         return complain(EXIT_USAGE, "recovery start needs --data DIR");
     }

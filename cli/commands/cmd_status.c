@@ -127,6 +127,27 @@ static json_t *hosts_json(const struct status_reply *r)
     return hosts;
 }
 
+static bool is_voter(const struct node_status *n)
+{
+    return n->role == NODE_ROLE_LEADER || n->role == NODE_ROLE_VOTER;
+}
+
+/* The institution that runs more than half of the voters; empty: none does. */
+static struct bytes most_voters(const struct status_reply *r)
+{
+    for (size_t i = 0; i < r->node_count; i++) {
+        uint32_t voters = 0;
+        for (size_t k = 0; k < r->node_count; k++) {
+            voters += is_voter(&r->nodes[k]) &&
+                      bytes_equal(r->nodes[k].institution, r->nodes[i].institution);
+        }
+        if (2 * voters > r->voters) {
+            return r->nodes[i].institution;
+        }
+    }
+    return bytes_text("");
+}
+
 static json_t *status_json(const struct status_reply *r)
 {
     json_t *nodes = json_array();
@@ -153,6 +174,8 @@ static json_t *status_json(const struct status_reply *r)
     json_decref(rest);
     json_object_set_new(j, "receipts", receipts_json(r));
     json_object_set_new(j, "hosts", hosts_json(r));
+    json_object_set_new(j, "most_voters",
+                        most_voters(r).size == 0 ? json_null() : show_text(most_voters(r)));
     json_object_set_new(j, "nodes", nodes);
     json_object_set_new(j, "alarms", alarms);
     json_object_set_new(j, "pending", show_pending(r->pending, r->pending_count));
@@ -244,7 +267,13 @@ static void print_hosts(const struct status_reply *r)
 
 static void print_margins(const struct status_reply *r)
 {
+    const struct bytes alone = most_voters(r);
     print_hosts(r);
+    if (alone.size > 0) {
+        printf("WARNING    %.*s runs most voters, and can commit what no other institution has "
+               "stored;\n           add a voter of another institution\n",
+               (int)alone.size, (const char *)alone.data);
+    }
     printf("quorum     %u of %u voters answer, %u needed; survives %u more failure%s\n",
            r->voters_reachable, r->voters, r->quorum, r->failures_survived,
            r->failures_survived == 1 ? "" : "s");
@@ -343,6 +372,7 @@ static err ask(const struct profile *p, const char *only, struct status_request 
 {
     struct buf message;
     struct status_reply *best = NULL;
+    struct errtext refusal = {""};
     err e = err_ok();
     buf_init(&message, 64);
     status_request_encode(&request, &message);
@@ -370,10 +400,16 @@ static err ask(const struct profile *p, const char *only, struct status_request 
             best = r;
             addresses_learn_from(p, c);
         }
+        if (err_is(e, ERR_DENIED)) {
+            refusal = *reterr;
+        }
         client_free(c);
     }
     buf_done(&message);
     *ret = best;
+    if (best == NULL && refusal.text[0] != '\0') { /* it says more than a node that is down */
+        return err_fail(reterr, ERR_DENIED, "%s", refusal.text);
+    }
     return best == NULL ? e : err_ok();
 }
 

@@ -65,22 +65,25 @@ static int add_ledger(const struct given *g, const char *path, ledger_reporter *
     struct ledger_report r = {.code = EXIT_UNKNOWN};
     struct profile p;
     json_t *origin = json_null();
+    bool not_hosted = false;
     r.error = profile_read(path, &host, &p, &r.why);
     if (!failed(r.error)) {
         origin = show_text(bytes_text(p.origin));
         report(g, &p, &r);
+        not_hosted = err_is(r.error, ERR_DENIED) && diagnosis_is_non_hosting(&p);
         profile_done(&p);
     }
     const bool answers = !failed(r.error);
+    const char *otherwise = not_hosted ? "not hosted" : "unreachable";
     if (answers && !g->json) {
         putchar('\n');
     }
     json_array_append_new(
         ledgers,
         json_pack("{so so ss so so?}", "profile", show_text(bytes_text(path)), "origin", origin,
-                  "state", answers ? status_health_name(r.health) : "unreachable", "error",
+                  "state", answers ? status_health_name(r.health) : otherwise, "error",
                   answers ? json_null() : show_text(bytes_text(r.why.text)), "status", r.json));
-    return r.code;
+    return not_hosted ? EXIT_DONE : r.code;
 }
 
 static void print_summary(const json_t *ledgers)

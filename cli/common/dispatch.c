@@ -145,6 +145,10 @@ static int explain_unknown(const struct command_table *table, const struct headi
         return complain(EXIT_USAGE, "'%s' needs a further word", words);
     }
     const char *near = nearest_command(table, h);
+    if (near == NULL && h->count > 2 && help_print_group(table, join_words(h, 2, words), stderr)) {
+        return complain(EXIT_USAGE, "unknown command '%s'; see the list above",
+                        join_words(h, 3, words));
+    }
     const bool listed = near == NULL && help_print_group(table, h->line[h->at[0]], stderr);
     join_words(h, h->count > 1 && (listed || (near != NULL && strchr(near, ' '))) ? 2 : 1, words);
     return near != NULL ? complain(EXIT_USAGE, "unknown command '%s'; did you mean `concordat %s`?",

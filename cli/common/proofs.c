@@ -1,4 +1,5 @@
 #include "cli/common/proofs.h"
+#include "proto/chunks.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -91,4 +92,74 @@ err proofs_statement(struct session *s, const struct prove_statement_request *q,
     }
     buf_done(&text);
     return e;
+}
+
+/* Takes one record off the stream. */
+struct content {
+    struct session *s;
+    struct record_content *found;
+    uint64_t position;
+    struct chunks chunks;
+    bool done, taken;
+    err e;
+};
+
+static void on_record(void *ctx, struct bytes message)
+{
+    struct content *c = ctx;
+    struct watch_reply *r = NULL;
+    if (failed(c->e) || c->taken) {
+        return;
+    }
+    c->e = chunks_watch_decode(&c->chunks, message, &c->s->arena, &r, &c->s->why);
+    if (!failed(c->e) && r->entry_count > 0 && r->entries[0].position == c->position) {
+        const struct watch_entry *w = &r->entries[0];
+        *c->found = (struct record_content){arena_copy(&c->s->arena, w->outcome),
+                                            arena_copy(&c->s->arena, w->effects), w->sifted};
+        c->taken = true;
+    }
+}
+
+static void on_watch_done(void *ctx, const struct client_result *r)
+{
+    struct content *c = ctx;
+    c->done = true;
+    if (r->end != CLIENT_ANSWERED && !failed(c->e) && !c->taken) {
+        c->e = err_fail(&c->s->why, r->end == CLIENT_REFUSED ? ERR_DENIED : ERR_TIMEOUT,
+                        "%s: %.300s", r->node, r->text);
+    }
+}
+
+/* The record's outcome and effects: the stream is left after the first record. */
+static err get_content(struct content *c)
+{
+    struct session *s = c->s;
+    struct watch_request q = {.from_position = c->position, .until_now = true, .chunks = true};
+    buf_clear(&s->request);
+    watch_request_encode(&q, &s->request);
+    struct client_call call = {.path = METHOD_WATCH,
+                               .message = buf_bytes(&s->request),
+                               .on_message = on_record,
+                               .on_done = on_watch_done,
+                               .ctx = c};
+    chunks_init(&c->chunks);
+    /* A stream is not retried by the client: the node may be down, or not the officer's own. */
+    for (size_t i = 0; i == 0 || (i <= s->profile.node_count && err_is(c->e, ERR_TIMEOUT)); i++) {
+        c->done = false;
+        c->e = err_ok();
+        client_start(s->client, &call);
+        while (!c->done && !c->taken && !failed(c->e)) {
+            client_turn(s->client, NS_PER_S);
+        }
+    }
+    chunks_done(&c->chunks);
+    TRY(c->e);
+    return c->taken ? err_ok()
+                    : err_fail(&s->why, ERR_NOT_FOUND, "the node does not show record %llu",
+                               (unsigned long long)c->position);
+}
+
+err proofs_content(struct session *s, uint64_t position, struct record_content *ret)
+{
+    return get_content(&(struct content){.s = s, .found = ret, .position = position});
 }

@@ -18,4 +18,13 @@ err proofs_remove_stale(const char *path, struct errtext *reterr) ERR_MUST_USE;
 err proofs_statement(struct session *s, const struct prove_statement_request *q, const char *path,
                      uint32_t *ret_marks) ERR_MUST_USE;
 
+/* What a receipt's hashes stand for, in the session's arena. */
+struct record_content {
+    struct bytes outcome, effects;
+    bool sifted; /* effects that concern others are left out */
+};
+
+/* DENIED, NOT_FOUND, TIMEOUT. */
+err proofs_content(struct session *s, uint64_t position, struct record_content *ret) ERR_MUST_USE;
+
 #endif

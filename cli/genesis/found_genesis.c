@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "cli/genesis/genesis_layout.h"
 #include "cli/genesis/genesis_show.h"
 #include "cli/genesis/genesis_sign.h"
 #include "cli/genesis/genesis_spec.h"
@@ -50,7 +51,7 @@ err found_genesis_join(const struct found_join *join, struct arena *a, struct ge
                         "--second-host is for a ledger with only two hosts",
                         ret->node_count, VOTERS_MAX);
     }
-    return e;
+    return failed(e) ? e : genesis_addresses_check(ret->nodes, ret->node_count, reterr);
 }
 
 static err check_parties(const struct genesis_file *f, struct errtext *reterr)

@@ -53,6 +53,11 @@ static struct founder_addresses addresses_of(const struct found_keys *keys, size
 
 static err check_hosts(const struct found_keys *keys, struct arena *a, struct errtext *reterr)
 {
+    if (keys->peer_port == keys->client_port) {
+        return err_fail(reterr, ERR_INVALID,
+                        "--peer-port and --client-port are both %u: a node needs two ports",
+                        (unsigned)keys->peer_port);
+    }
     for (size_t i = 0; i < node_count(keys); i++) {
         const struct founder_addresses at = addresses_of(keys, i, a);
         if (!name_address_valid(bytes_text(at.peer)) ||
@@ -89,7 +94,7 @@ err found_keys_check(const struct found_keys *keys, struct arena *a, struct errt
     if (access(keys->dir, F_OK) == 0) {
         return err_fail(reterr, ERR_EXISTS,
                         "%s is there already. Each ledger gets keys of its own: name a new folder "
-                        "with --dir",
+                        "with --dir, or delete this one if its keys have signed no genesis",
                         keys->dir);
     }
     return err_ok();

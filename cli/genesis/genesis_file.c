@@ -168,6 +168,10 @@ err genesis_file_make(struct genesis *from, struct genesis_file *ret, struct err
 {
     TRY(genesis_level_check(from, reterr));
     TRY(genesis_layout_check(from, reterr));
+    if (failed(genesis_addresses_check(from->nodes, from->node_count, reterr))) {
+        (void)complain(EXIT_DONE, "warning: %s",
+                       reterr->text); /* `genesis new` has always taken it */
+    }
     begin(ret);
     genesis_sort(from);
     genesis_encode(from, &ret->wire);

@@ -5,6 +5,7 @@
 #include "cli/common/probe.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/proposals.h"
+#include "cli/governance/sentences.h"
 #include "clients/core/node_table.h"
 
 struct membership {
@@ -72,6 +73,38 @@ static struct margins margins_of(const struct membership *m)
                             commits_alone(m)};
 }
 
+/* The institutions that sign now; UINT32_MAX if the node does not say. */
+static uint32_t cosigners_ask(struct session *s)
+{
+    struct status_reply *status = NULL;
+    struct bytes answer;
+    status_request_encode(&(struct status_request){0}, &s->request);
+    const bool known = !failed(session_ask(s, METHOD_STATUS, &answer)) &&
+                       !failed(status_reply_decode(answer, &s->arena, &status, &s->why)) &&
+                       status->cosigners_needed > 0;
+    return known ? status->cosigners : UINT32_MAX;
+}
+
+/* The margins assume that all nodes work, so a majority that grows is compared with who signs. */
+static const char *why_receipts_stop(struct session *s, const struct margin_change *c)
+{
+    const struct receipt_margin *after = &c->after.receipts;
+    if (after->cosigners < after->needed) {
+        return arena_printf(&s->arena,
+                            "no receipts could be issued: %u institutions must sign, and only %u "
+                            "would have a node",
+                            after->needed, after->cosigners);
+    }
+    const uint32_t signing =
+        after->needed > c->before.receipts.needed ? cosigners_ask(s) : UINT32_MAX;
+    return signing >= after->needed
+               ? NULL
+               : arena_printf(&s->arena,
+                              "receipts stop until a node of another institution runs: %u of %u "
+                              "institutions must sign, and only %u do now",
+                              after->needed, c->after.institutions, signing);
+}
+
 err margin_change_ask(struct session *s, struct bytes action, struct bytes args,
                       struct margin_change *ret)
 {
@@ -101,24 +134,16 @@ err margin_change_ask(struct session *s, struct bytes action, struct bytes args,
         new_host = nodes_of(&before, owner, false) == 0 ? owner : new_host;
         add_node(&after, owner, NODE_WISH_STANDBY);
     }
-    *ret = (struct margin_change){margins_of(&before), margins_of(&after), new_host};
+    *ret = (struct margin_change){
+        .before = margins_of(&before), .after = margins_of(&after), .new_host = new_host};
+    if (!bytes_equal(ret->after.commits_alone, ret->before.commits_alone)) {
+        ret->most_voters = arena_copy(&s->arena, ret->after.commits_alone);
+    }
+    ret->receipts_stop = why_receipts_stop(s, ret);
     return err_ok();
 }
 
-/* The institutions that sign now; UINT32_MAX if the node does not say. */
-static uint32_t cosigners_ask(struct session *s)
-{
-    struct status_reply *status = NULL;
-    struct bytes answer;
-    status_request_encode(&(struct status_request){0}, &s->request);
-    const bool known = !failed(session_ask(s, METHOD_STATUS, &answer)) &&
-                       !failed(status_reply_decode(answer, &s->arena, &status, &s->why)) &&
-                       status->cosigners_needed > 0;
-    return known ? status->cosigners : UINT32_MAX;
-}
-
-/* The margins assume that all nodes work, so `signing` tells a majority that outgrows them. */
-static void warn(const struct margin_change *c, uint32_t signing)
+static void warn(const struct margin_change *c)
 {
     const struct receipt_margin *after = &c->after.receipts;
     if (c->after.commits < c->before.commits) {
@@ -127,16 +152,8 @@ static void warn(const struct margin_change *c, uint32_t signing)
                  "%u",
                  c->after.voters, c->before.commits, c->after.commits);
     }
-    if (after->cosigners < after->needed) {
-        complain(EXIT_DONE,
-                 "warning: no receipts could be issued: %u institutions must sign, and only %u "
-                 "would have a node",
-                 after->needed, after->cosigners);
-    } else if (signing < after->needed) {
-        complain(EXIT_DONE,
-                 "warning: receipts stop until a node of another institution runs: %u of %u "
-                 "institutions must sign, and only %u do now",
-                 after->needed, c->after.institutions, signing);
+    if (c->receipts_stop != NULL) {
+        complain(EXIT_DONE, "warning: %s", c->receipts_stop);
     } else if (after->failures < c->before.receipts.failures) {
         complain(EXIT_DONE,
                  "warning: the node failures that receipts survive fall from %u to %u: %u of %u "
@@ -144,35 +161,42 @@ static void warn(const struct margin_change *c, uint32_t signing)
                  c->before.receipts.failures, after->failures, after->needed, c->after.institutions,
                  after->cosigners);
     }
+    if (c->new_host.size > 0 && name_institution_valid(c->new_host)) {
+        sentences_warn(HOST_WARNING_NEW, c->new_host);
+    }
+    if (c->most_voters.size > 0) {
+        sentences_warn(HOST_WARNING_MOST_VOTERS, c->most_voters);
+    }
 }
 
-static void warn_of_hosts(const struct margin_change *c, struct arena *a)
+static bool open_probe(const struct session *s, struct session *ret)
 {
-    const struct bytes alone = c->after.commits_alone;
-    if (c->new_host.size > 0 && name_institution_valid(c->new_host)) {
-        complain(EXIT_DONE, "warning: %s runs no node today, and would receive all data",
-                 arena_text(a, c->new_host));
-    }
-    if (alone.size > 0 && !bytes_equal(alone, c->before.commits_alone)) {
-        complain(EXIT_DONE,
-                 "warning: %s would run most voters, and so commit requests that no other "
-                 "institution has stored",
-                 arena_text(a, alone));
-    }
+    return probe_open(&s->profile, s->given == NULL ? NULL : given_value(s->given, "node"), ret);
 }
 
 void margin_change_warn(const struct session *s, struct bytes action, struct bytes args)
 {
     struct session probe;
     struct margin_change change;
-    if (!margin_change_applies(action) ||
-        !probe_open(&s->profile, s->given == NULL ? NULL : given_value(s->given, "node"), &probe)) {
+    if (!margin_change_applies(action) || !open_probe(s, &probe)) {
         return;
     }
     if (!failed(margin_change_ask(&probe, action, args, &change))) {
-        const bool majority_grows = change.after.receipts.needed > change.before.receipts.needed;
-        warn(&change, majority_grows ? cosigners_ask(&probe) : UINT32_MAX);
-        warn_of_hosts(&change, &probe.arena);
+        warn(&change);
+    }
+    probe_close(&probe);
+}
+
+void margin_change_warn_vote(const struct session *s, uint64_t number)
+{
+    struct session probe;
+    struct list_proposals_reply *r = NULL;
+    if (!open_probe(s, &probe)) {
+        return;
+    }
+    if (!failed(proposals_ask(&probe, &(struct list_proposals_request){.number = number}, &r)) &&
+        r->proposal_count == 1 && r->proposals[0].state == PROPOSAL_STATE_OPEN) {
+        margin_change_warn(s, r->proposals[0].action, r->proposals[0].args);
     }
     probe_close(&probe);
 }

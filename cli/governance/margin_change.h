@@ -16,7 +16,9 @@ struct margins {
 
 struct margin_change {
     struct margins before, after;
-    struct bytes new_host; /* the institution that gets its only node; empty: none does */
+    struct bytes new_host;     /* the institution that gets its only node; empty: none does */
+    struct bytes most_voters;  /* the one that comes to run most voters; empty: none does */
+    const char *receipts_stop; /* why they would, in the session's arena; NULL: they go on */
 };
 
 /* Whether the governance action is about a node, or adds or removes an institution. */
@@ -32,5 +34,8 @@ err margin_change_ask(struct session *s, struct bytes action, struct bytes args,
 /* Warns on standard error if the action, of any kind, would lower a margin or make a new host.
  * Says nothing if no node answers, because requests can be written offline. */
 void margin_change_warn(const struct session *s, struct bytes action, struct bytes args);
+
+/* The same for what a proposal asks, before a vote on it. */
+void margin_change_warn_vote(const struct session *s, uint64_t number);
 
 #endif

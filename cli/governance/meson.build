@@ -13,7 +13,7 @@ cli_governance_dep = declare_dependency(
       'read_widening.c', 'restoration.c', 'template_upgrades.c', 'templates.c', 'timer_review.c',
       'brake_review.c', 'handover_review.c', 'margin_change.c', 'signature_count.c',
       'optional_contracts.c', 'predecessors.c', 'request_file.c', 'sentences.c',
-      'version_choice.c', 'version_list.c', 'version_review.c',
+      'proposal_proof.c', 'version_choice.c', 'version_list.c', 'version_review.c',
     ),
     sentence_rows,
     c_args: cli_args,

@@ -561,13 +561,12 @@ static err membership_difference(struct session *s, const struct proposal_shown 
 {
     struct margin_change c;
     TRY(margin_change_ask(s, p->action, p->args, &c));
-    ret->json = json_pack("{s:o,s:o,s:o}", "voters", two(c.before.voters, c.after.voters),
-                          "failures_survived", two(c.before.commits, c.after.commits),
-                          "receipt_failures_survived",
-                          two(c.before.receipts.failures, c.after.receipts.failures));
-    if (c.new_host.size > 0) {
-        json_object_set_new(ret->json, "new_host", show_text(c.new_host));
-    }
+    ret->json = json_pack(
+        "{s:o,s:o,s:o,s:o*,s:o*,s:s*}", "voters", two(c.before.voters, c.after.voters),
+        "failures_survived", two(c.before.commits, c.after.commits), "receipt_failures_survived",
+        two(c.before.receipts.failures, c.after.receipts.failures), "new_host",
+        c.new_host.size > 0 ? show_text(c.new_host) : NULL, "most_voters",
+        c.most_voters.size > 0 ? show_text(c.most_voters) : NULL, "receipts_stop", c.receipts_stop);
     const err e =
         bytes_has_prefix(p->action, bytes_text("node_")) ? node_difference(s, p, ret) : err_ok();
     if (failed(e)) {
@@ -634,31 +633,38 @@ void proposal_diff_print_parts(const json_t *parts, const struct reader *r)
     }
 }
 
-static void print_two(const json_t *both, const struct reader *r, enum word words)
+static const char *two_words(const json_t *both, const struct reader *r, enum word words)
 {
     const json_int_t before = json_integer_value(json_object_get(both, "before"));
     const json_int_t after = json_integer_value(json_object_get(both, "after"));
-    printf("%s\n",
-           TOLD(r, words, reader_number(r, (uint64_t)before), reader_number(r, (uint64_t)after)));
+    return TOLD(r, words, reader_number(r, (uint64_t)before), reader_number(r, (uint64_t)after));
 }
 
-static void print_membership(const struct proposal_diff *d, const struct reader *r)
+static const char *host_words(const json_t *name, enum host_warning which, const struct reader *r)
 {
-    const json_t *receipts = json_object_get(d->json, "receipt_failures_survived");
-    const char *new_host = json_string_value(json_object_get(d->json, "new_host"));
-    putchar('\n');
-    if (new_host != NULL) {
-        printf("%s\n\n", sentences_new_host(new_host, r));
-    }
+    return name == NULL ? ""
+                        : arena_printf(r->arena, "%s\n\n",
+                                       sentences_host_warning(
+                                           which, bytes_text(json_string_value(name)), r));
+}
+
+const char *proposal_diff_membership(const struct proposal_diff *d, const struct reader *r)
+{
+    const char *stop = json_string_value(json_object_get(d->json, "receipts_stop"));
+    const char *node = "";
     if (d->after.wish != NODE_WISH_UNSPECIFIED) {
-        printf("%s\n", TOLD(r, WORD_NODE_BEFORE, node_words(r, &d->before, false)));
-        printf("%s\n", TOLD(r, WORD_NODE_AFTER, node_words(r, &d->after, d->next_key)));
+        node = arena_printf(r->arena, "%s\n%s\n",
+                            TOLD(r, WORD_NODE_BEFORE, node_words(r, &d->before, false)),
+                            TOLD(r, WORD_NODE_AFTER, node_words(r, &d->after, d->next_key)));
     }
-    print_two(json_object_get(d->json, "voters"), r, WORD_VOTERS);
-    print_two(json_object_get(d->json, "failures_survived"), r, WORD_SURVIVED);
-    if (receipts != NULL) {
-        print_two(receipts, r, WORD_RECEIPTS_SURVIVED);
-    }
+    return arena_printf(
+        r->arena, "%s%s%s%s\n%s\n%s\n%s",
+        host_words(json_object_get(d->json, "new_host"), HOST_WARNING_NEW, r),
+        host_words(json_object_get(d->json, "most_voters"), HOST_WARNING_MOST_VOTERS, r), node,
+        two_words(json_object_get(d->json, "voters"), r, WORD_VOTERS),
+        two_words(json_object_get(d->json, "failures_survived"), r, WORD_SURVIVED),
+        two_words(json_object_get(d->json, "receipt_failures_survived"), r, WORD_RECEIPTS_SURVIVED),
+        stop == NULL ? "" : arena_printf(r->arena, "warning: %s\n", stop));
 }
 
 void proposal_diff_print(const struct proposal_diff *d, const struct reader *r)
@@ -675,7 +681,7 @@ void proposal_diff_print(const struct proposal_diff *d, const struct reader *r)
     } else if (json_is_array(parts) && !verified) {
         print_titles(parts, r);
     } else if (json_object_get(d->json, "voters") != NULL) {
-        print_membership(d, r);
+        printf("\n%s", proposal_diff_membership(d, r));
     }
     if (json_object_get(d->json, "policy") != NULL) {
         policy_show_print(json_object_get(d->json, "policy"), r);

@@ -7,7 +7,8 @@
  *    "receipt_failures_survived":{"before":0,"after":1}}
  *
  * A proposal about an institution has the latter without "node". One that gives an institution its
- * only node names it as "new_host".
+ * only node names it as "new_host", and one that gives it most voters as "most_voters". If
+ * receipts would stop, "receipts_stop" says why.
  * A contract has "provenance" (provenance_show.h) and, while it is open, the keys of
  * version_review.h. An open resume or cancellation of timers has those of brake_review.h.
  * A proposal with a read policy has "policy" (cli/common/policy_show.h); null if it drops one. */
@@ -30,6 +31,9 @@ err proposal_diff_make(struct session *s, const struct proposal_shown *p,
                        struct proposal_diff *ret) ERR_MUST_USE;
 
 void proposal_diff_print(const struct proposal_diff *d, const struct reader *r);
+
+/* The lines that it prints for a change of nodes or institutions, in the reader's arena. */
+const char *proposal_diff_membership(const struct proposal_diff *d, const struct reader *r);
 
 /* The version that a contract's text is compared with: the replaced one if the proposal `awaited`
  * or one before it is yet to deploy that, and else the one that it displaces. NULL: none. */

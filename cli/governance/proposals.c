@@ -260,7 +260,7 @@ static void print_dates(const struct proposal_shown *p, const struct reader *r)
     }
 }
 
-void proposal_print(const struct proposal_shown *p, const struct reader *r)
+void proposal_print_content(const struct proposal_shown *p, const struct reader *r)
 {
     char what[WHAT_SIZE];
     const char *deed = sentences_title(p, r);
@@ -279,6 +279,11 @@ void proposal_print(const struct proposal_shown *p, const struct reader *r)
     if (p->note.size > 0) {
         printf("  %s\n", TOLD(r, WORD_NOTE, arena_text(r->arena, p->note)));
     }
+}
+
+void proposal_print(const struct proposal_shown *p, const struct reader *r)
+{
+    proposal_print_content(p, r);
     printf("  %s\n", TOLD(r, WORD_AGREE, words_text(r->language, state_word(p->state)),
                           reader_number(r, proposal_agreed(p)), reader_number(r, p->needed)));
     if (p->state == PROPOSAL_STATE_FAILED) {

@@ -40,6 +40,9 @@ json_t *proposal_json(const struct proposal_shown *p);
 void proposal_print_line(const struct proposal_shown *p);
 void proposal_print(const struct proposal_shown *p, const struct reader *r);
 
+/* The first of those lines: what it asks for, without state, votes and dates. */
+void proposal_print_content(const struct proposal_shown *p, const struct reader *r);
+
 /* Appends the arguments of the event `propose`: the action, its arguments, and what the options
  * say of the dates, the note and the predecessor. */
 err propose_put_args(struct session *s, const char *action, struct bytes inner,

@@ -144,9 +144,21 @@ const char *sentences_title(const struct proposal_shown *p, const struct reader 
     return action_sentence(p, r, "do");
 }
 
-const char *sentences_new_host(const char *institution, const struct reader *r)
+const char *sentences_host_warning(enum host_warning warning, struct bytes institution,
+                                   const struct reader *r)
 {
-    return FILL(r, row(r, "new_host"), {"institution", institution});
+    return FILL(r, row(r, "%s", warning == HOST_WARNING_NEW ? "new_host" : "most_voters"),
+                {"institution", arena_text(r->arena, institution)});
+}
+
+void sentences_warn(enum host_warning warning, struct bytes institution)
+{
+    struct arena a;
+    arena_init(&a, SENTENCE_BYTES_MAX);
+    const char *text =
+        sentences_host_warning(warning, institution, &(struct reader){RULES_ENGLISH, &a});
+    (void)complain(EXIT_DONE, "warning: %s", text + strlen("Warning: "));
+    arena_done(&a);
 }
 
 /* ---- settings ---- */

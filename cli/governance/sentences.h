@@ -20,8 +20,16 @@ const char *sentences_title(const struct proposal_shown *p, const struct reader 
 /* What holds after it and before it, and what cannot be undone. */
 struct sentences sentences_change(const struct proposal_shown *p, const struct reader *r);
 
-/* The warning that a node would give this institution all data. */
-const char *sentences_new_host(const char *institution, const struct reader *r);
+enum host_warning {
+    HOST_WARNING_NEW,         /* a node would give the institution all data */
+    HOST_WARNING_MOST_VOTERS, /* it could commit alone */
+};
+
+const char *sentences_host_warning(enum host_warning warning, struct bytes institution,
+                                   const struct reader *r);
+
+/* The same in English, on standard error. */
+void sentences_warn(enum host_warning warning, struct bytes institution);
 
 /* How it is decided, as far as the node has stated that. */
 struct sentences sentences_rule(const struct proposal_shown *p, const struct reader *r);

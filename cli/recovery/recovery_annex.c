@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/require.h"
 #include "cli/common/show.h"
+#include "cli/recovery/recovery_members.h"
 #include "ledger/governance/proposals.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/erasures.h"
@@ -166,7 +167,8 @@ err recovery_annex_abandon(json_t *annex, const struct recovery_source *base,
 bool recovery_annex_is_needed(const json_t *annex)
 {
     return json_array_size(json_object_get(annex, "ended_proposals")) > 0 ||
-           json_object_get(annex, "abandoned") != NULL;
+           json_object_get(annex, "abandoned") != NULL ||
+           !recovery_members_all_host(json_object_get(annex, "members"));
 }
 
 /* ---- printing ---- */

@@ -7,6 +7,12 @@
  *   decided_proposals   the same, but past their closing date: no objection can have been lost
  *   pruning             true: a pruning has begun, and goes on
  *
+ * For signers without a source; a document that needs no annex otherwise has them only if some
+ * institution runs no node:
+ *
+ *   members             recovery_members.h; `recovery start` compares it with the ledger
+ *   logs                how many nodes' logs the proposer compared
+ *
  * Only if the recovery goes back to an earlier block of its source:
  *
  *   abandoned           {blocks, records, requests, until}; requests is null if some were pruned

@@ -7,6 +7,7 @@
 #include "cli/backup/recovery_attestations.h"
 #include "cli/common/command.h"
 #include "cli/recovery/recovery_annex.h"
+#include "cli/recovery/recovery_members.h"
 #include "consensus/consensus.h"
 #include "ledger/state/erasures.h"
 #include "ledger/state/stored.h"
@@ -71,6 +72,21 @@ static err base_check(const struct begin *b, struct errtext *reterr)
     return err_ok();
 }
 
+/* The signers were warned, or not, by what the annex says of the hosts. */
+static err members_check(const struct begin *b, struct errtext *reterr)
+{
+    json_t *annex = recovery_file_annex(b->document);
+    json_t *actual = recovery_members_new(b->source->ledger);
+    const json_t *told = json_object_get(annex, "members");
+    const bool same = told == NULL || json_equal(told, actual);
+    json_decref(actual);
+    json_decref(annex);
+    return same ? err_ok()
+                : err_fail(reterr, ERR_DENIED,
+                           "%s lists other hosts or keys than the ledger has; propose again",
+                           b->document->path);
+}
+
 static err document_apply(const struct begin *b, struct errtext *reterr)
 {
     struct ledger *l = b->source->ledger;
@@ -82,6 +98,7 @@ static err document_apply(const struct begin *b, struct errtext *reterr)
         return err_ok();
     }
     TRY(base_check(b, reterr));
+    TRY(members_check(b, reterr));
     if (b->document->envelope.signature_count == 0) {
         return err_fail(reterr, ERR_DENIED, "%s: nobody has signed it yet", b->document->path);
     }

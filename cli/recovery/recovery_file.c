@@ -10,8 +10,10 @@
 #include "cli/common/key_source.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
+#include "cli/genesis/genesis_layout.h"
 #include "cli/genesis/genesis_spec.h"
 #include "cli/recovery/recovery_annex.h"
+#include "cli/recovery/recovery_members.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
@@ -160,6 +162,7 @@ err recovery_nodes(const char *path, struct arena *a, struct recovery *ret, stru
         return err_fail(reterr, ERR_INVALID, "%s: %u nodes; %d to %d are expected", path, count,
                         VOTERS_MIN, VOTERS_MAX);
     }
+    TRY(genesis_addresses_check(nodes, count, reterr));
     for (uint32_t i = 0; i < count; i++) {
         ret->nodes[i] = (struct ledger_node){
             .institution = nodes[i].institution,
@@ -267,19 +270,107 @@ static err sign_all(struct recovery_file *f, const struct signers *signers, stru
     return signature_add(&f->envelope, signers, a, &f->wire, reterr);
 }
 
-err recovery_file_sign(const struct recovery_file *f, const char *key, struct errtext *reterr)
+static const char *origin_of(const json_t *members)
+{
+    return json_string_value(json_object_get(members, "origin"));
+}
+
+static err signer_check(const json_t *members, const char *path, const struct sign_key *key,
+                        struct errtext *reterr)
+{
+    uint8_t id[SIGN_KEY_ID_SIZE];
+    uint8_t public[SIGN_PUBLIC_SIZE];
+    sign_key_public(key, public);
+    sign_key_id(public, id);
+    return origin_of(members) == NULL || recovery_members_signer(members, id) != NULL
+               ? err_ok()
+               : err_fail(reterr, ERR_DENIED,
+                          "%s is no governance key of the ledger %s: take "
+                          "institution/governance.key from that ledger's folder",
+                          path, origin_of(members));
+}
+
+err recovery_file_sign(const struct recovery_file *f, const json_t *annex, const char *key,
+                       struct errtext *reterr)
 {
     struct signers signers = {.count = 0};
     struct recovery_file next = *f;
     struct arena a;
     arena_init(&a, RECOVERY_FILE_ARENA_MAX);
     err e = signers_add(&signers, key, key, reterr);
+    e = failed(e)
+            ? e
+            : signer_check(json_object_get(annex, "members"), key, signers.list[0].key, reterr);
     e = failed(e) ? e : note_keep(f, key, signers.list[0].key, reterr);
     e = failed(e) ? e : sign_all(&next, &signers, &a, reterr);
     e = failed(e) ? e : file_write(&next, reterr);
     signers_done(&signers);
     arena_done(&a);
     return e;
+}
+
+/* ---- signatures that cannot count ---- */
+
+static bool is_stranger(const struct ledger *l, const uint8_t key_id[32])
+{
+    const struct bytes name = ledger_key_party(l, key_id);
+    struct ledger_party party = {.key_count = 0};
+    const bool known = name.size > 0 && ledger_party_find(l, name, &party);
+    for (size_t i = 0; known && i < party.key_count; i++) {
+        uint8_t id[SIGN_KEY_ID_SIZE];
+        sign_key_id(party.keys[i].public_key, id);
+        if (memcmp(id, key_id, sizeof id) == 0) {
+            return party.keys[i].revoked_height != 0;
+        }
+    }
+    return true;
+}
+
+/* Returns how many signatures were dropped. */
+static uint32_t strangers_drop(const struct ledger *l, struct envelope *e)
+{
+    const uint32_t before = e->signature_count;
+    e->signature_count = 0;
+    for (uint32_t i = 0; i < before; i++) {
+        if (!is_stranger(l, e->signatures[i].key_id)) {
+            e->signatures[e->signature_count++] = e->signatures[i];
+        }
+    }
+    return before - e->signature_count;
+}
+
+err recovery_file_drop_strangers(const struct recovery_file *f, const struct ledger *l,
+                                 struct arena *a, struct recovery_file *ret, struct errtext *reterr)
+{
+    const struct signers nobody = {.count = 0};
+    *ret = *f;
+    if (strangers_drop(l, &ret->envelope) == 0) {
+        return err_ok();
+    }
+    for (uint32_t i = 0; i < f->envelope.signature_count; i++) {
+        char id[2 * SIGN_KEY_ID_SIZE + 1];
+        hex_encode(bytes_of(f->envelope.signatures[i].key_id, SIGN_KEY_ID_SIZE), id);
+        if (is_stranger(l, f->envelope.signatures[i].key_id)) {
+            (void)complain(EXIT_DONE,
+                           "warning: %s: the signature of the key %.16s is left out, because that "
+                           "key is revoked or of another ledger. Its owner can sign again with "
+                           "the governance key of %.*s",
+                           f->path, id, TEXT(ledger_origin(l)));
+        }
+    }
+    if (ret->envelope.signature_count == 0) {
+        return err_ok();
+    }
+    ret->followups.list = arena_new(a, f->followups.count + 1, sizeof *ret->followups.list);
+    for (size_t i = 0; i < f->followups.count; i++) {
+        struct envelope e = {.signature_count = 0};
+        ret->followups.list[i] = f->followups.list[i];
+        TRY(envelope_read(f->followups.list[i].wire, &e, reterr));
+        if (strangers_drop(l, &e) > 0 && e.signature_count > 0) {
+            TRY(signature_add(&e, &nobody, a, &ret->followups.list[i].wire, reterr));
+        }
+    }
+    return signature_add(&ret->envelope, &nobody, a, &ret->wire, reterr);
 }
 
 /* ---- showing ---- */
@@ -336,6 +427,18 @@ json_t *recovery_file_json(const struct recovery_file *f)
         "annex", recovery_file_annex(f));
 }
 
+static void members_print(const struct recovery_file *f, const json_t *members)
+{
+    if (origin_of(members) == NULL) {
+        return;
+    }
+    printf("  origin       %s\n", origin_of(members));
+    for (uint32_t i = 0; i < f->envelope.signature_count; i++) {
+        const char *signer = recovery_members_signer(members, f->envelope.signatures[i].key_id);
+        printf("  signed by    %s\n", signer == NULL ? "an unknown key" : signer);
+    }
+}
+
 void recovery_file_tell(const struct recovery_file *f)
 {
     const struct recovery *r = &f->recovery;
@@ -344,13 +447,15 @@ void recovery_file_tell(const struct recovery_file *f)
     char key[SIGN_PUBLIC_TEXT_SIZE];
     hex_encode(bytes_of(f->envelope.body.ledger_id, 32), ledger);
     hex_encode(bytes_of(r->base, sizeof r->base), base);
-    printf("%s: a recovery document, signed by %u\n"
-           "  ledger       %s\n"
+    json_t *annex = recovery_file_annex(f);
+    printf("%s: a recovery document, signed by %u\n", f->path, f->envelope.signature_count);
+    members_print(f, json_object_get(annex, "members"));
+    printf("  ledger       %s\n"
            "  epoch        %u\n"
            "  goes on from block %" PRIu64
            "\n               %s\n  what came after that block is lost, and all former nodes are "
            "removed permanently.\n  Then these take part, and no others:\n",
-           f->path, f->envelope.signature_count, ledger, r->epoch, r->height, base);
+           ledger, r->epoch, r->height, base);
     for (size_t i = 0; i < r->node_count; i++) {
         const struct ledger_node *n = &r->nodes[i];
         sign_public_print(n->head_key.data, key);
@@ -359,7 +464,6 @@ void recovery_file_tell(const struct recovery_file *f)
                key);
     }
     cas_print(r);
-    json_t *annex = recovery_file_annex(f);
     recovery_annex_print(annex);
     json_decref(annex);
 }

@@ -46,9 +46,16 @@ json_t *recovery_file_annex(const struct recovery_file *f);
 
 /* Adds the signature of a governance key, and writes the file again. Beside the key a note is kept
  * of the document that it signed for an epoch (KEY.recovered): CONFLICT for another one of the same
- * epoch, because nodes of both would have the same numbers. */
-err recovery_file_sign(const struct recovery_file *f, const char *key,
+ * epoch, because nodes of both would have the same numbers. DENIED: the annex, which need not be
+ * in the file and may be NULL, lists the governance keys, and this is none. */
+err recovery_file_sign(const struct recovery_file *f, const json_t *annex, const char *key,
                        struct errtext *reterr) ERR_MUST_USE;
+
+/* The document without the signatures of keys that the ledger does not know or has revoked, with a
+ * warning for each: one of them would void all others. In the arena. INVALID. */
+err recovery_file_drop_strangers(const struct recovery_file *f, const struct ledger *l,
+                                 struct arena *a, struct recovery_file *ret,
+                                 struct errtext *reterr) ERR_MUST_USE;
 
 /* What it says: as JSON, and in words. */
 json_t *recovery_file_json(const struct recovery_file *f);

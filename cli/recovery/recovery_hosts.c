@@ -1,59 +1,40 @@
 #include "cli/recovery/recovery_hosts.h"
 
 #include "cli/common/command.h"
-#include "ledger/state/institutions.h"
+#include "cli/governance/sentences.h"
+#include "cli/recovery/recovery_members.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
+void recovery_hosts_warn_sources(const json_t *annex)
+{
+    if (recovery_members_hosts(json_object_get(annex, "members")) == 2 &&
+        json_integer_value(json_object_get(annex, "logs")) < 2) {
+        (void)complain(EXIT_DONE,
+                       "warning: one node can lack acknowledged requests. If a host still has the "
+                       "data directories of both its nodes, pass both to `recovery propose`");
+    }
+}
 
-static size_t nodes_of(const struct ledger_node *rows, size_t count, struct bytes institution)
+static size_t nodes_of(const struct recovery *r, size_t count, struct bytes institution)
 {
     size_t found = 0;
     for (size_t i = 0; i < count; i++) {
-        found += bytes_equal(rows[i].institution, institution);
+        found += bytes_equal(r->nodes[i].institution, institution);
     }
     return found;
 }
 
-void recovery_hosts_warn_sources(const struct ledger *l, const struct recovery_source sources[],
-                                 size_t count)
+void recovery_hosts_warn_nodes(const json_t *annex, const struct recovery *r)
 {
-    size_t node_count = 0;
-    size_t member_count = 0;
-    size_t hosts = 0;
-    size_t logs = 0;
-    const struct ledger_node *nodes = ledger_nodes(l, &node_count);
-    const struct ledger_institution *members = ledger_institutions(l, &member_count);
-    for (size_t i = 0; i < member_count; i++) {
-        hosts += nodes_of(nodes, node_count, members[i].name) > 0;
-    }
-    for (size_t i = 0; i < count; i++) {
-        logs += sources[i].readable && sources[i].has_log;
-    }
-    if (hosts == 2 && logs < 2) {
-        (void)complain(EXIT_DONE,
-                       "warning: one node can lack acknowledged requests. If a host still has the "
-                       "data directories of both its nodes, pass both");
-    }
-}
-
-void recovery_hosts_warn_nodes(const struct ledger *l, const struct recovery *r)
-{
-    size_t node_count = 0;
-    size_t member_count = 0;
-    const struct ledger_node *nodes = ledger_nodes(l, &node_count);
-    const struct ledger_institution *members = ledger_institutions(l, &member_count);
-    for (size_t i = 0; i < member_count; i++) {
-        const struct bytes name = members[i].name;
-        const size_t voters = nodes_of(r->nodes, r->node_count, name);
-        if (voters > 0 && nodes_of(nodes, node_count, name) == 0) {
-            (void)complain(EXIT_DONE, "warning: %.*s ran no node, and would receive all data",
-                           TEXT(name));
+    for (size_t i = 0; i < r->node_count; i++) {
+        const struct bytes name = r->nodes[i].institution;
+        if (nodes_of(r, i, name) > 0) {
+            continue;
         }
-        if (2 * voters > r->node_count) {
-            (void)complain(EXIT_DONE,
-                           "warning: %.*s would run most voters, and so commit requests that no "
-                           "other institution has stored; with two hosts, each runs two nodes",
-                           TEXT(name));
+        if (recovery_members_is_non_hosting(json_object_get(annex, "members"), name)) {
+            sentences_warn(HOST_WARNING_NEW, name);
+        }
+        if (2 * nodes_of(r, r->node_count, name) > r->node_count) {
+            sentences_warn(HOST_WARNING_MOST_VOTERS, name);
         }
     }
 }

@@ -91,8 +91,7 @@ static void on_result(void *ctx, const struct client_result *result)
 {
 }
 
-/* Whether each of the profile's nodes belongs to another institution than its certificate. */
-static bool is_non_hosting(const struct profile *p)
+bool diagnosis_is_non_hosting(const struct profile *p)
 {
     struct errtext why;
     struct cert *cert = NULL;
@@ -134,7 +133,7 @@ enum diagnosis_reply diagnosis_credential(struct diagnosis d, const struct profi
     if (err_is(e, ERR_TIMEOUT) && alert.text[0] == '\0') {
         return DIAGNOSIS_NO_ANSWER;
     }
-    if (err_is(e, ERR_DENIED) && alert.text[0] == '\0' && is_non_hosting(p)) {
+    if (err_is(e, ERR_DENIED) && alert.text[0] == '\0' && diagnosis_is_non_hosting(p)) {
         diagnosis_add(d, DIAGNOSIS_SKIPPED,
                       "none for a non-hosting member; see docs/reference/genesis.md", "%s",
                       why.text);

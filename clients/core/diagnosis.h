@@ -37,6 +37,9 @@ const char *diagnosis_text(const json_t *finding, const char *member);
 /* Reads a certificate and checks its dates. False: it cannot be used now. */
 bool diagnosis_certificate(struct diagnosis d, const char *path, const char *remedy);
 
+/* Whether each of the profile's nodes belongs to another institution than its certificate. */
+bool diagnosis_is_non_hosting(const struct profile *p);
+
 enum diagnosis_reply { DIAGNOSIS_ACCEPTED, DIAGNOSIS_REFUSED, DIAGNOSIS_NO_ANSWER };
 
 /* Makes a call with the profile's certificate or key, and adds a problem if a node refuses it. */

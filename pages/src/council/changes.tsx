@@ -39,6 +39,7 @@ function Failures({ motion }: { motion: Motion }) {
         failures_survived: spare,
         receipt_failures_survived: receipts,
         new_host: host,
+        most_voters: alone,
       }) =>
         voters &&
         spare && (
@@ -46,6 +47,11 @@ function Failures({ motion }: { motion: Motion }) {
             {host && (
               <Notice tone="warn">
                 {t("council.new_host", { institution: institutionName(host) })}
+              </Notice>
+            )}
+            {alone && (
+              <Notice tone="warn">
+                {t("council.most_voters", { institution: institutionName(alone) })}
               </Notice>
             )}
             <h3>{t("council.failures")}</h3>

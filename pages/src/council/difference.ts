@@ -43,6 +43,8 @@ export interface Difference extends Review {
   receipt_failures_survived?: Two;
   /** The institution that would get its only node, and so all data. */
   new_host?: string;
+  /** The institution that would come to run more than half of the voters. */
+  most_voters?: string;
 }
 
 export function useDifference({ proposal: { number } }: Motion) {

@@ -137,7 +137,11 @@ def of_old_release(case, epoch):
     old.write_bytes(body)
     bench.run("recovery", "sign", str(old), "--key", epoch.key("ville"), "--key",
               epoch.key("energie"))
+    stranger = case.folder / "stranger"
+    bench.run("institution", "keygen", "social", "--origin=a.example/b", f"--dir={stranger}")
+    bench.run("recovery", "sign", str(old), "--key", str(stranger / "governance.key"))
     said = bench.run("recovery", "start", str(old), older, f"--data={case.folder / 'old'}").stderr
+    check("is left out" in said, "another ledger's key is named, and voids no other signature")
     check("leaves proposal 1 (setting_change) open" in said, "it starts, with a warning")
 
 

@@ -57,6 +57,10 @@ class TwoHosts:
                                         f"{server}:{peer}")
         self.ledger.run(*keygen, OUTSIDER, "--dir", OUTSIDER, "--no-node", "--party", "billing")
         members = [*HOSTS, OUTSIDER]
+        self.ledger.run(*keygen, "social", "--dir", "single", "--host", "social.example")
+        self.ledger.run("founding", "join", "ville/ville-founder.json", "single/social-founder.json",
+                        "energie/energie-founder.json", "--zone", "UTC", codes=(2,))
+        check("social has only one" in self.last_command(), "who forgot a second host is named")
         self.ledger.run("founding", "join", *[f"{name}/{name}-founder.json" for name in members],
                         "--zone", "Europe/Paris", "--level", level,
                         "--contract", f"{harness.ROOT}/contracts/transfer.rules")
@@ -179,17 +183,77 @@ def outsider_reads_nothing(t: TwoHosts) -> None:
         (t.folder / home / "person.json").write_text(json.dumps({**profile, "person": party}))
         t.run("proposal", "list", profile=t.folder / home / "person.json", codes=codes)
     check("runs no node" in t.last_command(), "nor does a party of its own read")
+    profile = json.loads((t.folder / OUTSIDER / "profile.json").read_text())
+    last = t.nodes[profile["nodes"][-1]["name"]]
+    last.kill()
+    t.run("status", profile=t.folder / OUTSIDER / "profile.json", codes=(1,))
+    check("DENIED" in t.last_command(), "a node that is down does not hide the refusal")
+    equal([one["state"] for one in t.json("status", OUTSIDER, profile=None)["ledgers"]],
+          ["not hosted"], "and among its ledgers this one is no failure")
+    t.ledger.start(last)
+    t.wait_for_all()
 
 
 def outsider_votes(t: TwoHosts) -> None:
     position = t.pay()["outcomes"][0]["position"]
     number = t.json("erase", position)["proposal"]["number"]
-    t.run("proposal", "vote", number, "yes", "--out", "vote.request",
-          profile=t.folder / OUTSIDER / "profile.json")
+    t.run("proposal", "export", number, "--out", "proof", codes=(1,))
+    check("officer.json" in t.last_command(), "an export needs an officer")
+    export(t, number)
+    shown = t.json("proposal", "verify", "proof", "--policy", "policy", profile=None)
+    equal((shown["number"], shown["institution"], shown["arguments"]),
+          (number, "ville", {"position": str(position)}), "the member sees the proposal offline")
+
+    def vote(on: int, proof: str, code: int, *options: object) -> str:
+        t.run("proposal", "vote", on, "yes", "--proof", proof, "--policy", "policy", *options,
+              "--out", "vote.request", profile=t.folder / OUTSIDER / "profile.json", codes=(code,))
+        equal((t.folder / "vote.request").exists(), code == 0, "only a proved vote is signed")
+        return t.last_command()
+
+    check(f"is proposal {number}, not" in vote(number + 1, "proof", 1), "not another number")
+    check("another ledger" in vote(number, "proof", 1, "--ledger", "00" * 32), "or ledger")
+    proof = json.loads((t.folder / "proof").read_text())
+    other = json.loads((t.folder / "removal.proof").read_text())
+    for part in ("receipt", "request", "effects"):
+        (t.folder / "mixed").write_text(json.dumps({**proof, part: other[part]}))
+        check("NOT PROVED" in vote(number, "mixed", 1), f"nor with another proposal's {part}")
+    check(f"position = {position}" in vote(number, "proof", 0), "the signer sees the content")
     t.run("submit", "vote.request")
     erasure = t.json("erasure", "status", position, "--wait", PATIENCE_S)
     equal(sum(node["confirmed"] is not None for node in erasure["nodes"]), 4,
           "its offline vote passes an erasure, which four nodes confirm")
+
+
+def export(t: TwoHosts, number: int, out: str = "proof") -> None:
+    t.run("proposal", "export", number, "--out", out, profile=t.folder / "ville/officer.json")
+
+
+def voters_are_warned(t: TwoHosts) -> None:
+    warning = "ville would run most voters"
+    number = t.json("proposal", "new", "node", "remove", "social2")["proposal"]["number"]
+    check(warning in t.run("proposal", "show", number, "--lang=en"), "who reads it is warned")
+    equal(t.json("proposal", "show", number)["difference"]["most_voters"], "ville", "as JSON")
+    t.run("proposal", "vote", number, "yes")
+    check(warning in t.last_command(), "and who votes")
+    export(t, number, "removal.proof")
+    shown = t.run("proposal", "verify", "removal.proof", "--policy", "policy", profile=None)
+    check(warning in shown and "social2 of social" in shown, "and who has only the file")
+    t.run("proposal", "withdraw", number)
+
+
+def signers_are_warned(t: TwoHosts, source: Path, rows: list[dict[str, str]]) -> None:
+    def propose(nodes: list[dict[str, str]], code: int) -> None:
+        (t.folder / "bad.json").write_text(json.dumps({"nodes": nodes}))
+        t.ledger.run("recovery", "propose", source, "--nodes", "bad.json", "--institution", "ville",
+                     "--ca", "social=successor/ca.crt", "--out", "bad.request", codes=(code,))
+
+    propose([*rows[:3], {**rows[3], "peer": rows[1]["peer"]}], 2)
+    check("of both ville2 (for peers) and social2" in t.last_command(), "addresses must differ")
+    propose([*rows[:2], {**rows[2], "institution": OUTSIDER, "name": OUTSIDER,
+                         "certificate": "wished/node.crt"}], 0)
+    t.ledger.run("recovery", "sign", "bad.request")
+    for warning in ("energie runs no node", "ville would run most voters", "one node can lack"):
+        check(warning in t.last_command(), f"who signs a recovery reads: {warning}")
 
 
 def host_is_lost(t: TwoHosts) -> None:
@@ -215,13 +279,19 @@ def host_is_lost(t: TwoHosts) -> None:
         rows.append({"institution": host, "name": name, "peer": new.peer, "client": new.client,
                      "certificate": f"new/{name}/node.crt", "head_key": f"new/{name}/head.key.pub"})
     (t.folder / "nodes.json").write_text(json.dumps({"nodes": rows}))
+    signers_are_warned(t, sources[0], rows)
     t.ledger.run("recovery", "propose", *sources, "--nodes", "nodes.json", "--institution", "ville",
                  "--key", "ville/institution/governance.key", "--ca", "social=successor/ca.crt",
                  "--out", "recovery.request")
     check("warning" not in t.last_command(), "both disks and the same layout are")
     t.ledger.run("recovery", "start", "recovery.request", *sources, "--data", "early", codes=(1,))
     t.ledger.run("recovery", "sign", "recovery.request",
-                 "--key", f"{OUTSIDER}/institution/governance.key")
+                 "--key", "single/institution/governance.key", codes=(1,))
+    check(f"no governance key of the ledger {ORIGIN}" in t.last_command(), "a wrong key is refused")
+    signed = t.ledger.run("recovery", "sign", "recovery.request",
+                          "--key", f"{OUTSIDER}/institution/governance.key")
+    check(all(words in signed for words in ("signed by 2", ORIGIN, "signed by    energie")),
+          "the document names its ledger and signers")
     for node in t.nodes.values():
         t.ledger.run("recovery", "start", "recovery.request", *sources, "--from-snapshot",
                      "--data", node.folder / "data")
@@ -239,6 +309,18 @@ def host_is_lost(t: TwoHosts) -> None:
           "and it still reads nothing")
 
 
+def layout_is_reported(t: TwoHosts) -> None:
+    equal(t.wait_for_all()["most_voters"], None, "with two and two, nobody commits alone")
+    t.run("node", "transfer", "ville", profile=t.folder / "ville/officer.json", codes=(0, 1))
+    keys = [f"--key={name}={name}/institution/governance.key" for name in ("ville", OUTSIDER)]
+    t.run("node", "demote", "social2", *keys, *DEADLINE)
+
+    def look() -> None:
+        assert t.json("status", codes=(0, 1))["most_voters"] == "ville"
+    eventually(look)
+    check("ville runs most voters" in t.run("status", codes=(0, 1)), "status flags two and one")
+
+
 def main(bench: harness.Bench, args: argparse.Namespace) -> None:
     t = TwoHosts(bench)
     try:
@@ -252,8 +334,10 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
         hosts_are_named(t)
         receipts_survive(t)
         outsider_reads_nothing(t)
+        voters_are_warned(t)
         outsider_votes(t)
         host_is_lost(t)
+        layout_is_reported(t)
     finally:
         t.ledger.close()
 

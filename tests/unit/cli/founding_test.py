@@ -275,6 +275,8 @@ def found(folder, secret):
 
     check("--no-passphrase" in keys("ville", code=2), "without a terminal it says what to do")
     keys("ville", "--host", "Not.A.Name", "--no-passphrase", code=2)
+    check("two ports" in keys("ville", "--client-port=7102", "--no-passphrase", code=2),
+          "one port cannot serve peers and clients")
     check(not os.path.exists(f"{folder}/ville/founding"), "what fails leaves nothing behind")
     ville = keys("ville", "--party", "office", "--passphrase-file", secret)
     keys("energie", "--no-passphrase", "--officer", "bruno")
@@ -283,6 +285,11 @@ def found(folder, secret):
     files = [f"{n}/founding/{n}-founder.json" for n in NAMES]
     join = ["founding", "join", *files, "--zone", "Europe/Paris", "--contract", "till.rules"]
     check("ville" in run(*join, files[0], cwd=folder, code=1), "who is there twice is named")
+    keys("twin", "--host", "ville.example", "--no-passphrase")
+    check("ville.example:7102 is the address of both" in run(
+        *join, "twin/founding/twin-founder.json", cwd=folder, code=2), "nor one address two nodes")
+    check("unknown command 'proposal new institution'" in run(
+        "proposal", "new", "institution", "remove", "twin", code=2), "the unknown word is named")
     run(*join, "--level", "1", "--out", "first.bin", cwd=folder)
     out = run(*join, cwd=folder)
     check([json.loads(run("genesis", "show", name, cwd=folder))["level"]
