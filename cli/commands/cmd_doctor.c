@@ -166,9 +166,11 @@ static void check_instance(const struct given *g, const char *instance, json_t *
         json_object_set_new(json_array_get(d.findings, i), "instance",
                             show_text(bytes_text(instance)));
     }
-    const bool follows_profile = instance[0] == '\0' && d.profile != NULL && !has_service;
+    /* A file that the user names tells its instance by where it lies. */
+    const char *named = has_service ? given_value(g, SERVICES[0].option) : d.profile;
+    const bool follows_file = instance[0] == '\0' && named != NULL;
     instance_adapt_remedies(&d.arena, d.findings,
-                            follows_profile ? instance_of_profile(&d.arena, d.profile) : instance);
+                            follows_file ? instance_of_profile(&d.arena, named) : instance);
     json_array_extend(all, d.findings);
     json_decref(d.findings);
     arena_done(&d.arena);

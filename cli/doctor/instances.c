@@ -79,7 +79,14 @@ const char *instance_of_profile(struct arena *a, const char *path)
     }
     const char *slash = strrchr(path, '/');
     const int size = slash == NULL ? 0 : (int)(slash + 1 - path);
-    return instance_in_settings(a, arena_printf(a, "%.*ssettings.yaml", size, path));
+    const char *dir = arena_printf(a, "/%.*s", size, path);
+    const char *last = strrchr(dir, '/');
+    while (last > dir && last[-1] != '/') {
+        last--;
+    }
+    const bool of_node = strcmp(last, "node/") == 0 || strcmp(last, "node2/") == 0;
+    return instance_in_settings(
+        a, arena_printf(a, "%s%ssettings.yaml", dir + 1, of_node ? "../" : ""));
 }
 
 void instance_adapt_remedies(struct arena *a, json_t *findings, const char *instance)

@@ -20,7 +20,9 @@ static void list_protections(struct doctor *d, const struct config *c)
                       "there is no security log");
     }
     if (c->metrics == NULL) {
-        diagnosis_add(node, DIAGNOSIS_OFF, "set `metrics: 127.0.0.1:9464`", "there are no metrics");
+        diagnosis_add(node, DIAGNOSIS_OFF,
+                      "set `metrics: 127.0.0.1:9464`, with another port for each further ledger",
+                      "there are no metrics");
     }
 }
 

@@ -273,8 +273,13 @@ class Run:
         profiles = {} if folder.is_second else ledgers.own_profiles(
             folder, renderer.ledger, renderer.urls, settings.protections)
         planned = changes.plan(files | profiles, written | removed, folder.locate)
-        if not self.args.force:
-            changes.refuse_edits([one for one in planned if one.name in GUARDED], written)
+        guarded = [one for one in planned if one.name in GUARDED and not self.args.force]
+        if not written and any(one.old is not None for one in guarded):
+            raise Failure(f"{folder.path} has not had its first run, which takes over what "
+                          "`founding finish` wrote. Move settings.yaml away, run this again, and "
+                          "copy your settings into the new file; or overwrite those files with "
+                          "--force. Nothing was changed.")
+        changes.refuse_edits(guarded, written)
         has_changed = False
         retired = [one.old for one in planned if one.old and one.new is None
                    and one.path.name == "client.crt"]

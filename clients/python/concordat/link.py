@@ -227,5 +227,6 @@ class Link:
 def turned_away(failure: Failure, trust: Trust) -> Failure:
     """A call that is open to every client was denied: that is about the certificate."""
     if failure.reason == "DENIED" and not trust.signer:
-        failure.error = CertificateError(f"{trust.profile.cert}: {failure.text}", RENEW)
+        failure.error = CertificateError(f"{trust.profile.cert}: {failure.text}",
+                                         f"if it has expired or was revoked, {RENEW}")
     return failure

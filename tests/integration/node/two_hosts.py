@@ -57,10 +57,6 @@ class TwoHosts:
                                         f"{server}:{peer}")
         self.ledger.run(*keygen, OUTSIDER, "--dir", OUTSIDER, "--no-node", "--party", "billing")
         members = [*HOSTS, OUTSIDER]
-        self.ledger.run(*keygen, "social", "--dir", "single", "--host", "social.example")
-        self.ledger.run("founding", "join", "ville/ville-founder.json", "single/social-founder.json",
-                        "energie/energie-founder.json", "--zone", "UTC", codes=(2,))
-        check("social has only one" in self.last_command(), "who forgot a second host is named")
         self.ledger.run("founding", "join", *[f"{name}/{name}-founder.json" for name in members],
                         "--zone", "Europe/Paris", "--level", level,
                         "--contract", f"{harness.ROOT}/contracts/transfer.rules")
@@ -124,8 +120,12 @@ def hosts_are_named(t: TwoHosts) -> None:
     check("hosts      ville, social:" in t.run("status", codes=(0, 1)), "names the hosts")
     equal(t.json("institution", "list")["hosts"], sorted(HOSTS), "the list of institutions")
     check("hold the data: social, ville" in t.run("institution", "list"), "in words too")
-    check("2 of 3 institutions sign, and 2 are needed" in t.run(
-        "doctor", "--node-config", t.nodes["ville2"].config, codes=(0, 1)), "doctor counts them")
+    (t.folder / "ville/settings.yaml").write_text("instance: care\n")
+    config = t.nodes["ville2"].folder / "with-backups.yaml"
+    config.write_text(f"{Path(t.nodes['ville2'].config).read_text()}backups: {t.folder}/none\n")
+    told = t.run("doctor", "--node-config", config, codes=(0, 1))
+    check("2 of 3 institutions sign, and 2 are needed" in told, "doctor counts them")
+    check("concordat-backup@care" in told, "and names the units of that file's ledger")
     t.ledger.run("node", "keygen", OUTSIDER, "--institution-dir", f"{OUTSIDER}/institution",
                  "--dir", "wished", "--host", SERVERS["node"])
     wished = Node(OUTSIDER, t.folder / "wished", *new_addresses())
@@ -286,7 +286,7 @@ def host_is_lost(t: TwoHosts) -> None:
     check("warning" not in t.last_command(), "both disks and the same layout are")
     t.ledger.run("recovery", "start", "recovery.request", *sources, "--data", "early", codes=(1,))
     t.ledger.run("recovery", "sign", "recovery.request",
-                 "--key", "single/institution/governance.key", codes=(1,))
+                 "--key", "successor/governance.key", codes=(1,))
     check(f"no governance key of the ledger {ORIGIN}" in t.last_command(), "a wrong key is refused")
     signed = t.ledger.run("recovery", "sign", "recovery.request",
                           "--key", f"{OUTSIDER}/institution/governance.key")

@@ -88,6 +88,12 @@ class Desk:
 
 def configure_one_ledger(desk: Desk) -> str:
     make_folder(desk.folder / "founding", 7101, ["ville", "energie", "social"], ["roq.office"])
+    early = {"founding/settings.yaml": SETTINGS + MAIL, "founding/node/node.yaml": "node: ville\n"}
+    for name, text in early.items():
+        write(desk.folder / name, text)
+    check("has not had its first run" in desk.run(code=1), "settings that come too early")
+    for name in early:
+        (desk.folder / name).unlink()
     desk.run()
     first = desk.read("founding/settings.yaml")
     write(desk.folder / "founding/settings.yaml", SETTINGS + MAIL)

@@ -411,6 +411,7 @@ def two_hosts(folder):
     check("--no-node" in join("ville", "social", code=2), "two founders are told of a third")
     said = join("ville", "social.one", "energie", code=2)
     check("ville would run 2 of the 3" in said and "--second-host" in said, "voters two and one")
+    check("social has only one" in said, "who forgot the second host is named")
     check("--second-host" in join("ville.one", "social.one", "energie", code=2), "one and one")
     check("only 1 of 3" in join("ville", "social.none", "energie", code=2), "a single host")
     join("ville", "social", "energie")
