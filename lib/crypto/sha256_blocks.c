@@ -27,6 +27,7 @@ void sha256_blocks_portable(uint32_t state[8], const uint8_t *blocks, size_t cou
 #include <immintrin.h>
 
 #define WITH_SHA __attribute__((target("sha,sse4.1")))
+#define WITH_AVX512 __attribute__((target("avx512vl")))
 #define IN_LINE __attribute__((always_inline)) inline
 
 /* FIPS 180-4 section 4.2.2. */
@@ -41,19 +42,22 @@ static const uint32_t CONSTANTS[64] = {
     0x748f82ee, 0x78a5636f, 0x84c87814, 0x8cc70208, 0x90befffa, 0xa4506ceb, 0xbef9a3f7, 0xc67178f2,
 };
 
+enum extensions { UNKNOWN, NONE, AVX512, SHA };
+
 /* Asked once: in a virtual machine the question takes microseconds. */
-static bool has_extensions(void)
+static enum extensions best_extensions(void)
 {
-    enum { UNKNOWN, WITH, WITHOUT };
     static atomic_int known;
-    int is = atomic_load_explicit(&known, memory_order_relaxed);
-    if (is == UNKNOWN) {
+    int best = atomic_load_explicit(&known, memory_order_relaxed);
+    if (best == UNKNOWN) {
         unsigned a = 0, b = 0, c = 0, d = 0;
         const bool sha = __get_cpuid_count(7, 0, &a, &b, &c, &d) != 0 && (b & bit_SHA) != 0;
-        is = sha && __builtin_cpu_supports("sse4.1") ? WITH : WITHOUT;
-        atomic_store_explicit(&known, is, memory_order_relaxed);
+        best = sha && __builtin_cpu_supports("sse4.1") ? SHA
+               : __builtin_cpu_supports("avx512vl")    ? AVX512
+                                                       : NONE;
+        atomic_store_explicit(&known, best, memory_order_relaxed);
     }
-    return is == WITH;
+    return (enum extensions)best;
 }
 
 /* The working variables a to h as the instructions want them, the first letter highest. */
@@ -61,7 +65,7 @@ struct variables {
     __m128i abef, cdgh;
 };
 
-WITH_SHA static IN_LINE __m128i load(const void *from)
+static IN_LINE __m128i load(const void *from)
 {
     return _mm_loadu_si128(from);
 }
@@ -136,6 +140,73 @@ WITH_SHA static void two(uint32_t first[8], const uint8_t *first_blocks, uint32_
     variables_put(v[0], first);
     variables_put(v[1], second);
 }
+
+/* ---- without the SHA extensions: FIPS 180-4 section 6.2.2, with one hash in each lane ----
+ *
+ * AVX-512 rotates, and combines three words, in one instruction each. On 128-bit registers it does
+ * not lower the clock rate. */
+
+enum { XOR3 = 0x96, CHOOSE = 0xca, MAJORITY = 0xe8 }; /* truth tables */
+
+#define ADD _mm_add_epi32
+#define BIG_SIGMA(x, i, j, k)                                                                      \
+    _mm_ternarylogic_epi32(_mm_ror_epi32(x, i), _mm_ror_epi32(x, j), _mm_ror_epi32(x, k), XOR3)
+#define SMALL_SIGMA(x, i, j, k)                                                                    \
+    _mm_ternarylogic_epi32(_mm_ror_epi32(x, i), _mm_ror_epi32(x, j), _mm_srli_epi32(x, k), XOR3)
+
+/* Interleaves four words of each hash: ret[i] has word i of both in its two lowest lanes. */
+WITH_AVX512 static IN_LINE void lanes_of(__m128i first, __m128i second, __m128i ret[4])
+{
+    ret[0] = _mm_unpacklo_epi32(first, second);
+    ret[1] = _mm_unpackhi_epi64(ret[0], ret[0]);
+    ret[2] = _mm_unpackhi_epi32(first, second);
+    ret[3] = _mm_unpackhi_epi64(ret[2], ret[2]);
+}
+
+/* Round t. v: the working variables, and w: the last sixteen words of the schedule, in rings. */
+WITH_AVX512 static IN_LINE void lanes_round(__m128i v[8], __m128i w[16], size_t t)
+{
+    if (t >= 16) {
+        w[t % 16] = ADD(ADD(w[t % 16], SMALL_SIGMA(w[(t - 15) % 16], 7, 18, 3)),
+                        ADD(w[(t - 7) % 16], SMALL_SIGMA(w[(t - 2) % 16], 17, 19, 10)));
+    }
+    const size_t a = (64 - t) % 8, d = (a + 3) % 8, e = (a + 4) % 8, h = (a + 7) % 8;
+    const __m128i choice = _mm_ternarylogic_epi32(v[e], v[(e + 1) % 8], v[(e + 2) % 8], CHOOSE);
+    const __m128i most = _mm_ternarylogic_epi32(v[a], v[(a + 1) % 8], v[(a + 2) % 8], MAJORITY);
+    const __m128i input = ADD(v[h], ADD(w[t % 16], _mm_set1_epi32((int)CONSTANTS[t])));
+    const __m128i t1 = ADD(ADD(input, choice), BIG_SIGMA(v[e], 6, 11, 25));
+    v[d] = ADD(v[d], t1);
+    v[h] = ADD(t1, ADD(most, BIG_SIGMA(v[a], 2, 13, 22)));
+}
+
+WITH_AVX512 void sha256_blocks_lanes(uint32_t first[8], const uint8_t *first_blocks,
+                                     uint32_t second[8], const uint8_t *second_blocks, size_t count)
+{
+    const __m128i big_endian = _mm_set_epi64x(0x0c0d0e0f08090a0b, 0x0405060700010203);
+    for (size_t at = 0; at < count * SHA256_CBLOCK; at += SHA256_CBLOCK) {
+        __m128i v[8], w[16];
+        lanes_of(load(first), load(second), v);
+        lanes_of(load(first + 4), load(second + 4), v + 4);
+#pragma GCC unroll 4
+        for (size_t i = 0; i < 4; i++) {
+            lanes_of(_mm_shuffle_epi8(load(first_blocks + at + 16 * i), big_endian),
+                     _mm_shuffle_epi8(load(second_blocks + at + 16 * i), big_endian), w + 4 * i);
+        }
+#pragma GCC unroll 64
+        for (size_t t = 0; t < 64; t++) {
+            lanes_round(v, w, t);
+        }
+#pragma GCC unroll 2
+        for (size_t i = 0; i < 8; i += 4) {
+            const __m128i low = _mm_unpacklo_epi32(v[i], v[i + 1]);
+            const __m128i high = _mm_unpacklo_epi32(v[i + 2], v[i + 3]);
+            _mm_storeu_si128((void *)(first + i),
+                             ADD(load(first + i), _mm_unpacklo_epi64(low, high)));
+            _mm_storeu_si128((void *)(second + i),
+                             ADD(load(second + i), _mm_unpackhi_epi64(low, high)));
+        }
+    }
+}
 #endif
 
 void sha256_blocks(uint32_t state[8], const uint8_t *blocks, size_t count)
@@ -144,7 +215,7 @@ void sha256_blocks(uint32_t state[8], const uint8_t *blocks, size_t count)
         return;
     }
 #if defined(__x86_64__)
-    if (has_extensions()) {
+    if (best_extensions() == SHA) {
         one(state, blocks, count);
         return;
     }
@@ -156,8 +227,12 @@ void sha256_blocks_both(uint32_t first[8], const uint8_t *first_blocks, uint32_t
                         const uint8_t *second_blocks, size_t count)
 {
 #if defined(__x86_64__)
-    if (has_extensions()) {
+    if (best_extensions() == SHA) {
         two(first, first_blocks, second, second_blocks, count);
+        return;
+    }
+    if (best_extensions() == AVX512) {
+        sha256_blocks_lanes(first, first_blocks, second, second_blocks, count);
         return;
     }
 #endif

@@ -12,7 +12,13 @@ void sha256_blocks(uint32_t state[8], const uint8_t *blocks, size_t count);
 void sha256_blocks_both(uint32_t first[8], const uint8_t *first_blocks, uint32_t second[8],
                         const uint8_t *second_blocks, size_t count);
 
-/* What both do on a processor without the SHA extensions of x86: OpenSSL's code. */
+#if defined(__x86_64__)
+/* What that does on a processor with AVX-512VL but without the SHA extensions. */
+void sha256_blocks_lanes(uint32_t first[8], const uint8_t *first_blocks, uint32_t second[8],
+                         const uint8_t *second_blocks, size_t count);
+#endif
+
+/* What both do otherwise without those extensions: OpenSSL's code. */
 void sha256_blocks_portable(uint32_t state[8], const uint8_t *blocks, size_t count);
 
 #endif

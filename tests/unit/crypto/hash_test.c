@@ -122,6 +122,28 @@ static void blocks_give_the_same_on_any_processor(void **state)
     }
 }
 
+/* Also on a processor whose SHA extensions would be preferred. */
+static void lanes_give_the_same(void **state)
+{
+    (void)state;
+#if defined(__x86_64__)
+    if (__builtin_cpu_supports("avx512vl")) {
+        const uint8_t *text = some_text();
+        for (size_t count = 0; count < 8; count++) {
+            uint32_t lanes[2][8], alone[2][8];
+            memcpy(lanes, text + TEXT_MAX + count, sizeof lanes);
+            memcpy(alone, lanes, sizeof lanes);
+            sha256_blocks_lanes(lanes[0], text + count, lanes[1], text + 11, count);
+            sha256_blocks_portable(alone[0], text + count, count);
+            sha256_blocks_portable(alone[1], text + 11, count);
+            assert_memory_equal(lanes, alone, sizeof lanes);
+        }
+        return;
+    }
+#endif
+    print_message("SKIP: SHA-256 in vector lanes: this processor lacks AVX-512VL\n");
+}
+
 static void numbers_are_hashed_big_endian(void **state)
 {
     (void)state;
@@ -420,6 +442,7 @@ int main(void)
         cmocka_unit_test(sha256_of_any_length_and_pieces_is_that_of_libsodium),
         cmocka_unit_test(two_hashes_side_by_side_are_each_what_it_is_alone),
         cmocka_unit_test(blocks_give_the_same_on_any_processor),
+        cmocka_unit_test(lanes_give_the_same),
         cmocka_unit_test(numbers_are_hashed_big_endian),
         cmocka_unit_test(a_tag_stands_before_the_parts),
         cmocka_unit_test(ed25519_signs_as_published),
