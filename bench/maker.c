@@ -1,6 +1,5 @@
 #include "bench/maker.h"
 
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -18,7 +17,7 @@
 
 static_assert(OPTIONS_NOTE_MAX % 8 == 0, "a note is made of whole words");
 
-enum { CENTS_MAX = 999, MADE_BYTES_MAX = GRPC_MESSAGE_BYTES_MAX };
+enum { CENTS_MAX = 999, PREFIX_MAX = 40, MADE_BYTES_MAX = GRPC_MESSAGE_BYTES_MAX };
 
 struct signer {
     char party[MAKER_NAME_MAX];
@@ -55,6 +54,21 @@ static uint64_t next_random(struct maker *m)
 static uint32_t next_below(struct maker *m, uint32_t bound)
 {
     return (uint32_t)(next_random(m) % bound);
+}
+
+static void put_number(struct buf *to, uint32_t number)
+{
+    if (number >= 10) {
+        put_number(to, number / 10);
+    }
+    buf_put_u8(to, (uint8_t)('0' + number % 10));
+}
+
+static void put_account(const struct maker *m, uint32_t number, struct buf *to)
+{
+    buf_put(to, m->options->prefix, strnlen(m->options->prefix, PREFIX_MAX));
+    buf_put_u8(to, '.');
+    put_number(to, number);
 }
 
 /* ---- opening ---- */
@@ -212,14 +226,18 @@ static void put_note(struct maker *m)
     buf_put_text(&m->json, "\"");
 }
 
+/* Not by printf, which took a third of the generator's time. */
 static void put_transfer(struct maker *m, const struct transfer *t)
 {
-    char debtor[MAKER_NAME_MAX];
-    char creditor[MAKER_NAME_MAX];
-    maker_account(m, t->debtor, debtor);
-    maker_account(m, t->creditor, creditor);
-    buf_printf(&m->json, "{\"debtor\":\"%s\",\"creditor\":\"%s\",\"amount\":\"%u.%02u EUR\"",
-               debtor, creditor, t->cents / 100, t->cents % 100);
+    buf_put_text(&m->json, "{\"debtor\":\"");
+    put_account(m, t->debtor, &m->json);
+    buf_put_text(&m->json, "\",\"creditor\":\"");
+    put_account(m, t->creditor, &m->json);
+    buf_put_text(&m->json, "\",\"amount\":\"");
+    put_number(&m->json, t->cents / 100);
+    buf_put_text(&m->json, t->cents % 100 < 10 ? ".0" : ".");
+    put_number(&m->json, t->cents % 100);
+    buf_put_text(&m->json, " EUR\"");
     if (m->options->note > 0) {
         put_note(m);
     }
@@ -354,7 +372,13 @@ void maker_accepted(struct maker *m, const struct made *made, size_t index)
 
 void maker_account(const struct maker *m, uint32_t number, char *ret_text)
 {
-    snprintf(ret_text, MAKER_NAME_MAX, "%.40s.%" PRIu32, m->options->prefix, number);
+    struct buf name;
+    buf_init(&name, MAKER_NAME_MAX);
+    put_account(m, number, &name);
+    buf_put_u8(&name, 0);
+    require(!name.overflow);
+    memcpy(ret_text, name.data, name.size);
+    buf_done(&name);
 }
 
 int64_t maker_cents(const struct maker *m, uint32_t number)
