@@ -240,10 +240,10 @@ void builder_pump(struct loop_task *task)
 {
     struct node *n = task->ctx;
     struct errtext why;
-    block_pace_applied(&n->block_pace, ledger_applied_index(n->ledger),
-                       clock_monotonic_ns(&n->clock));
     while (host_leads(n) && n->failure[0] == '\0' && n->failing[0] == '\0' &&
            !leadership_holds(n) && !ledger_outdated(n->ledger)) {
+        block_pace_applied(&n->block_pace, ledger_applied_index(n->ledger),
+                           clock_monotonic_ns(&n->clock));
         const bool contracts_turn = timer_blocks_contracts_turn(n);
         const bool timers_due = contracts_turn || timer_blocks_due(n);
         if (!n->purge.marker_wanted && !timers_due && (n->queue.count == 0 || gathers(n))) {
