@@ -26,6 +26,7 @@ static void index_books(struct match *m)
 {
     match_doubles_index(m);
     match_index_orders(m->orders, m->order_count, &m->by_id, &m->by_batch);
+    match_index_who(m);
     match_index_decisions(m);
     match_rejected_index(m);
     for (size_t i = 0; i < m->booking_count; i++) {
@@ -199,13 +200,11 @@ static struct match_order *find_returned(const struct match *m, const struct lin
                                          const char *who)
 {
     struct match_order *found = NULL;
-    for (size_t at = 0; at < m->order_count; at++) {
-        struct match_order *o = &m->orders[at];
+    for (struct match_order *o = NULL; (o = match_next_order(m, who, o)) != NULL;) {
         bool fits = (o->cents > 0) != (l->cents > 0) &&
                     (o->cents == -l->cents || llabs(o->cents) == l->payment->instructed);
         const int rank = fits ? return_rank(m, o) : 0;
-        if (rank == 0 ||
-            !(who != NULL ? strcmp(who, o->who) == 0 : match_payer_holds(m, l->payment, o))) {
+        if (rank == 0 || (who == NULL && !match_payer_holds(m, l->payment, o))) {
             continue;
         }
         if (found != NULL && strcmp(found->who, o->who) != 0) {
@@ -233,10 +232,8 @@ static bool is_awaited(const struct match *m, const struct line *l, const struct
 static struct match_order *find_open(const struct match *m, const struct line *l, const char *who)
 {
     struct match_order *found = NULL;
-    for (size_t at = 0; at < m->order_count; at++) {
-        struct match_order *o = &m->orders[at];
-        if (!is_awaited(m, l, o) ||
-            !(who != NULL ? strcmp(who, o->who) == 0 : match_payer_holds(m, l->payment, o))) {
+    for (struct match_order *o = NULL; (o = match_next_order(m, who, o)) != NULL;) {
+        if (!is_awaited(m, l, o) || (who == NULL && !match_payer_holds(m, l->payment, o))) {
             continue;
         }
         if (found != NULL && strcmp(found->who, o->who) != 0) {
@@ -631,8 +628,8 @@ static void take_lines(struct match *m, struct line *lines, size_t count)
 }
 
 #define MAPS_OF(m)                                                                                 \
-    {&(m)->by_id,      &(m)->by_batch, &(m)->by_ref, &(m)->movements, &(m)->twins,                 \
-     &(m)->by_payment, &(m)->credited, &(m)->reused, &(m)->alike,     &(m)->by_decision}
+    {&(m)->by_id,  &(m)->by_batch, &(m)->by_ref, &(m)->movements,  &(m)->twins,                    \
+     &(m)->by_who, &(m)->credited, &(m)->reused, &(m)->by_payment, &(m)->alike, &(m)->by_decision}
 
 void match_run(struct match *m)
 {

@@ -208,7 +208,8 @@ struct match {
     /* Private. */
     struct arena arena;
     struct map by_id, by_batch, by_ref, movements, twins, by_payment, credited, reused, alike;
-    struct map by_decision;
+    struct map by_decision, by_who;
+    struct match_order **next_of_who;      /* for each order */
     struct rejected_money *rejected_money; /* for each order */
     size_t alike_count;                    /* bookings and steps in `alike` */
 };

@@ -98,9 +98,10 @@ void match_candidates_mark(struct match *m)
             s->withdrawn != NULL) {
             continue;
         }
-        for (const struct match_order *o = m->orders; o < m->orders + m->order_count; o++) {
+        for (const struct match_order *o = NULL;
+             (o = match_next_order(m, s->booking.who, o)) != NULL;) {
             if (o->state == MATCH_OPEN && o->cents == s->booking.cents &&
-                strcmp(o->who, s->booking.who) == 0 && (is_assigned || o->due <= s->booking.day) &&
+                (is_assigned || o->due <= s->booking.day) &&
                 is_nearer(s->booking.day, o, s->like_order)) {
                 s->like_order = o;
             }

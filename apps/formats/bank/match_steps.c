@@ -48,6 +48,26 @@ void match_index_orders(struct match_order *orders, size_t count, struct map *by
     }
 }
 
+void match_index_who(struct match *m)
+{
+    m->next_of_who =
+        (struct match_order **)arena_new(&m->arena, m->order_count + 1, sizeof *m->next_of_who);
+    for (size_t i = m->order_count; i-- > 0;) {
+        m->next_of_who[i] = map_put(&m->by_who, bytes_text(m->orders[i].who), &m->orders[i]);
+    }
+}
+
+struct match_order *match_next_order(const struct match *m, const char *who,
+                                     const struct match_order *after)
+{
+    if (who != NULL) {
+        return after == NULL ? map_get(&m->by_who, bytes_text(who))
+                             : m->next_of_who[after - m->orders];
+    }
+    const size_t next = after == NULL ? 0 : (size_t)(after - m->orders) + 1;
+    return next < m->order_count ? &m->orders[next] : NULL;
+}
+
 struct match_order *match_find_id(const struct map *in, struct bytes id)
 {
     char capitals[SEPA_ID_SIZE];

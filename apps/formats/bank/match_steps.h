@@ -29,6 +29,12 @@ const char *match_ref(struct match *m, const char *ref, const char *mark, uint32
 void match_index_orders(struct match_order *orders, size_t count, struct map *by_id,
                         struct map *by_batch);
 
+/* The orders of `who` in their order, or all if it is NULL: the first after NULL, and NULL after
+ * the last. It needs match_index_who. */
+void match_index_who(struct match *m);
+struct match_order *match_next_order(const struct match *m, const char *who,
+                                     const struct match_order *after);
+
 /* Looks in m->by_id or m->by_batch. Banks may give an id back in another letter case. */
 struct match_order *match_find_id(const struct map *in, struct bytes id);
 
