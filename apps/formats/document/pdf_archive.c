@@ -100,20 +100,28 @@ static void add_info(qpdf_data q, const struct pdf_metadata *m)
     set(q, qpdf_get_root(q), "/ViewerPreferences", "<</DisplayDocTitle true /PrintScaling /None>>");
 }
 
-static void add_output_intent(qpdf_data q)
+/* It is computed once, since that takes a thirtieth of the time of a whole letter. */
+static struct bytes srgb_profile(void)
 {
     static const uint8_t FIXED_DATE[12] = {2000 >> 8, 2000 & 0xff, 0, 1, 0, 1};
-    uint8_t icc[ICC_SIZE_MAX] = {0};
-    cmsUInt32Number size = 0;
-    cmsHPROFILE srgb = cmsCreate_sRGBProfile();
-    require(srgb != NULL);
-    /* Only a call without a buffer sets the size. */
-    const bool saved = cmsSaveProfileToMem(srgb, NULL, &size) && size <= sizeof icc &&
-                       cmsSaveProfileToMem(srgb, icc, &size);
-    require(saved);
-    cmsCloseProfile(srgb);
-    memcpy(icc + ICC_DATE_OFFSET, FIXED_DATE, sizeof FIXED_DATE);
-    const qpdf_oh profile = new_stream(q, bytes_of(icc, size));
+    static uint8_t icc[ICC_SIZE_MAX];
+    static cmsUInt32Number size;
+    if (size == 0) {
+        cmsHPROFILE srgb = cmsCreate_sRGBProfile();
+        require(srgb != NULL);
+        /* Only a call without a buffer sets the size. */
+        const bool saved = cmsSaveProfileToMem(srgb, NULL, &size) && size <= sizeof icc &&
+                           cmsSaveProfileToMem(srgb, icc, &size);
+        require(saved);
+        cmsCloseProfile(srgb);
+        memcpy(icc + ICC_DATE_OFFSET, FIXED_DATE, sizeof FIXED_DATE);
+    }
+    return bytes_of(icc, size);
+}
+
+static void add_output_intent(qpdf_data q)
+{
+    const qpdf_oh profile = new_stream(q, srgb_profile());
     const qpdf_oh intents =
         set(q, qpdf_get_root(q), "/OutputIntents",
             "[<</Type /OutputIntent /S /GTS_PDFA1 /OutputConditionIdentifier (sRGB)>>]");
