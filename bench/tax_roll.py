@@ -4,6 +4,7 @@ All totals, every debit, and the notices of the first and last print file are co
 arithmetic that shares nothing with the contract.
 """
 import argparse
+import contextlib
 import csv
 import datetime
 import json
@@ -152,21 +153,21 @@ class Office:
 
 
 def suite_tax(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
+    """The rolls take each step in turn, since a machine's speed drifts from minute to minute."""
     offices = []
-    for index, rows in enumerate(args.rolls):
-        bench = harness.Bench(args.build, f"{outer.folder}/tax-{index}")
-        bench.level, bench.strict_reads = max(args.level, 3), True
-        try:
+    with contextlib.ExitStack() as labs:
+        for index, rows in enumerate(args.rolls):
+            bench = harness.Bench(args.build, f"{outer.folder}/tax-{index}")
+            bench.level, bench.strict_reads = max(args.level, 3), True
+            labs.callback(bench.down)
             bench.up(args.nodes, args.election_ms)
-            office = Office(bench, rows)
-            offices.append(office)
-            office.deploy()
-            office.write_lists()
-            for step in office.assess, office.notify, office.collect, office.book:
-                step()
+            offices.append(Office(bench, rows))
+            offices[-1].deploy()
+            offices[-1].write_lists()
+        for step in Office.assess, Office.notify, Office.collect, Office.book:
+            for office in offices:
+                step(office)
                 yield office.figures[-1]
-        finally:
-            bench.down()
     for small, large in zip(offices, offices[1:]):
         yield from compare(small, large)
 
