@@ -17,7 +17,7 @@ def cpu_ms(*command: str) -> float:
     _, status, usage = os.wait4(child, 0)
     if status != 0:
         raise Trouble(f"`{' '.join(command)}` failed")
-    return (usage.ru_utime + usage.ru_stime) * 1000
+    return float(usage.ru_utime + usage.ru_stime) * 1000
 
 
 def suite_start(bench: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:

@@ -8,11 +8,11 @@ import time
 from pathlib import Path
 from typing import Any
 
-import harness  # type: ignore[import]
-from harness import check, equal  # type: ignore[import]
+import harness
+from harness import check, equal
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[4] / "bench"))
-import tax_roll  # type: ignore[import]  # noqa: E402
+import tax_roll  # noqa: E402
 
 ROWS = 60  # enough for workers, and for two groups of synced files
 CORES = os.sched_getaffinity(0)
