@@ -2,6 +2,7 @@
 // With --lab DIR, the other two labs are DIR-care and DIR-energy.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { Ledger } from "concordat/browser";
 import { strFromU8, unzipSync } from "fflate";
 import { signAndReturn } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
@@ -85,6 +86,9 @@ async function invitations(stage, town) {
   await comeBack(page, care, energy);
   assert.equal(new URL(page.url()).pathname, "/care/");
   await page.go("/");
+  await page.waitForURL(`${town.origin}/care/`);
+  await page.sees("site.home.out", { names: namesOf(page, tax) });
+  await page.go("/#/keys");
   await page.sees("site.elsewhere");
   await step(stage, page, "site-elsewhere");
   stage.ok("without an account on the first ledger, one prompt leads to her home page");
@@ -101,6 +105,9 @@ async function invitations(stage, town) {
   await page.press("shell.about");
   await page.sees("site.hosts", { name: namesOf(page, care), institutions: "Ville and Social" });
   await step(stage, page, "site-home");
+  await page.press("home.menu");
+  await expect(page.locator("#menu a[data-place=services]")).toHaveCount(3);
+  await page.press("home.menu");
   await page.press(page.getByRole("link", { name: care.task }));
   await page.waitForURL(`${town.origin}/care/#/cases/${CONTRACT}**`);
   await page.isSignedIn();
@@ -118,6 +125,9 @@ async function ownData(stage, town, { page, resident }) {
     const rows = await lab.run("row", "list", `${CONTRACT}/notice`, { profile: lab.path("office.json") });
     assert.ok(rows.includes(resident[name].party));
   }
+  await page.go("#/accounts");
+  await page.sees("site.only", { name: namesOf(page, town.tax) });
+  await page.go("#/");
   await page.press("looks.title");
   await stage.until("the nodes have written their logs", async () => {
     await page.reach("looks.again");
@@ -251,6 +261,8 @@ async function lostPhone(stage, town, { page: lost, resident }) {
   await step(stage, page, "site-devices");
   await page.press("keys.devices");
   await page.sees("keys.devices.done");
+  await lost.sees("entry.ended");
+  await expect(lost.getByText(lost.t("keys.welcome"))).toHaveCount(0);
   await evict(lost);
   await lost.press("passkey.sign_in");
   await lost.sees("passkey.unknown");
@@ -287,7 +299,7 @@ async function browserKeys(stage, town) {
   const [page, resident] = [await town.phone(), await town.resident(tax, energy)];
   for (const ledger of [energy, tax]) {
     await openInvitation(page, ledger, resident);
-    if (ledger === tax) await page.press("entry.code.stay");
+    if (ledger === tax) for (const word of ["entry.code.stay", "site.same.yes"]) await page.press(word);
     await page.press("entry.code.go");
     await page.press("keys.later");
   }
@@ -300,6 +312,59 @@ async function browserKeys(stage, town) {
   await expect(page.getByText(resident.tax.party)).toHaveCount(0);
   await step(stage, page, "site-kept");
   stage.ok("without a passkey, each ledger keeps its own key, and asks before dropping the only one");
+  await page.context().close();
+}
+
+async function sharedDevice(stage, town) {
+  const { tax, energy } = town;
+  const [page, mother, guest] = [await town.phone(), await town.resident(tax, energy), await town.resident(energy)];
+  await createPasskey(page, tax, mother);
+  await openInvitation(page, energy, guest);
+  await page.press("entry.code.go");
+  await page.sees("site.same.needed");
+  await step(stage, page, "site-same-person");
+  await page.press("site.same.no");
+  await page.press("entry.code.go");
+  await page.press("keys.later");
+  await showsOnly(page, energy);
+  stage.ok("another person's invitation signs the first one out");
+
+  await comeBack(page, tax);
+  await openInvitation(page, energy, mother);
+  await page.press("site.same.yes");
+  await page.press("entry.code.go");
+  await page.sees("passkey.created");
+  assert.equal((await passkeysOn(page)).length, 1);
+  await comeBack(page, tax, energy);
+  stage.ok("her own invitation goes into the passkey that she is using");
+  await page.context().close();
+}
+
+/** In the page: a person who picks the passkey `id` whenever her device lets her choose. */
+function pickPasskey(id) {
+  const get = navigator.credentials.get.bind(navigator.credentials);
+  const picked = [{ type: "public-key", id: Uint8Array.from(atob(id), (one) => one.charCodeAt(0)) }];
+  navigator.credentials.get = ({ publicKey, signal }) =>
+    get({ publicKey: { ...publicKey, allowCredentials: publicKey.allowCredentials[0] ? publicKey.allowCredentials : picked }, signal });
+}
+
+async function twoPasskeys(stage, town) {
+  const { tax, energy } = town;
+  const [page, resident] = [await town.phone(), await town.resident(tax, energy)];
+  await createPasskey(page, tax, resident);
+  const [{ credentialId: first }] = await passkeysOn(page);
+  await evict(page);
+  await createPasskey(page, energy, resident);
+  await page.go("#/keys");
+  await page.sees("site.passkey.second");
+  await page.evaluate(pickPasskey, first);
+  await page.press("site.passkey.add");
+  await page.sees("keys.kind.other_passkey");
+  await evict(page);
+  await page.evaluate(pickPasskey, first);
+  await page.press("passkey.sign_in");
+  await showsOnly(page, tax, energy);
+  stage.ok("a second passkey that she made by mistake hands its service to the first");
   await page.context().close();
 }
 
@@ -329,6 +394,13 @@ async function keyFile(stage, town) {
   await page.context().close();
 }
 
+async function servedProfile(stage, town) {
+  const ledger = await Ledger.open(`${town.origin}/care/profile.json`, { token: town.care.lab.token });
+  assert.equal((await ledger.status()).origin, town.care.lab.profile.origin);
+  ledger.close();
+  stage.ok("the library opens a ledger by the profile that its gateway serves");
+}
+
 async function separation(stage, town) {
   const sent = town.requests.map(({ url, text }) => ({ to: town.ledgerOf(url), text }));
   for (const ledger of town.ledgers) {
@@ -348,7 +420,8 @@ await play(
     const town = new Town(stage);
     await town.up();
     const runs = (part) => stage.options.only?.includes(part.name) ?? true;
-    for (const part of [invitations, olderPasskey, oneLedger, browserKeys, keyFile].filter(runs)) await part(stage, town);
+    const alone = [invitations, olderPasskey, oneLedger, browserKeys, keyFile, sharedDevice, twoPasskeys, servedProfile];
+    for (const part of alone.filter(runs)) await part(stage, town);
     const parts = [ownData, signing, signOut, outage, lostPhone].filter(runs);
     const person = parts.length > 0 && (await settled(town));
     for (const part of parts) await part(stage, town, person);

@@ -64,8 +64,11 @@ export function isContent(source: string): boolean {
   return source.trimStart().startsWith("{");
 }
 
-/** From its JSON, as text or parsed; `where` names it in errors. */
-export function parseProfile(source: string | Profile, where: string): Profile {
+/**
+ * From its JSON, as text or parsed; `where` names it in errors. `isServed`: it may be a gateway's,
+ * which has further members for the web UI.
+ */
+export function parseProfile(source: string | Profile, where: string, isServed = false): Profile {
   let root: unknown;
   try {
     root = parseJson(typeof source === "string" ? source : JSON.stringify(source));
@@ -74,6 +77,7 @@ export function parseProfile(source: string | Profile, where: string): Profile {
   }
   if (!isObject(root)) badProfile(where, "a JSON object is expected");
   for (const [name, value] of Object.entries(root)) {
+    if (isServed && !MEMBERS.has(name)) continue;
     const [fits, expected] =
       MEMBERS.get(name) ??
       badProfile(where, `${name}: unknown key${nearest(name, [...MEMBERS.keys()])}`);

@@ -5,6 +5,7 @@ import { href } from "../shell/address";
 import { Page } from "../shell/layout";
 import { Loaded, useLoad, useRecovery } from "../shell/load";
 import { visit } from "../shell/visit";
+import { wholeSite } from "../shell/whole-site";
 import { t } from "../shell/words";
 import { AccountCard } from "./account-card";
 import { listsInForce, ownDetails, ownEntries, pendingIn } from "./accounts";
@@ -32,8 +33,10 @@ export function Accounts() {
   const load = useLoad(loadCards, []);
   useRecovery(load.again);
   const [shown, setShown] = useState(PAGE_SIZE);
+  const whole = wholeSite();
   return (
     <Page title={t("accounts.title")} lead={t("accounts.lead")}>
+      {whole && <whole.OnlyHere address={href("accounts")} />}
       <Loaded load={load}>
         {({ cards, isChecker }) => (
           <>

@@ -11,8 +11,9 @@ import { Name, partyName } from "../shell/names";
 import { site } from "../shell/site";
 import type { Menu, Service } from "../shell/task";
 import type { Visit } from "../shell/visit";
+import { wholeSite } from "../shell/whole-site";
 import { type Language, language, languageNames, t } from "../shell/words";
-import { servicesAt } from "./areas";
+import { NO_MENU, servicesAt } from "./areas";
 import { SearchBox } from "./search-box";
 
 export function Links({ services, place }: { services: Service[]; place?: string }) {
@@ -127,7 +128,9 @@ function AccountMenu(props: { visitor: Visit; services: Service[] } & OnLanguage
 
 export function Header(props: { visitor: Visit | undefined; menu: Menu } & OnLanguage) {
   const { visitor, menu, onLanguage } = props;
-  const { isOffice, records, services, tools } = menu;
+  const { isOffice, records, tools } = menu;
+  const further = async () => (menu === NO_MENU ? [] : wholeSite()?.otherServices());
+  const services = [...menu.services, ...(useLoad(further, [menu, language()]).value ?? [])];
   const home = visitor?.signer ? [{ href: href(), title: () => t("home.title") }] : [];
   const hasMenu = isOffice || services.length > 0;
   // Only a narrow window folds the main menu away.
@@ -143,7 +146,7 @@ export function Header(props: { visitor: Visit | undefined; menu: Menu } & OnLan
         <Brand />
         {records.some((one) => one.href === href("people")) && <SearchBox />}
         {visitor ? (
-          <AccountMenu key={visitor} {...{ visitor, services, onLanguage }} />
+          <AccountMenu key={visitor} services={menu.services} {...{ visitor, onLanguage }} />
         ) : (
           <Languages onLanguage={onLanguage} />
         )}

@@ -11,7 +11,7 @@ import { problemText } from "../shell/problem";
 import { site } from "../shell/site";
 import { canKeep } from "../shell/store";
 import { isKeyRefused, signIn, whyEnded } from "../shell/visit";
-import { type ObtainPasskey, wholeSite } from "../shell/whole-site";
+import { type ObtainPasskey, type SamePerson, wholeSite } from "../shell/whole-site";
 import { t, UserError } from "../shell/words";
 import { isSupported } from "./browser";
 import { type Admission, goOn, type Own, ownKeys, signUp } from "./enrol";
@@ -75,20 +75,28 @@ function Welcome({ forStaff, children }: { forStaff?: boolean; children: Compone
   );
 }
 
+const ALONE: SamePerson = { question: null, signIn: (enter, obtain) => enter(obtain) };
+
+/** Whether the site has several ledgers is settled before anything renders. */
+const useSamePerson = () => (wholeSite() ?? { useSamePerson: () => ALONE }).useSamePerson();
+
 function ByCode(props: { party?: string; code?: string }) {
   const [party, setParty] = useState(props.party ?? "");
   const whole = wholeSite();
   const [code, setCode] = useState(() => props.code ?? whole?.takeForwardedCode() ?? "");
   const [stays, setStays] = useState(false);
+  const same = useSamePerson();
   const { require_passkey: needsPasskey } = site().signIn;
   async function run(obtain?: ObtainPasskey): Promise<void> {
     if (await whole?.forwardCode(partyOf(party), code)) return;
-    const kind = await signUp(partyOf(party), code, stays, obtain);
+    const kind = await same.signIn((how) => signUp(partyOf(party), code, stays, how), obtain);
     // The way back does not lead to the code.
     location.replace(addressAfter(kind));
   }
   return (
-    <Card title={t("entry.code.title")}>
+    <Card
+      title={[props.code && whole?.ownName(), t("entry.code.title")].filter(Boolean).join(" · ")}
+    >
       <p class="lead">{t(needsPasskey ? "entry.code.passkey" : "entry.code.help")}</p>
       <Form name="sign-in" label={t("entry.code.go")} run={run}>
         <NameField value={party} onValue={setParty} hint={t("entry.name.hint")} />
@@ -103,6 +111,7 @@ function ByCode(props: { party?: string; code?: string }) {
           onValue={setCode}
         />
         {whole && <whole.AddToPasskey run={run} />}
+        {same.question}
         {!(needsPasskey && props.code) && (
           <label>
             <input type="checkbox" checked={stays} onChange={() => setStays(!stays)} />
@@ -119,6 +128,7 @@ function ByFile() {
   const [named, setNamed] = useState("");
   const party = typed ?? named;
   const [keys, setKeys] = useState<CryptoKeyPair>();
+  const same = useSamePerson();
   function take(opened: CryptoKeyPair | undefined, fileName: string): void {
     setKeys(opened);
     setNamed(fileName.replace(/\.(key|pem)$/i, ""));
@@ -127,14 +137,17 @@ function ByFile() {
     if (keys === undefined) throw new UserError(t("entry.file.none"));
     if (await wholeSite()?.forwardKeyFile(partyOf(party), keys)) return;
     const signer = await WebCryptoSigner.from(partyOf(party), keys);
-    await signIn({ signer }).catch((cause) => {
-      throw isKeyRefused(cause) ? new UserError(t("entry.file.unknown"), { cause }) : cause;
-    });
+    await same
+      .signIn(() => signIn({ signer }))
+      .catch((cause) => {
+        throw isKeyRefused(cause) ? new UserError(t("entry.file.unknown"), { cause }) : cause;
+      });
   }
   return (
     <Form label={t("entry.file.go")} run={run}>
       <KeyFileField label={t("entry.file")} hint={t("entry.file.stays")} onKeys={take} />
       <NameField value={party} onValue={setParty} />
+      {same.question}
     </Form>
   );
 }

@@ -128,7 +128,7 @@ function Sheet({ own, others }: Awaited<ReturnType<typeof makeSheet>>) {
       <Notice tone="warn" focus>
         {t("keys.paper.once")}
       </Notice>
-      <Missing answers={others.filter(({ state }) => state !== "out")} screen="paper" />
+      <Missing answers={others} screen="paper" />
       <section class="card sheet">
         <h2>{t("keys.paper.sheet", { origin: hostName() })}</h2>
         {codes.map(({ name, party, code }) => (
@@ -418,7 +418,7 @@ function List({ keys }: { keys: Known[] }) {
   const { groups, others, all } = useKeyGroups(keys);
   const whole = wholeSite();
   const isPartial = others?.some(({ state }) => state === "away" || state === "apart");
-  const mayAdd = !usesPasskey() || others?.some(({ passkey }) => passkey === "other");
+  const mayAdd = !usesPasskey() || others?.some(({ passkey }) => passkey !== "same");
   const lacksThisPasskey = (group: KeyGroup) =>
     others?.some(({ path, passkey }) => path === group.path && passkey !== "same");
   return (
@@ -437,7 +437,7 @@ function List({ keys }: { keys: Known[] }) {
         </Fragment>
       ))}
       <Missing answers={others} />
-      {whole && mayAdd && <whole.AddToPasskey run={addPasskey} />}
+      {whole && mayAdd && <whole.AddToPasskey run={addPasskey} isSecond={usesPasskey()} />}
       <div class="buttons">
         <a class="button primary" href={href("keys", "paper")}>
           {t("keys.paper.new")}

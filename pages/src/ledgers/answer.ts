@@ -19,7 +19,7 @@ import {
 import { language, loadFirstWords } from "../shell/words";
 import { ownerOf } from "./find";
 import { Apart, isFrom, READY, type Reply, type Request } from "./frames";
-import { summarize } from "./summary";
+import { listServices, summarize } from "./summary";
 
 /** Longer than an election takes. The library would try for 30 s before the ledger is named. */
 const PATIENCE_MS = 8000;
@@ -60,6 +60,7 @@ async function answer({ question, visitor, input }: Request): Promise<unknown> {
   await checkServed();
   noteChange(); // a frame has no watch
   if (question === "summary") return summarize();
+  if (question === "services") return listServices();
   if (question === "passkey") {
     return changeKeys(signerInUse(), { add: { text: `${input}`, purpose: "passkey" } });
   }

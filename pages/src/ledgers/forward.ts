@@ -5,7 +5,9 @@ import { site } from "../shell/site";
 import { keepVisitor } from "../shell/visit";
 import { siteTabStorage } from "../shell/web-storage";
 import { t, UserError } from "../shell/words";
+import { otherAccounts } from "./accounts";
 import { type Finding, findAt, whyNotFound } from "./find";
+import { leaveAccounts } from "./leave";
 import { allPaths, type SiteLedger } from "./paths";
 
 /** In an address, a recovery code would stay in the browser's history. */
@@ -48,6 +50,8 @@ export async function forwardKeyFile(party: string, keys: CryptoKeyPair): Promis
   const issuer = await findIssuer(async () => keys, unknown);
   if (isHere(issuer)) return false;
   if (issuer.is !== "known" || issuer.signer.party !== party) throw new UserError(unknown);
+  // Whoever is signed in may be somebody else.
+  await leaveAccounts(await otherAccounts());
   await keepVisitor({ signer: issuer.signer }, issuer.ledger.place);
   location.assign(issuer.path);
   return true;

@@ -12,7 +12,7 @@ const ANSWER_MS = 120_000;
 export const READY = "concordat/ready";
 
 export interface Request {
-  question: ScreenQuestion | "summary" | "owner" | "passkey" | "leave";
+  question: ScreenQuestion | "summary" | "services" | "owner" | "passkey" | "leave";
   /** As whom it answers. A frame never reads or changes who is signed in. */
   visitor?: Visitor;
   input?: unknown;

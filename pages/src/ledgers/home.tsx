@@ -2,16 +2,19 @@
 import { useEffect, useState } from "preact/hooks";
 import { NO_MENU } from "../app/areas";
 import { type Agenda, agendaOf, HomePage, loadTasks } from "../app/home";
-import { href } from "../shell/address";
+import { currentPath, href } from "../shell/address";
 import { Action } from "../shell/controls";
 import { type Load, useLive, Waiting } from "../shell/load";
 import { isOutageOn } from "../shell/outage";
 import { site } from "../shell/site";
+import { canKeep, recallAll } from "../shell/store";
 import type { Menu, Service } from "../shell/task";
+import { OWN, storedVisitor } from "../shell/visit";
+import { tabStorage } from "../shell/web-storage";
 import type { Answer } from "../shell/whole-site";
 import { language, t } from "../shell/words";
-import { askOther, otherLedgers } from "./accounts";
-import { KeptElsewhere, Missing } from "./notices";
+import { askOther, otherAccounts, otherLedgers } from "./accounts";
+import { KeptElsewhere, Missing, NotIncluded } from "./notices";
 import { signInWhereMissed } from "./passkey";
 import { nameOf } from "./paths";
 import type { Card, Summary } from "./summary";
@@ -23,6 +26,14 @@ const RETRY_MS = 15_000;
 
 /** By path; undefined until that ledger has answered. */
 type Summaries = Map<string, Answer<Summary> | undefined>;
+
+/** Somebody who asks for the home page here, but is signed in only elsewhere, gets it there. */
+export async function leadToHome(): Promise<void> {
+  if (currentPath().length > 0 || tabStorage.getItem("token") || !(await canKeep())) return;
+  if ((await storedVisitor()) || (await recallAll(OWN)).length > 0) return;
+  const [account] = await otherAccounts();
+  if (account) location.replace(account.place.path);
+}
 
 function useSummaries(isOwnLoaded: boolean) {
   const [summaries, setSummaries] = useState<Summaries>();
@@ -122,10 +133,16 @@ function useWholeHome(menu: Load<Menu>, own: Load<Agenda>) {
 export function SiteHome({ menu }: { menu: Load<Menu> }) {
   const own = useLive(loadTasks, [language()]);
   const { isAlone, agenda, services, missing, isWaiting, retry } = useWholeHome(menu, own);
+  const rest = (
+    <>
+      <KeptElsewhere />
+      {menu.value?.isOffice === false && <NotIncluded />}
+    </>
+  );
   if (isAlone)
     return (
       <HomePage menu={menu} agenda={own}>
-        <KeptElsewhere />
+        {rest}
       </HomePage>
     );
   // This ledger's menu decides on the layout, so the page waits for it unless it has other news.
@@ -141,7 +158,7 @@ export function SiteHome({ menu }: { menu: Load<Menu> }) {
           <Action label={t("shell.again")} run={retry} />
         </div>
       )}
-      {isWaiting ? <Waiting /> : <KeptElsewhere />}
+      {isWaiting ? <Waiting /> : rest}
     </HomePage>
   );
 }

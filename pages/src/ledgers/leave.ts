@@ -34,15 +34,20 @@ async function leave(account: Account): Promise<Account | undefined> {
   return isDone === false ? account : undefined;
 }
 
+/** Gives those about whose only key she must decide. That key stays in the browser. */
+export async function leaveAccounts(accounts: Account[]): Promise<Account[]> {
+  // First, and without any gateway: this is what ends access from this browser.
+  await Promise.all(accounts.map(({ place }) => forgetVisitor(place.scope)));
+  return (await Promise.all(accounts.map(leave))).filter((one) => one !== undefined);
+}
+
 export async function leaveOthers(mayAsk: boolean): Promise<string | undefined> {
   for (const item of siteTabStorage.keys()) {
     if (/^([0-9a-f]{64}\/)?token$/.test(item)) siteTabStorage.removeItem(item);
   }
   if (!(await canKeep())) return undefined;
-  const accounts = await otherAccounts();
-  // First, and without any gateway: this is what ends access from this browser.
-  await Promise.all([forgetMissed(), ...accounts.map(({ place }) => forgetVisitor(place.scope))]);
-  const undecided = (await Promise.all(accounts.map(leave))).filter((one) => one !== undefined);
+  await forgetMissed();
+  const undecided = await leaveAccounts(await otherAccounts());
   if (!mayAsk) return undefined;
   for (const account of undecided) await keep(visitorName(account.place.scope), account, "");
   return undecided[0]?.place.path;

@@ -6,11 +6,12 @@ import * as format from "../shell/format";
 import { institutionName } from "../shell/institution-names";
 import { Card, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { site } from "../shell/site";
 import { recallAll } from "../shell/store";
-import { OWN } from "../shell/visit";
+import { OWN, whyEnded } from "../shell/visit";
 import type { Answer, ObtainPasskey } from "../shell/whole-site";
 import { t } from "../shell/words";
-import { otherAccounts, otherLedgers } from "./accounts";
+import { askOthers, otherAccounts, otherLedgers } from "./accounts";
 import { choosePasskey } from "./passkey";
 import { allPaths, fetchServed, ledgerAt, nameOf } from "./paths";
 
@@ -41,11 +42,38 @@ export function Missing({ answers, address }: { answers: Named[]; address: strin
   );
 }
 
-export function AddToPasskey({ run }: { run(obtain: ObtainPasskey): Promise<void> }) {
+export function OnlyHere({ address }: { address: string }) {
+  const paths = (useLoad(otherAccounts, []).value ?? []).map(({ place }) => place.path);
+  if (paths.length === 0) return null;
+  return (
+    <Notice tone="info">
+      <p>{t("site.only", { name: nameOf(site().place.path) })}</p>
+      <PathButtons paths={paths} address={address} />
+    </Notice>
+  );
+}
+
+function PathButtons({ paths, address = "" }: { paths: string[]; address?: string }) {
+  return (
+    <div class="buttons">
+      {paths.map((path) => (
+        <a key={path} class="button" href={path + address}>
+          {t("site.open", { name: nameOf(path) })}
+        </a>
+      ))}
+    </div>
+  );
+}
+
+export function AddToPasskey(props: {
+  run(obtain: ObtainPasskey): Promise<void>;
+  isSecond?: boolean;
+}) {
+  const { run, isSecond } = props;
   if (!offersPasskeys()) return null;
   return (
     <Notice tone="info">
-      <p>{t("site.passkey.offer")}</p>
+      <p>{t(isSecond ? "site.passkey.second" : "site.passkey.offer")}</p>
       <div class="buttons">
         <Action label={t("site.passkey.add")} run={() => run(choosePasskey)} />
       </div>
@@ -62,6 +90,23 @@ async function pathsWithKeptKey(): Promise<string[]> {
   return (await Promise.all(found)).flat();
 }
 
+async function signedOutNames(): Promise<string[]> {
+  const out = (await otherLedgers()).filter(({ account, isMissed }) => !account && !isMissed);
+  return out.map(({ path }) => nameOf(path));
+}
+
+/** She may have an account there that another passkey or a recovery code opens. */
+export function NotIncluded() {
+  const names = useLoad(signedOutNames, []).value ?? [];
+  if (names.length === 0) return null;
+  return (
+    <p class="hint">
+      {t("site.home.out", { names: format.list(names) })}{" "}
+      <a href={href("keys")}>{t("keys.title")}</a>
+    </p>
+  );
+}
+
 /** Without a passkey she signs in to each ledger on its own page, which nothing else leads to. */
 export function KeptElsewhere() {
   const paths = useLoad(pathsWithKeptKey, []).value ?? [];
@@ -69,13 +114,7 @@ export function KeptElsewhere() {
   return (
     <Notice tone="info">
       <p>{t("site.kept")}</p>
-      <div class="buttons">
-        {paths.map((path) => (
-          <a key={path} class="button" href={path}>
-            {t("site.open", { name: nameOf(path) })}
-          </a>
-        ))}
-      </div>
+      <PathButtons paths={paths} />
     </Notice>
   );
 }
@@ -90,8 +129,14 @@ export function Elsewhere() {
   );
 }
 
+/** Asking drops the accounts whose keys are revoked, as those of a lost phone. */
+async function signedInPaths(): Promise<string[]> {
+  if (whyEnded() !== undefined) await askOthers("services", {});
+  return (await otherAccounts()).map(({ place }) => place.path);
+}
+
 function SignedInElsewhere() {
-  const paths = (useLoad(otherAccounts, []).value ?? []).map(({ place }) => place.path);
+  const paths = useLoad(signedInPaths, []).value ?? [];
   if (paths.length === 0) return null;
   return (
     <Card title={t("keys.welcome")}>

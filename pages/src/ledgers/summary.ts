@@ -1,4 +1,4 @@
-/** What a ledger puts on the home page of another: plain data, in the reader's language. */
+/** What a ledger puts on the home page and in the menu of another: plain data, in the reader's language. */
 import { loadAlerts } from "../accounts/alert";
 import { menuOf } from "../app/areas";
 import { loadTasks } from "../app/home";
@@ -8,6 +8,7 @@ import { site } from "../shell/site";
 import type { Figure, Service, Task } from "../shell/task";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { askOthers } from "./accounts";
 
 interface Link {
   href: string;
@@ -46,6 +47,16 @@ async function cardOf(service: Service): Promise<Card> {
 async function loadCards(): Promise<Card[]> {
   const { services } = await menuOf(visit());
   return Promise.all(services.flatMap((service) => service.cards ?? service).map(cardOf));
+}
+
+export async function listServices(): Promise<Link[]> {
+  return (await menuOf(visit())).services.map(linkOf);
+}
+
+export async function otherServices(): Promise<Service[]> {
+  const answers = await askOthers<Link[]>("services", {});
+  const links = answers.flatMap(({ value }) => value ?? []);
+  return links.map(({ href, title }) => ({ href, title: () => title }));
 }
 
 /** A changed bank account is shown above every screen of its own ledger, and here as a task. */

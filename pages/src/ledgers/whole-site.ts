@@ -7,17 +7,20 @@ import { askOthers } from "./accounts";
 import { answerParent } from "./answer";
 import { unnamedSigner } from "./derive";
 import { forwardCode, forwardKeyFile, takeForwardedCode } from "./forward";
-import { SiteHome } from "./home";
+import { leadToHome, SiteHome } from "./home";
 import { leaveOthers, signOutS, watchIdleness } from "./leave";
-import { AddToPasskey, Elsewhere, Hosts, Missing } from "./notices";
+import { AddToPasskey, Elsewhere, Hosts, Missing, OnlyHere } from "./notices";
 import { carryOver, hasJustSignedIn, signInEverywhere } from "./passkey";
 import { firstLedger, nameOf } from "./paths";
+import { useSamePerson } from "./same-person";
+import { otherServices } from "./summary";
 
 export const WHOLE_SITE: WholeSite = {
   async begin() {
     // Safari opens a passkey prompt only soon after a press, so this must not wait until then.
     firstLedger().catch(() => undefined);
     await watchIdleness();
+    await leadToHome();
   },
   answerParent,
   ownName: () => nameOf(site().place.path),
@@ -32,8 +35,11 @@ export const WHOLE_SITE: WholeSite = {
   forwardCode,
   takeForwardedCode,
   leaveOthers,
+  useSamePerson,
+  otherServices,
   Home: SiteHome,
   Missing,
+  OnlyHere,
   AddToPasskey,
   Elsewhere,
   Hosts,

@@ -54,6 +54,9 @@ export async function dataFile(pending: Promise<NodeLog>[]): Promise<DataFile> {
   return { name: `${visit().party}.jsonl`, text: merged.join("\n") };
 }
 
+/** In an archive that claims to come from DOS, unzip misreads names such as "Énergie". */
+const AS_ON_UNIX = { os: 3, attrs: 0o100600 * 0x10000 };
+
 /**
  * Each ledger of a site keeps a file of its own, because she hands it to that ledger's institution
  * when she asks for erasure. Gives the other ledgers' answers.
@@ -74,6 +77,6 @@ export async function download(own: Promise<DataFile>): Promise<Answer<DataFile>
             strToU8(`${t("site.export.missing", { name: `${name}` })}\n`),
           ],
   );
-  save(`${t("site.export.file")}.zip`, zipSync(Object.fromEntries(files)));
+  save(`${t("site.export.file")}.zip`, zipSync(Object.fromEntries(files), AS_ON_UNIX));
   return expected;
 }

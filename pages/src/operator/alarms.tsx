@@ -3,6 +3,7 @@ import { Refused } from "concordat";
 import { Command } from "../shell/controls";
 import * as format from "../shell/format";
 import { NoGateway } from "../shell/once";
+import { site } from "../shell/site";
 import { isWord, language, t } from "../shell/words";
 import { ago } from "./figures";
 import type { Problem, Status } from "./status";
@@ -87,12 +88,15 @@ export function Problems({ status: { alarms, installation, clock } }: { status: 
 }
 
 function Miss({ node, kind }: { node: string; kind: "gateway" | "node" }) {
+  // A further ledger's units are named after its path, unless the operator has chosen otherwise.
+  const { path, scope } = site().place;
+  const unit = `concordat-${kind}${scope && `@${path.split("/").at(-2)}`}`;
   return (
     <section class="card alarm warn">
       <h2>{t(`operator.miss.${kind}`, { node })}</h2>
       <p>{t(`operator.miss.${kind}.help`)}</p>
-      <Command text={`systemctl start concordat-${kind}`} />
-      <Command text={`journalctl -u concordat-${kind}`} />
+      <Command text={`systemctl start ${unit}`} />
+      <Command text={`journalctl -u ${unit}`} />
     </section>
   );
 }

@@ -3,9 +3,9 @@
  * that a site with one ledger does not load.
  */
 import type { WebCryptoSigner } from "concordat";
-import type { ComponentType } from "preact";
+import type { ComponentChildren, ComponentType } from "preact";
 import type { Load } from "./load";
-import type { Menu } from "./task";
+import type { Menu, Service } from "./task";
 
 /** In a frame, the pages show nothing at this address, and answer the page that has the frame. */
 export const FRAME_ADDRESS = "#/summary";
@@ -28,6 +28,14 @@ export interface NewPasskey {
 }
 
 export type ObtainPasskey = (party: string) => Promise<NewPasskey>;
+
+/** For a form that signs in, while the browser may be signed in to the site's other ledgers. */
+export interface SamePerson {
+  /** Asks whether those accounts are hers. */
+  question: ComponentChildren;
+  /** Runs `enter`, with her passkey if she has one, and signs another person's accounts out. */
+  signIn<T>(enter: (obtain?: ObtainPasskey) => Promise<T>, obtain?: ObtainPasskey): Promise<T>;
+}
 
 /** Of another ledger. */
 export interface Answer<T> {
@@ -74,10 +82,16 @@ export interface WholeSite {
   takeForwardedCode(): string | undefined;
   /** Gives the path of a ledger where she must still decide about her only key, if `mayAsk`. */
   leaveOthers(mayAsk: boolean): Promise<string | undefined>;
+  useSamePerson(): SamePerson;
+  /** The services of the other ledgers, for the main menu. */
+  otherServices(): Promise<Service[]>;
   Home: ComponentType<{ menu: Load<Menu> }>;
   /** Names the ledgers that have not answered. `address`: the same screen there. */
   Missing: ComponentType<{ answers: Answer<unknown>[]; address: string }>;
-  AddToPasskey: ComponentType<{ run(obtain: ObtainPasskey): Promise<void> }>;
+  /** For a screen that shows only this ledger: leads to the same `address` on her others. */
+  OnlyHere: ComponentType<{ address: string }>;
+  /** `isSecond`: she uses a passkey here, and may have another for the rest. */
+  AddToPasskey: ComponentType<{ run(obtain: ObtainPasskey): Promise<void>; isSecond?: boolean }>;
   Elsewhere: ComponentType;
   Hosts: ComponentType;
 }

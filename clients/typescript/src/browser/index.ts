@@ -34,7 +34,7 @@ async function load(source: string | URL | Profile): Promise<Profile> {
   try {
     const response = await fetch(source);
     if (!response.ok) throw new Error(`HTTP ${response.status}`);
-    return parseProfile(await response.text(), `${source}`);
+    return parseProfile(await response.text(), `${source}`, true);
   } catch (error) {
     if (error instanceof ProfileError) throw error;
     throw new ProfileError(
