@@ -102,7 +102,7 @@ class Communities:
         for what, work in (("deploy", self.deploy), ("admit a member", self.admit),
                            ("read", self.read), ("read again", self.read)):
             yield self.measure(what, work)
-        # A killed node also applies the blocks since its last flush again, deployments included.
+        # A killed node also applies the blocks since its last flush again, and compiles for them.
         yield self.restart("restart a killed node", signal.SIGKILL, 1)
         yield self.restart("restart a node", signal.SIGTERM, RESTARTS)
         yield self.measure("read after it", self.read)
