@@ -29,7 +29,7 @@ static int run_sign(const struct given *g)
     const char *key = NULL;
     arena_init(&a, RECOVERY_FILE_ARENA_MAX);
     err e = recovery_file_read(g->arguments[0], &a, &f, &why);
-    json_t *annex = failed(e) ? NULL : recovery_file_annex(&f);
+    json_t *annex = failed(e) ? NULL : recovery_annex_parse(f.annex);
     if (!failed(e)) { /* before a passphrase is asked for */
         recovery_hosts_warn_nodes(annex, &f.recovery);
         recovery_hosts_warn_sources(annex);
@@ -249,7 +249,7 @@ static int run_start(const struct given *g)
     err e = recovery_file_read(g->arguments[0], &a, &s.document, &s.why);
     e = failed(e) ? e : place_check(data, parent, &s.why);
     if (!failed(e)) {
-        s.annex = recovery_file_annex(&s.document);
+        s.annex = recovery_annex_parse(s.document.annex);
         owner_adopt(parent);
         owner_adopt(data); /* if it exists */
     }

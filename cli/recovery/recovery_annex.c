@@ -164,6 +164,13 @@ err recovery_annex_abandon(json_t *annex, const struct recovery_source *base,
     return undone_list(json_object_get(annex, "undone"), base, reterr);
 }
 
+json_t *recovery_annex_parse(struct bytes text)
+{
+    return text.size == 0
+               ? NULL
+               : json_loadb((const char *)text.data, text.size, JSON_REJECT_DUPLICATES, NULL);
+}
+
 bool recovery_annex_is_needed(const json_t *annex)
 {
     return json_array_size(json_object_get(annex, "ended_proposals")) > 0 ||

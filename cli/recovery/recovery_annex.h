@@ -30,6 +30,9 @@
 err recovery_annex_new(const struct ledger *base, json_t **ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
+/* That of a document, which the caller owns; NULL: the text is empty, or no JSON. */
+json_t *recovery_annex_parse(struct bytes text);
+
 /* Adds what a rewound source (cli/backup/recovery_rewind.h) gives up. lost_requests NULL: they
  * could not be counted. INVALID: an erasure could not be repeated at that height. IO, CORRUPT. */
 err recovery_annex_abandon(json_t *annex, const struct recovery_source *base,

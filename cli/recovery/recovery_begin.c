@@ -75,7 +75,7 @@ static err base_check(const struct begin *b, struct errtext *reterr)
 /* The signers were warned, or not, by what the annex says of the hosts. */
 static err members_check(const struct begin *b, struct errtext *reterr)
 {
-    json_t *annex = recovery_file_annex(b->document);
+    json_t *annex = recovery_annex_parse(b->document->annex);
     json_t *actual = recovery_members_new(b->source->ledger);
     const json_t *told = json_object_get(annex, "members");
     const bool same = told == NULL || json_equal(told, actual);

@@ -82,7 +82,7 @@ static bool followups_read(struct recovery_file *f, struct cursor *c, struct err
 
 static err followups_make(struct recovery_file *f, struct arena *a, struct errtext *reterr)
 {
-    json_t *annex = recovery_file_annex(f);
+    json_t *annex = recovery_annex_parse(f->annex);
     const err e = json_is_object(annex)
                       ? recovery_followups_make(&f->envelope.body, annex, a, &f->followups, reterr)
                       : err_fail(reterr, ERR_INVALID, "%s: its annex is not JSON", f->path);
@@ -123,13 +123,6 @@ err recovery_file_read(const char *path, struct arena *a, struct recovery_file *
     ret->wire = failed(e) ? bytes_of(NULL, 0) : arena_copy(a, buf_bytes(&wire));
     buf_done(&wire);
     return failed(e) ? e : file_decode(ret, a, reterr);
-}
-
-json_t *recovery_file_annex(const struct recovery_file *f)
-{
-    return f->annex.size == 0 ? NULL
-                              : json_loadb((const char *)f->annex.data, f->annex.size,
-                                           JSON_REJECT_DUPLICATES, NULL);
 }
 
 static err file_write(const struct recovery_file *f, struct errtext *reterr)
@@ -424,7 +417,7 @@ json_t *recovery_file_json(const struct recovery_file *f)
         "ledger_id", show_hex(bytes_of(f->envelope.body.ledger_id, 32)), "epoch", (int)r->epoch,
         "height", (json_int_t)r->height, "base", show_hex(bytes_of(r->base, sizeof r->base)),
         "signatures", (int)f->envelope.signature_count, "nodes", nodes, "authorities", cas_json(r),
-        "annex", recovery_file_annex(f));
+        "annex", recovery_annex_parse(f->annex));
 }
 
 static void members_print(const struct recovery_file *f, const json_t *members)
@@ -447,7 +440,7 @@ void recovery_file_tell(const struct recovery_file *f)
     char key[SIGN_PUBLIC_TEXT_SIZE];
     hex_encode(bytes_of(f->envelope.body.ledger_id, 32), ledger);
     hex_encode(bytes_of(r->base, sizeof r->base), base);
-    json_t *annex = recovery_file_annex(f);
+    json_t *annex = recovery_annex_parse(f->annex);
     printf("%s: a recovery document, signed by %u\n", f->path, f->envelope.signature_count);
     members_print(f, json_object_get(annex, "members"));
     printf("  ledger       %s\n"

@@ -41,9 +41,6 @@ err recovery_file_write(const char *path, const uint8_t ledger_id[32], const cha
                         const struct recovery *r, const json_t *annex,
                         struct errtext *reterr) ERR_MUST_USE;
 
-/* Its annex, which the caller owns; NULL: it has none. */
-json_t *recovery_file_annex(const struct recovery_file *f);
-
 /* Adds the signature of a governance key, and writes the file again. Beside the key a note is kept
  * of the document that it signed for an epoch (KEY.recovered): CONFLICT for another one of the same
  * epoch, because nodes of both would have the same numbers. DENIED: the annex, which need not be
