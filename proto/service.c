@@ -353,6 +353,7 @@ static const struct shape_field FIELDS_list_proposals_request[] = {
     F_VALUE(list_proposals_request, draft_action),
     F_VALUE(list_proposals_request, draft_args),
     F_VALUE(list_proposals_request, draft_closes_ns),
+    F_VALUE(list_proposals_request, with_request),
 };
 SHAPE(list_proposals_request, concordat__v1__list_proposals_request__descriptor);
 
@@ -361,6 +362,7 @@ static const struct shape_field FIELDS_list_proposals_reply[] = {
     F_LIST(list_proposals_reply, proposals, proposal_count, &SHAPE_proposal_shown),
     F_VALUE(list_proposals_reply, next_page_token),
     F_INNER(list_proposals_reply, draft_rule, &SHAPE_voting_rule),
+    F_VALUE(list_proposals_reply, request),
 };
 SHAPE(list_proposals_reply, concordat__v1__list_proposals_reply__descriptor);
 

@@ -310,6 +310,7 @@ struct list_proposals_request {
     uint64_t position;
     struct bytes draft_action, draft_args;
     uint64_t draft_closes_ns;
+    bool with_request;
 };
 
 struct list_proposals_reply {
@@ -318,6 +319,7 @@ struct list_proposals_reply {
     size_t proposal_count;
     struct bytes next_page_token;
     struct voting_rule draft_rule;
+    struct bytes request;
 };
 
 struct trial_request {

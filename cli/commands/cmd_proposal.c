@@ -246,10 +246,9 @@ const struct command PROPOSAL_EXPORT = {
     1,
     1,
     "Write an open proposal and its proof to a file\n\n"
-    "For whoever votes without access to a node, such as a non-hosting member. Needs\n"
-    "an officer's profile.",
+    "For whoever votes without access to a node, such as a non-hosting member.",
     EXPORT_OPTIONS,
-    "  concordat proposal export 7 --out 7.proposal --profile care/officer.json\n",
+    "  concordat proposal export 7 --out 7.proposal --profile care/profile.json\n",
     run_export};
 
 #define TRUST_OPTION                                                                               \

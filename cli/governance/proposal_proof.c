@@ -15,7 +15,6 @@
 #include "crypto/keyfile.h"
 #include "crypto/proof.h"
 #include "crypto/sha256.h"
-#include "proto/block.h"
 #include "rules/rules.h"
 #include "verify/verify.h"
 
@@ -38,40 +37,6 @@ static err fetch_receipt(struct session *s, uint64_t position, struct bytes *ret
     return err_ok();
 }
 
-static err fetch_request(struct session *s, struct bytes receipt, struct bytes *ret)
-{
-    struct proof proof;
-    struct record record;
-    struct blocks_reply *r = NULL;
-    struct block *block = NULL;
-    struct bytes answer;
-    TRY(proof_parse(receipt, &s->arena, &proof, &s->why));
-    TRY(record_decode(proof.extra, &record, &s->why));
-    blocks_request_encode(&(struct blocks_request){.from_height = record.height}, &s->request);
-    const err e = session_ask(s, METHOD_BLOCKS, &answer);
-    if (err_is(e, ERR_DENIED)) {
-        return err_wrapf(&s->why, e, "exporting needs an officer's --profile (officer.json)");
-    }
-    TRY(e);
-    TRY(blocks_reply_decode(answer, &s->arena, &r, &s->why));
-    if (r->block_count > 0) {
-        TRY(block_decode_stored(r->blocks[0].block, &s->arena, &block, &s->why));
-    }
-    for (uint32_t i = 0; block != NULL && i < block->envelope_count; i++) {
-        struct envelope request = {.signature_count = 0};
-        uint8_t hash[32];
-        if (!failed(envelope_read(block->envelopes[i], &request, &s->why))) {
-            request_hash(request.body_bytes, hash);
-            if (memcmp(hash, record.request_hash, sizeof hash) == 0) {
-                *ret = arena_copy(&s->arena, block->envelopes[i]);
-                return err_ok();
-            }
-        }
-    }
-    return err_fail(&s->why, ERR_NOT_FOUND, "the node no longer has the request of record %" PRIu64,
-                    record.position);
-}
-
 /* What only a node knows: which node a number means, and what the change does to the others. */
 static err make_remarks(struct session *s, const struct proposal_shown *p, const char **ret)
 {
@@ -90,17 +55,23 @@ err proposal_proof_export(struct session *s, uint64_t number, const char *path)
 {
     struct list_proposals_reply *r = NULL;
     struct bytes receipt;
-    struct bytes request = {0};
     struct record_content content;
     const char *remarks = NULL;
-    TRY(proposals_ask(s, &(struct list_proposals_request){.number = number}, &r));
+    TRY(proposals_ask(s, &(struct list_proposals_request){.number = number, .with_request = true},
+                      &r));
     if (r->proposal_count != 1 || r->proposals[0].state != PROPOSAL_STATE_OPEN) {
         return err_fail(&s->why, ERR_INVALID, "proposal %" PRIu64 " takes no more votes", number);
     }
+    if (r->request.size == 0) {
+        return err_fail(&s->why, ERR_INVALID,
+                        "the node does not show the request of proposal %" PRIu64
+                        ": upgrade it, or propose again in a request without other events",
+                        number);
+    }
+    const struct bytes request = arena_copy(&s->arena, r->request);
     const uint64_t position = r->proposals[0].position;
     TRY(make_remarks(s, &r->proposals[0], &remarks));
     TRY(fetch_receipt(s, position, &receipt));
-    TRY(fetch_request(s, receipt, &request));
     TRY(proofs_content(s, position, &content));
     char *encoded = arena_new(&s->arena, base64_length(request.size) + 1, 1);
     base64_encode(request, encoded);

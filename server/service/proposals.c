@@ -1,9 +1,13 @@
 /* Proposals.List: what the institutions vote on, and what came of it. */
 #include "ledger/governance/proposals.h"
 
+#include <string.h>
+
 #include "base/clock.h"
 #include "base/cursor.h"
+#include "ledger/state/contracts.h"
 #include "ledger/state/govern.h"
+#include "proto/block.h"
 #include "server/parts.h"
 #include "server/service/query.h"
 
@@ -88,6 +92,46 @@ static bool describe_draft(const struct ledger *l, const struct list_proposals_r
     return describe_rule(&draft, a, ret);
 }
 
+static bool only_proposes(const struct body *body)
+{
+    for (const struct event *e = body->events; e < body->events + body->event_count; e++) {
+        if (!bytes_equal(e->contract, bytes_text(GOVERNANCE_CONTRACT)) ||
+            !bytes_equal(e->action, bytes_text("propose"))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Leaves *ret empty unless the request says no more than its proposals, which everybody reads. */
+static err find_request(const struct ledger *l, uint64_t position, struct arena *a,
+                        struct bytes *ret, struct errtext *reterr)
+{
+    struct ledger_records found;
+    struct block *block = NULL;
+    struct buf stored;
+    TRY(ledger_query_records(l, &(struct ledger_records_query){.from = position, .limit = 1}, a,
+                             &found, reterr));
+    if (found.count == 0) {
+        return err_ok();
+    }
+    const struct record *record = &found.records[0].record;
+    buf_init_in(&stored, a, STORED_BLOCK_BYTES_MAX);
+    TRY(ledger_query_block(l, record->height, &stored, reterr));
+    TRY(block_decode_stored(buf_bytes(&stored), a, &block, reterr));
+    for (uint32_t i = 0; i < block->envelope_count; i++) {
+        struct envelope *envelope = NULL;
+        uint8_t hash[32];
+        block_request_hash(block, i, hash);
+        if (memcmp(hash, record->request_hash, sizeof hash) == 0 && !block_is_stub(block, i) &&
+            !failed(envelope_decode(block->envelopes[i], a, &envelope, NULL))) {
+            *ret = only_proposes(&envelope->body) ? block->envelopes[i] : *ret;
+            break;
+        }
+    }
+    return err_ok();
+}
+
 static err serve(struct node *n, const void *request, struct arena *a, struct buf *reply,
                  struct refusal *no, struct errtext *reterr)
 {
@@ -117,6 +161,10 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     if (!room) {
         *no = refusal_of(REASON_TOO_LARGE, "the proposals are too large; ask for a smaller page");
         return err_ok();
+    }
+    if (q->with_request && (q->number != 0 || q->has_position) && found.count == 1 &&
+        failed(e = find_request(n->ledger, found.list[0].position, a, &r.request, reterr))) {
+        return query_or_refuse(e, no, reterr);
     }
     buf_init(&next, 8);
     if (found.next != 0) {

@@ -58,7 +58,7 @@ class TwoHosts:
         self.ledger.run(*keygen, OUTSIDER, "--dir", OUTSIDER, "--no-node", "--party", "billing")
         members = [*HOSTS, OUTSIDER]
         self.ledger.run("founding", "join", *[f"{name}/{name}-founder.json" for name in members],
-                        "--zone", "Europe/Paris", "--level", level,
+                        "--zone", "Europe/Paris", "--level", level, "--strict-reads",
                         "--contract", f"{harness.ROOT}/contracts/transfer.rules")
         for name in members:
             self.ledger.run("founding", "sign", "genesis.bin", "--dir", name, "--yes")
@@ -197,8 +197,6 @@ def outsider_reads_nothing(t: TwoHosts) -> None:
 def outsider_votes(t: TwoHosts) -> None:
     position = t.pay()["outcomes"][0]["position"]
     number = t.json("erase", position)["proposal"]["number"]
-    t.run("proposal", "export", number, "--out", "proof", codes=(1,))
-    check("officer.json" in t.last_command(), "an export needs an officer")
     export(t, number)
     shown = t.json("proposal", "verify", "proof", "--policy", "policy", profile=None)
     equal((shown["number"], shown["institution"], shown["arguments"]),
@@ -225,7 +223,8 @@ def outsider_votes(t: TwoHosts) -> None:
 
 
 def export(t: TwoHosts, number: int, out: str = "proof") -> None:
-    t.run("proposal", "export", number, "--out", out, profile=t.folder / "ville/officer.json")
+    """By the host that has not proposed it."""
+    t.run("proposal", "export", number, "--out", out, profile=t.folder / "social/profile.json")
 
 
 def voters_are_warned(t: TwoHosts) -> None:
