@@ -280,7 +280,16 @@ def remove(layout: Layout, request: Request) -> Request:
                         for folder in dict.fromkeys(path.parent for path in paths))]}
 
 
-def diagnose(layout: Layout) -> Request:
+def without_backup_alarms(report: Request) -> Request:
+    """Other institutions take a new ledger's first backups in their own time. The doctor checks
+    this server's in its part `backups`."""
+    findings = [one for one in report["findings"]
+                if not (one["part"] == "ledger" and one["text"].startswith("backup-old:"))]
+    return report | {"findings": findings,
+                     "good": all(one["level"] != "problem" for one in findings)}
+
+
+def diagnose(layout: Layout, is_new_node: bool) -> Request:
     options = [f"--{service}-config={layout.path(CONFIGS[service])}"
                for service in ("node", "gateway", "mail")
                if os.path.exists(layout.path(CONFIGS[service]))]
@@ -288,7 +297,8 @@ def diagnose(layout: Layout) -> Request:
                    *([f"--instance={layout.instance}"] if layout.instance else options))
     if not done.stdout:
         raise Failure(f"`concordat doctor` failed: {done.stderr.strip()}")
-    return dict(json.loads(done.stdout))
+    report: Request = json.loads(done.stdout)
+    return without_backup_alarms(report) if is_new_node else report
 
 
 def verify(layout: Layout, request: Request) -> Request:
@@ -303,7 +313,8 @@ def verify(layout: Layout, request: Request) -> Request:
     if request.get("only_backup"):
         return {"steps": steps, "good": True, "findings": []}
     deadline = time.monotonic() + (DOCTOR_S if request["has_changed"] or steps else 0)
-    while not (report := diagnose(layout))["good"] and time.monotonic() < deadline:
+    while (not (report := diagnose(layout, request["is_new_node"]))["good"]
+           and time.monotonic() < deadline):
         time.sleep(2)
     return report | {"steps": steps}
 
