@@ -263,6 +263,7 @@ async function lostPhone(stage, town, { page: lost, resident }) {
   await page.sees("keys.devices.done");
   await lost.sees("entry.ended");
   await expect(lost.getByText(lost.t("keys.welcome"))).toHaveCount(0);
+  await expect(lost.getByRole("radio")).toHaveCount(0);
   await evict(lost);
   await lost.press("passkey.sign_in");
   await lost.sees("passkey.unknown");
@@ -311,6 +312,12 @@ async function browserKeys(stage, town) {
   await page.sees("site.kept");
   await expect(page.getByText(resident.tax.party)).toHaveCount(0);
   await step(stage, page, "site-kept");
+  await page.go("/");
+  await page.press("entry.kept.go");
+  await page.isSignedIn();
+  await page.go(energy.path);
+  await page.press("entry.kept.go");
+  await page.sees("site.same.needed");
   stage.ok("without a passkey, each ledger keeps its own key, and asks before dropping the only one");
   await page.context().close();
 }

@@ -183,14 +183,16 @@ export function ByToken() {
 
 function Kept({ own }: { own: Own }) {
   const { party, code } = own;
+  const same = useSamePerson();
   async function enter(...path: string[]): Promise<void> {
-    await goOn(own);
+    await same.signIn(() => goOn(own));
     if (path.length > 0) location.replace(href(...path));
   }
   const next = code?.kind === "once" ? ["keys", "welcome"] : [];
   return (
     <Card title={party}>
       <p class="lead">{t(code ? "entry.kept.begun" : "entry.kept")}</p>
+      {same.question}
       <div class="buttons">
         <Action kind="primary" label={t("entry.kept.go", { party })} run={() => enter(...next)} />
         {!code && <Action label={t("keys.remove")} run={() => enter("keys", "remove")} />}

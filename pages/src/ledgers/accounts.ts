@@ -10,6 +10,7 @@ import {
   storedVisitor,
   type Visitor,
   visitorName,
+  whyEnded,
 } from "../shell/visit";
 import type { Answer, Asking, Assertion } from "../shell/whole-site";
 import { Apart, askFrame, type Request } from "./frames";
@@ -107,4 +108,10 @@ export async function askOthers<T>(
   how: Asking,
 ): Promise<Answer<T>[]> {
   return Promise.all((await otherLedgers()).map((other) => askOther<T>(other, question, how)));
+}
+
+/** If her key here has ended, as a lost phone's does, the other ledgers are asked about theirs. */
+export async function validAccounts(): Promise<Account[]> {
+  if (whyEnded() !== undefined) await askOthers("services", {});
+  return otherAccounts();
 }

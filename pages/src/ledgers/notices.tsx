@@ -8,10 +8,10 @@ import { Card, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { site } from "../shell/site";
 import { recallAll } from "../shell/store";
-import { OWN, whyEnded } from "../shell/visit";
+import { OWN } from "../shell/visit";
 import type { Answer, ObtainPasskey } from "../shell/whole-site";
 import { t } from "../shell/words";
-import { askOthers, otherAccounts, otherLedgers } from "./accounts";
+import { otherAccounts, otherLedgers, validAccounts } from "./accounts";
 import { choosePasskey } from "./passkey";
 import { allPaths, fetchServed, ledgerAt, nameOf } from "./paths";
 
@@ -129,14 +129,8 @@ export function Elsewhere() {
   );
 }
 
-/** Asking drops the accounts whose keys are revoked, as those of a lost phone. */
-async function signedInPaths(): Promise<string[]> {
-  if (whyEnded() !== undefined) await askOthers("services", {});
-  return (await otherAccounts()).map(({ place }) => place.path);
-}
-
 function SignedInElsewhere() {
-  const paths = useLoad(signedInPaths, []).value ?? [];
+  const paths = (useLoad(validAccounts, []).value ?? []).map(({ place }) => place.path);
   if (paths.length === 0) return null;
   return (
     <Card title={t("keys.welcome")}>

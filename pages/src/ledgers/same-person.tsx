@@ -1,10 +1,10 @@
 /** A browser shows one person's services together, so a further sign-in must say whose it is. */
-import { useState } from "preact/hooks";
+import { useId, useState } from "preact/hooks";
 import * as format from "../shell/format";
 import { useLoad } from "../shell/load";
 import type { SamePerson } from "../shell/whole-site";
 import { t, UserError } from "../shell/words";
-import { otherAccounts, passkeyOf } from "./accounts";
+import { otherAccounts, passkeyOf, validAccounts } from "./accounts";
 import { leaveAccounts } from "./leave";
 import { choosePasskey } from "./passkey";
 import { nameOf } from "./paths";
@@ -14,6 +14,7 @@ function Question(props: {
   isSame: boolean | undefined;
   onAnswer(isSame: boolean): void;
 }) {
+  const group = useId();
   return (
     <fieldset class="same-person">
       <legend>{t("site.same.question", { names: format.list(props.names) })}</legend>
@@ -21,7 +22,7 @@ function Question(props: {
         <label key={`${isSame}`}>
           <input
             type="radio"
-            name="same-person"
+            name={group}
             checked={isSame === props.isSame}
             onChange={() => props.onAnswer(isSame)}
           />
@@ -38,7 +39,7 @@ async function leaveUnrelated(): Promise<void> {
 }
 
 export function useSamePerson(): SamePerson {
-  const others = useLoad(otherAccounts, []);
+  const others = useLoad(validAccounts, []);
   const [isSame, setSame] = useState<boolean>();
   const names = (others.value ?? []).map(({ place }) => nameOf(place.path));
   return {
