@@ -96,7 +96,7 @@ bool diagnosis_is_non_hosting(const struct profile *p)
     struct errtext why;
     struct cert *cert = NULL;
     struct cert_facts facts;
-    if (p->cert == NULL || failed(cert_read(p->cert, &cert, &why))) {
+    if (p->cert == NULL || p->written_count == 0 || failed(cert_read(p->cert, &cert, &why))) {
         return false;
     }
     cert_read_facts(cert, &facts, NULL);
