@@ -628,8 +628,9 @@ static void take_lines(struct match *m, struct line *lines, size_t count)
 }
 
 #define MAPS_OF(m)                                                                                 \
-    {&(m)->by_id,  &(m)->by_batch, &(m)->by_ref, &(m)->movements,  &(m)->twins,                    \
-     &(m)->by_who, &(m)->credited, &(m)->reused, &(m)->by_payment, &(m)->alike, &(m)->by_decision}
+    {&(m)->by_id,      &(m)->by_batch, &(m)->by_ref,     &(m)->movements,                          \
+     &(m)->twins,      &(m)->by_who,   &(m)->credited,   &(m)->reused,                             \
+     &(m)->by_payment, &(m)->alike,    &(m)->by_decision}
 
 void match_run(struct match *m)
 {
