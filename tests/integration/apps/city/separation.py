@@ -154,6 +154,9 @@ def search_copies(city: City) -> None:
 
 def search_files(city: City) -> None:
     """Nodes that have stopped have also written their state into compressed tables."""
+    for lab, name in (one for institution in HOSTED for one in city.processes(institution)):
+        if name in lab.nodes():  # `lab down` does not wait for that, and can leave half a table
+            lab_module.run([f"{harness.ROOT}/deploy/lab", "stop", name, "--dir", lab.folder])
     city.bench.down()
     for institution in HOSTED:
         paths = city.paths(institution)
