@@ -651,6 +651,7 @@ static const char *host_words(const json_t *name, enum host_warning which, const
 const char *proposal_diff_membership(const struct proposal_diff *d, const struct reader *r)
 {
     const char *stop = json_string_value(json_object_get(d->json, "receipts_stop"));
+    const json_t *receipts = json_object_get(d->json, "receipt_failures_survived");
     const char *node = "";
     if (d->after.wish != NODE_WISH_UNSPECIFIED) {
         node = arena_printf(r->arena, "%s\n%s\n",
@@ -658,12 +659,13 @@ const char *proposal_diff_membership(const struct proposal_diff *d, const struct
                             TOLD(r, WORD_NODE_AFTER, node_words(r, &d->after, d->next_key)));
     }
     return arena_printf(
-        r->arena, "%s%s%s%s\n%s\n%s\n%s",
+        r->arena, "%s%s%s%s\n%s\n%s%s%s",
         host_words(json_object_get(d->json, "new_host"), HOST_WARNING_NEW, r),
         host_words(json_object_get(d->json, "most_voters"), HOST_WARNING_MOST_VOTERS, r), node,
         two_words(json_object_get(d->json, "voters"), r, WORD_VOTERS),
         two_words(json_object_get(d->json, "failures_survived"), r, WORD_SURVIVED),
-        two_words(json_object_get(d->json, "receipt_failures_survived"), r, WORD_RECEIPTS_SURVIVED),
+        receipts == NULL ? "" : two_words(receipts, r, WORD_RECEIPTS_SURVIVED),
+        receipts == NULL ? "" : "\n",
         stop == NULL ? "" : arena_printf(r->arena, "warning: %s\n", stop));
 }
 
