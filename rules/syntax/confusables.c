@@ -163,7 +163,7 @@ static bool is_unusual(uint8_t byte)
 
 size_t stray_skip_plain(struct bytes text, size_t at)
 {
-    enum { STEP = 32 }; /* of octets that the compiler tests at once */
+    enum { STEP = 32 }; /* bytes that the compiler tests at once */
     for (; at + STEP <= text.size; at += STEP) {
         uint8_t unusual = 0;
         for (size_t i = 0; i < STEP; i++) {
