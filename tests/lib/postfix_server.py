@@ -64,9 +64,15 @@ class Postfix:
         path = self._folder / "log"
         return path.read_text() if path.exists() else ""
 
+    def queued(self) -> list[str]:
+        """In the order of a message's way, so that one that moves on is not missed."""
+        return [name for queue in ("incoming", "active", "deferred")
+                for _, _, names in os.walk(self._folder / "queue" / queue) for name in names]
+
     @contextlib.contextmanager
     def running(self, **settings: object) -> Iterator[None]:
-        """With these lines of main.cf. The queue outlasts a restart."""
+        """With these lines of main.cf. It stops only with an empty queue: after a restart, it would
+        deliver again a message that has arrived but is not yet removed."""
         lines = "".join(f"{key} = {value}\n" for key, value in (self._settings | settings).items())
         for name, text in (("main.cf", lines), (
                 "master.cf", f"127.0.0.1:{self.port} inet n - n - - smtpd\n{SERVICES}")):
@@ -82,6 +88,7 @@ class Postfix:
                          or log.count("daemon started") > starts)
                 assert master.poll() is None, "Postfix has ended"
                 yield
+                wait_for(self.queued, "Postfix empties its queue", lambda names: not names)
             except Exception:
                 print(self.log()[-3000:])
                 raise
