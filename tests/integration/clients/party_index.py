@@ -113,15 +113,19 @@ def check_scans_block_no_page(d):
                   'if this.folder == "nowhere" && has(deputy[who, who])\n')
     reader = d.person("p7")
     patiently(reader, "Contracts/List")
-    query = d.schema.message(d.schema.calls["Query/Rows"].input_type, contract=FILES,
-                             place="stamp", local=True)
-    call = reader.channel.unary_unary("/concordat.v1.Query/Rows", type(query).SerializeToString)
-    scans = [call.future(query, metadata=[("concordat-session", reader.session)])
-             for _ in range(24)]
-    rows(reader, place="member")
-    ended = sum(scan.done() for scan in scans)
-    check(ended == 0 and all(scan.result(60) for scan in scans),
-          f"a page is answered before any of {len(scans)} earlier scans ({ended} have ended)")
+    call = reader.channel.unary_unary("/concordat.v1.Query/Rows",
+                                      lambda query: query.SerializeToString())
+    tables, answered, calls = ["stamp"] * 24 + ["member"], [], []
+    for table in tables:
+        query = d.schema.message(d.schema.calls["Query/Rows"].input_type, contract=FILES,
+                                 place=table, local=True)
+        calls.append(call.future(query, metadata=[("concordat-session", reader.session)]))
+        calls[-1].add_done_callback(lambda _, table=table: answered.append(table))
+    check(all(sent.result(60) for sent in calls), "each list is answered")
+    harness.wait_for(lambda: len(answered) == len(tables), "the order of the answers is known")
+    # In order of arrival, the page would be last. A scan can end before a slow client sends it.
+    ended = answered.index("member")
+    check(ended < len(tables) // 2, f"a page overtakes most earlier scans ({ended} had ended)")
 
 
 def main(bench, args):
