@@ -127,13 +127,18 @@ static bool trust_slice(struct ledger *l)
 
 static void visit_account(struct ledger *l, struct bytes key, struct bytes value)
 {
+    const struct history_cut *cut = &l->history.is.cut;
     struct account_view account;
-    struct account_head opening;
     struct errtext why;
     (void)value; /* it may lack the latest postings */
     must(account_view(l, key, &account, &why), &why);
-    must(posting_head_at(&account, l->history.is.cut.position, &opening, &why), &why);
-    const bool dormant = opening.count == account.state.head.count;
+    /* Most accounts are dormant. The state shows it, while reading a posting unpacks dozens. */
+    const bool dormant = postings_all_below(&account.state, cut->posting);
+    struct account_head opening = account.state.head;
+    if (!dormant) {
+        must(posting_head_at(&account, cut->position, &opening, &why), &why);
+        require(opening.count < account.state.head.count);
+    }
     if (dormant && account.state.balance == 0) {
         accounts_delete(&l->accounts, key, l->batch);
     }

@@ -48,6 +48,11 @@ size_t posting_places(uint64_t count)
     return levels;
 }
 
+bool postings_all_below(const struct account_state *state, uint64_t count)
+{
+    return state->head.count == 0 || state->places[0] / 2 < count;
+}
+
 void posting_link(const struct account_state *state, struct posting_side *side)
 {
     unsigned levels[POSTING_LINKS_MAX];
@@ -299,23 +304,26 @@ static uint64_t farthest(uint64_t number, uint64_t below)
     return best;
 }
 
-/* The first posting that has both the position and the time of `least`, or later ones. */
+/* The first posting that has both the position and the time of `least`, or later ones, and the
+ * account's head before it. */
 static err find(struct account_view *account, uint64_t count, const struct posting_value *least,
-                uint64_t *ret, struct errtext *reterr)
+                uint64_t *ret, struct account_head *ret_before, struct errtext *reterr)
 {
     struct buf value;
     struct posting_value v = {0};
-    uint64_t first = count + 1; /* the lowest number known to be at or after it */
+    uint64_t first = count + 1;              /* the lowest number known to be at or after it */
     uint64_t below = account->opening.count; /* the highest known to be before it */
     uint64_t next = count > below ? count : 0;
     err e = err_ok();
+    *ret_before = account->opening;
     buf_init(&value, ROW_BYTES_MAX);
     while (!failed(e) && next > 0) {
         e = posting_load(account, next, &value, &v, reterr);
         if (!failed(e) && v.position >= least->position && v.time_ns >= least->time_ns) {
             first = next;
         } else {
-            below = next;
+            below = ret_before->count = next;
+            memcpy(ret_before->chain, v.chain, sizeof ret_before->chain);
         }
         next = first > count ? 0 : farthest(first, below);
     }
@@ -327,13 +335,15 @@ static err find(struct account_view *account, uint64_t count, const struct posti
 err posting_find(struct account_view *account, uint64_t count, uint64_t position, uint64_t *ret,
                  struct errtext *reterr)
 {
-    return find(account, count, &(struct posting_value){.position = position}, ret, reterr);
+    struct account_head head;
+    return find(account, count, &(struct posting_value){.position = position}, ret, &head, reterr);
 }
 
 err posting_find_time(struct account_view *account, uint64_t count, uint64_t time_ns, uint64_t *ret,
                       struct errtext *reterr)
 {
-    return find(account, count, &(struct posting_value){.time_ns = time_ns}, ret, reterr);
+    struct account_head head;
+    return find(account, count, &(struct posting_value){.time_ns = time_ns}, ret, &head, reterr);
 }
 
 err posting_head(struct account_view *account, uint64_t number, struct account_head *ret,
@@ -360,6 +370,6 @@ err posting_head_at(struct account_view *account, uint64_t position, struct acco
                     struct errtext *reterr)
 {
     uint64_t first = 0;
-    TRY(posting_find(account, account->state.head.count, position, &first, reterr));
-    return posting_head(account, first - 1, ret, reterr);
+    return find(account, account->state.head.count, &(struct posting_value){.position = position},
+                &first, ret, reterr);
 }

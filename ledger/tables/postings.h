@@ -36,6 +36,9 @@ struct account_state {
 /* The places that a state has: one for each level that the count reaches. */
 size_t posting_places(uint64_t count);
 
+/* Whether all postings of an account are among the ledger's first `count`. */
+bool postings_all_below(const struct account_state *state, uint64_t count);
+
 /* An account as it stands after a posting. */
 struct posting_side {
     struct bytes account;
