@@ -39,7 +39,7 @@ server_lib = static_library(
     'service/answers.c', 'service/archive.c', 'service/backtest.c', 'service/balances.c',
     'service/charter.c', 'service/decide.c', 'service/erasure.c', 'service/health.c',
     'service/clock_calls.c', 'service/history.c',
-    'service/hourly_counts.c', 'service/indexed.c',
+    'service/hourly_counts.c', 'service/indexed.c', 'service/row_index_builder.c',
     'service/departed.c',
     'service/classify.c', 'service/keys.c', 'service/names.c', 'service/operator.c',
     'service/pages.c', 'service/proposals.c', 'service/query.c', 'service/read_scheduler.c',

@@ -297,6 +297,7 @@ static void each_second(struct loop_timer *timer)
     watch_second(n);
     looks_second(n);
     indexed_second(n);
+    row_index_builder_second(n);
     health_wake(n);
     health_second(n);
     members_second(n);
@@ -450,6 +451,7 @@ static void init_parts(struct node *n)
     reads_init(n);
     lane_init(n);
     indexed_init(n);
+    row_index_builder_init(n);
     query_init(n);
     watch_init(n);
     decide_init(n);
@@ -557,6 +559,7 @@ void node_close(struct node *n)
         loop_timer_stop(n->loop, &n->timer_blocks.wake);
         loop_timer_stop(n->loop, &n->gather_timer);
         loop_timer_stop(n->loop, &n->lane.timer);
+        loop_timer_stop(n->loop, &n->row_index_builder.timer);
         repair_done(n);
         layout_done(n);
         members_done(n);

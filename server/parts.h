@@ -48,6 +48,7 @@
 #include "server/service/hourly_counts.h"
 #include "server/service/read_scheduler.h"
 #include "server/service/reads.h"
+#include "server/service/row_index_builder.h"
 #include "storage/kv.h"
 #include "storage/logstore.h"
 
@@ -179,6 +180,7 @@ struct node {
 
     struct sights sights;
     struct party_index index;
+    struct row_index_builder row_index_builder;
     struct sessions sessions;
     struct security_log security_log;
     struct looks looks;

@@ -12,7 +12,7 @@ enum {
     FORMAT = 1,
     GENERATIONS = 2,
     BLOCK_HASH_SIZE = 32,
-    STEP_ROWS = 128,
+    STEP_ROWS = 64,
     STEP_BYTES = 64 << 10,
 };
 

@@ -27,7 +27,7 @@ struct party_index {
     uint64_t retry_ns;     /* loop time before which it stays closed */
     uint64_t examined;     /* rows and records that reads have judged, with or without it */
     bool wanted;           /* a read has asked for it */
-    struct loop_task task; /* builds this and the row index (server/service/indexed.h) */
+    struct loop_task task; /* builds it (server/service/indexed.h) */
     uint32_t step_records; /* how many fill a step, judging by the last one */
     uint64_t in_use_until_ns;
     uint64_t removed_for; /* the height of the last sweep after which it was deleted */

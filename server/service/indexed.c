@@ -1,11 +1,8 @@
 #include "server/service/indexed.h"
 
 #include "base/cursor.h"
-#include "base/log.h"
 #include "ledger/query/pages.h"
-#include "ledger/state/row_index.h"
 #include "server/access/candidates.h"
-#include "server/failure.h"
 #include "server/parts.h"
 
 enum {
@@ -13,39 +10,14 @@ enum {
     GAP_MAX = 8, /* records between two candidates: reading them is cheaper than a seek */
 };
 
-static bool builds_rows(const struct node *n)
-{
-    return n->ledger != NULL && row_index_is_building(n->ledger) && n->failure[0] == '\0' &&
-           n->failing[0] == '\0';
-}
-
-/* False: there is nothing to do, or it has to wait for the next second. */
-static bool build_rows(struct node *n)
-{
-    struct errtext why;
-    if (!builds_rows(n) || !party_index_has_space(n) || checkpoint_pauses(n) || kv_busy(n->kv)) {
-        return false;
-    }
-    if (failed(row_index_build(n->ledger, &why))) {
-        node_fail_as_leader(n, "the row index cannot be built: %s", why.text);
-        return false;
-    }
-    if (!row_index_is_building(n->ledger)) {
-        log_info("this node has built its row index");
-    }
-    return true;
-}
-
-/* One step of the row index in each turn, so that a list never waits for more. */
-static void run_steps(struct loop_task *task)
+static void index_records(struct loop_task *task)
 {
     struct node *n = task->ctx;
     if (!lane_enter(n, task, true)) {
         return;
     }
-    const bool built = build_rows(n);
     bool more = true;
-    while (!built && more && !lane_over(n)) {
+    while (more && !lane_over(n)) {
         more = party_index_step(n);
     }
     lane_leave(n, task, more);
@@ -53,12 +25,12 @@ static void run_steps(struct loop_task *task)
 
 void indexed_init(struct node *n)
 {
-    loop_task_init(&n->index.task, run_steps, n);
+    loop_task_init(&n->index.task, index_records, n);
 }
 
 void indexed_second(struct node *n)
 {
-    if (n->index.wanted || builds_rows(n)) {
+    if (n->index.wanted) {
         loop_post(n->loop, &n->index.task);
     }
 }

@@ -6,7 +6,7 @@
 #include "server/access/access_control.h"
 #include "server/service/row_search.h"
 
-/* Builds the row index and maintains the party index, in turns with long reads. */
+/* Maintains the party index, in turns with long reads. */
 void indexed_init(struct node *n);
 void indexed_second(struct node *n);
 

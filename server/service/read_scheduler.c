@@ -80,14 +80,17 @@ bool lane_over(const struct node *n)
     return clock_monotonic_ns(&n->clock) >= n->lane.until_ns;
 }
 
+uint64_t lane_pause_ns(struct node *n, uint64_t worked_ns)
+{
+    const uint64_t rest = somebody_writes(n) ? LANE_REST * worked_ns : 0;
+    return rest < LANE_REST_NS_MAX ? rest : LANE_REST_NS_MAX;
+}
+
 void lane_leave(struct node *n, struct loop_task *task, bool more)
 {
     struct lane *lane = &n->lane;
     uint64_t now = clock_monotonic_ns(&n->clock);
-    if (somebody_writes(n)) {
-        uint64_t rest = LANE_REST * (now - lane->entered_ns);
-        lane->closed_until_ns = now + (rest < LANE_REST_NS_MAX ? rest : LANE_REST_NS_MAX);
-    }
+    lane->closed_until_ns = now + lane_pause_ns(n, now - lane->entered_ns);
     if (more) { /* behind those that wait already */
         lane->waiting[lane->waiting_count++] = task;
     }

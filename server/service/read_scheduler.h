@@ -15,7 +15,7 @@
 
 struct node;
 
-enum { LANE_TASKS = 4 }; /* long queries, watchers, decisions, the indexes */
+enum { LANE_TASKS = 4 }; /* long queries, watchers, decisions, the party index */
 
 struct lane {
     struct loop_task *waiting[LANE_TASKS]; /* whose turn it is first */
@@ -34,6 +34,9 @@ bool lane_enter(struct node *n, struct loop_task *task, bool any);
 bool lane_over(const struct node *n);
 /* After lane_enter said yes. more: the task has something left, and comes again in its turn. */
 void lane_leave(struct node *n, struct loop_task *task, bool more);
+
+/* The pause that writes need after so much other work; 0 if there are none. */
+uint64_t lane_pause_ns(struct node *n, uint64_t worked_ns);
 
 /* A block was applied: somebody writes. */
 void lane_written(struct node *n);
