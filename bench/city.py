@@ -252,7 +252,8 @@ def run(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
     bench = harness.Bench(args.build, os.path.join(outer.folder, "city"))
     bench.level = max(args.level, 3)
     os.mkdir(bench.folder)
-    with mock.patch.dict(os.environ):  # later suites must not inherit the clock
+    # Later suites must not inherit the clock. In one session, the threads' priorities take effect.
+    with mock.patch.dict(os.environ, CONCORDAT_LAB_ONE_SESSION="1"):
         try:
             with contextlib.redirect_stdout(io.StringIO()):  # the test helpers print their checks
                 city = City(bench, wall_clock.Clock(args.build, bench.folder), args)

@@ -24,10 +24,13 @@ def start_node(lab: Lab, name: str) -> None:
     node = lab.node(name)
     if lab.pid(name):
         raise Failure(f"{name} runs already (pid {lab.pid(name)})")
+    # Linux shares the CPU equally among sessions (autogroup), whatever their threads' priorities. So
+    # one node's background work would delay the others' answers, as it cannot on separate machines.
+    own_session = "CONCORDAT_LAB_ONE_SESSION" not in os.environ
     with open(lab.path(name, "log.txt"), "ab") as log:
         process = subprocess.Popen(
             [*node.get("within", []), *command_line(lab, name)],
-            stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True,
+            stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=own_session,
             env=dict(os.environ, **lab.facts.get("environment", {})))
     node["pid"], node["started"] = process.pid, start_time(process.pid)
     lab.save()
