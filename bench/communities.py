@@ -139,5 +139,5 @@ def suite_communities(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
                              for key in ("seconds", "cpu_s"))
         yield {"figure": "ratio to the earlier build", "what": what, "ratio": ratios[what],
                "cpu_ratio": cpu, "summary": f"time {ratios[what]}, CPU {cpu}"}
-    if args.communities >= RATIO_COMMUNITIES_MIN and ratios["restart a node"] > RESTART_RATIO_MAX:
-        raise Trouble(f"a restart takes {ratios['restart a node']} of the earlier build's time")
+    if args.communities >= RATIO_COMMUNITIES_MIN and max(ratios.values()) > RESTART_RATIO_MAX:
+        raise Trouble(f"a restart takes {max(ratios.values())} of the earlier build's time")

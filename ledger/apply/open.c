@@ -207,6 +207,7 @@ static err load(struct ledger *l, struct errtext *reterr)
     TRY(tiles_load(l->tiles, &l->head, reterr));
     TRY(accounts_load(&l->accounts, reterr));
     compile_used_contracts(l);
+    l->contracts.unflushed_bytes = 0; /* every start compiles these, with or without a flush */
     return err_ok();
 }
 

@@ -62,6 +62,7 @@ static const struct ledger_contract *compiled(const struct contracts *c,
         entry->is.program = program;
         entry->program_pages = make_evictable(c, rules_program_pages(program));
         entry->compilations++;
+        ((struct contracts *)(uintptr_t)c)->unflushed_bytes += entry->is.text.size;
     }
     spill_touch(entry->text_pages);
     spill_touch(entry->program_pages);

@@ -18,7 +18,8 @@
 /* Calls of contracts_trim, so blocks or seconds, for which an unused program is kept at least. */
 enum { CONTRACTS_IDLE_TRIMS = 4096 };
 
-/* A killed node compiles and tests the unflushed texts again; so many take about half a second. */
+/* A killed node compiles again what its unflushed blocks have deployed, or were the first to use.
+ * So many bytes of text take about half a second. */
 enum { CONTRACTS_UNFLUSHED_BYTES_MAX = 1 << 20 };
 
 struct contract_names {
@@ -54,7 +55,7 @@ struct contracts {
     struct spill *spill;             /* not owned; may be NULL */
     struct contract_entry *list;     /* owned; by name, then version */
     size_t count, capacity, trims;
-    size_t unflushed_bytes; /* of the texts deployed since contracts_committed began a flush */
+    size_t unflushed_bytes; /* of the texts compiled since contracts_committed began a flush */
 };
 
 void contracts_init(struct contracts *c, struct kv *kv, const struct measures *measures,
