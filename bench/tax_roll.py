@@ -27,7 +27,17 @@ CONTRACT, OFFICE, ZONE = "tax.town", "pmo.roquefort", "Europe/Paris"
 RATE_PPM, ALLOWANCE_CENTS = 1375, 2500000
 LETTERS_PER_FILE = 1000
 GROWTH_MAX = 1.2  # of the CPU per row, from one roll to the next
+PRINTING = "print the notices"
 ACCOUNT = play_bank.iban("FR", 0)
+
+
+def rocksdb_cpu_ns(pid: int) -> int:
+    total = 0
+    for thread in Path(f"/proc/{pid}/task").iterdir():
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):  # other threads may end
+            if (thread / "comm").read_text().startswith("rocksdb"):
+                total += int((thread / "schedstat").read_text().split()[0])
+    return total
 
 
 class Bill(NamedTuple):
@@ -73,14 +83,27 @@ class Office:
         return commands.ru_utime + commands.ru_stime + sum(
             case_reads.cpu_ns(self.bench.lab.pid(node)) for node in self.bench.nodes) / 1e9
 
+    def storage_cpu_s(self) -> float:
+        """The part of it that the nodes' flushes and compactions take."""
+        return sum(rocksdb_cpu_ns(self.bench.lab.pid(node)) for node in self.bench.nodes) / 1e9
+
     def measure(self, what: str, *arguments: object) -> Any:
-        began, cpu = time.monotonic(), self.cpu_s()
+        began, cpu, storage = time.monotonic(), self.cpu_s(), self.storage_cpu_s()
         result = self.run(*arguments)
-        seconds, cpu = time.monotonic() - began, self.cpu_s() - cpu
+        seconds, storage = time.monotonic() - began, self.storage_cpu_s() - storage
+        cpu = self.cpu_s() - cpu - storage
         self.figures.append({
             "figure": f"tax, {len(self.bills)} rows", "what": what, "seconds": round(seconds, 2),
-            "cpu_s": round(cpu, 2), "summary": f"{seconds:.1f} s, {cpu:.1f} s of CPU"})
+            "cpu_s": round(cpu, 2), "storage_cpu_s": round(storage, 2),
+            "summary": f"{seconds:.1f} s, {cpu:.1f} s of CPU and {storage:.1f} s for storage"})
         return result
+
+    def costs(self) -> dict[str, float]:
+        """A compaction rewrites what all earlier steps have stored, at some moment of a later one.
+        So it counts for the steps that write, together."""
+        steps = {figure["what"]: figure["cpu_s"] for figure in self.figures}
+        writing = sum(cpu for what, cpu in steps.items() if what != PRINTING)
+        return steps | {"writing, with storage": writing + self.storage_cpu_s()}
 
     def deploy(self) -> None:
         settings, source = self.folder / "tax.yaml", self.folder / "tax.rules"
@@ -120,7 +143,7 @@ class Office:
         assert self.balance(f"revenue[land,{self.new_year.year}]") == self.total, "wrong revenue"
 
     def notify(self) -> None:
-        report = self.measure("print the notices", "letters", "tax-notice", CONTRACT, self.people,
+        report = self.measure(PRINTING, "letters", "tax-notice", CONTRACT, self.people,
                               "--lang=en", "--pdf", self.folder / "notices.pdf")
         files = report["files"]
         for index in {0, len(files) - 1}:
@@ -168,14 +191,14 @@ def suite_tax(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object
             for office in offices:
                 step(office)
                 yield office.figures[-1]
-    for small, large in zip(offices, offices[1:]):
-        yield from compare(small, large)
+        for small, large in zip(offices, offices[1:]):
+            yield from compare(small, large)
 
 
 def compare(small: Office, large: Office) -> Iterator[dict[str, object]]:
     rows = len(large.bills) / len(small.bills)
-    ratios = {first["what"]: round(second["cpu_s"] / first["cpu_s"], 1)
-              for first, second in zip(small.figures, large.figures)}
+    before = small.costs()
+    ratios = {what: round(cpu / before[what], 1) for what, cpu in large.costs().items()}
     for what, ratio in ratios.items():
         yield {"figure": f"tax, {rows:g} times the rows", "what": what, "ratio": ratio,
                "summary": f"{ratio} times the CPU"}
