@@ -24,8 +24,8 @@ def start_node(lab: Lab, name: str) -> None:
     node = lab.node(name)
     if lab.pid(name):
         raise Failure(f"{name} runs already (pid {lab.pid(name)})")
-    # Linux shares the CPU equally among sessions (autogroup), whatever their threads' priorities. So
-    # one node's background work would delay the others' answers, as it cannot on separate machines.
+    # Linux shares the CPU equally among sessions (autogroup), whatever their threads' priorities.
+    # One node's background work then delays the others' answers, as it cannot on its own machine.
     own_session = "CONCORDAT_LAB_ONE_SESSION" not in os.environ
     with open(lab.path(name, "log.txt"), "ab") as log:
         process = subprocess.Popen(
