@@ -11,6 +11,7 @@ import json
 import random
 import re
 import resource
+import statistics
 import subprocess
 import time
 import zoneinfo
@@ -176,10 +177,11 @@ class Office:
 
 
 def suite_tax(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
-    """The rolls take each step in turn, since a machine's speed drifts from minute to minute."""
+    """A machine's speed drifts within a minute, and a small roll's step takes seconds. So the rolls
+    take each step in turn, and each smaller one runs twice: before the largest, and after it."""
     offices = []
     with contextlib.ExitStack() as labs:
-        for index, rows in enumerate(args.rolls):
+        for index, rows in enumerate([*args.rolls, *reversed(args.rolls[:-1])]):
             bench = harness.Bench(args.build, f"{outer.folder}/tax-{index}")
             bench.level, bench.strict_reads = max(args.level, 3), True
             labs.callback(bench.down)
@@ -191,14 +193,20 @@ def suite_tax(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object
             for office in offices:
                 step(office)
                 yield office.figures[-1]
-        for small, large in zip(offices, offices[1:]):
-            yield from compare(small, large)
+        costs = {rows: mean_costs([office for office in offices if len(office.bills) == rows])
+                 for rows in args.rolls}
+    for small, large in zip(args.rolls, args.rolls[1:]):
+        yield from compare(large / small, costs[small], costs[large])
 
 
-def compare(small: Office, large: Office) -> Iterator[dict[str, object]]:
-    rows = len(large.bills) / len(small.bills)
-    before = small.costs()
-    ratios = {what: round(cpu / before[what], 1) for what, cpu in large.costs().items()}
+def mean_costs(offices: list[Office]) -> dict[str, float]:
+    runs = [office.costs() for office in offices]
+    return {what: statistics.mean(run[what] for run in runs) for what in runs[0]}
+
+
+def compare(rows: float, small: dict[str, float],
+            large: dict[str, float]) -> Iterator[dict[str, object]]:
+    ratios = {what: round(cpu / small[what], 1) for what, cpu in large.items()}
     for what, ratio in ratios.items():
         yield {"figure": f"tax, {rows:g} times the rows", "what": what, "ratio": ratio,
                "summary": f"{ratio} times the CPU"}
