@@ -399,9 +399,10 @@ def notices(mail: Mail) -> None:
     ask(story, care.OFFICE, care.CITY)
     equal(recipients(mail.once()), ["city@ville.example"], "a signer's request goes to a mailbox")
     story.run("contract", "pause", care.CARE)
-    check(not mail.once(remind_days=28), "a paused service reminds nobody")
+    days = 28 + 7  # the holder has four weeks, and a term that ends on a day off is extended
+    check(not mail.once(remind_days=days), "a paused service reminds nobody")
     story.run("contract", "resume", care.CARE, "--grace", "0")
-    equal(recipients(mail.once(remind_days=28)), ["parent@home.example"],
+    equal(recipients(mail.once(remind_days=days)), ["parent@home.example"],
           "a near deadline of an old row causes a notice, to the child's parent")
 
 
