@@ -80,6 +80,16 @@ def build_options(build):
     return {o["name"]: o["value"] for o in options if o["name"] in wanted}
 
 
+def unlike_builds(ours: str, theirs: str) -> str | None:
+    """Why a ratio of these two would compare compilers' settings, if it would."""
+    mine, other = build_options(ours), build_options(theirs)
+    for name in "optimization", "b_sanitize":
+        if name in mine and name in other and mine[name] != other[name]:
+            return (f"{ours} is built with {name}={mine[name]}, but {theirs} with {other[name]}; "
+                    "`tests/compat/released --optimized COMMIT` builds a release with -O2")
+    return None
+
+
 def git_revision():
     done = subprocess.run(["git", "-C", ROOT, "describe", "--always", "--dirty"],
                           capture_output=True, text=True)
