@@ -310,6 +310,24 @@ static void test_used_contracts_are_compiled_at_the_start(void **state)
     assert_non_null(w.ledger->contracts.list[0].is.program);
 }
 
+/* A killed node compiles for its unflushed blocks again, so their number must stay small. */
+static void test_compilations_lead_to_a_flush(void **state)
+{
+    (void)state;
+    struct ledger_contract tiny;
+    assert_string_equal(decide("contract_deploy", council_contract(&w, 1)), "");
+    world_restart(&w);
+    struct contracts *contracts = &w.ledger->contracts;
+    assert_int_equal(contracts->unflushed_bytes, 0);
+    assert_true(ledger_contract_find(w.ledger, bytes_text("test.tiny"), 1, &tiny));
+    assert_int_equal(contracts->unflushed_bytes, tiny.text.size);
+    (void)world_apply(&w, NULL, 0);
+    assert_int_equal(contracts->unflushed_bytes, tiny.text.size);
+    contracts->unflushed_bytes = CONTRACTS_UNFLUSHED_BYTES_MAX;
+    (void)world_apply(&w, NULL, 0);
+    assert_int_equal(contracts->unflushed_bytes, 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -317,6 +335,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_the_cache_is_bounded, up, down),
         cmocka_unit_test_setup_teardown(test_remedies_begin_at_level_3, up, down),
         cmocka_unit_test_setup_teardown(test_used_contracts_are_compiled_at_the_start, up, down),
+        cmocka_unit_test_setup_teardown(test_compilations_lead_to_a_flush, up, down),
         cmocka_unit_test_setup_teardown(test_evicted_programs_stay_usable, up, down),
         cmocka_unit_test_setup_teardown(test_programs_stay_in_memory_without_a_file, up, down),
         cmocka_unit_test_setup_teardown(test_officers_have_room, up, down),
