@@ -32,6 +32,7 @@ const euros = (page, value, more) => new Intl.NumberFormat(page.lang, { style: "
 
 let stage;
 let ledger;
+let enteredOn; // the day on which the agreements were recorded
 
 const open = (party, lang, at = `#/cases/${CARE}`) => stage.signIn(party, { lang, at, zone: ZONE, viewport: VIEWPORT });
 const submit = (signers, contract, event, args) => {
@@ -96,6 +97,7 @@ async function setUp() {
     await submit(NORTH, CARE, "set_opening", { id: `B${no}`, amount: "1200 EUR", paid_through: dayOf(-2, 0) });
     await submit(NORTH, DOCUMENTS, "enter_agreement", { id: `A${no}`, no: 1, holder, caregiver: ELS, since: dayOf(-6), seal: hash(), ...TERMS });
   }
+  enteredOn = today();
   await submit(COURT, MANDATES, "note_death", { holder: PIET, died: dayOf(-1, 20) });
   const list = ["party,name,visible to", ...Object.entries(names).map(([party, name]) => `${party},${name},${party in PEOPLE ? "" : "everybody"}`)];
   const file = stage.scratch("people.csv", `${list.join("\n")}\n`);
@@ -366,7 +368,7 @@ async function rejectedCorrection(first, second) {
 
 async function caregiver() {
   const els = await open(ELS, "nl", "#/care");
-  await els.sees("care.todo.before", { day: written(els, today(), { dateStyle: "long" }) });
+  await els.sees("care.todo.before", { day: written(els, enteredOn, { dateStyle: "long" }) });
   await expect(els.locator("main")).not.toContainText(els.t("care.todo.send").split("{")[0]);
   await look(els, "24-caregiver");
   stage.ok("a caregiver is not asked for months from before the import");

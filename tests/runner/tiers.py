@@ -138,7 +138,7 @@ APPLICATIONS = [
     "directory_edits", "directory_lists", "directory_signed", "caseload_import",
     "issued_documents", "issued_advices", "care_upgrade", "care_apply", "care_recalculation",
     "care_funders_upgrade",
-    "care_hours",
+    "care_hours", "mail_service", "import_files_rare", "pages_upgrade_guide",
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
     "many_notices",

@@ -132,7 +132,8 @@ def changes_are_differences(bench, scheme, today):
     check(any("care recalculate" in line for line in result["next"]), "it names the next step")
     equal(rows(scheme, scheme.registers, "cap", north)["Wlz/informal/2024-01-01"]["rate"],
           "24.50 EUR/h", "the past rate is corrected")
-    check(rows(scheme, scheme.registers, "officer", north)["town.north.o4"]["until"] < str(today),
+    now = datetime.datetime.now(zoneinfo.ZoneInfo("Europe/Amsterdam")).date()  # past midnight?
+    check(rows(scheme, scheme.registers, "officer", north)["town.north.o4"]["until"] < str(now),
           "the unlisted officer's appointment has ended")
 
 

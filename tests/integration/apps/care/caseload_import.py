@@ -365,7 +365,7 @@ def merger(north, south):
     bench.run("submit", scheme.registers, "merge_funders", f"--arg=who={south.party}",
               f"--arg=followed_by={north.party}", "--as", board, profile=scheme.profile(board))
     bench.run("submit", scheme.agreements, "end_entitlement", "--arg=type=approval of agreements",
-              f"--arg=who={south.party}", f"--arg=since={day(0)}",
+              f"--arg=who={south.party}", f"--arg=since={datetime.datetime.now(ZONE).date()}",
               f"--arg=followed_by={north.party}", "--as", board, profile=scheme.profile(board))
     check("several funders" in hours(north, ["1001;;"], code=2).stderr,
           "after a merger, hours under a number that both have are refused")
