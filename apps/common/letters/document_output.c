@@ -63,16 +63,21 @@ const char *output_stem(struct arena *a, const char *name)
     return arena_text(a, buf_bytes(&stem));
 }
 
-err output_make_folder(const char *path, struct errtext *reterr)
-{
-    return path == NULL || mkdir(path, 0700) == 0 || errno == EEXIST
-               ? err_ok()
-               : err_fail(reterr, ERR_IO, "cannot make %s: %s", path, strerror(errno));
-}
-
 static err cannot_write(const char *path, struct errtext *reterr)
 {
     return err_fail(reterr, ERR_IO, "cannot write %s: %s", path, strerror(errno));
+}
+
+err output_make_folder(const char *path, struct errtext *reterr)
+{
+    if (path == NULL || mkdir(path, 0700) == 0) {
+        return err_ok();
+    }
+    if (errno != EEXIST) {
+        return err_fail(reterr, ERR_IO, "cannot make %s: %s", path, strerror(errno));
+    }
+    /* Now, since a document is archived before it is written. */
+    return access(path, W_OK) == 0 ? err_ok() : cannot_write(path, reterr);
 }
 
 static err check_not_input(const char *path, const char *input, struct errtext *reterr)

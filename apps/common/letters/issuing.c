@@ -130,7 +130,9 @@ static void print_notices(struct issuing *run)
                            "months without use; ask for a new one",
         [ISSUING_REPLACED] = "issued in a new version, in place of one that is lost or void",
         [ISSUING_REISSUED] = "issued in a new version; the earlier one stays in the archive",
-        [ISSUING_INCOMPLETE] = "incomplete, and therefore not archived",
+        [ISSUING_INCOMPLETE] =
+            "incomplete, and therefore not archived; add the missing details and "
+            "try again",
         [ISSUING_UNCONFIRMED] = "not issued, because the issuer's changed account is waiting or "
                                 "disputed; see `concordat directory list-waiting`",
         [ISSUING_FOREIGN] = "not taken from the archive, which only the issuer and the recipient "
@@ -141,10 +143,6 @@ static void print_notices(struct issuing *run)
             complain(EXIT_DONE, "%s: %s", name_list_text(&run->notices[i], &run->arena), TEXTS[i]);
         }
     }
-    if (run->request.reissue &&
-        run->notices[ISSUING_REISSUED].count + run->notices[ISSUING_REPLACED].count == 0) {
-        complain(EXIT_DONE, "nothing was reissued: the list has no other, complete details");
-    }
 }
 
 err issuing_finish(struct issuing *run)
@@ -152,8 +150,13 @@ err issuing_finish(struct issuing *run)
     struct unsigned_requests unsent = {.count = 0};
     const bool deferred = run->request.unsigned_seals;
     err e = err_ok();
+    run->finished = true;
     if (run->request.writes) {
         print_notices(run);
+        if (run->request.reissue &&
+            run->notices[ISSUING_REISSUED].count + run->notices[ISSUING_REPLACED].count == 0) {
+            complain(EXIT_DONE, "nothing was reissued: the list has no other, complete details");
+        }
         e = archive_seal(&run->archive, deferred ? &unsent : NULL);
     }
     /* Callers of the released jobs expect only documents. */
@@ -166,6 +169,14 @@ err issuing_finish(struct issuing *run)
 
 void issuing_done(struct issuing *run)
 {
+    /* The next run only reprints these, and would not say that they are new. */
+    if (!run->finished && run->issued > 0 && run->archive.as_issuer) {
+        print_notices(run);
+        complain(EXIT_DONE,
+                 "documents issued before the failure: %zu; the next run reprints them and issues "
+                 "the rest",
+                 run->issued);
+    }
     dues_free(run->dues);
     archive_done(&run->archive);
     issuer_list_done(&run->list);

@@ -4,7 +4,9 @@
 #include <stdlib.h>
 
 #include "base/mem.h"
+#include "base/progress.h"
 #include "base/require.h"
+#include "cli/common/command.h"
 
 enum {
     GROUP_LETTERS = 50, /* synced together; their PDF files are in memory meanwhile */
@@ -33,6 +35,7 @@ struct letter_queue {
     bool parallel; /* once it is, this process renders nothing */
     struct render_workers *own_files, *volumes;
     struct arena files; /* of one group */
+    struct progress progress;
 };
 
 static size_t smaller(size_t a, size_t b)
@@ -52,6 +55,8 @@ struct letter_queue *letter_queue_new(struct issuing *run, struct document_outpu
     q->letters = mem_resize(NULL, q->capacity, sizeof *q->letters);
     q->documents = mem_resize(NULL, q->capacity, sizeof *q->documents);
     arena_init(&q->files, FILES_BYTES_MAX);
+    progress_begin(&q->progress, "letters", 0,
+                   run->request.law->session->given->json || run->folder.in_job);
     return q;
 }
 
@@ -139,6 +144,9 @@ static err write_waiting(struct letter_queue *q, bool whole)
     err e = q->parallel && q->count > 0 ? start_workers(q, printed) : err_ok();
     for (size_t first = 0; first < q->count && !failed(e); first += GROUP_LETTERS) {
         e = write_group(q, first, smaller(first + GROUP_LETTERS, q->count), printed);
+        if (q->count > GROUP_LETTERS) {
+            progress_show(&q->progress, output_count(q->output), "");
+        }
     }
     render_workers_stop(q->own_files);
     render_workers_stop(q->volumes);
@@ -176,6 +184,7 @@ err letter_queue_finish(struct letter_queue *q, err so_far)
 {
     const struct errtext cause = *q->why;
     err e = write_waiting(q, !failed(so_far));
+    progress_end(&q->progress, output_count(q->output), "");
     if (failed(so_far)) {
         *q->why = cause;
         e = so_far;

@@ -75,6 +75,13 @@ def scenario(bench: Any, _args: Any) -> None:
     check(not (office.folder / "lost/all.pdf").exists(), "without a print file")
     equal(written(office, "lost", CORES), alone, "the next run reprints the same")
 
+    (office.folder / "blocked/each" / f"notice-{office.bills[2].id}.pdf").mkdir(parents=True)
+    command = start(office, "blocked", CORES)
+    _, said = command.communicate(timeout=600)
+    check(command.returncode > 0 and "cannot write" in said, f"a blocked file fails it: {said}")
+    check(f"documents issued before the failure: {len(archived(office, 'blocked'))};" in said,
+          f"and it says what it has issued: {said}")
+
 
 if __name__ == "__main__":
     harness.main(scenario)
