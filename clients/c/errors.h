@@ -39,7 +39,7 @@ bool error_unless_text(struct concordat_error **error, const char *text, const c
 bool error_unless_zero(struct concordat_error **error, const void *const reserved[], size_t size);
 
 #define REMEDY_REUSED_ID                                                                           \
-    "check the first request with concordat_outcome_of: a retry under a new request id would be "  \
-    "recorded twice"
+    "check the first request with concordat_outcome_of: if it was accepted, a retry under a "      \
+    "new request id would be recorded twice"
 
 #endif

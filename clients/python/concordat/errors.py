@@ -121,8 +121,8 @@ REFUSALS: dict[str, tuple[type[Refused], str]] = {
     "EXPIRED": (Expired, "it can never enter: prepare a new request with the same id and a later "
                          "not_after"),
     "UNKNOWN_KEY": (UnknownParty, REGISTER),
-    "REQUEST_ID_REUSED": (ReusedId, "check the first request with ledger.outcome(id): a retry "
-                                    "under another id would be recorded twice"),
+    "REQUEST_ID_REUSED": (ReusedId, "check the first request with ledger.outcome(id): if it was "
+                                    "accepted, a retry under another id would be recorded twice"),
     "OTHERS_DATA": (OthersData, "use the profile of an institution or person whom it concerns, or "
                                 "have the institutions grant read access"),
     "NOT_FOUND": (NotFound, "check the name, id or position"),

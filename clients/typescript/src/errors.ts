@@ -100,7 +100,7 @@ const REFUSALS: Record<string, [typeof Refused, string]> = {
   UNKNOWN_KEY: [UnknownParty, REGISTER],
   REQUEST_ID_REUSED: [
     ReusedId,
-    "check the first request with ledger.outcome(id): a retry under another id would be recorded twice",
+    "check the first request with ledger.outcome(id): if it was accepted, a retry under another id would be recorded twice",
   ],
   OTHERS_DATA: [
     OthersData,
