@@ -14,6 +14,31 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
+static bool has_several_records(const struct import_row *row)
+{
+    for (void *at = json_object_iter(row->args); at != NULL;
+         at = json_object_iter_next(row->args, at)) {
+        if (json_is_object(json_array_get(json_object_iter_value(at), 1))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Elsewhere the unchanged rows of a corrected file are skipped, and users rely on that. */
+static void warn_of_groups(const struct list_import *m)
+{
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (!row->there && !row->rejected && has_several_records(row)) {
+            complain(EXIT_DONE,
+                     "%s:%llu: this row and others form one event. If you change one of them and "
+                     "import the file again, the unchanged ones are sent again too",
+                     m->path, (unsigned long long)row->at.line);
+            return;
+        }
+    }
+}
+
 static err import(const struct given *g, struct list_command *c)
 {
     const struct list_import_options options = list_import_options_of(g);
@@ -52,6 +77,7 @@ static void report_list(const struct list_import *m, bool check)
             m->rejected > 0 ? rejected_lines(m) : NULL));
         return;
     }
+    warn_of_groups(m);
     show_plain_output();
     for (size_t i = 0; check && i < m->row_count && i < PREVIEW_ROWS; i++) {
         char *args = json_dumps(m->rows[i].args, 0);

@@ -191,10 +191,24 @@ def other_events(bench):
     check("donate" in importer(bench, "club", "give")("a\n", code=2)["stderr"], "events are listed")
 
 
+def lists_of_transfers(bench):
+    """The command of docs/how-to/use/send-many-transfers.md."""
+    bench.run("contract", "deploy", f"{harness.ROOT}/docs/examples/transfer-lists.rules")
+    wages = write(bench, "wages.csv", "debtor,creditor,amount\nmill,lea,12.50\nmill,ines,7.25\n")
+    first, again = (bench.run("request", "import", "transfer.lists", wages, "--event", "pay_all",
+                              "--batch", "2027-01", "--split", profile=bench.role(OFFICE))
+                    for _ in range(2))
+    check("wages.csv:2: this row and others form one event" in first.stderr,
+          "the import says that a corrected file would pay everybody again")
+    check("1 already recorded" in again.stdout and "one event" not in again.stderr,
+          "the same file pays nobody again")
+
+
 def main(bench, _args):
     bench.up(3, election_ms=3000, options=["--strict-reads"])
     bench.run("contract", "deploy", write(bench, "club.rules", CLUB))
-    for part in (repetitions, skipped_rows, replaced_rows, other_events, tax_roll, workbooks):
+    for part in (repetitions, skipped_rows, replaced_rows, other_events, tax_roll, workbooks,
+                 lists_of_transfers):
         part(bench)
 
 
