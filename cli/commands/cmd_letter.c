@@ -45,16 +45,18 @@ static const struct option OPTIONS[] = {
 static void print_summary(const struct given *g, struct letters *l)
 {
     const size_t count = output_count(l->output);
+    const size_t incomplete = l->issuing.notices[ISSUING_INCOMPLETE].count;
     if (l->unaddressed > 0) {
         complain(EXIT_DONE, "letters that lack an address: %zu; the people list has none for %s",
                  l->unaddressed, l->first_unaddressed);
     }
     if (g->json) {
-        show_json_line(json_pack("{sI sI sO sI sI sI}", "letters", (json_int_t)count, "total_cents",
-                                 (json_int_t)l->total_cents, "files", output_files(l->output),
-                                 "issued", (json_int_t)l->issuing.issued, "reprinted",
-                                 (json_int_t)l->issuing.reprinted, "outdated",
-                                 (json_int_t)l->issuing.notices[ISSUING_OUTDATED].count));
+        show_json_line(json_pack("{sI sI sO sI sI sI sI}", "letters", (json_int_t)count,
+                                 "total_cents", (json_int_t)l->total_cents, "files",
+                                 output_files(l->output), "issued", (json_int_t)l->issuing.issued,
+                                 "reprinted", (json_int_t)l->issuing.reprinted, "outdated",
+                                 (json_int_t)l->issuing.notices[ISSUING_OUTDATED].count,
+                                 "incomplete", (json_int_t)incomplete));
         return;
     }
     output_print(l->output);
@@ -64,6 +66,12 @@ static void print_summary(const struct given *g, struct letters *l)
     }
     const bool preview = count > 0 && json_array_size(output_files(l->output)) == 0;
     printf("%s\n", preview ? "; write them with --pdf FILE" : "");
+    if (incomplete > 0 && !preview) {
+        fflush(stdout);
+        complain(EXIT_DONE,
+                 "%zu of them written but not issued: complete them before you post them",
+                 incomplete);
+    }
 }
 
 static err open_output(const struct given *g, struct letters *l)
