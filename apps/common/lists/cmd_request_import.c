@@ -29,13 +29,18 @@ static bool has_several_records(const struct import_row *row)
 static void warn_of_groups(const struct list_import *m)
 {
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
-        if (!row->there && !row->rejected && has_several_records(row)) {
-            complain(EXIT_DONE,
-                     "%s:%llu: this row and others form one event. If you change one of them and "
-                     "import the file again, the unchanged ones are sent again too",
-                     m->path, (unsigned long long)row->at.line);
-            return;
+        if (row->rejected || !has_several_records(row) || (row->there && m->rejected == 0)) {
+            continue;
         }
+        complain(EXIT_DONE,
+                 "%s:%llu: this row and others form one event. Once it is recorded, an import "
+                 "sends them all again if one is changed, added or deleted",
+                 m->path, (unsigned long long)row->at.line);
+        if (m->options.split && m->rejected > 0) {
+            complain(EXIT_DONE, "only some parts are rejected. Correct their rows in place: to "
+                                "add, delete or move a row changes the other parts too");
+        }
+        return;
     }
 }
 

@@ -6,6 +6,8 @@
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 
+enum { SHOWN_ARGS_BYTES_MAX = 2000 }; /* a thousand rows can form one event */
+
 int list_command_open(const struct given *g, struct list_command *ret)
 {
     *ret = (struct list_command){.code = EXIT_USAGE};
@@ -56,7 +58,8 @@ static void print_skipped(const struct list_import *m)
         const bool dated = !m->by_state && row->recorded_ns != 0;
         const char *undated = m->by_state ? "already admitted" : "submitted in the pruned history";
         complain(EXIT_DONE, "%s:%llu: skipped, %s%s: %s", m->path, (unsigned long long)row->at.line,
-                 dated ? "recorded on " : undated, dated ? time : "", args);
+                 dated ? "recorded on " : undated, dated ? time : "",
+                 strlen(args) <= SHOWN_ARGS_BYTES_MAX ? args : "the event that begins here");
         free(args);
     }
     if (m->there > 0 && !m->by_state) {

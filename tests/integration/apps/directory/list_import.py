@@ -202,6 +202,12 @@ def lists_of_transfers(bench):
           "the import says that a corrected file would pay everybody again")
     check("1 already recorded" in again.stdout and "one event" not in again.stderr,
           "the same file pays nobody again")
+    rows = "".join(f"mill,p{n},{n}.00\n" for n in range(1002))  # the first part has a zero
+    large = write(bench, "large.csv", f"debtor,creditor,amount\n{rows}")
+    done = bench.run("request", "import", "transfer.lists", large, "--event", "pay_all", "--split",
+                     code=1, profile=bench.role(OFFICE))
+    check("1 accepted, 1 rejected" in done.stdout and "rows in place" in done.stderr,
+          "it says how to correct a file of which a part was booked")
 
 
 def main(bench, _args):
