@@ -452,6 +452,19 @@ err bank_account_resolve_fees(struct bank_account *a, const char **who)
 
 /* ---- booking ---- */
 
+/* Whether the step takes received money from its `who` by a correction, and not by a return. */
+static bool is_misbooking(const struct match_step *step)
+{
+    int64_t cents = step->booking.cents;
+    for (const struct match_step *s = step; s->with_next; s++) {
+        const bool books_again =
+            s[1].of == NULL && strcmp(s[1].booking.who, step->booking.who) == 0;
+        cents += books_again ? s[1].booking.cents : 0;
+    }
+    return (step->with_next || step->surplus || step->removal) && step->booking.cents < 0 &&
+           cents < 0;
+}
+
 struct bank_tables_event bank_account_event(struct bank_account *a, const struct match *m,
                                             const struct match_step *step)
 {
@@ -469,6 +482,9 @@ struct bank_tables_event bank_account_event(struct bank_account *a, const struct
         e.args = json_pack("{s:s,s:s,s:s,s:s*}", "ref", ref, "of", match_ledger_ref(m, step->of),
                            "booked", day, "return_code",
                            bank_schema_records_returns(program) ? k->return_code : NULL);
+        if (bank_schema_records_misbookings(program) && is_misbooking(step)) {
+            json_object_set_new(e.args, "misbooked", json_true());
+        }
     } else if ((is_purpose(who) || funder != NULL) && bank_schema_books_own(program)) {
         e.action = "bank_own";
         e.funder = funder;

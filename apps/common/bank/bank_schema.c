@@ -50,6 +50,11 @@ bool bank_schema_records_returns(const struct rules_program *p)
     return argument_type(p, "bank_returned", "return_code") != NULL;
 }
 
+bool bank_schema_records_misbookings(const struct rules_program *p)
+{
+    return argument_type(p, "bank_returned", "misbooked") != NULL;
+}
+
 bool bank_schema_records_rejections(const struct rules_program *p)
 {
     return argument_type(p, "bank_withdraw", "return_code") != NULL;

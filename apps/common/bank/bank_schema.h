@@ -28,6 +28,9 @@ bool bank_schema_books_own(const struct rules_program *p);
 bool bank_schema_records_returns(const struct rules_program *p);
 bool bank_schema_records_rejections(const struct rules_program *p);
 
+/* Whether bank_returned tells a correction from a return. */
+bool bank_schema_records_misbookings(const struct rules_program *p);
+
 bool bank_schema_has_recoveries(const struct rules_program *p);
 
 /* The columns of a table that can name a `who`. */

@@ -145,7 +145,7 @@ class Offline(Ledger):
 
     def rebook(self, ref, day, amount, bill):
         self.submit(["bank"], "bank_returned", repeat=True, ref=f"{ref}/1", of=ref,
-                    booked=self.today)
+                    booked=day, misbooked=True)
         self.submit(["bank"], "bank_received", repeat=True, ref=f"{ref}/2", who=bill,
                     amount=eur(amount), booked=day)
 

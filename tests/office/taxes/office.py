@@ -222,11 +222,10 @@ class Office(Books):
         case.waived = wanted
 
     def excuse(self, payers):
-        """The model does not say what a stranger's payment on her bill, or a direct debit that
-        has failed at the bank, costs a payer."""
+        """The model does not say what a direct debit that has failed at the bank costs a payer."""
         for bill in (bill for payer in sorted(payers) for bill in self.bills(payer)):
             if self.charges(bill) > 0:
-                self.ledger.submit(TWO, "waive", id=bill, reason="Our wrong booking")
+                self.ledger.submit(TWO, "waive", id=bill, reason="Failed debit")
                 self.counts["bills whose charges were excused"] += 1
 
     def write_off(self, payer):
@@ -377,9 +376,7 @@ class Payments(Books):
             self.send(returned.payer, day + 9 * DAY, {self.bill_of(order): order.cents}, [])
 
     def wronged(self):
-        failed = {self.holder(order) for order in self.ledger.bank.failed.values()
-                  if order.cents > 0}
-        return failed | {transfer.mistake.other for transfer in self.transfers if transfer.mistake}
+        return {self.holder(order) for order in self.ledger.bank.failed.values() if order.cents > 0}
 
     def paid(self):
         """What each payer has paid on balance, according to the bank."""
