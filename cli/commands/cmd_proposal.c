@@ -18,6 +18,7 @@
 #include "cli/governance/proposal_proof.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/version_review.h"
+#include "ledger/state/level.h"
 #include "rules/rules.h"
 
 #define KEY_OPTION                                                                                 \
@@ -111,21 +112,27 @@ static const struct option SHOW_OPTIONS[] = {
 };
 
 /* Who votes far from the network needs no more than this. */
-static void print_how(const struct session *s, const struct proposal_shown *p,
-                      const struct reader *r)
+static void print_how(struct session *s, const struct proposal_shown *p, const struct reader *r)
 {
     char id[65];
-    hex_encode(bytes_of(s->profile.ledger_id, 32), id);
-    if (p->state == PROPOSAL_STATE_OPEN) {
-        const char *vote = arena_printf(r->arena, "concordat proposal vote %llu yes",
-                                        (unsigned long long)p->number);
-        const char *offline =
-            arena_printf(r->arena,
-                         "%s --ledger %s \\\n"
-                         "    --key INSTITUTION=governance.key --out vote.request",
-                         vote, id);
-        printf("\n%s\n%s\n", vote, TOLD(r, WORD_OFFLINE, offline));
+    char hex[65];
+    uint8_t digest[32];
+    uint32_t level = 0;
+    if (p->state != PROPOSAL_STATE_OPEN) {
+        return;
     }
+    hex_encode(bytes_of(s->profile.ledger_id, 32), id);
+    proposal_digest(p, digest);
+    hex_encode(bytes_of(digest, sizeof digest), hex);
+    const char *vote =
+        arena_printf(r->arena, "concordat proposal vote %llu yes", (unsigned long long)p->number);
+    const bool takes_digest = !failed(session_level(s, &level)) && level >= LEVEL_5;
+    const char *offline = arena_printf(
+        r->arena,
+        "%s --ledger %s \\\n%s"
+        "    --key INSTITUTION=governance.key --out vote.request",
+        vote, id, takes_digest ? arena_printf(r->arena, "    --digest %s \\\n", hex) : "");
+    printf("\n%s\n%s\n", vote, TOLD(r, WORD_OFFLINE, offline));
 }
 
 static err show(struct session *s, uint64_t number, const struct reader *reader)
@@ -326,6 +333,10 @@ static const struct option VOTE_OPTIONS[] = {
      "`concordat submit FILE`",
      false},
     {"ledger", "ID", "ledger ID, for --out and --key without a profile", false},
+    {"digest", "HEX",
+     "count the vote only for the content with this digest, which\n"
+     "`proposal show` prints; requires feature level 5",
+     false},
     {"proof", "FILE",
      "with --out and --policy: sign only if this file of `proposal export`\n"
      "proves the proposal, and show it",
@@ -335,8 +346,25 @@ static const struct option VOTE_OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-/* Shows what the number stands for; DENIED if the file proves another one, or nothing. */
-static err check_proof(const struct given *g, const uint8_t ledger_id[32], uint64_t number,
+struct own_vote {
+    uint64_t number;
+    const char *ballot;
+    bool has_digest;
+    uint8_t digest[32];
+};
+
+static void put_vote(const struct own_vote *vote, struct buf *args)
+{
+    rules_args_put_int(args, "proposal", (int64_t)vote->number);
+    rules_args_put_text(args, "vote", bytes_text(vote->ballot));
+    if (vote->has_digest) {
+        rules_args_put_octets(args, "digest", bytes_of(vote->digest, sizeof vote->digest));
+    }
+}
+
+/* Shows what the number stands for, and binds the vote to that if the ledger's level allows it.
+ * DENIED if the file proves another one, or nothing. */
+static err check_proof(const struct given *g, const uint8_t ledger_id[32], struct own_vote *vote,
                        struct errtext *reterr)
 {
     const char *path = given_value(g, "proof");
@@ -348,14 +376,18 @@ static err check_proof(const struct given *g, const uint8_t ledger_id[32], uint6
     if (!failed(e) && memcmp(proof.ledger_id, ledger_id, sizeof proof.ledger_id) != 0) {
         e = err_fail(reterr, ERR_DENIED, "%s is of another ledger, %s: use that ledger's --profile",
                      path, arena_text(&a, proof.origin));
-    } else if (!failed(e) && proof.proposal.number != number) {
+    } else if (!failed(e) && proof.proposal.number != vote->number) {
         e = err_fail(reterr, ERR_DENIED, "%s is proposal %llu, not %llu", path,
-                     (unsigned long long)proof.proposal.number, (unsigned long long)number);
+                     (unsigned long long)proof.proposal.number, (unsigned long long)vote->number);
     } else if (!failed(e) && !g->json) {
         (void)reader_language(NULL, &reader.language);
         show_plain_output();
         proposal_proof_print(&proof, &reader);
         putchar('\n');
+    }
+    if (!failed(e) && proof.level >= LEVEL_5) {
+        vote->has_digest = true;
+        proposal_digest(&proof.proposal, vote->digest);
     }
     arena_done(&a);
     return e;
@@ -391,9 +423,10 @@ static err save_vote(const struct given *g, const struct profile *p, const struc
 }
 
 /* Of a profile the ledger's id alone is needed, and keys unless they are given. */
-static int run_save(const struct given *g, uint64_t number, const struct buf *args)
+static int run_save(const struct given *g, struct own_vote *vote)
 {
     struct errtext why;
+    struct buf args;
     struct profile p = {.path = "--ledger"};
     const char *id = given_value(g, "ledger");
     err e = err_ok();
@@ -403,16 +436,23 @@ static int run_save(const struct given *g, uint64_t number, const struct buf *ar
         e = err_fail(&why, ERR_INVALID, "--ledger: 64 hexadecimal digits are expected");
     }
     if (!failed(e) && given_has(g, "proof")) {
-        e = check_proof(g, p.ledger_id, number, &why);
+        e = check_proof(g, p.ledger_id, vote, &why);
     }
     if (!failed(e)) {
-        e = save_vote(g, &p, args, &why);
+        buf_init(&args, 256);
+        put_vote(vote, &args);
+        e = save_vote(g, &p, &args, &why);
+        buf_done(&args);
     }
-    if (!failed(e) && !given_has(g, "proof")) {
+    if (!failed(e) && !vote->has_digest) {
         (void)complain(EXIT_DONE,
-                       "note: this vote counts for whatever has or gets the number %s. If you "
-                       "cannot read the ledger yourself, sign with --proof",
-                       g->arguments[0]);
+                       "note: this vote counts for whatever has or gets the number %s. %s",
+                       g->arguments[0],
+                       given_has(g, "proof")
+                           ? "The exported file says that the ledger is below feature level 5: "
+                             "discard the vote after a recovery"
+                           : "From feature level 5, add the --digest that `proposal show` prints. "
+                             "If you cannot read the ledger yourself, sign with --proof");
     }
     profile_done(&p);
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
@@ -430,14 +470,9 @@ static int run_about(const struct given *g, const char *action, const struct buf
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
 
-static void put_vote(const struct given *g, uint64_t number, struct buf *args)
-{
-    rules_args_put_int(args, "proposal", (int64_t)number);
-    rules_args_put_text(args, "vote", bytes_text(g->arguments[g->argument_count - 1]));
-}
-
 /* One request each, so that a rejected vote does not affect the others. */
-static int send_votes(const struct given *g, const uint64_t *numbers, size_t count)
+static int send_votes(const struct given *g, struct own_vote vote, const uint64_t *numbers,
+                      size_t count)
 {
     struct session s;
     struct signers signers = {.count = 0};
@@ -452,8 +487,9 @@ static int send_votes(const struct given *g, const uint64_t *numbers, size_t cou
         bool prunes = false;
         arena_reset(&s.arena);
         buf_init(&args, 256);
-        put_vote(g, numbers[i], &args);
-        if (strcmp(g->arguments[count], "yes") == 0) {
+        vote.number = numbers[i];
+        put_vote(&vote, &args);
+        if (strcmp(vote.ballot, "yes") == 0) {
             version_review_warn_vote(&s, numbers[i]);
             margin_change_warn_vote(&s, numbers[i]);
             e = history_check_vote(&s, numbers[i], &prunes);
@@ -475,17 +511,24 @@ static int send_votes(const struct given *g, const uint64_t *numbers, size_t cou
 
 static int run_vote(const struct given *g)
 {
-    struct buf args;
     uint64_t numbers[ARGUMENTS_MAX] = {0};
     const size_t count = g->argument_count - 1;
-    const char *vote = g->arguments[count];
+    const char *ballot = g->arguments[count];
+    const char *digest = given_value(g, "digest");
+    struct own_vote vote = {.ballot = ballot, .has_digest = digest != NULL};
     for (size_t i = 0; i < count; i++) {
         if (!read_number(g->arguments[i], &numbers[i])) {
             return EXIT_USAGE;
         }
     }
-    if (strcmp(vote, "yes") != 0 && strcmp(vote, "no") != 0 && strcmp(vote, "abstain") != 0) {
-        return complain(EXIT_USAGE, "'%s': yes, no or abstain is expected", vote);
+    if (strcmp(ballot, "yes") != 0 && strcmp(ballot, "no") != 0 && strcmp(ballot, "abstain") != 0) {
+        return complain(EXIT_USAGE, "'%s': yes, no or abstain is expected", ballot);
+    }
+    if (digest != NULL && failed(hex_decode(bytes_text(digest), vote.digest, sizeof vote.digest))) {
+        return complain(EXIT_USAGE, "--digest: 64 hexadecimal digits are expected");
+    }
+    if (digest != NULL && (count > 1 || given_has(g, "proof"))) {
+        return complain(EXIT_USAGE, "--digest names one proposal, and --proof supplies its own");
     }
     if (given_has(g, "ledger") && !given_has(g, "out")) {
         return complain(EXIT_USAGE, "--ledger goes with --out FILE: a vote is sent by a profile");
@@ -495,16 +538,13 @@ static int run_vote(const struct given *g)
         return complain(EXIT_USAGE, "--proof FILE goes with --policy FILE and --out FILE");
     }
     if (!given_has(g, "out")) {
-        return send_votes(g, numbers, count);
+        return send_votes(g, vote, numbers, count);
     }
     if (count > 1) {
         return complain(EXIT_USAGE, "--out takes one proposal; save each vote to its own file");
     }
-    buf_init(&args, 256);
-    put_vote(g, numbers[0], &args);
-    int code = run_save(g, numbers[0], &args);
-    buf_done(&args);
-    return code;
+    vote.number = numbers[0];
+    return run_save(g, &vote);
 }
 
 const struct command PROPOSAL_VOTE = {

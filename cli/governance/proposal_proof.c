@@ -57,6 +57,8 @@ err proposal_proof_export(struct session *s, uint64_t number, const char *path)
     struct bytes receipt;
     struct record_content content;
     const char *remarks = NULL;
+    uint32_t level = 0;
+    TRY(session_level(s, &level));
     TRY(proposals_ask(s, &(struct list_proposals_request){.number = number, .with_request = true},
                       &r));
     if (r->proposal_count != 1 || r->proposals[0].state != PROPOSAL_STATE_OPEN) {
@@ -75,9 +77,10 @@ err proposal_proof_export(struct session *s, uint64_t number, const char *path)
     TRY(proofs_content(s, position, &content));
     char *encoded = arena_new(&s->arena, base64_length(request.size) + 1, 1);
     base64_encode(request, encoded);
-    json_t *file = json_pack("{s:s,s:o,s:s,s:o,s:o}", "format", FORMAT, "receipt",
-                             show_text(receipt), "request", encoded, "effects",
-                             show_text(content.effects), "remarks", show_text(bytes_text(remarks)));
+    json_t *file =
+        json_pack("{s:s,s:o,s:s,s:o,s:o,s:i}", "format", FORMAT, "receipt", show_text(receipt),
+                  "request", encoded, "effects", show_text(content.effects), "remarks",
+                  show_text(bytes_text(remarks)), "level", (int)level);
     char *text = json_dumps(file, JSON_INDENT(2));
     const err e = proofs_write(path, bytes_text(text), &s->why);
     free(text);
@@ -90,6 +93,7 @@ err proposal_proof_export(struct session *s, uint64_t number, const char *path)
 struct parts {
     struct bytes receipt, request, effects;
     const char *remarks;
+    uint32_t level;
 };
 
 static err read_file(const char *path, struct arena *a, struct bytes *ret, struct errtext *reterr)
@@ -119,7 +123,8 @@ static err read_parts(const char *path, struct arena *a, struct parts *ret, stru
     size_t size = 0;
     *ret = (struct parts){.receipt = bytes_text(text_of(file, "receipt", a)),
                           .effects = bytes_text(text_of(file, "effects", a)),
-                          .remarks = text_of(file, "remarks", a)};
+                          .remarks = text_of(file, "remarks", a),
+                          .level = (uint32_t)json_integer_value(json_object_get(file, "level"))};
     json_decref(file);
     if (!known || failed(base64_decode(encoded, request, &size))) {
         return err_fail(reterr, ERR_INVALID, "%s is no file of `concordat proposal export`", path);
@@ -167,6 +172,7 @@ static err check_parts(const struct verify_trust *trust, const struct parts *par
     ret->origin = arena_copy(a, receipt.head.checkpoint.origin);
     ret->policy_seal = arena_printf(a, "%s", trust->seal);
     ret->remarks = parts->remarks;
+    ret->level = parts->level;
     return take_proposal(&receipt.record, &request->body.events[receipt.record.index],
                          parts->effects, a, &ret->proposal, reterr);
 }

@@ -1,5 +1,5 @@
 /* A proposal with the proof that its number stands for its content, for whoever votes without
- * access to a node. A vote names only a number, and a number is given once.
+ * access to a node.
  *
  *   trust policy --> receipt --> record --> request: the action and its arguments
  *                                       --> effects: the number and the proposer
@@ -19,6 +19,7 @@ struct proposal_proof {
     struct bytes origin;
     const char *policy_seal;
     const char *remarks; /* lines by the host that wrote the file; not proved */
+    uint32_t level;      /* the ledger's, by that host's word; 0: it does not say */
 };
 
 /* Writes the file of an open proposal. Needs an officer's certificate, which reads blocks. */

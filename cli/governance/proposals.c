@@ -9,6 +9,7 @@
 #include "cli/governance/pauses.h"
 #include "cli/governance/predecessors.h"
 #include "cli/governance/sentences.h"
+#include "ledger/governance/proposals.h"
 #include "rules/rules.h"
 
 enum { WHAT_SIZE = 200, VALUE_SHOWN = 60 };
@@ -120,6 +121,11 @@ static enum word state_word(enum proposal_state state)
         break;
     }
     return WORD_UNKNOWN;
+}
+
+void proposal_digest(const struct proposal_shown *p, uint8_t ret[32])
+{
+    ledger_proposal_digest(p->action, p->args, (int64_t)(p->from_ns / NS_PER_S), ret);
 }
 
 const char *proposal_state_name(enum proposal_state state)

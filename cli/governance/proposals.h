@@ -25,6 +25,9 @@ struct bytes proposal_heading(struct bytes text);
 /* The NAME of that line; empty: it has none. */
 struct bytes proposal_contract(struct bytes text);
 
+/* By which a vote names the content, from level 5 on. */
+void proposal_digest(const struct proposal_shown *p, uint8_t ret[32]);
+
 /* "open", "executed", ... */
 const char *proposal_state_name(enum proposal_state state);
 

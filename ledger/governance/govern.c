@@ -77,7 +77,8 @@ static const struct action_form ACTIONS[] = {
      ARG(EPOCH) | ARG(HEIGHT) | ARG(BASE) | ARG(NODES), ARG(AUTHORITIES)},
     {"propose", ACTION_PROPOSE, BY_INSTITUTION, LEVEL_2, govern_propose,
      ARG(ACTION) | ARG(ARGS) | ARG(CLOSES), ARG(FROM) | ARG(NOTE) | ARG(TRIAL) | ARG(AFTER)},
-    {"vote", ACTION_VOTE, BY_INSTITUTION, LEVEL_2, govern_vote, ARG(PROPOSAL) | ARG(VOTE), 0},
+    {"vote", ACTION_VOTE, BY_INSTITUTION, LEVEL_2, govern_vote, ARG(PROPOSAL) | ARG(VOTE),
+     ARG(DIGEST)},
     {"withdraw", ACTION_WITHDRAW, BY_INSTITUTION, LEVEL_2, govern_withdraw, ARG(PROPOSAL), 0},
 };
 enum { ACTIONS_COUNT = sizeof(ACTIONS) / sizeof(ACTIONS[0]) };
@@ -129,13 +130,14 @@ static const struct argument_form ARGUMENTS[ARGS_COUNT] = {
     [ARG_GRACE] = {"grace", RULES_ARG_INT, 0},
     [ARG_EVENT] = {"event", RULES_ARG_TEXT, 0},
     [ARG_AFTER] = {"after", RULES_ARG_INT, 0},
+    [ARG_DIGEST] = {"digest", RULES_ARG_OCTETS, 32},
 };
 
 uint64_t deed_action_arguments(const struct action_form *form, uint32_t level)
 {
     const uint64_t later = (level < LEVEL_3 ? ARG(AUTHORITIES) | ARG(POLICY) : 0) |
                            (level < LEVEL_4 ? ARGS_KEY_ATTRIBUTES : 0) |
-                           (level < LEVEL_5 ? ARG(AFTER) : 0);
+                           (level < LEVEL_5 ? ARG(AFTER) | ARG(DIGEST) : 0);
     return (form->needed | form->optional) & ~later;
 }
 

@@ -99,6 +99,7 @@ enum govern_arg {
     ARG_GRACE,
     ARG_EVENT,
     ARG_AFTER,
+    ARG_DIGEST,
     ARGS_COUNT,
 };
 

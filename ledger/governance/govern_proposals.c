@@ -547,6 +547,17 @@ static bool votable(struct deed *d, struct ledger_proposal *ret)
     return d->clause == NULL;
 }
 
+/* A vote without a digest is for whatever has its number. */
+static bool is_vote_for(const struct deed *d, const struct ledger_proposal *p)
+{
+    uint8_t digest[32];
+    if (d->args[ARG_DIGEST].data == NULL) {
+        return true;
+    }
+    ledger_proposal_digest(p->action, p->args, p->from, digest);
+    return bytes_equal(d->args[ARG_DIGEST], bytes_of(digest, sizeof(digest)));
+}
+
 void govern_vote(struct deed *d)
 {
     struct ledger_proposal p;
@@ -555,10 +566,18 @@ void govern_vote(struct deed *d)
         deed_reject(d, "21.3", "args.vote: yes, no or abstain is expected");
         return;
     }
-    if (votable(d, &p)) {
-        cast_all(d, &p, ballot);
-        settle(d, &p);
+    if (!votable(d, &p)) {
+        return;
     }
+    if (!is_vote_for(d, &p)) {
+        deed_reject(d, "21.4",
+                    "args.digest: the vote was signed for other content than that of proposal "
+                    "%llu; read the proposal, and vote again",
+                    (unsigned long long)p.number);
+        return;
+    }
+    cast_all(d, &p, ballot);
+    settle(d, &p);
 }
 
 void govern_withdraw(struct deed *d)
@@ -623,7 +642,7 @@ bool govern_asks(const struct ledger *l, const struct envelope *e, struct event 
         p.args = d.args[ARG_ARGS];
     } else if (ballot_read(d.args[ARG_VOTE]) != BALLOT_YES || d.numbers[ARG_PROPOSAL] <= 0 ||
                failed(proposal_read(l, (uint64_t)d.numbers[ARG_PROPOSAL], a, &p, &why)) ||
-               p.state != PROPOSAL_OPEN) {
+               p.state != PROPOSAL_OPEN || !is_vote_for(&d, &p)) {
         return true;
     }
     if (!deed_take(&asked, p.action, p.args)) {

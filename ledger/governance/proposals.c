@@ -2,6 +2,7 @@
 
 #include "base/cursor.h"
 #include "base/require.h"
+#include "crypto/sha256.h"
 #include "ledger/state/govern.h"
 #include "ledger/state/state.h"
 #include "ledger/tables/read.h"
@@ -372,4 +373,16 @@ err ledger_query_proposals(const struct ledger *l, const struct ledger_proposals
     }
     *ret = found;
     return err_ok();
+}
+
+void ledger_proposal_digest(struct bytes action, struct bytes args, int64_t from, uint8_t ret[32])
+{
+    struct sha256 hash;
+    sha256_init(&hash);
+    sha256_add_bytes(&hash, bytes_text("concordat/proposal/v1\n"));
+    sha256_add_u64(&hash, (uint64_t)from);
+    sha256_add_u32(&hash, (uint32_t)action.size);
+    sha256_add_bytes(&hash, action);
+    sha256_add_bytes(&hash, args);
+    sha256_end(&hash, ret);
 }

@@ -107,6 +107,10 @@ err ledger_query_proposals(const struct ledger *l, const struct ledger_proposals
                            struct arena *a, struct ledger_proposals *ret,
                            struct errtext *reterr) ERR_MUST_USE;
 
+/* What a proposal asks for, and from when (Unix seconds, or 0). From level 5 on, a vote can name
+ * this besides the number, which a recovery may give to another proposal. */
+void ledger_proposal_digest(struct bytes action, struct bytes args, int64_t from, uint8_t ret[32]);
+
 /* ---- for this folder ---- */
 
 #define PROPOSAL_PREFIX "proposal/" /* of FAMILY_META, then u64 number */

@@ -81,7 +81,7 @@
  * would be left, 11.7 it has a node; propose: clauses of what it asks for, 20.1 nobody votes on
  * that, 20.2 the dates, 20.3 too many are open, 20.4 the note, 20.5 too many texts in one block,
  * 20.6 no month for a trial; vote, withdraw: 21.1 no such proposal, 21.2 nobody votes on it any
- * more, 21.3 no vote; 22.1 another institution's, 22.2 it is agreed; settings: 24.1 there is none
+ * more, 21.3 no vote, 21.4 other content; 22.1 another institution's, 22.2 it is agreed; settings: 24.1 there is none
  * of that name, 24.2 the value, 24.3 it has that value, 24.4 the zone is too far away; 25.1
  * keys_restore: no such institution; measures: 26.1 the line, 26.2 the name is taken, 26.3 there
  * are too many; grants: 27.1 no such party, 27.2 no such contract, 27.3 no such place, 27.4 the

@@ -216,6 +216,7 @@ def outsider_votes(t: TwoHosts) -> None:
         (t.folder / "mixed").write_text(json.dumps({**proof, part: other[part]}))
         check("NOT PROVED" in vote(number, "mixed", 1), f"nor with another proposal's {part}")
     check(f"position = {position}" in vote(number, "proof", 0), "the signer sees the content")
+    check("digest" in t.run("request", "sign", "vote.request"), "and the vote names it")
     t.run("submit", "vote.request")
     erasure = t.json("erasure", "status", position, "--wait", PATIENCE_S)
     equal(sum(node["confirmed"] is not None for node in erasure["nodes"]), 4,

@@ -631,6 +631,46 @@ static void earlier_levels_know_no_predecessors(void **state)
     accepted(w, following(w, 1, deploy(w, 2)));
 }
 
+static struct plan yes_to(struct world *w, uint64_t number, const struct ask *content)
+{
+    uint8_t digest[32];
+    struct buf args;
+    struct plan plan = council_vote(w, serial++, number, "yes");
+    ledger_proposal_digest(bytes_text(content->action), content->args, 0, digest);
+    buf_init(&args, 256);
+    buf_put_bytes(&args, plan.actions[0].args);
+    rules_args_put_octets(&args, "digest", bytes_of(digest, sizeof(digest)));
+    plan.actions[0].args = arena_copy(&w->arena, buf_bytes(&args));
+    buf_done(&args);
+    return by(plan, VILLE);
+}
+
+static void a_vote_with_a_digest_counts_for_no_other_content(void **state)
+{
+    struct world *w = *state;
+    const struct ask read = deploy(w, 1);
+    struct ask postponed = read;
+    postponed.from = 7200;
+    accepted(w, asking(w, ENERGIE, deploy(w, 2)));
+    accepted(w, asking(w, ENERGIE, postponed));
+    accepted(w, asking(w, ENERGIE, read));
+    rejected(w, yes_to(w, 1, &read), "21.4", "other content than that of proposal 1");
+    rejected(w, yes_to(w, 2, &read), "21.4", "other content than that of proposal 2");
+    assert_int_equal(version_of(w), 0);
+    accepted(w, yes_to(w, 3, &read));
+    assert_int_equal(version_of(w), 1);
+}
+
+static void earlier_levels_know_no_digest(void **state)
+{
+    struct world *w = *state;
+    const struct ask read = deploy(w, 1);
+    council_raise(w, 3);
+    council_raise(w, 4);
+    accepted(w, asking(w, ENERGIE, read));
+    rejected(w, yes_to(w, 1, &read), "0.1", "args.digest: not declared");
+}
+
 int main(void)
 {
 #define T(name) cmocka_unit_test_setup_teardown(name, up, down)
@@ -656,6 +696,8 @@ int main(void)
         T5(a_follower_keeps_its_own_dates),
         T5(a_predecessor_is_the_open_end_of_a_chain),
         T(earlier_levels_know_no_predecessors),
+        T5(a_vote_with_a_digest_counts_for_no_other_content),
+        T(earlier_levels_know_no_digest),
         cmocka_unit_test(who_has_left_counts_no_more),
         cmocka_unit_test(the_first_level_knows_no_proposals),
     };
