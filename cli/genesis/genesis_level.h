@@ -5,10 +5,10 @@
 #include "cli/common/command.h"
 #include "proto/genesis.h"
 
-/* Options of the commands that create a genesis. deploy/lab parses "default 4" from the help. */
+/* Options of the commands that create a genesis. deploy/lab parses "default 5" from the help. */
 #define GENESIS_LEVEL_OPTIONS                                                                      \
     {"level", "N",                                                                                 \
-     "initial feature level; default 4, with read access control. Level\n"                         \
+     "initial feature level; default 5, with read access control. Level\n"                         \
      "1, as in release 0.1, has none",                                                             \
      false},                                                                                       \
         {"strict-reads", NULL,                                                                     \
@@ -22,7 +22,7 @@
             false                                                                                  \
     }
 
-enum { GENESIS_LEVEL_DEFAULT = 4 }; /* the newest that is finished */
+enum { GENESIS_LEVEL_DEFAULT = 5 }; /* the newest that is finished */
 
 /* What the options say, instead of what stands there. A finished level gets no mark of a draft.
  * Contracts that are replaced for that level are in the arena. INVALID. */

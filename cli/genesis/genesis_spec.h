@@ -14,7 +14,7 @@
  *
  * measures, officers, parties, contracts, public_reading, head_interval_ms and level may be left
  * out. head_interval_ms is how long a node waits after a signed head of the tree before it signs
- * the next, so how long a receipt takes at most: 100 to 3600000, 1000 if left out. level is 4 if
+ * the next, so how long a receipt takes at most: 100 to 3600000, 1000 if left out. level is 5 if
  * left out; one that is not finished needs "draft": true. Instead of the path of a certificate or
  * public key its text may stand there ("-----BEGIN CERTIFICATE-----...", "ed25519:..."): so the
  * files of `found keys` are descriptions, too, of one institution each. */

@@ -30,10 +30,10 @@
       "read policies that remove inferred rights; keys with a purpose and an expiry, which their " \
       "party changes; pruning, and closing a party; units of area, volume, distance, heat and "    \
       "power; tests of emitted events")                                                            \
-    X(5, "0.5.0", true,                                                                            \
+    X(5, "0.5.0", false,                                                                           \
       "pausing a contract, and cancelling its timers; timers fire within a budget, and yield to "  \
       "other contracts' requests; contracts page through tables with first; secret tables in "     \
-      "read policies; proposals that follow each other")
+      "read policies; proposals that follow each other; votes that name their content")
 
 enum {
 #define LEVEL_ENUM(number, release, draft, brings) LEVEL_##number = (number),

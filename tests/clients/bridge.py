@@ -195,7 +195,6 @@ def ledger_outage(town):
 
 
 def pause(town):
-    town.bench.raise_level("5", "--draft")
     town.bench.run("contract", "pause", CONTRACT)
     town.broker.publish(town.messages("p8", [1]))
     town.bridge.wait_log("is paused")

@@ -411,7 +411,6 @@ def recovery(bench, ledger, copies):
 
 
 def pause(bench, ledger, copies):
-    bench.raise_level("5", "--draft")
     bench.run("contract", "pause", CONTRACT)
     bench.run("timer", "cancel", CONTRACT, "--all")
     bench.run("contract", "resume", CONTRACT, "--grace", "1h")

@@ -46,7 +46,7 @@ def upgrade(office):
     """Programs, feature level, register, and then each contract from its first day."""
     place = office.town
     place.install(town.BUILD)
-    place.bench.raise_level("--draft")
+    place.bench.raise_level()
     place.bench.level, office.templates = 5, TEMPLATES
     office.open_register()
     templates = {name: template for name, (template, _, _) in CONTRACTS.items()}

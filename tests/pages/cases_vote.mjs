@@ -81,7 +81,6 @@ export async function castBallot(stage, page) {
 
 /** `passDeadline` moves the clocks past the close of the vote, but leaves ten minutes. */
 export async function outlastPause(stage, page, passDeadline) {
-  await stage.run("upgrade", "raise", 5, "--draft");
   await page.go(`#/cases/${VOTES}`);
   await page.press(link(page, BATTERY));
   await page.press("vote:event.recast");

@@ -96,7 +96,6 @@ function agree(stage, page, wanted, cause) {
 
 async function pausedContract(stage, page) {
   await stage.run("contract", "deploy", join(stage.root, "contracts/transfer.rules"));
-  await stage.run("upgrade", "raise", 5, "--draft");
   await stage.run("contract", "pause", "transfer.roquefort");
   await agree(stage, page, "degraded", "contract-paused");
   await page.getByRole("term").getByText("transfer.roquefort").waitFor();

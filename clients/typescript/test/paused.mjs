@@ -8,7 +8,6 @@ test("a pause is reported at once, and the same request succeeds after it", asyn
   const ledger = await open();
   const args = { debtor: "anna", creditor: "patient", amount: "1 EUR" };
   const request = await ledger.prepare(KINDS, "pay", args);
-  await operator("command", "upgrade", "raise", "5", "--draft");
   await operator("command", "contract", "pause", KINDS);
   await fails(request.simulate(), Paused, /is paused/);
   await fails(request.send(), Paused, /is paused/);

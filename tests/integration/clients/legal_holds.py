@@ -113,7 +113,7 @@ def without_register(t):
 
 
 def open_register(t):
-    t.bench.raise_level("--draft")
+    t.bench.raise_level()
     deploy(t.bench, "holds", name=HOLDS, effective=FIRST_DAY,
            parties={"custodian_1": OFFICE, "custodian_2": CITY, "archivist_1": COURT})
     t.bench.run("contract", "deploy", write(t.bench, "desk.rules", DESK_RULES))

@@ -152,7 +152,6 @@ class Hands:
         self.bench.run("contract", "deploy", write(self.bench.lab.path("kinds.rules"), text))
 
     def pause_contract(self):
-        self.bench.raise_level("5", "--draft")
         self.bench.run("contract", "pause", "kinds.test")
 
     def resume_contract(self):

@@ -65,7 +65,7 @@ def switching_on(bench, club):
     said = bench.run("contract", "new", club, "--settings", settings, "--uses", "registry.holds",
                      "--out", f"{bench.folder}/second.rules", code=2).stderr
     check("uses.registry.holds: needs feature level 5" in said, "a new contract names the setting")
-    bench.raise_level("5", "--draft")
+    bench.raise_level()
     bench.wait_level()
     check(SETTING not in printed(bench, club), "without a register, the setting is off")
     bench.run("contract", "deploy", new(bench, "holds", "registry.holds"))

@@ -379,4 +379,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, level=5, seed=1, reads=3000, rounds=6, counts=False)
+    harness.main(main, strict_reads=False, seed=1, reads=3000, rounds=6, counts=False)

@@ -446,7 +446,6 @@ def paused(bench, ledger):
     recorded = pay(ledger, "early")
     recorded.send()
     equal(ledger.schema(SHOP).contract.paused_since_s, 0, "a contract runs")
-    bench.raise_level("5", "--draft")
     bench.run("contract", "pause", SHOP)
     request = pay(ledger, "patient")
     for attempt in request.simulate, request.send:

@@ -169,7 +169,7 @@ def one_round(bench: Any) -> None:
     c = Club(bench, "chained")
     c.change(month(6), days=6)
     c.change(month(9), days=9)
-    bench.raise_level("--draft")
+    bench.raise_level()
     c.change(month(3), key(bench.nodes[0]), fee=3)
     numbers = [str(proposal["number"]) for proposal in bench.lines("proposal", "list")]
     equal(len(numbers), 3, "at level 5, one command proposes a version for each period")
@@ -189,4 +189,4 @@ def main(bench: Any, _options: Any) -> None:
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, level=4)

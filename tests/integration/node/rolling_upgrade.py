@@ -132,13 +132,11 @@ def main(bench, args):
             replace_all(bench, old, new, newest)
             for _ in range(bench.level, newest):
                 bench.raise_level()
-            bench.raise_level("--draft")
         finally:
             stop.set()
             acknowledged = load.result()
     transfer_load.level(bench, 60)
-    equal(bench.json("status")["level"], newest + 1,
-          "all nodes have the same digest, at the level of the draft")
+    equal(bench.json("status")["level"], newest, "all nodes have the same digest and level")
     for acks, count in acknowledged.items():
         transfer_load.check_acknowledged(bench, acks, count)
     bench.run("audit", bench.nodes[0], profile=bench.officer(node=bench.nodes[0]))

@@ -194,4 +194,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=5, strict_reads=False)
+    harness.main(main, strict_reads=False)

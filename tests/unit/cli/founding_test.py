@@ -228,7 +228,7 @@ def shown(folder):
 
 
 def levels(folder):
-    """New ledgers begin at level 4, which is finished: asking for a draft leaves no mark."""
+    """New ledgers begin at level 5, which is finished: asking for a draft leaves no mark."""
     def made(*options, **members):
         with open(f"{folder}/genesis.json", encoding="utf-8") as f:
             spec = json.load(f)
@@ -243,9 +243,9 @@ def levels(folder):
             "energie/governance.key", "--sig", f"{name}.sig", cwd=folder)
 
     check(made("--level", "1") == made(level=1) == (1, False), "level 1 is there for who asks")
-    check(made("--draft") == made(level=4, draft=True) == (4, False), "--draft is passed over")
-    check(made("--level", "3") == (3, False), "level 3 is there for founders on release 0.3")
-    check(made() == (4, False), "a description of the first release founds at level 4")
+    check(made("--draft") == made(level=5, draft=True) == (5, False), "--draft is passed over")
+    check(made("--level", "4") == (4, False), "level 4 is there for founders on release 0.4")
+    check(made() == (5, False), "a description of the first release founds at level 5")
     for options, told in ((["--level", "2"], False), ([], True)):
         said = run("genesis", "new", "--from", "level.json", "--out", "told.bin", *options,
                    cwd=folder)
@@ -254,11 +254,11 @@ def levels(folder):
                           cwd=folder, code=2), "an unknown level")
     sign("level")
     with open(f"{folder}/level.bin", "rb") as f:
-        marked = f.read().replace(b"\2\0\0\0\4\0", b"\2\0\0\0\4\1", 1)  # version, level, draft
+        marked = f.read().replace(b"\2\0\0\0\5\0", b"\2\0\0\0\5\1", 1)  # version, level, draft
     with open(f"{folder}/draft.bin", "wb") as f:
         f.write(marked)
     said = run("founding", "show", f"{folder}/draft.bin")
-    check("level 4" in said and "DRAFT" in said, "a document that bears the mark keeps it")
+    check("level 5" in said and "DRAFT" in said, "a document that bears the mark keeps it")
     sign("draft")  # a second ledger with these keys: heads say of which ledger they are
 
 
@@ -293,7 +293,7 @@ def found(folder, secret):
     run(*join, "--level", "1", "--out", "first.bin", cwd=folder)
     out = run(*join, cwd=folder)
     check([json.loads(run("genesis", "show", name, cwd=folder))["level"]
-           for name in ("first.bin", "genesis.bin")] == [1, 4], "level 4, unless it is told")
+           for name in ("first.bin", "genesis.bin")] == [1, 5], "level 5, unless it is told")
     fingerprint = re.search(r"^  ((?:[0-9a-f]{4} ?){8})$", ville, re.M).group(1)
     check(fingerprint in out, "the fingerprint of a file is that of its part of the document")
     with open(f"{folder}/till.rules", "w", encoding="utf-8") as f:

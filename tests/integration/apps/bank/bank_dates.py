@@ -49,7 +49,6 @@ def currency(bench):
 def pause(bench, desk, collector):
     export = ["export", "--due", str(desk.day), "--out", desk.path("paused"),
               "--except", "W-002", "--except", "W-003"]
-    bench.raise_level("5", "--draft")
     bench.run("contract", "pause", TAX)
     check("is paused" in desk.run(*export, profile=collector, code=1).stderr,
           "orders that were recorded before a pause are not exported")

@@ -225,7 +225,7 @@ def an_earlier_scheme_is_upgraded(bench):
 
 
 def one_round_creates_it(bench):
-    bench.raise_level("--draft")
+    bench.raise_level()
     scheme = care_scheme.Scheme(bench, name="voted")
     ours, theirs = (institution(bench, name) for name in bench.nodes[:2])
     result = scheme.apply(profile=ours)
@@ -288,4 +288,4 @@ def main(bench, _args):
 
 
 if __name__ == "__main__":
-    harness.main(main)
+    harness.main(main, level=4)

@@ -382,7 +382,7 @@ def merger(north, south):
           "but a new one does")
     refusal = south.run(code=2).stderr
     check("as the successor" in refusal, "a merged funder is told who imports now")
-    bench.raise_level("--draft")
+    bench.raise_level()
     deploy(bench, "holds", name="registry.holds", parties={"custodian_1": south.party})
     check(any("do not follow a merger" in text for text in scheme.apply("--dry-run")["warnings"]),
           "`care apply` names the step for the register of holds")
@@ -407,4 +407,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, clients=12)
+    harness.main(main, level=4, clients=12)

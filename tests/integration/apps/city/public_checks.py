@@ -175,7 +175,6 @@ def no_answer(story, seal):
 def paused(story, seal):
     story.submit(documents.AUTHORITIES, REGISTER, "appoint", task="check", who="ville.checker",
                  until=f"{story.today().year + 1}-12-31")
-    story.run("upgrade", "raise", "5", "--draft")
     story.run("contract", "pause", REGISTER)
     assert check(story, seal)[0] == 503
     story.run("contract", "resume", REGISTER, "--grace", "0")

@@ -331,7 +331,6 @@ def low_turnout(first):
         story.submit("social.box", CONTRACT, "cast", id=e.name, box="social.box", parts=["00"],
                      credential=voter.credential, tracker="00")
     fails("not possible", e.close)
-    story.run("upgrade", "raise", "5", "--draft")
     story.run("contract", "pause", CONTRACT)
     late = voters[0].vote([0] * 249 + [1])
     assert ask(e, "cast", ballot=late)["refused"] == "paused"

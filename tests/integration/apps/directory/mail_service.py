@@ -251,7 +251,6 @@ def issue_invoices(story: Story) -> dict[str, bytes]:
               f"--arg=period={month}", party=MANAGER)
     story.run("community", "close", SOLAR, f"{month:%Y-%m}", party=MANAGER)
     write = ["invoice", "write", SOLAR, f"{month:%Y-%m}", "--out", out, "--json"]
-    story.run("upgrade", "raise", "5", "--draft")
     story.run("contract", "pause", SOLAR)
     profile = story.folder / f"as-{MANAGER}/profile.json"
     refused = subprocess.run([story.cli, *write, "--profile", profile], capture_output=True,

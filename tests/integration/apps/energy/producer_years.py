@@ -211,4 +211,4 @@ def main(bench, _):
 
 
 if __name__ == "__main__":
-    harness.main(main, level=5)  # for the register of holds
+    harness.main(main)
