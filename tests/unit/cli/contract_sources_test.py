@@ -309,6 +309,15 @@ def test_bank_wallet_writes_off():
     has(tested("a.rules"), "bank: a write-off is limited to the debt, and can be taken back")
 
 
+def test_bank_wallet_books_own_money():
+    write("a.rules", WALLETS + INCLUDE.replace(") from clause 10", ", own_money: true)"))
+    write("a.tests/bank.test", 'include bank_tests(orderer: "x", booker: "x", credit: wallet, '
+                               "debt: wallet, writes_off: false, own_money: true)\n"
+          'test "a fee" {\n  when bank_own(ref: "f", purpose: "fees", way: "out", amount: 2 EUR, '
+          'booked: effective) by "x"\n  then balance(office_money["fees"]) == -2 EUR\n}\n')
+    has(tested("a.rules"), "a fee")
+
+
 def test_include_replaces_the_copy_of_release_0_4():
     old = read(Path(__file__).with_name("bank_added_by_0_4.rules"))
     own, copy = old.split("// Bank files:")
