@@ -378,10 +378,34 @@ static err plan_contract(struct planner *p, enum care_contract contract)
     return p->deployed != NULL ? plan_upgrade(p) : render(p, &p->in.settings, bytes_text(""), NULL);
 }
 
+/* Other services share the directory, so a scheme does not upgrade it. */
+static err warn_of_excluded_guardians(struct planner *p)
+{
+    struct run *r = p->run;
+    const char *mandates = CARE_TEMPLATES[CONTRACT_MANDATES].used_as;
+    struct get_contract_reply *latest = NULL;
+    struct template_header header;
+    TRY(read_header(p, 0, &latest, &header));
+    if (header.name[0] != '\0' &&
+        template_settings_find(&header.settings, SETTING_USES, mandates) == NULL) {
+        run_warn(r, RUN_TEXT(r,
+                             "guardians cannot confirm or dispute their wards' bank accounts; once "
+                             "the scheme is deployed, run `concordat proposal new upgrades "
+                             "directory --uses %s=%s --effective DATE`",
+                             mandates, r->file->contracts[CONTRACT_MANDATES]));
+    }
+    return err_ok();
+}
+
 static err plan_directory(struct planner *p)
 {
     TRY(open_template(p, "directory", REGISTRY_CONTRACT));
+    if (p->deployed != NULL) {
+        return warn_of_excluded_guardians(p);
+    }
     TRY(put(p, SETTING_NAME, "", REGISTRY_CONTRACT));
+    TRY(put(p, SETTING_USES, CARE_TEMPLATES[CONTRACT_MANDATES].used_as,
+            p->run->file->contracts[CONTRACT_MANDATES]));
     TRY(put(p, SETTING_PARTY, "trustee", p->run->roles[ROLE_AUDITOR]));
     return render(p, &p->in.settings, bytes_text(""), NULL);
 }
@@ -433,18 +457,17 @@ err versions_plan(struct run *r, struct planned_version **ret)
     err e = err_ok();
     *ret = NULL;
     warn_of_short_mandates(r);
-    if (r->level >= LEVEL_3 &&
-        version_list_find(&r->deployed, bytes_text(REGISTRY_CONTRACT)) == NULL) {
-        e = plan_directory(&p);
-        template_input_close(&p.in);
-    }
     p.has_holds = version_list_find(&r->deployed, bytes_text(HOLDS_CONTRACT)) != NULL;
-    if (!failed(e) && !p.has_holds && wants_holds(r)) {
+    if (!p.has_holds && wants_holds(r)) {
         e = plan_holds(&p);
         template_input_close(&p.in);
     }
     for (enum care_contract contract = 0; contract < CARE_CONTRACTS && !failed(e); contract++) {
         e = plan_contract(&p, contract);
+        template_input_close(&p.in);
+    }
+    if (!failed(e) && r->level >= LEVEL_3) { /* it reads the mandates */
+        e = plan_directory(&p);
         template_input_close(&p.in);
     }
     return failed(e) ? err_wrapf(&r->session->why, e, "%s: %s", r->path, p.name) : e;
