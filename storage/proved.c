@@ -5,11 +5,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/hex.h"
 #include "base/require.h"
+#include "storage/smallfile.h"
+
+#define PROVED_FILE "proved"
+enum { PROVED_BYTES_MAX = 128, NAME_SIZE = sizeof PROVED_FILE + 65, PATH_SIZE = 4096 + NAME_SIZE };
 
 static const char HEAD[] = "concordat-proved 1";
 
-void proved_encode(const struct proved *p, struct buf *ret)
+static void proved_encode(const struct proved *p, struct buf *ret)
 {
     require(p != NULL);
     buf_printf(ret, "%s %" PRIu64 " %" PRIu64 " %" PRIu64, HEAD, p->at_ns, p->height, p->records);
@@ -31,7 +36,7 @@ static bool number_read(const char **at, uint64_t *ret)
     return true;
 }
 
-err proved_decode(struct bytes text, struct proved *ret)
+static err proved_decode(struct bytes text, struct proved *ret)
 {
     char line[PROVED_BYTES_MAX + 1];
     struct proved p = {.epoch = 1};
@@ -48,4 +53,53 @@ err proved_decode(struct bytes text, struct proved *ret)
     }
     *ret = p;
     return err_ok();
+}
+
+static void name_note(const uint8_t ledger_id[32], char ret[NAME_SIZE])
+{
+    memcpy(ret, PROVED_FILE ".", sizeof PROVED_FILE);
+    hex_encode(bytes_of(ledger_id, 32), ret + sizeof PROVED_FILE);
+}
+
+static void find_ledger_note(void *found, const char *name)
+{
+    *(bool *)found |=
+        strlen(name) == NAME_SIZE - 1 && strncmp(name, PROVED_FILE ".", sizeof PROVED_FILE) == 0;
+}
+
+struct proved proved_read(const char *folder, const uint8_t ledger_id[32])
+{
+    const struct fileops files = fileops_system();
+    struct proved p = {0};
+    char name[NAME_SIZE];
+    char path[PATH_SIZE];
+    struct buf text;
+    name_note(ledger_id, name);
+    snprintf(path, sizeof path, "%s/%s", folder, name);
+    buf_init(&text, PROVED_BYTES_MAX);
+    err e = smallfile_read(&files, path, &text, NULL);
+    bool has_ledger_notes = false;
+    if (err_is(e, ERR_NOT_FOUND)) {
+        (void)files.list(files.ctx, folder, &has_ledger_notes, find_ledger_note);
+        snprintf(path, sizeof path, "%s/" PROVED_FILE, folder);
+        e = has_ledger_notes ? e : smallfile_read(&files, path, &text, NULL);
+    }
+    e = failed(e) ? e : proved_decode(buf_bytes(&text), &p);
+    buf_done(&text);
+    return failed(e) ? (struct proved){0} : p;
+}
+
+err proved_write(const char *folder, const uint8_t ledger_id[32], const struct proved *p,
+                 struct errtext *reterr)
+{
+    const struct fileops files = fileops_system();
+    char name[NAME_SIZE];
+    struct buf text;
+    name_note(ledger_id, name);
+    buf_init(&text, PROVED_BYTES_MAX);
+    proved_encode(p, &text);
+    err e = smallfile_write(&files, folder, name, buf_bytes(&text), reterr);
+    e = failed(e) ? e : smallfile_write(&files, folder, PROVED_FILE, buf_bytes(&text), reterr);
+    buf_done(&text);
+    return e;
 }

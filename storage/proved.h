@@ -1,18 +1,20 @@
-/* The note that tells a node which of its backups was last proved: the file `proved` in the
- * directory of backups, one line of text. `concordat backup verify` writes it, the node reads it.
+/* The note that tells a node which of its backups was last verified: one line of text in the
+ * directory of backups. `concordat backup verify` writes it, and the node reads it. Any thread.
  *
  *   concordat-proved 1 AT_NS HEIGHT RECORDS [EPOCH]     of the wall clock; what the backup has
  *
  * The first epoch is left out, as in the notes of releases up to 0.4.
+ *
+ * The file is `proved.LEDGER_ID`, in hex, since a directory may come to hold another ledger's
+ * backups. Releases up to 0.4 know only `proved`, which names no ledger. It is still written, but
+ * read only where no ledger has a note of its own.
  */
 #ifndef STORAGE_PROVED_H
 #define STORAGE_PROVED_H
 
-#include "base/buf.h"
-#include "base/err.h"
+#include <stdint.h>
 
-#define PROVED_FILE "proved"
-enum { PROVED_BYTES_MAX = 128 };
+#include "base/err.h"
 
 struct proved {
     uint64_t at_ns; /* 0: none is known */
@@ -20,9 +22,11 @@ struct proved {
     uint64_t epoch; /* of the backup (ledger/state/recovery.h) */
 };
 
-void proved_encode(const struct proved *p, struct buf *ret);
+/* All zero if that ledger has no note there, or it cannot be read. */
+struct proved proved_read(const char *folder, const uint8_t ledger_id[32]);
 
-/* INVALID: it is no such line. */
-err proved_decode(struct bytes text, struct proved *ret) ERR_MUST_USE;
+/* Replaces the note, durably. FULL, IO. */
+err proved_write(const char *folder, const uint8_t ledger_id[32], const struct proved *p,
+                 struct errtext *reterr) ERR_MUST_USE;
 
 #endif

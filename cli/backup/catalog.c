@@ -404,24 +404,12 @@ void backup_check_read(const char *dir, struct backup_check *ret)
 static err tell_node(const char *folder, const struct backup *b, const struct backup_check *check,
                      struct errtext *reterr)
 {
-    const struct fileops files = fileops_system();
     const struct proved p = {b->current_ns, check->height, check->size, check->epoch};
-    char path[BACKUP_PATH_MAX + sizeof PROVED_FILE];
-    struct proved known = {0};
-    struct buf text;
-    snprintf(path, sizeof path, "%s/" PROVED_FILE, folder);
-    buf_init(&text, PROVED_BYTES_MAX);
-    const bool superseded =
-        !failed(smallfile_read(&files, path, &text, NULL)) &&
-        !failed(proved_decode(buf_bytes(&text), &known)) &&
-        (known.epoch != p.epoch ? known.epoch > p.epoch
-                                : known.at_ns > p.at_ns && known.at_ns <= check->at_ns);
-    buf_clear(&text);
-    proved_encode(&p, &text);
-    err e = superseded ? err_ok()
-                       : smallfile_write(&files, folder, PROVED_FILE, buf_bytes(&text), reterr);
-    buf_done(&text);
-    return e;
+    const struct proved known = proved_read(folder, b->ledger_id);
+    const bool superseded = known.epoch != p.epoch
+                                ? known.epoch > p.epoch
+                                : known.at_ns > p.at_ns && known.at_ns <= check->at_ns;
+    return superseded ? err_ok() : proved_write(folder, b->ledger_id, &p, reterr);
 }
 
 err backup_check_write(const struct backup *b, const struct backup_check *check,

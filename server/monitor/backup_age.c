@@ -1,29 +1,19 @@
 #include "server/monitor/backup_age.h"
 
-#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/mem.h"
 #include "ledger/state/recovery.h"
 #include "proto/service.h"
 #include "server/parts.h"
-#include "storage/smallfile.h"
 
-enum { PATH_SIZE = 4096 };
 #define READ_EVERY_NS (UINT64_C(5) * NS_PER_S) /* the alarm clears soon after a backup */
 
 static void read_proved(struct pool_job *job)
 {
     struct backups *b = (struct backups *)job;
-    const struct fileops files = fileops_system();
-    struct errtext why;
-    struct buf text;
-    b->latest = (struct proved){0};
-    buf_init(&text, PROVED_BYTES_MAX);
-    err e = smallfile_read(&files, b->path, &text, &why);
-    e = failed(e) ? e : proved_decode(buf_bytes(&text), &b->latest);
-    (void)e; /* Then none is known, which the alarm says. */
-    buf_done(&text);
+    b->latest = proved_read(b->folder, b->ledger_id);
 }
 
 static void judge(struct node *n)
@@ -57,16 +47,14 @@ void backups_init(struct node *n)
     struct backups *b = &n->backups;
     b->job = (struct pool_job){.run = read_proved, .done = has_read};
     if (n->config.backups != NULL) {
-        char path[PATH_SIZE];
-        snprintf(path, sizeof path, "%s/" PROVED_FILE, n->config.backups);
-        b->path = mem_text(path);
+        b->folder = mem_text(n->config.backups);
     }
 }
 
 void backups_done(struct node *n)
 {
-    free(n->backups.path);
-    n->backups.path = NULL;
+    free(n->backups.folder);
+    n->backups.folder = NULL;
 }
 
 static void tell_peers(struct node *n)
@@ -135,11 +123,13 @@ void backups_second(struct node *n)
 {
     struct backups *b = &n->backups;
     uint64_t now = loop_now_ns(n->loop);
-    if (b->path == NULL) {
+    if (b->folder == NULL) {
         return;
     }
     b->epoch = n->ledger == NULL ? b->epoch : ledger_epoch(n->ledger).number;
-    if (!b->reading && (b->asked_ns == 0 || now - b->asked_ns > READ_EVERY_NS)) {
+    const bool is_due = b->asked_ns == 0 || now - b->asked_ns > READ_EVERY_NS;
+    if (!b->reading && is_due && n->ledger != NULL) {
+        memcpy(b->ledger_id, ledger_id(n->ledger), sizeof b->ledger_id);
         b->reading = !failed(pool_submit(n->names, &b->job));
         b->asked_ns = now;
     }

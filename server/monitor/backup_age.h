@@ -19,7 +19,8 @@ struct peer_backup {
 
 struct backups {
     struct pool_job job;
-    char *path;           /* owned; NULL: none is configured */
+    char *folder; /* owned; NULL: none is configured */
+    uint8_t ledger_id[32];
     bool reading;         /* the job is out */
     bool read;            /* it came back once */
     uint32_t epoch;       /* the ledger's: a backup from before its recovery does not count */
