@@ -186,12 +186,19 @@ extern const struct shape SHAPE_balance_request, SHAPE_balance_reply, SHAPE_bala
 /* ---- contracts.proto ---- */
 
 static const struct shape_field FIELDS_contract_info[] = {
-    F_VALUE(contract_info, name),           F_VALUE(contract_info, version),
-    F_VALUE(contract_info, effective_date), F_VALUE(contract_info, replaces),
-    F_VALUE(contract_info, title),          F_FIXED(contract_info, text_hash),
-    F_FIXED(contract_info, code_hash),      F_VALUE(contract_info, text_size),
-    F_VALUE(contract_info, height),         F_VALUE(contract_info, paused_since_s),
+    F_VALUE(contract_info, name),
+    F_VALUE(contract_info, version),
+    F_VALUE(contract_info, effective_date),
+    F_VALUE(contract_info, replaces),
+    F_VALUE(contract_info, title),
+    F_FIXED(contract_info, text_hash),
+    F_FIXED(contract_info, code_hash),
+    F_VALUE(contract_info, text_size),
+    F_VALUE(contract_info, height),
+    F_VALUE(contract_info, paused_since_s),
     F_VALUE(contract_info, grace_end_s),
+    F_VALUE(contract_info, outage_begin_s),
+    F_VALUE(contract_info, announced_end_s),
 };
 SHAPE_DEFINE(contract_info, concordat__v1__contract__descriptor);
 

@@ -159,7 +159,7 @@ struct contract_info {
     uint8_t text_hash[32], code_hash[32];
     uint32_t text_size;
     uint64_t height;
-    uint64_t paused_since_s, grace_end_s;
+    uint64_t paused_since_s, grace_end_s, outage_begin_s, announced_end_s;
 };
 
 struct list_contracts_request {
@@ -438,7 +438,7 @@ struct node_status {
     uint64_t id;
     struct bytes institution, name, peer_address, client_address;
     enum node_role role;
-    bool self, connected;
+    bool self, connected, building_row_index;
     bool has_last_contact;
     uint64_t last_contact_ms;
     uint64_t term, height, lag;

@@ -26,6 +26,7 @@ static const struct shape_field FIELDS_node_status[] = {
     F_VALUE(node_status, level_known),
     F_VALUE(node_status, backup_proved_ns),
     F_VALUE(node_status, backup_records),
+    F_VALUE(node_status, building_row_index),
 };
 SHAPE_DEFINE(node_status, concordat__v1__node__descriptor);
 

@@ -55,8 +55,9 @@ enum frame_type {
     FRAME_CHARTER_ASK = 43,     /* u8 version, u64 height of the sender's charter */
     FRAME_CHARTER = 44,         /* u8 version, u64 height, sized charter, sized receipt */
 
-    FRAME_CLOCK = 50, /* u8 version, u64 wall clock, u64 ledger time, u64 confirmed time */
-    FRAME_BACKUP = 51, /* u8 version, u64 time and u64 records of the last verified backup */
+    FRAME_CLOCK = 50,    /* u8 version, u64 wall clock, u64 ledger time, u64 confirmed time */
+    FRAME_BACKUP = 51,   /* u8 version, u64 time and u64 records of the last verified backup */
+    FRAME_INDEXING = 52, /* u8 version: the sender is building its first row index */
 };
 
 struct frame_forward {

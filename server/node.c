@@ -139,6 +139,9 @@ static void on_snapshot_frame(struct node *n, uint64_t from, uint8_t type, struc
     case FRAME_BACKUP:
         backups_heard(n, from, bytes);
         break;
+    case FRAME_INDEXING:
+        row_index_builder_heard(n, from);
+        break;
     case FRAME_MARKER:
         purge_marker_asked(n);
         break;
@@ -242,7 +245,7 @@ static void on_link(void *ctx, uint64_t id, enum peer_direction direction,
     if (state == PEER_LINK_UP && direction == PEER_DIRECTION_OUT) {
         clocks_greet(n, id);
         disk_turn_second(n); /* first: a node that gossips without it is taken to have no claim */
-        gossip_send(n); /* whoever is connected is known: its release, its height */
+        gossip_send(n);      /* whoever is connected is known: its release, its height */
         astray_link(&n->astray, id);
         lies_link(n, id);
     }

@@ -104,6 +104,17 @@ struct brake_status ledger_brake(const struct ledger *l, struct bytes contract)
     return brakes_status(&l->brakes, contract, next_height(l));
 }
 
+uint64_t ledger_announced_grace_end_ns(const struct ledger *l, struct bytes contract)
+{
+    size_t count = 0;
+    const struct brake *list = brakes_of(&l->brakes, contract, &count);
+    uint64_t end_ns = 0;
+    for (size_t i = 0; i < count && list[i].height < next_height(l); i++) {
+        end_ns = list[i].kind == BRAKE_RESUME ? list[i].grace_end_ns : end_ns;
+    }
+    return end_ns;
+}
+
 size_t ledger_paused_contracts(const struct ledger *l, struct bytes *ret_first)
 {
     size_t paused = 0;

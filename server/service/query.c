@@ -28,8 +28,8 @@ enum {
 };
 
 struct query {
-    struct read_wait wait;      /* first */
-    struct query_queue *queue;  /* of those that are read piece by piece; NULL: it is in none */
+    struct read_wait wait;     /* first */
+    struct query_queue *queue; /* of those that are read piece by piece; NULL: it is in none */
     struct query *next, **prev;
     size_t pieces;
     struct node *node;
@@ -259,6 +259,8 @@ void query_describe_pause(const struct ledger *l, struct contract_info *info)
     const struct brake_status brake = ledger_brake(l, info->name);
     info->paused_since_s = brake.paused ? brake.stopped_ns / NS_PER_S : 0;
     info->grace_end_s = brake.grace_end_ns / NS_PER_S;
+    info->outage_begin_s = brake.outage_begin_ns / NS_PER_S;
+    info->announced_end_s = ledger_announced_grace_end_ns(l, info->name) / NS_PER_S;
 }
 
 static void describe_contract(const struct ledger *l, const struct ledger_contract *c,

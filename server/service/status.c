@@ -556,7 +556,6 @@ static void make_report(struct node *n, struct arena *a, struct status_reply *r,
     struct report p = {.n = n, .a = a, .r = r, .for_peers = for_peers};
     struct ledger_head head = ledger_head(n->ledger);
     size_t count = n->members.count;
-    const struct ledger_node *rows = n->members.rows;
     consensus_status(n->consensus, &p.s);
     *r = (struct status_reply){
         .at = {.height = head.height, .time_ns = head.time_ns, .size = head.position},
@@ -593,9 +592,10 @@ static void make_report(struct node *n, struct arena *a, struct status_reply *r,
     r->heartbeat_late_us = pace_minute(&n->pace.heartbeat);
     r->heartbeat_late_worst_us = n->pace.heartbeat.ever;
     for (size_t i = 0; i < count; i++) {
-        describe_node(&p, &rows[i], &r->nodes[i]);
+        describe_node(&p, &n->members.rows[i], &r->nodes[i]);
     }
     backups_report(n, r);
+    row_index_builder_report(n, r);
     r->pending = members_pending(n, a, &r->pending_count);
     judge(&p);
     *ret = p;
