@@ -14,6 +14,7 @@ static const struct {
     {"office_money", IN_CARE | IN_RECOVERY, PART_OFFICE},
     {"payable", IN_CARE | IN_RECOVERY, PART_TO_PAY},
     {"under_way", IN_CARE | IN_RECOVERY, PART_TO_PAY},
+    {"stopped", IN_CARE, PART_TO_PAY},
     {"deposit", IN_CARE, PART_OWN_MONEY},
     {"arrears", IN_CARE, PART_TO_COLLECT},
     {"receivable", IN_RECOVERY, PART_TO_COLLECT},

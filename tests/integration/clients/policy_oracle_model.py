@@ -240,7 +240,8 @@ def care(w, t, h):
     yield ("table referral", anyone(lambda x, who: f.succeeds(who, x.funder)),
            anyone(lambda x, who: f.succeeds(who, x.by)))
     yield ("table claim filing flagged filed line reason objection review_note report correction "
-           "overpaid paper letter, emit decided overdue objected flagged overpaid reported "
+           "overpaid paper letter lowered, account stopped, "
+           "emit decided overdue objected flagged overpaid reported "
            "declined corrected entered_on_paper claim_split, argument propose confirm withdraw "
            "object report_mistake decline_report confirm_correction confirm_split",
            *involved(of_claim))
@@ -261,7 +262,6 @@ def care(w, t, h):
     yield ("table bank_write_off bank_lost, emit set_off_made credit_sent order_waits",
            to(lambda x: x.who, w.mandated))
     yield "account expense", to(h.office), to(h.city)
-    yield "table credit", to(h.payer)
     yield "table payout", EVERYBODY
     yield "table legal_hold", anyone(f.takes_over_hold)
     yield f"table {RETENTION} forgotten", EVERYBODY
