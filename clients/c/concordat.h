@@ -338,7 +338,8 @@ struct concordat_watch_options {
     /* Save the checkpoint after this many entries, when idle and at the end; 0: after each. After a
      * crash, this many can come again. */
     size_t checkpoint_every;
-    const void *reserved[2];
+    bool skip_pruned; /* begin at the oldest record if the position was pruned, instead of PRUNED */
+    const void *reserved[1];
 };
 
 /* The records in order, over a connection of its own, going on at any node. */
@@ -363,8 +364,8 @@ bool concordat_watch_ended(const struct concordat_watch *watch);
 /* Whether a node has said that the caller's read rights may hide records or effects. */
 bool concordat_watch_sifted(const struct concordat_watch *watch);
 
-/* A line for the program's log if the checkpoint was written with another filter; else NULL. The
- * watch owns it. */
+/* A line for the program's log if the checkpoint was written with another filter, or once
+ * skip_pruned has skipped records; else NULL. The watch owns it. */
 const char *concordat_watch_warning(const struct concordat_watch *watch);
 
 /* The last entry does not count as handled: it comes again. */

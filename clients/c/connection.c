@@ -46,7 +46,8 @@ static const struct {
      "the ledger was recovered: undo what followed from the lost records, and watch from an "
      "earlier position"},
     {REASON_PRUNED, CONCORDAT_REFUSED,
-     "read from the oldest record on; earlier history is only in your own archive"},
+     "read from the oldest record on, as with skip_pruned; earlier history is only in your own "
+     "archive"},
 };
 
 uint64_t connection_now_ns(void)

@@ -19,6 +19,11 @@ enum { ACTIONS_MAX = 64, TEXTS_ARENA = 1 << 20, INBOX_BYTES_MAX = 64 << 20 };
 #define PAUSE_NS (UINT64_C(100) * NS_PER_MS) /* between two streams */
 #define PROGRESS_NS NS_PER_S /* how often progress past records that are left out is saved */
 
+/* Programs that were built with earlier releases have zeroed two pointers there. */
+_Static_assert(sizeof(struct concordat_watch_options) ==
+                   offsetof(struct concordat_watch_options, skip_pruned) + 2 * sizeof(void *),
+               "the size of concordat_watch_options is part of the ABI");
+
 enum stream { STREAM_NONE, STREAM_OPEN, STREAM_OVER };
 
 struct concordat_watch {
@@ -218,6 +223,11 @@ static bool take_message(struct concordat_watch *w, struct concordat_error **err
         return err_is(e, ERR_AGAIN) ? abandon(w, 0, error) : fail_unread(w, &why, error);
     }
     w->sifted = w->sifted || w->reply->sifted;
+    if (w->request.skip_pruned && w->reply->skipped_to > w->place.next) {
+        w->warning =
+            arena_printf(&w->texts, "records before position %llu were pruned, and skipped",
+                         (unsigned long long)w->reply->skipped_to);
+    }
     buf_consume(&w->inbox, sizeof size + size);
     w->at = 0;
     w->lost = 0;
@@ -414,6 +424,7 @@ static bool take_options(struct concordat_watch *w, const struct concordat_watch
                                         .until_now = o->until_now,
                                         .actions = actions,
                                         .action_count = count,
+                                        .skip_pruned = o->skip_pruned,
                                         .chunks = true,
                                         .requests = true};
     w->every = o->checkpoint_every > 0 ? o->checkpoint_every : 1;

@@ -88,6 +88,15 @@ def cursors(clients):
                    NOT_C, position=paid)
 
 
+def accounts(clients):
+    clients.submit("pay", who="bo", amount="1 EUR")
+    ada, bo = [{"who": "ada"}, "2.00 EUR"], [{"who": "bo"}, "1.00 EUR"]
+    for family, keys, wanted in (("purse", [], [ada, bo]), ("purse", ["bo"], [bo]),
+                                 ("port", [], [[{}, "-3.00 EUR"]])):
+        clients.expect(f"the accounts of {family}{keys}", wanted.__eq__, "accounts", NOT_C,
+                       family=family, keys=keys)
+
+
 def partial_views(clients, older):
     moored = [clients.submit("moor", PILOT, who=who) for who in (CLERK, SKIPPER)]
     clients.expect("a part of a table is marked", lambda r: r == {"count": 1, "sifted": True},
@@ -239,6 +248,7 @@ def main(bench, args):
     clients = Clients(bench, build)
     os.environ["CONCORDAT_PROFILE"] = clients.profile
     cursors(clients)
+    accounts(clients)
     partial_views(clients, args.older)
     if not args.older:
         requests(clients)

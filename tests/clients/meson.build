@@ -49,6 +49,9 @@ foreach script : ['python_vectors.py', 'python_majorities.py']
   )
 endforeach
 
+library_reader = executable(
+  'reader', 'libraries/reader.c', dependencies: [libconcordat_dep, base_dep, jansson_dep],
+)
 test(
   'library_reads',
   test_python,
@@ -56,7 +59,7 @@ test(
   suite: 'integration',
   depends: [
     concordat, concordatd, concordat_gateway,
-    executable('reader', 'libraries/reader.c', dependencies: [libconcordat_dep, base_dep, jansson_dep]),
+    library_reader,
   ],
   env: ['CONCORDAT_BUILD=' + meson.project_build_root()],
   timeout: 1200,

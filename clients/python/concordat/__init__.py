@@ -7,7 +7,7 @@
 """
 import pkgutil
 
-from .answers import Done, Entry, Explanation, Outcome, Posting, Simulation
+from .answers import Done, Entry, Explanation, ListedAccount, Outcome, Posting, Simulation
 from .errors import (BadArgument, BadUnit, CertificateError, ConcordatError, Expired, NoQuorum,
                      NotFound, NotProved, OthersData, OutcomeUnknown, Paused, ProfileError, Refused,
                      Rejected, ReusedId, Unavailable, UnknownContract, UnknownParty)
@@ -24,9 +24,9 @@ __path__ = pkgutil.extend_path(__path__, __name__)
 
 __all__ = [
     "Amount", "BadArgument", "BadUnit", "CertificateError", "ConcordatError", "Done", "Duration",
-    "Entry", "Event", "Expired", "Explanation", "KeyFile", "Ledger", "NoQuorum", "NotFound",
-    "NotProved", "Options", "OthersData", "Outcome", "OutcomeUnknown", "Paused", "Posting",
-    "ProfileError", "Record", "Refused", "Rejected", "Request", "ReusedId", "Rows", "Signer",
-    "Simulation", "Time", "Unavailable", "UnknownContract", "UnknownParty", "Watch",
+    "Entry", "Event", "Expired", "Explanation", "KeyFile", "Ledger", "ListedAccount", "NoQuorum",
+    "NotFound", "NotProved", "Options", "OthersData", "Outcome", "OutcomeUnknown", "Paused",
+    "Posting", "ProfileError", "Record", "Refused", "Rejected", "Request", "ReusedId", "Rows",
+    "Signer", "Simulation", "Time", "Unavailable", "UnknownContract", "UnknownParty", "Watch",
     "verify_receipt",
 ]

@@ -54,6 +54,14 @@ class Done:
 
 
 @dataclass(frozen=True)
+class ListedAccount:
+    """`keys` are by the contract's own names."""
+
+    keys: dict[str, Any]
+    balance: Amount
+
+
+@dataclass(frozen=True)
 class Posting:
     """A line of a statement. `counter` is the account on the other side: "wallet[c01]"."""
 

@@ -8,7 +8,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import date, datetime
 from typing import Any
 
-from .answers import ENDS, Done, Explanation, Posting, done_of, explanation_of, posting_of
+from .answers import (ENDS, Done, Explanation, ListedAccount, Posting, done_of, explanation_of,
+                      posting_of)
 from .chunks import fetch_explanation
 from .dating import Dating, midnight_ns
 from .effects import Versions
@@ -223,6 +224,24 @@ class Ledger:
         reply = self._nodes.ask("Query/Balances", {"accounts": named, "local": local})
         return [told_amount(balance.amount) for balance in reply.balances]
 
+    def accounts(self, contract: str, family: str, *keys: object, page_size: int = 0,
+                 local: bool = False) -> Rows[ListedAccount]:
+        """Those that were ever posted to and begin with these keys, in their order."""
+        check_flags(local=local)
+
+        def name(lookup: Lookup) -> tuple[Schema, Message, str]:
+            schema = lookup.latest(contract)
+            found = schema.find("family", family)
+            return schema, found, schema.place(found, keys, False)
+
+        schema, found, place = self._schemas.use(name)
+        pages = self._pages("Query/Accounts", {
+            "contract": contract, "family": place,
+            "page_size": to_count(page_size, "page_size", 32), "local": local})
+        return Rows(pages, lambda page: (
+            ListedAccount(schema.account_keys(found, one.place), told_amount(one.amount))
+            for one in page.accounts))
+
     def rows(self, contract: str, table: str, *keys: object, descending: bool = False,
              from_: object = None, through: object = None, before: object = None,
              where: Mapping[str, object] | None = None, page_size: int = 0,
@@ -249,7 +268,7 @@ class Ledger:
         pages = self._pages("Query/Rows", {
             **places, "contract": found.owner or contract, "descending": descending,
             "page_size": to_count(page_size, "page_size", 32), "local": local})
-        return Rows(pages, lambda text: schema.row(found, text))
+        return Rows(pages, lambda page: (schema.row(found, row.json) for row in page.rows))
 
     def statement(self, contract: str, family: str, *keys: object, newest_first: bool = False,
                   since: date | str | None = None, until: date | str | None = None,

@@ -6,13 +6,12 @@ import contextlib
 import json
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
-from typing import Any
 
 from .errors import OthersData
 from .ledger import Ledger
 from .mirror_database import Database
 from .mirror_tables import Row, json_text, quantum_of
-from .schema import BOOL, INT, Schema
+from .schema import Schema, keys_of
 from .values import Amount
 from .wire import Message
 
@@ -39,17 +38,6 @@ def sum_postings(db: Database, postings: str, oldest: int) -> dict[Account, int]
             oldest):
         sums[contract, family, keys, unit] += quanta
     return sums
-
-
-def keys_of(place: str, family: Message) -> dict[str, Any]:
-    """Of "wallet[c01]", or of the JSON form that a place with unusual keys has."""
-    if place.startswith("["):
-        values = json.loads(place)[1:]
-    else:
-        texts = place.partition("[")[2].removesuffix("]").split(",") if family.keys else []
-        values = [json.loads(text) if key.type.kind in (INT, BOOL) else text.strip()
-                  for key, text in zip(family.keys, texts, strict=True)]
-    return {key.name: value for key, value in zip(family.keys, values, strict=True)}
 
 
 def read_openings(ledger: Ledger, schema: Schema,

@@ -24,6 +24,17 @@ FRESH_S = 60.0
 T = TypeVar("T")
 
 
+def keys_of(place: str, family: Message) -> dict[str, Any]:
+    """Of "wallet[c01]", or of the JSON form that a place with unusual keys has."""
+    if place.startswith("["):
+        values = json.loads(place)[1:]
+    else:
+        texts = place.partition("[")[2].removesuffix("]").split(",") if family.keys else []
+        values = [json.loads(text) if key.type.kind in (INT, BOOL) else text.strip()
+                  for key, text in zip(family.keys, texts, strict=True)]
+    return {key.name: value for key, value in zip(family.keys, values, strict=True)}
+
+
 def nearest(name: object, names: Iterable[str]) -> str:
     """The end of a message about a name that is not among these."""
     names = list(names)
@@ -244,6 +255,9 @@ class Schema:
         told = json.loads(text)
         keys = {key.name: value for key, value in zip(table.keys, told["key"])}
         return self._record(table.keys, keys) | self._record(table.fields, told["row"])
+
+    def account_keys(self, family: Message, place: str) -> dict[str, Any]:
+        return self._record(family.keys, keys_of(place, family))
 
     def _record(self, fields: Iterable[Message], told: dict[str, Any]) -> dict[str, Any]:
         types = {field.name: field.type for field in fields}

@@ -27,6 +27,8 @@ export interface Context extends Platform {
     level: number;
     /** Of the ledger's civil day, once it was asked. */
     zone?: string;
+    /** How far a node's clock was ahead of this device's, and the device's time then. */
+    clock?: { aheadMs: number; atMs: number };
   };
 }
 

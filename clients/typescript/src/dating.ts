@@ -12,8 +12,8 @@ import {
 } from "./gen/concordat/v1/contracts_pb.js";
 import { type Body, BodySchema } from "./gen/concordat/v1/ledger_pb.js";
 import { isObject, type Json } from "./json.js";
-import { rows, zoneOf } from "./reads.js";
-import { type DateLike, dayIn, dayOf, daysOf, SECOND, Time } from "./time.js";
+import { ledgerNow, rows, zoneOf } from "./reads.js";
+import { type DateLike, dayIn, dayOf, daysOf, SECOND } from "./time.js";
 import { Checker, type Key } from "./values.js";
 
 type Day = number | undefined;
@@ -40,7 +40,7 @@ function hidden(dated: SchemaLegalDate | undefined, error: unknown): never {
 async function dayByClock(context: Context, dated: SchemaLegalDate): Promise<Day> {
   const zone = dated.zone && (await zoneOf(context));
   if (zone === dated.zone) return undefined;
-  const now = new Time(new Date());
+  const now = await ledgerNow(context);
   const day = dayOf(now.ns, dated.zone);
   return day === dayIn(now, zone) ? undefined : day;
 }

@@ -222,6 +222,17 @@ export class BaseLedger {
     return reads.balances(this.#with(options, "local"), accounts, options.local ?? false);
   }
 
+  /** The accounts that were ever posted to and whose keys begin with `keys`, in key order. */
+  accounts(
+    contract: string,
+    family: string,
+    keys: readonly Key[] = [],
+    options: reads.ListOptions = {},
+  ): Listing<reads.ListedAccount> {
+    const prefix: reads.Account = [contract, family, ...([] as Key[]).concat(keys)];
+    return listing((view) => reads.accounts(this.#context, prefix, options, view));
+  }
+
   /** The rows whose keys begin with `keys`, in key order. */
   rows<T = reads.Row>(
     contract: string,

@@ -3,7 +3,7 @@ import { type Amount, amountTold } from "./amount.js";
 import { conditionsOf, meetsAll, WHERE_REVISION, type Where } from "./conditions.js";
 import { type Abortable, abortable, type Context } from "./context.js";
 import { BadArgument, ConcordatError, checkOptions, shown } from "./errors.js";
-import type { SchemaField, SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
+import { SchemaType_Kind as Kind, type SchemaField, type SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
 import { Operator } from "./gen/concordat/v1/operator_pb.js";
 import { Query } from "./gen/concordat/v1/query_pb.js";
 import { type Json, parseTold, serializable } from "./json.js";
@@ -52,6 +52,12 @@ export interface StatementOptions extends ListOptions {
   toPosition?: IntLike | undefined;
 }
 
+export interface ListedAccount {
+  /** By the contract's own names. */
+  keys: Record<string, Value>;
+  balance: Amount;
+}
+
 export interface Posting {
   /** In its account, from 1 without a gap. */
   number: bigint;
@@ -69,6 +75,7 @@ export interface Posting {
 }
 
 const BALANCES_MAX = 256;
+const CLOCK_FRESH_MS = 60_000;
 
 /** "wallet[c01]", which every node reads, or the JSON array that can name any text. */
 function placeOf(
@@ -123,6 +130,42 @@ function paging({ pageSize = 0, local = false }: ListOptions) {
     throw new BadArgument("pageSize", `${shown(pageSize)} is out of range`, "give 1 to 1000");
   }
   return { pageSize, local, pageToken: new Uint8Array() as Uint8Array };
+}
+
+/** The inverse of `placeOf`. */
+function keysIn(schema: SchemaReply, declared: SchemaField[], place: string) {
+  const plain = () => place.slice(place.indexOf("[") + 1, -1).split(",");
+  const told = place.startsWith("[") ? (parseTold(place) as Json[]).slice(1) : plain();
+  const named = declared.map(({ name, type }, i): [string, Json] => [
+    name,
+    type?.kind === Kind.BOOL ? `${told[i]}` === "true" : (told[i] as Json),
+  ]);
+  return typedFields(schema, declared, named) ?? {};
+}
+
+export async function* accounts(
+  shared: Context,
+  [contract, name, ...keys]: Account,
+  options: ListOptions,
+  view: View,
+): AsyncGenerator<ListedAccount, void> {
+  checkOptions(options, ["pageSize", "local", "signal"]);
+  const context = abortable(shared, options);
+  const page = paging(options);
+  const { schema, found, family } = await context.schemas.use(contract, async (schemaOf) => {
+    const schema = await schemaOf("latest");
+    const checker = new Checker(schema);
+    const found = checker.named("account", name, schema.families);
+    return { schema, found, family: placeOf(checker, found, keys, 0) };
+  });
+  do {
+    const reply = await context.caller.call(Query.method.accounts, { contract, family, ...page });
+    view.sifted ||= reply.sifted;
+    for (const { place, amount } of reply.accounts) {
+      yield serializable({ keys: keysIn(schema, found.keys, place), balance: amountTold(amount) });
+    }
+    page.pageToken = reply.nextPageToken;
+  } while (page.pageToken.length > 0);
 }
 
 function rowOf(schema: SchemaReply, name: string, json: string): Row | undefined {
@@ -186,9 +229,24 @@ export async function* rows(
   } while (page.pageToken.length > 0);
 }
 
+async function askClock({ caller, known }: Context) {
+  const { zone, clockNs } = await caller.call(Operator.method.status, {});
+  const atMs = Date.now();
+  const clock = { aheadMs: clockNs > 0n ? Number(clockNs / 1_000_000n) - atMs : 0, atMs };
+  Object.assign(known, { zone, clock });
+  return { zone, clock };
+}
+
 export async function zoneOf(context: Context): Promise<string> {
-  context.known.zone ??= (await context.caller.call(Operator.method.status, {})).zone;
-  return context.known.zone;
+  return context.known.zone ?? (await askClock(context)).zone;
+}
+
+/** By a node's clock, because this device's may be wrong. */
+export async function ledgerNow(context: Context): Promise<Time> {
+  const { clock } = context.known;
+  const isFresh = clock && Math.abs(Date.now() - clock.atMs) < CLOCK_FRESH_MS;
+  const { aheadMs } = isFresh ? clock : (await askClock(context)).clock;
+  return new Time(new Date(Date.now() + aheadMs));
 }
 
 /** `after`: 1 for the end of a day. */

@@ -33,6 +33,14 @@ test("an id is recorded once, and the command makes the same bytes", async () =>
   await fails(pay("once", "13 EUR", { id: "invoice 1" }), c.ReusedId, /another id/);
 });
 
+test("a device with a wrong clock dates events by the ledger's", async ({ mock }) => {
+  mock.timers.enable({ apis: ["Date"], now: Date.now() - 3 * 86_400_000 });
+  const late = await open();
+  for (const event of ["east", "west"]) {
+    await late.submit(CLUB, event).catch(() => late.submit(CLUB, event)); // it may meet a midnight
+  }
+});
+
 test("wrong steps", async () => {
   await fails(ledger.submit("kind.test", "pay"), c.UnknownContract, /contract list/);
   await fails(ledger.submit(KINDS, "pai"), c.BadArgument, /nearest is 'pay'/);
@@ -162,6 +170,9 @@ test("rows, balances and statements, by keys of any text", async () => {
   assert.equal(await numbers({ before: 3n }), "12");
   const jars = await ledger.balances([2, 9].map((number) => [KINDS, "jar", label, number]));
   assert.deepEqual(jars.map(String), ["2.00 EUR", "0.00 EUR"]);
+  const listed = await all(ledger.accounts(KINDS, "jar", [label], { pageSize: 2 }));
+  assert.equal(listed.length, 5);
+  assert.deepEqual([{ ...listed[1].keys }, `${listed[1].balance}`], [{ label, number: 2n }, "2.00 EUR"]);
   await fails(ledger.balance(KINDS, "jar", label), c.BadArgument, /label, number/);
   await fails(ledger.balance(KINDS, "walet", "x"), c.BadArgument, /'wallet'/);
   const paid = [];

@@ -49,6 +49,7 @@ static json_t *read_watch(struct concordat_ledger *l, const json_t *job)
         .checkpoint = text(job, "checkpoint"),
         .checkpoint_every = (size_t)json_integer_value(json_object_get(job, "every")),
         .until_now = true,
+        .skip_pruned = json_is_true(json_object_get(job, "skip_pruned")),
         .digest = given == NULL ? NULL : digest};
     struct concordat_watch *w = concordat_watch_new(l, &o, &error);
     json_t *entries = json_array();

@@ -4,7 +4,7 @@ import { ConcordatError, Ledger } from "concordat";
 import * as browser from "concordat/browser";
 
 const [way, profile, job] = process.argv.slice(2);
-const { read, contract, actions, position, digest, checkpoint, every, table, keys } = JSON.parse(job);
+const { read, contract, actions, position, digest, checkpoint, every, table, family, keys } = JSON.parse(job);
 const text = (path) => (existsSync(path) ? readFileSync(path, "utf8").trim() : null);
 const ledger =
   way === "node"
@@ -48,6 +48,13 @@ const reads = {
   },
   explain: () => ledger.explain(position).then(({ effects, sifted }) => ({ effects, sifted })),
   balances: () => ledger.balances(keys.map((key) => [contract, "purse", key])),
+  async accounts() {
+    const all = [];
+    for await (const one of ledger.accounts(contract, family, keys, { pageSize: 1 })) {
+      all.push([one.keys, `${one.balance}`]);
+    }
+    return all;
+  },
   trial: () => ledger.call("Query/TrialBalance").then(({ sifted }) => ({ sifted })),
 };
 

@@ -36,6 +36,11 @@ def balances(ledger, contract, keys):
     return [str(amount) for amount in ledger.balances((contract, "purse", key) for key in keys)]
 
 
+def accounts(ledger, contract, family, keys):
+    found = ledger.accounts(contract, family, *keys, page_size=1)
+    return [[one.keys, str(one.balance)] for one in found]
+
+
 def trial(ledger, contract):
     return {"sifted": ledger.call("Query/TrialBalance").sifted}
 

@@ -225,8 +225,18 @@ def check_opening(bench, folder, who, quanta, forgery):
               (0, quanta, 1), f"{who}'s opening balance is proved, and a changed one is not")
 
 
+def watch_in_c(bench, **options):
+    reader = os.path.join(bench.build, "tests", "clients", "reader")
+    job = json.dumps({"contract": CLUB, **options})
+    return json.loads(subprocess.check_output([reader, bench.lab.profile, job]))
+
+
 def reads(town, oldest):
     bench, folder = town.bench, town.folder
+    equal(watch_in_c(bench).get("error"), "PRUNED", "the C library is refused pruned records")
+    skipping = watch_in_c(bench, skip_pruned=True)
+    check(skipping["entries"][0]["position"] >= oldest and f" {oldest} " in skipping["warning"],
+          "with skip_pruned it begins at the oldest record, and says so")
     for command in (("ledger", "watch", "--from", "0"), ("request", "explain", str(oldest - 9)),
                     ("statement", "show", f"{CLUB}/dues[ann, 1]", "--from", "1"),
                     ("receipt", "get", "--position", "3", "--out", str(folder / "none")),
