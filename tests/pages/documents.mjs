@@ -93,6 +93,7 @@ await play(
       "ville.officer",
     );
     const issuer = await signUp(stage, invitation, { lang: "fr" });
+    await issuer.locator("header.office").waitFor();
     const sent = [];
     for (const page of [visitor, issuer]) {
       page.on("request", (request) => sent.push(request.url(), request.postData()));

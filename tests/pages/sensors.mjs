@@ -29,6 +29,7 @@ async function approval(stage, contractor) {
   await page.go(HOME);
   await rowsOf(page, "trigger:view.sensors").filter({ hasText: /Pont.*Déclenché.*112/ }).waitFor();
   await page.sees(/^50,00\s€/);
+  await expect(page.locator("main a[href^='#/person/capteur']")).toHaveCount(0);
   await step(stage, page, "sensors-list");
   await expect(page.control("trigger:event.approve")).toHaveCount(0);
   await page.press("trigger:event.fund_budget");

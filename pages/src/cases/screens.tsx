@@ -47,7 +47,7 @@ async function leaveForPerson(of: Case, [name = "", key = NO_ROW]: string[]): Pr
   const section = of.view.find((one) => one.name === name);
   if (!section || section.details || section.row_actions || key === NO_ROW) return;
   const { scope, cells } = await resolve(rootScope(of), of.view, [name, key]);
-  const [first] = await withLinks(scope, cells);
+  const [first] = await withLinks(scope, section, cells);
   if (first?.href) location.replace(first.href);
 }
 

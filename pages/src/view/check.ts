@@ -38,7 +38,7 @@ const STRUCTURES: Record<string, Record<string, string>> = {
     ...{ figures: "string[]", facts: "string[]", payment: "payment", statement: "string" },
     ...{ rows: "string", where: "string", columns: "string[]", attention: "string", due: "string" },
     ...{ match: "object", search: "string[]", amount: "string", dues: "dues", card: "string" },
-    ...{ details: "section[]", row_actions: "action[]", plot: "plot" },
+    ...{ details: "section[]", row_actions: "action[]", plot: "plot", devices: "string[]" },
   },
   action: {
     ...{ event: "string", job: "string", link: "string", name: "string", if: "string" },

@@ -67,8 +67,13 @@ export async function lineOf(section: Section, path: string[], match: Match): Pr
 }
 
 /** For staff, a person's name leads to her page. */
-export async function withLinks({ source }: Scope, cells: Cell[]): Promise<Cell[]> {
-  const isOther = ({ isParty, value }: Cell) => isParty && value !== visit().party;
+export async function withLinks(
+  { source }: Scope,
+  section: Section,
+  cells: Cell[],
+): Promise<Cell[]> {
+  const isOther = ({ name, isParty, value }: Cell) =>
+    isParty && value !== visit().party && !section.devices?.includes(name);
   if (!cells.some(isOther) || (await officesWithPeople()).length === 0) return cells;
   const institutions = Object.values(await headerParties(source.schema));
   return cells.map((cell) =>
@@ -83,7 +88,7 @@ async function linesOf(scope: Scope, section: Section, path: string[], state: Li
   const { matches, ...found } = await listRows(scope, section, state);
   const lines = matches.map(async (one) => {
     const line = await lineOf(section, path, one);
-    return { ...line, cells: await withLinks(scope, line.cells) };
+    return { ...line, cells: await withLinks(scope, section, line.cells) };
   });
   return { ...found, lines: await Promise.all(lines) };
 }
@@ -159,7 +164,7 @@ export async function contentOf(outer: Scope, section: Section, path: string[], 
       sentence(scope, `view.${name}.hint`),
       sentence(scope, `view.${name}.empty`),
       present(section.figures),
-      present(section.facts).then((cells) => withLinks(scope, cells)),
+      present(section.facts).then((cells) => withLinks(scope, section, cells)),
       buttonsOf(scope, [...path, name, NO_ROW], section.actions),
       linesOf(scope, section, path, state),
       pointsOf(scope, section),

@@ -70,6 +70,8 @@ export interface Section {
   search?: string[];
   columns?: string[];
   attention?: Expression;
+  /** Columns and facts whose parties are no people. */
+  devices?: string[];
   due?: Expression;
   amount?: Expression;
   details?: Section[];
