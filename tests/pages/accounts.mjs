@@ -176,6 +176,35 @@ async function changeAccounts(stage, manager) {
   stage.ok("changed accounts are shown and wait; the other producer is paid");
 }
 
+/** Neither must look like "nothing to do". */
+async function failedReads(stage, manager) {
+  const refuse = (status, reason) => (route) => route.fulfill({ status, json: { reason } });
+  const checker = await stage.signIn(CHECKER, { at: "#/" }, (page) =>
+    page.route("**/desk/directory-waiting", refuse(400, "BAD_REQUEST")),
+  );
+  await checker.sees("accounts.alert.unchecked");
+  await stage.audit(checker, "accounts-unchecked");
+  await checker.unroute("**/desk/directory-waiting");
+  await checker.press("shell.again");
+  await checker.sees("accounts.alert.checker");
+  await checker.context().close();
+  stage.ok("a checker is told if changed accounts cannot be listed");
+
+  let denials = 0;
+  await manager.go(`#/bank/${CONTRACT}/pay`);
+  await manager.route("**/manager/*", refuse(503, "NO_QUORUM"));
+  await manager.route("**/desk/bank-export", (route) => {
+    denials++;
+    return refuse(403, "DENIED")(route);
+  });
+  await manager.reload();
+  await stage.until("the page asks again", () => denials > 3);
+  await expect(manager.getByText(manager.t("problem.managers"))).toHaveCount(0);
+  await manager.unrouteAll({ behavior: "ignoreErrors" });
+  await manager.sees("bank.cause.waiting");
+  stage.ok("a manager whom the gateway could not check is not told that she is none");
+}
+
 async function confirmAndDispute(stage, manager) {
   await answer(stage, CONFIRMS, "fr", "accounts.confirm", "accounts.state.payable");
   await answer(stage, DISPUTES, "de", "accounts.dispute", "accounts.state.disputed");
@@ -229,6 +258,7 @@ async function test(stage) {
   await reissue(stage, manager);
   await changeAccounts(stage, manager);
   await falseDetails(stage);
+  await failedReads(stage, manager);
   await confirmAndDispute(stage, manager);
   await waitSevenDays(stage, manager);
   await latePayer(stage, manager);
@@ -236,6 +266,4 @@ async function test(stage) {
 
 writeFileSync(CLOCK, "0".padEnd(20));
 const environment = Object.entries(ENVIRONMENT).map(([name, value]) => `--env=${name}=${value}`);
-// The registry's zone is UTC. While the ledger's zone has another date, a page dates its requests
-// by the browser's clock, which does not run ahead with the nodes' clocks.
 await play(test, { lab: ["--zone=UTC", "--directory", "--manager", MANAGER, ...environment] });

@@ -98,11 +98,25 @@ export async function outlastPause(stage, page, passDeadline) {
   const council = await stage.staff({ lang: "fr", at: `#/council/${number}` });
   await council.sees("council.do.contract_pause");
   await council.sees("council.then.contract_pause");
-  await council.context().close();
+  await council.sees("pause.meanwhile");
 
   await page.press("home.title");
   await passDeadline();
   await page.sees("pause.meanwhile");
+  async function preview(...command) {
+    const key = `energie=${stage.path("energie", "keys", "governance.key")}`;
+    const { proposal } = await stage.json(...command, "--propose", "--key", key);
+    await council.go(`#/council/${proposal.number}`);
+  }
+  await preview("timer", "cancel", VOTES, "--all");
+  await council.getByText(/définitivement annulées\s: ([1-9]) sur \1\./).waitFor();
+  await preview("contract", "resume", VOTES, "--grace", "1h");
+  await council.getByText(/attendraient jusque-là\s: [1-9]\./).waitFor();
+  await council.sees("council.resume.same_rules");
+  await stage.audit(council, "council-resume");
+  await council.context().close();
+  stage.ok("staff see the pause, and what a cancellation or a resume would do");
+
   await stage.run("contract", "resume", VOTES, "--grace", "5min");
   await page.getByText(page.t("pause.grace", { time: "|" }).split("|")[0]).waitFor();
   await page.go(`#/cases/${VOTES}`);

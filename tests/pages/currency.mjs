@@ -127,7 +127,6 @@ async function failover(stage, shop, customer) {
   await stage.start("ville");
   await dayTotal(shop, "79,50");
   await expect(shop.locator(".my-lines > li")).toHaveCount(5);
-  await shop.press("till.next");
   stage.ok("too little is not Paid, and each payment appears once although nodes are killed");
 }
 
@@ -157,6 +156,17 @@ async function refund(stage, shop, customer) {
   assert.deepEqual(amounts, ["60,00", "12,50", "1,00", "4,00", "2,00", "-10,00"]);
   assert.ok(rows[1].endsWith(`;"'=2 pains; ""bio"" <b>/é"`), rows[1]);
   stage.ok("a refund appears without a reload, is limited to the sale, and is exported");
+
+  await paid(shop).waitFor(); // the last sale, which those refunds do not concern
+  await shop.press(shop.locator(".my-lines > li", { hasText: "Café" }).getByRole("link"));
+  await shop.sees("my.when");
+  await shop.press("my.pay.next");
+  await shop.press("till.refund.now");
+  await shop.sees("till.refunded");
+  await shop.press("till.back");
+  await shop.reach("till.show");
+  await expect(paid(shop)).toHaveCount(0);
+  stage.ok("a sale that is refunded is no longer shown as paid");
 }
 
 async function shops(stage, page) {

@@ -44,6 +44,7 @@ export async function boardAdmits(stage, page, contract, party) {
   await page.press("local:event.admit");
   await fill(page, { "directory.field.name": "Garnier Paul", "directory.field.email": "kiosque@example.org", "local:arg.category": "Presse" });
   await page.press("local:choice.business");
+  await page.choose("directory.field.language", "nl");
   await step(stage, page, "add-form");
   await page.getByLabel("IBAN").fill("FR7630006000011234567890188");
   await page.press("forms.check");
@@ -73,6 +74,7 @@ export async function boardAdmits(stage, page, contract, party) {
   assert.match(first.text, /Kiosque du Quai/);
   const draft = decodeURIComponent(await page.control("invite.mail").getAttribute("href"));
   assert.ok(draft.startsWith("mailto:kiosque@example.org?") && draft.includes(first.address), draft);
+  assert.match(draft, /Beste Kiosque du Quai,.*geldig tot en met \d+ [a-z]+ \d{4}/s);
   await page.press("adding.open");
   await page.sees("invite.state.invited");
   await page.press("invite.again");

@@ -22,13 +22,22 @@ async function sign(stage, page, button, institution, answer) {
   await page.sees(...answer);
 }
 
+async function asNoManager(page) {
+  const deny = (route) => route.fulfill({ status: 403, json: { reason: "DENIED" } });
+  await page.route("**/desk/invitation-letters", deny);
+  await page.press("invite.letter");
+  await page.sees("invite.no_letters");
+  await page.unroute("**/desk/invitation-letters");
+}
+
 async function fromList(stage, page, party) {
   const list = `Partij;Naam;Straat;Postcode;Plaats
 ${party};Daniël Öztürk;Gouw 12;1153 PJ;Zuiderwoude
 dorp.kas;Dorpskas;;;
 `;
   await page.upload("directory.file", stage.scratch("nieuw.csv", list));
-  if (page.url().endsWith("#/directory")) {
+  const isOffice = page.url().endsWith("#/directory");
+  if (isOffice) {
     await page.sees("directory.removes");
     await page.press("directory.store");
     await page.sees("directory.stored");
@@ -41,6 +50,7 @@ dorp.kas;Dorpskas;;;
   await page.sees("invite.taken", { count: 1, names: "Dorpskas" });
   assert.doesNotMatch(await page.locator("main").innerText(), /Dorpskas \(/);
   await step(stage, page, "invitations-done");
+  if (isOffice) await asNoManager(page);
   const letter = await printed(page);
   for (const part of ["Daniël Öztürk", "Gouw 12", "Gemeente Zuiderwoude", "Dorpsstraat 1"]) {
     assert.ok(letter.text.includes(part), letter.text);
@@ -56,7 +66,10 @@ export async function invitations(stage, { fresh }) {
   await staff.press("invite.tab.list");
   const phone = await signUp(stage, await fromList(stage, staff, party), { lang: "nl" });
   const office = await stage.signIn("dorp.kantoor", { lang: "nl", at: "#/directory" });
-  await fromList(stage, office, fresh("q"));
+  const [misdirected, denials] = [fresh("q"), []];
+  office.on("response", (got) => got.url().endsWith("/Keys") && !got.ok() && denials.push(got.url()));
+  await fromList(stage, office, misdirected);
+  assert.deepEqual(denials, []);
   stage.ok("staff invite from a file, the office from its stored list; the printed QR code signs up");
 
   await staff.press("invite.tab.lost");
@@ -75,4 +88,12 @@ export async function invitations(stage, { fresh }) {
   await phone.sees("passkey.unknown");
   await signUp(stage, letter);
   stage.ok("a lost phone's passkey stops working, and the new letter admits another phone");
+
+  await staff.enter("entry.name", misdirected);
+  await staff.press("invite.revoke_only");
+  await staff.press("forms.check");
+  await sign(stage, staff, "invite.sign.revoke", "ville", ["invite.revoked"]);
+  await step(stage, staff, "invitations-revoked");
+  assert.deepEqual((await stage.json("key", "list", misdirected)).keys, []);
+  stage.ok("an invitation is withdrawn without a new one");
 }

@@ -97,6 +97,7 @@ async function invitations(stage, town) {
   await enterCode(page, resident.tax);
   await page.press("site.passkey.add");
   await page.waitForURL(`${town.origin}/#/join/${resident.tax.party}`);
+  await page.sees("entry.code.forwarded");
   await page.press("site.passkey.add");
   await page.sees("passkey.created");
   await comeBack(page, tax, care, energy);
@@ -135,7 +136,7 @@ async function ownData(stage, town, { page, resident }) {
   });
   for (const { title } of town.ledgers) await page.sees(title);
   await step(stage, page, "site-access-log");
-  await page.sees("(social2)");
+  await page.sees("looks.server", { number: 2 });
   await expect(page.locator(".notice.warn")).toHaveCount(0);
   const status = await fetch(`${town.origin}/care/via/ville2/concordat.v1.Operator/Status`, POST);
   assert.match((await status.json()).message, /serves only the access log/);

@@ -39,7 +39,7 @@ export interface Account {
 }
 
 /** Anybody can register a list, so only those of a contract's parties, or inherited ones, count. */
-async function trusted(row: Registration): Promise<List[]> {
+export async function trusted(row: Registration): Promise<List[]> {
   const schema = (await visit().schemas()).find(({ contract }) => contract?.name === row.list_of);
   if (schema === undefined) return [];
   const counts =

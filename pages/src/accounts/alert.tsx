@@ -1,37 +1,72 @@
+import { type Registration, registryRows } from "../directory/registry";
 import { currentPath, href } from "../shell/address";
 import { Notice } from "../shell/layout";
-import { useLive } from "../shell/load";
+import { Incomplete, type Load, useLive } from "../shell/load";
+import { isOutage } from "../shell/outage";
 import { visit } from "../shell/visit";
 import { t, type Word } from "../shell/words";
-import { listsInForce, ownEntries, pendingIn } from "./accounts";
+import { type List, ownEntries, pendingIn, trusted } from "./accounts";
 
-export async function loadAlerts(): Promise<{ word: Word; service: string }[]> {
-  const lists = await listsInForce();
-  const alerts: { word: Word; service: string }[] = [];
-  for (const { list, entry } of await ownEntries(lists)) {
-    const word = entry.disputed ? "accounts.alert.disputed" : "accounts.alert.changed";
-    if (entry.disputed || entry.payable) alerts.push({ word, service: list.title() });
+interface Alert {
+  word: Word;
+  service: string;
+}
+
+async function asPayee(list: List): Promise<Alert[]> {
+  return (await ownEntries([list]))
+    .filter(({ entry }) => entry.disputed || entry.payable)
+    .map(({ entry }) => ({
+      word: entry.disputed ? "accounts.alert.disputed" : "accounts.alert.changed",
+      service: list.title(),
+    }));
+}
+
+async function asChecker(list: List): Promise<Alert[]> {
+  const isPending = list.checker === visit().party && (await pendingIn(list)).length > 0;
+  return isPending ? [{ word: "accounts.alert.checker", service: list.title() }] : [];
+}
+
+/** A list that cannot be checked is among the `failures`, and hides no alert of another. */
+export async function loadAlerts(): Promise<{ alerts: Alert[]; failures: unknown[] }> {
+  const failures: unknown[] = [];
+  function note(error: unknown): [] {
+    failures.push(error);
+    return [];
   }
-  for (const list of lists.filter(({ checker }) => checker === visit().party)) {
-    const pending = await pendingIn(list).catch(() => []);
-    if (pending.length > 0) alerts.push({ word: "accounts.alert.checker", service: list.title() });
-  }
-  return alerts;
+  const rows = await registryRows<Registration>("register").catch(note);
+  const lists = (await Promise.all(rows.map((row) => trusted(row).catch(note)))).flat();
+  const alerts = (await Promise.all(lists.map((list) => asPayee(list).catch(note)))).flat();
+  // One job at a time, since a party may run only three.
+  for (const list of lists) alerts.push(...(await asChecker(list).catch(note)));
+  return { alerts, failures };
 }
 
 export function AccountAlert() {
-  const { value: alerts = [] } = useLive(loadAlerts, []);
-  if (alerts.length === 0 || currentPath()[0] === "accounts") return null;
+  const load = useLive(async () => {
+    const found = await loadAlerts();
+    // The last answer then stays, and this asks again.
+    const outage = found.alerts.length === 0 && found.failures.find(isOutage);
+    if (outage) throw outage;
+    return found;
+  }, []);
+  const { alerts = [], failures = [] } = load.value ?? {};
+  const checked: Load<unknown> =
+    failures.length > 0 ? { ...load, state: "failed", error: failures[0] } : load;
+  const isQuiet = alerts.length === 0 && checked.state !== "failed";
+  if (isQuiet || currentPath()[0] === "accounts") return null;
   return (
     <div class="on-screen">
-      <Notice tone="warn" live="alert">
-        {alerts.map(({ word, service }, index) => (
-          <p key={index}>{t(word, { service })}</p>
-        ))}
-        <a class="button" href={href("accounts")}>
-          {t("accounts.review")}
-        </a>
-      </Notice>
+      {alerts.length > 0 && (
+        <Notice tone="warn" live="alert">
+          {alerts.map(({ word, service }, index) => (
+            <p key={index}>{t(word, { service })}</p>
+          ))}
+          <a class="button" href={href("accounts")}>
+            {t("accounts.review")}
+          </a>
+        </Notice>
+      )}
+      <Incomplete load={checked} text={t("accounts.alert.unchecked")} />
     </div>
   );
 }

@@ -135,7 +135,7 @@ export function App({ started }: { started: Promise<void> }) {
               {visitor && <SessionWarning />}
               {visitor && <Outbox />}
               {visitor?.signer && isAdmitted && <AccountAlert />}
-              {visitor?.signer && isAdmitted && <PausedServices menu={menu.value ?? NO_MENU} />}
+              {isAdmitted && <PausedServices menu={menu.value ?? NO_MENU} />}
               <Screen menu={menu} />
             </>
           )}

@@ -36,13 +36,21 @@ function isOnScreen(contract: string, isSigner: boolean, services: Service[]): b
   return (isOverview && isSigner) || AREAS.some(usesIt) || services.some(offersIt);
 }
 
+/** Staff with a token have no services, and see every pause where they vote. */
+const COUNCIL = ["", "staff", "council"];
+
 export function PausedServices({ menu }: { menu: Menu }) {
+  const isShown = visit().signer || COUNCIL.includes(currentPath()[0] ?? "");
+  return isShown ? <Pauses menu={menu} /> : null;
+}
+
+function Pauses({ menu }: { menu: Menu }) {
   const services = [...menu.records, ...menu.services];
   const paused = useLive(loadPaused, []).value ?? [];
   return (
     <>
       {paused
-        .filter(({ name, isSigner }) => isOnScreen(name, isSigner, services))
+        .filter(({ name, isSigner }) => !visit().signer || isOnScreen(name, isSigner, services))
         .map(({ name, schema, pause }) => (
           <PauseNotice
             key={name}

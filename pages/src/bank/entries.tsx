@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import { BackLink } from "../shell/back";
 import { Card, Figure, Notice } from "../shell/layout";
-import { Loaded, useLive, useLoad } from "../shell/load";
+import { Incomplete, Loaded, useLive, useLoad } from "../shell/load";
 import { translateText } from "../shell/messages";
 import { PersonLink } from "../shell/names";
 import { t, UserError } from "../shell/words";
@@ -93,7 +93,8 @@ function Preview(props: Result & { account: Account; decisions: Decision[]; onDo
 
 /** For the totals of the page of bank files. */
 export function EntryFigures({ of }: { of: Bank }) {
-  const figures = useLive(() => entryFigures(of), [of.name]).value;
+  const load = useLive(() => entryFigures(of), [of.name]);
+  const figures = load.value;
   const kinds = of.mayBook ? (["unbooked", "failed"] as const) : (["failed"] as const);
   return (
     <>
@@ -109,6 +110,7 @@ export function EntryFigures({ of }: { of: Bank }) {
           }
         />
       ))}
+      <Incomplete load={load} />
     </>
   );
 }
@@ -238,8 +240,8 @@ export function OneEntry({ reference, ...props }: Props & { reference: string })
 /** With `party`, only hers. */
 export function RecentBookings({ party, ...props }: Props & { party?: string }) {
   const { of } = props;
-  const bills = useLoad(() => billsOf(of, party ? [party] : []), [of.name, party]).value ?? [];
-  const hers = [party, ...bills.map(({ id }) => id)];
+  const bills = useLoad(() => billsOf(of, party ? [party] : []), [of.name, party]);
+  const hers = [party, ...(bills.value ?? []).map(({ id }) => id)];
   return (
     <Card>
       <p class="hint">{t("bank.bookings.hint")}</p>
@@ -248,6 +250,7 @@ export function RecentBookings({ party, ...props }: Props & { party?: string }) 
           <PersonLink contract={of.name} party={party} />
         </h2>
       )}
+      <Incomplete load={bills} />
       <Loaded load={useEntries(props)}>
         {({ account, report }) => {
           const isHers = ({ who = "" }: Entry) => hers.includes(partsOf(account, who)[1]);

@@ -1,7 +1,7 @@
 /** A person's unsettled rejections, at the top of her page. */
 import "./entries.css";
 import { rowsIn } from "../my/shapes";
-import { useLive, useLoad } from "../shell/load";
+import { Incomplete, useLive, useLoad } from "../shell/load";
 import { type Office, officesWithBank } from "../view/offices";
 import { accountOf } from "./booking";
 import { type Bank, bankOf } from "./contract";
@@ -24,8 +24,8 @@ async function hasFailedOrder(of: Bank, party: string): Promise<boolean> {
 
 function Failed({ of, party }: { of: Bank; party: string }) {
   const { people } = usePeople(of);
-  const account = useLoad(async () => people && accountOf(of, people, []), [people]).value;
-  return account ? <Unsettled account={account} party={party} /> : null;
+  const load = useLoad(async () => people && accountOf(of, people, []), [people]);
+  return load.value ? <Unsettled account={load.value} party={party} /> : <Incomplete load={load} />;
 }
 
 export const FAILED_ORDERS = {
@@ -34,6 +34,6 @@ export const FAILED_ORDERS = {
   Top({ office, party }: Props) {
     const of = bankOf(office);
     const load = useLive(() => hasFailedOrder(of, party), [of.name, party]);
-    return load.value ? <Failed of={of} party={party} /> : null;
+    return load.value ? <Failed of={of} party={party} /> : <Incomplete load={load} />;
   },
 };

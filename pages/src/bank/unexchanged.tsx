@@ -2,7 +2,7 @@
 import { prepareUnsigned, trialOf } from "../forms/trial";
 import { money } from "../jobs/parts";
 import { Notice } from "../shell/layout";
-import { useLoad } from "../shell/load";
+import { Incomplete, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
@@ -33,9 +33,10 @@ async function unexchangedIn(of: Bank, job: Booking): Promise<{ who: string; amo
 }
 
 export function Unexchanged({ of, job }: { of: Bank; job: Booking }) {
-  const found = useLoad(() => unexchangedIn(of, job), [job]).value ?? [];
+  const load = useLoad(() => unexchangedIn(of, job), [job]);
+  const found = load.value ?? [];
   const nameOf = useNames(of.name);
-  if (found.length === 0) return null;
+  if (found.length === 0) return <Incomplete load={load} />;
   return (
     <Notice tone="warn" live="status">
       {found.map(({ who, amount }, at) => (

@@ -9,7 +9,7 @@ import type { Work } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Columns, Facts, Figure, Table, Totals } from "../shell/layout";
 import { LoadedList } from "../shell/list";
-import { Loaded, useLive, useLoad } from "../shell/load";
+import { Incomplete, Loaded, useLive, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { language, t, type Word } from "../shell/words";
 import { titleOf } from "../values/labels";
@@ -200,7 +200,7 @@ function Closing({ of, report, onDone }: { of: Community; report: Report; onDone
 function DocumentNumbers({ of }: { of: Community }) {
   type Series = { prefix: string; last: bigint };
   const year = todayIn(of).slice(0, 4);
-  const series = useLive(() => rowsOf<Series>(of, "series"), [of.name]).value ?? [];
+  const series = useLive(() => rowsOf<Series>(of, "series"), [of.name]);
   const sides = (["used", "made"] as const).map((value) => ({
     value,
     label: t(`community.numbers.${value}`),
@@ -212,7 +212,7 @@ function DocumentNumbers({ of }: { of: Community }) {
       <Form contract={of.name} event="set_first_number" options={{ side: sides }} />
     </>
   );
-  const items = series
+  const items = (series.value ?? [])
     .filter(({ prefix }) => prefix.endsWith(year))
     .map(({ prefix, last }): [string, string] => [
       prefix,
@@ -220,6 +220,7 @@ function DocumentNumbers({ of }: { of: Community }) {
     ]);
   return (
     <Card title={t("community.series")}>
+      <Incomplete load={series} />
       {items.length > 0 && <Facts items={items} />}
       <Actions all={[{ label: title, title, form }]} />
     </Card>

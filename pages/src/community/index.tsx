@@ -6,7 +6,7 @@ import { peopleListOf } from "../jobs/parts";
 import { go, href } from "../shell/address";
 import { Choice } from "../shell/controls";
 import { Page, Tabs } from "../shell/layout";
-import { Loaded, useLoad, Waiting } from "../shell/load";
+import { Incomplete, Loaded, useLoad, Waiting } from "../shell/load";
 import { loadMessages } from "../shell/messages";
 import { useNames } from "../shell/names";
 import { phraseOf } from "../shell/presentation";
@@ -70,6 +70,7 @@ function Screens({ of, tab, part }: { of: Community; tab: string; part: string |
           current: one === tab,
         }))}
       />
+      <Incomplete load={list} />
       <div key={of.name} class="community-tab">
         {tab === "month" && <Month of={of} month={part} />}
         {tab === "import" && <Readings of={of} />}

@@ -8,7 +8,7 @@ import { rowsIn } from "../my/shapes";
 import { Choice } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Facts, Figure } from "../shell/layout";
-import { Loaded, useLive, useLoad } from "../shell/load";
+import { Incomplete, Loaded, useLive, useLoad } from "../shell/load";
 import { t, type Word } from "../shell/words";
 import { choiceOf } from "../values/labels";
 import { Actions, type RecordAction } from "./actions";
@@ -39,13 +39,15 @@ export function AccountFigures({ account, note }: { account: Account; note: stri
 
 function Statement({ of, party }: Membership) {
   const today = todayIn(of);
-  const first = useLoad(() => firstBilledDay(of), [of.name]).value ?? today;
+  const billed = useLoad(() => firstBilledDay(of), [of.name]);
+  const first = billed.value ?? today;
   const [year, setYear] = useState(today.slice(0, 4));
   const [part, setPart] = useState("");
   const isCurrent = part === "" && today.startsWith(year);
   const years = yearsBetween(first, today).map((one) => [one, one] as const);
   return (
     <LetterForm of={of} kind="statements" to={party} period={isCurrent ? undefined : year + part}>
+      <Incomplete load={billed} />
       <div class="community-pairs">
         <Choice
           label={t("community.books.period")}

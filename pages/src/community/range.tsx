@@ -4,7 +4,7 @@ import { shortDay } from "../jobs/parts";
 import { partsOf } from "../my/calendar";
 import { periodOf, periodText, yearsBetween } from "../my/periods";
 import { Choice, Field, Form } from "../shell/controls";
-import { gather, useLoad } from "../shell/load";
+import { gather, Incomplete, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { todayIn } from "./calendar";
@@ -37,7 +37,8 @@ export function periodChoices(year: string): [string, string][] {
 
 export function RangeForm({ of, onRange }: { of: Community; onRange(range: Range): void }) {
   const today = todayIn(of);
-  const first = useLoad(() => firstBilledDay(of), [of.name]).value ?? today;
+  const billed = useLoad(() => firstBilledDay(of), [of.name]);
+  const first = billed.value ?? today;
   const [year, setYear] = useState(today.slice(0, 4));
   const [part, setPart] = useState("");
   const [from, setFrom] = useState(`${year}-01-01`);
@@ -49,6 +50,7 @@ export function RangeForm({ of, onRange }: { of: Community; onRange(range: Range
   }
   return (
     <div class="community-range">
+      <Incomplete load={billed} />
       <Form label={t("community.books.show")} run={show}>
         <Choice
           label={t("community.books.period")}

@@ -1,6 +1,6 @@
 /** A direct debit takes the balance, so it should wait for corrections and their invoices. */
 import { Notice } from "../shell/layout";
-import { useLive } from "../shell/load";
+import { Incomplete, useLive } from "../shell/load";
 import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
 import { communitiesOf } from "./contract";
@@ -14,8 +14,9 @@ async function tasksIn(contract: string) {
 
 /** Nothing for a contract that is no community of the visitor. */
 export function Unbilled({ contract }: { contract: string }) {
-  const { value: tasks = [] } = useLive(() => tasksIn(contract), [contract, language()]);
-  if (tasks.length === 0) return null;
+  const load = useLive(() => tasksIn(contract), [contract, language()]);
+  const tasks = load.value ?? [];
+  if (tasks.length === 0) return <Incomplete load={load} />;
   return (
     <Notice tone="warn" live="status">
       <p>{t("community.unbilled")}</p>

@@ -5,6 +5,7 @@ import { institutionName } from "../shell/institution-names";
 import { Card, Facts, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
+import { Brakes } from "./brakes";
 import { Contract } from "./contract";
 import { type Two, useDifference } from "./difference";
 import { type Motion, named } from "./motion";
@@ -15,6 +16,10 @@ function Policy({ motion }: { motion: Motion }) {
   return (
     <Loaded load={useDifference(motion)}>{({ policy }) => <Readers policy={policy} />}</Loaded>
   );
+}
+
+function Timers({ motion }: { motion: Motion }) {
+  return <Loaded load={useDifference(motion)}>{(review) => <Brakes {...review} />}</Loaded>;
 }
 
 function Voters({ when, count, spare }: { when: keyof Two; count: number; spare: number }) {
@@ -95,6 +100,9 @@ export function Changes({ motion }: { motion: Motion }) {
     <Card title={t("council.changes")}>
       {pending && /^(node|institution)_/.test(action) && <Failures motion={motion} />}
       {action === "contract_deploy" ? <Contract motion={motion} /> : <Arguments motion={motion} />}
+      {pending && ["contract_resume", "timer_cancel"].includes(action) && (
+        <Timers motion={motion} />
+      )}
       {action === "policy_set" && <Policy motion={motion} />}
       {motion.args.policy && (
         <details>

@@ -5,7 +5,7 @@ import type { ComponentChildren } from "preact";
 import { save } from "../shell/controls";
 import * as format from "../shell/format";
 import { Badge, Notice } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Incomplete, Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
 import { type Part, useDifference } from "./difference";
@@ -123,6 +123,7 @@ export function Contract({ motion }: { motion: Motion }) {
           {text}
         </Notice>
       ))}
+      {!replaces && <Incomplete load={load} />}
       {!replaces && <Provenance origin={origin} />}
       <p>
         {effective && t("council.effective", { day: format.day(effective) })}{" "}

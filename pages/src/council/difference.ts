@@ -4,6 +4,7 @@ import { desk } from "../shell/desk";
 import { useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
+import type { BrakeReview } from "./brakes";
 import type { Motion } from "./motion";
 import type { Origin } from "./provenance";
 import type { Review } from "./review";
@@ -31,7 +32,7 @@ export interface Loss {
   data: string[];
 }
 
-export interface Difference extends Review {
+export interface Difference extends Review, BrakeReview {
   /** Null: the contract is left without a policy. */
   policy?: { statements?: Statement[]; removes?: Loss[]; error?: string } | null;
   parts?: Part[];

@@ -4,7 +4,7 @@ import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { institutionName } from "../shell/institution-names";
 import { Card, Notice, Page, Tabs } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Incomplete, Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { dateOf } from "../values/days";
@@ -61,10 +61,11 @@ async function askOutdated(): Promise<string[]> {
 }
 
 function OutdatedVersions() {
-  const texts = useLoad(askOutdated, []).value ?? [];
+  const load = useLoad(askOutdated, []);
   return (
     <>
-      {texts.map((text) => (
+      <Incomplete load={load} />
+      {load.value?.map((text) => (
         <Notice key={text} tone="warn">
           {text}
         </Notice>

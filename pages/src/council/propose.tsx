@@ -20,7 +20,7 @@ import { Action, Choice, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { institutionName } from "../shell/institution-names";
 import { Card, Notice, Page } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Incomplete, Loaded, useLoad } from "../shell/load";
 import { site } from "../shell/site";
 import { countText, unitOfCount } from "../shell/time-units";
 import { visit } from "../shell/visit";
@@ -163,12 +163,14 @@ function NewValue({ schema, term }: { schema: SchemaReply; term: SchemaTerm }) {
 
 function PendingVersions({ schema }: { schema: SchemaReply }) {
   const contract = schema.contract?.name ?? "";
-  const all = useLoad(() => visit().contracts(), []).value ?? [];
+  const load = useLoad(() => visit().contracts(), []);
+  const all = load.value ?? [];
   const [prepared, setPrepared] = useState<Amendment>();
   const prepare = (day: number, withdraw: boolean) => async () =>
     setPrepared(await amend(schema, { effective: dateOf(day), withdraw }));
   return (
     <>
+      <Incomplete load={load} />
       {pendingVersions(all, contract, schema.today).map(({ day, outdated }) => {
         const words = { contract: serviceName(all, contract), day: format.day(dateOf(day)) };
         return (

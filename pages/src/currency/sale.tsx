@@ -1,16 +1,24 @@
 /** One sale at the till: its amount, its QR code, and its payment. */
 import { Amount } from "concordat";
-import { useState } from "preact/hooks";
+import { useEffect, useState } from "preact/hooks";
 import { Paid } from "../my/paid";
 import { idOf, payLink, typedAmount, type Way } from "../my/payment";
-import { noteOf, saleMemo, sumOf, type Transfer, transfersFrom } from "../my/transfers";
+import {
+  isRefund,
+  noteOf,
+  refundMemo,
+  saleMemo,
+  sumOf,
+  type Transfer,
+  transfersFrom,
+} from "../my/transfers";
 import { QrCode } from "../qr/qr-code";
 import { Field, Form } from "../shell/controls";
 import { discardVersion, useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Card, Notice } from "../shell/layout";
 import { ledgerSize } from "../shell/live";
-import { gather, useLive } from "../shell/load";
+import { gather, Incomplete, useLive } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 
@@ -46,14 +54,18 @@ function OpenSale({ way, sale, onClose }: { way: Way; sale: Open; onClose(): voi
   const load = useLive<Transfer[]>(
     async (before = []) => {
       const from = (before.at(-1)?.position ?? BigInt(sale.from) - 1n) + 1n;
-      // A payment that was shown stays, also while no node answers.
-      return [...before, ...(await gather(transfersFrom(way, from)).catch(() => []))];
+      return [...before, ...(await gather(transfersFrom(way, from)))];
     },
     [sale.memo],
   );
-  const payments = (load.value ?? []).filter(
-    ({ payee, memo }) => payee === party && memo === sale.memo,
-  );
+  const transfers = load.value ?? [];
+  const payments = transfers.filter(({ payee, memo }) => payee === party && memo === sale.memo);
+  const refundMemos = payments.map(refundMemo);
+  const isRefunded = transfers.some((one) => isRefund(one) && refundMemos.includes(one.memo));
+  useEffect(() => {
+    if (isRefunded) onClose();
+  }, [isRefunded]);
+  if (isRefunded) return null;
   // The customer can edit the link, so the memo alone proves nothing.
   const [asked, received, last] = [new Amount(sale.amount), sumOf(way, payments), payments.at(-1)];
   const isPaid = last !== undefined && received.compare(asked) >= 0;
@@ -61,7 +73,10 @@ function OpenSale({ way, sale, onClose }: { way: Way; sale: Open; onClose(): voi
   const link = new URL(payLink(way, party, `${rest}`, sale.memo), location.href).href;
   return (
     <>
-      {isPaid ? (
+      {load.state === "failed" ? (
+        // It may be paid already, so the code must not ask for a second payment.
+        <Incomplete load={load} />
+      ) : isPaid ? (
         <Paid way={way} transfer={{ ...last, amount: received }} />
       ) : (
         <div class="till-display">

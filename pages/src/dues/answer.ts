@@ -6,6 +6,7 @@ import { desk } from "../shell/desk";
 import { ledgerSize, ledgerToday } from "../shell/live";
 import { gather } from "../shell/load";
 import { FROM_LISTS, listsOf } from "../shell/names";
+import { orElse } from "../shell/outage";
 import { headerParties } from "../shell/roles";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
@@ -66,7 +67,9 @@ async function lastReturnCode(schema: SchemaReply, who: string): Promise<string 
   type Row = { return_code?: string; booked?: string; day?: string };
   const tables = schema.tables.filter(({ name }) => /^bank_(entry|rejection)$/.test(name));
   const each = tables.map(({ name }) =>
-    gather(visit().ledger.rows<Row>(nameOf(schema), name, [], { where: { who } })).catch(() => []),
+    gather(visit().ledger.rows<Row>(nameOf(schema), name, [], { where: { who } })).catch(
+      orElse([]),
+    ),
   );
   const dayOf = ({ booked, day }: Row) => booked ?? day ?? "";
   const returned = (await Promise.all(each)).flat().filter((row) => row.return_code);

@@ -83,7 +83,8 @@ const useSamePerson = () => (wholeSite() ?? { useSamePerson: () => ALONE }).useS
 function ByCode(props: { party?: string; code?: string }) {
   const [party, setParty] = useState(props.party ?? "");
   const whole = wholeSite();
-  const [code, setCode] = useState(() => props.code ?? whole?.takeForwardedCode() ?? "");
+  const [forwarded] = useState(() => (props.code ? undefined : whole?.takeForwardedCode()));
+  const [code, setCode] = useState(props.code ?? forwarded ?? "");
   const [stays, setStays] = useState(false);
   const same = useSamePerson();
   const { require_passkey: needsPasskey } = site().signIn;
@@ -98,6 +99,12 @@ function ByCode(props: { party?: string; code?: string }) {
       title={[props.code && whole?.ownName(), t("entry.code.title")].filter(Boolean).join(" · ")}
     >
       <p class="lead">{t(needsPasskey ? "entry.code.passkey" : "entry.code.help")}</p>
+      {/* A passkey's prompt needs a press on this page, so the form cannot submit itself. */}
+      {forwarded && (
+        <Notice tone="info" live="status">
+          {t("entry.code.forwarded", { name: whole?.ownName() ?? "" })}
+        </Notice>
+      )}
       <Form name="sign-in" label={t("entry.code.go")} run={run}>
         <NameField value={party} onValue={setParty} hint={t("entry.name.hint")} />
         <Field

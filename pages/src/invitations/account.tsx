@@ -41,8 +41,8 @@ export function Account({ contracts, party }: { contracts(): Promise<string[]>; 
   const load = useLoad(async () => accountOf(await contracts(), party), [party]);
   const [mailing, setMailing] = useState<Mailing>();
   async function invite(contract: string): Promise<void> {
-    const { name = "", email } = (await showPerson(contract, party))?.fields ?? {};
-    const next = mailingTo(contract, { party, name, email });
+    const { name = "", email, language } = (await showPerson(contract, party))?.fields ?? {};
+    const next = mailingTo(contract, { party, name, email, language });
     if (next.registrar) {
       await confirmPresence();
       await issueByRegistrar(next, next.invitations);

@@ -37,6 +37,8 @@ async function contractListing(party: string): Promise<string | undefined> {
 
 function OnePerson({ isLost, onMailing }: Step & { isLost: boolean }) {
   const [typed, setTyped] = useState({ party: "", name: "", street: "", postcode: "", city: "" });
+  const [onlyRevokes, setOnlyRevokes] = useState(false);
+  const isRevoking = isLost && onlyRevokes;
   const bind = (field: keyof typeof typed) => ({
     value: typed[field],
     onValue: (value: string) => setTyped((before) => ({ ...before, [field]: value })),
@@ -53,11 +55,11 @@ function OnePerson({ isLost, onMailing }: Step & { isLost: boolean }) {
     const people = new File([csv(rows)], "recipient.csv");
     const person = { party, name: typed.name.trim() };
     const contract = keys ? undefined : await contractListing(party);
-    const ordinary = keys ? "extra" : "new";
+    const [ordinary, lost] = [keys ? "extra" : "new", isRevoking ? "revoke" : "lost"] as const;
     onMailing(
       contract
         ? { ...mailingTo(contract, person), ...(person.name && { people }) }
-        : { mode: isLost ? "lost" : ordinary, invitations: [person], people },
+        : { mode: isLost ? lost : ordinary, invitations: [person], people },
     );
   }
   // Only a token can list another party's keys.
@@ -65,9 +67,20 @@ function OnePerson({ isLost, onMailing }: Step & { isLost: boolean }) {
   return (
     <Form label={t("forms.check")} run={run}>
       <Field label={t("entry.name")} hint={t("invite.party.hint")} required {...bind("party")} />
-      {ADDRESS.map((field) => (
-        <Field key={field} label={t(`invite.${field}`)} maxLength={100} {...bind(field)} />
-      ))}
+      {isLost && (
+        <label>
+          <input
+            type="checkbox"
+            checked={onlyRevokes}
+            onChange={() => setOnlyRevokes(!onlyRevokes)}
+          />
+          {t("invite.revoke_only")}
+        </label>
+      )}
+      {!isRevoking &&
+        ADDRESS.map((field) => (
+          <Field key={field} label={t(`invite.${field}`)} maxLength={100} {...bind(field)} />
+        ))}
     </Form>
   );
 }

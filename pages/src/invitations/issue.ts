@@ -10,7 +10,7 @@ import { isCommunity } from "../my/shapes";
 import { nextExpiry } from "../outbox/clock";
 import { href } from "../shell/address";
 import { csv, escapeFormula } from "../shell/csv";
-import { desk, type Order } from "../shell/desk";
+import { desk, NotManager, type Order } from "../shell/desk";
 import { atThisGateway, type Person } from "../shell/names";
 import { institution, site } from "../shell/site";
 import { isKeyRefused, visit } from "../shell/visit";
@@ -19,6 +19,8 @@ import { hasRegistrar, type Obstacle } from "./registrar";
 
 export interface Invitation extends Person {
   email?: string | undefined;
+  /** As the people list has it. */
+  language?: string | undefined;
   code?: string;
   /** The code's public key, once it may have reached the registrar. */
   key?: string;
@@ -28,12 +30,12 @@ export interface Invitation extends Person {
   /** Kept while its outcome is unknown, so that a retry registers the same code. */
   request?: Request;
   /** `taken`: the party exists already, or belongs to another institution. */
-  state?: "invited" | "taken";
+  state?: "invited" | "taken" | "revoked";
 }
 
 export interface Mailing {
   /** `new` skips registered parties, `extra` adds a key, `lost` also revokes all others. */
-  mode: "new" | "extra" | "lost";
+  mode: "new" | "extra" | "lost" | "revoke";
   invitations: Invitation[];
   /** The postal addresses; without a file, the visitor's stored list for the contract. */
   people?: File;
@@ -56,6 +58,8 @@ const NAME_TAKEN_CLAUSES = ["2.1", "2.4"];
 
 /** Undefined for a free name, and for a party whose keys the visitor may not list. */
 export async function keysOf(party: string): Promise<string[] | undefined> {
+  // Only a token lists another party's keys, and a denied attempt would enter the security log.
+  if (visit().signer && party !== visit().party) return undefined;
   try {
     return (await heldKeys(visit().ledger, party)).keys.map(({ text }) => text);
   } catch (error) {
@@ -71,6 +75,8 @@ async function prepare(officer: Signer, action: string, party: string, key: stri
   return ledger.prepare("ledger", action, args, options);
 }
 
+export const revokes = (mode: Mailing["mode"]) => mode === "lost" || mode === "revoke";
+
 async function register(one: Invitation, mode: Mailing["mode"], officer: Signer) {
   const { party } = one;
   if (one.request === undefined) {
@@ -79,11 +85,12 @@ async function register(one: Invitation, mode: Mailing["mode"], officer: Signer)
     if (keys && mode === "extra" && keys.length + SPARE_KEYS > KEYS_MAX) {
       throw new UserError(t("invite.full"));
     }
-    for (const key of (mode === "lost" && keys) || []) {
+    for (const key of (revokes(mode) && keys) || []) {
       await (await prepare(officer, "key_revoke", party, key)).send();
     }
     // Whoever has the phone may have added a key meanwhile.
-    if (mode === "lost" && keys?.length) return register(one, mode, officer);
+    if (revokes(mode) && keys?.length) return register(one, mode, officer);
+    if (mode === "revoke") return keys ? "revoked" : "taken";
     const { code, signer } = await newCode("once", party);
     one.code = code;
     const lifetime = { purpose: "invitation", seconds: (VALID_DAYS + 1) * DAY_S } as const;
@@ -167,5 +174,8 @@ export async function lettersOf(mailing: Mailing) {
   const from = (await senderOf(mailing)).filter(Boolean).join("\n");
   const files = [{ role: "codes", file: new File([codesOf(mailing)], "invitation-codes.csv") }];
   const order = { options: { from, lang: language() }, files };
-  return (await run("invitation-letters", order, "people", mailing)).files;
+  const work = await run("invitation-letters", order, "people", mailing).catch((cause) => {
+    throw cause instanceof NotManager ? new UserError(t("invite.no_letters"), { cause }) : cause;
+  });
+  return work.files;
 }

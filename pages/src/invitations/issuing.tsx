@@ -13,7 +13,15 @@ import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { browserStorage } from "../shell/web-storage";
 import { t, UserError } from "../shell/words";
-import { codesOf, type Invitation, invited, issue, lettersOf, type Mailing } from "./issue";
+import {
+  codesOf,
+  type Invitation,
+  invited,
+  issue,
+  lettersOf,
+  type Mailing,
+  revokes,
+} from "./issue";
 import { InvitationButtons, InvitationCode } from "./link";
 import { hasRegistrar, issueByRegistrar, ownPrefix, PARTIES_MAX, prefixOf } from "./registrar";
 
@@ -89,6 +97,14 @@ function Letters({ mailing, isPersonal, onClose }: Props) {
 
 function Report({ mailing, isFull }: { mailing: Mailing; isFull: boolean }) {
   const taken = mailing.invitations.filter(({ state }) => state === "taken");
+  const revoked = mailing.invitations.filter(({ state }) => state === "revoked");
+  if (revoked.length > 0) {
+    return (
+      <Notice tone="good" focus>
+        {t("invite.revoked", { names: someNames(revoked, true) })}
+      </Notice>
+    );
+  }
   const { length } = invited(mailing);
   return (
     <Notice tone={length > 0 ? "good" : "info"} focus>
@@ -189,7 +205,7 @@ function ByOfficer({ mailing, due, onProgress }: Signing) {
     }
   }
   return (
-    <Form label={t(mode === "lost" ? "invite.sign.lost" : "invite.sign")} run={run}>
+    <Form label={t(revokes(mode) ? `invite.sign.${mode}` : "invite.sign")} run={run}>
       <Summary mailing={mailing} />
       <Obstacles mailing={mailing} due={due()} />
       <Field label={t("invite.officer")} value={officer} onValue={setOfficer} required />

@@ -4,7 +4,8 @@ import { QrCode } from "../qr/qr-code";
 import { Copy } from "../shell/controls";
 import * as format from "../shell/format";
 import { Facts } from "../shell/layout";
-import { t } from "../shell/words";
+import { Incomplete, useLoad } from "../shell/load";
+import { inLanguageOf, language, t } from "../shell/words";
 import { addressOf, type Invitation, senderName } from "./issue";
 
 function draftOf(one: Invitation): string {
@@ -41,10 +42,15 @@ export function InvitationCode({ one }: { one: Invitation }) {
 }
 
 export function InvitationButtons({ one, onUsed }: { one: Invitation; onUsed(): void }) {
+  const draft = useLoad(
+    async () => one.email && inLanguageOf(one.language, () => draftOf(one)),
+    [one, one.code, language()],
+  );
   return (
     <>
-      {one.email && (
-        <a class="button" href={draftOf(one)} onClick={onUsed}>
+      <Incomplete load={draft} />
+      {draft.value && (
+        <a class="button" href={draft.value} onClick={onUsed}>
           {t("invite.mail")}
         </a>
       )}

@@ -61,11 +61,10 @@ export async function otherServices(): Promise<Service[]> {
 
 /** A changed bank account is shown above every screen of its own ledger, and here as a task. */
 async function alertTasks(): Promise<Task[]> {
-  const alerts = await loadAlerts().catch(() => []);
-  return alerts.map(({ word, service }) => ({
-    href: href("accounts"),
-    title: t(word, { service }),
-  }));
+  const { alerts, failures } = await loadAlerts();
+  const titles = alerts.map(({ word, service }) => t(word, { service }));
+  if (failures.length > 0) titles.push(t("accounts.alert.unchecked"));
+  return titles.map((title) => ({ href: href("accounts"), title }));
 }
 
 export async function summarize(): Promise<Summary> {

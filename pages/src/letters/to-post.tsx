@@ -6,7 +6,7 @@ import { Action, save } from "../shell/controls";
 import * as format from "../shell/format";
 import { Badge, Card, Notice, Table } from "../shell/layout";
 import { FIRST_ROWS } from "../shell/list";
-import { useLive } from "../shell/load";
+import { Incomplete, useLive } from "../shell/load";
 import { PersonLink } from "../shell/names";
 import { t, UserError } from "../shell/words";
 import { renewalOf } from "./due";
@@ -74,7 +74,8 @@ function Letters({ office: { contract }, letters, outdated }: Post & { outdated:
 export function ToPost({ post }: { post: Post }) {
   const { office, letters, last_posted: last } = post;
   const all = byPost(post).map(({ document }) => document);
-  const outdated = useLive(() => outdatedOf(office, letters), [all.join()]).value ?? [];
+  const checked = useLive(() => outdatedOf(office, letters), [all.join()]);
+  const outdated = checked.value ?? [];
   // She must get a notice, so that is written again rather than dropped.
   const stale = letters.filter(({ document }) => outdated.includes(document));
   const renewals = stale.flatMap(({ kind, number }) =>
@@ -114,6 +115,7 @@ export function ToPost({ post }: { post: Post }) {
   }
   return (
     <Card title={t("letters.title")}>
+      <Incomplete load={checked} />
       {letters.length === 0 ? (
         <p>{t("letters.none")}</p>
       ) : (

@@ -108,6 +108,12 @@ interface Log {
 const looksIn = (answers: (Answer | undefined)[]) =>
   answers.flatMap((answer) => (typeof answer === "object" ? answer.looks : []));
 
+/** Undefined for its institution's only one. A node's own name means nothing to a resident. */
+function serverName(node: Node, nodes: Node[]): string | undefined {
+  const own = nodes.filter(({ institution }) => institution === node.institution);
+  return own.length > 1 ? t("looks.server", { number: own.indexOf(node) + 1 }) : undefined;
+}
+
 function describe(nodes: Node[], answers: (Answer | undefined)[]): Log {
   const lacks = (answer?: Answer) =>
     typeof answer === "object" ? answer.keptDays === 0 || answer.openBooks : answer !== undefined;
@@ -121,9 +127,9 @@ function describe(nodes: Node[], answers: (Answer | undefined)[]): Log {
         service: serviceName(look.contract),
       })),
     lacking: nodes.filter((_, at) => lacks(answers[at])).map((n) => institutionName(n.institution)),
-    sources: nodes.map(({ name, institution }, at) => ({
-      institution: institutionName(institution),
-      node: nodes.filter((one) => one.institution === institution).length > 1 ? name : undefined,
+    sources: nodes.map((node, at) => ({
+      institution: institutionName(node.institution),
+      node: serverName(node, nodes),
       state: stateOf(answers[at]),
     })),
   };

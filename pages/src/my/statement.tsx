@@ -5,7 +5,7 @@ import { issuerOption } from "../dues/answer";
 import { Choice, Form, save } from "../shell/controls";
 import { desk } from "../shell/desk";
 import { Card } from "../shell/layout";
-import { useLoad } from "../shell/load";
+import { Incomplete, useLoad } from "../shell/load";
 import { language, t, UserError } from "../shell/words";
 import { dateOf } from "../values/days";
 import { monthsIn } from "./months";
@@ -29,10 +29,11 @@ async function saveStatement(schema: SchemaReply, year: string): Promise<void> {
 export function Statement({ schema }: { schema: SchemaReply }) {
   const [year, setYear] = useState("");
   const today = dateOf(schema.today);
-  const bills = useLoad(() => monthsIn(schema, Infinity), [nameOf(schema)]).value;
-  const earlier = yearsBetween(bills?.at(-1)?.month ?? today, today).slice(1);
+  const bills = useLoad(() => monthsIn(schema, Infinity), [nameOf(schema)]);
+  const earlier = yearsBetween(bills.value?.at(-1)?.month ?? today, today).slice(1);
   return (
     <Card title={t("my.statement")}>
+      <Incomplete load={bills} />
       <Form label={t("my.statement.save")} run={() => saveStatement(schema, year)}>
         <p>{t("my.statement.help")}</p>
         {earlier.length > 0 && (

@@ -173,7 +173,8 @@ export async function carryOut(plan: Plan, onStored: () => void): Promise<Mailin
   await submitAll(plan.requests);
   retryUnknownNames();
   if (!plan.invites) return undefined;
-  const mailing = mailingTo(contract, { party, name: details.name ?? "", email: details.email });
+  const { name = "", email, language } = details;
+  const mailing = mailingTo(contract, { party, name, email, language });
   // She is added by now, and the mailing offers another attempt.
   if (mailing.registrar) await issueByRegistrar(mailing, mailing.invitations).catch(() => {});
   return mailing;

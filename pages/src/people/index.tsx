@@ -3,7 +3,7 @@ import { currentQuery, href } from "../shell/address";
 import * as format from "../shell/format";
 import { Card, Notice, Page, Table } from "../shell/layout";
 import { type ListColumn, LoadedList } from "../shell/list";
-import { Loaded, useLoad } from "../shell/load";
+import { Incomplete, Loaded, useLoad } from "../shell/load";
 import { knownPeople, listsOf, type Person } from "../shell/names";
 import { language, t } from "../shell/words";
 import { type Office, officesWithPeople } from "../view/offices";
@@ -49,9 +49,11 @@ function PeopleTable({ people }: { people: FoundPerson[] }) {
 }
 
 function AddButtons() {
-  const all = useLoad(officesThatAdd, []).value ?? [];
+  const load = useLoad(officesThatAdd, []);
+  const all = load.value ?? [];
   return (
     <>
+      <Incomplete load={load} />
       {all.map(({ contract, title }, at) => (
         <a
           key={contract}

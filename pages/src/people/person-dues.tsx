@@ -2,16 +2,16 @@
 import { casesOf } from "../dues/answer";
 import { Schedule } from "../dues/panel";
 import { Card } from "../shell/layout";
-import { useLive } from "../shell/load";
+import { Incomplete, useLive } from "../shell/load";
 import { t } from "../shell/words";
 import type { Office } from "../view/offices";
 
 type Props = { office: Office; party: string };
 
 function OpenCases({ office, party }: Props) {
-  const cases = useLive(() => casesOf(office.schema, party), [office.contract, party]).value;
-  const open = cases?.filter(({ payments }) => payments.length > 0) ?? [];
-  if (open.length === 0) return null;
+  const load = useLive(() => casesOf(office.schema, party), [office.contract, party]);
+  const open = load.value?.filter(({ payments }) => payments.length > 0) ?? [];
+  if (open.length === 0) return <Incomplete load={load} />;
   return (
     <Card title={t("dues.upcoming")}>
       {open.map((dues) => (

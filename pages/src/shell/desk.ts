@@ -94,6 +94,14 @@ async function* routes(
     yield { ledger: await visit().failover(), node: name, gateway, isThisGateway: true };
 }
 
+const isPassing = ({ status }: Response) => status === 429 || status >= 500;
+
+/** Has the gateway check that the caller is a manager. Resolves to the reason if it could not. */
+function proveManager(url: string, init: RequestInit): Promise<string | undefined> {
+  const doubtOf = (got: Response) => (isPassing(got) ? `${url}: HTTP ${got.status}` : undefined);
+  return fetch(url, init).then(doubtOf, String);
+}
+
 async function post(route: Route, call: Call, fresh = false) {
   const { ledger, node, gateway } = route;
   const { job, body, managed } = call;
@@ -103,8 +111,7 @@ async function post(route: Route, call: Call, fresh = false) {
     throw error instanceof Refused && error.reason === "UNKNOWN_KEY" ? away(error.what) : error;
   });
   const init = { headers: credentials, credentials: "same-origin", redirect: "error" } as const;
-  // If this fails, the job's own response says why.
-  if (managed) await fetch(`${gateway}/manager/${managed}`, init).catch(String);
+  const doubt = managed && (await proveManager(`${gateway}/manager/${managed}`, init));
   const signature = await signatureOf(call, credentials["concordat-session"]);
   const headers = { "content-type": "application/json", ...credentials, ...signature };
   const response = await fetch(`${gateway}/desk/${job}`, {
@@ -121,10 +128,10 @@ async function post(route: Route, call: Call, fresh = false) {
   if (reason === "UNSIGNED" && !call.signs) return post(route, { ...call, signs: true });
   if (response.status === 404) throw new JobNotOffered(t("problem.no_desk"), { cause: message });
   if (response.status === 413) throw new Refused("TOO_LARGE", message, "send less");
-  if (response.status === 429 || response.status >= 500 || !reason) throw away(message);
+  if (isPassing(response) || !reason) throw away(message);
   const remedy = `ask who runs ${gateway}`;
   if (call.isOwnSession && response.status === 403 && reason === "DENIED")
-    throw new NotManager(reason, message, remedy);
+    throw doubt ? away(doubt) : new NotManager(reason, message, remedy);
   throw new Refused(reason, message, remedy);
 }
 

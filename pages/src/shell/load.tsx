@@ -3,9 +3,10 @@ import { QueryObserver } from "@tanstack/query-core";
 import type { ComponentChildren } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { cache, LIVE, onUpdate, SCREEN } from "./cache";
+import { Notice } from "./layout";
 import { ledgerSize } from "./live";
 import { isOutage, noteOutage, RETRY_MS } from "./outage";
-import { Problem } from "./problem";
+import { Details, Problem } from "./problem";
 import { currentVisit, isKeyRefused, signOut } from "./visit";
 import { t } from "./words";
 
@@ -117,6 +118,23 @@ export function Loaded<T>(props: {
         {t("shell.again")}
       </button>
     </Problem>
+  );
+}
+
+/**
+ * For what shows nothing unless there is something to tell. Without this, a failed load would look
+ * like "all is well".
+ */
+export function Incomplete({ load, text }: { load: Load<unknown>; text?: string }) {
+  if (load.state !== "failed") return null;
+  return (
+    <Notice tone="warn" live="status">
+      <p>{text ?? t("shell.incomplete")}</p>
+      <Details error={load.error} />
+      <button type="button" onClick={load.again}>
+        {t("shell.again")}
+      </button>
+    </Notice>
   );
 }
 

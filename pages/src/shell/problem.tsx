@@ -85,8 +85,18 @@ export function problemText(error: unknown): string {
   return t("problem.other");
 }
 
-export function Problem({ error, children }: { error: unknown; children?: ComponentChildren }) {
+export function Details({ error }: { error: unknown }) {
   const details = error instanceof UserError ? error.cause : error;
+  if (details === undefined) return null;
+  return (
+    <details>
+      <summary>{t("shell.details")}</summary>
+      <p lang="en">{details instanceof Error ? details.message : `${details}`}</p>
+    </details>
+  );
+}
+
+export function Problem({ error, children }: { error: unknown; children?: ComponentChildren }) {
   const isPaused = error instanceof Paused;
   // The notice above the screen says since when.
   useEffect(() => {
@@ -95,12 +105,7 @@ export function Problem({ error, children }: { error: unknown; children?: Compon
   return (
     <Notice tone={error instanceof OutcomeUnknown || isPaused ? "warn" : "bad"} live="alert">
       <p>{problemText(error)}</p>
-      {details !== undefined && (
-        <details>
-          <summary>{t("shell.details")}</summary>
-          <p lang="en">{details instanceof Error ? details.message : `${details}`}</p>
-        </details>
-      )}
+      <Details error={error} />
       {children}
     </Notice>
   );

@@ -41,6 +41,22 @@ export function chooseLanguage(tag: Language): void {
   siteStorage.setItem("language", chosen);
 }
 
+/**
+ * For a text to somebody else: `write` gets her language from `t` and from all formats, or the
+ * reader's if the pages lack it. It must not be asynchronous.
+ */
+export async function inLanguageOf<T>(wanted: string | undefined, write: () => T): Promise<T> {
+  const tag = known(wanted?.toLowerCase() ?? null) ?? chosen;
+  await loadWords(tag);
+  const own = chosen;
+  chosen = tag;
+  try {
+    return write();
+  } finally {
+    chosen = own;
+  }
+}
+
 export function languageNames(): [Language, string][] {
   return LANGUAGES.map((tag) => {
     const name = new Intl.DisplayNames(tag, { type: "language" }).of(tag) ?? tag;
