@@ -1,5 +1,7 @@
 // An open vote: the clerk puts a motion, the roll is imported, a member votes and reads the result.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { link, rowsOf, signAndReturn, submit } from "./cases_steps.mjs";
 import { expect } from "./expect.mjs";
 import { step } from "./journey.mjs";
@@ -114,8 +116,11 @@ export async function outlastPause(stage, page, passDeadline) {
   await council.getByText(/attendraient jusque-là\s: [1-9]\./).waitFor();
   await council.sees("council.resume.same_rules");
   await stage.audit(council, "council-resume");
+  const bare = stage.scratch("bare.rules", readFileSync(join(stage.root, "contracts/trigger.rules")));
+  await preview("contract", "deploy", bare);
+  await council.sees("council.origin.policy.none");
   await council.context().close();
-  stage.ok("staff see the pause, and what a cancellation or a resume would do");
+  stage.ok("staff see the pause, and what a cancellation or a resume would do, and a missing policy");
 
   await stage.run("contract", "resume", VOTES, "--grace", "5min");
   await page.getByText(page.t("pause.grace", { time: "|" }).split("|")[0]).waitFor();

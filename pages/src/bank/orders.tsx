@@ -66,12 +66,12 @@ type Release = ((who: string) => void) | undefined;
 
 function Left({ of, left, onRelease }: { of: Bank; left: Report["left"]; onRelease: Release }) {
   const reason = (one: Report["left"][number]) => (
-    <>
+    <div class="bank-reason">
       <Reason {...one} />{" "}
       {onRelease && (one.cause === "held" || one.cause === "lapsed") && (
         <Action label={t("bank.release")} run={async () => onRelease(one.who)} />
       )}
-    </>
+    </div>
   );
   return (
     <Card title={t("community.not_ordered")}>

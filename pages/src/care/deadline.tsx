@@ -10,8 +10,9 @@ export function Deadline(props: {
   standing: Standing;
 }) {
   const { to, until, contract, standing } = props;
-  const late = standing.extended.includes(contract)
-    ? "pause.deadline"
-    : (`care.can.${to}_late` as const);
+  const late =
+    until >= (standing.openFrom[contract] ?? standing.today)
+      ? "pause.deadline"
+      : (`care.can.${to}_late` as const);
   return <p>{t(until >= standing.today ? `care.can.${to}` : late, { day: format.day(until) })}</p>;
 }

@@ -115,8 +115,8 @@ async function toSend(of: Ranked): Promise<Task[]> {
       ...(isNew ? [taskOf(terms, due, "hours")] : []),
     ];
   });
-  const isExtended = standing.extended.includes(scheme.care);
-  return (await Promise.all(tasks)).filter(({ due }) => isExtended || `${due}` >= standing.today);
+  const openFrom = standing.openFrom[scheme.care] ?? standing.today;
+  return (await Promise.all(tasks)).filter(({ due }) => `${due}` >= openFrom);
 }
 
 /** A holder can have several claims for one month. */

@@ -321,8 +321,8 @@ export function follows(other: string, id: string): boolean {
 
 export interface Standing {
   today: string;
-  /** The scheme's contracts that are paused, or in the grace period after a pause. */
-  extended: string[];
+  /** By contract, the earliest deadline that may still be met: today, or a pause's first day. */
+  openFrom: Record<string, string>;
   schema: SchemaReply;
   /** The institution whose officer she is. */
   officerOf?: string;

@@ -3,7 +3,7 @@ import type { SchemaReply } from "concordat/proto/contracts";
 import { cache, current } from "../shell/cache";
 import { ledgerToday } from "../shell/live";
 import { gather } from "../shell/load";
-import { loadPauses } from "../shell/pauses";
+import { deadlinesAsOf } from "../shell/pauses";
 import { type Visit, visit } from "../shell/visit";
 import { SCHEMES, type Scheme, schemesOf } from "./contracts";
 import { funderRow, worksAlone } from "./funders";
@@ -16,16 +16,19 @@ async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
   const signs = (contract: string, event: string) =>
     !!of(contract)?.events.some((it) => it.name === event && it.signers?.parties.includes(party));
   const schema = of(scheme.care) as SchemaReply;
-  const [today, pauses, [officer], funder] = await Promise.all([
+  async function openFrom(contract: string): Promise<[string, string]> {
+    return [contract, await ledgerToday(await deadlinesAsOf(contract))];
+  }
+  const [today, openDeadlines, [officer], funder] = await Promise.all([
     ledgerToday(),
-    loadPauses(),
+    Promise.all([scheme.care, scheme.recovery].map(openFrom)),
     rows<{ of: string; until: string }>(scheme.office, "officer", [party], ledger),
     funderRow(scheme, party),
   ]);
   const officerOf = officer && officer.until >= today ? officer.of : undefined;
   return {
     today,
-    extended: [scheme.care, scheme.recovery].filter((name) => pauses.has(name)),
+    openFrom: Object.fromEntries(openDeadlines),
     schema,
     officerOf,
     needsGrant: officerOf !== undefined && (await readsByGrant(scheme.care)),

@@ -16,16 +16,21 @@ export interface Violation extends Setting {
   condition: string;
 }
 
+/** How its read policy compares with the one that is delivered with it. */
+interface PolicyOrigin {
+  policy: "template" | "custom" | "none";
+  lacks_policy?: boolean;
+}
+
 export type Origin =
-  | { status: "modified" | "unknown" | "none"; has_tests: boolean; delivered?: object }
-  | {
+  | { status: "modified" | "unknown" | "none"; has_tests: boolean; delivered?: PolicyOrigin }
+  | (PolicyOrigin & {
       status: "verified";
       template: string;
       template_version: number;
       settings: Setting[];
       violations?: Violation[];
-      policy: "template" | "custom" | "none";
-    };
+    });
 
 function shown({ key, value }: Setting): string {
   if (key === "effective") return format.day(value);
@@ -81,10 +86,18 @@ export function Settings({ template, settings }: { template: string; settings: S
   );
 }
 
+function PolicyWarning({ policy, lacks_policy }: PolicyOrigin) {
+  if (policy !== "custom" && !lacks_policy) return null;
+  return (
+    <Notice tone="warn">{t(`council.origin.policy.${lacks_policy ? "none" : "custom"}`)}</Notice>
+  );
+}
+
 export function Provenance({ origin }: { origin: Origin | undefined }) {
   if (origin === undefined) return null;
   // A delivered contract's tests are in a folder beside it.
-  if (origin.status === "none" && (origin.has_tests || origin.delivered !== undefined)) return null;
+  if (origin.status === "none" && origin.delivered) return <PolicyWarning {...origin.delivered} />;
+  if (origin.status === "none" && origin.has_tests) return null;
   if (origin.status !== "verified") {
     return <Notice tone="warn">{t(`council.origin.${origin.status}`)}</Notice>;
   }
@@ -108,7 +121,7 @@ export function Provenance({ origin }: { origin: Origin | undefined }) {
         </details>
       )}
       {policy === "template" && <p>{t("council.origin.policy")}</p>}
-      {policy === "custom" && <Notice tone="warn">{t("council.origin.policy.custom")}</Notice>}
+      <PolicyWarning {...origin} />
     </>
   );
 }

@@ -35,10 +35,10 @@ export async function ledgerLevel(): Promise<number> {
   return (await status()).level;
 }
 
-/** The legal date of an event that names none. */
-export async function ledgerToday(): Promise<string> {
+/** The legal date of an event that names none, now or at that moment. */
+export async function ledgerToday(moment?: Date): Promise<string> {
   const timeZone = (await status()).zone || "UTC";
-  return new Intl.DateTimeFormat("sv", { timeZone }).format(ledgerNow());
+  return new Intl.DateTimeFormat("sv", { timeZone }).format(moment ?? ledgerNow());
 }
 
 /** A hidden tab holds no connection, since browsers allow only six per host in HTTP/1.1. */

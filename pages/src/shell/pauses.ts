@@ -32,9 +32,11 @@ export async function loadPauses(): Promise<Map<string, Pause>> {
 }
 
 /**
- * Whether a deadline that has passed may still be met. Only the ledger knows which ones passed
- * during the pause, so a page then offers the action and lets the dry run decide.
+ * During a pause and its grace period, when the outage began. A deadline that was open then may
+ * still be met, so a page offers the action and lets the dry run decide.
  */
-export async function extendsDeadlines(contract: string): Promise<boolean> {
-  return (await loadPauses()).has(contract);
+export async function deadlinesAsOf(contract: string): Promise<Date | undefined> {
+  const found = (await contracts()).find(({ name }) => name === contract);
+  const isExtended = found && pauseOf(Number(found.pausedSinceS), Number(found.graceEndS));
+  return isExtended && new Date(Number(found.outageBeginS) * 1000);
 }

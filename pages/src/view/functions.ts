@@ -19,8 +19,11 @@ const HISTORY_RECORDS = 20_000n;
 const RANGE_MAX = 4096;
 
 /** Days since 1970 on the reader's calendar; a schema's `today` ages while a page stays open. */
-export const today = () =>
-  Math.floor((+ledgerNow() / 60_000 - new Date().getTimezoneOffset()) / 1440);
+export const today = (now = ledgerNow()) =>
+  Math.floor((+now / 60_000 - now.getTimezoneOffset()) / 1440);
+
+/** `now` and `today` as they were at that moment. */
+export const clockAt = (moment: Date) => ({ now: new Time(moment), today: dateOf(today(moment)) });
 
 export const termsToday = (source: Source) => termsOn(source, dateOf(today()));
 

@@ -2,7 +2,7 @@
 import type { Key } from "concordat";
 import { SchemaType_Kind as Kind, type SchemaType } from "concordat/proto/contracts";
 import type { Expression } from "./format";
-import { FUNCTIONS, GLOBALS } from "./functions";
+import { clockAt, FUNCTIONS, GLOBALS } from "./functions";
 import { MACROS, METHODS } from "./lists";
 import { Place, Rows, type Source, tableOf } from "./source";
 import { keysOf, type Node, nameOf, parse } from "./syntax";
@@ -29,16 +29,16 @@ export class Scope {
     readonly source: Source,
     private readonly values: Fields = {},
     private readonly outer?: Scope,
-    /** Here no deadline has passed. */
-    private readonly isInTime = false,
+    /** Here deadlines are compared with this earlier moment. */
+    private readonly asOf?: Date,
   ) {}
 
   with(values: Fields): Scope {
-    return new Scope(this.source, values, this, this.isInTime);
+    return new Scope(this.source, values, this, this.asOf);
   }
 
-  /** The same names, whose values are computed again as if no deadline had passed. */
-  private inTime(): Scope {
+  /** The same names, whose values are computed again with the deadlines as they stood then. */
+  private inTime(asOf: Date): Scope {
     const isDeferred = Object.values(this.values).some((value) => value instanceof Deferred);
     const again = Object.entries(this.values).map(([name, value]) => [
       name,
@@ -46,7 +46,7 @@ export class Scope {
     ]);
     // A row must stay the same object, since that tells its table.
     const values = isDeferred ? Object.fromEntries(again) : this.values;
-    return new Scope(this.source, values, this.outer?.inTime(), true);
+    return new Scope(this.source, values, this.outer?.inTime(asOf), asOf);
   }
 
   /** Each sees those before it. */
@@ -106,10 +106,11 @@ export class Scope {
     return condition === undefined || !!(await this.value(condition));
   }
 
-  /** For conditions that offer an action: after a pause, a missed deadline does not hide it. */
+  /** For conditions that offer an action: a deadline that passed in a pause does not hide it. */
   async allows(condition: Expression | undefined): Promise<boolean> {
     if (await this.holds(condition)) return true;
-    return (await this.source.extendsDeadlines()) && this.inTime().holds(condition);
+    const asOf = await this.source.deadlinesAsOf();
+    return asOf !== undefined && this.inTime(asOf).holds(condition);
   }
 
   /** The values with their lists read to the end. */
@@ -167,9 +168,10 @@ export class Scope {
     if (operator === "&&") return (await this.#evaluate(left)) && this.#evaluate(right);
     if (operator === "||") return (await this.#evaluate(left)) || this.#evaluate(right);
     if (operator === "??") return (await this.#evaluate(left)) ?? this.#evaluate(right);
-    const [a, b] = await this.#all([left, right]);
     const earlier = { "<": left, "<=": left, ">": right, ">=": right }[operator];
-    if (this.isInTime && earlier && isClock(earlier)) return a !== undefined && b !== undefined;
+    const scopeOf = (side: Node): Scope =>
+      this.asOf && side === earlier && isClock(side) ? this.with(clockAt(this.asOf)) : this;
+    const [a, b] = await Promise.all([left, right].map((side) => scopeOf(side).#evaluate(side)));
     if (operator !== "in") return OPERATORS[operator]?.(a, b);
     if (a === undefined) return false;
     if (!(b instanceof Rows)) return (await arrayOf(b)).some((item) => compare(a, item) === 0);

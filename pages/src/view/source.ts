@@ -9,7 +9,7 @@ import {
   type SchemaType,
 } from "concordat/proto/contracts";
 import { isOutage } from "../shell/outage";
-import { extendsDeadlines } from "../shell/pauses";
+import { deadlinesAsOf } from "../shell/pauses";
 import { visit } from "../shell/visit";
 import type { Filter } from "./format";
 import { arrayOf, compare, type Fields, textOf } from "./values";
@@ -128,8 +128,8 @@ export class Source {
     if (read instanceof Promise) read.catch((error) => isOutage(error) && this.#cache.clear());
   }
 
-  extendsDeadlines(): Promise<boolean> {
-    return this.cached(["extends deadlines"], () => extendsDeadlines(this.contract));
+  deadlinesAsOf(): Promise<Date | undefined> {
+    return this.cached(["deadlines as of"], () => deadlinesAsOf(this.contract));
   }
 
   rows(name: string): Rows | undefined {

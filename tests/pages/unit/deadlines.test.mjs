@@ -1,0 +1,25 @@
+// Which actions a case view offers after a pause.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Time } from "concordat";
+import { Scope } from "pages/view/scope";
+
+const daysAgo = (days) => new Date(Date.now() - days * 86_400_000);
+
+function allows(condition, days, pauseBegan) {
+  const source = { cached: (_, make) => make(), deadlinesAsOf: async () => pauseBegan };
+  const values = { closes: new Time(daysAgo(days)), due: daysAgo(days).toLocaleDateString("sv") };
+  return new Scope(source, values).define({ open: condition }).allows("open");
+}
+
+test("only a deadline that passed since the pause began is extended", async () => {
+  for (const condition of ["now < closes", "due >= today"]) {
+    assert.equal(await allows(condition, 2, undefined), false, condition);
+    assert.equal(await allows(condition, 2, daysAgo(4)), true, condition);
+    assert.equal(await allows(condition, 6, daysAgo(4)), false, condition);
+  }
+});
+
+test("a period that opened during the pause stays open", async () => {
+  assert.equal(await allows("now >= closes && now < closes", 2, daysAgo(4)), true);
+});
