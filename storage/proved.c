@@ -10,7 +10,12 @@
 #include "storage/smallfile.h"
 
 #define PROVED_FILE "proved"
-enum { PROVED_BYTES_MAX = 128, NAME_SIZE = sizeof PROVED_FILE + 65, PATH_SIZE = 4096 + NAME_SIZE };
+enum {
+    PROVED_BYTES_MAX = 128,
+    ID_BYTES = 8, /* commands, also of release 0.4, refuse a folder with a name of 40 bytes */
+    NAME_SIZE = sizeof PROVED_FILE + (2 * ID_BYTES) + 1,
+    PATH_SIZE = 4096 + NAME_SIZE,
+};
 
 static const char HEAD[] = "concordat-proved 1";
 
@@ -58,7 +63,7 @@ static err proved_decode(struct bytes text, struct proved *ret)
 static void name_note(const uint8_t ledger_id[32], char ret[NAME_SIZE])
 {
     memcpy(ret, PROVED_FILE ".", sizeof PROVED_FILE);
-    hex_encode(bytes_of(ledger_id, 32), ret + sizeof PROVED_FILE);
+    hex_encode(bytes_of(ledger_id, ID_BYTES), ret + sizeof PROVED_FILE);
 }
 
 static void find_ledger_note(void *found, const char *name)
