@@ -18,6 +18,7 @@ office_dep = declare_dependency(
       'bank/bank_proposal.c', 'bank/bank_totals.c', 'bank/cmd_bank_list_due.c',
       'bank/cmd_bank_list_files.c',
       'bank/bank_export_trial.c', 'bank/bank_set_off.c', 'bank/bank_recoveries.c',
+      'bank/bank_lowered.c',
       'bank/bank_known.c', 'bank/bank_rows.c', 'bank/bank_window.c', 'bank/bank_mentions.c',
       'bank/bank_schema.c', 'bank/bank_tables.c', 'bank/cmd_bank_export.c', 'bank/cmd_bank_import.c',
       'bank/bank_account.c', 'bank/bank_documents.c', 'bank/bank_options.c',

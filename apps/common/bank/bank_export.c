@@ -219,6 +219,7 @@ static err plan_way(struct bank_export *x, bool collects, struct bank_tables_eve
             bank_warn_early(x->tables, &x->invoices, x->owed, x->owed_count, x->options->due);
         } else {
             TRY(bank_warn_uncovered(x->tables, x->owed, x->owed_count, &x->report->uncovered));
+            TRY(bank_lowered_warn(x));
         }
     }
     x->serial = 0;

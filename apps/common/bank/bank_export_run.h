@@ -86,6 +86,11 @@ void bank_set_off_plan(struct bank_export *x, struct bank_tables_event *events, 
  * reports as withheld what they take of her credit. */
 err bank_set_off_follow_payers(struct bank_export *x) ERR_MUST_USE;
 
+/* ---- bank_lowered.c ---- */
+
+/* Warns of the transfers in `owed` that hold money which officers have found too much. */
+err bank_lowered_warn(const struct bank_export *x) ERR_MUST_USE;
+
 /* ---- bank_export_obstacles.c ---- */
 
 /* What the options, the list and her history say against a new order. She is covered. */

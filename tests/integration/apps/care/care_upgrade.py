@@ -87,15 +87,18 @@ def output(story, party, *words):
     return done.stdout, done.stderr
 
 
-def export(story, contract):
+def export(story, contract, warning="set-off", people=None):
     report, said = output(story, PAYER, "bank", "export", contract, "--json", "--people",
-                          story.files / "people.csv", "--out", story.folder / "bank", "--only=pay",
-                          f"--due={story.today() + care.YEAR / 50}",
+                          people or story.files / "people.csv", "--out", story.folder / "bank",
+                          "--only=pay", f"--due={story.today() + care.YEAR / 50}",
                           *(["--dry-run"] if contract == CARE else []))
-    return json.loads(report), [line for line in said.splitlines() if "set-off" in line]
+    assert report, said
+    return json.loads(report), [line for line in said.splitlines() if warning in line]
 
 
 def upgrade(story):
+    equal(len(export(story, CARE, "pays a claim in full")[1]), 1,
+          "the export warns that the old version orders lowered claims")
     command = ("proposal", "new", "upgrades", "--effective", str(story.today()))
     link = story.write("link.yaml", f"name: {RECOVERY}\nuses: {{care.pgb: {CARE}}}\n")
     for template in TEMPLATES[:3]:
@@ -110,6 +113,7 @@ def upgrade(story):
     equal([order["who"] for order in report["batches"][0]["orders"]], [LINDE], "and still orders")
     story.run(*command, "care-recovery", "--settings", link)
     equal(export(story, CARE)[1], [], "after both upgrades it checks")
+    equal(export(story, CARE, "pays a claim in full")[1], [], "and no longer warns of that")
     report = export(story, RECOVERY)[0]
     equal((report["batches"], [(one["cause"], one["amount"]) for one in report["left"]]),
           ([], [("withheld", "40.00 EUR")]), "what was repaid early before the upgrade stays")
@@ -204,6 +208,24 @@ def catch_up(story):
           "a holder gets no report")
 
 
+def fail_often(story):
+    """More transfers than the contract follows. The last one, M, stays open."""
+    for failed, batch in zip("BCDEFGHIJKL", "CDEFGHIJKLM", strict=True):
+        story.submit(PAYER, CARE, "bank_withdraw", batch=failed, who=ELS)
+        story.submit(PAYER, CARE, "bank_order", batch=batch, way="pay", due=story.today(),
+                     whom=[ELS])
+
+
+def order_lowered_claim(story, claim, line):
+    story.submit(PAYER, CARE, "bank_withdraw", batch="M", who=ELS)
+    people = story.folder / "funders.csv"
+    [said] = export(story, CARE, "found too much", people)[1]
+    check(f"{ELS} includes 22.50 EUR for claim {claim}" in said,
+          "the export names an overpayment that the contract has not withheld")
+    correct(story, claim, 5, line | {"minutes": 120}, 45, "The transfer has failed")
+    equal(export(story, CARE, "found too much", people)[1], [], "the same correction withholds it")
+
+
 def bear_overpayment(story, claim, line):
     before = owed(story, OFFICE)
     correct(story, claim, 4, line | {"minutes": 120}, 45, "It was 2 hours")
@@ -273,9 +295,11 @@ def main(bench, _args):
     catch_up(story)
     correct_and_recover(story, paid, line)
     repair(story, objected)
+    fail_often(story)
     bear_overpayment(story, paid, line)
     book_advances(story)
     merge_and_export(story)
+    order_lowered_claim(story, paid, line)
 
 
 if __name__ == "__main__":
