@@ -6,6 +6,7 @@ care_app_dep = declare_dependency(
     files(
       'caseload/caseload.c',
       'caseload/cells.c',
+      'caseload/cmd_export_caseload.c',
       'caseload/cmd_import_caseload.c',
       'caseload/fact.c',
       'caseload/files.c',

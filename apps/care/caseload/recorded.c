@@ -219,6 +219,13 @@ err recorded_read(struct scheme *scheme, struct recorded *ret)
     return err_ok();
 }
 
+err recorded_read_left(struct scheme *scheme, struct recorded *r)
+{
+    return json_object_size(r->budgets) == 0
+               ? err_ok()
+               : read_balances(&scheme->parts[SCHEME_CARE], "avail", r);
+}
+
 void recorded_done(struct recorded *r)
 {
     json_decref(r->budgets);

@@ -22,6 +22,9 @@ struct recorded {
 /* Free *ret either way. DENIED, TIMEOUT, INVALID. */
 err recorded_read(struct scheme *scheme, struct recorded *ret) ERR_MUST_USE;
 
+/* Adds the cents of `avail` to the budgets. */
+err recorded_read_left(struct scheme *scheme, struct recorded *r) ERR_MUST_USE;
+
 /* Whether it has this person, budget or agreement; `recorded` is a struct recorded. */
 bool recorded_has(const void *recorded, enum case_subject subject, const char *name);
 

@@ -359,6 +359,39 @@ def names_in_hours(north, south):
     check("of this name" in refusal, "a mistyped name of her own funder is still refused")
 
 
+def export(north):
+    """Into a second scheme of the same funder, and out of it again."""
+    bench, first = north.bench, month(1)
+    other = care_scheme.Scheme(bench, "city", funders=())
+    other.settings["funders"][north.party] = {"officers": {}}
+    other.settings["rates"] = north.scheme.settings["rates"]
+    other.apply()
+    other.apply(profile=north.profile)
+
+    def write(care, name, since=first, code=0):
+        path = os.path.join(bench.folder, name)
+        return path, bench.run("care", "export", "caseload", care, path, "--from", since, "--json",
+                               code=code, profile=north.profile)
+
+    check("paid twice" in write(north.scheme.care, "early.csv", month(-12), 2)[1].stderr,
+          "days that are paid are not exported")
+    path, said = write(north.scheme.care, "export.csv")
+    written = json.loads(said.stdout)
+    done = bench.json("care", "import", "caseload", other.care, path, profile=north.profile)
+    totals = "clients", "budgets", "agreements", "representatives", "left"
+    equal([done[one] for one in totals], [written[one] for one in totals], "all of it is imported")
+    check(written["representatives"] > 0, "with representatives")
+    place = f"{other.care}/avail[{north.party}.b1001]"
+    equal(bench.json("account", "show", place, profile=north.profile)["amount"],
+          north.balance("avail", "b1001"), "a budget has what was left")
+    terms = "holder", "caregiver", "kind", "rate", "functions", "minutes", "top_up", "until"
+    old = north.table(north.scheme.agreements, "agreement")
+    for key, new in north.table(other.agreements, "agreement").items():
+        equal([new.get(one) for one in terms], [old[key].get(one) for one in terms],
+              f"{key[0]} has its terms")
+    check("exists" in write(other.care, "export.csv", code=2)[1].stderr, "no file is replaced")
+
+
 def merger(north, south):
     bench, scheme = north.bench, north.scheme
     board = scheme.settings["board"]
@@ -397,6 +430,7 @@ def main(bench, args):
     first_import(north)
     changes(north)
     corrected_raises(north)
+    export(north)
     move(north, south)
     clients_without_budget(north, south)
     people(north, south)
