@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "base/hex.h"
 #include "cli/common/events.h"
@@ -138,6 +139,17 @@ static err explain_timeout(struct session *s, const struct body *body, err e)
                     last.text);
 }
 
+/* A contract may accept an event and decide against its sender, as care does with a claim. Scripts
+ * keep their output. */
+static void point_to_decision(const struct submit_reply *r)
+{
+    if (r->outcome_count == 1 && r->outcomes[0].end == END_ACCEPTED &&
+        !bytes_equal(r->outcomes[0].contract, bytes_text("ledger")) && isatty(STDOUT_FILENO) == 1) {
+        printf("Accepted means recorded. For what it decided: concordat request explain %llu\n",
+               (unsigned long long)r->outcomes[0].position);
+    }
+}
+
 static void report(struct session *s, const struct body *body, const struct submit_reply *r,
                    int *code)
 {
@@ -152,6 +164,7 @@ static void report(struct session *s, const struct body *body, const struct subm
         printf("request %s of %.*s: ", id, (int)body->on_behalf.size,
                (const char *)body->on_behalf.data);
         filled_reply_show(s, r);
+        point_to_decision(r);
     }
     if (r->duplicate && r->outcome_count > 0 &&
         bytes_equal(r->outcomes[0].contract, bytes_text("ledger"))) {
