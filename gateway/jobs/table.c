@@ -211,6 +211,13 @@ static const struct job JOBS[] = {
         {"correct", JOB_FLAG, 0},
         {"reason", JOB_TEXT, 0},
     }},
+    {"enter-timesheets", JOB_ANYBODY, "care import hours --handed-over --json "
+                                      "--out out/requests.jsonl", {
+        {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
+        {"as", JOB_PARTY, 0},
+        {"older-than", JOB_WORD, 0},
+        {"replace", JOB_FLAG, 0},
+    }},
     {"import-list", JOB_MANAGERS, "import list --json --split --unsigned out/requests.jsonl", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
         {"contract", JOB_WORD, JOB_NEEDED},

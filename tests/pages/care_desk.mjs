@@ -390,6 +390,17 @@ async function caregiver() {
   stage.ok("she uploads hours, and chooses their columns, order of dates and unit");
 }
 
+async function waitingHours(officer) {
+  await workList(officer);
+  await officer.press("care:event.enter_hours");
+  await officer.sees("care.upload.found", { count: 0, unchanged: 0 });
+  await officer.getByLabel(officer.t("care.waiting_hours.recent")).check();
+  await expect(rowWith(officer, PEOPLE[ANNA])).toBeVisible();
+  await officer.control("care.upload.sign").waitFor();
+  await look(officer, "27-waiting-hours");
+  stage.ok("an officer can enter the hours that wait, without a file");
+}
+
 async function signSettings(page, settings, count, shot) {
   await page.upload("care.settings.file", stage.scratch(`${shot}.yaml`, JSON.stringify(settings)));
   await page.control("confirm").waitFor();
@@ -517,6 +528,7 @@ async function way(given) {
   await rejectedCorrection(first, third);
   await third.context().close();
   await caregiver();
+  await waitingHours(first);
   await settings(north);
   await north.context().close();
   await strangers();

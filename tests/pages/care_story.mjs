@@ -137,8 +137,10 @@ async function agreement(mother, office) {
   stage.ok("an agreement is registered under a label in use, and approved from the work list");
 }
 
-async function handOver(bram) {
+async function handOver(bram, { isAbove = false } = {}) {
   await bram.press("forms.check");
+  await bram.control("care.sign.hand_over").waitFor();
+  if (isAbove) await bram.sees("care.hours.above");
   await bram.press("care.sign.hand_over");
   await bram.sees("care.done.hand_over");
 }
@@ -216,7 +218,7 @@ async function refusedInPart(bram, mother, father) {
   await bram.enter(nursing, "1");
   await bram.sees("care.hours.above");
   await look(bram, "11-copied");
-  await handOver(bram);
+  await handOver(bram, { isAbove: true });
 
   await home(mother);
   await mother.press("care.check");

@@ -77,6 +77,7 @@ struct entry {
     unsigned causes;
     const char *proposed_by, *reason; /* NULL unless it waits for a second officer */
     int64_t more_minutes;             /* that may now be due */
+    const char *alternative_to;       /* an attempt for the same days that may deserve them too */
     int64_t overpaid;
     enum obstacle obstacle;
     const char *detail; /* the contract's reason, or the claim that comes first; or NULL */

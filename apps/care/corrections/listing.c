@@ -81,6 +81,9 @@ static json_t *entry_json(const struct listing *l, const struct entry *e)
                   "moved", entry_money(a, e->moved), "to_budget", e->to_budget, "proposed_by",
                   e->proposed_by, "reason", e->reason, "more_minutes", (json_int_t)e->more_minutes,
                   "overpaid", entry_money(a, e->overpaid), "lacks_budget", entry_lacks_budget(e));
+    if (e->alternative_to != NULL) {
+        json_object_set_new(json, "alternative_to", json_string(e->alternative_to));
+    }
     if (entry_has_own(e)) {
         json_object_set_new(
             json, "parts",
@@ -384,9 +387,13 @@ static void print_obstacles(const struct listing *l, const struct entries *list)
 static void print_minutes(const struct listing *l, const struct entries *list)
 {
     for (size_t i = 0; i < list->count; i++) {
-        print_claim(l, list->items[i],
-                    arena_printf(&l->book->arena, "up to %lld minutes",
-                                 (long long)list->items[i]->more_minutes));
+        const struct entry *e = list->items[i];
+        struct arena *a = &l->book->arena;
+        const char *choice = e->alternative_to == NULL
+                                 ? ""
+                                 : arena_printf(a, "; correct this or %s", e->alternative_to);
+        print_claim(l, e,
+                    arena_printf(a, "up to %lld minutes%s", (long long)e->more_minutes, choice));
     }
 }
 

@@ -275,6 +275,31 @@ static void sort_finding(struct recalculation *r, const struct finding *f)
     }
 }
 
+static bool are_attempts(const struct care_claim *one, const struct care_claim *other)
+{
+    return one->paid + one->own + other->paid + other->own == 0 &&
+           strcmp(one->agreement, other->agreement) == 0 &&
+           strcmp(one->budget, other->budget) == 0 && one->from <= other->through &&
+           other->from <= one->through;
+}
+
+/* Once one rejected attempt is corrected, the contract refuses the others (R05). A client's claims
+ * are adjacent. */
+static void mark_alternatives(const struct entries *list)
+{
+    for (size_t i = 0; i < list->count; i++) {
+        struct entry *one = list->items[i];
+        for (size_t k = i + 1;
+             k < list->count && strcmp(list->items[k]->claim->client, one->claim->client) == 0;
+             k++) {
+            if (are_attempts(one->claim, list->items[k]->claim)) {
+                one->alternative_to = list->items[k]->claim->id;
+                list->items[k]->alternative_to = one->claim->id;
+            }
+        }
+    }
+}
+
 err recalculation_find(struct casebook *book, struct recalculation *ret)
 {
     struct search s = {.result = ret};
@@ -286,6 +311,7 @@ err recalculation_find(struct casebook *book, struct recalculation *ret)
     for (size_t i = 0; i < s.count && !failed(e); i++) {
         sort_finding(ret, &s.findings[i]);
     }
+    mark_alternatives(&ret->more_minutes);
     free(s.findings);
     return e;
 }

@@ -43,6 +43,7 @@ export interface Entry {
   proposed_by?: string;
   reason?: string;
   more_minutes: number;
+  alternative_to?: string;
   lacks_budget: boolean;
   obstacle?: string;
   detail?: string;

@@ -5,7 +5,7 @@ import { hours, period, spelled } from "../care/durations";
 import { useNameOf } from "../care/names";
 import { Code, type Screen } from "../care/parts";
 import type { Status } from "../care/rows";
-import { filesOf } from "../jobs/job";
+import { filesOf, type Job } from "../jobs/job";
 import { money } from "../jobs/parts";
 import { Recording } from "../outbox/recording";
 import { type Event, insist } from "../outbox/requests";
@@ -137,6 +137,46 @@ function Preview({ report, isOfficer }: { report: Report; isOfficer: boolean }) 
   );
 }
 
+function Result(props: { job: Job<Report, Args>; isOfficer: boolean; maySign: boolean }) {
+  const { job, isOfficer } = props;
+  return (
+    <>
+      <Findings job={job} />
+      {job.report && <Preview report={job.report} isOfficer={isOfficer} />}
+      {job.requests.length > 0 && props.maySign && (
+        <>
+          {isOfficer && <p>{t("care.upload.second")}</p>}
+          <Recording
+            as={visit()}
+            requests={job.requests}
+            label={t(isOfficer ? "care.upload.sign" : "care.sign.hand_over")}
+          />
+        </>
+      )}
+    </>
+  );
+}
+
+/** The hours that caregivers have handed over, and that no client has filed. */
+function Waiting() {
+  const [answers, setAnswers] = useState<Answers>({});
+  const load = useLoad(async () => {
+    const job = await runCareJob<Report, Args>("enter-timesheets", EVENTS, { options: answers });
+    checkEvents(job.events, job.report?.periods ?? []);
+    return job;
+  }, [answers]);
+  const asked = { findings: load.value?.findings, value: answers, onValue: setAnswers };
+  return (
+    <>
+      <Flag {...asked} option="older-than" yes="0" isAsked label={t("care.waiting_hours.recent")} />
+      <Flag {...asked} option="replace" label={t("care.ask.replace")} />
+      <Loaded load={load} waiting={t("shell.working")}>
+        {(job) => <Result job={job} isOfficer maySign />}
+      </Loaded>
+    </>
+  );
+}
+
 function Import(props: { file: File; received: string; isOfficer: boolean }) {
   const { file, received, isOfficer } = props;
   const [answers, setAnswers] = useState<Answers>({});
@@ -163,24 +203,20 @@ function Import(props: { file: File; received: string; isOfficer: boolean }) {
       <Flag {...asked} option="correct" label={t("care.ask.correct")} />
       {answers.correct && <ReasonForm onReason={(reason) => setAnswers({ ...answers, reason })} />}
       <Loaded load={load} waiting={t("community.reading")}>
-        {(job) => (
-          <>
-            <Findings job={job} />
-            {job.report && <Preview report={job.report} isOfficer={isOfficer} />}
-            {job.requests.length > 0 && !needsReason && (
-              <>
-                {isOfficer && <p>{t("care.upload.second")}</p>}
-                <Recording
-                  as={visit()}
-                  requests={job.requests}
-                  label={t(isOfficer ? "care.upload.sign" : "care.sign.hand_over")}
-                />
-              </>
-            )}
-          </>
-        )}
+        {(job) => <Result job={job} isOfficer={isOfficer} maySign={!needsReason} />}
       </Loaded>
     </>
+  );
+}
+
+export function WaitingHours({ standing }: Screen) {
+  const title = titleOf({ contract: scheme().care, event: "enter_hours" });
+  return (
+    <JobPage {...{ standing, title }} lead={t("care.waiting_hours.lead")} needs="officer">
+      <Card>
+        <Waiting />
+      </Card>
+    </JobPage>
   );
 }
 

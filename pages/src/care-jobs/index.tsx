@@ -2,7 +2,7 @@
 import { Care, type ScreensByName } from "../care";
 import { Caseload } from "./caseload";
 import { ConfirmList } from "./confirming";
-import { HoursFile } from "./hours-file";
+import { HoursFile, WaitingHours } from "./hours-file";
 import { Owed } from "./owed";
 import { Recalculation } from "./recalculating";
 import { SchemeSettings } from "./settings";
@@ -11,6 +11,7 @@ const SCREENS: ScreensByName = new Map([
   ["recalculate", Recalculation],
   ["list", ConfirmList],
   ["upload", HoursFile],
+  ["waiting", WaitingHours],
   ["caseload", Caseload],
   ["owed", Owed],
   ["settings", SchemeSettings],

@@ -93,7 +93,9 @@ function Lists(props: {
         title={t("care.recalculate.more")}
         entries={more_minutes}
         remarkOf={(it) =>
-          t("care.recalculate.more.why", { hours: spelled(BigInt(it.more_minutes)) })
+          t(it.alternative_to ? "care.recalculate.more.either" : "care.recalculate.more.why", {
+            hours: spelled(BigInt(it.more_minutes)),
+          })
         }
       />
       <SaveFiles files={job.files} />

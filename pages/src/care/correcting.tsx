@@ -1,5 +1,5 @@
 /** For officers: correcting a decided claim, confirming that, and declining a report. */
-import { Amount } from "concordat";
+import { Amount, Refused } from "concordat";
 import type { Values } from "../forms/draft";
 import { type Told, written } from "../forms/told";
 import * as format from "../shell/format";
@@ -10,12 +10,20 @@ import { choiceOf, titleOf } from "../values/labels";
 import { scheme } from "./contracts";
 import { Difference, Grounds } from "./corrected";
 import type { Draft, DraftLine, Report } from "./corrections";
-import { changeOf, kindsFiled, unchangedDays } from "./corrections";
+import { changeOf, kindsAgreed, kindsFiled, unchangedDays } from "./corrections";
 import { hours, hoursCodec } from "./durations";
 import { type Case, caseOf, Decided } from "./letter";
 import { useNameOf } from "./names";
 import { Asked, Code, careName, Doing, Go, hourlyRate, type Screen, tell } from "./parts";
-import { asReviewer, type Budget, type Entry, type Line, rows, rowsIfDeclared } from "./rows";
+import {
+  type Agreement,
+  asReviewer,
+  type Budget,
+  type Entry,
+  type Line,
+  rows,
+  rowsIfDeclared,
+} from "./rows";
 
 const BACK = ["decide"];
 
@@ -93,21 +101,33 @@ function ReviewedDays({ lines }: { lines: Line[] }) {
   return <Notice tone="info">{t("care.correct.reviewed", { days: format.list(days) })}</Notice>;
 }
 
+function noneIfDenied(error: unknown): never[] {
+  if (error instanceof Refused && error.reason === "OTHERS_DATA") return [];
+  throw error;
+}
+
 export function Correct({ standing, path: [id = ""] }: Screen) {
   async function ask() {
     const { found, draft } = await fileOf(id);
-    const [kinds, [budget]] = await asReviewer((ledger) =>
+    const [filed, [budget], [agreement]] = await asReviewer((ledger) =>
       Promise.all([
         kindsFiled(found.claim, ledger),
         rows<Budget>(scheme().care, "budget", [found.claim.budget], ledger),
+        rows<Agreement>(scheme().documents, "agreement", [found.claim.agreement], ledger).catch(
+          noneIfDenied,
+        ),
       ]),
     );
-    const offered = new Set([...labelKeys(scheme().care, "choice.care."), ...kinds.values()]);
+    const agreed = agreement?.functions ?? [];
+    const kinds = filed.size > 0 ? filed : kindsAgreed(found.lines, agreed);
+    const known = labelKeys(scheme().care, "choice.care.");
+    const offered = new Set([...known, ...agreed, ...kinds.values()]);
     return {
       above: (
         <>
           <CaseCard found={found} />
           {draft && <Notice tone="warn">{t("care.correct.replaces")}</Notice>}
+          {kinds.size === 0 && <Notice tone="info">{t("care.correct.kinds")}</Notice>}
           <ReviewedDays lines={found.lines} />
         </>
       ),

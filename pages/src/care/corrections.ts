@@ -108,6 +108,12 @@ export function unchangedDays({ claim, lines, ground, cutsHours, kinds }: Known)
   };
 }
 
+/** Stands in for `kindsFiled`: if only one kind of care is agreed, each day must have had that. */
+export function kindsAgreed(lines: Line[], agreed: string[]): Map<string, string> {
+  const [only, ...others] = agreed;
+  return new Map(only && others.length === 0 ? lines.map(({ day }) => [day, only]) : []);
+}
+
 /**
  * The kind of care by day. Only the record of the filing has it, and the budget's postings of that
  * day lead to the record. Empty if the filing took nothing from this budget, or was pruned.

@@ -65,6 +65,12 @@ function readOthers(work: Work, span: Period, total: bigint): Entry["others"] {
   return others;
 }
 
+/** A warning if these are more hours than the agreement has. */
+export function aboveAgreed({ terms: { minutes: most } }: Period, entries: Entry[]): string {
+  const isAbove = most !== undefined && entries.reduce((all, it) => all + it.minutes, 0n) > most;
+  return isAbove ? t("care.hours.above", { hours: spelled(most) }) : "";
+}
+
 function read(typed: Typed, span: Period, most: bigint): { entries: Entry[]; problem?: string } {
   const entries: Entry[] = [];
   for (const day of daysOf(span).filter((one) => one in typed.days)) {
@@ -157,8 +163,6 @@ export function HoursForm(props: {
   const { entries, problem } = read(typed, span, of.takesWholeDays ? 1440n : 960n);
   const workOn = (day: string) => days[day] && { ...typed, ...days[day] };
   const texts = new Map(entries.map(({ day, minutes }) => [day, hours(minutes)]));
-  const most = span.terms.minutes;
-  const isAbove = most !== undefined && entries.reduce((all, it) => all + it.minutes, 0n) > most;
   function tick(day: string): void {
     const { [day]: ticked, ...others } = days;
     draft.edit({ days: ticked ? others : { ...days, [day]: {} } });
@@ -177,7 +181,7 @@ export function HoursForm(props: {
       <p role="status">
         <strong>{problem ? "" : totalOf(entries)}</strong>
         <br />
-        {isAbove && t("care.hours.above", { hours: spelled(most) })}
+        {aboveAgreed(span, entries)}
       </p>
       <details hidden={Object.keys(days).length === 0}>
         <summary>{t("care.hours.exceptions")}</summary>

@@ -14,7 +14,7 @@ import { Month } from "./calendar";
 import { scheme } from "./contracts";
 import { period } from "./durations";
 import { daysAsArguments, type Engagement, engagementOf, entriesOf } from "./engagement";
-import { HoursForm, type Typed, typedOf } from "./hours-form";
+import { aboveAgreed, HoursForm, type Typed, typedOf } from "./hours-form";
 import type { Period } from "./months";
 import { About } from "./names";
 import { Asked, type Screen } from "./parts";
@@ -79,11 +79,13 @@ function Steps(props: StepsProps) {
       </>
     );
   }
+  const above = aboveAgreed(span, lines);
   const common = { draft: draft.id, hasForm: true, onChange: () => setLines(undefined) };
   return (
     <>
       <Month span={span} entries={lines} />
       {isCaregiver && <Facts items={[[t("care.claimed"), format.amount(worthOf(lines))]]} />}
+      {isCaregiver && above && <Notice tone="warn">{above}</Notice>}
       {isCaregiver ? (
         <Signing
           {...common}

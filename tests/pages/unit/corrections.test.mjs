@@ -1,7 +1,7 @@
 // The form of a correction starts from days that would change nothing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { unchangedDays } from "pages/care/corrections";
+import { kindsAgreed, unchangedDays } from "pages/care/corrections";
 
 const line = (day, filed, minutes, code) => ({ day, filed, minutes, code, asked: "20.00 EUR/h" });
 const REVIEWED = { by: ["z", "g"], status: "approved_cut" };
@@ -30,4 +30,11 @@ test("what the rules have cut is judged again, and an objection's exception is k
   assert.deepEqual(start({ by: [], status: "approved_cut" }, lines), [days, []]);
   assert.deepEqual(start(REVIEWED, lines), [days, []]);
   assert.deepEqual(start({ ...REVIEWED, status: "revised" }, lines), [days, ["b 180"]]);
+});
+
+test("without the filing's record, only a single agreed kind of care is filled in", () => {
+  const lines = [line("a", 60n, 60n)];
+  assert.deepEqual([...kindsAgreed(lines, ["nursing"])], [["a", "nursing"]]);
+  assert.equal(kindsAgreed(lines, ["nursing", "guidance"]).size, 0);
+  assert.equal(kindsAgreed(lines, []).size, 0);
 });

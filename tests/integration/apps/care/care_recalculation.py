@@ -248,6 +248,26 @@ def agreement_and_death(o):
           "a day whose cause of refusal is gone is listed for a manual correction")
 
 
+def rejected_attempts(o):
+    """Both lie after the agreement's last day, until that is corrected."""
+    o.send(OFFICE, CARE, o.grant("twice", "twice"))
+    o.send(OFFICE, DOCUMENTS, o.agreement("twice", "twice", until=o.months[0]))
+    o.send(OFFICER, CARE, o.claim("twice", 0))
+    action, args = o.claim("twice", 0, attempt=2)
+    events = o.story.write("one.jsonl", json.dumps({"action": action, "args": args}, default=str))
+    ours, theirs = pty.openpty()
+    subprocess.run([o.story.cli, "submit", CARE, "--events", events, "--as", OFFICER, "--profile",
+                    o.story.folder / f"as-{OFFICER}/profile.json"], stdout=theirs, check=True)
+    os.close(theirs)
+    check(b"concordat request explain" in os.read(ours, 4096),
+          "at a terminal, an accepted event points to its decision")
+    os.close(ours)
+    without_end = o.terms("twice", document_no=1, until="9999-12-31", reason="No end")
+    o.send(OFFICE, DOCUMENTS, ("amend_agreement", without_end))
+    equal(column(o.recalculate("--client=twice")["more_minutes"], "alternative_to"),
+          {"twice/1/1": "twice/1/2", "twice/1/2": "twice/1/1"}, "only one attempt can be corrected")
+
+
 def competing_claims(o):
     o.cap("Jw", 20)
     listed = o.recalculate("--reason=The rate is 20")
@@ -332,6 +352,8 @@ def disowned_entry(o):
     check(f"not booked yet: 200.00 EUR less for claim {claim}" in said, "as do the closing lines")
     equal(column(o.recalculate("--claim", claim, "--dry-run", officer=COLLEAGUE)["changes"],
                  "difference"), {claim: "-200.00 EUR"}, "a recalculation finds that amount")
+    check(o.story.query("care", "report", CARE, party=PAYER)["bank"]["reconciles"],
+          "the payer's report counts the money that is stopped meanwhile")
 
 
 def jobs(o, gateway):
@@ -411,6 +433,7 @@ def main(bench, _args):
         jobs(o, gateway)
         uploads(o, gateway)
     advice(o)
+    rejected_attempts(o)
 
 
 if __name__ == "__main__":
