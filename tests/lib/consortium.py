@@ -132,19 +132,22 @@ class Consortium:
     def json(self, *words, **options):
         return json.loads(self.run(*words, "--json", **options))
 
-    def found(self, names, level, finish_options=lambda name: [], keys_options=lambda name: []):
+    def found(self, names, level, finish_options=lambda name: [], keys_options=lambda name: [],
+              addresses=lambda name: new_addresses(),
+              contracts=(f"{harness.ROOT}/contracts/transfer.rules",)):
         for name in names:
             folder = self.folder / name
-            node = Node(name, folder / "node", *new_addresses())
-            self.run("founding", "keygen", name, "--origin", ORIGIN, "--host", HOST,
-                     "--dir", folder, "--client-port", node.client.split(":")[1],
+            node = Node(name, folder / "node", *addresses(name))
+            host, _, client_port = node.client.partition(":")
+            self.run("founding", "keygen", name, "--origin", ORIGIN, "--host", host,
+                     "--dir", folder, "--client-port", client_port,
                      "--peer-port", node.peer.split(":")[1], "--officer", "clerk",
                      "--no-passphrase", *([] if self.institutions else ["--party", PARTY]),
                      *keys_options(name))
             self.institutions.append(Institution(name, folder, folder / "institution", node))
         self.run("founding", "join", *[f"{name}/{name}-founder.json" for name in names],
                  "--zone", "Europe/Paris", "--level", level,
-                 "--contract", f"{harness.ROOT}/contracts/transfer.rules")
+                 *(f"--contract={path}" for path in contracts))
         for name in names:
             self.run("founding", "sign", "genesis.bin", "--dir", name, "--yes")
         for name in names:
@@ -166,6 +169,9 @@ class Consortium:
 
     def start(self, node):
         node.configure(listen_client=node.client, listen_peer=node.peer, **SETTINGS)
+        self.start_unchanged(node)
+
+    def start_unchanged(self, node):
         with open(node.folder / "node.log", "ab") as log:
             node.process = subprocess.Popen([self.daemon, "--config", node.config], stderr=log,
                                             stdin=subprocess.DEVNULL, env=self.environment)

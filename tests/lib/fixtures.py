@@ -1,7 +1,9 @@
 """Unpacks the ledgers of earlier releases in tests/compat."""
 import json
 import os
+import shutil
 import socket
+import subprocess
 import tarfile
 import time
 
@@ -22,22 +24,37 @@ def alone():
             time.sleep(0.1)
 
 
-def unpack(bench, path):
-    """The ledger as it was left, at the hour at which it was left: keys and certificates hold."""
+def extract(bench, path, folder):
+    """The files as they were left, at the hour at which they were: keys and certificates hold."""
     with tarfile.open(path) as tar:
         tar.extraction_filter = lambda member, _: member  # modes as they were: keys are private
-        tar.extractall(bench.lab.folder)
-    said = json.loads(read(bench.lab.path("said.json")))
+        tar.extractall(folder)
+    said = json.loads(read(os.path.join(folder, "said.json")))
     clock = process_clock.Clock(bench, 0)
     clock.ahead = said["made"] + 60 - int(time.time())
     clock.set(clock.ahead)
     os.environ.update(word.split("=", 1) for word in clock.within[1:])  # for all that is started
+    return said, clock
+
+
+def unpack(bench, path):
+    """Makes the ledger of a fixture the bench's lab."""
+    said, clock = extract(bench, path, bench.lab.folder)
     daemon = harness.lab_module.binary(bench.build, "concordatd")
     names = [n["name"] for n in json.loads(read(bench.lab.profile))["nodes"]]
     bench.lab.facts = {"concordat": bench.cli, "concordatd": daemon,
                        "nodes": {name: {} for name in names}}
     bench.lab.save()
     return said, clock
+
+
+def python_library(bench, source):
+    """The Python library of that source tree, as a folder for PYTHONPATH."""
+    library = os.path.join(bench.folder, "python")
+    wheel = subprocess.check_output([os.path.join(source, "clients/python/build"), bench.folder],
+                                    text=True).strip()
+    shutil.unpack_archive(wheel, library, "zip")
+    return library
 
 
 def read(path):

@@ -16,6 +16,7 @@ import tempfile
 import zoneinfo
 from pathlib import Path
 
+import fixtures
 import harness
 import play_bank
 from harness import check, equal
@@ -28,6 +29,7 @@ DEPLOYED = ("mandates", "documents", "solar", "community", "tax")
 LISTS = f"directory/{SOLAR}"
 PEOPLE = f"{LISTS}/{MANAGER}.csv"
 SIGNED = ("--directory", "signed")
+SPLIT = ("--directory", "split")
 READINGS = ("import", "readings", "portal.csv", "--print")
 STATEMENT = ("bank", "import", SOLAR, "statement.csv", "--people", PEOPLE, "--dry-run")
 
@@ -49,10 +51,7 @@ def card_hash():
 
 def mirror(bench, source):
     """Updates ledger.db with the Python library of that source tree. Returns Lea's cents."""
-    library = os.path.join(bench.folder, "python")
-    wheel = subprocess.check_output([os.path.join(source, "clients/python/build"), bench.folder],
-                                    text=True).strip()
-    shutil.unpack_archive(wheel, library, "zip")
+    library = fixtures.python_library(bench, source)
     subprocess.run([sys.executable, "-m", "concordat", "mirror", "--profile", bench.lab.profile,
                     "--contract", TRANSFER], check=True, env={**os.environ, "PYTHONPATH": library})
     with contextlib.closing(sqlite3.connect("ledger.db")) as database:
@@ -147,6 +146,21 @@ def issue(bench):
         store_list(bench, 4)
 
 
+def edit_and_post(bench):
+    """Since release 0.5: an edited list, a split archive with a posted letter, and the export of
+    an open proposal. They have a directory of their own, so that `signed` keeps its form."""
+    with contextlib.chdir(bench.lab.path("stored")):
+        shutil.copytree("signed", "split")
+        bench.run("directory", "split-archive", SOLAR, *SPLIT)
+        letter = bench.json("letter", "list-waiting", SOLAR, *SPLIT)["letters"][0]["document"]
+        bench.run("letter", "mark-posted", SOLAR, letter, *SPLIT)
+        bench.run("directory", "store", TRANSFER, "members.csv", *SPLIT, f"--owner={MANAGER}",
+                  "--register")
+        bench.run("directory", "edit", TRANSFER, "c01", "--set=street=9 rue Basse", *SPLIT,
+                  f"--owner={MANAGER}")
+        bench.run("proposal", "export", Path("proposal").read_text(), "--out", "local.proposal")
+
+
 def record(bench, source):
     """Copies the final ledger, and returns what the release reads from its own files."""
     with contextlib.chdir(bench.lab.path("stored")):
@@ -180,13 +194,24 @@ def read_signed(bench):
             "waiting account": bench.lines("directory", "list-waiting", SOLAR, *SIGNED)}
 
 
+def read_split(bench):
+    if not Path("split").exists():
+        return {}
+    return {"split archive": bench.json("directory", "verify", SOLAR, *SPLIT),
+            "letters to post": bench.json("letter", "list-waiting", SOLAR, *SPLIT),
+            "edited list": bench.json("directory", "verify", TRANSFER, *SPLIT),
+            "edited person": bench.json("directory", "show", TRANSFER, "c01", *SPLIT),
+            "exported proposal": bench.json("proposal", "verify", "local.proposal",
+                                            "--policy=../proofs/policy")}
+
+
 def read(bench):
     with contextlib.chdir(bench.lab.path("stored")):
         signed = read_signed(bench)
         statement = (*STATEMENT[:4], *SIGNED, "--dry-run") if signed else STATEMENT
         proposal = bench.json("proposal", "show", Path("proposal").read_text())
         return {
-            **signed,
+            **signed, **read_split(bench),
             "backup list": bench.json("backup", "list", "backups"),
             "people list": bench.json("directory", "names", SOLAR, "--lists", LISTS,
                                       "--reader", MANAGER),

@@ -16,6 +16,7 @@ scripts += {
   'guide_restore_a_machine': [files('operator_guides.py'), ['--page', 'operate/restore-a-machine']],
   'guide_rotate_keys': [files('operator_guides.py'), ['--page', 'operate/rotate-keys']],
   'guide_stop_a_contract': [files('stop_a_contract.py'), []],
+  'installed_fixtures': [files('installed_fixtures.py'), []],
   'metrics': [files('metrics.py'), []],
   'node_process': [files('node_process.py'), []],
   'packages': [files('packages.py'), []],

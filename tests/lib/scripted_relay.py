@@ -18,10 +18,10 @@ class Relay(socketserver.ThreadingTCPServer):
     """`script` gets the step (GREETING, MAIL, RCPT, DATA or END) and the recipient so far, and may
     return another answer than the usual one."""
 
-    daemon_threads = True
+    daemon_threads = allow_reuse_address = True
 
-    def __init__(self) -> None:
-        super().__init__(("127.0.0.1", 0), Session)
+    def __init__(self, address: tuple[str, int] = ("127.0.0.1", 0)) -> None:
+        super().__init__(address, Session)
         self.port: int = self.socket.getsockname()[1]
         self.script: Script = lambda step, to: None
         self.messages: list[tuple[str, bytes]] = []
