@@ -8,6 +8,8 @@
 #include "base/require.h"
 #include "cli/common/events.h"
 #include "cli/common/filled_reply.h"
+#include "cli/common/rejected_item.h"
+#include "cli/common/request_list.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/request.h"
@@ -102,16 +104,112 @@ static err take_events(struct simulating *u)
     return err_ok();
 }
 
-static err ask_simulate(struct simulating *u, bool file, bool *ret_accepted)
+static err simulate(struct simulating *u, struct simulate_reply **ret)
 {
     struct session *s = u->s;
     struct bytes answer;
-    struct simulate_reply *r;
-    TRY(take_options(u));
-    TRY(file ? take_file(u) : take_events(u));
     simulate_request_encode(&u->q, &s->request);
     TRY(session_ask(s, METHOD_SIMULATE, &answer));
-    TRY(simulate_reply_decode(answer, &s->arena, &r, &s->why));
+    return simulate_reply_decode(answer, &s->arena, ret, &s->why);
+}
+
+static void assume_signer(struct simulating *u, struct bytes party)
+{
+    for (size_t i = 0; i < u->q.signer_count; i++) {
+        if (bytes_equal(u->signers[i].party, party)) {
+            return;
+        }
+    }
+    if (u->q.signer_count < SIGNATURES_MAX) {
+        u->signers[u->q.signer_count++].party = party;
+    }
+}
+
+/* As signed by its owner, and by everybody whom its events name. */
+static err take_line(struct simulating *u, const json_t *line)
+{
+    struct body body;
+    TRY(request_list_body(&u->events, line, &body));
+    assume_signer(u, body.on_behalf);
+    for (size_t i = u->events.count - body.event_count; i < u->events.count; i++) {
+        for (size_t k = 0; k < u->events.facts[i]->signer_count; k++) {
+            assume_signer(u, u->events.facts[i]->signers[k]);
+        }
+    }
+    random_bytes(body.request_id, sizeof body.request_id);
+    random_bytes(body.salt, sizeof body.salt);
+    buf_clear(&u->wire);
+    body_encode(&body, &u->wire);
+    u->q.body = buf_bytes(&u->wire);
+    return err_ok();
+}
+
+static void show_line(struct session *s, size_t number, struct simulate_reply *r)
+{
+    if (s->given->json) {
+        filled_reply_show_simulation(s, r);
+        return;
+    }
+    for (size_t i = 0; i < r->event_count; i++) {
+        if (!r->events[i].timer && r->events[i].outcome.end != END_ACCEPTED) {
+            printf("line %zu: ", number);
+            filled_reply_show_outcome(s, r->now_ns, r->events[i].outcome);
+        }
+    }
+}
+
+static err simulate_lines(struct simulating *u, json_t *lines, bool *ret_accepted)
+{
+    struct session *s = u->s;
+    const size_t named = u->q.signer_count;
+    size_t rejected = 0;
+    TRY(request_list_sign(s, lines, &(struct signers){.count = 0})); /* only checks them */
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        struct simulate_reply *r = NULL;
+        arena_reset(&s->arena);
+        u->q.signer_count = named;
+        err e = take_line(u, json_array_get(lines, i));
+        e = failed(e) ? e : simulate(u, &r);
+        if (failed(e)) {
+            return err_wrapf(&s->why, e, "the request in line %zu", i + 1);
+        }
+        rejected += !r->accepted;
+        show_line(s, i + 1, r);
+    }
+    if (!s->given->json) {
+        printf("%zu would be accepted, %zu rejected; nothing was recorded\n",
+               json_array_size(lines) - rejected, rejected);
+    }
+    *ret_accepted = rejected == 0;
+    return err_ok();
+}
+
+static err simulate_list(struct simulating *u, bool *ret_accepted)
+{
+    json_t *lines = NULL;
+    TRY(take_options(u));
+    err e = request_list_read(u->s, u->s->given->arguments[0], &lines);
+    e = failed(e) ? e : simulate_lines(u, lines, ret_accepted);
+    json_decref(lines);
+    return e;
+}
+
+static void name_rejected_item(struct simulating *u, const struct simulate_reply *r)
+{
+    struct body body;
+    if (!u->s->given->json && !u->q.has_now && r->event_count == 1 && u->q.body.size > 0 &&
+        !failed(body_decode(u->q.body, &u->events.arena, &body, &u->s->why))) {
+        rejected_item_print_request(u->s, &body, &r->events[0].outcome);
+    }
+}
+
+static err ask_simulate(struct simulating *u, bool file, bool *ret_accepted)
+{
+    struct session *s = u->s;
+    struct simulate_reply *r = NULL;
+    TRY(take_options(u));
+    TRY(file ? take_file(u) : take_events(u));
+    TRY(simulate(u, &r));
     filled_reply_show_simulation(s, r);
     for (size_t i = 0; i < r->event_count; i++) {
         if (r->events[i].sifted) {
@@ -120,6 +218,7 @@ static err ask_simulate(struct simulating *u, bool file, bool *ret_accepted)
         }
     }
     *ret_accepted = r->accepted;
+    name_rejected_item(u, r);
     return err_ok();
 }
 
@@ -135,7 +234,8 @@ int submit_dry_run(const struct given *g)
     }
     events_init(&u.events, &s);
     buf_init(&u.wire, ENVELOPE_BYTES_MAX);
-    err e = ask_simulate(&u, file, &accepted);
+    err e = file && request_list_is(g->arguments[0]) ? simulate_list(&u, &accepted)
+                                                     : ask_simulate(&u, file, &accepted);
     buf_done(&u.wire);
     events_done(&u.events);
     return failed(e) ? session_fail(&s, e) : session_close(&s, accepted ? EXIT_DONE : EXIT_REFUSED);

@@ -12,6 +12,7 @@
 #include "cli/common/ordered_submission.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/proofs.h"
+#include "cli/common/rejected_item.h"
 #include "cli/common/request_list.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
@@ -150,6 +151,20 @@ static void point_to_decision(const struct submit_reply *r)
     }
 }
 
+static err explain_reused_id(struct session *s, const struct body *body, err e)
+{
+    char id[2 * REQUEST_ID_SIZE + 1];
+    if (!failed(e) || s->refusal.reason != REASON_REQUEST_ID_REUSED) {
+        return e;
+    }
+    const struct errtext cause = s->why;
+    hex_encode(bytes_of(body->request_id, REQUEST_ID_SIZE), id);
+    return err_fail(&s->why, e.code,
+                    "%.200s. See the first request with `concordat request show %.*s %s`, and use "
+                    "a new id only if it was rejected or is about something else",
+                    cause.text, (int)body->on_behalf.size, (const char *)body->on_behalf.data, id);
+}
+
 static void report(struct session *s, const struct body *body, const struct submit_reply *r,
                    int *code)
 {
@@ -193,7 +208,7 @@ static err send_envelope(struct session *s, struct bytes envelope, const struct 
     }
     submit_request_encode(&q, &s->request);
     err e = session_ask(s, METHOD_SUBMIT, &answer);
-    TRY(explain_timeout(s, body, e));
+    TRY(explain_timeout(s, body, explain_reused_id(s, body, e)));
     TRY(submit_reply_decode(answer, &s->arena, &r, &s->why));
     r->duplicate = r->duplicate && !has_new_id(s->given); /* else only a reply was lost */
     if (save != NULL && !is_recorded_as(envelope, r)) {
@@ -201,6 +216,9 @@ static err send_envelope(struct session *s, struct bytes envelope, const struct 
     }
     TRY(keep_receipt(s, envelope, r));
     report(s, body, r, code);
+    if (!s->given->json && r->outcome_count == 1) {
+        rejected_item_print_request(s, body, &r->outcomes[0]);
+    }
     arena_reset(&s->arena);
     return err_ok();
 }
@@ -403,6 +421,7 @@ static err submit_lines(struct submitting *u, const json_t *lines)
     err e = queue_lines(u, lines, &queue, &a);
     const struct listed_request *first = ordered_submission_failed_at(&queue);
     if (failed(e) && first != NULL) {
+        e = explain_reused_id(u->s, &first->body, e);
         e = err_wrapf(&u->s->why, explain_timeout(u->s, &first->body, e), "the request in line %zu",
                       first->line);
     }
@@ -496,7 +515,8 @@ const struct command SUBMIT = {
     "submit the same file. After exit code 3, only a file or --request-id makes it\n"
     "safe to repeat the command; otherwise the events could be recorded twice.\n\n"
     "A dry run records nothing and consumes no request ID. It also takes unsigned\n"
-    "request files, and validates a deployment before its signatures are counted.",
+    "request files, and validates a deployment before its signatures are counted.\n"
+    "Each request of a list is tried by itself, as if all its parties had signed.",
     OPTIONS,
     "  concordat submit solar.roq admit --as roq.office --arg owner=lea --arg meter=c01\n"
     "  concordat submit solar.roq admit --as roq.office --arg owner=farm --arg meter=p01 \\\n"

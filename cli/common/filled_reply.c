@@ -32,6 +32,12 @@ void filled_reply_show(struct session *s, const struct submit_reply *reply)
     show_reply(&shown, s->given->json);
 }
 
+void filled_reply_show_outcome(struct session *s, uint64_t time_ns, struct event_outcome outcome)
+{
+    fill_reason(s, time_ns, &outcome);
+    show_outcome_line(&outcome);
+}
+
 void filled_reply_show_simulation(struct session *s, struct simulate_reply *reply)
 {
     for (size_t i = 0; !s->given->json && i < reply->event_count; i++) {

@@ -14,4 +14,8 @@ void filled_reply_show(struct session *s, const struct submit_reply *reply);
 /* The same for show_simulation, which shows the reason if the node withholds its explanation. */
 void filled_reply_show_simulation(struct session *s, struct simulate_reply *reply);
 
+/* One line of text. */
+struct event_outcome;
+void filled_reply_show_outcome(struct session *s, uint64_t time_ns, struct event_outcome outcome);
+
 #endif

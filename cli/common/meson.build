@@ -22,7 +22,7 @@ cli_common_dep = declare_dependency(
       'contract_paths.c', 'generated_file.c', 'source.c', 'source_map.c', 'source_notes.c',
       'source_print.c',
       'optional_variants.c', 'test_folder.c',
-      'events.c', 'filled_reply.c',
+      'events.c', 'filled_reply.c', 'record_scan.c', 'rejected_item.c',
       'findings_report.c',
       'i18n.c', 'key_source.c', 'keygen.c', 'law.c', 'measures.c', 'passphrase.c',
       'ordered_submission.c', 'probe.c',

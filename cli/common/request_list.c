@@ -79,8 +79,7 @@ err request_list_envelope(struct session *s, const json_t *line, struct arena *a
     return envelope_decode(*ret_wire, a, ret, &s->why);
 }
 
-/* The body that a line shows, without salt and signers. Its events are the last ones of `typed`. */
-static err type_body(struct events *typed, const json_t *line, struct body *ret)
+err request_list_body(struct events *typed, const json_t *line, struct body *ret)
 {
     struct session *s = typed->s;
     const json_t *events = json_object_get(line, "events");
@@ -127,7 +126,7 @@ static err sign_line(struct events *typed, json_t *line, const struct signers *s
     struct envelope *after = NULL;
     struct bytes old_wire;
     struct buf wire;
-    TRY(type_body(typed, line, &shown));
+    TRY(request_list_body(typed, line, &shown));
     if (json_object_get(line, "envelope") != NULL) {
         TRY(request_list_envelope(s, line, a, &old_wire, &before));
         if (!is_same_request(&before->body, &shown)) {

@@ -20,6 +20,10 @@ err request_list_sign(struct session *s, json_t *lines, const struct signers *si
 
 err request_list_write(struct session *s, const json_t *lines, const char *path) ERR_MUST_USE;
 
+/* The body that a line shows, without salt and signers. Its events are added to `typed`. */
+struct events;
+err request_list_body(struct events *typed, const json_t *line, struct body *ret) ERR_MUST_USE;
+
 /* Decodes a line's envelope into the arena. INVALID, also if it has none. */
 err request_list_envelope(struct session *s, const json_t *line, struct arena *a,
                           struct bytes *ret_wire, struct envelope **ret) ERR_MUST_USE;

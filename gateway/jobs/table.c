@@ -220,7 +220,7 @@ static const struct job JOBS[] = {
     }},
     {"import-list", JOB_MANAGERS, "import list --json --split --unsigned out/requests.jsonl", {
         {"list", JOB_FILE, JOB_ARGUMENT | JOB_NEEDED},
-        {"contract", JOB_WORD, JOB_NEEDED},
+        {"contract", JOB_WORD, JOB_NEEDED | JOB_READS},
         {"event", JOB_WORD, JOB_NEEDED},
         {"as", JOB_PARTY, 0},
         {"column", JOB_TEXT, JOB_MANY},

@@ -423,7 +423,8 @@ static err run_explain(struct decide *d, struct buf *reply, struct refusal *no,
         *no = refusal_of(REASON_OTHERS_DATA, "record %llu is shown only to %s",
                          (unsigned long long)position,
                          ledger_strict_reads(d->node->ledger)
-                             ? "the parties that signed it or that it concerns"
+                             ? "the parties that signed it, and to those that it concerns if the "
+                               "contract has a read policy"
                              : "clients of the institutions whose parties signed the request, or "
                                "by the node of one's own institution");
         return err_ok();

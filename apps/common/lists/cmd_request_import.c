@@ -4,12 +4,19 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "apps/common/directory/folder.h"
 #include "apps/common/lists/list_command.h"
+#include "cli/common/rejected_item.h"
 #include "cli/common/show.h"
 
-enum { PREVIEW_ROWS = 10 };
+enum { PREVIEW_ROWS = 10, SEARCHED_EVENTS_MAX = 10 };
 
 static const struct option OPTIONS[] = {
+    {"strict", NULL,
+     "send nothing if a party is not in the signer's stored people list,\n"
+     "or if two bills would have the same payment reference",
+     false},
+    DIRECTORY_OPTION,
     LIST_COMMAND_OPTIONS,
     {NULL, NULL, NULL, false},
 };
@@ -44,9 +51,30 @@ static void warn_of_groups(const struct list_import *m)
     }
 }
 
+/* The findings name only the line on which such an event begins. */
+static void name_rejected_items(struct list_import *m)
+{
+    struct bytes owner = {0};
+    size_t count = 0;
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (row->rejected && has_several_records(row) && count++ < SEARCHED_EVENTS_MAX &&
+            !failed(list_import_owner(m, &owner))) {
+            const struct event event = {.contract = bytes_text(m->law->name),
+                                        .action = row->typed.action,
+                                        .args = row->typed.args,
+                                        .has_legal_date = row->typed.has_legal,
+                                        .legal_date = row->typed.legal};
+            rejected_item_print(m->session, row->typed.program, owner, &event,
+                                arena_printf(&m->arena, "%s:%llu: of the rows that begin here, ",
+                                             m->path, (unsigned long long)row->at.line));
+        }
+    }
+}
+
 static err import(const struct given *g, struct list_command *c)
 {
     const struct list_import_options options = list_import_options_of(g);
+    c->checks_typos = true;
     TRY(law_load(&c->session, given_value(g, "contract"), &c->law));
     TRY(list_import_read(&c->law, &options, false, &c->import));
     return c->import.findings.fault_count > 0 ? err_ok() : list_command_send(c);
@@ -102,6 +130,7 @@ static int run(const struct given *g)
     }
     const err e = import(g, &c);
     if (list_command_report(&c, e)) {
+        name_rejected_items(&c.import);
         report_list(&c.import, given_has(g, "out") || given_has(g, "dry-run"));
     } else if (!failed(e) && g->json && c.import.mapping != NULL) {
         show_json_line(json_pack("{sO}", "mapping", c.import.mapping));

@@ -17,6 +17,18 @@ int list_command_open(const struct given *g, struct list_command *ret)
     return session_open(g, &ret->session);
 }
 
+static err check_typos(struct list_command *c)
+{
+    const struct given *g = c->session.given;
+    const bool strict = given_has(g, "strict");
+    size_t count = 0;
+    TRY(list_import_find_doubts(&c->import, given_value(g, "directory"), strict, &count));
+    return strict && count > 0
+               ? err_fail(&c->session.why, ERR_INVALID,
+                          "nothing was sent; correct those rows or your people list")
+               : err_ok();
+}
+
 err list_command_send(struct list_command *c)
 {
     const struct given *g = c->session.given;
@@ -29,6 +41,7 @@ err list_command_send(struct list_command *c)
     if (m->admits) {
         TRY(list_import_check_names(m));
     }
+    TRY(c->checks_typos ? check_typos(c) : err_ok());
     c->code = EXIT_REFUSED;
     if (json_array_size(m->taken) > 0) {
         return err_ok();

@@ -32,7 +32,8 @@ struct list_command {
     struct session session;
     struct law law;
     struct list_import import;
-    int code; /* the exit code; EXIT_USAGE until list_command_send */
+    bool checks_typos; /* see list_import_find_doubts; the command has --strict and --directory */
+    int code;          /* the exit code; EXIT_USAGE until list_command_send */
 };
 
 /* Returns an exit code. Only after EXIT_DONE is there anything to close. */

@@ -111,6 +111,15 @@ err list_import_check_names(struct list_import *m) ERR_MUST_USE;
 /* The same for an object of parties and their lines. Also DENIED or UNSUPPORTED without a word. */
 err list_import_check_parties(struct list_import *m, json_t *parties) ERR_MUST_USE;
 
+/* A new object with each party of a row to be sent, and its first line. */
+json_t *list_import_new_parties(const struct list_import *m);
+
+/* Reports and counts the new rows' parties that the signer's stored people list lacks, and the
+ * bills whose payment reference is taken. `directory` may be NULL. INVALID if `needs_list` and she
+ * has none; TIMEOUT. After list_import_find_recorded. */
+err list_import_find_doubts(struct list_import *m, const char *directory, bool needs_list,
+                            size_t *ret) ERR_MUST_USE;
+
 /* Evaluates the new rows at a node without recording them. */
 err list_import_simulate(struct list_import *m) ERR_MUST_USE;
 

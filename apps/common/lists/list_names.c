@@ -95,8 +95,7 @@ static err check_batch(struct list_import *m, struct batch *b)
     return err_ok();
 }
 
-/* Each party of a row to be sent, with its first line. */
-static json_t *new_parties(const struct list_import *m)
+json_t *list_import_new_parties(const struct list_import *m)
 {
     json_t *parties = json_object();
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
@@ -133,7 +132,7 @@ err list_import_check_parties(struct list_import *m, json_t *parties)
 
 err list_import_check_names(struct list_import *m)
 {
-    json_t *parties = new_parties(m);
+    json_t *parties = list_import_new_parties(m);
     err e = list_import_check_parties(m, parties);
     json_decref(parties);
     if (err_is(e, ERR_UNSUPPORTED)) {

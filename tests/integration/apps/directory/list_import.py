@@ -208,13 +208,31 @@ def lists_of_transfers(bench):
                      code=1, profile=bench.role(OFFICE))
     check("1 accepted, 1 rejected" in done.stdout and "rows in place" in done.stderr,
           "it says how to correct a file of which a part was booked")
+    check('args.items[0]: {"debtor": "mill", "creditor": "p0"' in done.stderr,
+          "and names the rejected item")
+
+
+def rejected_list(bench):
+    def pay(amounts, *more, code=1):
+        items = [{"debtor": "farm", "creditor": f"q{n}", "amount": f"{amount} EUR"}
+                 for n, amount in enumerate(amounts)]
+        return bench.run("submit", "transfer.lists", "pay_all", "--as", OFFICE, "--arg",
+                         f"items={json.dumps(items)}", *more, code=code,
+                         profile=bench.role(OFFICE)).stderr
+
+    same_id = "--request-id=" + "ab" * 16
+    for option in "--dry-run", same_id:
+        check("rejected item is args.items[3]" in pay([1, 1, 1, 0, 1, 0], option),
+              f"submit {option} names the first rejected item")
+    check("item" not in pay([90_000, 90_000]), "an overdraft is no single item's fault")
+    check(f"request show {OFFICE} abab" in pay([1], same_id), "a reused id has a remedy")
 
 
 def main(bench, _args):
     bench.up(3, election_ms=3000, options=["--strict-reads"])
     bench.run("contract", "deploy", write(bench, "club.rules", CLUB))
     for part in (repetitions, skipped_rows, replaced_rows, other_events, tax_roll, workbooks,
-                 lists_of_transfers):
+                 lists_of_transfers, rejected_list):
         part(bench)
 
 

@@ -1,0 +1,149 @@
+/* Rows that a contract would accept, but that are probably typing errors. */
+#include "apps/common/directory/folder.h"
+#include "apps/common/directory/stored_file.h"
+#include "apps/common/lists/list_import.h"
+#include "apps/formats/bank/sepa.h"
+#include "apps/formats/text/name_list.h"
+#include "base/map.h"
+#include "clients/core/rows.h"
+#include "rules/host/lookup.h"
+
+/* ---- parties ---- */
+
+static bool takes_party(const struct list_import *m)
+{
+    bool takes = false;
+    for (size_t i = 0; i < m->argument_count; i++) {
+        takes |= bytes_equal(m->arguments[i].type, bytes_text("party"));
+    }
+    return takes;
+}
+
+/* False if the signer has no stored list, or it cannot be read: `directory verify` says why. */
+static bool read_people(struct list_import *m, const char *directory, struct people *ret)
+{
+    struct folder folder = {0};
+    struct findings findings = {0};
+    struct bytes owner = {0};
+    char path[PATH_MAX];
+    bool found =
+        !failed(list_import_owner(m, &owner)) &&
+        !failed(folder_locate(directory, m->session, m->law->name, &folder)) &&
+        folder_find(&folder,
+                    arena_printf(&m->arena, "%s" FILE_SUFFIX, arena_text(&m->arena, owner)), path);
+    if (found) {
+        stored_file_read_people(path, m->law->name, ret, &findings);
+        people_bind_roles(ret, law_today(m->law));
+        found = findings.fault_count == 0;
+    }
+    findings_done(&findings);
+    folder_close(&folder);
+    return found;
+}
+
+static void check_listed(struct list_import *m, const struct people *people, size_t *doubts)
+{
+    json_t *parties = list_import_new_parties(m);
+    struct name_list unlisted = {0};
+    const char *name;
+    json_t *line;
+    json_object_foreach(parties, name, line)
+    {
+        if (people_find(people, name) == NULL) {
+            name_list_add(
+                &unlisted,
+                arena_printf(&m->arena, "%s (%s:%lld)", name, m->path, json_integer_value(line)),
+                &m->arena);
+        }
+    }
+    if (unlisted.count > 0) {
+        find_notice(&m->findings, NULL, bytes_of(NULL, 0),
+                    "not in your people list, and perhaps mistyped: %s",
+                    name_list_text(&unlisted, &m->arena));
+    }
+    *doubts += unlisted.count;
+    json_decref(parties);
+}
+
+/* ---- payment references ---- */
+
+struct references {
+    struct list_import *import;
+    struct map rows; /* the new ones, by reference */
+    size_t *doubts;
+};
+
+static const char *id_of(const struct import_row *row)
+{
+    const char *id = json_string_value(json_object_get(row->args, "id"));
+    return id == NULL ? "" : id;
+}
+
+/* The contract itself rejects an equal id. */
+static void compare_ids(struct references *r, const struct import_row *row, const char *other)
+{
+    if (row != NULL && strcmp(id_of(row), other) != 0) {
+        struct list_import *m = r->import;
+        const char *both = arena_printf(&m->arena, "%s, %s", id_of(row), other);
+        find_notice(&m->findings, &row->at, bytes_text(both),
+                    "these bills would have the same payment reference, so that their payments "
+                    "are not booked automatically; choose another id");
+        ++*r->doubts;
+    }
+}
+
+static void on_bill(void *ctx, struct table_row *row)
+{
+    struct references *r = ctx;
+    char reference[SEPA_ID_SIZE];
+    if (sepa_reference(field_text(row, "id"), reference)) {
+        compare_ids(r, map_get(&r->rows, bytes_text(reference)), field_text(row, "id"));
+    }
+}
+
+static bool issues_bills(const struct list_import *m)
+{
+    const struct rules_program *p = m->law->programs[0];
+    return program_has_field(p, "bank_item", "holder") && program_has_field(p, "bill", "id") &&
+           (bytes_equal(m->event, bytes_text("assess")) ||
+            bytes_equal(m->event, bytes_text("supplement")));
+}
+
+static err check_references(struct list_import *m, size_t *doubts)
+{
+    struct references r = {.import = m, .doubts = doubts};
+    char reference[SEPA_ID_SIZE];
+    map_init(&r.rows, 0, 0);
+    for (struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        if (!row->there && sepa_reference(id_of(row), reference)) {
+            const struct import_row *earlier = map_put(&r.rows, bytes_text(reference), row);
+            compare_ids(&r, row, id_of(earlier == NULL ? row : earlier));
+        }
+    }
+    const struct table_scan bills = {m->law->programs[0], "bill", NULL, ROWS_OPTIONAL, on_bill, &r};
+    struct rows rows;
+    const err e = r.rows.count == 0 ? err_ok() : rows_for_each(m->session, &bills, false, &rows);
+    map_done(&r.rows);
+    return e;
+}
+
+err list_import_find_doubts(struct list_import *m, const char *directory, bool needs_list,
+                            size_t *ret)
+{
+    *ret = 0;
+    if (!m->admits && takes_party(m)) {
+        struct people people = {0};
+        const bool found = read_people(m, directory, &people);
+        if (found) {
+            check_listed(m, &people, ret);
+        }
+        people_done(&people);
+        if (!found && needs_list) {
+            return err_fail(&m->session->why, ERR_INVALID,
+                            "--strict compares the parties with the signer's people list; store "
+                            "it first, with `concordat directory store %s FILE`",
+                            m->law->name);
+        }
+    }
+    return issues_bills(m) ? check_references(m, ret) : err_ok();
+}
