@@ -18,6 +18,7 @@ cli_lib = static_library(
     'commands/cmd_contract_check.c', 'commands/cmd_contract_new.c',
     'commands/cmd_contract_expand.c', 'commands/cmd_contract_restore.c',
     'commands/cmd_contract_schema.c', 'commands/cmd_contract_show.c', 'commands/cmd_contract_try.c',
+    'commands/cmd_bank_export.c',
     'commands/cmd_decide.c', 'commands/cmd_directory_verify.c', 'commands/cmd_doctor.c',
     'commands/cmd_document.c', 'commands/cmd_erasure.c', 'commands/cmd_erasure_new.c',
     'commands/cmd_founding.c', 'commands/cmd_founding_check.c', 'commands/cmd_genesis.c',

@@ -9,8 +9,13 @@ extern const struct command DIRECTORY_LIST_OWNERS, DIRECTORY_STORE, DIRECTORY_LI
     DIRECTORY_CONFIRM, DIRECTORY_DISPUTE, DIRECTORY_FORGET, DIRECTORY_PRUNE, ROW_FORGET;
 
 extern const struct command BANK_LIST_WAITING;
-extern const struct command BANK_EXPORT, BANK_WITHDRAW, BANK_IMPORT, PARTY_INVITE, PARTY_INVITE_ALL,
+extern const struct command BANK_WITHDRAW, BANK_IMPORT, PARTY_INVITE, PARTY_INVITE_ALL,
     DIRECTORY_CHECK, DIRECTORY_LIST_NAMES, DIRECTORY_SPLIT_ARCHIVE, REQUEST_IMPORT;
+
+/* `bank export`. check_amounts warns if the contract's application knows them to be outdated. */
+struct law;
+extern const struct option BANK_EXPORT_OPTIONS[];
+int bank_export_command(const struct given *g, void (*check_amounts)(struct law *law));
 
 extern const struct command BANK_LIST_DUE, BANK_LIST_FILES, DUES_SHOW;
 

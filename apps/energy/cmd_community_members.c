@@ -14,6 +14,7 @@
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/member_points.h"
 #include "apps/energy/import/settle.h"
+#include "apps/energy/prices/price_options.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
@@ -71,6 +72,23 @@ static void check_member_list(struct list_import *m, const json_t *pseudonyms)
     }
     people_done(&people);
     points_done(&points);
+}
+
+/* A markup, a lowest price or an excise may well be that small. */
+static void check_prices(struct list_import *m)
+{
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
+        const json_t *const cells[] = {json_object_get(row->args, "price"),
+                                       json_object_get(row->extra, "consumer_price"),
+                                       json_object_get(row->extra, "highest_price")};
+        for (size_t i = 0; i < sizeof cells / sizeof(const json_t *); i++) {
+            int64_t price = 0;
+            bool rounded = false;
+            if (price_parse(json_string_value(cells[i]), &price, &rounded)) {
+                price_check_tiny(price, &row->at, &m->findings, &m->arena);
+            }
+        }
+    }
 }
 
 static bool has_key(const void *object, const char *key)
@@ -205,6 +223,7 @@ static err import(const struct given *g, struct list_command *c, json_t *names,
     TRY(list_import_read(&c->law, &options, true, m));
     if (m->by_state && m->findings.fault_count == 0) {
         check_member_list(m, names);
+        check_prices(m);
     }
     if (m->by_state) {
         const struct option_values withdrawn_keys = given_all(g, "withdraw-key");

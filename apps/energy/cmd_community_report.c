@@ -6,6 +6,7 @@
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
 #include "apps/common/letters/document_output.h"
+#include "apps/energy/billing/stale_periods.h"
 #include "apps/energy/books/books_fetch.h"
 #include "apps/energy/books/books_json.h"
 #include "apps/energy/books/books_tables.h"
@@ -186,6 +187,10 @@ static err report(struct bookkeeping *k)
     const struct books_report r = books_report(&books, k->range, k->locale.arena);
     TRY(write_files(k, &r));
     print_report(k, &r, &books);
+    if (!k->folder.in_job && !options.local) { /* the web UI has its own check */
+        (void)fflush(stdout);
+        stale_periods_warn(&k->law, NULL);
+    }
     return err_ok();
 }
 

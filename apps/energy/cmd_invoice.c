@@ -13,6 +13,7 @@
 #include "apps/energy/billing/doc_invoices.h"
 #include "apps/energy/billing/invoice_checks.h"
 #include "apps/energy/billing/seller_bills.h"
+#include "apps/energy/billing/stale_periods.h"
 #include "apps/energy/cmd_bill.h"
 #include "apps/formats/text/name_list.h"
 #include "cli/common/i18n.h"
@@ -328,6 +329,7 @@ static int bill_as_seller(struct billing *b, struct law *law, err *ret)
     const int code = failed(*ret)
                          ? EXIT_DONE
                          : seller_bills_show(&b->options, &seller, &b->issuing, &b->payments);
+    b->period = seller.period;
     seller_done(&seller);
     return code;
 }
@@ -396,6 +398,12 @@ static int make_bills(struct billing *b)
                : seller_supports(&law) ? bill_as_seller(b, &law, &e)
                                        : bill_month(b, &law, &e);
         e = failed(e) ? e : issuing_finish(&b->issuing);
+    }
+    /* The invoices state balances. Their own period is checked above. */
+    if (!failed(e) && code != EXIT_USAGE && b->issuing.archive.as_issuer &&
+        !b->issuing.folder.in_job && !b->options.local) {
+        (void)fflush(stdout);
+        stale_periods_warn(&law, &b->period);
     }
     issuing_done(&b->issuing);
     law_done(&law);

@@ -15,7 +15,7 @@ energy_app_dep = declare_dependency(
       'billing/doc_invoices.c', 'billing/own_days.c', 'billing/reading_issues.c',
       'billing/invoice_checks.c', 'billing/invoice_files.c', 'billing/seller.c',
       'billing/seller_bills.c', 'billing/seller_drafts.c', 'billing/seller_json.c',
-      'billing/document_rows.c', 'billing/line_details.c',
+      'billing/document_rows.c', 'billing/line_details.c', 'billing/stale_periods.c',
       'books/books.c', 'books/books_fetch.c', 'books/books_json.c', 'books/books_tables.c',
       'books/statement.c', 'cmd_community_report.c',
       'cmd_invoice.c', 'cmd_community_close.c', 'cmd_community_new.c',

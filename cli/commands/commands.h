@@ -36,7 +36,7 @@ extern const struct command RECEIPT_GET, RECEIPT_VERIFY, RECEIPT_SHOW, POLICY, S
 extern const struct command CONSISTENCY_GET, CONSISTENCY_VERIFY;
 extern const struct command BALANCE, ROWS, STATEMENT, ACCOUNT_CHECK, OUTCOME, WATCH, STATUS;
 extern const struct command DOCTOR, CERTIFICATE_RENEW;
-extern const struct command ACCOUNT_COMPARE, LETTER_WRITE;
+extern const struct command ACCOUNT_COMPARE, BANK_EXPORT, LETTER_WRITE;
 extern const struct command AUDIT, EXPORT, UPGRADE_STATUS, UPGRADE_RAISE;
 extern const struct command RECOVERY_PLAN, RECOVERY_PROPOSE, RECOVERY_SIGN, RECOVERY_START;
 extern const struct command BACKUP_NEW, BACKUP_VERIFY, BACKUP_LIST, BACKUP_DECRYPT;

@@ -10,7 +10,7 @@
 
 enum { AHEAD_DAYS_MAX = 366 };
 
-static const struct option EXPORT_OPTIONS[] = {
+const struct option BANK_EXPORT_OPTIONS[] = {
     BANK_PEOPLE_OPTIONS,
     {"due", "DAY",
      "execution date; a bank holiday or weekend moves it to the next\n"
@@ -190,7 +190,7 @@ static void print_report(const struct bank_export_report *x, bool dry)
     }
 }
 
-static int run_export(const struct given *g)
+int bank_export_command(const struct given *g, void (*check_amounts)(struct law *law))
 {
     struct bank_export_options options;
     struct bank_export_report report;
@@ -220,26 +220,12 @@ static int run_export(const struct given *g)
     } else if (!failed(e)) {
         print_report(&report, options.dry);
     }
+    /* The web UI checks them itself, in its user's language. */
+    if (!failed(e) && options.batch == NULL && !options.reprint && !tables.folder.in_job) {
+        (void)fflush(stdout);
+        check_amounts(&tables.law);
+    }
     code = report.code;
     bank_export_report_done(&report);
     return bank_tables_close(&tables, e, code);
 }
-
-const struct command BANK_EXPORT = {
-    "bank export",
-    "CONTRACT",
-    1,
-    1,
-    "Order due payments and write the SEPA files\n\n"
-    "Writes direct debits (pain.008) and transfers (pain.001). The contract\n"
-    "determines what is due and records each order, so nothing is ordered twice, even\n"
-    "on another day or computer. Each file is archived, and the same --due returns it\n"
-    "again. Parties without an IBAN or a valid mandate, with an unconfirmed account,\n"
-    "or on hold after a return or rejection are listed and keep their balance.",
-    EXPORT_OPTIONS,
-    "  due=$(date -d '+14 days' +%F)\n"
-    "  concordat bank export solar.roq --people people.csv --due $due --dry-run\n"
-    "  concordat bank export solar.roq --people people.csv --due $due --out bank \\\n"
-    "      --only collect --text 'Electricite juillet'\n"
-    "  concordat bank export solar.roq --batch DD260817-1-3FA9C1 --out bank\n",
-    run_export};

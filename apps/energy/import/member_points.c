@@ -93,6 +93,17 @@ static bool is_never_recorded(const void *ctx, const char *name)
     return false;
 }
 
+/* No reading would ever match it. */
+static void check_prm(struct meters *m, const struct row *row, struct bytes id)
+{
+    char heading[HEADING_MAX];
+    words_fold(list_text(&m->list.header, m->columns.meter), heading);
+    if ((words_have(heading, "prm") || words_have(heading, "pdl")) && meter_number_misses_prm(id)) {
+        find_notice(m->list.findings, LIST_AT(&m->list, row), id,
+                    "a PRM has 14 digits; check this number, and format the column as text");
+    }
+}
+
 static void add_meter(struct meters *m, struct row *row, const char *contract,
                       struct points_list *to)
 {
@@ -107,6 +118,7 @@ static void add_meter(struct meters *m, struct row *row, const char *contract,
         find_fault(l->findings, LIST_AT(l, row), id, "a meter needs a row with a member number");
         return;
     }
+    check_prm(m, row, id);
     if (m->per_meter) {
         member_name_add_meter(l, row, &m->columns, &name);
     }

@@ -8,7 +8,6 @@
 enum {
     MONTH_DAYS_MAX = 31,
     PRICE_SPIKES_PERCENT = 10, /* a market exceeds a community's limit for a few hours at most */
-    PRICE_TINY = PRICE_OF_ONE_EUR / 100, /* per kWh */
 };
 
 struct month {
@@ -347,7 +346,7 @@ static void check_magnitude(struct price_changes *c, const struct schedule *s)
                     "%zu percent of the prices of '%s' exceed the contract's highest price of %s, "
                     "which would be billed instead; check their unit",
                     above * 100 / count, s->name, price_text(limit, &import->arena));
-    } else if (most > 0 && most < PRICE_TINY) {
+    } else if (price_is_tiny(most)) {
         find_notice(&import->findings, &s->days[0]->at, highest,
                     "no price of '%s' is higher than this, which is less than a cent; check their "
                     "unit",

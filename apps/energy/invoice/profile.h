@@ -5,7 +5,7 @@
 
 #include "apps/energy/invoice/invoice.h"
 
-enum { PROFILE_NOTES_MAX = 5, PROFILE_GAPS_MAX = 14 };
+enum { PROFILE_NOTES_MAX = 5, PROFILE_GAPS_MAX = 16 };
 
 /* The scheme is a code of ISO 6523 or of the EAS list. */
 struct scheme_id {

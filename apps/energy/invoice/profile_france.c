@@ -9,6 +9,7 @@
 
 enum { SIREN_SIZE = 9, SIRET_SIZE = 14, VAT_HEAD_SIZE = 4, NUMBER_MAX = 35, ADDRESS_MAX = 125 };
 
+#define LA_POSTE_SIREN "356000000"
 #define DIGITS "0123456789"
 #define ALPHANUMERIC DIGITS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
@@ -48,6 +49,25 @@ static bool has_unreadable_number(struct arena *a, const char *text)
         has_number |= isdigit((uint8_t)*at) && (at == text || !isalnum((uint8_t)at[-1]));
     }
     return has_number && find_siren_or_siret(a, text) == NULL;
+}
+
+/* The Luhn algorithm of ISO/IEC 7812-1. */
+static bool has_check_digit(const char *digits)
+{
+    unsigned sum = 0;
+    for (size_t i = 0, size = strlen(digits); i < size; i++) {
+        const unsigned value = (unsigned)(digits[i] - '0') * ((size - i) % 2 == 0 ? 2 : 1);
+        sum += (value / 10) + (value % 10);
+    }
+    return sum % 10 == 0;
+}
+
+/* La Poste has more establishments than that rule leaves numbers for. */
+static bool is_mistyped(const struct party *p)
+{
+    return p->siren != NULL &&
+           (!has_check_digit(p->siren) || (p->siret != NULL && !has_check_digit(p->siret) &&
+                                           strcmp(p->siren, LA_POSTE_SIREN) != 0));
 }
 
 static struct party party_of(struct arena *a, const struct invoice *in, const struct contact *c)
@@ -214,6 +234,8 @@ static void check_party(struct arena *a, const struct party *p, struct profile_g
     add_gap(gaps, p->siren != NULL && has_unreadable_number(a, p->contact.registration), who,
             "the column 'register' has no readable SIREN (9 digits) or SIRET (14), so only the "
             "SIREN of the VAT number is used; correct the cell, and format it as text");
+    add_gap(gaps, is_mistyped(p), who,
+            "the SIREN or SIRET has a wrong check digit; compare it with the register");
     add_gap(gaps, !lacks_siren && address == NULL && !mail_address_valid(p->contact.email), who,
             "a party without a SIREN needs an address in the column 'email'");
     add_gap(gaps,

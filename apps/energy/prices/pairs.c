@@ -110,6 +110,8 @@ static bool read_terms(const struct reader *r, const struct row *row, struct pai
             return false;
         }
     }
+    price_check_tiny(amounts[PRICE], LIST_AT(l, row), l->findings, r->arena);
+    price_check_tiny(amounts[HIGHEST], LIST_AT(l, row), l->findings, r->arena);
     *to = (struct pair_terms){.price = amounts[PRICE],
                               .markup = amounts[MARKUP],
                               .lowest = amounts[LOWEST],

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "apps/formats/table/decimal.h"
+#include "input/findings.h"
 
 enum { MONTH_SIZE = sizeof "YYYY-MM" - 1, HOUR_S = 3600 };
 
@@ -33,6 +34,19 @@ bool price_parse(const char *amount, int64_t *ret, bool *ret_rounded)
     }
     *ret = d.negative ? -*ret : *ret;
     return true;
+}
+
+bool price_is_tiny(int64_t price)
+{
+    return price > 0 && price < PRICE_OF_ONE_EUR / 100;
+}
+
+void price_check_tiny(int64_t price, const struct place *at, struct findings *f, struct arena *a)
+{
+    if (price_is_tiny(price)) {
+        find_notice(f, at, bytes_text(price_text(price, a)),
+                    "this price is less than a cent; check the unit of its column");
+    }
 }
 
 bool price_unit_parse(const char *text, struct stated_unit *ret)

@@ -37,6 +37,14 @@ const char *price_text(int64_t price, struct arena *a);
 /* Reads that, or "85.4 EUR/MWh". Accepts NULL. Only sets *ret_rounded if it has rounded. */
 bool price_parse(const char *amount, int64_t *ret, bool *ret_rounded);
 
+/* Less than a cent, but not free: probably in another unit than its heading says. */
+bool price_is_tiny(int64_t price);
+
+/* Adds a notice if it is. */
+struct findings;
+struct place;
+void price_check_tiny(int64_t price, const struct place *at, struct findings *f, struct arena *a);
+
 /* False if the text is no unit of a price in euros. */
 bool price_unit_parse(const char *text, struct stated_unit *ret);
 

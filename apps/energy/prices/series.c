@@ -119,7 +119,7 @@ static uint32_t find_price_column(struct list *l, const struct price_options *o)
         if (fits && has_values(l, i)) {
             char clean[HEADING_MAX];
             found = i;
-            name_list_add(&candidates, arena_text(&l->arena, words_clean(heading, clean)),
+            name_list_add(&candidates, arena_text(&l->arena, words_printable(heading, clean)),
                           &l->arena);
         }
     }

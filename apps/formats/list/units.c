@@ -290,7 +290,7 @@ bool list_unit_of_cell(const struct list *l, const struct row *row, const struct
     }
     const struct place *header = LIST_AT(l, &l->header);
     char heading[HEADING_MAX] = "";
-    (void)words_clean(u->heading, heading);
+    (void)words_printable(u->heading, heading);
     if (assume_missing_parts(&unit, u->expected)) {
         find_notice(l->findings, header, bytes_of(NULL, 0),
                     "the unit of '%s' is not stated; %s is assumed", heading,

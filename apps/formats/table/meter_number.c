@@ -49,6 +49,13 @@ bool meter_number_lacks_zero(const char *number)
     return text.size == PRM_DIGITS - 1 && leading_digits(text) == text.size;
 }
 
+bool meter_number_misses_prm(struct bytes text)
+{
+    const struct bytes number = meter_number_trim(text);
+    return leading_digits(number) == number.size && number.size != PRM_DIGITS &&
+           number.size != PRM_DIGITS - 1;
+}
+
 bool meter_number_equal(const char *a, const char *b)
 {
     const struct bytes x = meter_number_key(bytes_text(a));

@@ -14,6 +14,9 @@ struct bytes meter_number_key(struct bytes text);
 /* Whether it has the 13 digits that are left of a French PRM without its leading zero. */
 bool meter_number_lacks_zero(const char *number);
 
+/* Whether it has only digits, but too few or too many for a French PRM. */
+bool meter_number_misses_prm(struct bytes text);
+
 /* Whether two texts name the same meter. Letter case does not count. */
 bool meter_number_equal(const char *a, const char *b);
 

@@ -61,6 +61,19 @@ struct bytes words_clean(struct bytes text, char ret[HEADING_MAX])
     return bytes_of(ret, size);
 }
 
+struct bytes words_printable(struct bytes text, char ret[HEADING_MAX])
+{
+    size_t size = text.size < HEADING_MAX ? text.size : HEADING_MAX - 1;
+    while (size > 0 && size < text.size && (text.data[size] & 0xc0) == 0x80) {
+        size--;
+    }
+    for (size_t i = 0; i < size; i++) {
+        ret[i] = text.data[i] < ' ' ? ' ' : (char)text.data[i];
+    }
+    ret[size] = '\0';
+    return bytes_of(ret, size);
+}
+
 bool words_have(const char *folded, const char *word)
 {
     size_t size = strlen(word);

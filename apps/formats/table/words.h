@@ -16,6 +16,9 @@ const char *words_fold(struct bytes text, char ret[HEADING_MAX]);
  * wide brackets) and for line ends. */
 struct bytes words_clean(struct bytes text, char ret[HEADING_MAX]);
 
+/* For a message: on one line, with symbols such as ³ and €, and cut between characters. */
+struct bytes words_printable(struct bytes text, char ret[HEADING_MAX]);
+
 /* Whether a folded text has this word, as a whole one. */
 bool words_have(const char *folded, const char *word);
 

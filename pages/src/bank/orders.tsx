@@ -334,7 +334,7 @@ export function OrderingPage({ of, way }: { of: Bank; way: Way }) {
   const { people, field } = usePeople(of);
   return (
     <Page title={t(`bank.do.${way}`)} lead={of.title()}>
-      {way === "collect" && <Unbilled contract={of.name} />}
+      <Unbilled contract={of.name} isDebit={way === "collect"} />
       {field}
       {people && <Proposed key={people} {...{ of, way, people }} />}
       <BackLink href={bankHref(of)} />

@@ -19,6 +19,7 @@ import { earlier, todayIn } from "./calendar";
 import { balancesOf, type Community, rowsOf } from "./contract";
 import { Letters } from "./letters";
 import { type Range, RangeForm, rangeText } from "./range";
+import { Unbilled } from "./unbilled";
 import { Vat, VatFigure, type VatTotal } from "./vat";
 
 interface OpenAmount {
@@ -262,6 +263,7 @@ export function Books({ of }: { of: Community }) {
   const { findings = [], files = [] } = load.value ?? {};
   return (
     <>
+      <Unbilled contract={of.name} />
       <RangeForm of={of} onRange={setRange} />
       <Loaded load={load}>
         {() =>

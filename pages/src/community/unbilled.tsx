@@ -1,4 +1,4 @@
-/** A direct debit takes the balance, so it should wait for corrections and their invoices. */
+/** Bank orders and books take the balances, so they should wait for corrections. */
 import { Notice } from "../shell/layout";
 import { Incomplete, useLive } from "../shell/load";
 import { visit } from "../shell/visit";
@@ -6,20 +6,21 @@ import { language, t } from "../shell/words";
 import { communitiesOf } from "./contract";
 import { taskOf, unbilledSteps } from "./tasks";
 
-async function tasksIn(contract: string) {
+async function tasksIn(contract: string, isDebit: boolean) {
   const of = (await communitiesOf(visit())).find(({ name }) => name === contract);
   if (of?.organiser !== visit().party) return [];
-  return (await unbilledSteps(of)).map((step) => taskOf(of, step));
+  const steps = await unbilledSteps(of);
+  return steps.filter(({ name }) => isDebit || name === "again").map((step) => taskOf(of, step));
 }
 
-/** Nothing for a contract that is no community of the visitor. */
-export function Unbilled({ contract }: { contract: string }) {
-  const load = useLive(() => tasksIn(contract), [contract, language()]);
+/** Nothing for a contract that is no community of the visitor. A debit also needs its invoice. */
+export function Unbilled({ contract, isDebit = false }: { contract: string; isDebit?: boolean }) {
+  const load = useLive(() => tasksIn(contract, isDebit), [contract, isDebit, language()]);
   const tasks = load.value ?? [];
   if (tasks.length === 0) return <Incomplete load={load} />;
   return (
     <Notice tone="warn" live="status">
-      <p>{t("community.unbilled")}</p>
+      <p>{t(isDebit ? "community.unbilled" : "community.uncorrected")}</p>
       <ul>
         {tasks.map(({ href, title, subject }) => (
           <li key={title + href}>

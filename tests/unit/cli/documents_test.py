@@ -331,6 +331,7 @@ class FrenchInvoices(Documents):
         french("abroad", country="DE", vat="DE123456789"),
         french("club", register="W691234567"), french("offline", email=""),
         french("town", register="219990025"),
+        french("swapped", register="999000092"),
         french("rounded", register="9,99001E+13"),
         french("short", vat="FR33999000508", register="9990005080001"),
         french("typo", register="999000011", **{"Adresse de facturation électronique": "9990 X"})]
@@ -427,7 +428,7 @@ class FrenchInvoices(Documents):
     def test_gaps_name_the_cell(self):
         gaps = {"club": "SIREN or SIRET in the column 'register'", "offline": "column 'email'",
                 "town": "14 digits", "typo": "column 'e-invoice address'",
-                "short": "no readable SIREN"}
+                "short": "no readable SIREN", "swapped": "check digit"}
         done = bill([*(invoice(party, party, 40, charge(200)) for party in gaps),
                      invoice(1, "private", 0, energy(5, 0), self_billed=True),
                      invoice(2.1, "shop", 40, charge(200)), invoice(3, "shop", -40, charge(-200))],

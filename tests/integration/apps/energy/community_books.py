@@ -83,6 +83,14 @@ def bank_entries(c):
           "corrected bookings are no movements at the bank")
 
 
+def tiny_price(c):
+    typo = c.home / "typo.csv"
+    typo.write_text(c.list.read_text("utf-8").replace(";0,105;", ";0,00105;"), "utf-8")
+    said = c.run("community", "import", "members", typo, "--contract", c.contract, "--dry-run",
+                 code=(0, 1, 2)).stderr
+    check("less than a cent" in said, "a producer's price in the wrong unit is pointed out")
+
+
 def adjustments(c):
     for who, when, kind, amount, reason in (
             (5, "2022-12-31", "opening", 100, "Altbestand"),
@@ -99,12 +107,24 @@ def adjustments(c):
            if p["party"] == c.party(5)], [(10000, 5800, 5800)], "open amounts at both ends")
 
 
+def warnings_to_close_again(c):
+    commands = (("community", "report", c.contract),
+                ("bank", "export", c.contract, "--due", DUE, "--dry-run"))
+    remedy = f"close it again with `concordat community close {c.contract} 2022-Q4`"
+    return [remedy in c.run(*command, "--people", c.list).stderr for command in commands]
+
+
 def corrected_rate(c):
     c.close("2022-Q4")
+    equal(warnings_to_close_again(c), [False, False], "a billed period causes no warning")
     c.submit("set_vat", who=c.party(1), side="used", since="2022-10-01", rate="10 pct")
     c.submit("set_vat", who=c.party(3), side="made", since="2022-10-01", rate="0 pct",
              reverse="true")
+    equal(warnings_to_close_again(c), [True, True], "report and export name a corrected period")
+    check("2022-Q4 has changed" in c.run("invoice", "write", c.contract, "2023-01", "--draft",
+                                         code=(0, 1)).stderr, "so do another period's invoices")
     c.close("2022-Q4")
+    equal(warnings_to_close_again(c), [False, False], "until it is closed again")
     net = collections.Counter()
     for bill in c.bills("2022-Q4").values():
         for side, key in ("sales", "bought"), ("purchases", "sold"):
@@ -339,6 +359,7 @@ def main(bench, _args):
     bench.up(3, election_ms=3000, options=["--gateways", "--no-pages"], parties=["glen.office"])
     c = Seller(bench, "glen", generated(), monthly_fee=150)
     c.set_up("operator")
+    tiny_price(c)
     c.load(c.readings)
     bank_entries(c)
     adjustments(c)

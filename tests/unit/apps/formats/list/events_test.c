@@ -160,6 +160,31 @@ static void directions_implied_by_prices_are_reported(void **state)
     findings_done(&f);
 }
 
+static void notices_quote_the_file(void **state)
+{
+    static const struct {
+        const char *rows, *notice;
+        bool is_given;
+    } CASES[] = {
+        {"meter;Amount (€);unit\na;1;EUR\n", "'Amount (€)'", true},
+        {"member number;PRM;price\n1;099000000001;\n", "a PRM has 14 digits", true},
+        {"member number;PRM;price\n1;09900000000001;\n2;9900000000002;\n", "a PRM has", false},
+        {"member number;meter;price\n1;099000000001;\n", "a PRM has", false},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        struct findings f = {0};
+        char *path = try_file("list.csv", CASES[i].rows);
+        json_decref(sample_events(path, bytes_text("admit"), &(struct list_options){0}, &f));
+        bool is_given = false;
+        for (size_t k = 0; k < f.notice_count; k++) {
+            is_given |= strstr(f.notices[k].message.text, CASES[i].notice) != NULL;
+        }
+        assert_int_equal(is_given, CASES[i].is_given);
+        try_remove(path);
+        findings_done(&f);
+    }
+}
+
 static void windows_1250_is_not_read_silently(void **state)
 {
     static const struct {
@@ -218,6 +243,7 @@ int main(void)
         cmocka_unit_test(unclear_units_are_refused),
         cmocka_unit_test(control_characters_are_refused),
         cmocka_unit_test(directions_implied_by_prices_are_reported),
+        cmocka_unit_test(notices_quote_the_file),
         cmocka_unit_test(windows_1250_is_not_read_silently),
         cmocka_unit_test(a_long_list_is_refused),
     };

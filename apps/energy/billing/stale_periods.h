@@ -1,0 +1,13 @@
+/* Finds the billed periods whose documents lack a later correction. Until such a period is closed
+ * again, balances, books and bank orders have the old amounts. */
+#ifndef APPS_ENERGY_BILLING_STALE_PERIODS_H
+#define APPS_ENERGY_BILLING_STALE_PERIODS_H
+
+#include "apps/energy/billing/seller.h"
+
+/* Prints a warning for each that was corrected in the last 400 days, except those within `shown` if
+ * that is not NULL. Does nothing for a contract that is no energy community, or for a profile that reads
+ * only a part of it. Resets the session's arena. */
+void stale_periods_warn(struct law *law, const struct seller_period *shown);
+
+#endif
