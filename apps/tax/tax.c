@@ -86,12 +86,14 @@ static int64_t left_to_pay(const struct dues_case *dues)
 static void put_changes(struct document *d, const struct tax_bill *b, const struct dues_case *dues)
 {
     const int64_t paid = b->amount - b->relieved + b->fees + b->penalties - b->debt.open;
+    const int64_t surplus = b->received > paid ? b->received - paid : 0;
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_AMOUNT, b->amount);
     put_amount(d, STYLE_NORMAL, b->corrections == NULL ? PHRASE_TAX_RELIEF : PHRASE_TAX_CORRECTION,
                -b->relieved);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_FEES, b->fees);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_PENALTIES, b->penalties);
-    put_amount(d, STYLE_NORMAL, PHRASE_TAX_PAID, -paid);
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_PAID, -paid - surplus);
+    put_amount(d, STYLE_NORMAL, PHRASE_TAX_SURPLUS, surplus);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_WRITTEN_OFF, -b->debt.written_off);
     put_amount(d, STYLE_NORMAL, PHRASE_CARRIED_CREDIT,
                left_to_pay(dues) - (b->debt.open - b->debt.written_off));
@@ -226,7 +228,7 @@ static err write_notice(struct letters *l, const struct tax_bill *b)
     put_corrections(d, b);
     put_payments(d, b, &dues);
     put_objection(d, b, letters_date(l));
-    l->total_cents += dues_bill_fallen_due(&b->debt, INT32_MAX);
+    l->total_cents += left_to_pay(&dues);
     return letters_end(l, arena_printf(d->locale.arena, "notice-%s", b->debt.id));
 }
 

@@ -63,7 +63,9 @@ static void take_bill(void *ctx, struct table_row *row)
                            .amount = field_money(row, "amount"),
                            .relieved = money_or_zero(row, "relieved"),
                            .fees = money_or_zero(row, "costs_paid"),
-                           .penalties = money_or_zero(row, "penalty_paid")};
+                           .penalties = money_or_zero(row, "penalty_paid"),
+                           .received = money_or_zero(row, "undated"),
+                           .has_payments = field_has(row, "undated")};
     b->issued = b->object_by = b->base_day = b->objected = b->answered = NO_DAY;
     map_put(&r->by_id, bytes_text(b->debt.id), b);
     *r->end = b;
@@ -187,6 +189,14 @@ static void take_correction(void *ctx, struct table_row *row)
     }
 }
 
+static void take_payment(void *ctx, struct table_row *row)
+{
+    struct tax_bill *b = bill_of(ctx, row, "id");
+    if (b != NULL && b->has_payments && !field_has(row, "returned")) {
+        b->received += field_money(row, "amount");
+    }
+}
+
 static void take_debit(void *ctx, struct table_row *row)
 {
     struct tax_bill *b = bill_of(ctx, row, "who");
@@ -214,6 +224,7 @@ static err read_tables(struct roll *r)
         {.table = "instalment", .on_row = take_instalment, .view = ROWS_VISIBLE},
         {.table = "dunning", .on_row = take_dunning, .view = ROWS_VISIBLE},
         {.table = "objection", .on_row = take_objection, .view = ROWS_VISIBLE},
+        {.table = "payment", .on_row = take_payment, .view = ROWS_OPTIONAL},
         {.table = "bank_asked", .on_row = take_debit, .view = ROWS_OPTIONAL},
     };
     struct letters *l = r->letters;
@@ -276,11 +287,33 @@ static err read_debts(struct letters *l, struct tax_bill **bills, size_t count)
     return err_ok();
 }
 
+static int by_number(const void *a, const void *b)
+{
+    return strverscmp((*(struct tax_bill *const *)a)->debt.id,
+                      (*(struct tax_bill *const *)b)->debt.id);
+}
+
+/* The ledger has TF-10 before TF-9. */
+static void sort_bills(struct roll *r)
+{
+    struct tax_bill **all = arena_new(&r->arena, r->by_id.count + 1, sizeof *all);
+    size_t count = 0;
+    for (struct tax_bill *b = r->first; b != NULL; b = b->next) {
+        all[count++] = b;
+    }
+    qsort((void *)all, count, sizeof *all, by_number);
+    for (size_t i = 0; i < count; i++) {
+        all[i]->next = all[i + 1];
+    }
+    r->first = all[0];
+}
+
 static err write_all(struct roll *r, bool reminded,
                      err (*write)(struct letters *l, const struct tax_bill *b))
 {
     TRY(parse_selection(r));
     TRY(read_tables(r));
+    sort_bills(r);
     for (struct tax_bill *b = r->first; b != NULL;) {
         struct tax_bill *batch[DUES_BILLS_PER_READ];
         size_t count = 0;

@@ -23,6 +23,8 @@ struct tax_bill {
     const char *kind;
     int64_t year, amount, relieved;
     int64_t fees, penalties; /* charged, whether paid or not */
+    int64_t received;        /* for this bill, with what it did not need; 0: unknown */
+    bool has_payments;       /* the contract has kept them from the first */
     int32_t issued, object_by, base_day;
     int64_t base, allowance, rate; /* only with base_day */
     const char *object;
@@ -34,7 +36,8 @@ struct tax_bill {
     const char *answer;
 };
 
-/* Calls `write` for each bill of l->selection, ordered by number: all, "YEAR", "bill:NUMBER", or
+/* Calls `write` for each bill of l->selection, ordered by number as `letter list-waiting` does:
+ * all, "YEAR", "bill:NUMBER", or
  * a "DATE" since which it was issued or corrected. With `reminded`, only for bills that have a
  * reminder, and DATE is compared with the reminder's. INVALID, NOT_FOUND, DENIED, TIMEOUT. */
 err tax_roll_each(struct letters *l, bool reminded,

@@ -85,6 +85,14 @@ static const char *change_text(const char *change)
                                         : "is no longer debited and must transfer";
 }
 
+static const char *remark_on(const json_t *letter)
+{
+    if (json_object_get(letter, "change") != NULL) {
+        return "; post it with a new statement";
+    }
+    return json_object_get(letter, "outdated") != NULL ? "; outdated" : "";
+}
+
 static void print_waiting(const json_t *report)
 {
     const json_t *letters = json_object_get(report, "letters");
@@ -100,7 +108,7 @@ static void print_waiting(const json_t *report)
         const json_t *one = json_array_get(letters, i);
         const char *mail = text_of(one, "mail");
         printf("%-40s %.10s  %s%s%s%s\n", text_of(one, "document"), text_of(one, "archived"),
-               text_of(one, "who"), json_object_get(one, "outdated") != NULL ? "; outdated" : "",
+               text_of(one, "who"), remark_on(one),
                mail == NULL ? "" : "; e-mail: ", mail == NULL ? "" : mail);
     }
     if (json_is_true(json_object_get(report, "more"))) {
@@ -217,6 +225,11 @@ static void warn_of_outdated(struct directory_command *c, struct archive *a)
                      "warning: the payments of %s have changed since it was written; write it "
                      "again with `concordat letter write`, and post that version",
                      text_of(one, "document"));
+        } else if (json_object_get(one, "change") != NULL) {
+            complain(EXIT_DONE,
+                     "warning: the recipient of %s %s; post it with a new statement from "
+                     "`concordat letter write statement`",
+                     text_of(one, "document"), change_text(text_of(one, "change")));
         }
     }
     json_decref(report);

@@ -1,5 +1,7 @@
 #include "apps/common/letters/issuing.h"
 
+#include <signal.h>
+#include <stdio.h>
 #include <time.h>
 
 #include "apps/common/directory/stored_file.h"
@@ -18,6 +20,40 @@ enum { BYTES_MAX = 1 << 30 };
 static struct session *session_of(const struct issuing *run)
 {
     return run->request.law->session;
+}
+
+/* ---- Ctrl-C ---- */
+
+/* Once documents are issued, it stops the run at the next one, so that the run can say which. */
+static volatile sig_atomic_t interrupted;
+
+static void on_interrupt(int number)
+{
+    interrupted = 1;
+}
+
+/* A second one ends the process at once. */
+static void defer_interrupt(struct issuing *run)
+{
+    const struct sigaction deferring = {.sa_handler = on_interrupt,
+                                        .sa_flags = (int)(SA_RESETHAND | SA_RESTART)};
+    struct sigaction before;
+    if (!run->defers_interrupt && sigaction(SIGINT, NULL, &before) == 0 &&
+        before.sa_handler == SIG_DFL && !interrupted) {
+        run->defers_interrupt = sigaction(SIGINT, &deferring, NULL) == 0;
+    }
+}
+
+static void resume_interrupt(struct issuing *run)
+{
+    if (run->defers_interrupt) {
+        (void)signal(SIGINT, SIG_DFL);
+        run->defers_interrupt = false;
+    }
+    if (interrupted) {
+        (void)fflush(NULL);
+        (void)raise(SIGINT);
+    }
 }
 
 /* ---- the run ---- */
@@ -184,6 +220,7 @@ void issuing_done(struct issuing *run)
     buf_done(&run->pdf);
     arena_done(&run->pdf_arena);
     arena_done(&run->arena);
+    resume_interrupt(run);
 }
 
 /* ---- one document ---- */
@@ -321,6 +358,7 @@ void issuing_decide(struct issuing *run, struct issuing_plan *plan)
     plan->replaced_on = may_issue && plan->entry.revision > 0 ? run->today : 0;
     if (may_issue && archive_lock(&run->archive)) {
         plan->action = ISSUING_ISSUE;
+        defer_interrupt(run);
         return;
     }
     /* Without her row, nothing tells whether she pays by direct debit. */
@@ -416,6 +454,9 @@ err issuing_complete(struct issuing *run, struct issuing_plan *plan, struct docu
                      struct errtext *reterr)
 {
     d->numbered = true;
+    if (interrupted) {
+        return err_fail(reterr, ERR_IO, "interrupted; run the same command again");
+    }
     if (plan->action == ISSUING_COPY || !run->request.writes) {
         return err_ok();
     }

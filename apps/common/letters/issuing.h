@@ -54,6 +54,7 @@ struct issuing {
     struct name_list notices[ISSUING_NOTICES]; /* the documents' numbers */
     /* Private. */
     bool finished; /* issuing_finish has printed the notices */
+    bool defers_interrupt;
     struct folder folder;
     struct archive archive;
     struct dues *dues; /* owned; see issuing_dues */
@@ -127,7 +128,8 @@ err issuing_complete(struct issuing *run, struct issuing_plan *plan, struct docu
 /* Prints the notices, and seals what was written. Fails like archive_seal. */
 err issuing_finish(struct issuing *run) ERR_MUST_USE;
 
-/* Both accept an all-zero struct. A run that was not finished says what it has issued. */
+/* Both accept an all-zero struct. A run that was not finished says what it has issued. If
+ * Ctrl-C has stopped it, issuing_done then ends the process by that signal. */
 void issuing_plan_done(struct issuing_plan *plan);
 void issuing_done(struct issuing *run);
 

@@ -185,9 +185,16 @@ static err mark_if_outdated(struct search *s, json_t *letter)
     json_t *record = NULL;
     TRY(archive_record_load(request->folder, archive_record_text(letter, "document"), &record,
                             &request->law->session->why));
-    const err e = detail(record, "state", "payments") == NULL ? err_ok() : find_case(s, record, &c);
+    err e = detail(record, "state", "payments") == NULL ? err_ok() : find_case(s, record, &c);
     if (states_other_payments(s, record, c)) {
         json_object_set_new(letter, "outdated", json_true());
+    }
+    const char *change = NULL;
+    if (!failed(e) && is_kind(record, "invoice") && announced_method(record) != PAYMENT_UNKNOWN) {
+        e = find_other_method(s, record, &change);
+    }
+    if (change != NULL) { /* it cannot be written again, and must be sent all the same */
+        json_object_set_new(letter, "change", json_string(change));
     }
     json_decref(record);
     return e;

@@ -6,7 +6,8 @@
 
 /* Adds to a report of sent_list_waiting "to_correct": the cases whose latest document announces a
  * payment that will not go that way. With `checks_letters`, each of its letters that states other
- * payments than today's gets "outdated". Without a usable people list it finds nothing.
+ * payments than today's gets "outdated", or "change" if it is an invoice.
+ * Without a usable people list it finds nothing.
  * CORRUPT, TIMEOUT, IO; the reason is in the session's `why`. */
 err overtaken_add(struct archive *a, const char *directory, bool checks_letters,
                   json_t *report) ERR_MUST_USE;

@@ -59,8 +59,13 @@ def enclosures_of(outbox: Outbox, contract: Contract, item: Item,
 
 
 def is_outdated(config: Config, contract: Contract, record: Row) -> bool:
-    """Whether a tax notice states other payments than those that are due today."""
+    """Whether a tax notice states other payments than those that are due today, or an invoice a
+    debit where she must now transfer, or the reverse."""
     stated = record["details"].get("mail", {}).get("payment")
+    if record["kind"] == "invoice" and stated and stated["cents"] > 0:
+        due = payments_of(config, contract.name, record["who"], record["who"]) or ()
+        methods = {one["method"] for one in due if one["cents"] > 0}
+        return methods == {"debit" if stated["transfer"] else "transfer"}
     if record["kind"] != "notice" or not stated:
         return False
     payments = payments_of(config, contract.name, record["who"], record["number"])

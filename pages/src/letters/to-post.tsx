@@ -31,7 +31,14 @@ function NumberOf({ number, who, revision }: Letter) {
   );
 }
 
-function Letters({ office: { contract }, letters, outdated }: Post & { outdated: string[] }) {
+function Letters({
+  office: { contract },
+  letters,
+  to_correct,
+  outdated,
+}: Post & { outdated: string[] }) {
+  const needsStatement = ({ kind, document }: Letter) =>
+    kind === "invoice" && to_correct.some((one) => one.document === document);
   const [isWhole, setWhole] = useState(false);
   const dayOf = ({ archived }: Letter) => new Date(archived).toLocaleDateString("sv");
   return (
@@ -52,6 +59,7 @@ function Letters({ office: { contract }, letters, outdated }: Post & { outdated:
                 {outdated.includes(letter.document) && (
                   <Badge tone="warn">{t("letters.outdated")}</Badge>
                 )}
+                {needsStatement(letter) && <p class="hint">{t("letters.with_statement")}</p>}
                 {letter.mail && <p class="hint">{t(`letters.mail.${letter.mail}`)}</p>}
               </>
             ),

@@ -4,16 +4,20 @@ import datetime
 import fcntl
 import functools
 import hashlib
+import importlib
 import json
 import os
 import re
 import shutil
+import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import harness
 import play_bank
+import python_package
 from gateways import Gateway, Headers
 from harness import check, equal
 from invoice_office import Files, Office, only_pdf, sign_in, text_of
@@ -120,6 +124,14 @@ def reissue(c: Office, sent: Files) -> None:
 def unsent(c: Office, *more: str) -> list[str]:
     [report] = c.lines("letter", "list-waiting", c.contract, *more)
     return [letter["document"] for letter in report["letters"]]
+
+
+def is_mailed_as_outdated(c: Office, record: dict[str, Any]) -> bool:
+    sys.path.insert(0, python_package.wheel(c.bench.build))
+    is_outdated = importlib.import_module("concordat.mail_letters").is_outdated
+    os.environ["PATH"] = f"{Path(c.bench.cli).resolve().parent}:{os.environ['PATH']}"
+    config = SimpleNamespace(profile=c.home / "profile.json", directory=c.directory)
+    return bool(is_outdated(config, SimpleNamespace(name=c.contract), record))
 
 
 def to_post(c: Office) -> None:
@@ -347,6 +359,16 @@ def closed_account(c: Office) -> None:
     equal(failed["obstacle"]["cause"], "waiting", "the return says that her new account waits")
     equal([(one["method"], one["reason"]) for one in dues(c)], [("debit", "waiting")],
           "the new account ends the hold, so she need not transfer")
+    [report] = c.lines("letter", "list-waiting", c.contract, "--mark-outdated")
+    [invoice] = [one for one in report["letters"] if "change" in one]
+    equal((invoice["kind"], invoice["change"]), ("invoice", "debit"),
+          "the unposted invoice that asks for a transfer is marked")
+    said = c.run("letter", "print", c.contract, invoice["document"], "--pdf", c.home / "p.pdf")
+    check("post it with a new statement" in said.stderr, "and is printed with a warning")
+    record = json.loads((c.issued / f"{invoice['document']}.json").read_bytes())
+    check(is_mailed_as_outdated(c, record), "its e-mail says that the way of paying has changed")
+    record["details"]["mail"]["payment"]["transfer"] = False
+    check(not is_mailed_as_outdated(c, record), "unlike that of an invoice with a debit")
 
 
 def waiting_account(c: Office) -> None:

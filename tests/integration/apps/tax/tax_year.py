@@ -2,8 +2,10 @@
 import datetime
 import json
 import os
+import pty
 import re
 import shutil
+import signal
 import subprocess
 import time
 from pathlib import Path
@@ -41,18 +43,26 @@ class City:
         self.set_clock(day)
         self.bench.wait_for_time(f"{YEAR}-{day}", TAX, OFFICE)
 
-    def run(self, words, code=0, party=OFFICE):
+    def environment(self, party=OFFICE):
+        return os.environ | {"CONCORDAT_PROFILE": self.bench.lab.path(f"as-{party}/profile.json"),
+                             "CONCORDAT_DIRECTORY": "directory"}
+
+    def run(self, words, code=0, party=OFFICE, prefix=""):
         done = subprocess.run(
-            f"{os.path.abspath(self.bench.cli)} {words}", shell=True, cwd=self.work, text=True,
-            capture_output=True,
-            env=os.environ | {"CONCORDAT_PROFILE": self.bench.lab.path(f"as-{party}/profile.json"),
-                              "CONCORDAT_DIRECTORY": "directory"})
+            f"{prefix} {os.path.abspath(self.bench.cli)} {words}", shell=True, cwd=self.work,
+            text=True, capture_output=True, env=self.environment(party))
         assert done.returncode == code, (words, done)
         return done.stdout + done.stderr
 
     def guide(self, start, code=0, party=OFFICE):
         command = re.search(f"^    concordat ({start}.*)", GUIDE, re.M)[1]
         return self.run(command.replace("2027", str(YEAR)), code, party)
+
+    def date_records(self, pattern):
+        """The file system keeps the real time, by which they are too old to wait."""
+        noon = datetime.datetime(YEAR, 8, 20, 12).timestamp()
+        for record in self.work.glob(f"directory/*/issued/{pattern}.json"):
+            os.utime(record, (noon, noon))
 
     def pages(self, name):
         text = subprocess.check_output(["pdftotext", "-layout", self.work / name, "-"], text=True)
@@ -87,16 +97,29 @@ def says(page, *phrases):
     harness.note("; ".join(phrases))
 
 
+def mistyped_roll(city):
+    (city.work / "typos.csv").write_text(
+        f"id;payer;base\nTF1001;{LEA};900\nA-7;annecy.c1020;900\nA7;{OMAR};900\n")
+    command = (f"request import {TAX} typos.csv --event assess --arg kind=land "
+               f"--arg base_day={YEAR}-01-01")
+    says(city.run(f"{command} --dry-run"), "perhaps mistyped: annecy.c1020 (typos.csv:3)\n",
+         "same payment reference", "A7, A-7", "2 times")
+    says(city.run(f"{command} --strict", 2), "nothing was sent")
+    says(city.run(f"{command} --strict --directory empty", 2), "store it first")
+    says(city.run(f"{command} --dry-run"), "0 already recorded")
+
+
 def spring(city):
     city.story.submit(["annecy.conseil", OFFICE], TAX, "set_rate", kind="land",
                       since=f"{YEAR}-01-01", part="31 pct", free="200 EUR")
-    city.guide("request import")
     (city.work / "typo.csv").write_text(f"party,iban\n{OFFICE},FR4900000000000000000000007\n")
     says(city.run(f"letters tax-notice {TAX} --people typo.csv"), "need a valid IBAN")
     check("IBAN" not in city.run(f"letters tax-notice {TAX} --people people.csv"),
           "a valid account causes no warning")
     city.guide("directory store")
-    city.guide("letter write tax-notice")
+    check("mistyped" not in city.guide("request import"), "a right roll causes no warning")
+    mistyped_roll(city)
+    says(city.guide("letter write tax-notice"), "4 letters, 2185.66 EUR")
     lea, omar, _, _ = city.pages("notices.pdf")
     says(lea, "Léa Martin", "2 200,00", "Abattement -200,00", "31 %", "À payer 620,00", "juin")
     says(omar, "À payer 996,81", "RUM-1002", "Nous prélèverons 996,81")
@@ -154,6 +177,7 @@ def summer(city, reference):
     [order] = city.work.glob("bank/*.xml")
     equal([debit.cents for debit in city.bank.take(str(order))], [99681, 48980, 7905],
           "one file debits what is due from those with a mandate")
+    says(city.run(f"letter write tax-notice {TAX} bill:TF-1002"), "1 letter, 996.81 EUR")
     [debited] = city.letters("tax-notice", "bill:TF-1002")
     says(debited, "À payer 996,81", "Nous prélèverons 996,81", "RUM-1002")
     [(cents, ordered_for, *how)] = city.dues(OMAR, OMAR)["TF-1002"]
@@ -184,6 +208,7 @@ def summer(city, reference):
     equal(city.pages("sent/reminder-TF-1001-1.pdf"), [reminder], "the archive has the reminder")
     check(not city.letters("tax-reminder", f"{YEAR}-06-07"), "a later run does not repeat it")
     says(*city.letters("tax-notice", "bill:TF-1002"), "Déjà payé -996,81", "À payer 0,00")
+    says(*city.letters("tax-notice", "bill:TF-1004"), "Déjà payé -79,05", "Dont trop-perçu 9,05")
 
 
 def corrected_list(city):
@@ -193,14 +218,18 @@ def corrected_list(city):
         "id;no;base;reason\nTF-1001;1;1 200,00;Surface\nTF-1003;1;1 880,00;Garage\n")
     says(city.guide(r"request import \S+ corrections.csv"), "only the values were checked")
     city.guide(f"request sign corrections.jsonl --as {OFFICE}")
-    says(city.guide("submit corrections.jsonl", code=2), "line 1", "1 of 2 signatures")
+    says(city.guide("submit corrections.jsonl$", code=2), "line 1", "1 of 2 signatures")
+    says(city.guide("submit corrections.jsonl --dry-run", party=CONTROLLER),
+         "2 would be accepted, 0 rejected")
     signed = (city.work / "corrections.jsonl").read_text()
     (city.work / "forged.jsonl").write_text(signed.replace("Garage", "Abri"))
     says(city.run(f"sign forged.jsonl --as {CONTROLLER}", 2, CONTROLLER), "line 2", "changed")
     says(city.guide(f"request sign corrections.jsonl --as {CONTROLLER}", party=CONTROLLER),
          "Surface")
     for _ in range(2):
-        city.guide("submit corrections.jsonl", party=CONTROLLER)
+        city.guide("submit corrections.jsonl$", party=CONTROLLER)
+    says(city.guide("submit corrections.jsonl --dry-run", 1, CONTROLLER), "line 2: ",
+         "not the next correction", "0 would be accepted, 2 rejected")
     supplement, lower, higher = city.letters("tax-notice", f"{YEAR}-08-20")
     says(lower, "rectifiée de 600,00 € à 290,00 €. Motif : Surface", "base 1 200,00")
     check("excédent" not in higher, "only a lowered tax speaks of a refund")
@@ -221,9 +250,7 @@ def write_off(city):
 def debit_ends(city):
     """Omar is told of a direct debit. Then its amount, his mandate and its day change."""
     def waiting():
-        noon = datetime.datetime(YEAR, 8, 20, 12).timestamp()
-        for record in city.work.glob("directory/*/issued/notice-TF-9*.json"):
-            os.utime(record, (noon, noon))  # the file system keeps the real time
+        city.date_records("notice-TF-9*")
         report = json.loads(city.run(f"letter list-waiting {TAX} --mark-outdated --json"))
         [letter] = [one for one in report["letters"] if one["number"] == "TF-9"]
         return letter.get("outdated", False), "TF-9" in [one["case"] for one in
@@ -286,6 +313,55 @@ def debit_ends(city):
     equal(waiting(), (True, True), "an earlier one does")
 
 
+def strangers_payment(city):
+    city.story.submit(OFFICE, TAX, "bank_received", ref="S1", who="TF10", amount="30 EUR",
+                      booked=f"{YEAR}-08-01")
+    city.run(f"bank import {TAX} --assign S1=TF-1001", code=1)
+    says(city.run(f"row list {TAX}/payment --where ref=S1 --json"), f"{YEAR}-09-03")
+
+
+def interrupted_print(city, command):
+    """Presses Ctrl-C at the first sign of progress, and returns what the terminal shows."""
+    screen, terminal = pty.openpty()
+    shown = b""
+    with subprocess.Popen([os.path.abspath(city.bench.cli), *command.split()], cwd=city.work,
+                          env=city.environment(), stderr=terminal, start_new_session=True,
+                          preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL)) as run:
+        os.close(terminal)
+        while b"50 letters" not in shown:
+            shown += os.read(screen, 4096)
+        os.killpg(run.pid, signal.SIGINT)
+        equal(run.wait(120), -signal.SIGINT, "the command ends by the signal")
+    shown += os.read(screen, 4096)
+    os.close(screen)
+    return shown.decode()
+
+
+def large_print(city):
+    city.go("08-21")
+    rows = "".join(f"R-{n};{LEA if n < 150 else 'annecy.c1020'};900;R{n}\n" for n in range(1, 151))
+    (city.work / "large.csv").write_text(f"id;payer;base;object\n{rows}")
+    city.run(f"request import {TAX} large.csv --event assess --arg kind=land "
+             f"--arg base_day={YEAR}-01-01")
+    command = f"letter write tax-notice {TAX} {YEAR}-08-21 --lang fr"
+    (city.work / "locked").mkdir(0o500)
+    obeys_modes = "setpriv --bounding-set=-dac_override" if os.geteuid() == 0 else ""
+    says(city.run(f"{command} --out locked", 2, prefix=obeys_modes), "cannot write locked")
+    check(not list(city.work.glob("directory/*/issued/notice-R-*")), "and nothing was issued")
+    shown = interrupted_print(city, f"{command} --pdf large.pdf")
+    issued = len(list(city.work.glob("directory/*/issued/notice-R-*.json")))
+    says(shown, "interrupted; run the same command again", f"before the failure: {issued};")
+    report = json.loads(city.run(f"{command} --pdf large.pdf --json").splitlines()[0])
+    equal([report[count] for count in ("letters", "reprinted", "issued", "incomplete")],
+          [150, issued, 149 - issued, 1], "the next run issues the rest, if it has an address")
+    printed = [re.search(r"\bR-\d+", page)[0] for page in city.pages("large.pdf")]
+    city.date_records("notice-R-*")
+    waiting = re.findall(r"^notice-(R-\d+)", city.run(f"letter list-waiting {TAX}"), re.M)
+    equal(printed, [*waiting, "R-150"], "the print file has the order of the list for the post")
+    says(city.run(f"letter write tax-notice {TAX} bill:R-150 --pdf x.pdf"),
+         "1 of them written but not issued")
+
+
 def instalments_after_an_order(city):
     """The contract of release 0.4 accepts them, and the bank takes the whole tax all the same."""
     old, office, collector = "city.tax", "tax.office", "tax.collector"
@@ -314,6 +390,8 @@ def main(bench, _args):
     write_off(city)
     debit_ends(city)
     instalments_after_an_order(city)
+    strangers_payment(city)
+    large_print(city)
 
 
 if __name__ == "__main__":
