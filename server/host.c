@@ -22,6 +22,7 @@
 #include "server/request/submit.h"
 #include "server/service/watch.h"
 #include "storage/dir.h"
+#include "storage/layout.h"
 
 /* A write on its way through the log store, with the views it needs. */
 struct write {

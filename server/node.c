@@ -48,6 +48,7 @@
 #include "server/services.h"
 #include "server/state_open.h"
 #include "storage/dir.h"
+#include "storage/layout.h"
 #include "storage/spill.h"
 
 enum {

@@ -18,6 +18,7 @@
 #include "proto/genesis.h"
 #include "storage/dir.h"
 #include "storage/kv.h"
+#include "storage/layout.h"
 
 enum { PROGRESS_BLOCKS = 64 };
 
@@ -101,11 +102,23 @@ static err genesis_check(struct replay *r, struct bytes genesis, struct bytes si
     return err_ok();
 }
 
+/* That of the founding level, since a raise is found only by the replay. */
+static uint32_t layout_for_node(struct bytes genesis)
+{
+    struct arena a;
+    struct genesis *g = NULL;
+    struct errtext why;
+    arena_init(&a, 64 * (size_t)GENESIS_BYTES_MAX);
+    const uint32_t level = failed(genesis_decode(genesis, &a, &g, &why)) ? 1 : g->level;
+    arena_done(&a);
+    return layout_of_level(level);
+}
+
 static err state_open(struct replay *r, struct bytes genesis, struct finding *finding,
                       struct errtext *reterr)
 {
     char path[4096];
-    struct kv_options options = {0};
+    struct kv_options options = {.layout = r->options.for_node ? layout_for_node(genesis) : 0};
     struct ledger_options ledger = {.map_seed = {1, 2}};
     snprintf(path, sizeof(path), "%s/state", r->options.work);
     TRY(dir_make(path, reterr));

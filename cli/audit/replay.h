@@ -55,6 +55,7 @@ void finding_set(struct finding *f, enum finding_kind kind, const char *fmt, ...
 struct replay_options {
     const char *work;    /* directory, made if it is not there; the caller removes it */
     bool kept;           /* it stays for the next run: what is erased must leave its files */
+    bool for_node;       /* a node will run on the state, so it gets the layout of a new node's */
     struct bytes policy; /* from elsewhere: the newest head must satisfy it, too; empty: none */
     uint64_t until_size; /* stop after the block that reaches it; 0: go to the end */
     bool has_ledger_id;  /* from elsewhere: the genesis must have this hash */

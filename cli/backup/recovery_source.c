@@ -397,7 +397,8 @@ static err source_compute(struct recovery_source *s, const char *work, bool sile
 {
     struct progress progress;
     struct finding finding = {.kind = FINDING_NONE};
-    const struct replay_options options = {.work = work, .progress = on_block, .ctx = &progress};
+    const struct replay_options options = {
+        .work = work, .for_node = true, .progress = on_block, .ctx = &progress};
     progress_begin(&progress, "records computed", 0, silent);
     TRY(replay_open(&options, s->source, &s->replay, &finding, reterr));
     err e = s->replay == NULL ? err_ok() : replay_run(s->replay, NULL, &finding, reterr);

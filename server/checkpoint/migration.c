@@ -22,19 +22,14 @@
 #include "server/monitor/systemd.h"
 #include "server/parts.h"
 #include "server/state_open.h"
+#include "storage/layout.h"
 
 #define AGAIN_NS (600 * NS_PER_S)          /* after a kill, or when space ran out */
 #define FAILED_AGAIN_NS (86400 * NS_PER_S) /* after a process that failed by itself */
 #define TOLD_EVERY_NS (30 * NS_PER_S)      /* how far it is */
 enum {
-    LEVEL_OF_LAYOUT = LEVEL_2, /* the last layout's */
-    BEHIND_MAX = 200,          /* blocks that another voter may lack: it may have to lead at once */
+    BEHIND_MAX = 200, /* blocks that another voter may lack: it may have to lead at once */
 };
-
-uint32_t layout_of_level(uint32_t level)
-{
-    return level >= LEVEL_OF_LAYOUT ? KV_LAYOUT_LAST : KV_LAYOUT_FIRST;
-}
 
 /* ---- the process ---- */
 

@@ -15,9 +15,6 @@
 
 struct node;
 
-/* The newest layout that nodes of a ledger at this level may write. */
-uint32_t layout_of_level(uint32_t level);
-
 /* ---- the node ---- */
 
 /* At start, before the state is opened: puts in place what was made, if the log goes on from it. */

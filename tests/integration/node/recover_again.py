@@ -4,6 +4,7 @@ Each is an epoch with new nodes. What a backup had not yet is told before anybod
 there again with the disk; a node that joins later gets everything from the new ones.
 """
 import os
+from pathlib import Path
 
 import harness
 import membership
@@ -63,6 +64,10 @@ def from_export(bench):
     epoch.propose()
     epoch.run()
     equal(bench.facts()["epoch_size"], size, f"all {size} records of the export are there")
+    options = max(Path(epoch.data(bench.nodes[0]), "state").glob("OPTIONS-*"))
+    check("layout_3" in options.read_text()
+          and not any("makes the state again" in bench.log(name) for name in bench.nodes),
+          "the state that was computed from it has the newest layout, so no node migrates")
 
 
 def from_nothing(bench):
