@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 #include "cli/common/probe.h"
+#include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "clients/core/addresses.h"
 #include "clients/core/node_table.h"
@@ -73,6 +74,32 @@ static void report_receipts(struct diagnosis ledger, const struct status_reply *
                   r->failures_survived);
 }
 
+static void report_alarms(struct doctor *d, const struct status_reply *r)
+{
+    for (size_t i = 0; i < r->alarm_count; i++) {
+        const struct alarm_status *a = &r->alarms[i];
+        json_t *finding = diagnosis_add(
+            doctor_part(d, "ledger"), DIAGNOSIS_PROBLEM, arena_text(&d->arena, a->remedy), "%s: %s",
+            arena_text(&d->arena, a->code), arena_text(&d->arena, a->text));
+        json_object_update_new(finding, json_pack("{s:o,s:o,s:o}", "alarm", show_text(a->code),
+                                                  "institution", show_text(a->institution), "node",
+                                                  show_text(a->node)));
+    }
+}
+
+static void report_index_builds(struct doctor *d, const struct status_reply *r)
+{
+    for (size_t i = 0; i < r->node_count; i++) {
+        const struct node_status *n = &r->nodes[i];
+        if (n->building_row_index) {
+            diagnosis_add(doctor_part(d, "ledger"), DIAGNOSIS_OFF,
+                          "wait; with millions of rows it takes a few minutes",
+                          "node %s is building its row index, so its lists are slow",
+                          arena_text(&d->arena, n->name));
+        }
+    }
+}
+
 static void report_status(struct doctor *d, const struct status_reply *r)
 {
     const struct diagnosis ledger = doctor_part(d, "ledger");
@@ -86,11 +113,8 @@ static void report_status(struct doctor *d, const struct status_reply *r)
                       r->voters_reachable, r->voters, r->quorum);
         report_receipts(ledger, r);
     }
-    for (size_t i = 0; i < r->alarm_count; i++) {
-        const struct alarm_status *a = &r->alarms[i];
-        diagnosis_add(ledger, DIAGNOSIS_PROBLEM, arena_text(&d->arena, a->remedy), "%s: %s",
-                      arena_text(&d->arena, a->code), arena_text(&d->arena, a->text));
-    }
+    report_alarms(d, r);
+    report_index_builds(d, r);
     if (!r->strict_reads) {
         diagnosis_add(ledger, DIAGNOSIS_OFF,
                       "propose the setting strict_reads, from feature level 3",

@@ -4,6 +4,7 @@ import os
 import re
 import shutil
 import ssl
+import tempfile
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
@@ -15,10 +16,14 @@ PROGRAMS = {"node": "concordatd", "gateway": "concordat-gateway"}
 LOG_PREFIX = re.compile(r"^\S+ ERROR ", re.M)
 
 
+def example_keys(service: str) -> list[str]:
+    example = attempt(PROGRAMS[service], "--example-config").stdout
+    return re.findall(r"(?m)^(?:# ?)?(\w+):", example)
+
+
 def refuse_unknown_keys(service: str, config: Path) -> None:
     """The programs would not suggest the key that was meant."""
-    example = attempt(PROGRAMS[service], "--example-config").stdout
-    known = re.findall(r"(?m)^(?:# ?)?(\w+):", example)
+    known = example_keys(service)
     section = document.read(config)
     for key in section:
         if difflib.get_close_matches(key, known, 1, 0.8) not in ([], [key]):
@@ -39,6 +44,27 @@ def check(service: str, config: Path, **options: Any) -> None:
             refuse_unknown_keys(service, config)
     if refused:
         raise Failure(LOG_PREFIX.sub("", done.stderr.strip()), section=service)
+
+
+def check_keys(files: dict[str, bytes]) -> None:
+    """For a dry run, in which the files that a configuration names are not in place. A program
+    gets only the lines that its example lacks, since it may know such a key by an earlier name."""
+    for service, program in PROGRAMS.items():
+        text = files.get(f"{service}/{service}.yaml", b"").decode()
+        if not text or not shutil.which(program):
+            continue
+        known = example_keys(service)
+        doubtful = [line if line.partition(":")[0] not in known and not line.startswith("#") else ""
+                    for line in text.split("\n")]
+        if not any(doubtful):
+            continue
+        with tempfile.TemporaryDirectory() as folder:
+            config = Path(folder, f"{service}.yaml")
+            config.write_text("\n".join(doubtful), encoding="utf-8")
+            said = attempt(program, "--config", config, "--check").stderr.strip()
+            if re.search(rf"{service}\.yaml:\d+:", said):  # not a setting that was left out
+                refuse_unknown_keys(service, config)
+                raise Failure(LOG_PREFIX.sub("", said), section=service)
 
 
 def check_proxy(site: str) -> None:

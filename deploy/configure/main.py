@@ -287,7 +287,9 @@ class Run:
             with changes.applied([] if folder.dry_run else planned, lambda _: PRIVATE):
                 if self.has_server:
                     has_changed = self.install(renderer, self.wanted_on_server(planned))
-                elif not self.args.offline and not folder.dry_run:
+                elif folder.dry_run and not self.args.offline:
+                    checks.check_keys(files)
+                elif not self.args.offline:
                     checks.check_in_place(folder.locate(name) for name in GUARDED[:2]
                                           if name in files)
         except Failure as failure:
@@ -317,6 +319,7 @@ class Run:
                       lambda _: ledgers.has_joined(folder, renderer.own))
         reply = self.call("verify", ledger_backups=self.settings.backups.ledger,
                           directory=renderer.directory(), has_registered=has_registered,
+                          institution=folder.institution,
                           has_changed=has_changed, is_new_node=is_new_node, only_backup=only_backup)
         folder.remember(is_new_node=False)
         self.output.report_server(reply)

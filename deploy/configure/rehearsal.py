@@ -69,6 +69,8 @@ def stored_files(layout: Layout, ledger_id: str, folders: list[str],
     found = ledger_backups(backup_folder)
     own = [path for path, (other, _) in found.items() if other == ledger_id]
     paths += [*own, *(Path(f"{path}.checked.json") for path in own)]
+    if backup_folder:
+        paths.append(Path(backup_folder, f"proved.{ledger_id[:16]}"))
     if own and len(own) == len(found):
         paths.append(Path(backup_folder, "proved"))
     return [path for path in dict.fromkeys(paths + directory_backup(layout)) if path.exists()]

@@ -37,6 +37,11 @@ NO_ACTION = ("node/client.*", "node/profile.json", "node/ca-*", "node/backup.key
 RELOADED = ("node/node.crt", "gateway/staff/*", "gateway/tokens/*")
 # These are set while a voter is cut off, when a restart would cost the quorum.
 RELOADED_NODE_KEYS = {"refuse_peers", "auto_refuse_s"}
+# Alarms whose cause is at the node that they name. Links, clocks and digests take two sides.
+LOCAL_ALARMS = {"backup-old", "certificate-expiring", "authority-expiring", "disk-low", "disk-slow",
+                "disk-stalled", "work-needs-space", "catching-up", "installing", "repairing",
+                "log-damaged", "log-incomplete", "state-damaged", "erasure-late", "outdated",
+                "head-key-unknown", "refuse-peers-invalid", "person-quota"}
 
 
 def unit_of(layout: Layout, service: str) -> str:
@@ -218,6 +223,7 @@ def install(layout: Layout, request: Request) -> Request:
     reply = {"changes": [change.describe() for change in planned], "steps": steps,
              "had_data": has_data}
     if request["dry_run"]:
+        checks.check_keys(files)
         return reply
     for service in ("node", "gateway") if layout.instance else ():
         run("systemd-sysusers", "--inline", f"u {layout.group(service)} -")
@@ -280,16 +286,25 @@ def remove(layout: Layout, request: Request) -> Request:
                         for folder in dict.fromkeys(path.parent for path in paths))]}
 
 
-def without_backup_alarms(report: Request) -> Request:
-    """Other institutions take a new ledger's first backups in their own time. The doctor checks
-    this server's in its part `backups`."""
-    findings = [one for one in report["findings"]
-                if not (one["part"] == "ledger" and one["text"].startswith("backup-old:"))]
-    return report | {"findings": findings,
-                     "good": all(one["level"] != "problem" for one in findings)}
+def judge(report: Request, institution: str | None, is_new_node: bool) -> Request:
+    """What only another institution can mend is reported, but does not fail this run.
+
+    A new ledger's first backups are taken in each server's own time. The doctor checks this
+    server's in its part `backups`."""
+    findings, good = [], True
+    for one in report["findings"]:
+        if is_new_node and one.get("alarm") == "backup-old":
+            continue
+        if (institution and one.get("institution", "") not in ("", institution)
+                and one["alarm"] in LOCAL_ALARMS):
+            one = one | {"remedy": f"tell {one['institution']}: {one['remedy']}"}
+        elif one["level"] == "problem":
+            good = False
+        findings.append(one)
+    return report | {"findings": findings, "good": good}
 
 
-def diagnose(layout: Layout, is_new_node: bool) -> Request:
+def diagnose(layout: Layout, request: Request) -> Request:
     options = [f"--{service}-config={layout.path(CONFIGS[service])}"
                for service in ("node", "gateway", "mail")
                if os.path.exists(layout.path(CONFIGS[service]))]
@@ -297,8 +312,7 @@ def diagnose(layout: Layout, is_new_node: bool) -> Request:
                    *([f"--instance={layout.instance}"] if layout.instance else options))
     if not done.stdout:
         raise Failure(f"`concordat doctor` failed: {done.stderr.strip()}")
-    report: Request = json.loads(done.stdout)
-    return without_backup_alarms(report) if is_new_node else report
+    return judge(json.loads(done.stdout), request.get("institution"), request["is_new_node"])
 
 
 def verify(layout: Layout, request: Request) -> Request:
@@ -313,8 +327,7 @@ def verify(layout: Layout, request: Request) -> Request:
     if request.get("only_backup"):
         return {"steps": steps, "good": True, "findings": []}
     deadline = time.monotonic() + (DOCTOR_S if request["has_changed"] or steps else 0)
-    while (not (report := diagnose(layout, request["is_new_node"]))["good"]
-           and time.monotonic() < deadline):
+    while not (report := diagnose(layout, request))["good"] and time.monotonic() < deadline:
         time.sleep(2)
     return report | {"steps": steps}
 

@@ -100,6 +100,9 @@ def wrong_settings(op):
         said = op.run(text=op.right + wrong, code=2)
         check(f"settings.yaml:{line}: " in said and words in said, said.strip())
         equal(op.files(), before, "nothing has changed")
+    for key, words in ("signed_change", "did you mean `signed_changes`?"), ("zzz", "unknown key"):
+        said = op.run("--dry-run", text=f"{op.right}  {key}: true\n", code=2)
+        check(f"settings.yaml:{line}: " in said and words in said, f"a dry run: {said.strip()}")
     check("as UTF-8" in op.run(text=op.right.encode("cp1252"), code=2), "Windows-1252 is refused")
     with open(op.folder / "gateway/gateway.yaml", "a", encoding="utf-8") as file:
         file.write("stall_s: 7\n")
