@@ -56,6 +56,19 @@ static const char *config_of(const struct given *g, struct doctor *d, const stru
                           : instance_file(&d->arena, service->dir, d->instance, service->file);
 }
 
+/* The instance whose units use that file; NULL if it lies elsewhere. */
+static const char *installed_as(struct doctor *d, const struct service *service, const char *config)
+{
+    const struct instances all = instances_find(&d->arena);
+    for (size_t i = 0; i < all.count; i++) {
+        const char *file = instance_file(&d->arena, service->dir, all.names[i], service->file);
+        if (file != NULL && strcmp(file, config) == 0) {
+            return all.names[i];
+        }
+    }
+    return NULL;
+}
+
 /* The user's default profile is that of one ledger only. */
 static bool uses_own_profile(const struct given *g, const struct doctor *d)
 {
@@ -157,6 +170,7 @@ static void check_instance(const struct given *g, const char *instance, json_t *
     for (size_t i = 0; i < SERVICE_COUNT; i++) {
         const char *config = config_of(g, &d, &SERVICES[i]);
         if (config != NULL) {
+            d.installed = installed_as(&d, &SERVICES[i], config);
             SERVICES[i].check(&d, config);
             has_service = true;
         }

@@ -10,6 +10,7 @@
 #include "apps/common/directory/kept_entries.h"
 #include "base/name.h"
 #include "cli/backup/catalog.h"
+#include "cli/doctor/instances.h"
 #include "cli/doctor/tool.h"
 #include "cli/genesis/genesis_file.h"
 
@@ -37,6 +38,26 @@ static void report_backup(struct doctor *d, const struct backup *b)
         diagnosis_add(backups, DIAGNOSIS_OFF,
                       "remove `encrypt: false` from settings.yaml, or set the unit's BACKUP_KEY",
                       "backups are not encrypted");
+    }
+}
+
+/* No problem, since cron may take the backups; their age has its own check. */
+static void check_timer(struct doctor *d, const char *service)
+{
+    if (d->installed == NULL) {
+        return;
+    }
+    const char *timer =
+        arena_printf(&d->arena, "%s.timer", instance_name(&d->arena, service, d->installed));
+    const char *const argv[] = {"systemctl", "show", "--property=LoadState,ActiveState", timer,
+                                NULL};
+    const char *state = doctor_run(d, argv, 0).output;
+    const bool exists =
+        strstr(state, "LoadState=loaded") != NULL || strstr(state, "LoadState=masked") != NULL;
+    if (exists && strstr(state, "ActiveState=active") == NULL) {
+        diagnosis_add(doctor_part(d, "backups"), DIAGNOSIS_OFF,
+                      arena_printf(&d->arena, "run `systemctl enable --now %s`", timer),
+                      "%s is stopped, so it takes no further backups", timer);
     }
 }
 
@@ -69,6 +90,7 @@ void doctor_check_backups(struct doctor *d, const struct config *c)
                       "nothing monitors the ledger's backups");
         return;
     }
+    check_timer(d, "concordat-backup");
     if (failed(backups_newest(c->backups, newest, &why))) {
         diagnosis_add(backups, DIAGNOSIS_PROBLEM, SEE_BACKUP_LOG, "%s", why.text);
         return;
@@ -201,6 +223,9 @@ static void report_directory_backup(struct doctor *d, const char *folder_path)
     struct folder folder = {.path = ""};
     snprintf(folder.path, sizeof folder.path, "%s", folder_path);
     const struct backup_age age = backup_age_read(&folder);
+    if (age.configured && d->has_gateway_directory) {
+        check_timer(d, "concordat-directory-backup");
+    }
     if (!age.configured && !d->has_gateway_directory) {
         /* An office may back its machine up by other means. */
         diagnosis_add(backups, DIAGNOSIS_OFF, "see docs/how-to/operate/back-up-the-directory.md",

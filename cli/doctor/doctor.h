@@ -10,6 +10,7 @@ struct doctor {
     json_t *findings;
     struct arena arena;
     const char *instance;      /* "": the first ledger, or files that the user has named */
+    const char *installed;     /* the instance whose installed file is being checked; or NULL */
     const char *profile;       /* the file with which the ledger was asked; NULL: none */
     const char *lists_profile; /* one that reads as the lists' owners; NULL: none */
     const char *own_directory; /* that of the user's profile; NULL: it has none */

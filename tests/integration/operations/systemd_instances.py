@@ -145,9 +145,14 @@ def follow_guide(machine, ledger, addresses):
 
 
 def several_ledgers(machine):
-    shell(machine, "mv /var/lib/concordat-backup@care /var/away")
+    shell(machine, "mv /var/lib/concordat-backup@care /var/away\n"
+                   "systemctl stop concordat-backup@care.timer")
     findings = json.loads(shell(machine, "concordat doctor --json || [ $? = 1 ]"))["findings"]
-    shell(machine, "mv /var/away /var/lib/concordat-backup@care")
+    shell(machine, "mv /var/away /var/lib/concordat-backup@care\n"
+                   "systemctl start concordat-backup@care.timer")
+    equal([one["remedy"] for one in findings
+           if one["instance"] == "care" and ".timer is stopped" in one["text"]],
+          ["run `systemctl enable --now concordat-backup@care.timer`"], "a stopped timer is named")
     equal({one["instance"] for one in findings}, set(NAMES), "the doctor tries each instance")
     check("`journalctl -u concordat-backup@care`" in json.dumps(findings),
           "and names that instance's unit")
