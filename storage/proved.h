@@ -5,9 +5,9 @@
  *
  * The first epoch is left out, as in the notes of releases up to 0.4.
  *
- * The file is `proved.LEDGER_ID`, in hex, since a directory may come to hold another ledger's
- * backups. Releases up to 0.4 know only `proved`, which names no ledger. It is still written, but
- * read only where no ledger has a note of its own.
+ * The file is `proved.LEDGER`, with the first 16 digits of the id, since a directory may come to
+ * hold another ledger's backups. Releases up to 0.4 know only `proved`, which names no ledger. It
+ * is still written, but read only where no ledger has a note of its own.
  */
 #ifndef STORAGE_PROVED_H
 #define STORAGE_PROVED_H

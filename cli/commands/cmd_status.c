@@ -93,6 +93,7 @@ static json_t *node_json(const struct node_status *n)
     json_object_set_new(j, "cosigned_ns", json_integer((json_int_t)n->cosigned_ns));
     json_object_set_new(j, "level_known",
                         n->level_known == 0 ? json_null() : json_integer(n->level_known));
+    json_object_set_new(j, "building_row_index", json_boolean(n->building_row_index));
     json_object_set_new(j, "last_contact_ms",
                         n->has_last_contact ? json_integer((json_int_t)n->last_contact_ms)
                                             : json_null());
@@ -265,6 +266,17 @@ static void print_hosts(const struct status_reply *r)
     json_decref(hosts);
 }
 
+static void print_index_builds(const struct status_reply *r)
+{
+    for (size_t i = 0; i < r->node_count; i++) {
+        const struct node_status *n = &r->nodes[i];
+        if (n->building_row_index) {
+            printf("index      %.*s is building its row index; until then its lists are slow\n",
+                   (int)n->name.size, (const char *)n->name.data);
+        }
+    }
+}
+
 static void print_margins(const struct status_reply *r)
 {
     const struct bytes alone = most_voters(r);
@@ -338,6 +350,7 @@ static void print_status(const struct status_reply *r)
            "stalled %llu ms\n",
            (unsigned long long)r->heartbeat_late_us / 1000, (unsigned long long)r->stall_us / 1000);
     status_print_recent(r);
+    print_index_builds(r);
     print_margins(r);
     printf("%-14s %-14s %-12s %5s %8s %6s %8s  %-9s %8s %9s %7s  %s\n", "INSTITUTION", "NODE",
            "ROLE", "TERM", "HEIGHT", "LAG", "COSIGNED", "CONTACT", "DISK", "SYNC P99", "CERT",

@@ -12,44 +12,13 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
+#include "cli/governance/release.h"
 #include "ledger/state/level.h"
 #include "rules/rules.h"
 
-enum { STATUS_ARENA = 16 << 20, RELEASE_PARTS = 3, WHY_SIZE = 256 };
+enum { STATUS_ARENA = 16 << 20, WHY_SIZE = 256 };
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
-
-/* "0.2.0+1a2b3c4": three numbers. What follows names a commit, which is neither older nor newer. */
-struct release {
-    uint64_t parts[RELEASE_PARTS];
-};
-
-static struct release release_of(struct bytes version)
-{
-    struct release r = {{0}};
-    size_t part = 0;
-    for (size_t i = 0; i < version.size && part < RELEASE_PARTS; i++) {
-        const uint8_t c = version.data[i];
-        if (c == '.') {
-            part++;
-        } else if (c < '0' || c > '9') {
-            break;
-        } else if (r.parts[part] < UINT32_MAX) {
-            r.parts[part] = 10 * r.parts[part] + (uint64_t)(c - '0');
-        }
-    }
-    return r;
-}
-
-static int release_compare(const struct release *a, const struct release *b)
-{
-    for (size_t i = 0; i < RELEASE_PARTS; i++) {
-        if (a->parts[i] != b->parts[i]) {
-            return a->parts[i] < b->parts[i] ? -1 : 1;
-        }
-    }
-    return 0;
-}
 
 struct upgrade {
     const struct status_reply *status;
@@ -61,7 +30,7 @@ struct upgrade {
 
 static bool is_older(const struct upgrade *u, const struct node_status *n)
 {
-    const struct release r = release_of(n->software_version);
+    const struct release r = release_of_node(n);
     return release_compare(&r, &u->newest) < 0;
 }
 
@@ -93,13 +62,20 @@ static void wait_find(struct upgrade *u)
             "%u of %u voters answer and %u are needed: stopping one more would lose the quorum",
             r->voters_reachable, r->voters, r->quorum);
     }
+    for (size_t i = 0; i < r->node_count && u->wait[0] == '\0'; i++) {
+        if (r->nodes[i].building_row_index) {
+            snprintf(u->wait, sizeof(u->wait),
+                     "%.*s is building its row index; until then its lists are slow",
+                     TEXT(r->nodes[i].name));
+        }
+    }
 }
 
 static void upgrade_weigh(struct upgrade *u, const struct status_reply *r)
 {
     *u = (struct upgrade){.status = r, .newest = release_of(bytes_text(version_text()))};
     for (size_t i = 0; i < r->node_count; i++) {
-        const struct release one = release_of(r->nodes[i].software_version);
+        const struct release one = release_of_node(&r->nodes[i]);
         u->newest = release_compare(&one, &u->newest) > 0 ? one : u->newest;
     }
     for (size_t i = 0; i < r->node_count; i++) {
@@ -225,6 +201,15 @@ static void tell_next(const struct upgrade *u, const char *newest)
            newest);
 }
 
+static const char *age_words(const struct upgrade *u, const struct node_status *n)
+{
+    const struct release reported = release_of(n->software_version);
+    return !is_older(u, n) ? ""
+           : release_compare(&reported, &u->newest) < 0
+               ? "  older"
+               : "  older: it lacks this release's feature level";
+}
+
 static void tell(const struct upgrade *u)
 {
     char newest[72];
@@ -236,7 +221,7 @@ static void tell(const struct upgrade *u)
         printf("%-14.*s %-14.*s %-12s %.*s%s%s\n", TEXT(n->institution), TEXT(n->name),
                status_role(n->role),
                TEXT(known ? n->software_version : bytes_text("not heard yet")),
-               known && is_older(u, n) ? "  older" : "",
+               known ? age_words(u, n) : "",
                known && !n->connected ? "  (when it was last heard)" : "");
     }
     tell_next(u, newest);

@@ -11,7 +11,7 @@ cli_governance_dep = declare_dependency(
       'address_check.c', 'backtest.c', 'contract_fit.c', 'deployment.c', 'govern.c',
       'node_change.c', 'pauses.c', 'proposal_diff.c', 'proposals.c', 'provenance_show.c',
       'read_widening.c', 'restoration.c', 'template_upgrades.c', 'templates.c', 'timer_review.c',
-      'brake_review.c', 'handover_review.c', 'margin_change.c', 'signature_count.c',
+      'brake_review.c', 'release.c', 'handover_review.c', 'margin_change.c', 'signature_count.c',
       'optional_contracts.c', 'predecessors.c', 'request_file.c', 'sentences.c',
       'proposal_proof.c', 'version_choice.c', 'version_list.c', 'version_review.c',
     ),

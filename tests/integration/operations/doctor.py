@@ -7,6 +7,7 @@ import os
 import shutil
 import signal
 import subprocess
+import sys
 import threading
 import time
 import urllib.request
@@ -17,7 +18,17 @@ from bank_desk import OWN, SOLAR
 from directory_office import Office
 from harness import check, equal, wait_for
 
+sys.path.insert(0, os.path.join(harness.ROOT, "deploy"))
+from configure.server import judge  # noqa: E402
+
 DAY_S = 86400
+# For more rows than a node indexes while it starts.
+NOTES = f"""rules 1
+contract test.notes version 1 effective 2020-01-01
+party keeper = "{OWN}"
+table notes [no: int] {{ owner: party }}
+on note(no: int) signed by keeper dated day(now, "UTC") {{ set notes[no] = {{ owner: keeper }} }}
+"""
 
 
 class Installation:
@@ -51,7 +62,7 @@ class Installation:
             f"directory: {self.office.directory}", ""]))
         bench.kill("ville/gateway")
         bench.start("ville/gateway")
-        wait_for(lambda: not self.problems(), "a healthy installation")
+        wait_for(self.problems, "a healthy installation", lambda found: not found)
 
     def write(self, name, text):
         (self.home / name).write_text(text)
@@ -259,6 +270,72 @@ def proxies(it):
         server.shutdown()
 
 
+@contextlib.contextmanager
+def social_with(it, settings):
+    """Runs the node of social with these settings, and leaves it stopped."""
+    config = it.root / "social/node.yaml"
+    own = config.read_text()
+    replaced = tuple(line.partition(" ")[0] for line in settings)
+    it.bench.kill("social", signal.SIGTERM)
+    config.write_text("\n".join(
+        [*(line for line in own.splitlines() if not line.startswith(replaced)), *settings, ""]))
+    it.bench.start("social")
+    yield
+    it.bench.kill("social", signal.SIGTERM)
+    config.write_text(own)
+
+
+def foreign_backup(it):
+    """Another ledger's verification leaves `proved` and a note under its own id."""
+    def backup():
+        return (it.bench.status("social")[1] or {}).get("backup")
+
+    folder = it.home / "backups"
+    with social_with(it, [f"backups: {folder}"]):
+        wait_for(backup, "a node finds its ledger's verified backup")
+        own = folder / f"proved.{it.bench.facts()['ledger_id'][:16]}"
+        foreign = own.rename(folder / f"proved.{'0' * 16}")
+        (folder / "proved").write_text(f"concordat-proved 1 {time.time_ns()} 1 1\n")
+        it.bench.wait_alarm("social", "backup-old")
+        equal(backup(), None, "another ledger's backup does not count")
+        foreign.unlink()
+        wait_for(backup, "the only note that release 0.4 wrote still counts")
+        foreign.write_text(later_epoch := f"concordat-proved 1 {time.time_ns()} 1 1 7\n")
+        (folder / "proved").write_text(later_epoch)
+        it.bench.run("backup", "verify", str(folder))
+        check(own.exists(), "another ledger's later epoch does not keep this one's note out")
+
+
+def partners_trouble(it):
+    """The node of social deletes its row index, and then lacks the room to build it again."""
+    def building():
+        facts = it.bench.status("ville")[1] or {"nodes": []}
+        return [node["name"] for node in facts["nodes"] if node["building_row_index"]]
+
+    it.bench.run("contract", "deploy", str(it.write("notes.rules", NOTES)))
+    it.bench.run("request", "import", "test.notes", "--event=note", "--as", OWN,
+                 str(it.write("notes.csv", "no\n" + "".join(f"{n}\n" for n in range(100)))))
+    with social_with(it, ["index_mib: 0"]):
+        it.bench.wait_level()
+    words = "social is building its row index"
+    with social_with(it, ["disk_low_mib: 1048576"]):
+        wait_for(building, "another node tells of the build", lambda names: names == ["social"])
+        it.bench.wait_alarm("ville", "disk-low")
+        check(words in it.bench.run("status", "--node", "ville", code=1).stdout, "status says so")
+        check(words in it.doctor().stdout, "so does the doctor")
+        wait_for(lambda: it.bench.json("upgrade", "status")["wait"], "upgrade status says to wait",
+                 lambda why: words in (why or ""), 20)
+        [alarm] = [one for one in json.loads(it.doctor("--json").stdout)["findings"]
+                   if one.get("alarm") == "disk-low"]
+        report = {"findings": [alarm]}
+        equal([judge(report, own, False)["good"] for own in ("ville", "social")], [True, False],
+              "a disk's alarm fails concordat-configure only at its own institution")
+        check(not judge({"findings": [alarm | {"alarm": "link-down"}]}, "ville", False)["good"],
+              "an alarm that takes two sides fails it at both")
+    it.bench.start("social")
+    wait_for(building, "with room the build ends", lambda names: not names)
+
+
 def outages(it):
     it.bench.kill("social")
     it.names("peers", "node social does not answer")
@@ -273,7 +350,8 @@ def main(bench, _args):
     bench.level = 3
     bench.up(3, 3000, ["--gateways", "--no-pages"])
     it = Installation(bench)
-    for part in healthy, configuration, credentials, stored_data, proxies, renewal, outages:
+    for part in (healthy, configuration, credentials, stored_data, proxies, renewal, foreign_backup,
+                 partners_trouble, outages):
         part(it)
     check(it.diagnosed >= 20, f"{it.diagnosed} broken installations are diagnosed")
 

@@ -2,7 +2,7 @@ foreach path : [
   'billing/people',
   'commands/command_table',
   'common/pipeline', 'common/query_options',
-  'governance/proposal_diff',
+  'governance/proposal_diff', 'governance/release',
   'template/restore',
 ]
   name = path.split('/')[-1]
