@@ -7,7 +7,10 @@
 #include "ledger/state/level.h"
 #include "rules/rules.h"
 
-enum { EXPIRY_DAYS_MAX = 36600 };
+enum {
+    EXPIRY_DAYS_MAX = 36600,
+    INVITATION_DAYS_USUAL = 90, /* a letter that is unused by then is lost or forgotten */
+};
 
 static err check_level(struct session *s)
 {
@@ -65,6 +68,18 @@ err key_options_expiry(struct session *s, uint32_t default_days, struct key_expi
     return err_ok();
 }
 
+void key_options_warn_of_long_invitation(const struct session *s, const struct key_expiry *expiry)
+{
+    const struct clock clock = clock_system();
+    const int64_t days = (expiry->seconds - (int64_t)(clock_wall_ns(&clock) / NS_PER_S)) / 86400;
+    if (given_has(s->given, "expires") && days > INVITATION_DAYS_USUAL) {
+        complain(EXIT_DONE,
+                 "warning: --expires: whoever finds an unused code can sign up until %s, which is "
+                 "%lld days from now; if that is a mistake, end it with `concordat key revoke`",
+                 expiry->last_day, (long long)days);
+    }
+}
+
 err key_options_read(struct session *s, struct key_attributes *ret)
 {
     const char *purpose = given_value(s->given, "purpose");
@@ -83,6 +98,9 @@ err key_options_read(struct session *s, struct key_attributes *ret)
     }
     if (ret->purpose == KEY_PURPOSE_INVITATION && ret->expires_s == 0) {
         return err_fail(&s->why, ERR_INVALID, "--purpose invitation needs --expires");
+    }
+    if (ret->purpose == KEY_PURPOSE_INVITATION) {
+        key_options_warn_of_long_invitation(s, &expiry);
     }
     return key_attributes_any(ret) ? check_level(s) : err_ok();
 }

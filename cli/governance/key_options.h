@@ -19,6 +19,9 @@ struct key_expiry {
 err key_options_expiry(struct session *s, uint32_t default_days,
                        struct key_expiry *ret) ERR_MUST_USE;
 
+/* For an invitation: a far day in --expires is more likely a mistyped year. */
+void key_options_warn_of_long_invitation(const struct session *s, const struct key_expiry *expiry);
+
 /* Reads --purpose, --label and --expires. The ledger would record a wrong text for ever, so it is
  * refused here. */
 err key_options_read(struct session *s, struct key_attributes *ret) ERR_MUST_USE;

@@ -171,6 +171,7 @@ static err invite_all(struct registrar *r)
     uint32_t level = 0;
     TRY(session_level(s, &level));
     TRY(key_options_expiry(s, level < LEVEL_4 ? 0 : days, &r->expiry));
+    key_options_warn_of_long_invitation(s, &r->expiry);
     for (size_t i = 0; given_each(g, "party", i) != NULL; i++) {
         TRY(invite(r, given_each(g, "party", i),
                    given_has(g, "dry-run") ? NULL : given_each(g, "key", i)));

@@ -133,6 +133,7 @@ const char *invitation_address(struct session *s, const struct invitation *v)
 err invitation_read_expiry(struct session *s, uint32_t level, struct key_expiry *ret)
 {
     TRY(key_options_expiry(s, level < LEVEL_4 ? 0 : s->profile.invitation_days, ret));
+    key_options_warn_of_long_invitation(s, ret);
     if (ret->seconds == 0 && level >= LEVEL_4) {
         complain(EXIT_DONE, "warning: without --expires, a code never expires, and only a gateway "
                             "with a registrar ends it after its use");
