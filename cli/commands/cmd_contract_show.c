@@ -6,6 +6,7 @@
 
 #include "apps/common/reading/reading.h"
 #include "base/limits.h"
+#include "cli/commands/contract_changes.h"
 #include "cli/common/law.h"
 #include "cli/common/measures.h"
 #include "cli/common/policy_file.h"
@@ -167,8 +168,11 @@ static json_t *contract_json(const struct rules_program *p, const struct rules_r
 
 /* ---- the reading version ---- */
 
+typedef void reading_printer(const json_t *reading, const struct locale *locale);
+
 /* `request` has the programs and the day. */
-static err show_reading(const struct given *g, struct reading_request request, struct errtext *why)
+static err show_reading(const struct given *g, struct reading_request request,
+                        reading_printer *print, struct errtext *why)
 {
     struct arena a;
     json_t *reading = json_object();
@@ -179,7 +183,7 @@ static err show_reading(const struct given *g, struct reading_request request, s
     if (!failed(e) && g->json) {
         show_json_line(json_incref(reading));
     } else if (!failed(e)) {
-        reading_print(reading, &request.locale);
+        print(reading, &request.locale);
     }
     json_decref(reading);
     arena_done(&a);
@@ -198,7 +202,7 @@ static int read_file(const struct given *g, struct reading_request request)
     if (code == EXIT_DONE) {
         request.program = file.program;
         request.earlier = earlier.program;
-        const err e = show_reading(g, request, &why);
+        const err e = show_reading(g, request, reading_print, &why);
         code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
     }
     return law_file_close(&file, law_file_close(&earlier, code));
@@ -206,7 +210,7 @@ static int read_file(const struct given *g, struct reading_request request)
 
 /* `awaited` is the proposal that the text's own waits for, or 0. */
 static err read_with_earlier(struct session *s, struct bytes text, uint64_t awaited,
-                             struct reading_request request)
+                             struct reading_request request, reading_printer *print)
 {
     struct get_contract_reply *replaced = NULL;
     struct rules_registry *registry = NULL;
@@ -221,7 +225,7 @@ static err read_with_earlier(struct session *s, struct bytes text, uint64_t awai
     request.program = program;
     request.earlier = earlier;
     const err e = program != NULL
-                      ? show_reading(s->given, request, &s->why)
+                      ? show_reading(s->given, request, print, &s->why)
                       : err_fail(&s->why, ERR_INVALID,
                                  "the contract, or the version that it replaces, does not compile "
                                  "with this release (line %u: %s); read its source instead",
@@ -243,14 +247,25 @@ static err read_proposed(struct session *s, uint64_t number, struct reading_requ
                         (unsigned long long)number);
     }
     return read_with_earlier(s, proposal_argument(&r->proposals[0], "text"),
-                             proposal_awaited(&r->proposals[0]), request);
+                             proposal_awaited(&r->proposals[0]), request, reading_print);
+}
+
+void contract_print_changes(struct session *s, const struct proposal_shown *p,
+                            const struct reader *r)
+{
+    const struct reading_request request = {.locale.language = r->language};
+    if (failed(read_with_earlier(s, proposal_argument(p, "text"), proposal_awaited(p), request,
+                                 reading_print_changes))) {
+        complain(EXIT_DONE, "warning: the changes cannot be put into words: %s", s->why.text);
+    }
 }
 
 static err read_deployed(struct session *s, const char *name, struct reading_request request)
 {
     struct law law;
     TRY(law_load_version(s, name, 0, &law));
-    const err e = read_with_earlier(s, rules_program_facts(law.programs[0])->text, 0, request);
+    const err e =
+        read_with_earlier(s, rules_program_facts(law.programs[0])->text, 0, request, reading_print);
     law_done(&law);
     return e;
 }

@@ -8,6 +8,7 @@
 
 #include "apps/common/retention/hold_list.h"
 #include "base/hex.h"
+#include "cli/commands/contract_changes.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/backtest.h"
@@ -171,6 +172,9 @@ static err show(struct session *s, uint64_t number, const struct reader *reader)
     proposal_print(p, reader);
     if (bytes_equal(p->action, bytes_text("contract_deploy"))) {
         static const char *const TAGS[RULES_LANGUAGES] = {"en", "fr", "nl", "de"};
+        if (json_is_integer(json_object_get(difference.json, "replaces"))) {
+            contract_print_changes(s, p, reader);
+        }
         printf("\n%s\n  concordat contract show --proposal %llu --text --lang %s\n",
                words_text(reader->language, WORD_READING), (unsigned long long)number,
                TAGS[reader->language]);

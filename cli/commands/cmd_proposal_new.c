@@ -69,7 +69,7 @@ static const struct option UPGRADES_OPTIONS[] = {
     REPAIR_OPTION,
     USES_OPTION,
     {"replace-policy", NULL, "also replace read policies that are not the template's", false},
-    {"dry-run", NULL, "list what would be proposed; needs no key", false},
+    {"dry-run", NULL, "list the versions and changed settings; needs no key", false},
     {"closes", "DATE", "end of voting; default: in two weeks", false},
     {"note", "TEXT", "rationale shown to voters", false},
     {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile",
@@ -77,6 +77,16 @@ static const struct option UPGRADES_OPTIONS[] = {
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };
+
+static json_t *changes_json(const struct setting_change *first)
+{
+    json_t *list = json_array();
+    for (const struct setting_change *c = first; c != NULL; c = c->next) {
+        json_array_append_new(list, json_pack("{s:s,s:s?,s:s?}", "key", c->key, "before", c->before,
+                                              "after", c->after));
+    }
+    return list;
+}
 
 static void print_upgrade(const struct given *g, const struct template_upgrade *u)
 {
@@ -86,10 +96,16 @@ static void print_upgrade(const struct given *g, const struct template_upgrade *
                                          [UPGRADE_CURRENT] = "current",
                                          [UPGRADE_FAILED] = "failed"};
     if (g->json) {
-        show_json_line(json_pack("{s:s,s:s,s:o}", "contract", u->contract, "state",
-                                 STATES[u->state], "detail", show_text(bytes_text(u->detail))));
-    } else {
-        printf("%-24s %-8s  %s\n", u->contract, STATES[u->state], u->detail);
+        show_json_line(json_pack("{s:s,s:s,s:o,s:o*}", "contract", u->contract, "state",
+                                 STATES[u->state], "detail", show_text(bytes_text(u->detail)),
+                                 "changes",
+                                 given_has(g, "dry-run") ? changes_json(u->changes) : NULL));
+        return;
+    }
+    printf("%-24s %-8s  %s\n", u->contract, STATES[u->state], u->detail);
+    for (const struct setting_change *c = u->changes; c != NULL; c = c->next) {
+        printf("  %s: %s (before: %s)\n", c->key, c->after != NULL ? c->after : "the default",
+               c->before != NULL ? c->before : "not set");
     }
 }
 

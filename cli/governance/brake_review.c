@@ -56,9 +56,12 @@ static err review_resume(struct session *s, const struct proposal_shown *p, json
     const int64_t now_s =
         (int64_t)((wall_ns > timers->at.time_ns ? wall_ns : timers->at.time_ns) / NS_PER_S);
     if (!is_given) {
-        grace_s = now_s - (int64_t)info.paused_since_s + 1;
+        grace_s = now_s - (int64_t)info.outage_begin_s + 1;
         grace_s = grace_s < PAUSE_GRACE_SECONDS_MAX ? grace_s : PAUSE_GRACE_SECONDS_MAX;
     }
+    /* An announced end stays. It is a whole second, and a new period begins with the next one. */
+    const int64_t announced_s = (int64_t)info.announced_end_s - now_s - 1;
+    grace_s = announced_s > grace_s ? announced_s : grace_s;
     struct tally tally = {.due_before_s = now_s + grace_s + 1};
     const bool complete = !failed(timer_review_each(s, contract, &tally, count_due));
     *ret = json_pack("{s:{s:I,s:I,s:I,s:b,s:b}}", "resume", "grace_s", (json_int_t)grace_s,

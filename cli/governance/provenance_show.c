@@ -34,13 +34,19 @@ static const char *policy_origin(struct bytes policy, struct bytes delivered)
     return policy.size == 0 ? "none" : bytes_equal(policy, delivered) ? "template" : "custom";
 }
 
+static json_t *lacks_policy_json(struct bytes policy, struct bytes delivered)
+{
+    return json_boolean(policy.size == 0 && delivered.size > 0);
+}
+
 /* NULL unless the contract is a delivered file, byte for byte. */
 static json_t *delivered_json(struct bytes contract, struct bytes policy, struct arena *a)
 {
     const struct template_source *file = template_by_hash(template_hash(contract, a));
     return file == NULL ? NULL
-                        : json_pack("{s:s,s:s?,s:s}", "name", file->name, "release", file->release,
-                                    "policy", policy_origin(policy, file->policy));
+                        : json_pack("{s:s,s:s?,s:s,s:o}", "name", file->name, "release",
+                                    file->release, "policy", policy_origin(policy, file->policy),
+                                    "lacks_policy", lacks_policy_json(policy, file->policy));
 }
 
 json_t *provenance_json(struct bytes contract, struct bytes policy)
@@ -59,6 +65,7 @@ json_t *provenance_json(struct bytes contract, struct bytes policy)
                       (json_int_t)p.template_version, "template_hash", p.template_hash, "settings",
                       provenance_settings_json(&p.rendered.settings, &a), "merged_signers",
                       p.rendered.merged_signers, "policy", origin));
+        json_object_set_new(j, "lacks_policy", lacks_policy_json(policy, p.rendered.source.policy));
         json_object_set_new(j, "violations", provenance_violations_json(p.violations));
     }
     arena_done(&a);
@@ -74,6 +81,8 @@ static void warn_of_policy(const json_t *origin, const struct reader *r)
 {
     if (strcmp(text_of(origin, "policy"), "custom") == 0) {
         printf("%s\n", words_text(r->language, WORD_TEMPLATE_POLICY));
+    } else if (json_is_true(json_object_get(origin, "lacks_policy"))) {
+        printf("%s\n", words_text(r->language, WORD_TEMPLATE_NO_POLICY));
     }
 }
 

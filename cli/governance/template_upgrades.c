@@ -2,6 +2,7 @@
 
 #include "base/require.h"
 #include "cli/governance/proposals.h"
+#include "cli/governance/provenance_show.h"
 #include "cli/governance/version_choice.h"
 #include "cli/governance/version_list.h"
 #include "cli/template/header.h"
@@ -131,9 +132,55 @@ static void warn_of_values(const struct planner *p, const struct template_build 
     }
 }
 
+/* {key: value}, without the day that each version has anew. NULL unless the text is verified. */
+static json_t *settings_by_key(struct bytes text)
+{
+    json_t *provenance = provenance_json(text, bytes_text(""));
+    const json_t *list = json_object_get(provenance, "settings");
+    json_t *values = list == NULL ? NULL : json_object();
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        const json_t *one = json_array_get(list, i);
+        json_object_set(values, json_string_value(json_object_get(one, "key")),
+                        json_object_get(one, "value"));
+    }
+    json_object_del(values, "effective");
+    json_decref(provenance);
+    return values;
+}
+
+static const char *copy_value(const json_t *values, const char *key, struct arena *a)
+{
+    const char *value = json_string_value(json_object_get(values, key));
+    return value == NULL ? NULL : arena_printf(a, "%s", value);
+}
+
+static struct setting_change *compare_settings(struct bytes old, struct bytes new, struct arena *a)
+{
+    json_t *before = settings_by_key(old);
+    json_t *after = settings_by_key(new);
+    json_t *keys = json_copy(after);
+    struct setting_change *first = NULL;
+    struct setting_change **link = &first;
+    json_object_update_missing(keys, before);
+    for (void *at = json_object_iter(keys); at != NULL; at = json_object_iter_next(keys, at)) {
+        const char *key = json_object_iter_key(at);
+        if (before != NULL &&
+            !json_equal(json_object_get(before, key), json_object_get(after, key))) {
+            *link = arena_new(a, 1, sizeof **link);
+            **link = (struct setting_change){arena_printf(a, "%s", key), copy_value(before, key, a),
+                                             copy_value(after, key, a), NULL};
+            link = &(*link)->next;
+        }
+    }
+    json_decref(keys);
+    json_decref(after);
+    json_decref(before);
+    return first;
+}
+
 /* Renders a step as the successor of *source, which it replaces. */
 static err render_step(struct planner *p, const struct upgrade_step *step, bool warn,
-                       struct template_source *source)
+                       struct template_source *source, struct setting_change **ret_changes)
 {
     struct session *s = p->session;
     struct get_contract_reply *base = NULL;
@@ -149,6 +196,9 @@ static err render_step(struct planner *p, const struct upgrade_step *step, bool 
     e = failed(e) ? e : template_check_strict(s->given, &p->from, &built, &s->why);
     if (!failed(e) && warn) {
         warn_of_values(p, &built);
+    }
+    if (!failed(e) && given_has(s->given, "dry-run")) {
+        *ret_changes = compare_settings(base->text, built.output.source.text, &p->in->arena);
     }
     *source = built.output.source;
     template_close(&built.compiled);
@@ -174,12 +224,13 @@ static err plan_steps(struct planner *p, const struct upgrade_step *first,
                       struct template_upgrade *u)
 {
     struct template_source later[UPGRADE_STEPS_MAX] = {*next};
+    struct setting_change *changes[UPGRADE_STEPS_MAX] = {NULL};
     const bool chains = p->in->env.level >= LEVEL_5;
     size_t count = 1;
     for (const struct upgrade_step *step = first->next; step != NULL; step = step->next, count++) {
         require(count < UPGRADE_STEPS_MAX);
         later[count] = later[count - 1];
-        TRY(render_step(p, step, false, &later[count]));
+        TRY(render_step(p, step, false, &later[count], &changes[count]));
         template_warn_overridden(step);
         if (!chains) {
             u->detail = arena_printf(
@@ -194,6 +245,7 @@ static err plan_steps(struct planner *p, const struct upgrade_step *first,
     for (size_t i = 1; chains && i < count && u->state == UPGRADE_READY; i++, step = step->next) {
         u = schedule_follower(p, u, &later[i], version + (long long)i,
                               template_settings_text(&step->settings, SETTING_EFFECTIVE, ""));
+        u->changes = changes[i];
     }
     return err_ok();
 }
@@ -216,7 +268,7 @@ static err plan_upgrade(struct planner *p, const struct upgrade_base *base,
         return err_ok();
     }
     struct template_source next = {.name = u->contract, .text = base->text};
-    TRY(render_step(p, plan.first, true, &next));
+    TRY(render_step(p, plan.first, true, &next, &u->changes));
     template_warn_overridden(plan.first);
     template_note_withheld(plan.first, a);
     u->detail = arena_printf(a, "version %lld", version + 1);

@@ -12,10 +12,17 @@ enum upgrade_state {
     UPGRADE_FAILED,
 };
 
+/* In the words of `proposal show`. NULL: the setting is not given, so its default counts. */
+struct setting_change {
+    const char *key, *before, *after;
+    struct setting_change *next;
+};
+
 struct template_upgrade {
     const char *contract;
     enum upgrade_state state;
     const char *detail;
+    struct setting_change *changes;    /* with --dry-run: against the version that it continues */
     struct bytes args;                 /* of contract_deploy, if ready */
     struct template_upgrade *follower; /* from level 5 on, the contract's next version, or NULL */
     struct template_upgrade *next;

@@ -175,6 +175,15 @@ static void print_example(const json_t *steps, const struct locale *l)
     }
 }
 
+void reading_print_changes(const json_t *reading, const struct locale *locale)
+{
+    if (json_is_object(json_object_get(reading, "changes"))) {
+        print_changes(json_object_get(reading, "changes"), locale);
+        heading(locale_word(locale, READING_SCOPE));
+        print_texts(json_object_get(reading, "scope"), "-", INDENT);
+    }
+}
+
 void reading_print(const json_t *reading, const struct locale *locale)
 {
     const json_t *retention = json_object_get(reading, "retention");
@@ -191,11 +200,7 @@ void reading_print(const json_t *reading, const struct locale *locale)
         putchar('\n');
         print_texts(json_object_get(reading, "warnings"), "!", INDENT);
     }
-    if (json_is_object(json_object_get(reading, "changes"))) {
-        print_changes(json_object_get(reading, "changes"), locale);
-        heading(locale_word(locale, READING_SCOPE));
-        print_texts(json_object_get(reading, "scope"), "-", INDENT);
-    }
+    reading_print_changes(reading, locale);
     print_section(READING_ROLES, json_object_get(reading, "roles"), locale);
     print_section(READING_SETTINGS, json_object_get(reading, "settings"), locale);
     print_part(reading, "", READING_CLAUSES, locale);

@@ -23,4 +23,7 @@ err reading_make(const struct reading_request *request, json_t *reading,
 
 void reading_print(const json_t *reading, const struct locale *locale);
 
+/* Only what it changes, and for which cases; nothing for a first version. */
+void reading_print_changes(const json_t *reading, const struct locale *locale);
+
 #endif

@@ -61,12 +61,18 @@ def community(bench):
     submit(bench, "admit", meter="home")
     change = "--settings", write(bench, "vat.yaml", "terms: {vat: 10 pct}")
     equal(upgrade(bench, "solar", *change, "--dry-run"), (["ready"], []), "a dry run only lists")
+    listed = bench.run("proposal", "new", "upgrades", "solar", "--effective=2024-02-01", *change,
+                       "--dry-run").stdout
+    check("  terms.vat: 19 pct, 10 pct from 2024-02-01 (before: 19 pct)\n" in listed, listed)
     wrong = "--settings", write(bench, "wrong.yaml", "terms: {vat: 200 pct}")
     equal(upgrade(bench, "solar", *wrong, "--strict", code=1), (["failed"], []),
           "--strict proposes no value outside the template's limits")
     _, numbers = upgrade(bench, "solar", *change)
     check("terms.vat: 19 pct, 10 pct from 2024-02-01" in show(bench, *numbers)[1],
           "an upgrade to the current template is verified, and keeps the old rate")
+    words, _, source = show(bench, *numbers)[1].partition("in everyday words")
+    check("10 %" in " ".join(words.split()).replace("10%", "10 %") and "terms.vat" in source,
+          "a voter reads the change in words before its source")
     vote(bench, *numbers)
     equal((vat_of(bench, "2024-01"), vat_of(bench, "2024-02")), ({19}, {10}),
           "the manager alone bills January at the old rate and February at the new one")
@@ -116,6 +122,19 @@ def batches(bench):
     check(states == ["ready"] and len(numbers) == 1, "unless that is requested")
 
 
+def missing_policy(bench):
+    path = Path(new(bench, "transfer", "bare"))
+    number = propose(bench, str(path))
+    check("without the template's read policy" not in show(bench, number)[1], "it has its policy")
+    bench.run("proposal", "withdraw", number, *key(bench, "ville"))
+    path.with_suffix(".access").unlink()
+    number = propose(bench, str(path))
+    origin, text = show(bench, number)
+    check(origin["lacks_policy"] and "without the template's read policy" in text,
+          "voters are warned of a template that comes without its read policy")
+    bench.run("proposal", "withdraw", number, *key(bench, "ville"))
+
+
 def moved_tests(bench):
     """Release 0.4's transfer.rules differs from today's only by the test at its end."""
     released = f"{harness.ROOT}/contracts/released/0.4/transfer.rules"
@@ -141,6 +160,7 @@ def main(bench, _options):
     community(bench)
     warnings(bench)
     bench.raise_level()
+    missing_policy(bench)
     batches(bench)
     moved_tests(bench)
     new_term(bench)

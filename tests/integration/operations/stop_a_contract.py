@@ -129,6 +129,11 @@ def decisions_are_previewed(bench, one_key):
     bench.run("submit", resume)
     check("nothing was done now" in bench.run("submit", pause).stderr,
           "an old file does not seem to pause the contract again")
+    bench.run("contract", "pause", "garden.town")
+    said = bench.run("contract", "resume", "garden.town", "--grace", "0", "--dry-run").stderr
+    check("grace period of 1d 1" in said,
+          "a second resume previews the grace period that the first one announced")
+    bench.run("contract", "resume", "garden.town", "--grace", "0")
 
 
 def tables_are_paged(bench):
