@@ -508,9 +508,10 @@ const struct command SUBMIT = {
     2,
     "Submit events and print their outcomes\n\n"
     "Argument types come from the deployed contract. Exits with 1 if an event is\n"
-    "rejected, and with 3 if the outcome is unknown. If only the cosignatures for\n"
-    "--receipt are missing at the deadline, it prints the outcome and a warning, and\n"
-    "removes an earlier file of that name.\n\n"
+    "rejected. It exits with 3 if the outcome is unknown, or if the nodes refused for\n"
+    "now until the deadline (as with DISK_LOW); the message says which. If only the\n"
+    "cosignatures for --receipt are missing at the deadline, it prints the outcome\n"
+    "and a warning, and removes an earlier file of that name.\n\n"
     "A request file that lacks signatures is not recorded (exit code 1): add them, and\n"
     "submit the same file. After exit code 3, only a file or --request-id makes it\n"
     "safe to repeat the command; otherwise the events could be recorded twice.\n\n"

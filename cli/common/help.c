@@ -26,7 +26,8 @@ static const char ABOUT[] =
     "  concordat submit solar.roq admit --as roq.office --arg owner=lea --arg meter=c01\n"
     "  concordat statement show 'solar.roq/wallet[solar.roq.m1]'\n\n"
     "exit codes: 0 success, 1 refused or rejected by the ledger, or a check failed,\n"
-    "2 usage error or invalid input, 3 outcome unknown (a new request may book twice);\n"
+    "2 usage error or invalid input, 3 outcome unknown (a new request may book twice)\n"
+    "or no node was available until the deadline;\n"
     "status: 0 healthy, 1 degraded, 2 no quorum, 3 no node reachable or no profile\n";
 
 static void print_option(const struct option *o)
