@@ -27,6 +27,7 @@ class Relay(socketserver.ThreadingTCPServer):
         self.messages: list[tuple[str, bytes]] = []
         self.connections = 0
         self.tls: ssl.SSLContext | None = None
+        self.implicit_tls: ssl.SSLContext | None = None  # before the greeting, as on port 465
         self.xoauth2: str | None = None  # the sign-in that it requires
 
     def recipients(self) -> list[str]:
@@ -63,6 +64,12 @@ class Session(socketserver.StreamRequestHandler):
     def handle(self) -> None:
         relay, to = self.server, ""
         relay.connections += 1
+        if relay.implicit_tls:
+            try:
+                self.request = relay.implicit_tls.wrap_socket(self.request, server_side=True)
+            except OSError:  # the client does not trust it
+                return
+            self.setup()
         reply, is_signed_in = relay.script("GREETING", "") or "220 relay", not relay.xoauth2
         while self.say(reply) and (line := self.rfile.readline().decode()):
             verb = line.split()[0].upper()

@@ -166,12 +166,24 @@ def outbox_of_0_4(room: Room, relay: Relay) -> None:
     equal(relay.recipients(), ["m3", "m1", "m2"], "and its messages are sent")
 
 
+def implicit_tls(room: Room, relay: Relay) -> None:
+    relay.implicit_tls = room.certificate()
+    room.configure(relay.port, tls="implicit")
+    room.add("m1")
+    room.round()
+    check("relay.ca_file" in room.problems[0] and not relay.messages,
+          "with implicit TLS, a relay that is not trusted gets nothing")
+    room.configure(relay.port, tls="implicit", ca_file="relay.crt")
+    room.round(HOUR)
+    equal((relay.recipients(), room.problems), (["m1"], []), "a trusted one gets the message")
+
+
 def main() -> None:
     equal([fault_of(step, int(reply[:3]), reply[4:]).name for step, reply, _ in REPLIES],
           [fault for _, _, fault in REPLIES], "each reply is blamed on the right party")
     for test in (one_fails_alone, copies_are_bounded, notices_share_their_copies,
                  crashes_are_bounded, slow_confirmation, backlog_moves, limit_never_lifts,
-                 warning_passes_a_long_round, composing_fails_alone, outbox_of_0_4):
+                 warning_passes_a_long_round, composing_fails_alone, outbox_of_0_4, implicit_tls):
         with post_room() as room, serving(Relay()) as relay:
             room.configure(relay.port)
             test(room, relay)
