@@ -6,10 +6,11 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "./expect.mjs";
-import { BUILD } from "./lab.mjs";
+import { BUILD, ROOT } from "./lab.mjs";
 import { play } from "./stage.mjs";
 
 const [CONTRACT, MANAGER, CHECKER] = ["solar.roq", "roq.office", "roq.treasurer"];
+const CURATOR = "aunt";
 const NAMES = ["Soleil", "Lea", "Confirms", "Checked", "Silent", "Disputes", "Unchanged"];
 const [OFFICE, HOUSEHOLD, CONFIRMS, CHECKED, SILENT, DISPUTES, UNCHANGED] = NAMES.keys();
 const DAY_S = 86_400;
@@ -218,6 +219,34 @@ async function confirmAndDispute(stage, manager) {
   stage.ok("a payee's or the checker's confirmation releases the payment");
 }
 
+async function guardian(stage) {
+  const settings = `name: registry.mandates\nzone: UTC\nparties: {council: ${CHECKER}, court: ${CHECKER}}\n`;
+  const mandates = stage.path("mandates.rules");
+  await stage.run("contract", "new", "mandates", "--settings", stage.scratch("mandates.yaml", settings), "--out", mandates);
+  await stage.run("contract", "deploy", mandates);
+  for (const name of ["directory.access", "directory.rules"]) {
+    const text = readFileSync(join(ROOT, "contracts", name), "utf8").replaceAll("//+mandates ", "");
+    writeFileSync(stage.path(name), text.replace("version 2", "version 3").replace("replaces 1", "replaces 2"));
+  }
+  await stage.run("contract", "deploy", stage.path("directory.rules"));
+  const day = (ahead) => new Date(Date.now() + ahead * DAY_S * 1000).toISOString().slice(0, 10);
+  const period = { type: "curator", since: day(0), until: day(1) };
+  const curator = { id: "G", holder: party(HOUSEHOLD), agent: CURATOR, scope: "approve", may_pass_on: false };
+  const court = await stage.ledger(CHECKER);
+  await court.submit("registry.mandates", "entitle", { ...period, who: CHECKER });
+  await court.submit("registry.mandates", "attest", { ...period, ...curator, evidence: new Uint8Array(32) });
+
+  await stage.party(CURATOR);
+  const page = await openAlert(stage, CURATOR, "nl", "accounts.alert.ward");
+  for (const text of [NAMES[HOUSEHOLD], grouped(newIban(DISPUTES))]) await page.sees(text);
+  await page.press("accounts.dispute");
+  await page.sees("accounts.state.disputed");
+  await page.press("accounts.confirm");
+  await page.sees("accounts.state.payable");
+  await page.context().close();
+  stage.ok("a curator is warned of her ward's changed account, and disputes and confirms it");
+}
+
 const runAhead = (seconds) => writeFileSync(CLOCK, `${seconds}`.padEnd(20), { flag: "r+" });
 
 async function waitSevenDays(stage, manager) {
@@ -260,6 +289,7 @@ async function test(stage) {
   await falseDetails(stage);
   await failedReads(stage, manager);
   await confirmAndDispute(stage, manager);
+  await guardian(stage);
   await waitSevenDays(stage, manager);
   await latePayer(stage, manager);
 }

@@ -25,7 +25,8 @@ function Answer({
   event,
   onAnswered,
 }: Props & { event: "confirm" | "dispute" | "withdraw" }) {
-  const { owner, list_of } = account.list;
+  const { list_of } = account.list;
+  const owner = (event === "withdraw" && account.disputedWith) || account.list.owner;
   const { who, iban } = account.entry;
   const args = { owner, list_of, who, ...(event === "confirm" && { iban }) };
   const confirmation = useConfirmation({
@@ -54,7 +55,7 @@ function factsOf({ list, entry, details }: Account) {
 }
 
 function Status({ isAnswered, ...props }: Props & { isAnswered: boolean }) {
-  const { list, entry, state, details, isOwnDispute } = props.account;
+  const { list, entry, state, details, disputedWith } = props.account;
   const mayAnswer = list.owner !== visit().party;
   return (
     <>
@@ -63,10 +64,10 @@ function Status({ isAnswered, ...props }: Props & { isAnswered: boolean }) {
       </Notice>
       <Facts items={factsOf(props.account)} />
       {!details && <Notice tone="warn">{t("accounts.unverified")}</Notice>}
-      {mayAnswer && details && (entry.payable || isOwnDispute) && (
+      {mayAnswer && details && (entry.payable || disputedWith === list.owner) && (
         <Answer {...props} event="confirm" />
       )}
-      {mayAnswer && <Answer {...props} event={isOwnDispute ? "withdraw" : "dispute"} />}
+      {mayAnswer && <Answer {...props} event={disputedWith ? "withdraw" : "dispute"} />}
     </>
   );
 }

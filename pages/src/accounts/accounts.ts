@@ -1,8 +1,9 @@
-/** The bank accounts that the visitor can confirm or dispute, as their payee or as a checker. */
+/** The bank accounts that the visitor can confirm or dispute, as payee, guardian or checker. */
 
-import { type Registration, registryRows } from "../directory/registry";
+import { REGISTRY, type Registration, registryRows } from "../directory/registry";
 import { desk } from "../shell/desk";
 import { hex } from "../shell/hex";
+import { gather } from "../shell/load";
 import { atThisGateway, hasDirectory, listsOf } from "../shell/names";
 import { contractTitle } from "../shell/presentation";
 import { headerParties } from "../shell/roles";
@@ -22,18 +23,26 @@ export interface Entry {
   disputed: boolean;
 }
 
+interface Objection {
+  owner: string;
+  role: string;
+}
+
 /** What the gateway's list says. The values are IBAN, BIC, holder, mandate, its day and creditor. */
 export interface Details {
   name: string;
   old_iban?: string;
   proof?: { salt: string; values: string[] };
+  /** Only after an owner's return to office: those in her list and in her successor's. */
+  disputes?: Objection[];
 }
 
 export interface Account {
   list: List;
   entry: Entry;
   state: "disputed" | "waiting" | "unconfirmed" | "payable";
-  isOwnDispute: boolean;
+  /** The owner of a list in which the visitor has disputed it. */
+  disputedWith: string | undefined;
   /** Undefined unless they match the ledger's hash. */
   details: Details | undefined;
 }
@@ -58,13 +67,29 @@ async function entryOf({ owner, list_of }: List, who: string): Promise<Entry | u
   return entry && (entry.iban.length > 0 || entry.disputed) ? entry : undefined;
 }
 
-/** From the ledger alone, so a gateway without the list still announces a change. */
+/** Those for whom she has a mandate. The read policy shows only her wards' entries. */
+async function representedParties(): Promise<string[]> {
+  const { ledger, party } = visit();
+  const registry = (await visit().schemas()).find(({ contract }) => contract?.name === REGISTRY);
+  const mandates = registry?.tables.find(({ name }) => name === "latest")?.owner;
+  if (!mandates) return [];
+  const rows = ledger.rows<{ holder: string }>(mandates, "latest", [], { where: { agent: party } });
+  return (await gather(rows)).map(({ holder }) => holder);
+}
+
+/**
+ * Hers and her wards'. From the ledger alone, so a gateway without the list still announces a change.
+ */
 export async function ownEntries(lists: List[]): Promise<{ list: List; entry: Entry }[]> {
   const { party } = visit();
-  const found = lists.map(async (list) => {
-    const entry = list.owner === party ? undefined : await entryOf(list, party);
-    return entry ? [{ list, entry }] : [];
-  });
+  const others = lists.filter(({ owner }) => owner !== party);
+  const people = others.length > 0 ? [party, ...(await representedParties())] : [];
+  const found = others.flatMap((list) =>
+    people.map(async (who) => {
+      const entry = who === list.owner ? undefined : await entryOf(list, who);
+      return entry ? [{ list, entry }] : [];
+    }),
+  );
   return (await Promise.all(found)).flat();
 }
 
@@ -83,10 +108,10 @@ async function readDirectory<Report>(
   return JSON.parse(work.output);
 }
 
-/** The waiting and disputed accounts that the visitor may read. */
-export async function pendingIn(list: List) {
+/** The waiting and disputed accounts that the visitor may read, or one payee's in any state. */
+export async function pendingIn(list: List, options: { payee?: string } = {}) {
   type Report = { accounts: (Details & { owner: string; party: string })[] };
-  const { accounts = [] } = await readDirectory<Report>("directory-waiting", list);
+  const { accounts = [] } = await readDirectory<Report>("directory-waiting", list, options);
   return accounts.filter(({ owner }) => owner === list.owner);
 }
 
@@ -108,8 +133,9 @@ async function stateOf({ disputed, payable }: Entry): Promise<Account["state"]> 
 }
 
 /** A missing or damaged list must not keep her from disputing. */
-export async function ownDetails(list: List): Promise<Details | undefined> {
+export async function ownDetails(list: List, who: string): Promise<Details | undefined> {
   try {
+    if (who !== visit().party) return (await pendingIn(list, { payee: who }))[0];
     type Report = { own: Details & { owner?: string } };
     const { own } = await readDirectory<Report>("directory-names", list, { party: visit().party });
     if (own?.owner === list.owner) return own;
@@ -122,12 +148,19 @@ export async function ownDetails(list: List): Promise<Details | undefined> {
 export async function accountOf(list: List, who: string, details: Details | undefined) {
   const entry = await entryOf(list, who);
   if (entry === undefined) return undefined;
-  const keys = [list.owner, list.list_of, who, who === visit().party ? "payee" : "checker"];
+  const { party } = visit();
+  const role = who !== party && list.checker === party ? "checker" : "payee";
+  const owners = new Set(details?.disputes?.map(({ owner }) => owner));
+  if (entry.disputed) owners.add(list.owner);
+  const open: Objection[] = [];
+  for (const owner of owners) {
+    open.push(...(await registryRows<Objection>("objection", [owner, list.list_of, who])));
+  }
   return {
     list,
     entry,
-    state: await stateOf(entry),
-    isOwnDispute: entry.disputed && (await registryRows("objection", keys)).length > 0,
+    state: open.length > 0 ? "disputed" : await stateOf(entry),
+    disputedWith: open.find((one) => one.role === role)?.owner,
     details: (await matches(list, entry, details)) ? details : undefined,
   } satisfies Account;
 }

@@ -13,12 +13,13 @@ interface Alert {
 }
 
 async function asPayee(list: List): Promise<Alert[]> {
-  return (await ownEntries([list]))
+  const words = (await ownEntries([list]))
     .filter(({ entry }) => entry.disputed || entry.payable)
-    .map(({ entry }) => ({
-      word: entry.disputed ? "accounts.alert.disputed" : "accounts.alert.changed",
-      service: list.title(),
-    }));
+    .map(({ entry }): Word => {
+      if (entry.who !== visit().party) return "accounts.alert.ward";
+      return entry.disputed ? "accounts.alert.disputed" : "accounts.alert.changed";
+    });
+  return [...new Set(words)].map((word) => ({ word, service: list.title() }));
 }
 
 async function asChecker(list: List): Promise<Alert[]> {

@@ -1,4 +1,4 @@
-/** #/accounts: the visitor's own bank accounts, and the pending ones of lists that she checks or owns. */
+/** #/accounts: the visitor's and her wards' bank accounts, and the pending ones of lists that she checks or owns. */
 import { useState } from "preact/hooks";
 import { REGISTRY } from "../directory/registry";
 import { href } from "../shell/address";
@@ -17,16 +17,21 @@ async function loadCards() {
   const { party } = visit();
   const lists = await listsInForce();
   const cards = [];
-  for (const { list } of await ownEntries(lists)) {
-    cards.push({ list, who: party, details: await ownDetails(list) });
+  const entries = await ownEntries(lists);
+  // Each card takes a job, so a guardian of many people gets only those that need an answer.
+  const hasMany = entries.length > PAGE_SIZE;
+  for (const { list, entry } of entries) {
+    const { who } = entry;
+    if (hasMany && who !== party && !entry.disputed && !entry.payable) continue;
+    cards.push({ list, who, details: await ownDetails(list, who) });
   }
   for (const list of lists.filter(({ owner, checker }) => [owner, checker].includes(party))) {
     for (const details of await pendingIn(list)) {
-      const isShown = details.party === party && list.owner !== party;
+      const isShown = entries.some((one) => one.list === list && one.entry.who === details.party);
       if (!isShown) cards.push({ list, who: details.party, details });
     }
   }
-  return { cards, isChecker: lists.some(({ checker }) => checker === party) };
+  return { cards, hasOthers: hasMany || lists.some(({ checker }) => checker === party) };
 }
 
 export function Accounts() {
@@ -38,7 +43,7 @@ export function Accounts() {
     <Page title={t("accounts.title")} lead={t("accounts.lead")}>
       {whole && <whole.OnlyHere address={href("accounts")} />}
       <Loaded load={load}>
-        {({ cards, isChecker }) => (
+        {({ cards, hasOthers }) => (
           <>
             {cards.length === 0 && <p>{t("accounts.none")}</p>}
             {cards.slice(0, shown).map((card) => (
@@ -50,7 +55,7 @@ export function Accounts() {
                   {t("accounts.more")}
                 </button>
               )}
-              {isChecker && (
+              {hasOthers && (
                 <a class="button" href={href("forms", REGISTRY, "dispute")}>
                   {t("accounts.other")}
                 </a>
