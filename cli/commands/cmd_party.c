@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "apps/common/directory/open_amounts.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
@@ -158,6 +159,10 @@ static int run_party_close(const struct given *g)
     buf_init_in(&args, &s.profile.arena, ARGS_BYTES_MAX);
     rules_args_put_text(&args, "party", bytes_text(g->arguments[0]));
     const err e = govern_act(&s, "party_close", &args, &code);
+    if (!failed(e) && code == EXIT_DONE &&
+        failed(open_amounts_warn_of_balances(&s, g->arguments[0]))) {
+        complain(EXIT_DONE, "warning: her balances could not be checked: %s", s.why.text);
+    }
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
 
@@ -173,9 +178,10 @@ const struct command PARTY_CLOSE = {
     1,
     1,
     "Revoke all keys of a party, so that pruning deletes it\n\n"
-    "Pay out her balances first. When this day is pruned, the party and its keys are\n"
-    "deleted, and the name can never be registered again. Until then, `key add`\n"
-    "undoes it. Rows and accounts that name her stay. Requires feature level 4.",
+    "Pay out her balances first; it warns of those that you may read. When this day is\n"
+    "pruned, the party and its keys are deleted, and the name can never be registered\n"
+    "again. Until then, `key add` undoes it. Rows and accounts that name her stay.\n"
+    "Requires feature level 4.",
     CLOSE_OPTIONS,
     "  concordat party close lea.martin --as ville.officer\n",
     run_party_close};

@@ -82,6 +82,7 @@ static const struct job JOBS[] = {
     {"directory-waiting", JOB_ANYBODY, "directory waiting --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},
         {"reader", JOB_PARTY, JOB_NEEDED},
+        {"payee", JOB_WORD, 0},
     }},
     {"directory-documents", JOB_MANAGERS, "directory list-documents --json", {
         {"contract", JOB_WORD, JOB_ARGUMENT | JOB_NEEDED | JOB_READS},

@@ -57,7 +57,9 @@ err bank_account_read_bookings(struct bank_account *a)
     for (size_t i = 0; i < a->count && !a->orders_only; i++) {
         struct bank_tables *b = &a->tables[i];
         TRY(forward(a, i, bank_tables_read_bookings(b)));
-        TRY(forward(a, i, retention_add_forgotten(&b->law, &a->unread_cents)));
+        bool is_hidden = false;
+        TRY(forward(a, i, retention_add_forgotten(&b->law, &a->unread_cents, &is_hidden)));
+        a->hides_forgotten = is_hidden ? b->law.name : a->hides_forgotten;
         a->unread_cents += b->window.unread_cents;
         bank_origins_mark(a, b, b->law.name);
         append_bookings(&a->bookings, b, a->count == 1 ? NULL : b->law.name);

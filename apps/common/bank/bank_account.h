@@ -19,6 +19,7 @@ struct bank_account {
 
     struct bank_bookings bookings;  /* of all these contracts */
     int64_t unread_cents;           /* of those before the window, or forgotten */
+    const char *hides_forgotten;    /* a contract whose part of that sum is not readable, or NULL */
     struct bank_bookings elsewhere; /* of the signer's other contracts */
     json_t *others;                 /* the names of those */
     struct bank_documents outside;  /* their recoveries */

@@ -2,9 +2,11 @@
 
 #include <stdlib.h>
 
+#include "apps/common/bank/bank_old_ids.h"
 #include "apps/common/bank/bank_returns.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "input/figures.h"
 
 /* A party's undone bookings. They cancel out, unless an original lies before the window. */
 struct undone_total {
@@ -84,6 +86,7 @@ static err read_orders(struct bank_tables *b, struct archive *archive, struct ba
 {
     *ret = (struct bank_history){.tables = b, .archive = archive};
     TRY(bank_tables_read_orders(b));
+    TRY(bank_old_ids_restore(b, archive));
     TRY(bank_returns_read(b));
     bank_history_index(b, archive, ret);
     return err_ok();
@@ -276,6 +279,17 @@ static void add_hold(struct bank_history *h, const struct past_order *held, stru
     past->hold_ids[past->hold_count++] = held->order->id;
 }
 
+/* Without the batch's row and its file, a change before the due day may have followed the order. */
+static bool may_have_moved(const struct bank_history *h, const struct past_order *p,
+                           const struct account_difference *d, const struct sepa_holder *account)
+{
+    if (d->payment != NULL || !p->batch->is_guessed) {
+        return false;
+    }
+    const int32_t earliest = p->batch->due == NO_DAY ? 0 : p->batch->due - BANK_AHEAD_DAYS_MAX;
+    return issuer_list_replaced_iban(&h->tables->holders.source, account->party, earliest) != NULL;
+}
+
 static err find_holds(struct bank_history *h, const struct past_order *newest,
                       const struct sepa_holder *account, bool collects, struct bank_past *past)
 {
@@ -287,13 +301,13 @@ static err find_holds(struct bank_history *h, const struct past_order *newest,
         bool released = false;
         TRY(bank_history_compare(h, p, account, &d));
         /* She has objected to the mandate, whatever account it names. */
-        const bool moved =
-            d.old_iban != NULL && sepa_hold_of(p->order->return_code) != SEPA_HOLD_MANDATE;
-        if (moved || d.new_mandate) {
+        const bool ends_by_moving = sepa_hold_of(p->order->return_code) != SEPA_HOLD_MANDATE;
+        if ((ends_by_moving && d.old_iban != NULL) || d.new_mandate) {
             continue;
         }
         TRY(find_release(h, newest, p, &released));
         if (!released) {
+            past->is_certain |= !ends_by_moving || !may_have_moved(h, p, &d, account);
             add_hold(h, p, past);
         }
     }

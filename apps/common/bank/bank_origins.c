@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/common/directory/expired_bank_notes.h"
 #include "base/hex.h"
 #include "crypto/sha256.h"
 
@@ -18,7 +19,7 @@ static const char *account_digest(const struct bank_account *a)
 
 static const char *file_name(struct bank_tables *b, int32_t day)
 {
-    return arena_printf(&b->arena, "entries/%.7s.json", bank_tables_day(b, day));
+    return arena_printf(&b->arena, ORIGINS_FOLDER "%.7s.json", bank_tables_day(b, day));
 }
 
 static const char *entry_key(struct bank_tables *b, const char *contract, const char *ref)

@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "apps/common/bank/bank_floor.h"
+#include "apps/common/bank/bank_old_ids.h"
 #include "apps/common/directory/expired_bank_notes.h"
 #include "apps/formats/bank/returns.h"
 #include "base/require.h"
@@ -63,16 +63,14 @@ err bank_rejections_read(struct bank_tables *b)
         e = load(b, &file);
     }
     const json_t *stored = json_object_get(file, "orders");
-    struct retention_floors floors = {NO_DAY, NO_DAY};
-    e = failed(e) || json_object_size(stored) == 0 ? e : bank_floor_read(b, &floors);
     for (size_t i = 0; i < b->order_count && !failed(e); i++) {
         struct match_order *o = &b->orders[i];
         const json_t *row = o->state == MATCH_WITHDRAWN
                                 ? json_object_get(recorded, row_key(b, o->part, o->who))
                                 : NULL;
-        /* Before the floor, it may have taken the place, and so the id, of a deleted order. */
-        const bool may_be_hers = o->due >= floors.latest || o->state == MATCH_WITHDRAWN;
-        const json_t *noted = may_be_hers ? json_object_get(stored, o->id) : NULL;
+        bool is_hers = false;
+        e = json_object_get(stored, o->id) == NULL ? e : bank_old_ids_is_true(b, o, &is_hers);
+        const json_t *noted = is_hers ? json_object_get(stored, o->id) : NULL;
         const char *code = return_code_prefer(json_string_value(noted), json_string_value(row));
         o->rejection = code == NULL ? NULL : arena_text(&b->arena, bytes_text(code));
     }

@@ -23,8 +23,9 @@ void bank_related_warn(const struct bank_related *first, const struct sepa_holde
 
 /* What her earlier orders, here and in the related contracts, mean for a new one. */
 struct bank_stop {
-    const struct match_order *hold;        /* whose return or rejection stops it, or NULL */
-    bool held_here;                        /* by this contract */
+    const struct match_order *hold; /* whose return or rejection stops it, or NULL */
+    bool held_here;                 /* by this contract */
+    bool is_doubtful;               /* the reader cannot tell whether a new account has ended it */
     const struct match_order *unexplained; /* see bank_past */
     bool is_old;                           /* the mandate needs a recent use; only then: */
     struct mandate_life life;

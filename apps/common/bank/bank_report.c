@@ -336,15 +336,31 @@ static bool movements_agree(const struct report *u)
 
 /* Deleted bookings leave one sum, without days. All of them precede the floor, since none counts
  * before the bank's day, so that sum belongs to every balance from the floor's eve on. */
-static bool knows_balance(const struct report *u)
+static bool closes_after_floor(const struct report *u)
 {
     return (int64_t)u->last->closing_day + 1 >= u->of.match->latest_floor;
+}
+
+static bool knows_balance(const struct report *u)
+{
+    return closes_after_floor(u) && u->of.account->hides_forgotten == NULL;
 }
 
 /* By how much the bank's closing balance exceeds the ledger's; 0 if it is not known. */
 static int64_t balance_difference(const struct report *u)
 {
     return u->last->has_balances && knows_balance(u) ? u->last->closing - u->ledger_balance : 0;
+}
+
+static void warn_of_hidden_sum(const struct report *u)
+{
+    if (u->of.account->hides_forgotten != NULL && u->last->has_balances) {
+        complain(EXIT_DONE,
+                 "warning: the balances are not compared, because this profile cannot read the sum "
+                 "of the deleted bookings; add to the read policy of %s: allow \"The sum of "
+                 "forgotten bank entries is public\" on table forgotten to everybody",
+                 u->of.account->hides_forgotten);
+    }
 }
 
 static json_t *make_report(struct report *u)
@@ -375,6 +391,7 @@ static json_t *make_report(struct report *u)
         count_booking(u, &u->of.account->bookings.list[i]);
     }
     u->ledger_balance += u->of.account->unread_cents;
+    warn_of_hidden_sum(u);
     /* If all that was ever booked is the balance, other statements of these days had the rest. */
     int64_t bank = m->in_cents + m->out_cents;
     bool whole = last->has_balances && knows_balance(u) &&
@@ -488,13 +505,13 @@ static void print_sums(const struct report *u, const json_t *r)
     if (u->of.match->before_floor_cents != 0) {
         printf("%-8s %18s\n", "too old", field(json_object_get(r, "before_floor"), "net"));
     }
-    if (!knows_balance(u)) {
+    if (!closes_after_floor(u)) {
         printf("the ledger has no balance for %s: of the bookings before the retention floor %s, "
                "only the sum is retained\n",
                bank_tables_day(u->books, u->last->closing_day),
                bank_tables_day(u->books, u->of.match->latest_floor));
     }
-    if (!knows_balance(u) && u->last->closing_day < u->of.match->floor) {
+    if (!closes_after_floor(u) && u->last->closing_day < u->of.match->floor) {
         return; /* nothing was compared */
     }
     if (equal && !movements_agree(u)) {

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/bank/bank_old_ids.h"
 #include "apps/common/bank/bank_rejections.h"
 #include "apps/common/directory/expired_bank_notes.h"
 #include "apps/formats/bank/returns.h"
@@ -17,6 +18,11 @@ static err read_stored(struct bank_tables *b, struct match_order *o)
     char path[PATH_MAX];
     char code[RETURN_CODE_LENGTH + 1];
     if (o->id[0] == '\0' || !folder_find(&b->folder, file_name(b, o->id), path)) {
+        return err_ok();
+    }
+    bool is_hers = false;
+    TRY(bank_old_ids_is_true(b, o, &is_hers));
+    if (!is_hers) {
         return err_ok();
     }
     FILE *file = fopen(path, "re");

@@ -18,6 +18,7 @@
  * part as a file of its own, which the bank would execute a second time. */
 #define BANK_PART_FORMAT "%s~%04zu"
 enum {
+    BANK_AHEAD_DAYS_MAX = 366,     /* from an order to its due day */
     BANK_PARTS_MAX = 10000,        /* four digits */
     BANK_PART_ORDERS_MAX = 1000,   /* order numbers reserved for each part */
     BANK_BATCH_ORDERS_MAX = 999999 /* banks take six digits in NbOfTxs */
@@ -33,6 +34,8 @@ struct bank_tables_batch {
     int32_t due;
     int64_t made_s;
     size_t first, count; /* orders */
+    bool has_issued_ids; /* see bank_old_ids.h */
+    bool is_guessed;     /* from its name; `made_s` is then the latest possible time */
 };
 
 struct bank_settings {
@@ -71,6 +74,8 @@ struct bank_tables {
     struct match_booking *bookings;
     const char **known;
     size_t batch_count, order_count, booking_count, known_count;
+    int32_t floor; /* of retention, once it is known */
+    bool knows_floor;
     bool reads_visible;    /* see bank_visible.h */
     bool knows_all;        /* otherwise `known` has only the current ones */
     bool sifted;           /* `known` may lack names from rows that the profile may not read */

@@ -1,5 +1,6 @@
 #include "apps/common/bank/bank_visible.h"
 
+#include "apps/common/bank/bank_old_ids.h"
 #include "apps/common/bank/bank_returns.h"
 #include "base/mem.h"
 #include "input/figures.h"
@@ -30,7 +31,7 @@ static err guess_batch(struct bank_tables *b, const struct match_order *o,
                        struct bank_tables_batch *ret)
 {
     const char *name = o->batch;
-    *ret = (struct bank_tables_batch){.name = name, .due = NO_DAY};
+    *ret = (struct bank_tables_batch){.name = name, .due = NO_DAY, .is_guessed = true};
     if ((strncmp(name, "DD", 2) == 0 || strncmp(name, "CT", 2) == 0) &&
         strspn(name + 2, "0123456789") == NAME_DIGITS) {
         const char *day = arena_printf(&b->arena, "20%.2s-%.2s-%.2s", name + 2, name + 4, name + 6);
@@ -149,6 +150,9 @@ static err count_order(struct bank_tables *b, void *ctx, const json_t *key, cons
 static err identify(struct bank_tables *b, struct archive *archive, struct match_order *o)
 {
     struct counting counting = {.who = o->who};
+    if (bank_tables_batch(b, o->batch)->has_issued_ids) {
+        return err_ok();
+    }
     b->sifted = false;
     TRY(query_key(b, "bank_item", o->part, count_order, &counting));
     if (!b->sifted) {
@@ -183,8 +187,8 @@ static err read_reasons(struct bank_tables *b, struct archive *archive)
         (void)map_put(&undone, bytes_text(b->bookings[i].ref), &b->bookings[i]);
     }
     for (size_t i = 0; i < b->order_count && !failed(e); i++) {
-        e = lacks_reason(b, archive, &undone, &b->orders[i]) ? identify(b, archive, &b->orders[i])
-                                                             : err_ok();
+        struct match_order *o = &b->orders[i];
+        e = lacks_reason(b, archive, &undone, o) ? identify(b, archive, o) : err_ok();
     }
     map_done(&undone);
     TRY(e);
@@ -202,6 +206,7 @@ err bank_visible_read(struct bank_tables *b, struct archive *archive, struct ban
 {
     b->reads_visible = true;
     TRY(read_orders(b));
+    TRY(bank_old_ids_restore(b, archive));
     TRY(read_undone(b));
     TRY(read_reasons(b, archive));
     bank_history_index(b, archive, ret);

@@ -2,13 +2,14 @@
 #include "apps/common/commands.h"
 
 #include <stdio.h>
+#include <unistd.h>
 
 #include "apps/common/bank/bank_due.h"
 #include "apps/common/bank/bank_export.h"
 #include "apps/common/bank/bank_options.h"
 #include "cli/common/show.h"
 
-enum { AHEAD_DAYS_MAX = 366 };
+enum { TRANSFERRING_NAMED_MAX = 10 };
 
 const struct option BANK_EXPORT_OPTIONS[] = {
     BANK_PEOPLE_OPTIONS,
@@ -78,7 +79,7 @@ static bool take_options(const struct given *g, struct bank_export_options *x)
                              "or preview orders");
     } else if (x->batch == NULL && (due == NULL || !rules_day_parse(bytes_text(due), &x->due))) {
         complain(EXIT_USAGE, "when shall the money move? Give --due DAY, as 2026-08-17");
-    } else if (x->due > x->today + AHEAD_DAYS_MAX) {
+    } else if (x->due > x->today + BANK_AHEAD_DAYS_MAX) {
         complain(EXIT_USAGE, "--due %s: more than a year ahead", due);
     } else if (x->reprint && x->orders_only) {
         complain(EXIT_USAGE, "--reprint orders nothing; omit --orders-only");
@@ -137,7 +138,44 @@ static const char *remark_on_open(const json_t *batch)
                : "; ordered before, and on no statement yet";
 }
 
-static void print_report(const struct bank_export_report *x, bool dry)
+static bool pays_by_transfer(const json_t *left)
+{
+    const char *cause = field(left, "cause");
+    return strcmp(field(left, "way"), "collect") == 0 &&
+           (strcmp(cause, "no_iban") == 0 || strcmp(cause, "no_mandate") == 0);
+}
+
+/* Thousands of payers without a mandate would bury the few that need action. Scripts may read
+ * these lines, so only a terminal gets their sum instead. */
+static void print_left(struct bank_tables *b, const json_t *left)
+{
+    size_t count = 0;
+    int64_t sum = 0;
+    for (size_t i = 0; i < json_array_size(left); i++) {
+        const json_t *one = json_array_get(left, i);
+        int64_t cents = 0;
+        if (pays_by_transfer(one) && bank_tables_cents(json_object_get(one, "amount"), &cents)) {
+            count++;
+            sum += cents;
+        }
+    }
+    const bool sums_up = count > TRANSFERRING_NAMED_MAX && isatty(STDOUT_FILENO) == 1;
+    for (size_t i = 0; i < json_array_size(left); i++) {
+        const json_t *one = json_array_get(left, i);
+        if (!sums_up || !pays_by_transfer(one)) {
+            printf("not ordered: %s %s %s: %s\n", field(one, "who"),
+                   strcmp(field(one, "way"), "pay") == 0 ? "is owed" : "owes", field(one, "amount"),
+                   field(one, "why"));
+        }
+    }
+    if (sums_up) {
+        printf("not ordered: %zu debts over %s have no IBAN or mandate in the list, and are paid "
+               "by transfer; --json lists them\n",
+               count, bank_tables_amount(b, sum));
+    }
+}
+
+static void print_report(struct bank_tables *b, const struct bank_export_report *x, bool dry)
 {
     bool has_ordered = false;
     size_t i;
@@ -166,12 +204,7 @@ static void print_report(const struct bank_export_report *x, bool dry)
                field(one, "who"), json_object_get(one, "contract") != NULL ? " in " : "",
                field(one, "contract"));
     }
-    json_array_foreach(x->left, i, one)
-    {
-        printf("not ordered: %s %s %s: %s\n", field(one, "who"),
-               strcmp(field(one, "way"), "pay") == 0 ? "is owed" : "owes", field(one, "amount"),
-               field(one, "why"));
-    }
+    print_left(b, x->left);
     json_array_foreach(x->open, i, one)
     {
         print_batch(one, field(one, "batch"), remark_on_open(one));
@@ -218,7 +251,7 @@ int bank_export_command(const struct given *g, void (*check_amounts)(struct law 
                                  report.previous_account, "related", report.related, "copies",
                                  report.copies, "set_off", report.set_off));
     } else if (!failed(e)) {
-        print_report(&report, options.dry);
+        print_report(&tables, &report, options.dry);
     }
     /* The web UI checks them itself, in its user's language. */
     if (!failed(e) && options.batch == NULL && !options.reprint && !tables.folder.in_job) {

@@ -6,6 +6,7 @@
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_in_force.h"
 #include "apps/common/directory/registry_writer.h"
+#include "apps/common/retention/hold_events.h"
 #include "apps/formats/bank/sepa.h"
 #include "cli/common/show.h"
 
@@ -42,6 +43,21 @@ struct search {
     json_t *owners; /* of the lists so far, as keys; two parties may inherit the same one */
 };
 
+/* Reading an entry is not enough to be shown the account: a grant gives that too. */
+static err find_if_represents(struct list_in_force *list, const struct search *s, bool *ret)
+{
+    struct law registry;
+    TRY(law_load(list->stored.law->session, REGISTRY_CONTRACT, &registry));
+    json_t *arguments = json_pack("{ss ss ss}", "owner", list->stored.owner, "list_of",
+                                  list->stored.law->name, "who", s->who);
+    const err e = hold_event_try(
+        (struct hold_event){
+            .law = &registry, .signer = s->reader, .action = "dispute", .arguments = arguments},
+        ret);
+    law_done(&registry);
+    return e;
+}
+
 static err search_list(void *context, struct list_in_force *list)
 {
     struct search *s = context;
@@ -52,9 +68,14 @@ static err search_list(void *context, struct list_in_force *list)
     const bool sees_all = s->reader == NULL || strcmp(s->reader, list->line.parties[0]) == 0 ||
                           strcmp(s->reader, list->registration.checker) == 0;
     json_object_set_new(s->owners, list->stored.owner, json_true());
+    bool may_see = sees_all || s->who == NULL || strcmp(s->who, s->reader) == 0;
+    TRY(may_see ? err_ok() : find_if_represents(list, s, &may_see));
+    if (!may_see) {
+        return err_ok();
+    }
     list->stored.quick = true;
     TRY(stored_list_open(&list->stored));
-    TRY(in_force_read_entries(list, sees_all ? s->who : s->reader));
+    TRY(in_force_read_entries(list, sees_all || s->who != NULL ? s->who : s->reader));
     for (size_t i = 0; i < list->entries.count; i++) {
         const struct registry_entry *entry = list->entries.list[i];
         if (!entry->erased && (s->who != NULL || entry->status.state != ACCOUNT_PAYABLE)) {
@@ -77,7 +98,10 @@ static err search_lists(struct directory_command *c, struct search *s)
 
 static err list_waiting(struct directory_command *c)
 {
-    struct search s = {.reader = given_value(c->given, "reader"), .accounts = json_array()};
+    const char *payee = given_value(c->given, "payee");
+    TRY(payee == NULL ? err_ok() : directory_command_check_party(c, payee));
+    struct search s = {
+        .who = payee, .reader = given_value(c->given, "reader"), .accounts = json_array()};
     const err e = search_lists(c, &s);
     if (!failed(e) && c->given->json) {
         show_json_line(json_pack("{sO}", "accounts", s.accounts));
@@ -88,8 +112,8 @@ static err list_waiting(struct directory_command *c)
         for (size_t i = 0; i < json_array_size(s.accounts); i++) {
             print_account(json_array_get(s.accounts, i));
         }
-        printf("waiting or disputed accounts that this profile may see: %zu\n",
-               json_array_size(s.accounts));
+        printf("%saccounts that this profile may see: %zu\n",
+               payee == NULL ? "waiting or disputed " : "", json_array_size(s.accounts));
     }
     json_decref(s.accounts);
     return e;
@@ -102,6 +126,8 @@ static int run_waiting(const struct given *g)
 
 static const struct option WAITING_OPTIONS[] = {
     {"reader", "PARTY", "only her account, and those of lists that she owns or checks", false},
+    {"payee", "PARTY", "only this party's account, in any state; a reader may name her ward",
+     false},
     DIRECTORY_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
@@ -113,7 +139,8 @@ const struct command DIRECTORY_LIST_WAITING = {
     1,
     1,
     "List unconfirmed and disputed accounts\n\n"
-    "A list's owner and checker see all of them; a payee sees her own.",
+    "A list's owner and checker see all of them; a payee sees her own,\nand a guardian those of "
+    "her wards.",
     WAITING_OPTIONS,
     "  concordat directory list-waiting city.care\n",
     run_waiting};
@@ -195,18 +222,49 @@ static err check_iban(struct directory_command *c, const json_t *account)
 static err find_signer(struct directory_command *c, const json_t *account, const char **ret)
 {
     const struct profile *profile = &c->session.profile;
-    const char *const candidates[] = {text_of(account, "party"), text_of(account, "checker")};
+    const char *const candidates[] = {text_of(account, "party"), text_of(account, "checker"),
+                                      profile->party};
     *ret = given_value(c->given, "as");
     for (size_t i = 0; *ret == NULL && i < sizeof candidates / sizeof *candidates; i++) {
-        if (profile_key_path(profile, candidates[i]) != NULL &&
+        if (candidates[i] != NULL && profile_key_path(profile, candidates[i]) != NULL &&
             strcmp(candidates[i], text_of(account, "owner")) != 0) {
             *ret = candidates[i];
         }
     }
     return *ret != NULL ? err_ok()
                         : err_fail(&c->session.why, ERR_DENIED,
-                                   "this needs the key of the payee or of the list's checker; the "
+                                   "this needs the key of the payee or of the list's checker, or "
+                                   "--as GUARDIAN; the "
                                    "list's owner cannot do it");
+}
+
+/* Withdraws the signer's disputes in the lists of owners who have served in between. */
+static err withdraw_elsewhere(struct directory_command *c, const json_t *account,
+                              struct registry_writer *w, bool *ret_is_all)
+{
+    const json_t *disputes = json_object_get(account, "disputes");
+    const char *party = text_of(account, "party");
+    const bool checks =
+        strcmp(w->signer, text_of(account, "checker")) == 0 && strcmp(w->signer, party) != 0;
+    size_t here = 0;
+    size_t elsewhere = 0;
+    for (size_t i = 0; i < json_array_size(disputes); i++) {
+        const char *owner = text_of(json_array_get(disputes, i), "owner");
+        if (strcmp(text_of(json_array_get(disputes, i), "role"), checks ? "checker" : "payee") !=
+            0) {
+            continue;
+        }
+        if (strcmp(owner, text_of(account, "owner")) == 0) {
+            here++;
+            continue;
+        }
+        elsewhere++;
+        TRY(registry_writer_add(
+            w, "withdraw",
+            json_pack("{ss ss ss}", "owner", owner, "list_of", c->law.name, "who", party)));
+    }
+    *ret_is_all = elsewhere > 0 && here == 0;
+    return err_ok();
 }
 
 static err respond_with(struct directory_command *c, json_t *accounts, struct registry_writer *w)
@@ -221,10 +279,17 @@ static err respond_with(struct directory_command *c, json_t *accounts, struct re
     }
     TRY(find_signer(c, account, &signer));
     TRY(registry_writer_open(&c->session, signer, NULL, w));
-    TRY(registry_writer_add(w, confirms ? "confirm" : objection,
-                            json_pack("{ss ss ss ss*}", "owner", text_of(account, "owner"),
-                                      "list_of", c->law.name, "who", text_of(account, "party"),
-                                      "iban", confirms ? text_of(account, "commitment") : NULL)));
+    bool is_all = false;
+    if (confirms || given_has(c->given, "withdraw")) {
+        TRY(withdraw_elsewhere(c, account, w, &is_all));
+    }
+    if (confirms || !is_all) {
+        TRY(registry_writer_add(w, confirms ? "confirm" : objection,
+                                json_pack("{ss ss ss ss*}", "owner", text_of(account, "owner"),
+                                          "list_of", c->law.name, "who", text_of(account, "party"),
+                                          "iban",
+                                          confirms ? text_of(account, "commitment") : NULL)));
+    }
     TRY(registry_writer_flush(w));
     return find_account(c, accounts);
 }
@@ -253,7 +318,8 @@ static int run_response(const struct given *g)
     return directory_command_run(g, g->arguments[0], respond);
 }
 
-#define SIGNER_OPTION {"as", "PARTY", "signing party; default: the payee, or the checker", false}
+#define SIGNER_OPTION                                                                              \
+    {"as", "PARTY", "signing party; default: the payee, the checker or the profile's", false}
 #define LIST_OPTION {"owner", "PARTY", "whose list, if she is in several", false}
 
 static const struct option CONFIRM_OPTIONS[] = {
@@ -281,7 +347,7 @@ const struct command DIRECTORY_CONFIRM = {
     "CONTRACT PAYEE",
     2,
     2,
-    "Confirm an account, as its payee or checker\n\n"
+    "Confirm an account, as payee, guardian or checker\n\n"
     "Fails unless --iban is the signed account. That needs the list's folder or --proof.\n"
     "It also ends your own dispute.",
     CONFIRM_OPTIONS,
@@ -293,7 +359,7 @@ const struct command DIRECTORY_DISPUTE = {
     "CONTRACT PAYEE",
     2,
     2,
-    "Stop payments to an account, as its payee or checker\n\n"
+    "Stop payments to an account, as payee, guardian or checker\n\n"
     "The dispute outlasts changes to the list, until you confirm or withdraw.",
     DISPUTE_OPTIONS,
     "  concordat directory dispute city.care els\n",

@@ -97,8 +97,8 @@ static void report(const struct directory_command *c, const struct editing *x)
     list_changes_print(e->changes);
     shared_accounts_warn(e->shared);
     printf("%s: %s\n", e->party, outcome_text(c, x));
-    if (registered && json_is_true(json_object_get(json_array_get(e->changes, 0), "account"))) {
-        printf("New bank details wait for confirmation: see `concordat directory show %s %s`.\n",
+    if (registered && list_changes_waiting(e->changes) != NULL) {
+        printf("%s: see `concordat directory show %s %s`.\n", list_changes_waiting(e->changes),
                c->law.name, e->party);
     }
 }

@@ -185,7 +185,7 @@ void expired_entries_done(struct expired_entries *e)
 /* ---- reasons ---- */
 
 /* An order's id is that of its batch, "-" and a number. */
-static bool has_expired(const char *order, const json_t *batches)
+static bool has_expired(const char *order, const void *batches)
 {
     const char *number = strrchr(order, '-');
     return number != NULL && json_object_getn(batches, order, (size_t)(number - order)) == NULL;
@@ -220,16 +220,19 @@ static err delete_rejections(struct folder *folder, const json_t *batches, struc
     return e;
 }
 
-static err delete_returns(struct folder *folder, const json_t *batches, struct errtext *reterr)
+typedef bool expiry_test(const char *name, const void *context);
+
+static err delete_files(struct folder *folder, const char *subfolder, expiry_test *is_expired,
+                        const void *context, struct errtext *reterr)
 {
-    char path[PATH_MAX + sizeof RETURNS_FOLDER + 1];
+    char path[PATH_MAX + NAME_MAX];
     struct dirent **files = NULL;
-    snprintf(path, sizeof path, "%s/" RETURNS_FOLDER, folder->path);
+    snprintf(path, sizeof path, "%s/%s", folder->path, subfolder);
     const int count = scandir(path, &files, NULL, alphasort);
     err e = err_ok();
     for (int i = 0; i < count; i++) {
-        snprintf(path, sizeof path, RETURNS_FOLDER "%s", files[i]->d_name);
-        if (!failed(e) && folder_name_valid(path) && has_expired(files[i]->d_name, batches)) {
+        snprintf(path, sizeof path, "%s%s", subfolder, files[i]->d_name);
+        if (!failed(e) && folder_name_valid(path) && is_expired(files[i]->d_name, context)) {
             e = folder_remove(folder, path, reterr);
         }
         free(files[i]);
@@ -242,5 +245,20 @@ err expired_reasons_delete(struct folder *folder, const json_t *batches, struct 
 {
     require(folder->locked);
     TRY(delete_rejections(folder, batches, reterr));
-    return delete_returns(folder, batches, reterr);
+    return delete_files(folder, RETURNS_FOLDER, has_expired, batches, reterr);
+}
+
+/* ---- accounts of bookings ---- */
+
+static bool is_earlier_month(const char *name, const void *floor)
+{
+    return strlen(name) == strlen("YYYY-MM.json") && strncmp(name, floor, strlen("YYYY-MM")) < 0;
+}
+
+err expired_origins_delete(struct folder *folder, int32_t floor, struct errtext *reterr)
+{
+    char day[CIVIL_DATE_TEXT_MAX];
+    require(folder->locked);
+    civil_day_print(floor, day);
+    return delete_files(folder, ORIGINS_FOLDER, is_earlier_month, day, reterr);
 }

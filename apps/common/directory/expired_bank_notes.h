@@ -1,6 +1,6 @@
 /* Expires what the bank commands note in a contract's folder (docs/reference/bank.md): entries that
- * were never booked, and the reasons why orders failed. Reasons of failures are in the session's
- * `why`. */
+ * were never booked, the reasons why orders failed, and the accounts of bookings. Reasons of
+ * failures are in the session's `why`. */
 #ifndef APPS_COMMON_DIRECTORY_EXPIRED_BANK_NOTES_H
 #define APPS_COMMON_DIRECTORY_EXPIRED_BANK_NOTES_H
 
@@ -11,6 +11,7 @@
 
 #define REJECTIONS_FILE "bank-rejections.json"
 #define RETURNS_FOLDER "returns/"
+#define ORIGINS_FOLDER "entries/" /* a file YYYY-MM.json for each month */
 
 struct expired_entries {
     struct law *law;
@@ -42,6 +43,11 @@ void expired_entries_done(struct expired_entries *e);
 /* Deletes the reasons of rejections and returns whose batch is not in the set. The folder is locked
  * since before the set was read. CORRUPT, IO. */
 err expired_reasons_delete(struct folder *folder, const json_t *batches,
+                           struct errtext *reterr) ERR_MUST_USE;
+
+/* Deletes the accounts of the bookings of the months that end before the floor. They name no
+ * person, so no hold keeps them. The folder is locked. IO. */
+err expired_origins_delete(struct folder *folder, int32_t floor,
                            struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -8,6 +8,7 @@
 
 #include "apps/common/directory/list_changes.h"
 #include "apps/common/directory/lost_change.h"
+#include "apps/common/directory/returning_owner.h"
 #include "base/mem.h"
 #include "base/name.h"
 #include "cli/common/command.h"
@@ -182,22 +183,6 @@ static void load_unregistered(struct loading *l)
 
 /* ---- registered lists ---- */
 
-/* An owner who returns to office must not pay from the list of her earlier term. */
-static err check_interim(const struct loading *l)
-{
-    const struct registration *r = &l->list.registration;
-    struct stat own;
-    struct stat interim;
-    if (stat_stored(l->request->folder, r->interim, &interim) &&
-        stat_stored(l->request->folder, r->owner, &own) && interim.st_mtime > own.st_mtime) {
-        return err_fail(l->why, ERR_CONFLICT,
-                        "%s has kept the people list since %s last stored it; store the current "
-                        "one with `concordat directory store`",
-                        r->interim, r->owner);
-    }
-    return err_ok();
-}
-
 static err read_entries(struct loading *l)
 {
     const struct issuer_list_request *r = l->request;
@@ -213,7 +198,7 @@ static err read_entries(struct loading *l)
         TRY(in_force_read_entries(&l->list, r->issuer));
         return in_force_read_entries(&l->list, registration->owner);
     }
-    TRY(check_interim(l));
+    TRY(returning_owner_check(&l->list));
     if (registration->loading) {
         return err_fail(l->why, ERR_CONFLICT,
                         "the people list of %s is only partly signed; store it again",
@@ -405,6 +390,8 @@ static err load(struct loading *l)
         TRY(opened);
         TRY(load_registered(l));
     } else {
+        const bool issues = !l->is_external && r->only == NULL && has_history(l);
+        TRY(issues ? returning_owner_check(&l->list) : err_ok());
         load_unregistered(l);
     }
     if (l->findings.fault_count > 0) {

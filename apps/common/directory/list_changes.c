@@ -48,20 +48,35 @@ static enum rank rank_of(const struct person *before, const struct person *after
                                                                          : RANK_OTHER;
 }
 
+static bool loses_only_mandate(const struct person *before, const struct person *after)
+{
+    if (!has_account(before) || !has_account(after) || before->cells[PEOPLE_MANDATE][0] == '\0' ||
+        after->cells[PEOPLE_MANDATE][0] != '\0') {
+        return false;
+    }
+    struct person with_mandate = *after;
+    with_mandate.cells[PEOPLE_MANDATE] = before->cells[PEOPLE_MANDATE];
+    with_mandate.cells[PEOPLE_SIGNED] = before->cells[PEOPLE_SIGNED];
+    return committed_account_equal(before, &with_mandate);
+}
+
 json_t *list_changes_item(const struct person *before, const struct person *after)
 {
     const struct person *p = after != NULL ? after : before;
     const char *kind = after == NULL ? "removed" : "changed";
     require(p != NULL);
-    return json_pack("{ss so ss sb so}", "party", p->cells[PEOPLE_PARTY], "name",
+    return json_pack("{ss so ss sb so* so}", "party", p->cells[PEOPLE_PARTY], "name",
                      show_text(bytes_text(p->cells[PEOPLE_NAME])), "kind",
                      before == NULL ? "added" : kind, "account",
-                     rank_of(before, after) != RANK_OTHER, "fields", changed_fields(before, after));
+                     rank_of(before, after) != RANK_OTHER, "mandate_removed",
+                     loses_only_mandate(before, after) ? json_true() : NULL, "fields",
+                     changed_fields(before, after));
 }
 
 void list_changes_mark_lost(json_t *item, bool changes_account)
 {
     json_object_set_new(item, "lost", json_true());
+    json_object_del(item, "mandate_removed");
     json_object_set_new(item, "account", json_boolean(changes_account));
 }
 
@@ -140,6 +155,24 @@ static const char *text_of(const json_t *object, const char *key)
     return json_string_value(json_object_get(object, key));
 }
 
+static bool has_new_account(const json_t *item)
+{
+    return json_is_true(json_object_get(item, "account")) &&
+           json_object_get(item, "mandate_removed") == NULL;
+}
+
+const char *list_changes_waiting(const json_t *items)
+{
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        if (has_new_account(json_array_get(items, i))) {
+            return "New bank details wait for confirmation";
+        }
+    }
+    return json_is_true(json_object_get(json_array_get(items, 0), "account"))
+               ? "Without a mandate, direct debits end at once; transfers wait for confirmation"
+               : NULL;
+}
+
 void list_changes_print(const json_t *items)
 {
     for (size_t i = 0; i < json_array_size(items); i++) {
@@ -147,7 +180,8 @@ void list_changes_print(const json_t *items)
         const json_t *fields = json_object_get(item, "fields");
         const bool account = json_is_true(json_object_get(item, "account"));
         printf("%s %s ", text_of(item, "kind"), text_of(item, "party"));
-        print_quoted(item, "name", account ? ": new bank details\n" : "\n");
+        const char *other = account ? ": mandate removed\n" : "\n";
+        print_quoted(item, "name", has_new_account(item) ? ": new bank details\n" : other);
         if (json_is_true(json_object_get(item, "lost"))) {
             puts(
                 "  compared with her last known row; this discards a change made after the backup");

@@ -11,7 +11,7 @@ enum { LIST_CHANGES_SHOWN_MAX = 10000 }; /* a job's response holds them; the cou
 struct list_changes {
     size_t added, changed, removed;
     size_t accounts_before, accounts_lost;
-    /* Owned. [{party, name, kind, account, lost?, fields: [{field, old, new}]}], changed accounts
+    /* Owned. [{party, name, kind, account, mandate_removed?, lost?, fields: [{field, old, new}]}], changed accounts
      * first. Empty if there was nobody before. */
     json_t *items;
 };
@@ -28,6 +28,9 @@ json_t *list_changes_item(const struct person *before, const struct person *afte
 void list_changes_mark_lost(json_t *item, bool changes_account);
 
 void list_changes_print(const json_t *items);
+
+/* The sentence on what these changes make wait in a registered list, or NULL. */
+const char *list_changes_waiting(const json_t *items);
 
 /* A new array: [{iban, parties}]. */
 json_t *shared_accounts_find(const struct people *people);

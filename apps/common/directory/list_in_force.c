@@ -4,6 +4,7 @@
 
 #include "apps/common/directory/kept_entries.h"
 #include "apps/common/directory/planned_accounts.h"
+#include "apps/common/directory/returning_owner.h"
 #include "apps/common/people/counterparties.h"
 #include "cli/common/show.h"
 
@@ -46,7 +47,7 @@ err in_force_check_own(const struct list_in_force *list)
                ? err_fail(&list->stored.law->session->why, ERR_DENIED,
                           "the list is still that of %s; first store it as yours",
                           list->stored.owner)
-               : err_ok();
+               : returning_owner_check(list);
 }
 
 err in_force_read_entries(struct list_in_force *list, const char *who)
@@ -186,6 +187,10 @@ json_t *in_force_account(const struct list_in_force *list, const struct registry
         json_object_set_new(account, "payable", json_string(day));
         json_object_set_new(account, "payable_at",
                             show_time_json((uint64_t)entry->status.payable_s * NS_PER_S));
+    }
+    json_t *objections = json_object_get(list->entries.objections, entry->party);
+    if (objections != NULL) {
+        json_object_set(account, "disputes", objections);
     }
     set_value(account, "name", row, PEOPLE_NAME);
     set_value(account, "holder", row, PEOPLE_HOLDER);

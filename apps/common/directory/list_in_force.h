@@ -24,7 +24,7 @@ void in_force_done(struct list_in_force *list);
 
 bool in_force_is_inherited(const struct list_in_force *list);
 
-/* DENIED if it is inherited. */
+/* DENIED if it is inherited; CONFLICT if it is of her earlier term (returning_owner.h). */
 err in_force_check_own(const struct list_in_force *list) ERR_MUST_USE;
 
 /* Reads one person's entry, or all if `who` is NULL. Does nothing for an unregistered list. */

@@ -7,6 +7,7 @@
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/directory/list_adoption.h"
 #include "apps/common/directory/lost_change.h"
+#include "apps/common/directory/returning_owner.h"
 #include "apps/common/people/contacts.h"
 #include "apps/common/people/people_merge.h"
 #include "apps/formats/bank/sepa.h"
@@ -344,6 +345,7 @@ static err compare(struct list_store *s, struct people *before, json_t *missing)
     if (s->findings.fault_count > 0) {
         return err_ok();
     }
+    TRY(returning_owner_find_reverted(&s->list, before, &s->people, s->reverted, &s->findings));
     TRY(check_lost_rows(s, before->count));
     return check_losses(s, before->count);
 }
@@ -637,10 +639,9 @@ void list_store_print(const struct list_store *store)
                  store->request.owner, store->request.law->name);
     }
     if (store->list.registration.registered && !store->list.registration.loading &&
-        json_is_true(json_object_get(json_array_get(c->items, 0), "account"))) {
-        printf(
-            "New bank details wait for confirmation: see `concordat directory list-waiting %s`.\n",
-            store->request.law->name);
+        list_changes_waiting(c->items) != NULL) {
+        printf("%s: see `concordat directory list-waiting %s`.\n", list_changes_waiting(c->items),
+               store->request.law->name);
     }
 }
 

@@ -3,6 +3,7 @@
 #include <time.h>
 
 #include "apps/common/directory/registry.h"
+#include "apps/common/retention/hold_events.h"
 #include "cli/common/command.h"
 #include "clients/core/rows.h"
 #include "proto/service.h"
@@ -71,6 +72,23 @@ err open_amounts_check(const struct law *law, const char *party)
     struct rows rows;
     TRY(rows_for_each(s, &scan, false, &rows));
     return failed(search.found) ? err_fail(&s->why, ERR_CONFLICT, "%s", order.text) : err_ok();
+}
+
+static err warn_of_balance(void *context, struct law *law)
+{
+    const char *const *party = (const char *const *)context;
+    const err e = open_amounts_check_balances(law, *party);
+    if (err_is(e, ERR_CONFLICT)) {
+        complain(EXIT_DONE, "warning: in %s, %s; settle it before a pruning deletes %s for good",
+                 law->name, law->session->why.text, *party);
+        return err_ok();
+    }
+    return e;
+}
+
+err open_amounts_warn_of_balances(struct session *s, const char *party)
+{
+    return hold_each_contract(s, (void *)&party, warn_of_balance);
 }
 
 struct meter_search {

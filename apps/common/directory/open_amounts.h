@@ -11,6 +11,9 @@ err open_amounts_check(const struct law *law, const char *party) ERR_MUST_USE;
 /* The same for her accounts alone. */
 err open_amounts_check_balances(const struct law *law, const char *party) ERR_MUST_USE;
 
+/* Warns of each contract in which the profile sees such a balance. Resets the session's arena. */
+err open_amounts_warn_of_balances(struct session *s, const char *party) ERR_MUST_USE;
+
 /* Warns if she has a meter in an energy community whose last day has not passed. */
 err open_amounts_warn_if_admitted(const struct law *law, const char *party, bool *ret) ERR_MUST_USE;
 

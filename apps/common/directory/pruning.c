@@ -86,6 +86,7 @@ static err open_directory(struct pruning *p)
         return err_fail(why, ERR_CONFLICT, "the list is still that of %s; first store it as yours",
                         p->list.stored.owner);
     }
+    TRY(in_force_check_own(&p->list));
     const struct archive_request request = {.law = r->law,
                                             .folder = r->folder,
                                             .issuer = r->owner,
@@ -366,6 +367,7 @@ err pruning_delete(struct pruning *p)
     }
     TRY(sent_prune(&p->archive));
     TRY(expired_entries_delete(&p->entries));
+    TRY(expired_origins_delete(r->folder, r->floor, &r->law->session->why));
     TRY(reads_all_orders(p) ? expired_reasons_delete(r->folder, p->texts, &r->law->session->why)
                             : err_ok());
     return json_array_size(p->people) == 0 ? err_ok()

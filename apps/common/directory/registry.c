@@ -5,6 +5,7 @@
 
 #include "base/hex.h"
 #include "base/mem.h"
+#include "base/require.h"
 #include "clients/core/rows.h"
 #include "crypto/random.h"
 #include "proto/service.h"
@@ -22,6 +23,7 @@ err succession_find(struct law *law, const char *party, struct succession *ret)
         snprintf(ret->parties[i + 1], PARTY_SIZE, "%.*s", (int)name.size, (const char *)name.data);
     }
     ret->count = earlier.count + 1;
+    ret->term = office_term_find(law, party);
     return err_ok();
 }
 
@@ -97,23 +99,37 @@ static err read_registration(const struct law *law, const char *owner, struct re
     return lacks_contract(law->session, e) ? err_ok() : e;
 }
 
+static void add_party(struct succession *list, const char *party)
+{
+    require(list->count <= LAW_VERSIONS_MAX);
+    snprintf(list->parties[list->count++], PARTY_SIZE, "%s", party);
+}
+
 err registration_find(struct law *law, const struct succession *line, struct registration *ret)
 {
-    struct registration earlier = {0};
     size_t at = 0;
     do {
         TRY(read_registration(law, line->parties[at++], ret));
     } while (!ret->registered && at < line->count);
-    while (!earlier.registered && at < line->count) {
-        TRY(read_registration(law, line->parties[at++], &earlier));
-    }
-    if (!earlier.registered || strcmp(ret->predecessor, earlier.owner) == 0) {
-        return err_ok();
-    }
-    if (earlier.opened_s <= ret->opened_s) {
-        ret->irregular = true;
-    } else {
-        memcpy(ret->interim, earlier.owner, PARTY_SIZE);
+
+    /* A list has the disputes of its predecessor's as of its opening, but none made there later. */
+    struct succession inherited = {0};
+    const bool is_resumed =
+        at == 1 && line->term.has_returned && registry_day(law, ret->opened_s) < line->term.since;
+    add_party(&inherited, is_resumed ? "" : ret->predecessor);
+    for (bool is_next = true; at < line->count; at++) {
+        struct registration other;
+        TRY(read_registration(law, line->parties[at], &other));
+        if (!other.registered) {
+            continue;
+        }
+        ret->irregular |= is_next && other.opened_s <= ret->opened_s &&
+                          strcmp(ret->predecessor, other.owner) != 0;
+        is_next = false;
+        if (!succession_has(&inherited, other.owner)) {
+            add_party(&ret->interim, other.owner);
+        }
+        add_party(&inherited, other.predecessor);
     }
     return err_ok();
 }
@@ -188,6 +204,46 @@ static void add_entry(struct registry_entries *entries, struct table_row *row,
     (void)map_put(&entries->by_party, bytes_text(entry->party), entry);
 }
 
+static err read_objections(const struct law *law, const char *owner, const char *who,
+                           struct registry_entries *entries)
+{
+    const struct bytes keys[] = {bytes_text(owner), bytes_text(law->name), session_text(who)};
+    const struct rows_query query = query_of("objection", keys, LIST_KEYS + (who != NULL));
+    struct rows rows;
+    rows_open(&rows, law->session, &query);
+    while (rows_next(&rows)) {
+        const char *party = json_string_value(json_array_get(rows.row.keys, LIST_KEYS));
+        const char *role = json_string_value(json_array_get(rows.row.keys, LIST_KEYS + 1));
+        struct registry_entry *entry = map_get(&entries->by_party, session_text(party));
+        if (entry == NULL || role == NULL) {
+            continue;
+        }
+        entry->status.state = ACCOUNT_DISPUTED;
+        if (json_object_get(entries->objections, party) == NULL) {
+            json_object_set_new(entries->objections, party, json_array());
+        }
+        json_array_append_new(json_object_get(entries->objections, party),
+                              json_pack("{ss ss}", "owner", owner, "role", role));
+    }
+    return rows_close(&rows);
+}
+
+static err add_interim_disputes(const struct law *law, const struct registration *r,
+                                const char *who, struct registry_entries *entries)
+{
+    if (r->interim.count == 0) {
+        return err_ok();
+    }
+    if (entries->objections == NULL || who == NULL) {
+        json_decref(entries->objections);
+        entries->objections = json_object();
+    }
+    for (size_t i = 0; i < r->interim.count; i++) {
+        TRY(read_objections(law, r->interim.parties[i], who, entries));
+    }
+    return read_objections(law, r->owner, who, entries);
+}
+
 err registry_entries_read(struct law *law, const struct registration *r, const char *who,
                           struct registry_entries *entries)
 {
@@ -204,7 +260,8 @@ err registry_entries_read(struct law *law, const struct registration *r, const c
         add_entry(entries, &rows.row, read_status(law, r, &rows, now_ns));
     }
     entries->partial |= rows.partial || rows.time_ns == 0;
-    return rows_close(&rows);
+    TRY(rows_close(&rows));
+    return add_interim_disputes(law, r, who, entries);
 }
 
 const struct registry_entry *registry_entries_find(const struct registry_entries *entries,
@@ -227,5 +284,6 @@ void registry_entries_done(struct registry_entries *entries)
     }
     free((void *)entries->list);
     map_done(&entries->by_party);
+    json_decref(entries->objections);
     *entries = (struct registry_entries){0};
 }

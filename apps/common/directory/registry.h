@@ -4,6 +4,7 @@
 #define APPS_COMMON_DIRECTORY_REGISTRY_H
 
 #include "apps/common/directory/commitment.h"
+#include "apps/common/directory/office_term.h"
 #include "base/limits.h"
 #include "clients/core/contract_fetch.h"
 
@@ -15,6 +16,7 @@ enum { PARTY_SIZE = NAME_BYTES_MAX + 1 };
 struct succession {
     char parties[LAW_VERSIONS_MAX + 1][PARTY_SIZE];
     size_t count;
+    struct office_term term; /* of the first */
 };
 
 err succession_find(struct law *law, const char *party, struct succession *ret) ERR_MUST_USE;
@@ -26,7 +28,9 @@ struct registration {
     int64_t opened_s;
     bool loading;   /* the first load is unfinished */
     bool irregular; /* it ignores a predecessor's list, so its exemption and checker do not count */
-    char interim[PARTY_SIZE]; /* who registered a list between the owner's two terms of office */
+    /* The owners of other lists whose disputes count, because this one has not inherited them: as
+     * when its owner returns to office, and continues the list of her earlier term. */
+    struct succession interim;
 };
 
 /* That of the first in the succession who has one. A ledger without the contract has none. */
@@ -64,6 +68,7 @@ struct registry_entries {
     size_t count, capacity;
     bool partial; /* the node may have hidden some */
     struct map by_party;
+    json_t *objections; /* {party: [{owner, role}]}, in all lists; NULL without an `interim` */
 };
 
 /* Adds the entries that the profile may read: all, or only that of `who`. */

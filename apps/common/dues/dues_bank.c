@@ -111,6 +111,10 @@ static err check_history(struct dues *d, const struct sepa_holder *account,
     struct bank_stop stop;
     TRY(read_history(d));
     TRY(bank_related_find_stop(&d->history, d->related, account, batch, &stop));
+    if (stop.is_doubtful) {
+        means->method = PAYMENT_UNKNOWN;
+        return err_ok();
+    }
     if (stop.hold != NULL || stop.lapsed) {
         means->reason = stop.hold != NULL ? PAYMENT_RETURNED : PAYMENT_LAPSED;
         return err_ok();

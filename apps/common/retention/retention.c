@@ -140,14 +140,21 @@ static void on_forgotten(void *cents, struct table_row *row)
     *(int64_t *)cents += field_money(row, "received");
 }
 
-err retention_add_forgotten(const struct law *law, int64_t *cents)
+err retention_add_forgotten(const struct law *law, int64_t *cents, bool *ret_is_hidden)
 {
     const struct table_scan scan = {law->programs[0], "forgotten",  NULL,
                                     ROWS_OPTIONAL,    on_forgotten, cents};
     struct rows rows;
-    return retention_is_supported(law->programs[0])
-               ? rows_for_each(law->session, &scan, false, &rows)
-               : err_ok();
+    *ret_is_hidden = false;
+    if (!retention_is_supported(law->programs[0]) ||
+        !program_has_field(law->programs[0], "forgotten", "received")) {
+        return err_ok();
+    }
+    TRY(rows_for_each(law->session, &scan, false, &rows));
+    struct retention_floors floors = {NO_DAY, NO_DAY};
+    TRY(is_hidden(&rows) ? retention_read_floors(law, NULL, &floors) : err_ok());
+    *ret_is_hidden = floors.latest != NO_DAY;
+    return err_ok();
 }
 
 static void on_hold(void *held, struct table_row *row)

@@ -37,8 +37,10 @@ struct retention_floors {
 err retention_read_floors(const struct law *law, const char *kind,
                           struct retention_floors *ret) ERR_MUST_USE;
 
-/* Adds the sum of the forgotten bank entries, if the profile reads it. */
-err retention_add_forgotten(const struct law *law, int64_t *cents) ERR_MUST_USE;
+/* Adds the sum of the forgotten bank entries. *ret_is_hidden: there may be some, and the profile
+ * does not read it. */
+err retention_add_forgotten(const struct law *law, int64_t *cents,
+                            bool *ret_is_hidden) ERR_MUST_USE;
 
 /* The public row `hold_count` of a contract or a register. */
 struct hold_count {

@@ -5,5 +5,6 @@ scripts += {
   'bank_dates': [files('bank_dates.py'), []],
   'bank_issued': [files('bank_issued.py'), []],
   'bank_registered': [files('bank_registered.py'), []],
+  'bank_years': [files('bank_years.py'), []],
   'own_contract': [files('own_contract.py'), []],
 }

@@ -1,4 +1,5 @@
 scripts += {
+  'directory_answers': [files('directory_answers.py'), []],
   'directory_backup': [files('directory_backup.py'), []],
   'directory_edits': [files('directory_edits.py'), []],
   'directory_lists': [files('directory_lists.py'), []],

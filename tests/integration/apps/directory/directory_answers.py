@@ -1,0 +1,140 @@
+"""Who answers for a changed account: a guardian, and payees of an owner who returns to office."""
+import datetime
+import os
+import re
+import shutil
+from pathlib import Path
+from typing import Any
+
+import harness
+import play_bank
+from bank_desk import OWN, SOLAR
+from directory_office import MEMBERS, Office
+from harness import check, equal
+from wall_clock import Clock
+
+SUCCESSOR, GUARDIAN, COURT, DAYS_AGO = "next.organiser", "aunt", "enedis", 30
+
+
+class Terms:
+    """Hands the organiser's role over every other day, from a month ago on."""
+
+    def __init__(self, office: Office, clock: Clock) -> None:
+        self.office, self.clock, self.count = office, clock, 0
+
+    def hand_over(self, party: str) -> None:
+        office = self.office
+        self.count += 1
+        days = 2 * self.count - DAYS_AGO
+        now = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days)
+        text = Path(harness.ROOT, "contracts", "solar.rules").read_text("utf-8")
+        text = re.sub(r"version (\d+) effective \S+ replaces \d+", lambda m:
+                      f"version {int(m[1]) + self.count} effective {now.date()} "
+                      f"replaces {int(m[1]) + self.count - 1}", text)
+        rules = Path(office.desk.path("next.rules"))
+        rules.write_text(text.replace(f'"{OWN}"', f'"{party}"'), "utf-8")
+        office.bench.run("contract", "deploy", str(rules))
+        office.owner = party
+        self.clock.go(days)
+        office.bench.wait_for_time(f"{now:%Y-%m-%dT%H:%M}", SOLAR, party, office.profiles[party])
+
+
+def deploy(bench: Any, template: str, settings: str) -> None:
+    path = Path(bench.folder, template)
+    path.with_suffix(".yaml").write_text(f"name: registry.{template}\n{settings}\n")
+    bench.run("contract", "new", template, "--settings", f"{path}.yaml", "--out", f"{path}.rules")
+    bench.run("contract", "deploy", f"{path}.rules")
+
+
+def unregistered_list(office: Office, terms: Terms) -> None:
+    office.store()
+    first_term = office.variant(office.file.read_bytes())
+    terms.hand_over(SUCCESSOR)
+    _, new = office.move_account("roof", 1)
+    office.store()
+    terms.hand_over(OWN)
+    check(f"{SUCCESSOR} has kept" in office.export("--dry-run", code=1).stderr,
+          "back in office, she does not pay from the file of her first term")
+    office.run("directory", "edit", SOLAR, "home", "--set=city=Millau", code=1)
+    check("changed the account of roof" in office.refusal(first_term, code=1),
+          "nor does storing that file again bring the replaced account back")
+    office.store()
+    equal(office.paid()["roof"], new, "her successor's list does")
+
+
+def guardian(office: Office) -> None:
+    bench, today = office.bench, datetime.date.today()
+    until = today + datetime.timedelta(30)
+    office.store("--register")
+    _, new = office.move_account("bakery", 2)
+    office.store()
+
+    def shown(ward: str, by: str = GUARDIAN) -> list[str]:
+        report = office.json("directory", "list-waiting", SOLAR, "--reader", GUARDIAN,
+                             "--payee", ward, by=by)
+        return [account["iban"] for account in report["accounts"]]
+
+    equal(shown("bakery"), [], "a stranger sees no account")
+    now = bench.json("submit", SOLAR, "bank_withdraw", "--as", OWN, "--arg=batch=none",
+                     "--arg=who=none", code=1)["time"]
+    since = datetime.date.fromisoformat(now[:10])
+    period = ["--as", COURT, "--arg=type=curator", f"--arg=since={since}", f"--arg=until={until}"]
+    bench.run("submit", "registry.mandates", "entitle", *period, f"--arg=who={COURT}")
+    bench.run("submit", "registry.mandates", "attest", *period, "--arg=id=G", "--arg=holder=bakery",
+              f"--arg=agent={GUARDIAN}", "--arg=scope=approve", "--arg=may_pass_on=false",
+              f"--arg=evidence={'00' * 32}")
+    equal((shown("bakery"), shown("roof"), shown(OWN)), ([new], [], []),
+          "a guardian sees her ward's account, and no other whose entry she may read")
+    equal(office.json("directory", "dispute", SOLAR, "bakery", by=GUARDIAN)["state"], "disputed",
+          "she disputes it")
+    office.run("directory", "confirm", SOLAR, "bakery", "--iban", new, by=GUARDIAN)
+    equal(office.paid()["bakery"], new, "and her confirmation releases it")
+
+
+def registered_list(office: Office, terms: Terms) -> None:
+    def dispute(*options: str) -> str:
+        return str(office.json("directory", "dispute", SOLAR, "roof", *options, by="roof")["state"])
+
+    for successor, returning in (SUCCESSOR, OWN), (OWN, SUCCESSOR):
+        if office.owner != successor:
+            terms.hand_over(successor)
+            office.store()
+        dispute()
+        terms.hand_over(returning)
+        office.store()
+        equal(set(MEMBERS) - set(office.paid()), {"roof"},
+              f"a dispute made under {successor} counts when {returning} returns")
+        equal(dispute("--withdraw"), "payable", "until its author withdraws it")
+        check("roof" in office.paid(), "she is then paid")
+
+
+def unnamed_folder(office: Office) -> None:
+    """As release 0.4 leaves the folder of a ledger that has issued nothing."""
+    office.stored.with_name(".ledger").unlink()
+    shutil.rmtree(office.stored.parent / "issued", ignore_errors=True)
+    for path in office.stored.parent.glob("*.db"):
+        path.unlink()
+    said = office.bench.run("directory", "verify", SOLAR, code=1).stderr
+    check("may be another ledger's" in said, "verify doubts a folder that names no ledger")
+
+
+def main(bench: Any, _args: object) -> None:
+    clock = Clock(bench.build, bench.folder)
+    clock.go(-DAYS_AGO)
+    bench.up(3, 3000, options=["--zone=UTC"])
+    os.makedirs(bench.lab.path("directory"), exist_ok=True)
+    deploy(bench, "mandates", f"zone: UTC\nparties: {{council: {COURT}, court: {COURT}}}")
+    deploy(bench, "directory", "uses: {registry.mandates: registry.mandates}")
+    office = Office(bench)
+    office.enrol("roof", GUARDIAN, SUCCESSOR)
+    office.edit("bakery,H", f"{SUCCESSOR},Next,{play_bank.iban('FR', 9)},,,{play_bank.CREDITOR}"
+                "\r\nbakery,H")
+    terms = Terms(office, clock)
+    unregistered_list(office, terms)
+    guardian(office)
+    registered_list(office, terms)
+    unnamed_folder(office)
+
+
+if __name__ == "__main__":
+    harness.main(main)
