@@ -11,8 +11,8 @@ enum { LIST_CHANGES_SHOWN_MAX = 10000 }; /* a job's response holds them; the cou
 struct list_changes {
     size_t added, changed, removed;
     size_t accounts_before, accounts_lost;
-    /* Owned. [{party, name, kind, account, mandate_removed?, lost?, fields: [{field, old, new}]}], changed accounts
-     * first. Empty if there was nobody before. */
+    /* Owned. [{party, name, kind, account, mandate_removed?, lost?, fields: [{field, old, new}]}],
+     * changed accounts first. Empty if there was nobody before. */
     json_t *items;
 };
 

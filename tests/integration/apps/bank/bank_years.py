@@ -1,4 +1,4 @@
-"""A club's own contract over two years: batches that lose orders, and reports with a part missing."""
+"""A club's own contract over two years: batches that lose orders, and incomplete reports."""
 import datetime
 import json
 import os
