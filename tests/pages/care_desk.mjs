@@ -242,7 +242,7 @@ async function estate(first, second) {
   await first.sees("care.obstacle.own_entry");
   await first.sees("care.list.none");
   await confirmList(second, "12-list", 120);
-  assert.equal(await owed(), "240.00 EUR");
+  assert.equal(await owed(), "180.00 EUR");
   stage.ok("an estate's last month is confirmed as a list, but not by who entered it");
 }
 
@@ -262,7 +262,7 @@ async function recalculation(first, second) {
   await expect(rowWith(first, PEOPLE[PIET], first.t("care:choice.cause.agreement"))).toContainText(euros(first, 108));
   await expect(rowWith(first, PEOPLE[ANNA], first.t("care:choice.cause.review"))).toContainText(euros(first, 60));
   await propose(first, "14-recalculate");
-  assert.equal(await owed(), "240.00 EUR");
+  assert.equal(await owed(), "180.00 EUR");
 
   await second.go("#/care/list");
   await second.control("care.list.confirm").waitFor();
@@ -272,7 +272,7 @@ async function recalculation(first, second) {
   await second.press("care.list.reload");
   await second.sees("care.obstacle.stale");
   await look(second, "15-stale");
-  assert.equal(await owed(), "240.00 EUR");
+  assert.equal(await owed(), "180.00 EUR");
   stage.ok("a list whose facts change while it is shown is not booked");
 
   await propose(first);
