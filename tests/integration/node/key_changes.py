@@ -109,7 +109,7 @@ def expiry(town):
         check(("in the past" if wrong[:4] == "2020" else "give days") in done.stderr,
               f"--expires {wrong} is refused")
     for days, warns in ("90d", False), ("16000d", True):
-        done = town.bench.run("party", "invite", "far", "--as", "ville.officer", "--expires", days)
+        done = town.bench.run("party", "invite", "noa", "--as", "ville.officer", "--expires", days)
         equal("can sign up until" in done.stderr, warns, f"--expires {days} warns: {warns}")
 
 
