@@ -5,9 +5,9 @@
 
 #include "apps/energy/billing/seller.h"
 
-/* Prints a warning for each that was corrected in the last 400 days, except those within `shown` if
- * that is not NULL. Does nothing for a contract that is no energy community, or for a profile that reads
- * only a part of it. Resets the session's arena. */
+/* Prints a warning for each that was corrected in the last 400 days, except those within `shown`,
+ * which may be NULL. Does nothing for a contract that is no energy community, or for a profile that
+ * reads only a part of it. Resets the session's arena. */
 void stale_periods_warn(struct law *law, const struct seller_period *shown);
 
 #endif

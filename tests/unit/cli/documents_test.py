@@ -321,13 +321,13 @@ class FrenchInvoices(Documents):
         french("office", vat="FR11999001001", register="RCS Lyon 999 001 001", iban=IBAN,
                creditor=CREDITOR, note="Exonération de TVA, article 261 du CGI"),
         french("home", mandate="M-1"), french("private"), french("shop", vat="FR22999000029"),
-        french("school", register="219 990 017 00025", **{
+        french("school", register="219 990 017 00028", **{
             "Code service": "ECOLES", "N° d’engagement": "EJ-2026-7"}),
         french("small", register="999000201", note="TVA non applicable, art. 293 B du CGI", **{
             "Pénalités de retard": "12 % par an", "Escompte": "1 % à 8 jours",
             "Indemnité de recouvrement": "40 euros, plus les frais justifiés",
             "Adresse de facturation électronique": "999000201_SOLAIRE"}),
-        french("roof", vat="FR33999000508", register="99900050800011"),
+        french("roof", vat="FR33999000508", register="99900050800013"),
         french("abroad", country="DE", vat="DE123456789"),
         french("club", register="W691234567"), french("offline", email=""),
         french("town", register="219990025"),
@@ -400,7 +400,7 @@ class FrenchInvoices(Documents):
         self.assertEqual([self.field(5, path) for path in (
             "BuyerTradeParty/GlobalID", "BuyerTradeParty/URIUniversalCommunication/URIID",
             "BuyerReference", "BuyerOrderReferencedDocument/IssuerAssignedID")],
-            [["21999001700025"], ["219990017_21999001700025_ECOLES"], ["ECOLES"], ["EJ-2026-7"]])
+            [["21999001700028"], ["219990017_21999001700028_ECOLES"], ["ECOLES"], ["EJ-2026-7"]])
         self.has(pages(file_of(5, folder="fr"))[0], "ECOLES", "EJ-2026-7")
 
     def test_agent_is_payee(self):

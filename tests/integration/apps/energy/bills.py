@@ -370,8 +370,8 @@ def solar(town: Community, profiles: Json) -> None:
           "a correction is said, and changes no document")
     town.run(SOLAR, "--people", town.people, "--strict", "--out", town.path("early"), code=1)
     check(not os.path.exists(town.path("early")), "--strict writes nothing then")
-    check(f"submit {SOLAR} close --arg period={town.first}"
-          in town.bench.run("community", "report", SOLAR).stderr, "the books name the month")
+    said = town.bench.run("invoice", "write", SOLAR, "2099-01", code=1).stderr
+    check(f"submit {SOLAR} close --arg period={town.first}" in said, "also for another month")
     town.enter(SOLAR, "close", OFFICE, {"period": town.first})
     bills = town.bills(SOLAR)
     check_energy(town, bills)

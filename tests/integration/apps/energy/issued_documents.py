@@ -365,7 +365,7 @@ def closed_account(c: Office) -> None:
           "the unposted invoice that asks for a transfer is marked")
     said = c.run("letter", "print", c.contract, invoice["document"], "--pdf", c.home / "p.pdf")
     check("post it with a new statement" in said.stderr, "and is printed with a warning")
-    record = json.loads((c.issued / f"{invoice['document']}.json").read_bytes())
+    record = json.loads(next(c.issued.rglob(f"{invoice['document']}.json")).read_bytes())["record"]
     check(is_mailed_as_outdated(c, record), "its e-mail says that the way of paying has changed")
     record["details"]["mail"]["payment"]["transfer"] = False
     check(not is_mailed_as_outdated(c, record), "unlike that of an invoice with a debit")
