@@ -18,7 +18,7 @@ struct item {
 
 struct reader {
     struct bank_invoices *invoices;
-    size_t payer_key, seller_key, side_key;
+    size_t payer_key, seller_key, side_key, period_key;
     bool as_seller; /* settings.only is looked for among the sellers */
 };
 
@@ -90,6 +90,9 @@ static err take_invoice(struct bank_tables *b, void *ctx, const json_t *key, con
         return err_ok(); /* not an invoice in euros */
     }
     (void)rules_day_parse(field_text(row, "issued"), &one.issued); /* optional */
+    (void)rules_day_parse(session_text(json_string_value(json_array_get(key, r->period_key))),
+                          &one.period);
+    one.corrects = json_object_get(row, "cites") != NULL;
     if (side != NULL && strcmp(side, "made") == 0) {
         one.payee = party;
     } else {
@@ -100,6 +103,16 @@ static err take_invoice(struct bank_tables *b, void *ctx, const json_t *key, con
     return err_ok();
 }
 
+/* Rows have only the day of issue. On one day, periods are billed in their order, and then
+ * corrected. The documents of one closing are equal. */
+static bool is_newer(const struct bank_invoice *a, const struct bank_invoice *b)
+{
+    if (a->issued != b->issued) {
+        return a->issued > b->issued;
+    }
+    return a->corrects != b->corrects ? a->corrects : a->period > b->period;
+}
+
 static void post(struct bank_invoices *all, const char *party, struct item item, struct arena *a)
 {
     if (party == NULL || item.invoice->number[0] == '\0') {
@@ -107,7 +120,7 @@ static void post(struct bank_invoices *all, const char *party, struct item item,
     }
     struct item *newest = map_get(&all->by_party, bytes_text(party));
     struct item **place = &newest;
-    while (*place != NULL && (*place)->invoice->issued > item.invoice->issued) {
+    while (*place != NULL && is_newer((*place)->invoice, item.invoice)) {
         place = &(*place)->older;
     }
     item.older = *place;
@@ -174,6 +187,7 @@ err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *re
             r.seller_key = bank_schema_key(&b->schema, t->name, "producer");
         }
         r.side_key = bank_schema_key(&b->schema, t->name, "side");
+        r.period_key = bank_schema_key(&b->schema, t->name, "period");
         const char *table = arena_text(&b->arena, t->name);
         const char *date = bank_schema_has_date(&b->schema, table, "issued") ? "issued" : "due";
         struct rows_request q = bank_tables_rows_of(b->law.name, table);
@@ -185,7 +199,7 @@ err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *re
             return e;
         }
     }
-    /* The organiser's own document is the last of its day, and has announced the debit. So it is
+    /* The organiser's own document is the last of its closing, and has announced the debit. So it is
      * cited first, before the text is full. */
     post_all(ret, false, &b->arena);
     post_all(ret, true, &b->arena);
@@ -278,8 +292,8 @@ static struct run find_settled(const struct item *newest, int64_t cents)
     int64_t covered = 0;
     for (const struct item *p = newest; p != NULL; p = p->older) {
         covered += cents > 0 ? p->owed_cents : -p->owed_cents;
-        const bool ends_day = p->older == NULL || p->older->invoice->issued != p->invoice->issued;
-        if (ends_day && covered >= llabs(cents)) {
+        const bool ends_closing = p->older == NULL || is_newer(p->invoice, p->older->invoice);
+        if (ends_closing && covered >= llabs(cents)) {
             return (struct run){newest, p->older};
         }
     }

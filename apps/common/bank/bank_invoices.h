@@ -12,6 +12,8 @@ struct bank_invoice {
     const char *payer, *payee; /* NULL: the contract's organiser */
     int64_t cents;             /* negative for a correction in the payer's favour */
     int32_t issued, due;
+    int32_t period; /* the first day that it bills; 0 if the table has none */
+    bool corrects;
 };
 
 /* One party's side of an invoice, or of another change of her account that has a due date. */
