@@ -264,6 +264,21 @@ async function returnedPayment(stage, page) {
   stage.ok("he is asked for the whole amount, and his account says what came back");
 }
 
+async function paidMeanwhile(stage, page) {
+  const due = new Date(Date.now() + 7 * 86_400_000).toISOString().slice(0, 10);
+  await submit(stage, "bank_order", "batch=EARLY", "way=collect", `due=${due}`, `whom=["${BEN}"]`);
+  await submit(stage, "bank_received", "ref=part", `who=${BEN}`, "amount=0.55 EUR", `booked=${TODAY}`);
+  await page.go("#/");
+  await page.press(page.getByRole("link", { name: page.t("bank.task.excess", { count: 1 }) }));
+  await page.sees(/Ben Maier.*€14\.40 on .*still owed: €13\.85/);
+  await step(stage, page, "books-excess");
+  await page.press("bank.withdraw.order");
+  await page.press("confirm");
+  await page.sees("community.recorded", { count: 1, all: 1 });
+  await submit(stage, "bank_returned", "ref=part-back", "of=part", `booked=${TODAY}`);
+  stage.ok("a debit that a transfer has overtaken is a task, which leads to its withdrawal");
+}
+
 async function rejectedDebit(stage, page) {
   const order = [`batch=${BATCH}`, "way=collect", `due=${TODAY}`, `whom=["${BEN}"]`];
   await submit(stage, "bank_order", ...order);
@@ -476,6 +491,7 @@ await play(async (stage) => {
     await task(stage, page);
   }
   await returnedPayment(stage, page);
+  await paidMeanwhile(stage, page);
   await rejectedDebit(stage, page);
   await waitingEntries(stage, page);
   await laterPayment(stage, page);

@@ -5,11 +5,8 @@
 
 #include "apps/common/retention/retention.h"
 #include "apps/formats/text/name_list.h"
-#include "clients/core/state_cache.h"
 #include "input/figures.h"
 #include "rules/host/lookup.h"
-
-enum { KEY_BYTES_MAX = 1024 };
 
 struct debtor {
     const char *who;
@@ -129,71 +126,4 @@ err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfe
                          bank_tables_amount(b, balance));
     }
     return err_ok();
-}
-
-static bool is_listed_again(const json_t *batches, const char *name)
-{
-    for (size_t i = 0; i < json_array_size(batches); i++) {
-        const json_t *batch = json_array_get(batches, i);
-        if (strcmp(json_string_value(json_object_get(batch, "batch")), name) == 0) {
-            return json_is_false(json_object_get(batch, "new"));
-        }
-    }
-    return false;
-}
-
-/* False if the contract has no such account, or the profile cannot read it. */
-static bool add_debt(struct bank_tables *b, struct mirror *mirror, const char *place, int64_t *debt)
-{
-    const struct rules_store *store = mirror_store(mirror);
-    struct errtext why;
-    struct buf key;
-    size_t family = 0;
-    buf_init_in(&key, &b->arena, KEY_BYTES_MAX);
-    if (failed(rules_account_key(b->law.programs[0], bytes_text(place), &key, &family, &why))) {
-        return false;
-    }
-    *debt -= store->balance(store->ctx, buf_bytes(&key));
-    return !failed(mirror_failure(mirror));
-}
-
-static bool read_debt(struct bank_tables *b, struct mirror *mirror, const char *who, int64_t *ret)
-{
-    static const char *const BILL_PARTS[] = {"principal", "costs", "penalty"};
-    *ret = 0;
-    if (!bank_schema_has_bills(&b->schema)) {
-        return add_debt(b, mirror, arena_printf(&b->arena, "wallet[\"%s\"]", who), ret);
-    }
-    json_t *id = json_string(who);
-    char *quoted = json_dumps(id, JSON_ENCODE_ANY);
-    bool known = quoted != NULL;
-    for (size_t i = 0; i < sizeof BILL_PARTS / sizeof *BILL_PARTS && known; i++) {
-        const char *place = arena_printf(&b->arena, "owed[%s,\"%s\"]", quoted, BILL_PARTS[i]);
-        known = add_debt(b, mirror, place, ret);
-    }
-    free(quoted);
-    json_decref(id);
-    return known;
-}
-
-void bank_warn_excess(struct bank_tables *b, const json_t *batches)
-{
-    struct mirror *mirror = mirror_new(&b->session, b->law.programs[0]);
-    for (const struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
-        int64_t debt = 0;
-        if (o->state != MATCH_OPEN || o->cents <= 0 || !is_listed_again(batches, o->batch)) {
-            continue;
-        }
-        if (!read_debt(b, mirror, o->who, &debt)) {
-            break;
-        }
-        if (debt < o->cents) {
-            complain(EXIT_DONE,
-                     "warning: %s collects %s from %s, who now owes %s; unless the bank has the "
-                     "file, run `concordat bank withdraw` and export again",
-                     o->batch, bank_tables_amount(b, o->cents), o->who,
-                     bank_tables_amount(b, debt > 0 ? debt : 0));
-        }
-    }
-    mirror_free(mirror);
 }

@@ -1,5 +1,4 @@
-/* When orders are due, and warnings about those that come too early or that corrections have
- * overtaken. */
+/* When orders are due, and warnings about those that come too early. */
 #ifndef APPS_COMMON_BANK_BANK_DUE_H
 #define APPS_COMMON_BANK_BANK_DUE_H
 
@@ -30,9 +29,5 @@ void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices
  * Only then does it set *ret, to a new object with both amounts. */
 err bank_warn_uncovered(struct bank_tables *b, const struct match_order *transfers, size_t count,
                         json_t **ret) ERR_MUST_USE;
-
-/* Warns of the open debits of `batches` (bank_export.h) that were ordered earlier and now exceed
- * the debt, in a contract that keeps debts in the account `wallet`, or by bill in `owed`. */
-void bank_warn_excess(struct bank_tables *b, const json_t *batches);
 
 #endif

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "apps/common/bank/bank_due.h"
+#include "apps/common/bank/bank_excess.h"
 #include "apps/common/bank/bank_export_run.h"
 #include "apps/common/bank/bank_proposal.h"
 #include "apps/common/bank/bank_rejections.h"
@@ -376,7 +377,7 @@ static err finish(struct bank_export *x)
     struct bank_tables *b = x->tables;
     bank_export_warn_accounts(x);
     bank_export_warn_old_mandates(x);
-    bank_warn_excess(b, x->report->batches);
+    bank_excess_after_export(b, x->report->batches);
     if (!x->keeps_plans) {
         return err_ok();
     }

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/bank/bank_excess.h"
 #include "apps/common/bank/bank_late.h"
 #include "apps/common/bank/bank_repeated.h"
 #include "apps/common/retention/retention.h"
@@ -591,6 +592,10 @@ bool bank_report_print(const struct bank_outcome *outcome)
     json_object_set_new(report, "own_transfers", report_transfers(&u));
     json_object_set_new(report, "repeated_orders",
                         bank_repeated_report(outcome->account, outcome->match, outcome->events));
+    json_object_set_new(
+        report, "excess_orders",
+        bank_excess_after_import(outcome->account, outcome->match, outcome->events, outcome->dry));
+    json_object_set_new(report, "movements_agree", json_boolean(movements_agree(&u)));
     json_object_set(report, "other_contracts", outcome->account->others);
     json_object_set_new(report, "late",
                         bank_late_report(outcome->account, outcome->match, outcome->events));

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/bank/bank_excess.h"
 #include "apps/common/bank/bank_options.h"
 #include "apps/common/bank/bank_report.h"
 #include "apps/common/bank/bank_unsettled.h"
@@ -54,8 +55,16 @@ static void print_rejection(const json_t *one)
            meaning == NULL ? "" : meaning, next_step(one));
 }
 
-static void print_report(const json_t *entries, const json_t *rejections)
+static void print_report(struct bank_tables *b, const json_t *entries, const json_t *rejections,
+                         const json_t *excess)
 {
+    for (size_t i = 0; i < json_array_size(excess); i++) {
+        const json_t *one = json_array_get(excess, i);
+        printf("%s %16s  TOO HIGH    %s, %s, who now owes %s\n"
+               "    unless the bank has the file and cannot stop it: concordat bank withdraw %s\n",
+               field(one, "due"), field(one, "amount"), field(one, "order"), field(one, "who"),
+               field(one, "owed"), bank_excess_withdrawal(b, one));
+    }
     bank_report_print_unbooked(entries, "NOT BOOKED");
     for (size_t i = 0; i < json_array_size(rejections); i++) {
         print_rejection(json_array_get(rejections, i));
@@ -64,7 +73,28 @@ static void print_report(const json_t *entries, const json_t *rejections)
            json_array_size(rejections));
 }
 
-static err list_waiting(struct bank_tables *b, json_t *entries, json_t *rejections)
+/* A payment of the failed order's own day does not count against it, but her debt shows it. */
+static void drop_paid(json_t *rejections, const json_t *excess)
+{
+    for (size_t k = 0; k < json_array_size(excess); k++) {
+        const json_t *order = json_array_get(excess, k);
+        int64_t owed = 0;
+        if (!bank_tables_cents(json_object_get(order, "owed"), &owed) || owed > 0) {
+            continue;
+        }
+        for (size_t i = json_array_size(rejections); i-- > 0;) {
+            const json_t *one = json_array_get(rejections, i);
+            if (strcmp(field(one, "who"), field(order, "who")) == 0 &&
+                strcmp(field(one, "way"), "collect") == 0 &&
+                strcmp(field(one, "state"), "ordered") == 0) {
+                json_array_remove(rejections, i);
+            }
+        }
+    }
+}
+
+static err list_waiting(struct bank_tables *b, json_t *entries, json_t *rejections,
+                        json_t **ret_excess)
 {
     const struct rules_time now = rules_time_of_ns(clock_system().wall_ns(NULL));
     int32_t today = 0;
@@ -73,7 +103,10 @@ static err list_waiting(struct bank_tables *b, json_t *entries, json_t *rejectio
     const err e = bank_tables_read_bookings(b);
     TRY(err_is(e, ERR_DENIED) ? err_ok() : e); /* another party may book the statements */
     TRY(bank_tables_may_sign(b, "bank_paid") ? bank_kept_list(b, entries) : err_ok());
-    return bank_unsettled_list(b, today, rejections);
+    TRY(bank_unsettled_list(b, today, rejections));
+    *ret_excess = bank_excess_list(b, today);
+    drop_paid(rejections, *ret_excess);
+    return err_ok();
 }
 
 static int run(const struct given *g)
@@ -87,12 +120,15 @@ static int run(const struct given *g)
     }
     json_t *entries = json_array();
     json_t *rejections = json_array();
-    const err e = list_waiting(&b, entries, rejections);
+    json_t *excess = NULL;
+    const err e = list_waiting(&b, entries, rejections, &excess);
     if (!failed(e) && g->json) {
-        show_json_line(json_pack("{s:O,s:O}", "entries", entries, "rejections", rejections));
+        show_json_line(json_pack("{s:O,s:O,s:O}", "entries", entries, "rejections", rejections,
+                                 "excess_orders", excess));
     } else if (!failed(e)) {
-        print_report(entries, rejections);
+        print_report(&b, entries, rejections, excess);
     }
+    json_decref(excess);
     json_decref(entries);
     json_decref(rejections);
     return bank_tables_close(&b, e, EXIT_DONE);
@@ -106,7 +142,8 @@ const struct command BANK_LIST_WAITING = {
     "List unbooked entries and unsettled rejections\n\n"
     "The entries are those that imports have kept; decide on them with `bank import`.\n"
     "An order that the bank rejected or returned in the last 14 months is listed until\n"
-    "its amount is paid, written off or no longer due. Nothing is changed.",
+    "its amount is paid, written off or no longer due. So is a coming direct debit that\n"
+    "takes more than is now owed. Nothing is changed.",
     OPTIONS,
     "  concordat bank list-waiting solar.roq\n"
     "  concordat bank list-waiting city.tax --no-holds --json\n",

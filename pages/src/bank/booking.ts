@@ -87,6 +87,8 @@ export interface Report {
   cancelled: string;
   balance_difference: string;
   equal: boolean;
+  /** If not, `equal` goes by the closing balances, or the files are mere notifications. */
+  movements_agree: boolean;
 }
 
 type Name = "ref" | "booked" | "amount" | "purpose" | "way" | "batch" | "who" | "return_code";

@@ -7,6 +7,7 @@ import { language, t } from "../shell/words";
 import { type Bank, bankHref, type Way } from "./contract";
 import type { Proposal } from "./due";
 import { EntryFigures, WaitingEntries } from "./entries";
+import { ExcessOrders } from "./excess";
 import { FileList } from "./file-list";
 import { openSumOf } from "./files";
 import { usePeople } from "./list";
@@ -94,6 +95,7 @@ export function Overview({ of }: { of: Bank }) {
       {due && due.exit !== 0 && (
         <NamedSaid of={of} tone="bad" title={t("bank.task.stuck")} lines={due.findings} />
       )}
+      <ExcessOrders of={of} />
       {field}
       {people && <WaitingEntries of={of} people={people} />}
       <FileList of={of} />

@@ -46,6 +46,7 @@ function Sums({ report }: { report: Report }) {
         <p>
           {t(equal ? "community.equal" : "community.unequal")} {t("community.sums", sums)}
         </p>
+        {equal && !report.movements_agree && <p>{t("bank.statement.others")}</p>}
         {!isZero(cancelled) && <p>{t("community.cancelled", { amount: money(cancelled) })}</p>}
         {equal && !isZero(difference) && (
           <p>{t("community.balances_differ", { amount: money(difference) })}</p>

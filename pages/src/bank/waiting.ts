@@ -29,10 +29,22 @@ export interface Failure {
   obstacle?: Obstacle;
 }
 
+/** A coming direct debit that takes more than she now owes. */
+export interface Excess {
+  order: string;
+  batch: string;
+  due: string;
+  who: string;
+  holder: string;
+  amount: string;
+  owed: string;
+}
+
 interface Waiting {
   /** `contracts` shared the account in the import that kept it. */
   entries: { amount: string; contracts: string[] }[];
   rejections: Failure[];
+  excess_orders: Excess[];
 }
 
 const JOB = "bank-waiting";
@@ -49,7 +61,7 @@ export async function listWaiting(of: Bank, people?: File): Promise<Waiting> {
 
 /** Reads no people list. At a gateway that does not work for the visitor, nothing waits. */
 export function waitingOf(of: Bank): Promise<Waiting> {
-  const nothing = { entries: [], rejections: [] };
+  const nothing = { entries: [], rejections: [], excess_orders: [] };
   return current(["bank waiting", of.name], async () => {
     if (!site().desk.includes(JOB)) return nothing;
     return listWaiting(of).catch((error) =>
@@ -67,9 +79,10 @@ function figureOf(amounts: string[]) {
 
 /** What is ordered again needs nobody's action. */
 export async function entryFigures(of: Bank) {
-  const { entries, rejections } = await waitingOf(of);
+  const { entries, rejections, excess_orders: excess } = await waitingOf(of);
   const failed = rejections.filter(({ state }) => state !== "ordered");
   return {
+    excess: figureOf(excess.map(({ amount }) => amount)),
     unbooked: figureOf(entries.map(({ amount }) => amount)),
     failed: figureOf(failed.map(({ open }) => open)),
   };
@@ -77,7 +90,7 @@ export async function entryFigures(of: Bank) {
 
 export async function entryTasks(of: Bank): Promise<Task[]> {
   const figures = await entryFigures(of);
-  return (["unbooked", "failed"] as const)
+  return (["excess", "unbooked", "failed"] as const)
     .filter((kind) => figures[kind].count > 0)
     .map((kind) => ({
       href: bankHref(of),
