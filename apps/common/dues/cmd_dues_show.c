@@ -148,11 +148,12 @@ static json_t *case_json(struct showing *s, const struct dues_case *c)
     json_t *payments = json_array();
     for (size_t i = 0; i < c->count; i++) {
         const struct payment *p = &c->payments[i];
-        json_array_append_new(
-            payments, json_pack("{s:I,s:s?,s:s?,s:s,s:b,s:b,s:s*}", "cents", (json_int_t)p->cents,
-                                "day", day_or_null(s, p->day), "due", day_or_null(s, p->due),
-                                "method", METHODS[p->method], "ordered", p->ordered, "overdue",
-                                p->overdue, "reason", REASONS[p->reason].key));
+        json_array_append_new(payments,
+                              json_pack("{s:I,s:s?,s:s?,s:s,s:b,s:b,s:s*,s:s*}", "cents",
+                                        (json_int_t)p->cents, "day", day_or_null(s, p->day), "due",
+                                        day_or_null(s, p->due), "method", METHODS[p->method],
+                                        "ordered", p->ordered, "overdue", p->overdue, "reason",
+                                        REASONS[p->reason].key, "return_code", p->return_code));
     }
     return json_pack("{s:o,s:I,s:I,s:o,s:o*,s:o*}", "id", show_text(bytes_text(c->id)),
                      "open_cents", (json_int_t)c->open, "overdue_cents", (json_int_t)c->overdue,

@@ -59,7 +59,8 @@ struct dues_means {
     enum payment_method method;
     enum payment_reason reason;
     int32_t not_before; /* an earlier day cannot be promised; NO_DAY: any can */
-    int32_t failed_day; /* of her last direct debit, if that came back; or NO_DAY */
+    int32_t failed_day; /* of her last direct debit, if that came back and is unpaid; or NO_DAY */
+    const char *return_code; /* of that debit, or of the hold; may be NULL */
 };
 
 /* For a debt that would be debited on that day. */

@@ -3,6 +3,7 @@
 #include "apps/common/bank/bank_obstacle.h"
 #include "apps/common/bank/bank_visible.h"
 #include "apps/common/dues/dues_run.h"
+#include "input/figures.h"
 
 static const struct bank_tables_batch NEXT = {.made_s = BANK_NOT_ORDERED};
 
@@ -48,15 +49,99 @@ static err read_history(struct dues *d)
     return bank_visible_read(b, &d->bank_files, &d->history);
 }
 
-/* Of those that the bank has answered. She should have funds for the ones that it has not. */
-static bool last_debit_failed(const struct bank_history *h, const char *holder)
+/* ---- failed debits ---- */
+
+/* What she has paid in place of a failed debit. */
+struct replacement {
+    const struct past_order *failed;
+    int32_t since;
+    int64_t cents;
+};
+
+static err take_rejection(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
-    const struct past_order *p = bank_history_before(h, holder, &NEXT);
-    while (p != NULL && (!p->batch->collects || p->order->state == MATCH_OPEN)) {
+    struct replacement *r = ctx;
+    int32_t day = 0;
+    if (rules_day_parse(session_text(json_string_value(json_object_get(row, "day"))), &day) &&
+        day < r->since) {
+        r->since = day;
+    }
+    return err_ok();
+}
+
+static err take_payment(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    struct replacement *r = ctx;
+    struct match_booking k;
+    TRY(bank_tables_booking(b, key, row, &k));
+    const struct past_order *p = r->failed;
+    while (p != NULL && (p->order->state != MATCH_BOOKED || strcmp(p->order->ref, k.ref) != 0)) {
         p = p->older;
     }
-    return p != NULL && bank_history_has_failed(h, p->order);
+    if (p == NULL && !k.undone && k.cents > 0 && k.day >= r->since &&
+        strcmp(k.who, r->failed->order->who) == 0) {
+        r->cents += k.cents;
+    }
+    return err_ok();
 }
+
+/* Her payments count from the debit's day, or from its booking or rejection if that is earlier. */
+static err is_paid_instead(struct dues *d, const struct past_order *failed_debit, bool *ret)
+{
+    struct bank_tables *b = &d->tables;
+    const struct match_order *o = failed_debit->order;
+    const struct match_booking *k = map_get(&d->history.undone, bytes_text(o->ref));
+    struct replacement r = {.failed = failed_debit, .since = k != NULL ? k->day : o->due};
+    const struct bytes keys[] = {bytes_text(o->part != NULL ? o->part : o->batch),
+                                 bytes_text(o->who)};
+    struct rows_request q = bank_tables_rows_of(b->law.name, "bank_rejection");
+    q.keys = keys;
+    q.key_count = sizeof keys / sizeof *keys;
+    err e = k == NULL && bank_tables_has(b, "bank_rejection")
+                ? bank_tables_query(b, q, take_rejection, &r)
+                : err_ok();
+    q = bank_tables_where(b, bank_tables_rows_of(b->law.name, "bank_entry"), "who", ROW_ONE_OF,
+                          o->who);
+    e = failed(e) ? e : bank_tables_query(b, q, take_payment, &r);
+    *ret = r.cents >= o->cents;
+    return err_is(e, ERR_DENIED) ? err_ok() : e; /* another party may book the statements */
+}
+
+/* Her last debit if it failed and she has not paid it since; or NULL. With `answered`, the last of
+ * those that the bank has answered: she should have funds for the ones that it has not. */
+static err find_failed_debit(struct dues *d, const char *holder, bool answered,
+                             const struct match_order **ret)
+{
+    const struct past_order *p = bank_history_before(&d->history, holder, &NEXT);
+    bool is_paid = false;
+    while (p != NULL && (!p->batch->collects || (answered && p->order->state == MATCH_OPEN))) {
+        p = p->older;
+    }
+    *ret = NULL;
+    if (p != NULL && bank_history_has_failed(&d->history, p->order)) {
+        TRY(is_paid_instead(d, p, &is_paid));
+        *ret = is_paid ? NULL : p->order;
+    }
+    return err_ok();
+}
+
+/* She is debited again, so a reason such as a closed account is about her former one. */
+static const char *code_for_retry(const struct match_order *o)
+{
+    return o != NULL && sepa_hold_of(o->return_code) == SEPA_HOLD_NONE ? o->return_code : NULL;
+}
+
+static err note_failed_debit(struct dues *d, const char *party, struct dues_means *means)
+{
+    const struct match_order *o = NULL;
+    TRY(read_history(d));
+    TRY(find_failed_debit(d, party, false, &o));
+    means->failed_day = o != NULL ? o->due : NO_DAY;
+    means->return_code = code_for_retry(o);
+    return err_ok();
+}
+
+/* ---- orders and means ---- */
 
 err dues_add_orders(struct dues *d, const char *holder, struct arena *a, struct dues_case *c)
 {
@@ -67,12 +152,14 @@ err dues_add_orders(struct dues *d, const char *holder, struct arena *a, struct 
         if (o->state != MATCH_OPEN || strcmp(o->who, c->id) != 0) {
             continue;
         }
-        const bool is_retry = o->cents > 0 && last_debit_failed(&d->history, holder);
+        const struct match_order *retried = NULL;
+        TRY(o->cents > 0 ? find_failed_debit(d, holder, true, &retried) : err_ok());
         const struct payment order = {.cents = o->cents,
                                       .day = o->due,
                                       .due = NO_DAY,
                                       .method = o->cents > 0 ? PAYMENT_DEBIT : PAYMENT_PAYOUT,
-                                      .reason = is_retry ? PAYMENT_RETURNED : PAYMENT_USUAL,
+                                      .reason = retried != NULL ? PAYMENT_RETURNED : PAYMENT_USUAL,
+                                      .return_code = code_for_retry(retried),
                                       .ordered = true};
         dues_append(c, order, a);
         for (size_t i = c->count - 1; i > 0 && c->payments[i - 1].day > c->payments[i].day; i--) {
@@ -82,15 +169,6 @@ err dues_add_orders(struct dues *d, const char *holder, struct arena *a, struct 
         }
     }
     return err_ok();
-}
-
-static int32_t failed_debit_day(const struct bank_history *h, const char *party)
-{
-    const struct past_order *p = bank_history_before(h, party, &NEXT);
-    while (p != NULL && !p->batch->collects) {
-        p = p->older;
-    }
-    return p != NULL && bank_history_has_failed(h, p->order) ? p->order->due : NO_DAY;
 }
 
 /* Whoever waits is ordered afterwards, so she must not be asked to transfer. */
@@ -117,10 +195,11 @@ static err check_history(struct dues *d, const struct sepa_holder *account,
     }
     if (stop.hold != NULL || stop.lapsed) {
         means->reason = stop.hold != NULL ? PAYMENT_RETURNED : PAYMENT_LAPSED;
+        means->return_code = stop.hold != NULL ? stop.hold->return_code : NULL;
         return err_ok();
     }
     means->method = batch->collects ? PAYMENT_DEBIT : PAYMENT_PAYOUT;
-    means->failed_day = failed_debit_day(&d->history, account->party);
+    TRY(batch->collects ? note_failed_debit(d, account->party, means) : err_ok());
     wait_for_account(d, account->party, means);
     if (batch->collects) {
         wait_for_account(d, d->own.party, means);
@@ -148,7 +227,8 @@ err dues_find_means(struct dues *d, const char *party, bool collects, int32_t da
     if (!list->found) {
         ret->method = PAYMENT_UNKNOWN;
         ret->reason = PAYMENT_USUAL;
-        return err_ok();
+        /* Her invoice may announce the debit that has failed. */
+        return collects ? note_failed_debit(d, party, ret) : err_ok();
     }
     const struct person *person = people_find(&list->people, party);
     if (person == NULL || (collects && d->own.creditor[0] == '\0')) {
@@ -187,7 +267,8 @@ err dues_add_payout(struct dues *d, const char *party, int64_t credit, struct ar
                                        .day = NO_DAY,
                                        .due = NO_DAY,
                                        .method = means.method,
-                                       .reason = means.reason};
+                                       .reason = means.reason,
+                                       .return_code = means.return_code};
         dues_append(c, payout, a);
     }
     return err_ok();

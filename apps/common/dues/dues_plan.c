@@ -13,6 +13,7 @@ void dues_append(struct dues_case *c, struct payment p, struct arena *a)
         all[i] = c->payments[i];
     }
     p.reference = p.cents > 0 ? c->reference : NULL;
+    p.return_code = p.reason == PAYMENT_RETURNED ? p.return_code : NULL;
     all[c->count++] = p;
     c->payments = all;
 }
@@ -98,6 +99,7 @@ void dues_plan(struct dues_case *c, const struct dues_debt *debt, const struct d
             first->due <= means->failed_day) {
             p.reason = PAYMENT_RETURNED;
         }
+        p.return_code = means->return_code;
         if (is_debit) {
             set_debit(&p, debt, means, today);
         } else if (!p.overdue) {

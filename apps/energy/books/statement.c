@@ -208,15 +208,23 @@ static void compose(struct document *d, const struct statement *st)
     document_title(d, word(d, st->is_reminder ? SAY_REMINDER : SAY_STATEMENT));
     document_fact(d, document_phrase(d, PHRASE_MEMBER), st->party->party);
     put_amount(d, SAY_DEBIT_FAILED, st->failed_debit);
+    if (st->failed_debit > 0) {
+        document_text(d, STYLE_NORMAL, payment_return_reason(d, st->dues.payments, st->dues.count));
+    }
     if (st->is_reminder) {
         put_amount(d, SAY_REMINDER_LEAD, st->request.overdue);
+    }
+    if (st->failed_debit > 0) { /* what she has to do belongs on the first page */
+        put_payment(d, st);
     }
     document_text(d, STYLE_NORMAL,
                   SAID(locale, SAY_STATEMENT_LEAD, locale_day(locale, st->range.first),
                        locale_day(locale, st->range.last)));
     put_entries(d, st);
     put_amount(d, SAY_DEPOSIT_HELD, st->deposit);
-    put_payment(d, st);
+    if (st->failed_debit <= 0) {
+        put_payment(d, st);
+    }
 }
 
 /* ---- issuing ---- */
@@ -332,4 +340,5 @@ static err write_statements(struct letters *l)
     return e;
 }
 
-const struct letter_kind LETTER_STATEMENT = {"statement", "organiser", write_statements, false};
+/* It names the producers who have sold to her. */
+const struct letter_kind LETTER_STATEMENT = {"statement", "organiser", write_statements, true};

@@ -79,9 +79,11 @@ static void put_head(struct document *d, const struct invoice *in)
     document_text(d, STYLE_NOTICE, invoice_reissue_mark(locale, in));
     document_text(d, STYLE_NOTICE, invoice_adds_up(locale->arena, in) ? "" : word(d, SAY_WRONG));
     document_text(d, STYLE_NOTICE, bill_text_missing(locale, invoice_missing(locale->arena, in)));
-    document_text(
-        d, STYLE_NORMAL,
-        PHRASE_WITH(d, lead_of(in), period(locale, supply.first, supply.last), cited(locale, in)));
+    /* The corrected document may have billed other days of the period than are now hers. */
+    const char *when = in->corrects != NULL && !in->general
+                           ? period(locale, in->first, in->last)
+                           : period(locale, supply.first, supply.last);
+    document_text(d, STYLE_NORMAL, PHRASE_WITH(d, lead_of(in), when, cited(locale, in)));
 }
 
 static void put_identifier(struct document *d, const char *label, const char *id)
@@ -274,9 +276,10 @@ static void put_joint(struct document *d, const struct invoice *in)
         owed += gross;
     }
     if (owed != joint->payable) {
+        const char *covered = joint->payable < 0 ? document_phrase(d, PHRASE_CREDIT_FROM_BEFORE)
+                                                 : word(d, SAY_COVERED);
         DOCUMENT_ROW(d, STYLE_NORMAL,
-                     owed > joint->payable ? word(d, SAY_COVERED)
-                                           : document_phrase(d, PHRASE_CARRIED_DEBT),
+                     owed > joint->payable ? covered : document_phrase(d, PHRASE_CARRIED_DEBT),
                      locale_money(locale, joint->payable - owed));
     }
     const struct translation *const result = joint->payable > 0 ? SAY_TO_PAY : SAY_IN_CREDIT;
@@ -330,12 +333,12 @@ static void put_payment(struct document *d, const struct invoice *in)
     } else if (other != NULL) {
         sentence = PHRASE_WITH(d, PHRASE_SETTLED_WITH, other);
     } else if (in->payment_count > 0) {
+        put_difference(d, in);
         payment_put(d, in->payments, in->payment_count);
         if (in->net + in->tax < 0 && !in->self_billed && !d->no_payment) { /* for the e-mail */
             const char *credit = locale_money(&d->locale, -(in->net + in->tax));
             DOCUMENT_ROW(d, STYLE_NORMAL, PHRASE_WITH(d, PHRASE_CREDIT_COUNTED, credit));
         }
-        put_difference(d, in);
     } else if (payable > 0) {
         put_own_debt(d, in);
     } else if ((in->agent != NULL && !in->passes_through) || in->earlier < 0 ||

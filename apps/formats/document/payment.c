@@ -139,6 +139,25 @@ const char *payment_sentence(const struct document *d, const struct payment *p)
                        locale_day(&d->locale, p->day));
 }
 
+const char *payment_return_reason(const struct document *d, const struct payment *payments,
+                                  size_t count)
+{
+    static const struct {
+        const char *codes;
+        enum phrase phrase;
+    } REASONS[] = {{"AC01 AC04 AC06", PHRASE_RETURN_ACCOUNT},
+                   {"AM04", PHRASE_RETURN_FUNDS},
+                   {"MD01 MD06 MS02", PHRASE_RETURN_MANDATE}};
+    for (const struct payment *p = payments; p < payments + count; p++) {
+        for (size_t i = 0; i < sizeof REASONS / sizeof *REASONS && p->return_code != NULL; i++) {
+            if (p->return_code[0] != '\0' && strstr(REASONS[i].codes, p->return_code) != NULL) {
+                return document_phrase(d, REASONS[i].phrase);
+            }
+        }
+    }
+    return "";
+}
+
 static void put_details(struct document *d, const struct payment *p)
 {
     const enum payment_method method = method_of(d, p);

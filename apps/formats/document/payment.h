@@ -36,7 +36,8 @@ struct payment {
     enum payment_method method; /* unknown: a debt goes by the recipient's mandate */
     enum payment_reason reason;
     bool ordered, overdue;
-    const char *reference; /* free text, or an ISO 11649 creditor reference (RF...) */
+    const char *return_code; /* with PAYMENT_RETURNED, the bank's reason; may be NULL */
+    const char *reference;   /* free text, or an ISO 11649 creditor reference (RF...) */
 };
 
 /* Whether the recipient has a mandate and an IBAN, and the sender a creditor identifier. */
@@ -46,6 +47,10 @@ bool payment_any(const struct payment *payments, size_t count, enum payment_meth
 
 /* "We will collect ... on ...", in the document's language. */
 const char *payment_sentence(const struct document *d, const struct payment *p);
+
+/* The bank's reason for a return, in a sentence; "" if none has one that the recipient can act on. */
+const char *payment_return_reason(const struct document *d, const struct payment *payments,
+                                  size_t count);
 
 /* Adds a panel for each run of payments with one method. That of a debit is a SEPA
  * pre-notification, with mandate and creditor identifier. That of a transfer has an EPC QR code

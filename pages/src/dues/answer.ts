@@ -6,7 +6,6 @@ import { desk } from "../shell/desk";
 import { ledgerSize, ledgerToday } from "../shell/live";
 import { gather } from "../shell/load";
 import { FROM_LISTS, listsOf } from "../shell/names";
-import { orElse } from "../shell/outage";
 import { headerParties } from "../shell/roles";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
@@ -20,6 +19,8 @@ export interface Payment {
   ordered?: boolean;
   overdue?: boolean;
   reason?: string;
+  /** Why the bank returned or rejected the last order. */
+  return_code?: string;
 }
 
 /** One bill of hers, or her account. */
@@ -30,8 +31,6 @@ export interface Dues {
   payments: Payment[];
   transfer?: { name: string; iban: string; reference: string };
   debit?: { iban_end?: string };
-  /** Why the bank returned or rejected the last order. */
-  return_code?: string;
   /** The day of the answer. Absent if there is none, and this is only the ledger's balance. */
   today?: string;
 }
@@ -63,19 +62,6 @@ export async function issuerOption(schema: SchemaReply): Promise<Record<string, 
   return issuer ? { "list-of": issuer } : {};
 }
 
-async function lastReturnCode(schema: SchemaReply, who: string): Promise<string | undefined> {
-  type Row = { return_code?: string; booked?: string; day?: string };
-  const tables = schema.tables.filter(({ name }) => /^bank_(entry|rejection)$/.test(name));
-  const each = tables.map(({ name }) =>
-    gather(visit().ledger.rows<Row>(nameOf(schema), name, [], { where: { who } })).catch(
-      orElse([]),
-    ),
-  );
-  const dayOf = ({ booked, day }: Row) => booked ?? day ?? "";
-  const returned = (await Promise.all(each)).flat().filter((row) => row.return_code);
-  return returned.sort((a, b) => dayOf(a).localeCompare(dayOf(b))).at(-1)?.return_code;
-}
-
 /** Undefined if the command has no answer for this contract. */
 async function runJob(schema: SchemaReply, party: string): Promise<Dues[] | undefined> {
   const isOwn = party === visit().party;
@@ -83,13 +69,7 @@ async function runJob(schema: SchemaReply, party: string): Promise<Dues[] | unde
   const { exit, output } = await desk(isOwn ? "dues" : "dues-of", { options });
   if (exit !== 0) return undefined;
   const { cases, today }: { cases: Dues[]; today: string } = JSON.parse(output);
-  return Promise.all(
-    cases.map(async (one) => {
-      const isReturned = one.payments.some(({ reason }) => reason === "returned");
-      const return_code = isReturned ? await lastReturnCode(schema, one.id) : undefined;
-      return { ...one, return_code, today };
-    }),
-  );
+  return cases.map((one) => ({ ...one, today }));
 }
 
 interface Kept {

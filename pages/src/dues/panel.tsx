@@ -23,7 +23,7 @@ export function Schedule({ dues, from = 0 }: { dues: Dues; from?: number }) {
             {one.ordered && <Badge tone="info">{t("dues.badge.ordered")}</Badge>}
             {one.overdue && <Badge tone="bad">{t("dues.badge.overdue")}</Badge>}
             {one.reason && (from === 0 || one.reason !== payments[0]?.reason) && (
-              <p class="hint">{reasonText(dues, one)}</p>
+              <p class="hint">{reasonText(one)}</p>
             )}
           </div>
           <span class="figures">{sumText(one.cents)}</span>

@@ -23,11 +23,14 @@ function kindOf({ method, cents }: Payment) {
 export const methodText = (payment: Payment) => t(`dues.method.${kindOf(payment)}`);
 
 /** Why it does not go the usual way. It suits both her and staff. */
-export function reasonText({ return_code: code }: Dues, { reason }: Payment): string {
+export function reasonText({ reason, return_code: code }: Payment): string {
   if (reason === "returned" && code) return t("dues.reason.returned.why", { why: reasonOf(code) });
   const word = `dues.reason.${reason}`;
   return isWord(word) ? t(word) : "";
 }
+
+/** Without the people list. After a return, her bill may announce a debit that will not come. */
+const adviceOf = ({ reason }: Payment) => t(reason === "returned" ? "dues.ask" : "dues.see_bill");
 
 function plainSentence({ today = "", debit }: Dues, payment: Payment): string {
   const { cents, day, reason, overdue } = payment;
@@ -45,17 +48,19 @@ function plainSentence({ today = "", debit }: Dues, payment: Payment): string {
     const when = !day ? undated : day < today ? "past" : "dated";
     const said = t(`dues.say.${kind}.${when}`, values);
     if (kind === "payout" || when === "past") return said;
-    if (reason === "returned") return joined(said, t("dues.fund"));
+    // A letter may have asked for a transfer before her account was replaced.
+    if (reason === "returned") return joined(said, t("dues.fund"), t("dues.no_transfer"));
+    if (reason === "waiting") return joined(said, t("dues.no_transfer"));
     return joined(said, when !== "undated" && t("dues.no_action"));
   }
   const said = t(`dues.say.${kind}.${day ? "dated" : "undated"}`, values);
-  return joined(overdue && t("dues.overdue"), said, kind === "unknown" && t("dues.see_bill"));
+  return joined(overdue && t("dues.overdue"), said, kind === "unknown" && adviceOf(payment));
 }
 
 /** To the party herself. */
 export function sentenceOf(dues: Dues, payment: Payment | undefined): string {
   if (payment === undefined) return t("dues.say.nothing");
-  return joined(reasonText(dues, payment), plainSentence(dues, payment));
+  return joined(reasonText(payment), plainSentence(dues, payment));
 }
 
 /** The next payment of one case. */
@@ -105,11 +110,11 @@ type TaskPart = Pick<Task, "amount" | "due" | "note" | "data">;
 export function taskOf(dues: Dues | undefined): TaskPart | undefined {
   const next = dues?.payments[0];
   if (!dues || !next || !["transfer", "unknown"].includes(kindOf(next))) return undefined;
-  const how = t(next.method === "transfer" ? "dues.by_transfer" : "dues.see_bill");
+  const how = next.method === "transfer" ? t("dues.by_transfer") : adviceOf(next);
   return {
     amount: sumText(next.cents),
     due: next.day ?? (next.overdue ? next.due : undefined) ?? undefined,
-    note: joined(reasonText(dues, next), how),
+    note: joined(reasonText(next), how),
     data: dataOf(dues, next),
   };
 }

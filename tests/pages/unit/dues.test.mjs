@@ -30,6 +30,22 @@ test("a debit that takes too much is explained", () => {
 test("after a returned debit she is asked to fund her account", () => {
   assert.match(firstFigureOf([bill("A", debit(1518))]).note, /You do not need to do anything/);
   const { note } = firstFigureOf([bill("A", debit(1518, "2027-02-15", { reason: "returned" }))]);
-  assert.match(note, /enough money in your account\.$/);
+  assert.match(note, /enough money in your account\. If a letter asked/);
   assert.doesNotMatch(note, /do not need/);
+});
+
+test("the reason is that of the payment", () => {
+  const { note } = firstFigureOf([bill("A", debit(1518, "2027-02-15", { reason: "returned", return_code: "AM04" }))]);
+  assert.match(note, /Not enough money in the account/);
+});
+
+test("she is not told to rest while her new account waits", () => {
+  const { note } = firstFigureOf([bill("A", debit(1518, "2027-02-15", { reason: "waiting" }))]);
+  assert.match(note, /that no longer applies\.$/);
+  assert.doesNotMatch(note, /do not need/);
+});
+
+test("without a list, a return does not refer her to the invoice's debit", () => {
+  const { note } = firstFigureOf([bill("A", { cents: 2341, day: null, method: "unknown", reason: "returned" })]);
+  assert.match(note, /ask us how to pay\.$/);
 });

@@ -160,7 +160,7 @@ def unsettled(desk: Desk) -> dict[str, tuple[str, str, str]]:
             for one in waiting(desk)["rejections"]}
 
 
-def returns(desk: Desk, payments: Payments) -> None:
+def returns(desk: Desk, payments: Payments) -> Payments:
     """In each style all comes back with a fee, is ordered again, and goes through."""
     bank = desk.bank
     for name, bank.style in play_bank.STYLES.items():
@@ -194,6 +194,33 @@ def returns(desk: Desk, payments: Payments) -> None:
     told = desk.book(desk.path("all.zip"), statement)
     check(told["statements"] == len(play_bank.STYLES) + 1 and not told["booked"],
           "an archive of them all books nothing either")
+    return payments
+
+
+def paid_meanwhile(desk: Desk, payments: Payments) -> None:
+    """A debit comes back and is ordered again, and then she transfers the money."""
+    def reasons() -> list[tuple[str | None, str | None]]:
+        shown = desk.bench.json("dues", "show", SOLAR, "bakery", "--people", desk.people)
+        return [(one.get("reason"), one.get("return_code"))
+                for one in shown["cases"][0]["payments"] if one["ordered"]]
+
+    desk.bank.give_back(payments[desk.ibans["bakery"]], desk.next_day())
+    desk.book(desk.statement())
+    desk.next_day()
+    [batch] = desk.export()["batches"]
+    equal(reasons(), [("returned", "AM04")], "her dues give the latest reason")
+    equal(waiting(desk)["excess_orders"], [], "the new order takes what she owes")
+    desk.bank.receive(desk.day, 50220, desk.ibans["bakery"], "bakery")
+    statement = desk.statement()
+    for more in (["--dry-run"], []):
+        check(f"now owes 0.00 EUR; unless the bank has the file and cannot stop it, run `concordat "
+              f"bank withdraw {SOLAR} {batch['batch']} bakery`"
+              in desk.run("import", statement, *more).stderr, f"the import {more} warns")
+    equal([(one["who"], one["amount"], one["owed"]) for one in waiting(desk)["excess_orders"]],
+          [("bakery", "502.20 EUR", "0.00 EUR")], "the order waits for its withdrawal")
+    equal((unsettled(desk), reasons()), ({}, [(None, None)]), "the return is no longer mentioned")
+    desk.bench.run("bank", "withdraw", SOLAR, batch["batch"], "bakery")
+    equal(waiting(desk)["excess_orders"], [], "the withdrawal ends the warning")
 
 
 def transfers(desk: Desk) -> None:
@@ -297,7 +324,7 @@ def solar(bench: Any) -> None:
     unsigned(desk)
     partial_view(desk)
     file_later(desk)
-    returns(desk, refused_order(desk, export_twice(desk)))
+    paid_meanwhile(desk, returns(desk, refused_order(desk, export_twice(desk))))
     bank_orders.life_cycle(desk)
     transfers(desk)
     without_statement(desk)

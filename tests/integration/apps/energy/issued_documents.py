@@ -341,6 +341,9 @@ def closed_account(c: Office) -> None:
           c.home / "returned.pdf")
     check(f"returned our direct debit of €{debit.cents / 100:,.2f}"
           in text_of((c.home / "returned.pdf").read_bytes()), "her statement names the return")
+    text = text_of((c.home / "returned.pdf").read_bytes())
+    check(0 < text.find("the account is closed") < text.find("Please transfer")
+          < text.find("Balance on"), "its reason and her payment come before the entries")
     c.submit("charge", who=c.member, period="2023-01-01", text="Fee", amount="10 EUR")
     c.close("2023-01")
     text = text_of(only_pdf(c.write("2023-01", "--lang=en")))
