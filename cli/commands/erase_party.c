@@ -30,6 +30,7 @@ struct erasure_plan {
     const char *party, *path;
     json_t *requests; /* the first exported record of each */
     json_t *report;   /* positions by group */
+    json_t *kinds;    /* by group, how many there are of each CONTRACT EVENT */
     json_int_t last;  /* position */
     bool begun, ended;
 };
@@ -39,9 +40,17 @@ static json_int_t number_at(const json_t *object, const char *key)
     return json_integer_value(json_object_get(object, key));
 }
 
-static void report(struct erasure_plan *p, enum group_id group, json_int_t position)
+/* `record` has a position, a contract and an action. */
+static void report(struct erasure_plan *p, enum group_id group, const json_t *record)
 {
-    json_array_append_new(json_object_get(p->report, GROUPS[group].key), json_integer(position));
+    json_t *kinds = json_object_get(p->kinds, GROUPS[group].key);
+    json_t *kind =
+        json_sprintf("%s %s", personal_text(record, "contract"), personal_text(record, "action"));
+    const char *key = json_string_value(kind);
+    json_object_set_new(kinds, key, json_integer(number_at(kinds, key) + 1));
+    json_decref(kind);
+    json_array_append_new(json_object_get(p->report, GROUPS[group].key),
+                          json_integer(number_at(record, "position")));
 }
 
 static err check_header(const struct erasure_plan *p, const json_t *line)
@@ -81,10 +90,12 @@ static err take_line(struct erasure_plan *p, const json_t *line)
     }
     p->last = position;
     if (strcmp(personal_text(line, "kind"), "event") != 0) {
-        report(p, PERMANENT, position);
+        report(p, PERMANENT, line);
     } else if (previous == NULL || strcmp(personal_text(previous, "request_hash"), hash) != 0) {
         json_array_append_new(p->requests,
-                              json_pack("{sI ss}", "position", position, "request_hash", hash));
+                              json_pack("{sI ss ss ss}", "position", position, "request_hash", hash,
+                                        "contract", personal_text(line, "contract"), "action",
+                                        personal_text(line, "action")));
     }
     return err_ok();
 }
@@ -159,18 +170,30 @@ static err choose(struct erasure_plan *p, struct erase_list *list)
         const json_int_t position = number_at(request, "position");
         enum group_id group = group_of(request, given_has(g, "shared"));
         group = group == PROPOSED && list->count == count_max ? LATER : group;
-        report(p, group, position);
+        report(p, group, request);
         if (group == PROPOSED) {
             list->positions[list->count++] = (uint64_t)position;
         }
         if (group == PROPOSED && number_at(request, "relation") != RELATION_OWN) {
-            report(p, JOINT, position);
+            report(p, JOINT, request);
         }
     }
     return err_ok();
 }
 
-static void print_report(const json_t *groups)
+/* The export is a file from outside, so only what looks like names is printed. */
+static void print_kinds(json_t *kinds)
+{
+    static const char NAMES[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._- ";
+    for (void *at = json_object_iter(kinds); at != NULL; at = json_object_iter_next(kinds, at)) {
+        const char *kind = json_object_iter_key(at);
+        printf("    %lld of %.*s\n", json_integer_value(json_object_iter_value(at)),
+               (int)strspn(kind, NAMES), kind);
+    }
+}
+
+static void print_report(const json_t *groups, const json_t *kinds)
 {
     for (size_t group = 0; group < GROUP_COUNT; group++) {
         const json_t *positions = json_object_get(groups, GROUPS[group].key);
@@ -183,6 +206,7 @@ static void print_report(const json_t *groups)
             printf(" %lld", json_integer_value(json_array_get(positions, i)));
         }
         puts(count == 0 ? " nothing" : "");
+        print_kinds(json_object_get(kinds, GROUPS[group].key));
     }
     puts("Rows, postings and other recorded effects are never erased.");
 }
@@ -194,17 +218,20 @@ err erase_party_plan(struct session *s, struct erase_list *ret)
                              .path = s->given->arguments[1],
                              .requests = json_array(),
                              .report = json_object(),
+                             .kinds = json_object(),
                              .last = -1};
     for (size_t group = 0; group < GROUP_COUNT; group++) {
         json_object_set_new(p.report, GROUPS[group].key, json_array());
+        json_object_set_new(p.kinds, GROUPS[group].key, json_object());
     }
     const err e = choose(&p, ret);
     if (!failed(e) && s->given->json) {
         show_json_line(json_incref(p.report));
     } else if (!failed(e)) {
-        print_report(p.report);
+        print_report(p.report, p.kinds);
     }
     json_decref(p.requests);
+    json_decref(p.kinds);
     json_decref(p.report);
     return e;
 }
