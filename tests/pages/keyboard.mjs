@@ -58,7 +58,11 @@ const person = {
   t(key, values = {}) {
     assert.ok(WORDS.has(key), `pages/words has no ${key}`);
     const text = WORDS.get(key)[HEADING.indexOf(this.lang)];
-    return text.replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
+    const hasVowel = (name) => /^[AEIOU]/.test(`${values[name]}`.normalize("NFD"));
+    const elided = text.replace(/\bde \{(name|who)\}/g, (whole, name) =>
+      this.lang === "fr" && hasVowel(name) ? `d’{${name}}` : whole,
+    );
+    return elided.replace(/\{(\w+)\}/g, (whole, name) => values[name] ?? whole);
   },
 
   control(target) {

@@ -70,6 +70,13 @@ function Reason({ line }: { line: Line }) {
   return <a href={href("my", "entry", line.position)}>{reasonOf(line)}</a>;
 }
 
+/** A debt is called one, as in the figure above the lines and in her letters. */
+function balanceText({ account, balance }: Line): string {
+  return isBilled(account) && balance.count < 0n
+    ? t("my.then.owed", { balance: format.amount(balance.negate()) })
+    : t("my.then", { balance: format.amount(balance) });
+}
+
 export function Lines({ lines, named }: { lines: Line[]; named?: boolean }) {
   if (lines.length === 0) return <p>{t("my.no_lines")}</p>;
   return (
@@ -86,7 +93,7 @@ export function Lines({ lines, named }: { lines: Line[]; named?: boolean }) {
           </div>
           <div class="figures">
             <Sum line={line} />
-            {!named && <p class="hint">{t("my.then", { balance: format.amount(line.balance) })}</p>}
+            {!named && <p class="hint">{balanceText(line)}</p>}
           </div>
         </li>
       ))}

@@ -1,6 +1,7 @@
 /** The reader's language, and the texts of pages/words in it. */
 
 import { LANGUAGES, type WORDS } from "../gen/words";
+import { fill } from "./fill";
 import { fetchJsonOnce } from "./site";
 import { siteStorage } from "./web-storage";
 
@@ -76,7 +77,7 @@ export function t(key: Word, values: Record<string, string | number | bigint> = 
   // Browser tests fail on it.
   if (!isWord(key)) console.error(`the text ${key} is not loaded`);
   const text = catalogs[chosen]?.[singular ? one : key] ?? key;
-  return text.replace(/\{(\w+)\}/g, (hole, name) => `${values[name] ?? hole}`);
+  return fill(text, values, chosen);
 }
 
 /** An error whose message is for the reader, and in her language. */
