@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/directory/registry.h"
 #include "apps/common/lists/list_import.h"
 #include "apps/energy/bill/text.h"
 #include "apps/energy/billing/reading_issues.h"
@@ -19,7 +20,7 @@ static const struct option OPTIONS[] = {
     {"dry-run", NULL, "show the totals without issuing anything", false},
     {"strict", NULL,
      "issue nothing and exit with 1 if readings are missing, estimated\n"
-     "or outside a membership",
+     "or outside a membership, or somebody to be billed was erased",
      false},
     {"as", "PARTY", "signing party; default: the one that the contract names", false},
     UNSIGNED_OPTION("out"),
@@ -37,6 +38,7 @@ struct closing {
     struct findings settling;
     json_t *parties[READING_ISSUES]; /* those with each issue */
     json_t *readings;                /* the issues by meter */
+    json_t *erased;                  /* parties of the documents who are no longer in the list */
     bool refused;                    /* by --strict */
     json_t *recovery;                /* NULL unless there was one recently */
 };
@@ -185,6 +187,51 @@ static err plan_events(struct closing *c)
     return err_ok();
 }
 
+static void note_if_erased(const struct registry_entries *entries, const char *party, json_t *found)
+{
+    const struct registry_entry *entry =
+        party == NULL ? NULL : registry_entries_find(entries, party);
+    if (entry != NULL && entry->erased) {
+        json_object_set_new(found, party, json_true());
+    }
+}
+
+/* A number cannot be taken back, and an invoice without a name is not lawful. Only a registered
+ * list tells the ledger who was erased. */
+static err report_erased(struct closing *c)
+{
+    struct seller *s = &c->seller;
+    struct succession line;
+    struct registration list;
+    struct registry_entries entries = {0};
+    TRY(succession_find(&c->law, s->organiser, &line));
+    TRY(registration_find(&c->law, &line, &list));
+    const err e =
+        list.registered ? registry_entries_read(&c->law, &list, NULL, &entries) : err_ok();
+    json_t *found = json_object();
+    for (size_t i = 0; i < s->member_count && entries.count > 0; i++) {
+        for (const struct seller_document *d = s->members[i]->documents; d != NULL; d = d->next) {
+            note_if_erased(&entries, s->members[i]->party, found);
+            note_if_erased(&entries, d->producer, found);
+        }
+    }
+    struct name_list names = {0};
+    for (void *at = json_object_iter(found); at != NULL; at = json_object_iter_next(found, at)) {
+        name_list_add(&names, json_object_iter_key(at), &s->month.arena);
+        json_array_append_new(c->erased, json_string(json_object_iter_key(at)));
+    }
+    if (names.count > 0) {
+        complain(EXIT_DONE,
+                 "%s would get an invoice without a name, after being erased or removed from the "
+                 "list; first store the list with that row again, using `concordat directory store "
+                 "--readmit`",
+                 name_list_text(&names, &s->month.arena));
+    }
+    json_decref(found);
+    registry_entries_done(&entries);
+    return session_is_hidden(c->law.session, e) ? err_ok() : e;
+}
+
 static err close_period(struct closing *c, struct session *session, struct seller_period period)
 {
     const struct given *g = session->given;
@@ -201,13 +248,15 @@ static err close_period(struct closing *c, struct session *session, struct selle
     TRY(check(c));
     TRY(settle(c));
     TRY(report_readings(c));
-    c->refused = given_has(g, "strict") && json_array_size(c->readings) > 0;
     c->recovery =
         recent_recovery_warn(session, "invoice numbers issued since then may be used again; "
                                       "compare them with the invoices that were sent");
     const struct list_import_options submission = list_import_options_of(g);
     list_import_begin(&c->law, &submission, SELLER_EVENT, &c->parts);
     TRY(plan_events(c));
+    TRY(c->seller.document_count > 0 ? report_erased(c) : err_ok());
+    c->refused =
+        given_has(g, "strict") && json_array_size(c->readings) + json_array_size(c->erased) > 0;
     return given_has(g, "dry-run") || c->refused ? err_ok() : list_import_submit(&c->parts);
 }
 
@@ -218,15 +267,15 @@ static void report(struct closing *c, const struct given *g)
     const bool dry = given_has(g, "dry-run") || given_has(g, "out") || c->refused;
     if (g->json) {
         show_json_line(json_pack(
-            "{ss ss sI sI sI sI sI sb sb sO sO sO sO sO* sI sI}", "contract", c->law.name, "period",
-            period, "parties", (json_int_t)(c->parts.row_count - c->parts.derived), "documents",
-            (json_int_t)c->seller.document_count, "invoiced_cents", (json_int_t)c->gross[BILL_USED],
-            "credited_cents", (json_int_t)c->gross[BILL_MADE], "rejected",
-            (json_int_t)c->parts.rejected, "dry_run", dry, "refused", c->refused, "incomplete",
-            c->parties[READING_GAPS], "estimated", c->parties[READING_SUBSTITUTES], "outside",
-            c->parties[READING_OUTSIDE], "readings", c->readings, "recovery", c->recovery,
-            "producer_documents", (json_int_t)c->sale_count, "producer_invoiced_cents",
-            (json_int_t)c->sales_gross));
+            "{ss ss sI sI sI sI sI sb sb sO sO sO sO sO* sI sI sO}", "contract", c->law.name,
+            "period", period, "parties", (json_int_t)(c->parts.row_count - c->parts.derived),
+            "documents", (json_int_t)c->seller.document_count, "invoiced_cents",
+            (json_int_t)c->gross[BILL_USED], "credited_cents", (json_int_t)c->gross[BILL_MADE],
+            "rejected", (json_int_t)c->parts.rejected, "dry_run", dry, "refused", c->refused,
+            "incomplete", c->parties[READING_GAPS], "estimated", c->parties[READING_SUBSTITUTES],
+            "outside", c->parties[READING_OUTSIDE], "readings", c->readings, "recovery",
+            c->recovery, "producer_documents", (json_int_t)c->sale_count, "producer_invoiced_cents",
+            (json_int_t)c->sales_gross, "erased", c->erased));
     } else if (c->parts.rejected > 0) {
         printf("%s: %zu parties billed, %zu rejected\n", period, c->parts.accepted,
                c->parts.rejected);
@@ -266,16 +315,20 @@ static int run(const struct given *g)
         c.parties[i] = json_array();
     }
     c.readings = json_array();
+    c.erased = json_array();
     const err e = close_period(&c, &s, period);
     (void)findings_report(&c.settling); /* a day that is left has failed the command */
     code = findings_report(&c.parts.findings) ? EXIT_DONE : EXIT_REFUSED;
     if (!failed(e)) {
         report(&c, g);
     }
-    if (!failed(e) && c.refused) {
+    if (!failed(e) && c.refused && json_array_size(c.readings) > 0) {
         code = complain(EXIT_REFUSED, "the readings are not final: nothing is issued");
+    } else if (!failed(e) && c.refused) {
+        code = complain(EXIT_REFUSED, "names are missing: nothing is issued");
     }
     json_decref(c.recovery);
+    json_decref(c.erased);
     json_decref(c.readings);
     for (size_t i = 0; i < READING_ISSUES; i++) {
         json_decref(c.parties[i]);

@@ -275,6 +275,7 @@ static void report_members(const struct list_import *m, json_t *names,
 {
     if (storing->done && !m->session->given->json) {
         list_store_print(&storing->store);
+        list_store_note_folder(&storing->store);
     }
     const size_t listed = m->row_count - m->derived;
     json_t *changes = json_object_get(names, "changes");

@@ -421,7 +421,9 @@ static void print_next_steps(struct setup *s)
     }
     printf("  concordat community import members %s --contract %s --register\n", list, contract);
     printf("Add --checker PARTY if a second person may confirm changed bank accounts; you cannot\n"
-           "appoint one yourself later.\n\nEach month:\n");
+           "appoint one yourself later. The web UI sees the list and the invoices only in the\n"
+           "gateway's directory: set CONCORDAT_DIRECTORY to it, or store the list and issue\n"
+           "invoices in the web UI.\n\nEach month:\n");
     printf("  concordat community import readings %s FILE... --points %s --as %s\n", contract, list,
            template_settings_text(&s->input.settings, SETTING_PARTY, "grid"));
     if (!s->is_solar) {

@@ -33,7 +33,7 @@ struct editing {
     struct edit_values set, was;
     struct unsigned_requests unsent;
     struct person_edit edit;
-    bool is_admitted; /* only known for a removal */
+    struct meter_need need; /* only known for a removal */
 };
 
 static err read_values(struct directory_command *c, const char *option, struct arena *a,
@@ -86,11 +86,12 @@ static void report(const struct directory_command *c, const struct editing *x)
     const struct person_edit *e = &x->edit;
     const bool registered = e->list.registration.registered;
     if (c->given->json) {
-        show_json_line(json_pack("{ss sb so* sO sO sI sb}", "party", e->party, "registered",
+        show_json_line(json_pack("{ss sb so* so* sO sO sI sb}", "party", e->party, "registered",
                                  registered || e->opens, "admitted",
-                                 x->is_admitted ? json_true() : NULL, "changes", e->changes,
-                                 "shared", e->shared, "requests", (json_int_t)e->writer.requests,
-                                 "done", x->unsent.count == 0 && !given_has(c->given, "dry-run")));
+                                 x->need.is_admitted ? json_true() : NULL, "correctable_until",
+                                 meter_need_day(&x->need), "changes", e->changes, "shared",
+                                 e->shared, "requests", (json_int_t)e->writer.requests, "done",
+                                 x->unsent.count == 0 && !given_has(c->given, "dry-run")));
         return;
     }
     show_plain_output();
@@ -108,7 +109,7 @@ static err edit_and_report(struct directory_command *c, struct editing *x)
     const struct given *g = c->given;
     TRY(read_options(c, x));
     if (given_has(g, "remove")) {
-        TRY(open_amounts_warn_if_admitted(&c->law, g->arguments[1], &x->is_admitted));
+        TRY(open_amounts_warn_if_admitted(&c->law, g->arguments[1], &x->need));
     }
     const struct person_edit_request request = {.law = &c->law,
                                                 .folder = &c->folder,

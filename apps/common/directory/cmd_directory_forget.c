@@ -30,7 +30,7 @@ struct erasure {
     struct registry_writer writer;
     struct unsigned_requests unsent;
     size_t versions;
-    bool is_admitted;
+    struct meter_need need;
 };
 
 static err record_erasure(struct directory_command *c, struct erasure *x)
@@ -69,7 +69,7 @@ static err erase(struct directory_command *c, struct erasure *x)
                          "nothing was erased; settle this first, or give --force");
     }
     TRY(owed);
-    TRY(open_amounts_warn_if_admitted(&c->law, x->who, &x->is_admitted));
+    TRY(open_amounts_warn_if_admitted(&c->law, x->who, &x->need));
     TRY(hold_check_released(&c->session, given_value(c->given, "register"), x->who));
     TRY(folder_lock(&c->folder, &c->session.why));
     TRY(in_force_find(&c->law, &c->folder, x->owner, &x->list));
@@ -95,10 +95,11 @@ static err erase(struct directory_command *c, struct erasure *x)
 static void report(const struct erasure *x, bool json)
 {
     if (json) {
-        show_json_line(json_pack("{ss so* sI sI sb}", "party", x->who, "admitted",
-                                 x->is_admitted ? json_true() : NULL, "versions",
-                                 (json_int_t)x->versions, "requests",
-                                 (json_int_t)x->writer.requests, "done", x->unsent.count == 0));
+        show_json_line(json_pack("{ss so* so* sI sI sb}", "party", x->who, "admitted",
+                                 x->need.is_admitted ? json_true() : NULL, "correctable_until",
+                                 meter_need_day(&x->need), "versions", (json_int_t)x->versions,
+                                 "requests", (json_int_t)x->writer.requests, "done",
+                                 x->unsent.count == 0));
     } else if (x->unsent.count > 0) {
         puts("Nothing is erased yet. Sign the request, then run this again.");
     } else {

@@ -1,7 +1,6 @@
 /* concordat directory store */
 #include "apps/common/commands.h"
 
-#include "apps/common/directory/backup_age.h"
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/lost_change.h"
@@ -49,13 +48,7 @@ static err store_and_report(struct directory_command *c, const struct list_store
     } else {
         list_store_print(store);
     }
-    if (!request->check && !c->folder.in_job && c->session.profile.nodes[0].gateway != NULL &&
-        !backup_age_read(&c->folder).configured) {
-        complain(EXIT_DONE,
-                 "note: the list is in %s, which has no backup. A gateway with another directory "
-                 "does not see it: store it there, under Names and addresses",
-                 c->folder.path);
-    }
+    list_store_note_folder(store);
     return err_ok();
 }
 

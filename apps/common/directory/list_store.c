@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "apps/common/directory/backup_age.h"
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/directory/list_adoption.h"
 #include "apps/common/directory/lost_change.h"
@@ -642,6 +643,19 @@ void list_store_print(const struct list_store *store)
         list_changes_waiting(c->items) != NULL) {
         printf("%s: see `concordat directory list-waiting %s`.\n", list_changes_waiting(c->items),
                store->request.law->name);
+    }
+}
+
+void list_store_note_folder(const struct list_store *store)
+{
+    const struct list_store_request *r = &store->request;
+    if (!r->check && !r->folder->in_job && r->law->session->profile.nodes[0].gateway != NULL &&
+        !backup_age_read(r->folder).configured) {
+        complain(EXIT_DONE,
+                 "note: the list is in %s, which has no backup. A gateway with another directory "
+                 "does not see it: store it there, under Names and addresses, or name that "
+                 "directory in $CONCORDAT_DIRECTORY",
+                 r->folder->path);
     }
 }
 

@@ -83,6 +83,9 @@ err list_store_commit(struct list_store *store) ERR_MUST_USE;
 json_t *list_store_json(const struct list_store *store);
 void list_store_print(const struct list_store *store);
 
+/* Says on standard error if the web UI may not see the stored list. */
+void list_store_note_folder(const struct list_store *store);
+
 /* Accepts an all-zero struct. */
 void list_store_done(struct list_store *store);
 

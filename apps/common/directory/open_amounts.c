@@ -6,6 +6,7 @@
 #include "apps/common/retention/hold_events.h"
 #include "cli/common/command.h"
 #include "clients/core/rows.h"
+#include "input/figures.h"
 #include "proto/service.h"
 #include "rules/host/lookup.h"
 
@@ -93,24 +94,44 @@ err open_amounts_warn_of_balances(struct session *s, const char *party)
 
 struct meter_search {
     const char *party, *column;
-    int32_t today;
-    bool found;
+    int32_t until; /* the day after the last of her meters; NO_DAY: she has none */
 };
 
 static void check_meter(void *context, struct table_row *row)
 {
     struct meter_search *search = context;
-    search->found |= strcmp(field_text(row, search->column), search->party) == 0 &&
-                     field_day(row, "until") > search->today;
+    if (strcmp(field_text(row, search->column), search->party) == 0 &&
+        field_day(row, "until") > search->until) {
+        search->until = field_day(row, "until");
+    }
 }
 
-err open_amounts_warn_if_admitted(const struct law *law, const char *party, bool *ret)
+/* As `correctable` in the template `community`. NO_DAY if that has passed, or there is no term. */
+static int32_t last_day_of_corrections(const struct law *law, int32_t until, int32_t today)
+{
+    const int64_t months = rules_term_number(law_today(law), bytes_text("window_months"), today);
+    int32_t end = NO_DAY;
+    if (months <= 0 || until == NO_DAY || !civil_day_valid(until - 1) ||
+        civil_day_add_months(civil_day_month(until - 1), 1 + months, CIVIL_MISSING_DOWN, &end) !=
+            NUM_OK) {
+        return NO_DAY;
+    }
+    return today < end ? end - 1 : NO_DAY;
+}
+
+json_t *meter_need_day(const struct meter_need *need)
+{
+    return need->correctable_until[0] == '\0' ? NULL : json_string(need->correctable_until);
+}
+
+err open_amounts_warn_if_admitted(const struct law *law, const char *party, struct meter_need *ret)
 {
     /* Of the templates `community` and `solar`. */
     static const struct {
         const char *table, *column;
     } METERS[] = {{"point", "owner"}, {"seat", "meter"}};
-    struct meter_search search = {.party = party, .today = registry_day(law, time(NULL))};
+    const int32_t today = registry_day(law, time(NULL));
+    struct meter_search search = {.party = party, .until = NO_DAY};
     for (size_t i = 0; i < sizeof METERS / sizeof *METERS; i++) {
         const struct table_scan scan = {.program = law->programs[0],
                                         .table = METERS[i].table,
@@ -125,12 +146,20 @@ err open_amounts_warn_if_admitted(const struct law *law, const char *party, bool
             TRY(rows_for_each(law->session, &scan, false, &rows));
         }
     }
-    if (search.found) {
+    *ret = (struct meter_need){.is_admitted = search.until > today};
+    const int32_t last =
+        ret->is_admitted ? NO_DAY : last_day_of_corrections(law, search.until, today);
+    if (ret->is_admitted) {
         complain(EXIT_DONE,
                  "warning: %s still has a running meter, and cannot be billed without a name; set "
                  "the meter's last day",
                  party);
+    } else if (last != NO_DAY) {
+        ret->correctable_until[civil_day_print(last, ret->correctable_until)] = '\0';
+        complain(EXIT_DONE,
+                 "warning: the bills of %s can be corrected until %s, and a correction needs her "
+                 "name; she would then have to be stored again",
+                 party, ret->correctable_until);
     }
-    *ret = search.found;
     return err_ok();
 }

@@ -2,7 +2,10 @@
 #ifndef APPS_COMMON_DIRECTORY_OPEN_AMOUNTS_H
 #define APPS_COMMON_DIRECTORY_OPEN_AMOUNTS_H
 
+#include <jansson.h>
+
 #include "clients/core/contract_fetch.h"
+#include "rules/model/civil.h"
 
 /* CONFLICT, naming the amount, if she has an open bank order, or money in an account whose key she
  * is. It sees only what the profile may read. */
@@ -14,7 +17,19 @@ err open_amounts_check_balances(const struct law *law, const char *party) ERR_MU
 /* Warns of each contract in which the profile sees such a balance. Resets the session's arena. */
 err open_amounts_warn_of_balances(struct session *s, const char *party) ERR_MUST_USE;
 
-/* Warns if she has a meter in an energy community whose last day has not passed. */
-err open_amounts_warn_if_admitted(const struct law *law, const char *party, bool *ret) ERR_MUST_USE;
+/* Why an energy community may still have to bill her. */
+struct meter_need {
+    /* She has a meter whose last day has not passed. */
+    bool is_admitted;
+    /* Otherwise the last day on which her bills can be corrected, or "". */
+    char correctable_until[CIVIL_DATE_TEXT_MAX + 1];
+};
+
+/* Warns of either. */
+err open_amounts_warn_if_admitted(const struct law *law, const char *party,
+                                  struct meter_need *ret) ERR_MUST_USE;
+
+/* A new string, or NULL. */
+json_t *meter_need_day(const struct meter_need *need);
 
 #endif

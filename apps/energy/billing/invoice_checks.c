@@ -87,7 +87,7 @@ void invoice_checks_print_missing(enum bill_mention mention, const char *parties
         [BILL_SELLER_VAT] = "column 'vat'",
         [BILL_SELLER_REGISTRATION] = "column 'register'",
         [BILL_EXEMPTION] = "column 'note'",
-        [BILL_BUYER_NAME] = "column 'name'",
+        [BILL_BUYER_NAME] = "column 'name'; after an erasure, store the list with --readmit",
         [BILL_BUYER_ADDRESS] = "column 'address' or 'street'",
         [BILL_BUYER_VAT] = "column 'vat'"};
     complain(EXIT_DONE, "missing for a lawful invoice: %s (%s): %s",

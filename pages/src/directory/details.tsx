@@ -14,8 +14,9 @@ import {
   erasePerson,
   FieldError,
   findPerson,
-  isAdmitted,
   type ListedPerson,
+  type MeterNeed,
+  meterNeedOf,
   OlderAccountError,
   removePerson,
 } from "./person";
@@ -160,12 +161,13 @@ function Versions({ versions }: Pick<ListedPerson, "versions">) {
 
 function Leaving({ contract, person, onDone }: Shown & { onDone(erased: boolean): void }) {
   const { party, listed } = person;
-  const [asked, setAsked] = useState<{ erases: boolean; isMember: boolean }>();
+  const [asked, setAsked] = useState<MeterNeed & { erases: boolean }>();
   const erase = () => erasePerson(contract, party).then(() => onDone(true));
   const remove = () => removePerson(contract, party).then(() => onDone(false));
   async function ask(erases: boolean): Promise<void> {
-    const isMember = await isAdmitted(contract, party);
-    return erases || isMember ? setAsked({ erases, isMember }) : remove();
+    const need = await meterNeedOf(contract, party);
+    const asks = erases || need.admitted || need.correctable_until;
+    return asks ? setAsked({ ...need, erases }) : remove();
   }
   return (
     <details onToggle={() => setAsked(undefined)}>
@@ -174,8 +176,11 @@ function Leaving({ contract, person, onDone }: Shown & { onDone(erased: boolean)
         {listed && t("details.remove.help")} {t("details.erase.help")}
       </p>
       {asked && (
-        <Notice tone={asked.isMember ? "bad" : "warn"} focus>
-          {asked.isMember && <p>{t("details.admitted")}</p>}
+        <Notice tone={asked.admitted ? "bad" : "warn"} focus>
+          {asked.admitted && <p>{t("details.admitted")}</p>}
+          {asked.correctable_until && (
+            <p>{t("details.correctable", { day: format.day(asked.correctable_until) })}</p>
+          )}
           {asked.erases && t("details.erase.sure", { name: person.versions[0]?.name ?? party })}
         </Notice>
       )}

@@ -219,15 +219,20 @@ export async function removeMeter(contract: string, party: string, meter: Values
   });
 }
 
-/** Whether she still has a meter in an energy community, so that her bills need her name. */
-export async function isAdmitted(contract: string, party: string): Promise<boolean> {
+/** Why an energy community's bills may still need her name. */
+export interface MeterNeed {
+  admitted?: boolean;
+  correctable_until?: string;
+}
+
+export async function meterNeedOf(contract: string, party: string): Promise<MeterNeed> {
   const work = await run("directory-edit", {
     contract,
     who: party,
     remove: "true",
     "dry-run": "true",
   });
-  return JSON.parse(work.output || "{}").admitted === true;
+  return JSON.parse(work.output || "{}");
 }
 
 /** Her versions stay. */

@@ -253,6 +253,41 @@ def prices_by_time(c):
     check("Small plant" not in c.text(of_q), "a producer who is liable claims no exemption")
 
 
+def second_debit(c):
+    """All was issued on one day: October, which is collected, its correction, and November."""
+    batch, = c.lines("bank", "export", c.contract, "--people", c.list, "--only=collect",
+                     "--due", DUE, "--out", c.home)[0]["batches"]
+    with open(batch["file"], encoding="utf-8") as f:
+        cited = re.findall("<Ustrd>(.*?)<", f.read())[0].split()
+    october, november = ([d["number"] for d in c.bills(month)[SCHOOL]["bought"]]
+                         for month in ("2022-10", "2022-11"))
+    equal({number for number in october + november if number in cited},
+          {*october[3:], *november}, "a debit cites no invoice that an earlier one has collected")
+
+
+def erased_buyer(c):
+    """She has left, and a price of her last month is corrected after she was erased."""
+    listed = ("--contract", c.contract)
+    c.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
+    c.run("directory", "store", c.list, *listed, "--register")
+    c.run("letter", "write", "statement", c.contract, "--to", SCHOOL, "--lang=en",
+          "--html", c.home / "hers.html")
+    check("seller: Paule" in (c.home / "hers.html").read_text("utf-8"),
+          "a statement from the stored list names her sellers")
+    c.submit("leave", who=SCHOOL, last_day="2022-12-02")
+    said = c.run("directory", "forget", SCHOOL, *listed, "--force").stderr
+    check("can be corrected until 2122-12-31" in said, "erasing her warns of corrections: " + said)
+    c.submit("correct_price", meter=c.meters[P], since=NOVEMBER, price="0.2 EUR/kWh", reason="Typo")
+    equal(c.close("2022-11", "--dry-run")["erased"], [SCHOOL], "a correction's preview lists her")
+    # November lacks readings, which would stop --strict by itself.
+    c.submit("charge", who=SCHOOL, period="2023-01-01", text="Fee", amount="10 EUR")
+    before = c.lines("row", "list", c.contract, "document")
+    said = c.run("community", "close", c.contract, "2023-01", "--member", SCHOOL, "--strict",
+                 code=1).stderr
+    check("--readmit" in said and "names are missing" in said, "closing names the remedy: " + said)
+    equal(c.lines("row", "list", c.contract, "document"), before, "and numbers nothing")
+
+
 def only_sums(c):
     """Q's first of December has only the grid operator's sums."""
     c.read("2022-12-02", {P: 1000, Q: 0, SCHOOL: 1000})
@@ -296,8 +331,10 @@ def main(bench, _):
     debit(c, bought)
     correction(c, bought)
     prices_by_time(c)
+    second_debit(c)
     only_sums(c)
     change_of_seller(c)
+    erased_buyer(c)
 
 
 if __name__ == "__main__":
