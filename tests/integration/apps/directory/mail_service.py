@@ -1,5 +1,4 @@
 """The mail service against a real SMTP server with STARTTLS and a login, under strict reads."""
-import asyncio
 import collections
 import contextlib
 import email
@@ -8,9 +7,7 @@ import json
 import logging
 import os
 import shutil
-import socket
 import sqlite3
-import ssl
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
@@ -22,6 +19,7 @@ import harness
 import play_bank
 import python_package
 from harness import check, equal, wait_for
+from smtp_relay import Relay
 
 from apps.care import story as care
 from apps.common.demo import Story
@@ -31,58 +29,6 @@ SOLAR, MANAGER, MAILER, REQUESTS = "solar.roq", "roq.office", "mailer", "registr
 GATEWAY, MEMBERS = "https://ledger.ville.example", 40
 BEFORE_KILL = 12  # messages that arrive before the service is killed
 LANGUAGES = ["en", "Français", "nl-BE", "de"]
-
-
-class Relay:
-    """Refuses member 7, and has member 9 try again once."""
-
-    def __init__(self, folder: Path) -> None:
-        self.certificate, key = folder / "relay.crt", folder / "relay.key"
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ed25519", "-nodes", "-subj", "/CN=r",
-                        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", key,
-                        "-out", self.certificate], check=True, capture_output=True)
-        self.tls = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
-        self.tls.load_cert_chain(self.certificate, key)
-        with socket.create_server(("127.0.0.1", 0)) as free:
-            self.port = free.getsockname()[1]
-        self.received: list[Any] = []
-        self.answers = {"m7@members.example": ["550 5.1.1 <m7@members.example> is unknown"],
-                        "m9@members.example": ["450 4.2.0 try again later"]}
-        self.hang_at = 0  # it keeps the message of this number, but does not say so
-
-    async def handle_RCPT(self, _server: Any, _session: Any, envelope: Any, address: str,
-                          _options: Any) -> str:
-        if self.answers.get(address):
-            return self.answers[address].pop()
-        envelope.rcpt_tos.append(address)
-        return "250 OK"
-
-    async def handle_DATA(self, _server: Any, _session: Any, envelope: Any) -> str:
-        message = email.message_from_bytes(envelope.content, policy=email.policy.default)
-        assert [message["To"]] == envelope.rcpt_tos
-        self.received.append(message)
-        if len(self.received) == self.hang_at:
-            await asyncio.sleep(600)
-        return "250 OK"
-
-    @contextlib.contextmanager
-    def running(self) -> Iterator[None]:
-        from aiosmtpd.controller import Controller
-        from aiosmtpd.smtp import AuthResult
-        server = Controller(
-            self, hostname="127.0.0.1", port=self.port, server_hostname="relay", ready_timeout=60,
-            tls_context=self.tls, require_starttls=True, auth_required=True,
-            authenticator=lambda *given: AuthResult(success=given[-1] == (b"ledger", b"secret"),
-                                                    handled=False))
-        server.start()
-        try:
-            yield
-        finally:
-            server.stop()
-
-    def take(self) -> list[Any]:
-        taken, self.received = self.received, []
-        return taken
 
 
 class Mail:
@@ -666,6 +612,36 @@ def retention(mail: Mail) -> None:
     equal(mail.relay.take(), [], "nothing is sent again")
 
 
+def succession(mail: Mail) -> None:
+    """The organiser of another community hands over, and her successor stores her own list."""
+    story, name, successor = mail.story, "solar.next", "roq.successor"
+    since, people = care.month(story, -1), members(story)
+    settings: dict[str, Any] = {"contracts": [name], "state": "succession"}
+    terms = Path(harness.ROOT, "apps/energy/demo/community.yaml").read_text("utf-8")
+    story.deploy("community", story.write("next.yaml", terms.replace(SOLAR, name)), effective=since)
+    story.run("community", "import", "members", people, "--contract", name, "--register",
+              party=MANAGER)
+    mail.once(**settings)
+    story.register(successor)
+    keys = [f"--key={name}={story.folder}/{name}/keys/governance.key"
+            for name in ("ville", "energie")]
+    lines = story.run("proposal", "new", "upgrades", "community", "--repair", "--json", keys[0],
+                      f"--contract={name}", f"--effective={since}", "--settings",
+                      story.write("handover.yaml", f"parties: {{organiser: {successor}}}"))
+    story.run("proposal", "vote", *(str(line["proposal"]["number"]) for line in map(
+        json.loads, lines.splitlines()) if "proposal" in line), "yes", keys[1])
+    people.write_text(people.read_text("utf-8").replace(
+        play_bank.iban("FR", 5), play_bank.iban("DE", 5)), "utf-8")
+    story.store_list(name, successor, people)
+    said = mail.run("--once", code=1, **settings)
+    check(f"names {successor}" in said, f"the service names the party that it lacks: {said}")
+    story.run("certificate", "new", "mail", "--dir", story.folder / "mailer", "--force",
+              "--institution-dir", story.folder / "ville/keys", f"--party={successor}",
+              f"--party={MAILER}")
+    equal(recipients(mail.once(**settings)), ["a@soleil.example", "m5@members.example"],
+          "after a succession, only the successor's own account and a changed one cause a message")
+
+
 def main(bench: Any, _args: Any) -> None:
     try:
         import aiosmtpd  # noqa: F401
@@ -688,6 +664,7 @@ def main(bench: Any, _args: Any) -> None:
         retention(mail)
         funders(mail)
         taxes(mail)
+        succession(mail)
 
 
 if __name__ == "__main__":
