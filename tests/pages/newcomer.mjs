@@ -44,7 +44,7 @@ export async function boardAdmits(stage, page, contract, party) {
   await page.press("local:event.admit");
   await fill(page, { "directory.field.name": "Garnier Paul", "directory.field.email": "kiosque@example.org", "local:arg.category": "Presse" });
   await page.press("local:choice.business");
-  await page.choose("directory.field.language", "nl");
+  await page.choose(page.locator("main").getByLabel(page.t("directory.field.language")), "nl");
   await step(stage, page, "add-form");
   await page.getByLabel("IBAN").fill("FR7630006000011234567890188");
   await page.press("forms.check");
