@@ -30,7 +30,7 @@ async function longList(stage, office) {
 
 async function withView(page, view, more = {}) {
   const json = [{ name: "purse", local: true, match: { contracts: [CONTRACT] }, view, ...more }];
-  await page.route("**/presentations.*.json", (route) => route.fulfill({ json }), { times: 1 });
+  await page.route(/presentations\.\w+\.json/, (route) => route.fulfill({ json })); // also with ?brief
   await page.reload();
 }
 

@@ -73,6 +73,7 @@ const API = [
       roles: [Object.create(await ledger.schema(C)), options("signal")],
       balance: [C, "purse", PARTY],
       balances: [[[C, "port"]], options("local")],
+      accounts: [C, "purse", [PARTY], options("pageSize local")],
       rows: [C, "berth", [], options("from through before descending where pageSize local")],
       statement: [
         C,
@@ -90,7 +91,7 @@ const API = [
       call: ["Query/Balances", { accounts: [{ contract: C, place: "port" }] }],
     },
   ],
-  [page, { headers: ["ville", options("fresh")] }],
+  [page, { headers: ["ville", options("fresh")], party: ["ville"] }],
   [request, { sign: [key], simulate: [options("language")], send: [options("timeout receipt")] }],
   [key, { sign: [request.id] }],
   [web, { sign: [request.id] }],
