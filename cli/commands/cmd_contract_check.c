@@ -78,8 +78,9 @@ static void warn_if_multiplying(void *map, const struct rules_lint_finding *r)
     if (r->kind == RULES_LINT_MULTIPLY) {
         const struct source_place place = source_map_locate(map, r->line, 0);
         complain(EXIT_DONE,
-                 "%s:%u: warning: the timer '%.*s' schedules itself inside a loop, so its timers "
-                 "can multiply each time they fire; move `schedule` out of the loop",
+                 "%s:%u: warning: the timer '%.*s' schedules itself inside a loop or twice, so its "
+                 "timers "
+                 "can multiply each time they fire; keep one `schedule`, outside any loop",
                  place.file->path, place.line, BYTES_ARG(r->what));
     }
 }
@@ -326,7 +327,7 @@ static int run_check(const struct given *g)
     "Compile a contract or read policy and print bounds\n\n"                                       \
     "Prints JSON lines. `unguarded` lists rows that an event reads without checking\n"             \
     "that they exist, `may_fail` lists what can reject a timer, and `level` is the\n"              \
-    "required feature level, if above 1. Warns if a timer schedules itself in a loop,\n"           \
+    "required feature level, if above 1. Warns if a timer can multiply,\n"                         \
     "and if a generated file was edited or is older than its source or a module.\n"                \
     "Also compiles the optional lines."
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "apps/common/directory/folder.h"
+#include "base/hex.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/doctor/doctor.h"
@@ -100,7 +101,6 @@ static void check_ledger(const struct given *g, struct doctor *d)
     const bool is_own = uses_own_profile(g, d);
     const char *of_backup = node_profile(d, node_config, "profile.json");
     d->lists_profile = node_profile(d, node_config, "lists/profile.json");
-    const struct profile_host host = {0};
     struct profile p;
     struct errtext why;
     if (!is_own && of_backup == NULL) {
@@ -108,19 +108,20 @@ static void check_ledger(const struct given *g, struct doctor *d)
         doctor_find_removal(d, node_config, NULL);
         return;
     }
-    if (failed(is_own ? profile_load(g, &p, &why) : profile_read(of_backup, &host, &p, &why))) {
+    if (failed(is_own ? profile_load(g, &p, &why) : profile_load_file(of_backup, &p, &why))) {
         diagnosis_add(part, DIAGNOSIS_PROBLEM, "correct the profile", "%s", why.text);
         doctor_find_removal(d, node_config, NULL);
         return;
     }
     d->profile = arena_text(&d->arena, bytes_text(p.path));
+    hex_encode(bytes_of(p.ledger_id, sizeof p.ledger_id), d->ledger_id);
     d->own_directory = is_own ? own_directory(d, &p) : NULL;
     addresses_find(&p, NULL);
     doctor_find_removal(d, node_config, &p);
     doctor_check_ledger(d, &p);
     profile_done(&p);
     if (of_backup != NULL && is_own && !d->is_removed &&
-        !failed(profile_read(of_backup, &host, &p, &why))) {
+        !failed(profile_load_file(of_backup, &p, &why))) {
         const struct diagnosis backups = doctor_part(d, "backups");
         if (p.cert != NULL && diagnosis_certificate(backups, p.cert, DIAGNOSIS_RENEW)) {
             (void)diagnosis_credential(backups, &p);

@@ -124,7 +124,9 @@ static int run_list(const struct given *g)
         session_note_sifted("the events and arguments of some timers are left out");
     }
     if (!g->json && hidden > 0) {
-        printf("An officer sees all of them at the node of its own institution (--node).\n");
+        printf(
+            "A grant on the whole contract (`sight_grant`, place '*') shows all of them. Without\n"
+            "strict reads, so does an officer's profile at her institution's node (--node).\n");
     }
     if (!g->json && refused > 0) {
         printf("%zu refused: fix the cause, then `concordat timer retry CONTRACT POSITION --as "

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "cli/commands/status.h"
+#include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/doctor/instances.h"
 #include "clients/core/diagnosis.h"
@@ -61,12 +62,11 @@ static struct profiles subfolder_profiles(struct arena *a)
 static int add_ledger(const struct given *g, const char *path, ledger_reporter *report,
                       json_t *ledgers)
 {
-    const struct profile_host host = {0};
     struct ledger_report r = {.code = EXIT_UNKNOWN};
     struct profile p;
     json_t *origin = json_null();
     bool not_hosted = false;
-    r.error = profile_read(path, &host, &p, &r.why);
+    r.error = profile_load_file(path, &p, &r.why);
     if (!failed(r.error)) {
         origin = show_text(bytes_text(p.origin));
         report(g, &p, &r);

@@ -38,16 +38,21 @@ bool profile_available(const struct given *g)
     return path != NULL && (path != at_home || access(path, F_OK) == 0);
 }
 
-err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr)
+err profile_load_file(const char *path, struct profile *ret, struct errtext *reterr)
 {
     const struct profile_host host = {.read_key = read_key, .warn = warn};
+    return profile_read(path, &host, ret, reterr);
+}
+
+err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr)
+{
     char at_home[PATH_MAX];
     const char *path = profile_choose_path(g, at_home);
     *ret = (struct profile){0};
     if (path == NULL) {
         return err_fail(reterr, ERR_NOT_FOUND, "no profile: give --profile FILE");
     }
-    const err e = profile_read(path, &host, ret, reterr);
+    const err e = profile_load_file(path, ret, reterr);
     if (err_is(e, ERR_NOT_FOUND) || err_is(e, ERR_CORRUPT)) {
         const struct errtext cause = *reterr;
         return err_fail(reterr, ERR_INVALID, "%s (a profile is needed: --profile FILE)",

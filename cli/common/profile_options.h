@@ -13,6 +13,9 @@ struct signers;
  * *ret is empty; reterr says file, line and remedy. IO, NOT_FOUND, INVALID, LIMIT. */
 err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr) ERR_MUST_USE;
 
+/* The same for a file that no option has named. */
+err profile_load_file(const char *path, struct profile *ret, struct errtext *reterr) ERR_MUST_USE;
+
 /* Whether a profile is named, or the default one exists. */
 bool profile_available(const struct given *g);
 

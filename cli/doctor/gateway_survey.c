@@ -97,9 +97,10 @@ static json_t *gateway_json(const struct profile *p, const struct asked_gateway 
     const char *state =
         json_is_false(json_object_get(told, "reaches_node")) ? "isolated" : "serving";
     json_t *gateway =
-        json_pack("{ss ss ss so sO? so}", "node", asked->node->name, "url", asked->node->gateway,
-                  "state", answers ? state : "unreachable", "error", error, "version",
-                  json_object_get(told, "version"), "certificate_days_left",
+        json_pack("{ss ss ss so sb sO? so}", "node", asked->node->name, "url", asked->node->gateway,
+                  "state", answers ? state : "unreachable", "error", error, "other_ledger",
+                  is_of_another_ledger(p, body), "version", json_object_get(told, "version"),
+                  "certificate_days_left",
                   r.certificate_expires_s == 0
                       ? json_null()
                       : json_integer((r.certificate_expires_s - time(NULL)) / DAY_S));

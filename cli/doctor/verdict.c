@@ -189,8 +189,10 @@ static void check_gateway(struct subject s, const json_t *gateway, const struct 
     const char *state = diagnosis_text(gateway, "state");
     if (strcmp(state, "unreachable") == 0) {
         add(s, "gateway-unreachable",
-            "on its machine, run `systemctl start concordat-gateway`; if it runs, `concordat "
-            "doctor` tries its proxy",
+            json_is_true(json_object_get(gateway, "other_ledger"))
+                ? "correct that URL in your profile, or in `other_gateways` of your settings.yaml"
+                : "on its machine, run `systemctl start concordat-gateway`; if it runs, `concordat "
+                  "doctor` tries its proxy",
             "the gateway of %s does not answer at %s (%s)", s.node, diagnosis_text(gateway, "url"),
             diagnosis_text(gateway, "error"));
     } else if (strcmp(state, "isolated") == 0 && !is_node_down(r, s.node)) {

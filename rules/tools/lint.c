@@ -22,7 +22,8 @@ struct walk {
     const struct node *use; /* the outermost use of a definition that is being walked, or NULL */
     struct bytes inside;    /* the name of the innermost */
     const struct event *event;
-    uint32_t loops; /* around the statement that is being walked */
+    uint32_t loops;       /* around the statement that is being walked */
+    uint32_t reschedules; /* of its own event, on every path to here */
     struct tree told;
     void *to;
     void (*on_risk)(void *to, const struct rules_lint_finding *risk);
@@ -507,7 +508,8 @@ static void post(struct walk *w, const struct stmt *s)
     if (s->when != NULL) {
         (void)value_of(w, s->when);
     }
-    if (s->kind == STMT_SCHEDULE && s->event == w->event && w->loops > 0) {
+    if (s->kind == STMT_SCHEDULE && s->event == w->event &&
+        (w->reschedules++ > 0 || w->loops > 0)) {
         tell(w, RULES_LINT_MULTIPLY, (struct span){s->name_token, s->name_token + 1});
     }
     if (amount == NULL) {
@@ -550,8 +552,10 @@ static void renew_all(struct walk *w, const struct block *block)
 static struct claim *walk_branch(struct walk *w, struct claim *condition, const struct block *block)
 {
     const struct known *before = w->known;
+    const uint32_t reschedules = w->reschedules;
     assume(w, condition);
     walk_block(w, block);
+    w->reschedules = reschedules;
     struct claim *learnt = known_since(&w->claims, w->known, before);
     w->known = before;
     return learnt;

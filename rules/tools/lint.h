@@ -14,7 +14,7 @@ enum rules_lint_kind {
     RULES_LINT_MONEY,    /* an account with a limit is debited, its balance unasked: clause 0.4 */
     RULES_LINT_FULL,     /* a row may be new in a table with a `max`: clause 0.5 */
     RULES_LINT_REQUIRE,  /* a require that does not follow from what came before */
-    RULES_LINT_MULTIPLY, /* a timer schedules its own event inside a loop */
+    RULES_LINT_MULTIPLY, /* a timer schedules its own event inside a loop, or twice */
 };
 
 struct rules_lint_finding {

@@ -146,6 +146,8 @@ def configuration(it):
         it.names("node", "node.key", "chmod")
     with it.edited(it.gateway, it.metrics, it.bench.lab.node("energie/gateway")["listen"]):
         it.names("gateway", "has no metrics")
+    with it.edited(it.gateway, it.metrics, it.bench.lab.node("ville")["metrics"]):
+        it.names("gateway", "the metrics of another service or ledger")
     with it.edited(it.gateway, "pages: none\n", f"pages: {it.home}/site\n"):
         (it.home / "site").mkdir()
         it.write("site/index.html", "<title>Ville</title>")
@@ -348,7 +350,7 @@ def outages(it):
 
 def main(bench, _args):
     bench.level = 3
-    bench.up(3, 3000, ["--gateways", "--no-pages"])
+    bench.up(3, 3000, ["--gateways", "--no-pages", "--metrics"])
     it = Installation(bench)
     for part in (healthy, configuration, credentials, stored_data, proxies, renewal, foreign_backup,
                  partners_trouble, outages):

@@ -3,8 +3,11 @@ payments of another contract go on throughout."""
 import datetime
 import json
 import os
+import shutil
+import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import guide
 import harness
@@ -94,6 +97,10 @@ def signers_see_a_moved_schedule(bench):
         equal(bench.run("request", "sign", request, "--text").stdout, f.read(), "she can read it")
     check(f"+ {AGAIN}  // inside: for m in member" in
           bench.run("request", "sign", request, "--diff").stdout, "the difference shows the move")
+    for ending, multiplies in ((f"}}\n{AGAIN}\n{AGAIN}", True),
+                               (f"}}\nif now > now {{ {AGAIN} }} else {{ {AGAIN} }}", False)):
+        warnings = bench.run("contract", "check", garden(bench, heading, ending)).stderr
+        equal("can multiply" in warnings, multiplies, "two schedules multiply only on one path")
 
 
 def hidden_postings_are_reported(bench):
@@ -106,6 +113,11 @@ def hidden_postings_are_reported(bench):
     bench.run("proposal", "new", "action", "sight_grant", f"--arg=party={OFFICE}",
               "--arg=contract=garden.town", "--arg=place=*", f"--arg=until={until}")
     equal(bench.run(*postings, "1").stderr, "", "with a grant, its list is complete")
+    own = Path(bench.folder, "own")
+    bench.run("party", "write-profile", OFFICE, "--dir", own)
+    shutil.copy(bench.lab.path("parties", f"{OFFICE}.key"), own)
+    shown = subprocess.run([bench.cli, "status", own, "--json"], capture_output=True, check=False)
+    equal(json.loads(shown.stdout)["ledgers"][0]["error"], None, "`status` takes a party's folder")
 
 
 def decisions_are_previewed(bench, one_key):
