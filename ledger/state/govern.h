@@ -81,15 +81,15 @@
  * would be left, 11.7 it has a node; propose: clauses of what it asks for, 20.1 nobody votes on
  * that, 20.2 the dates, 20.3 too many are open, 20.4 the note, 20.5 too many texts in one block,
  * 20.6 no month for a trial; vote, withdraw: 21.1 no such proposal, 21.2 nobody votes on it any
- * more, 21.3 no vote, 21.4 other content; 22.1 another institution's, 22.2 it is agreed; settings: 24.1 there is none
- * of that name, 24.2 the value, 24.3 it has that value, 24.4 the zone is too far away; 25.1
- * keys_restore: no such institution; measures: 26.1 the line, 26.2 the name is taken, 26.3 there
- * are too many; grants: 27.1 no such party, 27.2 no such contract, 27.3 no such place, 27.4 the
- * day, 27.5 there are too many; names: 28.1 no such institution, 28.2 no party name, 28.3 it has it
- * already; erase: 29.1 no such record, 29.2 of no contract's event, 29.3 erased already, 29.4 too
- * large, 29.5 its effects do not tell all, 29.6 too many in one block; timers: 30.1 none is kept
- * there, 30.2 other institutions run the contract. The contract's version is 1;
- * its text is the charter, from level 2 on (ledger/trust/charter.h). */
+ * more, 21.3 no vote, 21.4 other content; 22.1 another institution's, 22.2 it is agreed; settings:
+ * 24.1 there is none of that name, 24.2 the value, 24.3 it has that value, 24.4 the zone is too far
+ * away; 25.1 keys_restore: no such institution; measures: 26.1 the line, 26.2 the name is taken,
+ * 26.3 there are too many; grants: 27.1 no such party, 27.2 no such contract, 27.3 no such place,
+ * 27.4 the day, 27.5 there are too many; names: 28.1 no such institution, 28.2 no party name, 28.3
+ * it has it already; erase: 29.1 no such record, 29.2 of no contract's event, 29.3 erased already,
+ * 29.4 too large, 29.5 its effects do not tell all, 29.6 too many in one block; timers: 30.1 none
+ * is kept there, 30.2 other institutions run the contract. The contract's version is 1; its text is
+ * the charter, from level 2 on (ledger/trust/charter.h). */
 #ifndef LEDGER_GOVERN_H
 #define LEDGER_GOVERN_H
 

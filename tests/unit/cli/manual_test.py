@@ -71,7 +71,7 @@ def main():
             check(f"'{word}' is in {page}", word in read(os.path.join(folder, page)), True)
     check("the default level, as deploy/lab of release 0.2 parses it",
           re.findall(r"--level N\s.*?default (\d+)", say(concordat, "help", "genesis", "create")),
-          ["4"])
+          ["5"])
     return 1 if failures else 0
 
 

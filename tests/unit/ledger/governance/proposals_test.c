@@ -620,17 +620,6 @@ static void a_predecessor_is_the_open_end_of_a_chain(void **state)
     assert_int_equal(council_show(w, 5).after, 0);
 }
 
-static void earlier_levels_know_no_predecessors(void **state)
-{
-    struct world *w = *state;
-    council_raise(w, 3);
-    council_raise(w, 4);
-    accepted(w, following(w, 0, deploy(w, 1)));
-    rejected(w, following(w, 1, deploy(w, 2)), "0.1", "args.after: not declared");
-    council_raise(w, 5);
-    accepted(w, following(w, 1, deploy(w, 2)));
-}
-
 static struct plan yes_to(struct world *w, uint64_t number, const struct ask *content)
 {
     uint8_t digest[32];
@@ -661,14 +650,17 @@ static void a_vote_with_a_digest_counts_for_no_other_content(void **state)
     assert_int_equal(version_of(w), 1);
 }
 
-static void earlier_levels_know_no_digest(void **state)
+static void earlier_levels_know_no_predecessors_or_digests(void **state)
 {
     struct world *w = *state;
-    const struct ask read = deploy(w, 1);
     council_raise(w, 3);
     council_raise(w, 4);
-    accepted(w, asking(w, ENERGIE, read));
-    rejected(w, yes_to(w, 1, &read), "0.1", "args.digest: not declared");
+    const struct ask first = deploy(w, 1);
+    accepted(w, following(w, 0, first));
+    rejected(w, yes_to(w, 1, &first), "0.1", "args.digest: not declared");
+    rejected(w, following(w, 1, deploy(w, 2)), "0.1", "args.after: not declared");
+    council_raise(w, 5);
+    accepted(w, following(w, 1, deploy(w, 2)));
 }
 
 int main(void)
@@ -695,9 +687,8 @@ int main(void)
         T5(followers_of_a_withdrawn_proposal_fail),
         T5(a_follower_keeps_its_own_dates),
         T5(a_predecessor_is_the_open_end_of_a_chain),
-        T(earlier_levels_know_no_predecessors),
+        T(earlier_levels_know_no_predecessors_or_digests),
         T5(a_vote_with_a_digest_counts_for_no_other_content),
-        T(earlier_levels_know_no_digest),
         cmocka_unit_test(who_has_left_counts_no_more),
         cmocka_unit_test(the_first_level_knows_no_proposals),
     };
