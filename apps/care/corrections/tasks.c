@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/common/retention/retention.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/progress.h"
@@ -13,6 +14,7 @@
 #include "cli/common/unsigned.h"
 
 #define RECALCULATE "recalculate"
+#define BELOW_FLOOR "this lies before the retention floor"
 
 enum {
     /* A dry run shows the effects of only so many events, and due timers count among them. */
@@ -25,6 +27,7 @@ struct batch {
     struct tasks *tasks;
     size_t first, count; /* of the tasks */
     size_t count_max;
+    int32_t floor; /* in a dry run; see hides_effects */
     struct arena arena;
     struct event events[BATCH_EVENTS_MAX];
     struct body body;
@@ -167,6 +170,13 @@ static bool begins_client(const struct tasks *tasks, size_t index)
                                            tasks->items[index - 1].entry->claim->client) != 0;
 }
 
+/* Before the retention floor, a contract asks the secret register of legal holds. If it then accepts
+ * the event, a dry run shows no effects, also of the request's later events. */
+static bool hides_effects(const struct batch *b, const struct task *task)
+{
+    return task->entry->claim->from < b->floor;
+}
+
 static err fill_batch(struct batch *b)
 {
     struct casebook *book = b->tasks->book;
@@ -183,6 +193,7 @@ static err fill_batch(struct batch *b)
             whole_count = count;
             whole_events = fill.events;
         }
+        fits = fits && !hides_effects(b, &b->tasks->items[b->first + count - 1]);
     }
     if (count == 0) {
         return err_fail(&book->session->why, ERR_LIMIT, "the events for claim %s fit no request",
@@ -254,10 +265,15 @@ static bool take_results(struct batch *b, const struct simulate_reply *reply, js
         json_array_append_new(kept, effects);
         step->effects = effects;
         step->rejection = rejection_of(b, &reply->events[i].outcome);
-        if (step->rejection == NULL && strcmp(step->event, RECALCULATE) == 0 &&
-            step_emitted(step, "recalculated") == NULL) {
+        if (step->rejection != NULL || strcmp(step->event, RECALCULATE) != 0 ||
+            step_emitted(step, "recalculated") != NULL) {
+            continue;
+        }
+        const struct task *last = &b->tasks->items[b->first + b->count - 1];
+        if (!hides_effects(b, last) || event + last->step_count <= b->body.event_count) {
             return false;
         }
+        step->rejection = BELOW_FLOOR; /* as without a hold, which the list must not reveal */
     }
     return event == b->body.event_count;
 }
@@ -291,7 +307,13 @@ static err try_batch(struct batch *b)
 
 err tasks_try(struct tasks *tasks, task_result *on_result, void *ctx)
 {
-    struct batch b = {.tasks = tasks, .on_result = on_result, .ctx = ctx};
+    struct retention_floors floors;
+    const err e = retention_read_floors(tasks->book->law, NULL, &floors);
+    if (failed(e)) {
+        tasks_done(tasks);
+        return e;
+    }
+    struct batch b = {.tasks = tasks, .floor = floors.latest, .on_result = on_result, .ctx = ctx};
     return run_batches(&b, try_batch, "claims checked");
 }
 
@@ -337,7 +359,7 @@ static void note_rejection(void *ctx, const struct task *task)
 err tasks_submit(struct tasks *tasks)
 {
     struct session *s = tasks->book->session;
-    struct batch b = {.tasks = tasks, .on_result = note_rejection};
+    struct batch b = {.tasks = tasks, .floor = NO_DAY, .on_result = note_rejection};
     const bool writes = unsigned_path(s->given) != NULL;
     err e = run_batches(&b, writes ? write_batch : submit_batch, "claims submitted");
     if (!failed(e)) {
