@@ -56,13 +56,22 @@ static void on_item(void *ctx, const struct rules_item *item)
     const struct rules_book *book = &x->view.book;
     *x->item = 0;
     (void)rules_filter_owns(book, item, &(struct rules_reader){.owns = mark, .ctx = x});
+    const unsigned named = *x->item;
+    *x->item = 0;
     if (book->policy != NULL) {
         rules_policy_parties(book->policy, item, &x->view.reader, x, on_party);
     }
+    const bool has_principal = has_representatives(book->policy, &item->subject);
+    const bool is_principal_unknown = has_principal && *x->item == 0;
+    *x->item |= named;
     const bool only_others = *x->item == REFERS_TO_OTHERS;
     x->found.party |= (*x->item & REFERS_TO_PARTY) != 0;
     x->found.others |= (*x->item & REFERS_TO_OTHERS) != 0;
-    x->found.shared |= only_others && has_representatives(book->policy, &item->subject);
+    /* The rows that said whose case it is have been deleted. That makes it nobody else's. */
+    if (is_principal_unknown) {
+        return;
+    }
+    x->found.shared |= only_others && has_principal;
     const struct rules_declared declared = rules_declared_find(book->program, item->subject.name);
     if (*x->item != 0 && declared.prefix.size > 0 && declared.subject.kind == item->subject.kind) {
         uint8_t *flags = item->subject.kind == RULES_SUBJECT_TABLE ? x->tables : x->families;
