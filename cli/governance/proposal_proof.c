@@ -11,7 +11,9 @@
 #include "cli/common/show.h"
 #include "cli/governance/margin_change.h"
 #include "cli/governance/proposal_diff.h"
+#include "cli/governance/provenance_show.h"
 #include "cli/governance/sentences.h"
+#include "cli/governance/version_review.h"
 #include "crypto/keyfile.h"
 #include "crypto/proof.h"
 #include "crypto/sha256.h"
@@ -21,6 +23,7 @@
 #define FORMAT "concordat proposal 1"
 
 enum { FILE_BYTES_MAX = 8 << 20, LINE_BYTES_MAX = 8192 };
+enum { CHANGED_LINES_MAX = 400 }; /* a new release of a template changes thousands */
 enum { EFFECT_NUMBER = 3, EFFECT_INSTITUTION = 4 }; /* in ["propose","20",0,7,"ville",...] */
 
 /* ---- exporting ---- */
@@ -37,16 +40,65 @@ static err fetch_receipt(struct session *s, uint64_t position, struct bytes *ret
     return err_ok();
 }
 
-/* What only a node knows: which node a number means, and what the change does to the others. */
+static bool is_deployment(const struct proposal_shown *p)
+{
+    return bytes_equal(p->action, bytes_text("contract_deploy"));
+}
+
+static void put_changed_lines(const json_t *parts, struct buf *text)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        const json_t *part = json_array_get(parts, i);
+        const json_t *lines = json_object_get(part, "lines");
+        if (count < CHANGED_LINES_MAX) {
+            buf_printf(text, "%s (%s)\n", json_string_value(json_object_get(part, "part")),
+                       json_string_value(json_object_get(part, "change")));
+        }
+        for (size_t k = 0; k < json_array_size(lines); k++) {
+            if (count++ < CHANGED_LINES_MAX) {
+                buf_printf(text, "  %s\n", json_string_value(json_array_get(lines, k)));
+            }
+        }
+    }
+    if (count > CHANGED_LINES_MAX) {
+        buf_printf(text, "and %zu more changed lines\n", count - CHANGED_LINES_MAX);
+    }
+}
+
+static const char *contract_remarks(const json_t *difference, const struct reader *r)
+{
+    const json_t *other = json_object_get(difference, "compared_with");
+    const json_t *version = other != NULL ? other : json_object_get(difference, "replaces");
+    const json_t *parts = json_object_get(difference, "parts");
+    struct buf text;
+    buf_init_in(&text, r->arena, FILE_BYTES_MAX / 4);
+    buf_put_text(&text, version_review_text(difference, r));
+    if (json_is_integer(version)) {
+        buf_printf(&text, "%s\n",
+                   TOLD(r, WORD_AGAINST,
+                        arena_printf(r->arena, "%lld", (long long)json_integer_value(version))));
+        put_changed_lines(parts, &text);
+    }
+    if (json_is_integer(version) && json_array_size(parts) == 0) {
+        buf_printf(&text, "%s\n", words_text(r->language, WORD_SAME_TEXT));
+    }
+    return arena_text(r->arena, buf_bytes(&text));
+}
+
+/* What only a node knows: which node a number means and what the change does to the others, or how
+ * a contract differs from its earlier versions. */
 static err make_remarks(struct session *s, const struct proposal_shown *p, const char **ret)
 {
+    const struct reader english = {RULES_ENGLISH, &s->arena};
     struct proposal_diff difference;
     *ret = "";
-    if (!margin_change_applies(p->action)) {
+    if (!margin_change_applies(p->action) && !is_deployment(p)) {
         return err_ok();
     }
     TRY(proposal_diff_make(s, p, &difference));
-    *ret = proposal_diff_membership(&difference, &(struct reader){RULES_ENGLISH, &s->arena});
+    *ret = is_deployment(p) ? contract_remarks(difference.json, &english)
+                            : proposal_diff_membership(&difference, &english);
     json_decref(difference.json);
     return err_ok();
 }
@@ -241,17 +293,25 @@ static json_t *arguments_json(const struct proposal_shown *p)
     return all;
 }
 
+/* Of the proved text, by the reader's own copy of the templates. NULL unless it is a contract. */
+static json_t *provenance_of(const struct proposal_shown *p)
+{
+    return is_deployment(p)
+               ? provenance_json(proposal_argument(p, "text"), proposal_argument(p, "policy"))
+               : NULL;
+}
+
 json_t *proposal_proof_json(const struct proposal_proof *proof)
 {
     const struct proposal_shown *p = &proof->proposal;
-    return json_pack("{s:o,s:o,s:s,s:I,s:o,s:o,s:o,s:o,s:o,s:o,s:I,s:o}", "origin",
-                     show_text(proof->origin), "ledger_id",
-                     show_hex(bytes_of(proof->ledger_id, 32)), "policy_sha256", proof->policy_seal,
-                     "number", (json_int_t)p->number, "institution", show_text(p->institution),
-                     "action", show_text(p->action), "arguments", arguments_json(p), "note",
-                     show_text(p->note), "closes", show_time_json(p->closes_ns), "from",
-                     p->from_ns == 0 ? json_null() : show_time_json(p->from_ns), "after",
-                     (json_int_t)p->after, "remarks", show_text(bytes_text(proof->remarks)));
+    return json_pack(
+        "{s:o,s:o,s:s,s:I,s:o,s:o,s:o,s:o,s:o,s:o,s:I,s:o,s:o*}", "origin",
+        show_text(proof->origin), "ledger_id", show_hex(bytes_of(proof->ledger_id, 32)),
+        "policy_sha256", proof->policy_seal, "number", (json_int_t)p->number, "institution",
+        show_text(p->institution), "action", show_text(p->action), "arguments", arguments_json(p),
+        "note", show_text(p->note), "closes", show_time_json(p->closes_ns), "from",
+        p->from_ns == 0 ? json_null() : show_time_json(p->from_ns), "after", (json_int_t)p->after,
+        "remarks", show_text(bytes_text(proof->remarks)), "provenance", provenance_of(p));
 }
 
 void proposal_proof_print(const struct proposal_proof *proof, const struct reader *r)
@@ -274,6 +334,11 @@ void proposal_proof_print(const struct proposal_proof *proof, const struct reade
         printf("  %s = %s\n", name, json_string_value(value));
     }
     json_decref(arguments);
+    json_t *provenance = provenance_of(&p);
+    if (provenance != NULL) {
+        (void)provenance_print(provenance, r);
+    }
+    json_decref(provenance);
     if (proof->remarks[0] != '\0') {
         printf("\n%s\n", words_text(r->language, WORD_NOT_PROVED));
     }

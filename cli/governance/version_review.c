@@ -235,6 +235,7 @@ struct printer {
     const char *contract;
     bool to_stderr;
     size_t lines;
+    const char *text; /* unless it is NULL, the lines are appended to it instead */
 };
 
 static const char *text_of(const struct printer *p, const json_t *object, const char *key)
@@ -257,7 +258,9 @@ static const char *joined(const struct printer *p, const json_t *list)
 
 static void say(struct printer *p, const char *line)
 {
-    if (p->to_stderr) {
+    if (p->text != NULL) {
+        p->text = arena_printf(p->reader->arena, "%s%s\n", p->text, line);
+    } else if (p->to_stderr) {
         complain(EXIT_DONE, "%s", line);
     } else {
         printf("%s%s\n", p->lines++ == 0 ? "\n" : "", line);
@@ -369,6 +372,13 @@ static void print_review(const json_t *review, struct printer *p)
 void version_review_print(const json_t *review, const struct reader *r)
 {
     print_review(review, &(struct printer){.reader = r});
+}
+
+const char *version_review_text(const json_t *review, const struct reader *r)
+{
+    struct printer p = {.reader = r, .text = ""};
+    print_review(review, &p);
+    return p.text;
 }
 
 void version_review_complain(const json_t *review)

@@ -29,6 +29,9 @@ json_t *version_review_json_after(struct session *s, uint64_t after, struct byte
 void version_review_print(const json_t *review, const struct reader *r);
 void version_review_complain(const json_t *review);
 
+/* The same lines, in the reader's arena. */
+const char *version_review_text(const json_t *review, const struct reader *r);
+
 /* Reviews and complains. */
 void version_review_warn(struct session *s, const struct bytes *args, size_t count);
 void version_review_warn_after(struct session *s, uint64_t after, struct bytes args);

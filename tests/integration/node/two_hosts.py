@@ -241,6 +241,37 @@ def voters_are_warned(t: TwoHosts) -> None:
     t.run("proposal", "withdraw", number)
 
 
+def outsider_sees_contract(t: TwoHosts) -> None:
+    def propose(*words: object) -> int:
+        return int(t.json("proposal", "new", *words)["proposal"]["number"])
+
+    def verified(number: int) -> tuple[str, str]:
+        """What is proved, and the host's remarks."""
+        export(t, number, "contract.proof")
+        shown = t.run("proposal", "verify", "contract.proof", "--policy", "policy", "--lang=en",
+                      profile=None)
+        proved, _, remarks = shown.partition("\n  | ")
+        return proved, remarks
+
+    def write_settings(years: int) -> None:
+        (t.folder / "mandates.yaml").write_text(json.dumps({
+            "name": "t.mandates", "effective": "2027-01-01", "terms": {"longest_years": years},
+            "parties": {"council": PARTY, "court": "billing"}}))
+
+    write_settings(7)
+    t.run("contract", "new", "mandates", "--settings", "mandates.yaml", "--out", "mandates.rules",
+          profile=None)
+    number = propose("contract", "mandates.rules")
+    check("longest_years: 7" in verified(number)[0], "the member reads a contract's settings")
+    t.run("proposal", "vote", number, "yes", profile=t.folder / "social/profile.json")
+    write_settings(3)
+    number = propose("upgrades", "mandates", "--settings", "mandates.yaml", "--effective=2099-01-01")
+    proved, remarks = verified(number)
+    check("longest_years: 3" in proved and "|   - " in remarks and "longest_years" in remarks,
+          f"and, as the host's word, what changes: {remarks}")
+    t.run("proposal", "withdraw", number)
+
+
 def signers_are_warned(t: TwoHosts, source: Path, rows: list[dict[str, str]]) -> None:
     def propose(nodes: list[dict[str, str]], code: int) -> None:
         (t.folder / "bad.json").write_text(json.dumps({"nodes": nodes}))
@@ -336,6 +367,7 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
         outsider_reads_nothing(t)
         voters_are_warned(t)
         outsider_votes(t)
+        outsider_sees_contract(t)
         host_is_lost(t)
         layout_is_reported(t)
     finally:
