@@ -72,7 +72,12 @@ export function Claims(props: {
             <p class="hint">{budgets.filter(({ id }) => id === claim.budget).map(budgetName)}</p>
           )}
           <p>
-            {t("care.claimed")}: {format.amount(claim.claimed)}
+            {t(
+              history.corrections.some(({ id }) => id === claim.id)
+                ? "care.claimed.corrected"
+                : "care.claimed",
+            )}
+            : {format.amount(claim.claimed)}
           </p>
           <Progress id={claim.id} payments={payments} />
         </div>

@@ -1,7 +1,15 @@
 /** Says until when a remedy is open. */
 import * as format from "../shell/format";
 import { t } from "../shell/words";
+import { addDays } from "../values/days";
 import type { Standing } from "./rows";
+
+/** Public holidays move a term's end, as from Good Friday to Tuesday. The page does not read them. */
+const HOLIDAYS_MAX = 4;
+
+/** False once the contract is sure to refuse an objection as too late. */
+export const mayBeInTime = (until: string, contract: string, standing: Standing): boolean =>
+  addDays(until, HOLIDAYS_MAX) >= (standing.openFrom[contract] ?? standing.today);
 
 export function Deadline(props: {
   to: "object" | "again";

@@ -13,7 +13,7 @@ import { choiceOf, labelOf, titleOf } from "../values/labels";
 import { scheme } from "./contracts";
 import { Corrections, Grounds, Reported, ReportLink } from "./corrected";
 import { type History, historyOf } from "./corrections";
-import { Deadline } from "./deadline";
+import { Deadline, mayBeInTime } from "./deadline";
 import { mayActFor } from "./dossier";
 import { hours, period } from "./durations";
 import { timesheetsOf } from "./engagement";
@@ -163,7 +163,7 @@ export function Decided(props: Case & { cure?: boolean }) {
       <Origin {...props} />
       <h2>{t("care.letter.what")}</h2>
       <p>{sentenceOf(claim, isCorrected)}</p>
-      <Amounts decision={claim} />
+      <Amounts decision={claim} isRestated={history.corrections.length > 0} />
       {claim.by.length > 0 && (
         <p>{t("care.letter.by", { officers: format.list(claim.by.map(nameOf)) })}</p>
       )}
@@ -242,6 +242,7 @@ function Remedies(props: Case & { standing: Standing; handedOver?: string; later
   const mayAgain = status === "rejected" || status === "withdrawn";
   const mayReport = standing.corrects && isDecided(claim) && history.reports[0]?.state !== "open";
   const until = lastDay(standing, "objection_weeks", claim.decided, claim.from);
+  const isInTime = mayBeInTime(until, scheme().care, standing);
   const again = fileUntil(standing, claim.from, claim.before, props.handedOver);
   return (
     <>
@@ -249,7 +250,7 @@ function Remedies(props: Case & { standing: Standing; handedOver?: string; later
         <p>{t("care.can.nothing")}</p>
       )}
       {mayStop && <p>{t("care.can.stop")}</p>}
-      {mayDisown && <p>{t("care.can.disown")}</p>}
+      {mayDisown && isInTime && <p>{t("care.can.disown")}</p>}
       {(status === "upheld" || status === "revised") && <p>{t("care.can.court")}</p>}
       {mayAgain && <Again id={id} until={again} standing={standing} />}
       {(mayObject || mayDisown) && (
@@ -258,10 +259,10 @@ function Remedies(props: Case & { standing: Standing; handedOver?: string; later
       {mayReport && <p>{t("care.can.report")}</p>}
       <div class="buttons">
         {mayReport && <ReportLink id={id} />}
-        {mayObject && (
+        {mayObject && isInTime && (
           <Go to={["object", id]} text={titleOf({ contract: scheme().care, event: "object" })} />
         )}
-        {mayDisown && <Go to={["disown", id]} text={t("care.disown")} />}
+        {mayDisown && isInTime && <Go to={["disown", id]} text={t("care.disown")} />}
         {isWithdrawable(claim) && <WithdrawLink id={id} />}
       </div>
     </>

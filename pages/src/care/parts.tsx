@@ -114,7 +114,8 @@ export function StatusBadge({ status }: { status: Status }) {
   return <Badge tone={TONES[status]}>{t(`care.status.${status}`)}</Badge>;
 }
 
-export function Amounts({ decision }: { decision: Decision }) {
+/** `isRestated`: a correction has replaced the hours and rates that were filed. */
+export function Amounts({ decision, isRestated }: { decision: Decision; isRestated?: boolean }) {
   const { claimed, paid, own } = decision;
   const parts: [Word, Amount][] = [
     ["care.own", own],
@@ -122,7 +123,7 @@ export function Amounts({ decision }: { decision: Decision }) {
     ["care.unpaid", claimed.subtract(paid).subtract(own).subtract(waiting(decision))],
   ];
   const all: [Word, Amount][] = [
-    ["care.claimed", claimed],
+    [isRestated ? "care.claimed.corrected" : "care.claimed", claimed],
     ["care.paid", paid],
     ...parts.filter(([, amount]) => amount.count !== 0n),
   ];

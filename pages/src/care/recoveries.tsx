@@ -5,7 +5,7 @@ import { Card, Facts } from "../shell/layout";
 import { t } from "../shell/words";
 import { choiceOf, titleOf } from "../values/labels";
 import { scheme } from "./contracts";
-import { Deadline } from "./deadline";
+import { Deadline, mayBeInTime } from "./deadline";
 import { useNameOf } from "./names";
 import { Doing, Go, type Screen, StatusBadge } from "./parts";
 import { one, rows, type Standing } from "./rows";
@@ -46,7 +46,7 @@ export function RecoveryCard(props: { recovery: Recovery; standing: Standing; ma
             contract={scheme().recovery}
             standing={props.standing}
           />
-          {props.mayAct && (
+          {props.mayAct && mayBeInTime(until, scheme().recovery, props.standing) && (
             <Go
               to={["contest", ref]}
               text={titleOf({ contract: scheme().recovery, event: "object" })}
