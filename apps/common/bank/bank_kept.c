@@ -237,12 +237,12 @@ static void list_payment(void *context, const json_t *entry, json_t *payment)
         }
         json_array_append_new(
             l->result,
-            json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:s++,s:s,s:O*,s:O*}", "ref", text_of(part, "ref"),
-                      "day", text_of(entry, "day"), "amount", bank_tables_amount(l->tables, cents),
-                      "name", text_of(payment, "name"), "iban", text_of(payment, "iban"), "text",
-                      text_of(payment, "text"), "why", text_of(part, "why"),
-                      l->command == NULL ? "" : "; it is matched again by: ",
-                      l->command == NULL ? "" : l->command, "account",
+            json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:s++,s:s*,s:s,s:O*,s:O*}", "ref",
+                      text_of(part, "ref"), "day", text_of(entry, "day"), "amount",
+                      bank_tables_amount(l->tables, cents), "name", text_of(payment, "name"),
+                      "iban", text_of(payment, "iban"), "text", text_of(payment, "text"), "why",
+                      text_of(part, "why"), l->command == NULL ? "" : "; it is matched again by: ",
+                      l->command == NULL ? "" : l->command, "command", l->command, "account",
                       text_of(l->statement, "account"), "contracts",
                       json_object_get(l->statement, "contracts"), "file",
                       json_object_get(l->statement, "file")));

@@ -41,15 +41,17 @@ const struct option BANK_EXPORT_OPTIONS[] = {
 
 /* ---- options ---- */
 
-static bool selects_orders(const struct given *g)
+/* The first such option, or NULL. */
+static const char *selects_orders(const struct given *g)
 {
     static const char *const NAMES[] = {"due",     "only",    "except",      "release",
                                         "reprint", "dry-run", "orders-only", "as-announced"};
-    bool found = false;
     for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
-        found |= given_has(g, NAMES[i]);
+        if (given_has(g, NAMES[i])) {
+            return NAMES[i];
+        }
     }
-    return found;
+    return NULL;
 }
 
 static bool take_options(const struct given *g, struct bank_export_options *x)
@@ -74,9 +76,10 @@ static bool take_options(const struct given *g, struct bank_export_options *x)
     x->folder = given_has(g, "out") ? given_value(g, "out") : ".";
     x->edition = edition != NULL && strcmp(edition, "2009") == 0 ? PAIN_2009 : PAIN_2019;
     x->due = x->today;
-    if (x->batch != NULL && selects_orders(g)) {
-        complain(EXIT_USAGE, "--batch only writes a file; omit --due and the options that select "
-                             "or preview orders");
+    if (x->batch != NULL && selects_orders(g) != NULL) {
+        complain(EXIT_USAGE,
+                 "--batch only writes a file; omit --%s, or give --due DAY in place of --batch",
+                 selects_orders(g));
     } else if (x->batch == NULL && (due == NULL || !rules_day_parse(bytes_text(due), &x->due))) {
         complain(EXIT_USAGE, "when shall the money move? Give --due DAY, as 2026-08-17");
     } else if (x->due > x->today + BANK_AHEAD_DAYS_MAX) {

@@ -185,16 +185,33 @@ static bool words_conflict(const struct match_word *a, const struct match_word *
     return a->to == NULL || b->to == NULL ? a->to != b->to : strcmp(a->to, b->to) != 0;
 }
 
+/* The reference may be that of an entry which an import of more contracts has kept. */
+static err fail_unused(struct importing *u, const char *ref)
+{
+    struct errtext *why = &u->books->session.why;
+    json_t *kept = bank_kept_unmatched(&u->kept, &u->match);
+    err e =
+        err_fail(why, ERR_INVALID,
+                 "no payment of these statements has the reference '%s'; nothing was booked", ref);
+    for (size_t i = 0; i < json_array_size(kept); i++) {
+        const json_t *entry = json_array_get(kept, i);
+        if (strcmp(json_string_value(json_object_get(entry, "ref")), ref) == 0) {
+            e = err_fail(why, ERR_INVALID,
+                         "nothing was booked; the payment '%s' is decided with `%s`", ref,
+                         json_string_value(json_object_get(entry, "command")));
+        }
+    }
+    json_decref(kept);
+    return e;
+}
+
 static err check_words(struct importing *u)
 {
     const struct match *m = &u->match;
     for (size_t at = 0; at < m->word_count; at++) {
         const struct match_word *w = &m->words[at];
         if (!w->used) {
-            return err_fail(&u->books->session.why, ERR_INVALID,
-                            "no payment of these statements has the reference '%s'; nothing was "
-                            "booked",
-                            w->ref);
+            return fail_unused(u, w->ref);
         }
         for (const struct match_word *other = m->words; other < w; other++) {
             if (strcmp(other->ref, w->ref) == 0) {

@@ -135,9 +135,13 @@ def own_money(care: Desk, _recovery: Desk) -> None:
     for folder in (CONTRACTS / "released/0.4", CONTRACTS):
         for name in ("mandates", "care-office", "care", "care-recovery"):
             care.bench.run("contract", "deploy", str(folder / f"{name}.rules"))
+    check("omit --reprint" in care.run("export", "--batch=1", "--reprint", code=2).stderr,
+          "an option that does not go with --batch is named")
     report = care.book(statement, *BOTH, "--fees", PAYER, code=1)
     equal(booked(report), [("charged", f"{CARE}/@fees")], "the payer's fees are its own cost")
     check("may be funding" in report["left"][0]["why"], "a funder's money is not her deposit")
+    said = care.run("import", f"--assign={funding}=@funding", code=2).stderr
+    check(f"--with {RECOVERY}" in said, f"a kept entry needs the contracts of its import: {said}")
     care.book(statement, *BOTH, f"--assign={funding}=@funding", f"--assign={surplus}=@fees")
     care.book(statement, *BOTH, f"--assign={surplus}=@treasury")
     equal([care.balance(f"office_money[{one}]") for one in ("funding", "treasury", "fees")],
