@@ -2,6 +2,7 @@
 #include "apps/care/letter_kinds.h"
 
 #include "apps/common/letters/letters.h"
+#include "apps/common/retention/retention.h"
 #include "clients/core/rows.h"
 
 /* With a payout's number, it stands for the batch if nothing was left to transfer. */
@@ -33,6 +34,7 @@ struct remittance {
     struct arena arena;
     struct transfer *first, **end;
     bool found_batch;
+    int32_t floor; /* an earlier transfer may have lost claims to the retention period */
     /* Of the current letter. */
     struct document *document;
     struct payout *unread;
@@ -245,7 +247,9 @@ static err put_claims(struct remittance *r, const struct transfer *t)
         r->listed_cents -= r->set_off_cents;
     }
     if (r->listed_cents != t->cents) {
-        DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_REMITTANCE_OTHER),
+        DOCUMENT_ROW(d, STYLE_NORMAL,
+                     document_phrase(d, r->day < r->floor ? PHRASE_REMITTANCE_DELETED
+                                                          : PHRASE_REMITTANCE_OTHER),
                      locale_money(&d->locale, t->cents - r->listed_cents));
     }
     DOCUMENT_ROW(d, STYLE_STRONG, document_phrase(d, PHRASE_REMITTANCE_TOTAL),
@@ -304,6 +308,9 @@ static err write_selected(struct remittance *r)
         return err_fail(&l->session.why, ERR_INVALID,
                         "%s is not made from the template care, version 3 or later", l->contract);
     }
+    struct retention_floors floors;
+    TRY(retention_read_floors(&l->law, NULL, &floors));
+    r->floor = floors.latest;
     const struct table_scan rows = {
         .view = ROWS_VISIBLE, .table = "bank_item", .on_row = take_transfer, .ctx = r};
     TRY(letters_read(r->letters, rows));

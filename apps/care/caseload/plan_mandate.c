@@ -48,10 +48,12 @@ static int32_t fitted(struct case_plan *p, const struct case_record *m, int32_t 
     const struct fact *last = m->facts[CASE_MANDATE_LAST];
     const int32_t longest = longest_until(p, since);
     if (last == NULL || last->number > longest) {
+        char day[CIVIL_DATE_TEXT_MAX];
+        civil_day_print(longest, day);
         find_notice(p->findings, PLAN_AT(p, m), bytes_of(NULL, 0),
-                    "a mandate lasts at most %lld years, so this one ends then; an import in its "
+                    "a mandate lasts at most %lld years, so this one ends on %s; an import in its "
                     "last year prolongs it",
-                    (long long)p->longest_years);
+                    (long long)p->longest_years, day);
         return longest;
     }
     return (int32_t)last->number;

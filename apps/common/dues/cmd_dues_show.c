@@ -37,7 +37,7 @@ static const struct {
     [PAYMENT_PAUSED] = {"paused", "the contract is paused"},
     [PAYMENT_MINIMUM] = {"minimum", "less than the smallest order"},
     [PAYMENT_NO_ACCOUNT] = {"no_account", "no IBAN in the list"},
-    [PAYMENT_WITHHELD] = {"withheld", "the contract withholds it"},
+    [PAYMENT_WITHHELD] = {"withheld", "the contract allows no bank order for it yet"},
     [PAYMENT_OVERPAID] = {"overpaid", "the ordered debit exceeds the debt"},
     [PAYMENT_KEPT] = {"kept", "credit for the next invoices"},
 };

@@ -257,12 +257,29 @@ int32_t letters_keep_day(struct letters *l, const char *name, int32_t day)
     return day;
 }
 
+/* Names each party once, and as many as fit. */
+static void note_unaddressed(struct letters *l, const char *party)
+{
+    static const char MORE[] = ", …";
+    char *names = l->first_unaddressed;
+    const size_t size = strlen(names);
+    const size_t room = sizeof l->first_unaddressed - size;
+    const char *padded = arena_printf(&l->arena, " %s,", names);
+    l->unaddressed++;
+    if (strstr(padded, arena_printf(&l->arena, " %s,", party)) != NULL ||
+        strstr(names, MORE) != NULL) {
+        return;
+    }
+    const bool fits = size == 0 || strlen(", ") + strlen(party) + sizeof MORE <= room;
+    snprintf(names + size, room, "%s%s", size > 0 && fits ? ", " : "", fits ? party : MORE);
+}
+
 err letters_end(struct letters *l, const char *name)
 {
     struct document *d = &l->document;
     const struct contact *lacking = has_address(&d->sender) ? &d->recipient : &d->sender;
-    if (!has_address(lacking) && l->unaddressed++ == 0) {
-        snprintf(l->first_unaddressed, sizeof l->first_unaddressed, "%s", lacking->party);
+    if (!has_address(lacking)) {
+        note_unaddressed(l, lacking->party);
     }
     document_text(d, STYLE_SMALL, d->sender.note);
     return letter_queue_add(l->queue, &l->plan, d, output_stem(&l->arena, name));
