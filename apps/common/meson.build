@@ -13,7 +13,7 @@ office_dep = declare_dependency(
       'bank/bank_due.c', 'bank/bank_export.c', 'bank/bank_holders.c', 'bank/bank_mapping.c',
       'bank/bank_export_files.c', 'bank/bank_export_report.c', 'bank/bank_file.c',
       'bank/bank_history.c', 'bank/bank_invoices.c', 'bank/bank_obstacle.c', 'bank/bank_plans.c',
-      'bank/bank_related.c', 'directory/planned_accounts.c',
+      'bank/bank_related.c', 'directory/planned_accounts.c', 'directory/pruned_people.c',
       'bank/bank_verify.c', 'bank/bank_export_obstacles.c', 'bank/bank_mandate.c',
       'bank/bank_proposal.c', 'bank/bank_totals.c', 'bank/cmd_bank_list_due.c',
       'bank/cmd_bank_list_files.c',

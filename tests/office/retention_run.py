@@ -26,9 +26,10 @@ ROLES = {"office": ("social", ["office"]), "city": ("ville", ["city", "court", "
          "payer": ("energie", ["payer"]), "founder": ("energie", ["founder", "grid"]),
          "manager": ("energie", ["manager"])}
 # Each client's caregiver. The claim of `late` waits for a review, so the payer never reads it.
-CAREGIVERS = {"gone": "els", "held": "bram", "saver": "els", "late": "els"}
+CAREGIVERS = {"gone": "els", "held": "bram", "saver": "bram", "late": "els"}
 IBANS = {who: play_bank.iban("NL", n) for n, who in enumerate(
-    ["payer", "els", "bram", *CAREGIVERS, "manager", "member", "producer", "applicant"], 1)}
+    ["payer", "els", "bram", *CAREGIVERS, "manager", "member", "producer", "applicant", "mum"], 1)}
+WARDS = {"mum": "held"}
 OFFICER = "office"  # has an officer's certificate, and has registered the people
 QUARTER_HOURS = 400
 LIBRARY, OLD = "t.library", "old.mandates"
@@ -134,8 +135,9 @@ class Scene:
 
     def store(self, owner, contract, people):
         role = self.roles[owner]
-        (role.home / "people.csv").write_text("party,name,address,iban\n" + "".join(
-            f'{who},Name {who},"Weg 1, 1011 AB Dam",{IBANS[who]}\n' for who in [owner, *people]))
+        (role.home / "people.csv").write_text("party,name,address,iban,visible to\n" + "".join(
+            f'{who},Name {who},"Weg 1, 1011 AB Dam",{IBANS[who]},{WARDS.get(who, "")}\n'
+            for who in [owner, *people]))
         role.run("directory", "store", contract, "people.csv", "--register", "--remove-missing")
 
     def run(self, role, *words, codes=(0,)):
@@ -223,9 +225,20 @@ def claim(scene, who, hours):
                lines=[{"day": since, "minutes": 60 * hours, "rate": "20 EUR/h", "care": "care"}])
 
 
+def check_missing_addresses(scene):
+    payer = scene.roles["payer"]
+    header, own, *others = (payer.home / "people.csv").read_text().splitlines(True)
+    (payer.home / "bare.csv").write_text(
+        header + own + "".join(others).replace('"Weg 1, 1011 AB Dam"', ""))
+    payer.run("directory", "store", CARE, "bare.csv")
+    said = payer.run("letter", "write", "remittance", CARE, "--html=bare.html").stderr
+    check("has none for bram, els" in said, f"all who lack an address are named: {said}")
+    payer.run("directory", "store", CARE, "people.csv")
+
+
 def work_in_care(scene):
     payer, today = scene.roles["payer"], scene.town.today
-    scene.store("payer", CARE, ["els", "bram", *CAREGIVERS])
+    scene.store("payer", CARE, ["els", "bram", "mum", *CAREGIVERS])
     for who in "gone", "held", "saver":
         claim(scene, who, 1)
     claim(scene, "late", 20)
@@ -235,6 +248,7 @@ def work_in_care(scene):
     [export] = payer.lines("bank", "export", CARE, "--out", "bank", "--due",
                            today + datetime.timedelta(3))
     [batch] = export["batches"]
+    check_missing_addresses(scene)
     payer.run("letter", "write", "remittance", CARE, "--out", "advices")
     scene.send("payer", CARE, [
         ("bank_paid", {"ref": order["id"], "who": order["who"], "amount": order["amount"],
@@ -251,6 +265,13 @@ def work_in_care(scene):
     scene.tell("founder", CARE, "correct_claim", id="A-gone/1/1", no=1, grounds="Half", lines=[
         {"day": FIRST_DAY, "minutes": 30, "rate": "20 EUR/h", "care": "care"}])
     scene.tell("grid", CARE, "confirm_correction", id="A-gone/1/1", no=1, after="10 EUR")
+    scene.tell("founder", RECOVERY, "propose", ref="R", debtor="els", amount="10 EUR", why="error",
+               matter="A-gone/1/1")
+    scene.tell("grid", RECOVERY, "decide", ref="R", yes=True)
+    scene.tell("payer", RECOVERY, "bank_received", ref="back", who="els", amount="10 EUR",
+               booked=today)
+    scene.store("payer", RECOVERY, ["bram", "mum"])
+    scene.roles["gone"].run("party", "export", "--no-access-log")
 
 
 def work_in_energy(scene):
@@ -378,6 +399,8 @@ def check_unread_rows(scene):
     report = scene.run("payer", "--yes", codes=(1,))
     equal((due(report, RECOVERY, "free"), due(report, CARE, "claim")), (1, 2),
           "a profile that reads nothing deletes all expired rows")
+    equal(due(report, RECOVERY, "recovery"), 1,
+          "a repaid recovery goes in the same run as the claim for which it has waited")
     check("does not read the rows of payer" in report["problems"][0]["text"],
           "but no file, since it cannot tell that their rows are gone")
     equal(len(scene.archived()), 3, "so the archive is whole")
@@ -391,10 +414,16 @@ def check_unread_rows(scene):
 
 
 def check_files(scene):
-    [directory] = of(scene.run("payer", "--yes"), CARE)["directories"]
+    report = scene.run("payer", "--yes")
+    [directory] = of(report, CARE)["directories"]
+    check("your own spreadsheets" in notes(report), "the run says where else to delete them")
+    equal(directory["listed_without_rows"], [], "the representative of a client has not left")
+    equal(of(report, RECOVERY)["directories"][0]["listed_without_rows"], [],
+          "nor have those who owe nothing, while the care contract needs them")
     equal(directory["people"], ["els", "gone", "saver"],
           "former people are erased, apart from one whom only the register holds")
-    equal(directory["still_named"], ["els"], "the report says whom the kept bank file still names")
+    equal(directory["still_named"], ["els", "saver"],
+          "the report says whom the kept bank file and advice still name")
     equal(scene.mirrored_budgets(), ["B-held", "B-late"], "an officer's mirror follows")
     equal(scene.archived(), [("bank", "payer"), ("remittance", "bram")],
           "H2: the advice and the bank file of the held client's claim stay; the other advice goes")
@@ -407,6 +436,44 @@ def check_files(scene):
     check(len(rejections) == 1 and "FORGOTTEN-1" not in rejections,
           "a rejection goes with its batch")
     scene.roles["payer"].run("directory", "verify", CARE)
+
+
+def check_old_spreadsheet(scene):
+    payer = scene.roles["payer"]
+    (payer.home / "old.csv").write_text("party,name\ngone,Name gone\nsaver,Name saver\n")
+    said = payer.run("directory", "store", CARE, "old.csv", "--merge", codes=(2,)).stderr
+    check("gone was erased" in said and "saver was erased" in said, f"it is refused: {said}")
+    equal(scene.files_naming("gone"), [], "an old file does not bring erased people back")
+    check("gone" not in (scene.directory / "pruned.json").read_text(), "nor is her party kept")
+    (payer.home / "old.csv").write_text("party,name\nsaver,Name saver\n")
+    payer.run("directory", "store", CARE, "old.csv", "--merge", "--readmit")
+    payer.run("directory", "store", CARE, "old.csv", "--merge")
+
+
+def check_old_advice(scene):
+    """One of its two claims has gone."""
+    payer = scene.roles["payer"]
+    [(batch, _)] = scene.keys("bram", CARE, "bank_item")
+    payer.run("letter", "write", "remittance", CARE, batch, "--html=advice.html", "--lang=en")
+    advice = (payer.home / "advice.html").read_text()
+    check("no longer kept" in advice and "advances" not in advice,
+          "an advice does not call a deleted claim an advance")
+
+
+def plan_erasure(scene):
+    office = scene.roles["office"]
+    return office.lines("erasure", "new", "party", "gone", scene.roles["gone"].home / "gone.jsonl",
+                        "--dry-run")[0]
+
+
+def check_recalculation(scene):
+    """A dry run shows no effects for a claim that only a hold keeps correctable."""
+    scene.tell("office", REGISTERS, "appoint", who="founder", until="2030-12-31")
+    [listed] = scene.roles["founder"].lines("care", "recalculate", CARE, "--as=founder",
+                                            "--dry-run")
+    equal((listed["judged"], listed["below_floor"]), (0, 1),
+          "a held claim stops no recalculation, and counts like any from before the floor")
+    check("A-held" not in json.dumps(listed), "the list does not name it")
 
 
 def check_rest_of_the_year(scene):
@@ -525,7 +592,9 @@ def main():
         work_in_care(scene)
         for year in 2028, 2029, 2030:
             scene.go(date(year, 1, 7))
-        scene.store("payer", CARE, ["bram"])
+        scene.store("payer", CARE, ["bram", "mum"])
+        erasure = plan_erasure(scene)
+        check(erasure["erase"] != [], "a client has requests of her own")
         check_hidden_count(scene)
         check_guards(scene)
         check_handover_without_sweeps(scene)
@@ -533,8 +602,12 @@ def main():
         check_floors_and_holds(scene)
         check_unread_rows(scene)
         check_files(scene)
+        equal(plan_erasure(scene), erasure, "they are still hers once her rows have gone")
+        check_old_spreadsheet(scene)
+        check_recalculation(scene)
         check_rest_of_the_year(scene)
         check_late_hold(scene)
+        check_old_advice(scene)
         check_parties(scene)
         check_interrupted_sweep(scene)
         check_listed_people(scene)

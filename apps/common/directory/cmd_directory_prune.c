@@ -70,8 +70,11 @@ static err prune_directory(struct prune_command *p)
     TRY(retention_read_floors(&c->law, NULL, &floors));
     TRY(retention_require_floor(&c->law, floors.earliest, true));
     TRY(directory_command_owner(c, p->owner));
-    const struct pruning_request request = {&c->law, &c->folder, p->owner, floors.earliest,
-                                            given_has(c->given, "dry-run")};
+    const struct pruning_request request = {.law = &c->law,
+                                            .folder = &c->folder,
+                                            .owner = p->owner,
+                                            .floor = floors.earliest,
+                                            .dry_run = given_has(c->given, "dry-run")};
     TRY(pruning_find(&request, &p->pruning));
     TRY(find_archivist(p));
     TRY(read_contract_holds(p));

@@ -8,6 +8,7 @@
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/directory/list_adoption.h"
 #include "apps/common/directory/lost_change.h"
+#include "apps/common/directory/pruned_people.h"
 #include "apps/common/directory/returning_owner.h"
 #include "apps/common/people/contacts.h"
 #include "apps/common/people/people_merge.h"
@@ -163,21 +164,40 @@ static err check_losses(struct list_store *s, size_t people_before)
 
 /* ---- the comparison ---- */
 
+static void report_erased(struct list_store *s, const struct person *p, bool needs_readmit)
+{
+    if (s->request.readmit || !needs_readmit) {
+        find_notice(&s->findings, &p->at, bytes_of(NULL, 0),
+                    "%s was erased, and this list adds her again", p->cells[PEOPLE_PARTY]);
+    } else {
+        find_fault(&s->findings, &p->at, bytes_of(NULL, 0),
+                   "%s was erased; delete her row, or use `directory store --readmit`",
+                   p->cells[PEOPLE_PARTY]);
+    }
+}
+
 /* An old spreadsheet must not undo an erasure unnoticed. */
-static void check_erased(struct list_store *s)
+static err check_erased(struct list_store *s)
 {
     for (size_t i = 0; i < s->list.entries.count; i++) {
         const struct registry_entry *entry = s->list.entries.list[i];
         const struct person *p = entry->erased ? people_find(&s->people, entry->party) : NULL;
-        if (p != NULL && s->request.readmit) {
-            find_notice(&s->findings, &p->at, bytes_of(NULL, 0),
-                        "%s was erased, and this list adds her again", entry->party);
-        } else if (p != NULL) {
-            find_fault(&s->findings, &p->at, bytes_of(NULL, 0),
-                       "%s was erased; delete her row, or use `directory store --readmit`",
-                       entry->party);
+        if (p != NULL) {
+            report_erased(s, p, true);
         }
     }
+    json_t *pruned = NULL;
+    const err e = pruned_people_load(s->request.folder, &pruned, why(s));
+    for (size_t i = 0; i < s->people.count && json_object_size(pruned) > 0 && !failed(e); i++) {
+        const char *party = s->people.list[i].cells[PEOPLE_PARTY];
+        const enum pruned_return found = pruned_people_find(pruned, &s->list.line, party);
+        /* Whoever has a version again has been readmitted. */
+        if (found != PRUNED_NOT && index_versions(s->list.stored.index, party).count == 0) {
+            report_erased(s, &s->people.list[i], found == PRUNED_NEEDS_READMIT);
+        }
+    }
+    json_decref(pruned);
+    return failed(e) ? e : stored_list_status(&s->list.stored);
 }
 
 /* After a restore, the ledger has entries whose rows the folder lacks. The file may supply them;
@@ -335,7 +355,7 @@ static err compare(struct list_store *s, struct people *before, json_t *missing)
     TRY(s->request.merge ? merge(s, before, unknown) : err_ok());
     s->changes = list_changes_find(before, &s->people, s->lost);
     s->shared = shared_accounts_find(&s->people);
-    check_erased(s);
+    TRY(check_erased(s));
     list_check_people(&s->people, s->signs, &s->findings);
     if (s->request.merge) { /* after the checks, which name the lines of the given file */
         buf_clear(&s->content);

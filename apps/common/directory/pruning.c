@@ -3,8 +3,11 @@
 #include "apps/common/archive/sent.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/open_amounts.h"
+#include "apps/common/directory/pruned_people.h"
+#include "apps/common/people/people_merge.h"
 #include "apps/common/retention/hold_events.h"
 #include "apps/common/retention/retention.h"
+#include "base/clock.h"
 #include "base/require.h"
 #include "rules/host/lookup.h"
 
@@ -23,20 +26,37 @@ static bool is_named(const struct pruning *p, const char *party)
            rules_declares_party(law_today(p->request.law), bytes_text(party));
 }
 
+/* No row names a representative until she acts, but her own row is visible to her client. */
+static bool is_shown_to_named(const struct pruning *p, const struct index_row *row)
+{
+    const char *readers = row == NULL ? "" : row->person.cells[PEOPLE_VISIBLE];
+    for (size_t size = 0; *readers != '\0'; readers += size + (readers[size] != '\0')) {
+        size = strcspn(readers, PEOPLE_READER_SEPARATORS);
+        if (size > 0 && json_object_getn(p->texts, readers, size) != NULL &&
+            !rules_declares_party(law_today(p->request.law), bytes_of(readers, size))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void on_person(void *context, const char *party)
 {
     struct pruning *p = context;
     const struct index_versions versions = index_versions(p->list.stored.index, party);
-    if (versions.count == 0 ||
-        registry_day(p->request.law, versions.rows[0].kept_s) >= p->request.floor) {
+    if (versions.count == 0) {
         return;
     }
-    const bool listed =
-        index_listed(versions) != NULL || registry_entries_listed(&p->list.entries, party) != NULL;
-    if (!is_named(p, party)) {
-        json_array_append_new(listed ? p->idle : p->people, json_string(party));
-    } else if (!listed) {
-        json_array_append_new(p->former, json_string(party));
+    const struct index_row *row = index_listed(versions);
+    const bool listed = row != NULL || registry_entries_listed(&p->list.entries, party) != NULL;
+    const bool is_old = registry_day(p->request.law, versions.rows[0].kept_s) < p->request.floor;
+    if (listed && (!is_old || is_named(p, party) || is_shown_to_named(p, row))) {
+        json_object_set_new(p->in_use, party, json_true());
+    } else if (is_old) {
+        json_array_append_new(listed               ? p->idle
+                              : is_named(p, party) ? p->former
+                                                   : p->people,
+                              json_string(party));
     }
 }
 
@@ -129,6 +149,7 @@ err pruning_find(const struct pruning_request *request, struct pruning *ret)
         .idle = json_array(),
         .former = json_array(),
         .hidden = json_object(),
+        .in_use = json_object(),
         .entries = {.law = request->law, .folder = request->folder, .floor = request->floor},
         .texts = json_object()};
     TRY(open_directory(ret));
@@ -356,6 +377,17 @@ static bool reads_all_orders(const struct pruning *p)
            json_object_get(p->hidden, "bank_item") == NULL;
 }
 
+static err remember_people(const struct pruning *p)
+{
+    const struct pruning_request *r = &p->request;
+    uint64_t now_ns = 0;
+    TRY(law_ledger_now(r->law->session, &now_ns));
+    const struct pruned_people pruned = {r->owner, p->people,
+                                         registry_day(r->law, (int64_t)(now_ns / NS_PER_S)),
+                                         r->floor, r->bars_return};
+    return pruned_people_record(r->folder, &pruned, &r->law->session->why);
+}
+
 err pruning_delete(struct pruning *p)
 {
     const struct pruning_request *r = &p->request;
@@ -370,6 +402,7 @@ err pruning_delete(struct pruning *p)
     TRY(expired_origins_delete(r->folder, r->floor, &r->law->session->why));
     TRY(reads_all_orders(p) ? expired_reasons_delete(r->folder, p->texts, &r->law->session->why)
                             : err_ok());
+    TRY(remember_people(p));
     return json_array_size(p->people) == 0 ? err_ok()
                                            : in_force_forget(&p->list, p->people, &versions);
 }
@@ -386,8 +419,8 @@ json_t *pruning_json(const struct pruning *p)
 
 void pruning_done(struct pruning *p)
 {
-    json_t *owned[] = {p->documents, p->people, p->named,  p->marks,
-                       p->idle,      p->former, p->hidden, p->texts};
+    json_t *owned[] = {p->documents, p->people, p->named, p->marks, p->idle,
+                       p->former,    p->hidden, p->texts, p->in_use};
     for (size_t i = 0; i < sizeof owned / sizeof(json_t *); i++) {
         json_decref(owned[i]);
     }

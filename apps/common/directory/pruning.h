@@ -27,7 +27,8 @@ struct pruning_request {
     struct folder *folder;
     const char *owner;
     int32_t floor;
-    bool dry_run; /* then nothing is locked, asked of the register or deleted */
+    bool dry_run;     /* then nothing is locked, asked of the register or deleted */
+    bool bars_return; /* a list that has an erased person is refused, and not only warned of */
 };
 
 /* It points into itself, so it cannot be copied. */
@@ -37,9 +38,10 @@ struct pruning {
     json_t *people;    /* to erase */
     json_t *named;     /* those of them whom an old document names that stays */
     json_t *marks;     /* erasure marks to remove from the ledger */
-    json_t *idle;      /* still listed, although no row names them */
+    json_t *idle;      /* still listed, although no row names them or whom they represent */
     json_t *former;    /* no longer listed, but a row or a balance names them */
     json_t *hidden;    /* set of the tables with people that the profile does not read in full */
+    json_t *in_use;    /* set of the other listed people */
     struct expired_documents archived;
     struct expired_entries entries;
     /* Private. */

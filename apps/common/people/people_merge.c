@@ -7,7 +7,7 @@
 #include "base/require.h"
 #include "input/iban.h"
 
-static const char SEPARATORS[] = " ,;\t\r\n";
+static const char SEPARATORS[] = PEOPLE_READER_SEPARATORS;
 
 static bool has_reader(const char *cell, const char *reader, size_t size)
 {

@@ -12,6 +12,9 @@ void people_merge(const struct people *before, const struct people *update, stru
 /* A cell `visible to` with these further readers, as far as they fit. It may be in the arena. */
 const char *people_add_readers(struct arena *a, const char *cell, const char *readers);
 
+/* Between the names in such a cell. */
+#define PEOPLE_READER_SEPARATORS " ,;\t\r\n"
+
 /* Fills an empty buffer with CSV that people_read reads the same, and gives each person her line
  * in it. */
 void people_write(struct people *people, struct buf *out);

@@ -320,6 +320,19 @@ static json_t *table_json(const struct swept_table *t)
     return table;
 }
 
+static void continue_table(struct swept_table *t, const json_t *earlier)
+{
+    t->passes = 1;
+    t->due = json_integer_value(json_object_get(earlier, "due"));
+    t->in_part = json_integer_value(json_object_get(earlier, "in_part"));
+    t->last.open = json_integer_value(json_object_get(earlier, "open"));
+    t->last.waiting = json_integer_value(json_object_get(earlier, "waiting"));
+    t->last.older = json_integer_value(json_object_get(earlier, "older"));
+    t->fault = json_incref(json_object_get(earlier, "fault"));
+    t->restarts = json_is_true(json_object_get(earlier, "contested")) ? RESTARTS_MAX + 1 : 0;
+    t->was_resumed = t->last.waiting > 0;
+}
+
 err sweep_contract(const struct sweep_request *request, json_t *tables)
 {
     struct sweep s = {.request = request, .session = request->law->session};
@@ -328,7 +341,14 @@ err sweep_contract(const struct sweep_request *request, json_t *tables)
     for (struct swept_table *t = s.tables; t < s.tables + s.count; t++) {
         const struct floor *floor = floors_find(request->floors, t->kind);
         t->before = floor == NULL ? NO_DAY : request->deletes ? floor->present : floor->proposed;
+        for (size_t i = 0; i < json_array_size(tables); i++) {
+            const json_t *earlier = json_array_get(tables, i);
+            if (strcmp(json_string_value(json_object_get(earlier, "table")), t->name) == 0) {
+                continue_table(t, earlier);
+            }
+        }
     }
+    json_array_clear(tables);
     const err e = run_passes(&s);
     for (const struct swept_table *t = s.tables; t < s.tables + s.count; t++) {
         if (t->passes > 0) {

@@ -31,7 +31,8 @@ struct sweep_request {
 /* Appends {table, before, due, in_part, open, waiting, older} for each table whose kind has a
  * floor. `due` is the sum of all passes, without what an earlier command has deleted. A table that
  * could not be finished also has `fault`, or `contested` if other passes kept replacing this one.
- * DENIED, TIMEOUT. */
+ * If the array has the result of an earlier sweep, that is continued from the tables with waiting
+ * rows, and replaced. DENIED, TIMEOUT. */
 err sweep_contract(const struct sweep_request *request, json_t *tables) ERR_MUST_USE;
 
 /* What the public rows say of the last passes, whoever made them. */

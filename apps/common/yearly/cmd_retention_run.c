@@ -12,6 +12,8 @@
 #include "cli/common/prompt.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
+#include "proto/clocks.h"
+#include "proto/methods.h"
 
 static const struct option OPTIONS[] = {
     {"dry-run", NULL, "stop after the preview; its counting passes are recorded", false},
@@ -41,12 +43,27 @@ struct run_command {
     int code;
 };
 
+/* While the nodes hold a step back, it is behind their clocks. Older nodes tell only their clock. */
+static err read_ledger_time(struct session *s, uint64_t *ret_ns)
+{
+    struct clocks_reply *reply = NULL;
+    struct bytes answer;
+    clocks_request_encode(&(struct clocks_request){0}, &s->request);
+    const err e = session_ask(s, METHOD_CLOCKS, &answer);
+    if (failed(e)) {
+        return err_is(e, ERR_TIMEOUT) ? e : law_ledger_now(s, ret_ns);
+    }
+    TRY(clocks_reply_decode(answer, &s->arena, &reply, &s->why));
+    *ret_ns = reply->time_ns;
+    return err_ok();
+}
+
 /* The ledger's time never goes back, so after one jump recent cases would look expired. */
 static err check_clocks(struct run_command *r)
 {
     const uint64_t apart_max_ns = CLOCKS_APART_MAX_S * NS_PER_S;
     uint64_t ledger_ns = 0;
-    TRY(law_ledger_now(&r->session, &ledger_ns));
+    TRY(read_ledger_time(&r->session, &ledger_ns));
     for (size_t i = 0; i < r->survey.count; i++) {
         const uint64_t block_ns = r->survey.at[i].holds.time_ns;
         ledger_ns = block_ns > ledger_ns ? block_ns : ledger_ns;
@@ -149,8 +166,8 @@ static err run_year(struct run_command *r)
 {
     const struct given *g = r->given;
     TRY(survey_make(&r->session, g->arguments, g->argument_count, &r->survey));
-    TRY(check_selection(r));
     TRY(check_clocks(r));
+    TRY(check_selection(r));
     TRY(find_register(r));
     if (!given_has(g, "keep-floors")) {
         propose_floors(r);

@@ -59,12 +59,30 @@ static err check_hidden_rows(struct yearly *y, const struct yearly_contract *c, 
     return err_ok();
 }
 
+/* A list for recoveries has all people of the care contract, since each may come to owe. */
+static bool is_used_by_source(const struct yearly *y, const struct yearly_contract *c,
+                              const char *party)
+{
+    for (const struct yearly_contract *source = c + 1; source < y->contracts + y->survey->count;
+         source++) {
+        if (json_object_get(source->in_use, party) != NULL && survey_reads(c->is, source->is)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void choose_idle(struct yearly *y, const struct yearly_contract *c, struct pruning *p)
 {
+    json_object_update(c->in_use, p->in_use);
+    for (size_t i = json_array_size(p->idle); i-- > 0;) {
+        if (is_used_by_source(y, c, json_string_value(json_array_get(p->idle, i)))) {
+            json_array_remove(p->idle, i);
+        }
+    }
     if (!has_hidden_cases(p) && json_array_size(p->idle) > 0 &&
         given_has(y->given, "remove-listed")) {
         pruning_add_idle(p);
-        yearly_tell(y, "notes", c, "delete the erased people from your own spreadsheet too");
     }
 }
 
@@ -120,6 +138,11 @@ static err prune(struct yearly *y, const struct yearly_contract *c,
         return err_ok();
     }
     note_idle(y, c, p);
+    if (json_array_size(p->people) > 0 && !y->is_preview) {
+        yearly_tell(y, "notes", c,
+                    "delete the erased people from your own spreadsheets too, and from the people "
+                    "files of `care apply`. A list that still has one of them is refused");
+    }
     for (size_t i = 0; i < json_array_size(p->people) && !y->is_preview; i++) {
         json_object_set_new(y->erased, json_string_value(json_array_get(p->people, i)),
                             json_true());
@@ -212,8 +235,11 @@ static int32_t floor_of_files(const struct yearly *y, const struct yearly_contra
 err files_step(struct yearly *y, struct yearly_contract *c)
 {
     struct folder folder;
-    struct pruning_request request = {&c->is->law, &folder, NULL, floor_of_files(y, c),
-                                      y->is_preview};
+    struct pruning_request request = {.law = &c->is->law,
+                                      .folder = &folder,
+                                      .floor = floor_of_files(y, c),
+                                      .dry_run = y->is_preview,
+                                      .bars_return = true};
     if (request.floor == NO_DAY) {
         return err_ok();
     }

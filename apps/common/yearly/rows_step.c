@@ -124,10 +124,7 @@ static void tell_of_table(struct yearly *y, const struct yearly_contract *c, con
 
 static err sweep(struct yearly *y, const struct yearly_contract *c, const char *signer)
 {
-    json_t *tables = json_object_get(c->report, "tables");
-    char repair[RETENTION_REPAIR_SIZE];
     int32_t governed_from = NO_DAY;
-    TRY(retention_repair_command(&c->is->law, NULL, repair));
     TRY(retention_governed_from(&c->is->law, &governed_from));
     const struct sweep_request request = {.law = &c->is->law,
                                           .signer = signer,
@@ -135,7 +132,14 @@ static err sweep(struct yearly *y, const struct yearly_contract *c, const char *
                                           .governed_from = governed_from,
                                           .deletes = !y->is_preview,
                                           .silent = y->given->json};
-    TRY(sweep_contract(&request, tables));
+    return sweep_contract(&request, json_object_get(c->report, "tables"));
+}
+
+static err tell_of_sweep(struct yearly *y, const struct yearly_contract *c)
+{
+    const json_t *tables = json_object_get(c->report, "tables");
+    char repair[RETENTION_REPAIR_SIZE];
+    TRY(retention_repair_command(&c->is->law, NULL, repair));
     for (size_t i = 0; i < json_array_size(tables); i++) {
         tell_of_table(y, c, json_array_get(tables, i), repair);
         note_counts(y, c, json_array_get(tables, i));
@@ -249,10 +253,12 @@ static err delete_rows(struct yearly *y, struct yearly_contract *c, const json_t
         if (needs_sweeper && (!in_header || sweep_allows(law, signer, y->now_ns))) {
             TRY(sweep(y, c, signer));
             c->would_be_swept = y->is_preview && is_ready;
+            c->sweeper = json_string(signer);
             needs_sweeper = false;
         }
         if (needs_forgetter && may_forget_by_row(law_today(law), signer)) {
             TRY(forget_by_row(y, c, signer, &needs_forgetter));
+            c->forgetter = needs_forgetter ? NULL : json_string(signer);
         }
     }
     if (needs_sweeper) {
@@ -276,4 +282,69 @@ err rows_step(struct yearly *y, struct yearly_contract *c)
     const err e = delete_rows(y, c, signers, in_header, is_ready);
     json_decref(signers);
     return e;
+}
+
+/* ---- rows that have waited for those of another contract ----
+ *
+ * Readers go first, because they need their sources' rows. But a reader's row may also stay as long
+ * as its source's, as a recovery does while the claim is overpaid. */
+
+static json_int_t sum_of(const json_t *tables, const char *count)
+{
+    json_int_t sum = 0;
+    for (size_t i = 0; i < json_array_size(tables); i++) {
+        sum += json_integer_value(json_object_get(json_array_get(tables, i), count));
+    }
+    return sum;
+}
+
+static bool has_source_lost_rows(const struct yearly *y, const struct yearly_contract *c)
+{
+    for (size_t i = 0; i < y->survey->count; i++) {
+        const json_t *report = y->contracts[i].report;
+        const json_t *swept = json_object_get(report, "tables");
+        if (survey_reads(c->is, y->contracts[i].is) &&
+            (sum_of(swept, "due") > 0 || sum_of(swept, "in_part") > 0 ||
+             sum_of(json_object_get(report, "tables_by_row"), "forgotten") > 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_kept_rows(const json_t *tables)
+{
+    for (size_t i = 0; i < json_array_size(tables); i++) {
+        if (json_array_size(json_object_get(json_array_get(tables, i), "kept")) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static err forget_again(struct yearly *y, const struct yearly_contract *c)
+{
+    json_t *tables = json_object_get(c->report, "tables_by_row");
+    json_t *earlier = json_copy(tables);
+    bool is_refused = false;
+    json_array_clear(tables);
+    const err e = forget_by_row(y, c, json_string_value(c->forgetter), &is_refused);
+    for (size_t i = 0; i < json_array_size(tables); i++) {
+        json_t *count = json_object_get(json_array_get(tables, i), "forgotten");
+        const json_t *before = json_object_get(json_array_get(earlier, i), "forgotten");
+        json_integer_set(count, json_integer_value(count) + json_integer_value(before));
+    }
+    json_decref(earlier);
+    return e;
+}
+
+err rows_step_finish(struct yearly *y, struct yearly_contract *c)
+{
+    if (!y->is_preview && has_source_lost_rows(y, c)) {
+        TRY(c->sweeper != NULL ? sweep(y, c, json_string_value(c->sweeper)) : err_ok());
+        TRY(c->forgetter != NULL && has_kept_rows(json_object_get(c->report, "tables_by_row"))
+                ? forget_again(y, c)
+                : err_ok());
+    }
+    return c->sweeper != NULL ? tell_of_sweep(y, c) : err_ok();
 }

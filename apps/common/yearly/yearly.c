@@ -108,6 +108,17 @@ static err for_each_selected(struct yearly *y,
     return err_ok();
 }
 
+static err for_each_source_first(struct yearly *y,
+                                 err (*step)(struct yearly *, struct yearly_contract *))
+{
+    for (size_t i = y->survey->count; i-- > 0;) {
+        struct yearly_contract *c = &y->contracts[i];
+        arena_reset(&y->session->arena);
+        TRY(c->is->is_selected ? yearly_note_problem(y, c, step(y, c)) : err_ok());
+    }
+    return err_ok();
+}
+
 static err run_steps(struct yearly *y)
 {
     /* Also of contracts that the user has left out, because their holds count in the others. */
@@ -118,7 +129,8 @@ static err run_steps(struct yearly *y)
     TRY(for_each_selected(y, holds_step_check));
     TRY(for_each_selected(y, floors_step));
     TRY(for_each_selected(y, rows_step));
-    TRY(for_each_selected(y, files_step));
+    TRY(for_each_source_first(y, rows_step_finish));
+    TRY(for_each_source_first(y, files_step));
     TRY(yearly_note_problem(y, NULL, parties_step(y)));
     return yearly_note_problem(y, NULL, history_step(y));
 }
@@ -131,8 +143,11 @@ err yearly_perform(struct yearly *y)
     for (size_t i = 0; i < y->survey->count; i++) {
         struct surveyed *is = &y->survey->at[i];
         struct yearly_contract *c = &y->contracts[i];
-        *c = (struct yearly_contract){
-            .is = is, .floors = is->floors, .held = json_object(), .waits_for_holds = true};
+        *c = (struct yearly_contract){.is = is,
+                                      .floors = is->floors,
+                                      .held = json_object(),
+                                      .in_use = json_object(),
+                                      .waits_for_holds = true};
         if (is->is_selected) {
             c->report = json_pack("{ss s[] s[] s[] s[]}", "contract", is->name, "floors", "tables",
                                   "tables_by_row", "directories");
@@ -148,6 +163,9 @@ err yearly_perform(struct yearly *y)
                                      json_array_size(json_object_get(y->report, "problems")) == 0));
     for (size_t i = 0; i < y->survey->count; i++) {
         json_decref(y->contracts[i].held);
+        json_decref(y->contracts[i].in_use);
+        json_decref(y->contracts[i].sweeper);
+        json_decref(y->contracts[i].forgetter);
     }
     free(y->contracts);
     y->contracts = NULL;

@@ -19,10 +19,12 @@ struct yearly_contract {
     json_t *report;       /* part of the run's; NULL unless it is selected */
     /* Its own legal holds that are not in the register. */
     int64_t unshared, unshared_hidden;
-    bool count_is_hidden; /* so it counts as having one */
-    json_t *held;         /* set of the people whom the profile sees held in it */
-    bool waits_for_holds; /* one could be overlooked, so nothing is deleted */
-    bool would_be_swept;  /* in a preview */
+    bool count_is_hidden;        /* so it counts as having one */
+    json_t *held;                /* set of the people whom the profile sees held in it */
+    bool waits_for_holds;        /* one could be overlooked, so nothing is deleted */
+    bool would_be_swept;         /* in a preview */
+    json_t *sweeper, *forgetter; /* the parties who have deleted its rows, or NULL */
+    json_t *in_use;              /* set of the people in its lists who have not left */
 };
 
 struct yearly {
@@ -63,6 +65,11 @@ void floors_step_propose(const struct given *g, const struct survey *survey, int
 err floors_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 
 err rows_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
+
+/* After all contracts' rows_step, and before that of its readers. */
+err rows_step_finish(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
+
+/* After that of the contracts that it reads. */
 err files_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 err parties_step(struct yearly *y) ERR_MUST_USE;
 err history_step(struct yearly *y) ERR_MUST_USE;

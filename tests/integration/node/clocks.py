@@ -81,6 +81,8 @@ def two_clocks_jump(c):
     alarm = wait_for(lambda: c.alarms(wrong[0], "clock-step-held"), "the step is held")[0]
     check(alarm["text"].endswith(f"contradicted by {right}"), alarm["text"])
     equal(c.days_ahead(), 0, "two clocks that are ahead do not move ledger time")
+    said = c.bench.run("retention", "run", "--dry-run", "--node", wrong[0], code=1).stderr
+    check("retention period" in said, f"the yearly run goes by ledger time, not a node's: {said}")
     c.stop(right)
     equal(c.days_ahead(), 0, "nor do they when one of them leads, and the right one is down")
     c.set(0, *wrong)
