@@ -170,7 +170,7 @@ static bool begins_client(const struct tasks *tasks, size_t index)
                                            tasks->items[index - 1].entry->claim->client) != 0;
 }
 
-/* Before the retention floor, a contract asks the secret register of legal holds. If it then accepts
+/* Before the retention floor, a contract asks the secret register of legal holds. If it accepts
  * the event, a dry run shows no effects, also of the request's later events. */
 static bool hides_effects(const struct batch *b, const struct task *task)
 {

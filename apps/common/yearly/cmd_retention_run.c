@@ -43,7 +43,7 @@ struct run_command {
     int code;
 };
 
-/* While the nodes hold a step back, it is behind their clocks. Older nodes tell only their clock. */
+/* While the nodes hold a step, it is behind their clocks. Older nodes tell only their clock. */
 static err read_ledger_time(struct session *s, uint64_t *ret_ns)
 {
     struct clocks_reply *reply = NULL;

@@ -265,9 +265,9 @@ def outsider_sees_contract(t: TwoHosts) -> None:
     check("longest_years: 7" in verified(number)[0], "the member reads a contract's settings")
     t.run("proposal", "vote", number, "yes", profile=t.folder / "social/profile.json")
     write_settings(3)
-    number = propose("upgrades", "mandates", "--settings", "mandates.yaml", "--effective=2099-01-01")
+    number = propose("upgrades", "mandates", "--settings=mandates.yaml", "--effective=2099-01-01")
     proved, remarks = verified(number)
-    check("longest_years: 3" in proved and "|   - " in remarks and "longest_years" in remarks,
+    check("3 from 2099-01-01" in proved and "- term longest_years: int = 7 " in remarks,
           f"and, as the host's word, what changes: {remarks}")
     t.run("proposal", "withdraw", number)
 
