@@ -107,17 +107,17 @@ export async function outlastPause(stage, page, passDeadline) {
   await page.sees("pause.meanwhile");
   async function preview(...command) {
     const key = `energie=${stage.path("energie", "keys", "governance.key")}`;
-    const { proposal } = await stage.json(...command, "--propose", "--key", key);
+    const { proposal } = await stage.json(...command, "--key", key);
     await council.go(`#/council/${proposal.number}`);
   }
-  await preview("timer", "cancel", VOTES, "--all");
+  await preview("timer", "cancel", VOTES, "--all", "--propose");
   await council.getByText(/définitivement annulées\s: ([1-9]) sur \1\./).waitFor();
-  await preview("contract", "resume", VOTES, "--grace", "1h");
+  await preview("contract", "resume", VOTES, "--grace", "1h", "--propose");
   await council.getByText(/attendraient jusque-là\s: [1-9]\./).waitFor();
   await council.sees("council.resume.same_rules");
   await stage.audit(council, "council-resume");
   const bare = stage.scratch("bare.rules", readFileSync(join(stage.root, "contracts/trigger.rules")));
-  await preview("contract", "deploy", bare);
+  await preview("propose", "contract", bare);
   await council.sees("council.origin.policy.none");
   await council.context().close();
   stage.ok("staff see the pause, and what a cancellation or a resume would do, and a missing policy");
