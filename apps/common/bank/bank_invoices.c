@@ -199,8 +199,8 @@ err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *re
             return e;
         }
     }
-    /* The organiser's own document is the last of its closing, and has announced the debit. So it is
-     * cited first, before the text is full. */
+    /* The organiser's own document is the last of its closing, and has announced the debit. So it
+     * is cited first, before the text is full. */
     post_all(ret, false, &b->arena);
     post_all(ret, true, &b->arena);
     return err_ok();

@@ -48,7 +48,7 @@ bool payment_any(const struct payment *payments, size_t count, enum payment_meth
 /* "We will collect ... on ...", in the document's language. */
 const char *payment_sentence(const struct document *d, const struct payment *p);
 
-/* The bank's reason for a return, in a sentence; "" if none has one that the recipient can act on. */
+/* The bank's reason for a return, in a sentence; "" unless the recipient can act on it. */
 const char *payment_return_reason(const struct document *d, const struct payment *payments,
                                   size_t count);
 

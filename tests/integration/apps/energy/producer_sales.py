@@ -278,6 +278,7 @@ def erased_buyer(c):
     said = c.run("directory", "forget", SCHOOL, *listed, "--force").stderr
     check("can be corrected until 2122-12-31" in said, "erasing her warns of corrections: " + said)
     c.submit("correct_price", meter=c.meters[P], since=NOVEMBER, price="0.2 EUR/kWh", reason="Typo")
+    c.run("community", "settle", c.contract)
     equal(c.close("2022-11", "--dry-run")["erased"], [SCHOOL], "a correction's preview lists her")
     # November lacks readings, which would stop --strict by itself.
     c.submit("charge", who=SCHOOL, period="2023-01-01", text="Fee", amount="10 EUR")
