@@ -40,7 +40,6 @@ struct joiner {
 /* Nodes are 1, 2, ... here, in each epoch; with it the officer goes, too. */
 struct sim_officer {
     struct world *world;
-    bool scripted;
     enum ledger_wish wishes[SIM_NODES_MAX + 1];
     uint32_t goal; /* voters that it wants */
     struct joiner joiners[SIM_NODES_MAX + 1];
@@ -425,7 +424,7 @@ static void think(struct sim_officer *o)
     uint64_t rare = w->chance[FAULT_MEMBER] > 0     ? 1000000 / w->chance[FAULT_MEMBER]
                     : w->chance[FAULT_TRANSFER] > 0 ? 1000000 / w->chance[FAULT_TRANSFER]
                                                     : 0;
-    if (!o->scripted && rare > 0 && !w->healing) {
+    if (rare > 0 && !w->healing) {
         wait_for(o, NULL, 1 + random_below(o, PACE_MS * rare));
     }
 }
@@ -537,7 +536,7 @@ static void on_end(void *ctx, const struct rpc_result *r)
     bool must_know = fate->maybe && o->request < RAISE_NUMBERS &&
                      needs_fresh(member_deed_of(o->request).what) && o->attempts < LATE_ATTEMPTS;
     bool enough = settled || o->attempts >= ATTEMPTS_MAX || w->healing;
-    if (never || (enough && !must_know && !(o->scripted && !settled))) {
+    if (never || (enough && !must_know)) {
         done(o, settled);
         return;
     }
@@ -633,7 +632,7 @@ static void next_thing(struct sim_officer *o)
         submit(o);
         return;
     }
-    if (w->healing || o->scripted) {
+    if (w->healing) {
         return;
     }
     elsewhere(o);
@@ -655,11 +654,10 @@ static void next_thing(struct sim_officer *o)
 
 /* ---- from outside ---- */
 
-struct sim_officer *officer_new(struct world *w, bool scripted)
+struct sim_officer *officer_new(struct world *w)
 {
     struct sim_officer *o = mem_new(1, sizeof *o);
     o->world = w;
-    o->scripted = scripted;
     o->goal = 3 + 2 * (uint32_t)draw_below(&w->random_member, 3);
     for (uint64_t id = 1; id <= SIM_NODES_MAX; id++) {
         o->wishes[id] = id <= w->begun ? LEDGER_WISH_VOTER : LEDGER_WISH_REMOVED;
@@ -683,18 +681,4 @@ bool officer_is_idle(const struct world *w)
         }
     }
     return o->request == 0 && !o->transferring;
-}
-
-void officer_ask(struct world *w, enum member_what what, uint64_t node)
-{
-    require(officer_is_idle(w));
-    elsewhere(w->officer);
-    ask(w->officer, what, node);
-}
-
-void officer_transfer(struct world *w, uint64_t node)
-{
-    require(officer_is_idle(w));
-    elsewhere(w->officer);
-    transfer(w->officer, node);
 }

@@ -8,8 +8,7 @@
 #include "tests/sim/product/fixture.h"
 #include "tests/sim/product/machine.h"
 
-/* `scripted`: the officer does nothing by itself; see officer_ask. */
-struct sim_officer *officer_new(struct world *w, bool scripted);
+struct sim_officer *officer_new(struct world *w);
 void officer_free(struct sim_officer *o);
 
 /* The machine has applied a block that changes the table, as the first one. */
@@ -34,11 +33,5 @@ bool officer_may_lose(const struct world *w, const struct machine *m);
 
 /* Nothing that was asked for is still open, and whoever was added has started. */
 bool officer_is_idle(const struct world *w);
-
-/* Asks for this until it is answered. Only when it is idle. Here and below nodes are 1, 2, ... */
-void officer_ask(struct world *w, enum member_what what, uint64_t node);
-
-/* An officer's transfer to a node; 0: to any. Only when it is idle. */
-void officer_transfer(struct world *w, uint64_t node);
 
 #endif

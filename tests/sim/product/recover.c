@@ -539,7 +539,7 @@ static void begin_epoch(struct plan *p)
         free(data);
         machine_start_after(m, (1 + random_below(w, 1000)) * NS_PER_MS);
     }
-    w->officer = officer_new(w, false);
+    w->officer = officer_new(w);
     w->recovery->lost = false;
     w->counts.recoveries++;
     w->counts.recovered_again += w->epoch > 2;

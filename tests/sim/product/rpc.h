@@ -35,7 +35,4 @@ struct rpc_handler {
 struct grpc_call *rpc_start(struct machine *m, const char *path, struct bytes message,
                             const struct rpc_handler *handler, uint64_t timeout_ns);
 
-/* The client has lost interest: on_end is not called any more. */
-void rpc_forget(struct grpc_call *call);
-
 #endif

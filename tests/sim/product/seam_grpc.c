@@ -269,17 +269,6 @@ struct grpc_call *rpc_start(struct machine *m, const char *path, struct bytes me
     return call;
 }
 
-void rpc_forget(struct grpc_call *call)
-{
-    if (!call->ended) {
-        call->ended = true;
-        if (call->server != NULL) {
-            call_input(call, CALL_CANCEL);
-        }
-        release(call);
-    }
-}
-
 /* ---- the server ---- */
 
 static void drained_if_empty(struct grpc_server *s)

@@ -248,7 +248,7 @@ static void history(const struct options *o, struct fixture *fixtures[], struct 
         clock_faults_start(&w);
     }
     space_start(&w);
-    w.officer = officer_new(&w, false);
+    w.officer = officer_new(&w);
     w.releases = releases_new(&w);
     w.council = council_new(&w);
     w.pruning = pruning_new(&w);
