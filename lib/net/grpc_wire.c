@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "base/hex.h"
 #include "base/limits.h"
 #include "base/require.h"
 
@@ -121,19 +120,6 @@ void grpc_text_decode(struct bytes text, char *ret, size_t size)
         ret[at++] = c < 0x20 || c == 0x7f ? '?' : (char)c;
     }
     ret[at] = '\0';
-}
-
-err grpc_bin_decode(struct bytes text, uint8_t *ret, size_t size_max, size_t *ret_size)
-{
-    const uint8_t *comma = text.size == 0 ? NULL : memchr(text.data, ',', text.size);
-    if (comma != NULL) {
-        text.size = (size_t)(comma - text.data);
-    }
-    /* base64_decode may use up to this much room while it works. */
-    if (text.size / 4 * 3 + 3 > size_max) {
-        return (err){ERR_LIMIT};
-    }
-    return base64_decode(text, ret, ret_size);
 }
 
 bool grpc_content_type_is_good(struct bytes value)

@@ -35,10 +35,6 @@ size_t grpc_text_encode(const char *text, char *ret, size_t size);
  * always ends in NUL. */
 void grpc_text_decode(struct bytes text, char *ret, size_t size);
 
-/* Decodes the first value of a "-bin" header. INVALID, LIMIT. */
-err grpc_bin_decode(struct bytes text, uint8_t *ret, size_t size_max,
-                    size_t *ret_size) ERR_MUST_USE;
-
 /* "application/grpc", alone or followed by "+proto" or ";": not grpc-web, not +json. */
 bool grpc_content_type_is_good(struct bytes value);
 

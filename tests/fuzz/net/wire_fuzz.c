@@ -1,4 +1,4 @@
-/* Target: grpc_timeout_parse, grpc_text_decode, grpc_text_encode, grpc_bin_decode,
+/* Target: grpc_timeout_parse, grpc_text_decode, grpc_text_encode,
  * grpc_content_type_is_good, grpc_status_parse, grpc_deframer_next. */
 #include <stdlib.h>
 #include <string.h>
@@ -24,11 +24,6 @@ static void fuzz_texts(struct bytes in)
     grpc_text_encode(text, encoded, sizeof(encoded));
     grpc_text_decode(bytes_text(encoded), back, sizeof(back));
     require(strcmp(text, back) == 0);
-    uint8_t out[64];
-    size_t out_size = 0;
-    if (!failed(grpc_bin_decode(in, out, sizeof(out), &out_size))) {
-        require(out_size <= sizeof(out));
-    }
     require((unsigned)grpc_status_parse(in) <= GRPC_STATUS_MAX);
     (void)grpc_content_type_is_good(in);
 }

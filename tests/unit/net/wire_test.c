@@ -90,21 +90,6 @@ static void test_texts(void **state)
     assert_int_equal(grpc_text_encode("", out, 1), 0);
 }
 
-static void test_binary_metadata(void **state)
-{
-    uint8_t out[32];
-    size_t size = 0;
-    assert_false(failed(grpc_bin_decode(bytes_text("AAEC"), out, sizeof(out), &size)));
-    assert_int_equal(size, 3);
-    assert_false(failed(grpc_bin_decode(bytes_text("AQ==,Ag=="), out, sizeof(out), &size)));
-    assert_int_equal(size, 1);
-    assert_int_equal(out[0], 1);
-    assert_false(failed(grpc_bin_decode(bytes_text("AQ"), out, sizeof(out), &size)));
-    assert_int_equal(size, 1);
-    assert_true(err_is(grpc_bin_decode(bytes_text("A*=="), out, sizeof(out), &size), ERR_INVALID));
-    assert_true(err_is(grpc_bin_decode(bytes_text("AAEC"), out, 5, &size), ERR_LIMIT));
-}
-
 static void test_content_types(void **state)
 {
     static const char *const good[] = {"application/grpc", "application/grpc+proto",
@@ -243,15 +228,10 @@ static void test_budget_is_shared(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_timeouts),
-        cmocka_unit_test(test_timeouts_print_rounded_up),
-        cmocka_unit_test(test_texts),
-        cmocka_unit_test(test_binary_metadata),
-        cmocka_unit_test(test_content_types),
-        cmocka_unit_test(test_statuses),
-        cmocka_unit_test(test_messages_cut_anywhere),
-        cmocka_unit_test(test_bad_prefixes),
-        cmocka_unit_test(test_budget_is_shared),
+        cmocka_unit_test(test_timeouts),     cmocka_unit_test(test_timeouts_print_rounded_up),
+        cmocka_unit_test(test_texts),        cmocka_unit_test(test_content_types),
+        cmocka_unit_test(test_statuses),     cmocka_unit_test(test_messages_cut_anywhere),
+        cmocka_unit_test(test_bad_prefixes), cmocka_unit_test(test_budget_is_shared),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
