@@ -127,7 +127,6 @@ int variants_visit_with_policy(const struct law_file *plain, struct bytes policy
         struct variant v = {.parts = &parts,
                             .on = i < parts.count ? (uint32_t)1 << i : UINT32_MAX,
                             .is_single = i < parts.count,
-                            .is_full = i + 1 == count,
                             .arena = &texts};
         code = visit_one(plain, &v, ctx, visit);
         arena_reset(&texts);

@@ -12,7 +12,6 @@ struct variant {
     uint32_t on;
     const char *contracts; /* that it reads in addition: "care.pgb, registry.holds" */
     bool is_single;        /* one part is on */
-    bool is_full;          /* all are */
     struct law_file file;  /* compiled at the highest level, since a part may need it */
     struct arena *arena;   /* lives as long as the variant */
 };

@@ -8,7 +8,7 @@
 
 #include "cli/genesis/genesis_file.h"
 
-enum { FOUNDER_BYTES_MAX = 1 << 20, FOUNDER_NODES_MAX = 2 };
+enum { FOUNDER_NODES_MAX = 2 };
 
 /* A folder that `founding keygen` has filled: DIR/institution, client, parties, and a subfolder
  * for each of its nodes. */

@@ -42,7 +42,7 @@ struct bytes optional_mark_of_line(struct bytes text)
 
 bool optional_part_has_label(const struct optional_part *part)
 {
-    return !bytes_equal(part->mark, bytes_text("//+ "));
+    return !bytes_equal(part->mark, bytes_text(OPTIONAL_LINE_MARK));
 }
 
 size_t optional_part_index(const struct optional_parts *parts, struct bytes mark)

@@ -79,7 +79,6 @@ static void see_run(struct check_point *p, uint32_t quarter, int64_t mwh)
     p->rises += p->point->count > 0 && mwh > p->last_mwh && p->last_mwh > 0;
     uint32_t step = p->distance == 2 || p->distance == 4 ? p->distance : 1;
     if (quarter + step - p->run_begin >= REGISTER_QUARTERS && p->rises > p->most_rises) {
-        p->longest_run = quarter + step - p->run_begin;
         p->most_rises = p->rises;
     }
 }

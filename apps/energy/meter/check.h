@@ -19,7 +19,7 @@ struct check_point {
     uint32_t alternations;   /* such distances in all */
     bool longer;             /* halves or hours beside quarter-hours */
     int64_t last_mwh, max_mwh;
-    uint32_t run_begin, rises, longest_run, most_rises; /* values that never fall */
+    uint32_t run_begin, rises, most_rises; /* values that never fall */
     int64_t day_mwh, night_mwh;
     bool decimals; /* of a Wh */
 };

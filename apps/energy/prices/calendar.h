@@ -5,8 +5,6 @@
 #include "apps/energy/prices/price_options.h"
 
 enum {
-    CALENDAR_ALL_WEEKDAYS = 0x7f,
-    CALENDAR_ALL_MONTHS = 0xfff,
     CALENDAR_ROWS_MAX = 10000, /* two for each day of ten years */
 };
 

@@ -7,7 +7,7 @@
 #include "proto/shape.h"
 #include "proto/wire.h"
 
-enum { MESSAGES = 65, PARENTS_MAX = 8 };
+enum { MESSAGES = 65 };
 
 /* ---- shapes against descriptors ---- */
 
