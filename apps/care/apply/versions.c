@@ -308,7 +308,7 @@ static err plan_changes(struct planner *p, const char *first_day, struct bytes l
 }
 
 /* A hold must protect the rows of all days, so this change reaches back to the first one. It goes
- * alone, because no other may. Days that keep the rules of an earlier release are left out. */
+ * alone, because the others begin later. Days that keep the rules of an earlier release are left out. */
 static err connect_holds(struct planner *p, bool has_changes, struct bytes latest)
 {
     struct run *r = p->run;
@@ -337,6 +337,19 @@ static err connect_holds(struct planner *p, bool has_changes, struct bytes lates
     return plan_changes(p, setting_day(day, &r->arena), latest);
 }
 
+/* A change from the first day on takes the register along, which saves a second upgrade. */
+static err include_holds(struct planner *p, const char *first_day, bool *ret_included)
+{
+    int32_t day = INT32_MAX;
+    struct survey found = {0};
+    (void)rules_day_parse(bytes_text(first_day), &day);
+    if (can_read_holds(p) && day <= version_next_date(&p->deployed->history, INT32_MIN)) {
+        TRY(survey_versions(p, day, &found));
+    }
+    *ret_included = found.ignores_holds;
+    return put(p, SETTING_USES, HOLDS_CONTRACT, found.ignores_holds ? HOLDS_CONTRACT : NULL);
+}
+
 static err plan_upgrade(struct planner *p)
 {
     struct run *r = p->run;
@@ -344,6 +357,7 @@ static err plan_upgrade(struct planner *p)
     struct template_header header;
     struct planned_version **const end = p->end;
     const char *day = NULL;
+    bool is_connected = false;
     TRY(read_header(p, 0, &latest, &header));
     if (header.name[0] == '\0') {
         run_report(r, STEP_KEPT, p->name,
@@ -356,8 +370,10 @@ static err plan_upgrade(struct planner *p)
                         p->in.from.source.name);
     }
     TRY(choose_first_day(p, &day));
+    TRY(include_holds(p, day, &is_connected));
     TRY(plan_changes(p, day, latest->text));
-    return can_read_holds(p) ? connect_holds(p, p->end != end, latest->text) : err_ok();
+    return can_read_holds(p) && !is_connected ? connect_holds(p, p->end != end, latest->text)
+                                              : err_ok();
 }
 
 /* ---- all contracts ---- */
