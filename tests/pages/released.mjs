@@ -37,7 +37,7 @@ export async function enrol(stage, { party, code }, passkey) {
     await page.press("passkey.create");
     await page.sees("passkey.created");
   }
-  await page.press("keys.paper.make");
+  await page.press(page.getByRole("button", { name: /second key|recovery code/ })); // its text has changed
   const paper = await page.locator("[data-code]").innerText();
   await page.goto("about:blank");
   return { party, page, paper, passkey };
