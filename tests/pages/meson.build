@@ -30,6 +30,7 @@ foreach name : [
   'tax',
   'unit',
   'upgrade_guide',
+  'upgrade_guide_0_4',
 ]
   test(
     'pages_' + name,

@@ -121,6 +121,7 @@ FULL_ONLY = [
     "library_reads", "pages_accounts", "pages_ballot", "pages_card", "pages_care", "pages_cases",
     "pages_community", "pages_my", "pages_outbox", "pages_own_community", "pages_signin",
     "pages_released_keys_*", "pages_upgrade_guide", "pages_care_desk", "pages_person_size",
+    "pages_upgrade_guide_0_4",
 ]
 
 # The application, demo and guide tests, among those of the suite `integration`. `--date` runs them,
@@ -139,6 +140,7 @@ APPLICATIONS = [
     "issued_documents", "issued_advices", "care_upgrade", "care_apply", "care_recalculation",
     "care_funders_upgrade",
     "care_hours", "mail_service", "import_files_rare", "pages_upgrade_guide",
+    "pages_upgrade_guide_0_4",
     # demos
     "demo", "public_checks", "secret_ballot", "tax_year", "pages_ballot", "pages_card",
     "many_notices",
