@@ -308,7 +308,8 @@ static err plan_changes(struct planner *p, const char *first_day, struct bytes l
 }
 
 /* A hold must protect the rows of all days, so this change reaches back to the first one. It goes
- * alone, because the others begin later. Days that keep the rules of an earlier release are left out. */
+ * alone, because the others begin later. Days that keep the rules of an earlier release are left
+ * out. */
 static err connect_holds(struct planner *p, bool has_changes, struct bytes latest)
 {
     struct run *r = p->run;
