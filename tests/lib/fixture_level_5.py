@@ -14,7 +14,7 @@ def time_in(seconds):
 
 
 def run_brakes(writer, govern):
-    """Cancelled timers, and a grace period and a pause that go on in later builds."""
+    """A pause, cancelled timers, and a grace period that goes on in later builds."""
     def office(action, **given):
         return writer.send([(PAGED, action, given, None)], ["office.example"])
 
@@ -29,8 +29,7 @@ def run_brakes(writer, govern):
     print(govern("contract_resume", contract=PAGED, grace=-1),
           govern("contract_resume", contract=PAGED, grace=24 * HOUR), sep="\n")
     time.sleep(2)  # it refuses requests until the resume has reached all its timers
-    print(office("late", until=deadline), govern("contract_pause", contract="forms.metered"),
-          sep="\n")
+    print(office("late", until=deadline))
 
 
 def run_chain(bench):
