@@ -116,16 +116,6 @@ void record_encode(const struct record *r, struct buf *buf)
     buf_put(buf, r->accounts_root, 32);
 }
 
-void record_leaf_hash(struct bytes wire, uint8_t ret[32])
-{
-    static const uint8_t LEAF = 0x00; /* RFC 6962 section 2.1 */
-    struct sha256 s;
-    sha256_init(&s);
-    sha256_add(&s, &LEAF, 1);
-    sha256_add_bytes(&s, wire);
-    sha256_end(&s, ret);
-}
-
 void record_seal(const uint8_t salt[32], uint32_t index, uint8_t ret[32])
 {
     require(salt != NULL);

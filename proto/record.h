@@ -39,9 +39,6 @@ err record_decode(struct bytes wire, struct record *ret, struct errtext *reterr)
 /* Appends the bytes of a record: at most RECORD_BYTES_MAX. */
 void record_encode(const struct record *record, struct buf *buf);
 
-/* Leaf hash of RFC 6962: SHA-256(0x00 || record bytes). */
-void record_leaf_hash(struct bytes wire, uint8_t ret[32]);
-
 /* SHA-256(salt || u32 index): what opens the salted hashes of one record, and of no other. */
 void record_seal(const uint8_t salt[32], uint32_t index, uint8_t ret[32]);
 

@@ -39,7 +39,6 @@ struct given {
     } values[OPTION_VALUES_MAX];
     size_t value_count;
     bool json;
-    bool by_alias; /* the command was called by an earlier name */
 };
 
 struct command {

@@ -274,7 +274,7 @@ static bool is_json(const char *word)
 static int run_match(const struct heading *h, struct match m)
 {
     const struct command *c = m.command;
-    struct given g = {.command = c, .by_alias = m.alias != NULL};
+    struct given g = {.command = c};
     int code = parse(&g, h, m.words);
     if (code == EXIT_DONE && m.alias != NULL && m.alias->implied != NULL) {
         code = add_value(&g, command_option(c, m.alias->implied), "");

@@ -86,30 +86,6 @@ void merkle_root(const struct merkle *m, struct merkle_hash *ret)
     *ret = root;
 }
 
-void merkle_encode(const struct merkle *m, struct buf *ret)
-{
-    require(m->size <= UINT64_C(1) << 63);
-    buf_put_u64(ret, m->size);
-    buf_put(ret, m->peaks, peak_count(m->size) * MERKLE_HASH_SIZE);
-}
-
-void merkle_decode(struct cursor *c, struct merkle *ret)
-{
-    merkle_init(ret);
-    uint64_t size = cursor_u64(c);
-    if (size > UINT64_C(1) << 63) {
-        cursor_fail(c);
-    }
-    if (cursor_ok(c)) {
-        cursor_copy(c, ret->peaks, peak_count(size) * MERKLE_HASH_SIZE);
-    }
-    if (cursor_ok(c)) {
-        ret->size = size;
-    } else {
-        merkle_init(ret);
-    }
-}
-
 void merkle_root_of(const struct merkle_hash leaves[], size_t count, struct merkle_hash *ret)
 {
     require(leaves != NULL || count == 0);

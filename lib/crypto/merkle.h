@@ -55,12 +55,6 @@ void merkle_add(struct merkle *m, const struct merkle_hash *leaf);
 /* The root at the present size. */
 void merkle_root(const struct merkle *m, struct merkle_hash *ret);
 
-/* u64 size, then the peaks: for storing beside the state they belong to. */
-void merkle_encode(const struct merkle *m, struct buf *ret);
-
-/* Reads what merkle_encode wrote; on bad input the cursor is bad and ret is an empty tree. */
-void merkle_decode(struct cursor *c, struct merkle *ret);
-
 /* The root over count leaf hashes in memory. */
 void merkle_root_of(const struct merkle_hash leaves[], size_t count, struct merkle_hash *ret);
 

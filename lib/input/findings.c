@@ -178,25 +178,6 @@ void findings_each(const struct findings *f, void *context, finding_visitor *on_
     }
 }
 
-struct printer {
-    const char *prefix;
-    struct buf *out;
-};
-
-static void print_line(void *context, const struct finding *f)
-{
-    const struct printer *p = context;
-    buf_put_text(p->out, p->prefix);
-    finding_print(f, p->out);
-    buf_put_u8(p->out, '\n');
-}
-
-void findings_print(const struct findings *f, const char *prefix, struct buf *out)
-{
-    require(prefix != NULL);
-    findings_each(f, &(struct printer){prefix, out}, print_line);
-}
-
 void findings_done(struct findings *f)
 {
     for (size_t i = 0; i < f->fault_count; i++) {

@@ -58,10 +58,6 @@ void finding_print_place(const struct finding *f, struct buf *out);
 /* Appends place, detail, message and count, without a line feed. */
 void finding_print(const struct finding *f, struct buf *out);
 
-/* Appends a line each, faults last, where people look first: "PREFIXnov.csv:3:4: what: 'x' (12
- * times, the last in line 99)". */
-void findings_print(const struct findings *f, const char *prefix, struct buf *out);
-
 /* Accepts an all-zero struct. */
 void findings_done(struct findings *f);
 

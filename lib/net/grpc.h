@@ -156,9 +156,6 @@ struct grpc_call_ref grpc_call_ref_of(const struct grpc_call *call);
 /* The call, or NULL when it is over. */
 struct grpc_call *grpc_server_find(struct grpc_server *server, struct grpc_call_ref ref);
 
-/* Loop time in ns at which the client stops waiting; UINT64_MAX: never. */
-uint64_t grpc_call_deadline_ns(const struct grpc_call *call);
-
 /* The client's certificate, or NULL. Valid as long as the call. */
 const struct tls_peer *grpc_call_peer(const struct grpc_call *call);
 

@@ -37,11 +37,6 @@ struct grpc_call *grpc_server_find(struct grpc_server *server, struct grpc_call_
     return c == NULL || c->finished ? NULL : c;
 }
 
-uint64_t grpc_call_deadline_ns(const struct grpc_call *call)
-{
-    return call->deadline_ns;
-}
-
 const struct tls_peer *grpc_call_peer(const struct grpc_call *call)
 {
     return call->session->peer;

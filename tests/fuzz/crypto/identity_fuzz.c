@@ -1,12 +1,10 @@
-/* Target: identity_parse, identity_print, sign_public_parse, merkle_decode. */
+/* Target: identity_parse, identity_print, sign_public_parse. */
 #include <stddef.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/cursor.h"
 #include "crypto/identity.h"
-#include "crypto/merkle.h"
 #include "crypto/sign.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -30,10 +28,5 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
             abort();
         }
     }
-    struct cursor c = cursor_of(input);
-    struct merkle m;
-    merkle_decode(&c, &m);
-    struct merkle_hash root;
-    merkle_root(&m, &root);
     return 0;
 }

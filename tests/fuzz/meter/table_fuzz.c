@@ -9,6 +9,7 @@
 
 #include "apps/energy/meter/meter.h"
 #include "base/require.h"
+#include "tests/unit/findings_print.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

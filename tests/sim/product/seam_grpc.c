@@ -32,14 +32,12 @@ struct grpc_call {
     struct grpc_call *next, *prev;
     const struct grpc_method *method;
     void *user;
-    uint64_t deadline_ns; /* of the node's clock */
-    uint64_t begun_ns;    /* likewise */
+    uint64_t begun_ns; /* likewise */
     struct tls_peer peer;
     char reason[64], retry[16];
     size_t unread; /* bytes of a stream that the client has not taken */
 
     /* the client's end */
-    uint64_t timeout_ns;
     bool ended;
 };
 
@@ -247,7 +245,6 @@ struct grpc_call *rpc_start(struct machine *m, const char *path, struct bytes me
         .path = path,
         .request = bytes_of(mem_copy(message.data, message.size), message.size),
         .handler = *handler,
-        .timeout_ns = timeout_ns,
     };
     call->peer.has_identity = true;
     call->peer.not_after_s = UINT64_MAX;
@@ -324,7 +321,6 @@ static void begin(struct grpc_server *s, struct grpc_call *call)
     s->calls = call;
     s->call_count++;
     call->begun_ns = loop_now_ns(s->options.loop);
-    call->deadline_ns = loop_now_ns(s->options.loop) + call->timeout_ns;
     enum grpc_status status = s->options.on_begin(call, &why);
     if (status != GRPC_OK) {
         grpc_call_finish(call, status, why.text);
@@ -489,11 +485,6 @@ struct grpc_call *grpc_server_find(struct grpc_server *server, struct grpc_call_
         call = call->next;
     }
     return call;
-}
-
-uint64_t grpc_call_deadline_ns(const struct grpc_call *call)
-{
-    return call->deadline_ns;
 }
 
 const struct tls_peer *grpc_call_peer(const struct grpc_call *call)

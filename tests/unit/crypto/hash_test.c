@@ -391,37 +391,6 @@ static void paths_prove_their_leaf_and_no_other(void **state)
     }
 }
 
-static void merkle_peaks_can_be_stored(void **state)
-{
-    (void)state;
-    struct merkle_hash leaves[LEAVES], a, b;
-    make_leaves(leaves);
-    struct merkle m, again;
-    struct buf buf;
-    merkle_init(&m);
-    buf_init(&buf, 4096);
-    for (size_t count = 0; count < LEAVES; count++) {
-        buf_clear(&buf);
-        merkle_encode(&m, &buf);
-        struct cursor c = cursor_of(buf_bytes(&buf));
-        merkle_decode(&c, &again);
-        assert_true(cursor_done(&c));
-        merkle_add(&m, &leaves[count]);
-        merkle_add(&again, &leaves[count]);
-        merkle_root(&m, &a);
-        merkle_root(&again, &b);
-        assert_memory_equal(&a, &b, sizeof a);
-        c = cursor_of(bytes_of(buf.data, buf.size - 1));
-        merkle_decode(&c, &again);
-        assert_false(cursor_ok(&c));
-        assert_int_equal(again.size, 0);
-    }
-    struct cursor c = cursor_of(bytes_of("\xff\xff\xff\xff\xff\xff\xff\xff", 8));
-    merkle_decode(&c, &again);
-    assert_false(cursor_ok(&c));
-    buf_done(&buf);
-}
-
 static void random_numbers_differ(void **state)
 {
     (void)state;
@@ -452,7 +421,6 @@ int main(void)
         cmocka_unit_test(merkle_roots_are_the_published_ones),
         cmocka_unit_test(merkle_roots_follow_the_definition),
         cmocka_unit_test(paths_prove_their_leaf_and_no_other),
-        cmocka_unit_test(merkle_peaks_can_be_stored),
         cmocka_unit_test(random_numbers_differ),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,6 +1,7 @@
 /* Records: golden bytes and hashes, and each way to be malformed. */
 #include "lib.h"
 
+#include "crypto/merkle.h"
 #include "golden.h"
 #include "proto/record.h"
 
@@ -53,8 +54,9 @@ static void hashes_are_the_golden_ones(void **state)
     (void)state;
     struct bytes wire = unhex(GOLDEN_RECORD);
     uint8_t hash[32], salt[32];
-    record_leaf_hash(wire, hash);
-    assert_hex(bytes_of(hash, 32), GOLDEN_RECORD_LEAF);
+    struct merkle_hash leaf;
+    merkle_leaf(wire, &leaf);
+    assert_hex(bytes_of(leaf.bytes, 32), GOLDEN_RECORD_LEAF);
     memset(salt, 0x5a, sizeof(salt));
     record_salted_hash(salt, 2, bytes_text("bytes"), hash);
     assert_hex(bytes_of(hash, 32), GOLDEN_SALTED_HASH);

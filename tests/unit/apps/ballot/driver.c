@@ -9,6 +9,7 @@
 #include "apps/ballot/format/options.h"
 #include "apps/ballot/format/tally.h"
 #include "base/require.h"
+#include "tests/unit/findings_print.h"
 
 enum { OUTPUT_BYTES_MAX = 1 << 16 };
 

@@ -10,6 +10,7 @@
 #include "apps/care/caseload/cells.h"
 #include "apps/care/caseload/names.h"
 #include "tests/unit/apps/energy/meter/try.h"
+#include "tests/unit/findings_print.h"
 
 #define BUDGET "Client number;Budget number;Law;Budget first day;Budget last day;"
 #define YEAR "\n1;B1;Wlz;2027-01-01;2027-12-31;"

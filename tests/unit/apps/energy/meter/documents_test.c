@@ -11,6 +11,7 @@
 #include <cmocka.h>
 
 #include "apps/energy/meter/document.h"
+#include "tests/unit/findings_print.h"
 
 enum { POINTS = 16 };
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "apps/energy/meter/meter.h"
+#include "tests/unit/findings_print.h"
 
 #define TRY_NOW UINT64_C(1800000000) /* January 2027 */
 

@@ -12,6 +12,7 @@
 
 #include "apps/energy/meter/meter.h"
 #include "apps/formats/table/workbook.h"
+#include "tests/unit/findings_print.h"
 
 struct part {
     const char *name, *text;

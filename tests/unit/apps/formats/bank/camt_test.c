@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "tests/unit/apps/formats/bank/statement.h"
+#include "tests/unit/findings_print.h"
 
 #define FILE_OF(closing, entries) DOCUMENT(STATEMENT(closing, entries))
 #define FIVE(more) FILE_OF(IN("5"), ENTRY(IN("5.00"), "17", "REF00001", more))

@@ -8,6 +8,7 @@
 
 #include "tests/unit/apps/energy/meter/try.h"
 #include "tests/unit/apps/formats/list/sample.h"
+#include "tests/unit/findings_print.h"
 
 /* Expects the first error to contain `expected`, or else the last event's values to equal it. */
 static void check(const char *text, bool refused, const char *expected)
