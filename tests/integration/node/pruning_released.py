@@ -47,8 +47,8 @@ def verify(fixture, before):
 
 
 def main(bench, args):
-    paths = sorted(glob.glob(f"{harness.ROOT}/tests/compat/**/{args.fixture}.tar.xz",
-                             recursive=True))
+    paths = [path for folder in ("compat", "compat/pruned")
+             for path in sorted(glob.glob(f"{harness.ROOT}/tests/{folder}/{args.fixture}.tar.xz"))]
     check(paths, "there are fixtures")
     if harness.sanitized(bench.build):
         raise harness.Skip("a sanitizer and a clock both want to be loaded first")
