@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "apps/common/directory/folder.h"
-#include "base/hex.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/doctor/doctor.h"
@@ -114,7 +113,6 @@ static void check_ledger(const struct given *g, struct doctor *d)
         return;
     }
     d->profile = arena_text(&d->arena, bytes_text(p.path));
-    hex_encode(bytes_of(p.ledger_id, sizeof p.ledger_id), d->ledger_id);
     d->own_directory = is_own ? own_directory(d, &p) : NULL;
     addresses_find(&p, NULL);
     doctor_find_removal(d, node_config, &p);

@@ -14,7 +14,6 @@ struct doctor {
     const char *profile;       /* the file with which the ledger was asked; NULL: none */
     const char *lists_profile; /* one that reads as the lists' owners; NULL: none */
     const char *own_directory; /* that of the user's profile; NULL: it has none */
-    char ledger_id[65];        /* of that profile, in hex; empty: there is none */
     bool has_gateway_directory;
     uint32_t level;  /* the ledger's feature level; 0: no node has answered */
     bool is_removed; /* this machine's node was removed from the ledger */

@@ -158,7 +158,7 @@ void doctor_check_gateway(struct doctor *d, const char *config)
     const bool is_valid = json_object_get(report, "listen") != NULL;
     if (is_valid && check_health(d, report)) {
         if (json_object_get(report, "metrics") != NULL) {
-            doctor_check_metrics(d, "gateway", diagnosis_text(report, "metrics"));
+            doctor_check_metrics(d, "gateway", diagnosis_text(report, "metrics"), NULL);
         }
         check_proxy(d, report);
     }

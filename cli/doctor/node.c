@@ -1,8 +1,10 @@
 /* The node, which checks its own configuration. */
 #include <string.h>
 
+#include "base/hex.h"
 #include "cli/doctor/removal.h"
 #include "cli/doctor/tool.h"
+#include "cli/genesis/genesis_file.h"
 
 static void list_protections(struct doctor *d, const struct config *c)
 {
@@ -24,6 +26,18 @@ static void list_protections(struct doctor *d, const struct config *c)
                       "set `metrics: 127.0.0.1:9464`, with another port for each further ledger",
                       "there are no metrics");
     }
+}
+
+static void check_metrics(struct doctor *d, const struct config *c)
+{
+    struct genesis_file own;
+    struct errtext why;
+    char id[65] = ""; /* any will do: the node reports a genesis that cannot be read */
+    if (!failed(genesis_file_read(c->genesis, &own, &why))) {
+        hex_encode(bytes_of(own.id, sizeof own.id), id);
+    }
+    genesis_file_done(&own);
+    doctor_check_metrics(d, "node", c->metrics, id);
 }
 
 void doctor_find_removal(struct doctor *d, const char *config, const struct profile *p)
@@ -69,7 +83,7 @@ void doctor_check_node(struct doctor *d, const char *config)
     }
     (void)diagnosis_certificate(node, c.certificate, DIAGNOSIS_RENEW);
     if (c.metrics != NULL) {
-        doctor_check_metrics(d, "node", c.metrics);
+        check_metrics(d, &c);
     }
     list_protections(d, &c);
     doctor_check_backups(d, &c);

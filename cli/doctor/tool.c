@@ -136,15 +136,15 @@ const char *doctor_local_url(struct doctor *d, const char *listen, bool tls, con
     return arena_printf(&d->arena, "%s://%s%s", tls ? "https" : "http", address, path);
 }
 
-void doctor_check_metrics(struct doctor *d, const char *part, const char *listen)
+void doctor_check_metrics(struct doctor *d, const char *part, const char *listen,
+                          const char *ledger_id)
 {
     const char *url = doctor_local_url(d, listen, false, "/metrics");
     const struct http_result r = doctor_fetch(d, (struct http_probe){url, .is_local = true});
     const bool is_of_a_node = strstr(r.body, "\nconcordat_node_info{") != NULL;
     if (r.status < 0) {
         diagnosis_add(doctor_part(d, part), DIAGNOSIS_SKIPPED, "install curl", "%s", r.error);
-    } else if (is_of_a_node &&
-               (strcmp(part, "node") != 0 || strstr(r.body, d->ledger_id) == NULL)) {
+    } else if (is_of_a_node && (ledger_id == NULL || strstr(r.body, ledger_id) == NULL)) {
         diagnosis_add(doctor_part(d, part), DIAGNOSIS_PROBLEM,
                       "give each service of each ledger its own port in `metrics`",
                       "%s has the metrics of another service or ledger", url);

@@ -34,7 +34,8 @@ struct http_result doctor_fetch(struct doctor *d, struct http_probe probe);
 /* The URL of a path at the address on which a service listens. */
 const char *doctor_local_url(struct doctor *d, const char *listen, bool tls, const char *path);
 
-/* Fetches the metrics of a service. */
-void doctor_check_metrics(struct doctor *d, const char *part, const char *listen);
+/* Fetches the metrics of a service. ledger_id: a node's, in hex; NULL for any other service. */
+void doctor_check_metrics(struct doctor *d, const char *part, const char *listen,
+                          const char *ledger_id);
 
 #endif
