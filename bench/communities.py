@@ -111,7 +111,8 @@ class Communities:
 def measured(folder: str, build: str, args: argparse.Namespace,
              label: str = "") -> Generator[Figure, None, dict[str, Figure]]:
     bench = harness.Bench(build, folder)
-    bench.level, figures = max(args.level, 4), {}
+    bench.level = min(max(args.level, 4), bench.level)  # an earlier release has no higher one
+    figures: dict[str, Figure] = {}
     os.mkdir(bench.folder)
     try:
         with contextlib.redirect_stdout(io.StringIO()):

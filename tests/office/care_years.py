@@ -71,6 +71,7 @@ def live_caseload(at_desk, told):
 
 
 def play_imported(told, args):
+    args.level = CASELOAD_LEVEL  # the contracts go on without nodes, and without other contracts
     with tempfile.TemporaryDirectory() as folder:
         with town.founded(START, args) as place:
             at_desk = commands.Commands(Nodes(place, args.contracts), told.setting)
