@@ -66,7 +66,15 @@ static err find_reverted_in(struct stored_list *kept, const struct people *befor
                             const struct people *next, json_t *parties, struct findings *f)
 {
     TRY(stored_list_open(kept));
-    TRY(stored_list_refresh(kept));
+    const err e = stored_list_refresh(kept);
+    if (err_is(e, ERR_INVALID)) { /* she cannot repair it, and must store before anything else */
+        complain(EXIT_DONE,
+                 "warning: %s has errors, so this list may have accounts that it has replaced; "
+                 "ask %s for changed accounts",
+                 kept->path, kept->owner);
+    } else {
+        TRY(e);
+    }
     for (const struct person *p = next->list; p < next->list + next->count; p++) {
         const char *party = p->cells[PEOPLE_PARTY];
         const struct person *was = people_find(before, party);

@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -292,10 +293,21 @@ err stored_list_replace(struct stored_list *list, struct bytes content, const st
     return install(list, temporary, FILE_SUFFIX);
 }
 
+/* The copy keeps the file's time, which tells who has stored a list last; see returning_owner.h. */
 static err write_content(const struct stored_list *list, const struct buf *content, const char *to)
 {
-    return content->overflow ? err_fail(why(list), ERR_LIMIT, "%s is too large", list->path)
-                             : keyfile_write_secret(to, buf_bytes(content), why(list));
+    struct stat facts;
+    if (content->overflow) {
+        return err_fail(why(list), ERR_LIMIT, "%s is too large", list->path);
+    }
+    if (stat(list->path, &facts) != 0) {
+        return unreadable(list->path, why(list));
+    }
+    TRY(keyfile_write_secret(to, buf_bytes(content), why(list)));
+    const struct timespec times[] = {{.tv_nsec = UTIME_OMIT}, facts.st_mtim};
+    return utimensat(AT_FDCWD, to, times, 0) == 0
+               ? err_ok()
+               : err_fail(why(list), ERR_IO, "cannot set the time of %s: %s", to, strerror(errno));
 }
 
 /* The edits stay, and restore the new file from the old one after a crash. */
