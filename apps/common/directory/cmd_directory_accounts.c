@@ -40,7 +40,8 @@ struct search {
     const char *reader; /* not NULL: only her own account, unless she owns or checks the list */
     json_t *accounts;
     size_t lists;
-    json_t *owners; /* of the lists so far, as keys; two parties may inherit the same one */
+    json_t *owners;  /* of the lists so far, as keys; two parties may inherit the same one */
+    json_t *interim; /* not NULL: gets the lists' interim owners, as keys */
 };
 
 /* Reading an entry is not enough to be shown the account: a grant gives that too. */
@@ -68,6 +69,9 @@ static err search_list(void *context, struct list_in_force *list)
     const bool sees_all = s->reader == NULL || strcmp(s->reader, list->line.parties[0]) == 0 ||
                           strcmp(s->reader, list->registration.checker) == 0;
     json_object_set_new(s->owners, list->stored.owner, json_true());
+    for (size_t i = 0; s->interim != NULL && i < list->registration.interim.count; i++) {
+        json_object_set_new(s->interim, list->registration.interim.parties[i], json_true());
+    }
     bool may_see = sees_all || s->who == NULL || strcmp(s->who, s->reader) == 0;
     TRY(may_see ? err_ok() : find_if_represents(list, s, &may_see));
     if (!may_see) {
@@ -174,11 +178,12 @@ static err take_proof(struct directory_command *c, const char *path, json_t *acc
 }
 
 /* Leaves the one account that the arguments name in the array. */
-static err find_account(struct directory_command *c, json_t *accounts)
+static err find_account(struct directory_command *c, json_t *accounts, json_t *interim)
 {
     struct search s = {.who = c->given->arguments[1],
                        .owner = given_value(c->given, "owner"),
-                       .accounts = accounts};
+                       .accounts = accounts,
+                       .interim = interim};
     json_array_clear(accounts);
     TRY(directory_command_check_party(c, s.who));
     TRY(search_lists(c, &s));
@@ -238,52 +243,89 @@ static err find_signer(struct directory_command *c, const json_t *account, const
                                    "list's owner cannot do it");
 }
 
-/* Withdraws the signer's disputes in the lists of owners who have served in between. */
-static err withdraw_elsewhere(struct directory_command *c, const json_t *account,
-                              struct registry_writer *w, bool *ret_is_all)
+static json_t *withdrawal(const struct directory_command *c, const char *owner)
 {
-    const json_t *disputes = json_object_get(account, "disputes");
-    const char *party = text_of(account, "party");
-    const bool checks =
-        strcmp(w->signer, text_of(account, "checker")) == 0 && strcmp(w->signer, party) != 0;
-    size_t here = 0;
-    size_t elsewhere = 0;
-    for (size_t i = 0; i < json_array_size(disputes); i++) {
-        const char *owner = text_of(json_array_get(disputes, i), "owner");
-        if (strcmp(text_of(json_array_get(disputes, i), "role"), checks ? "checker" : "payee") !=
-            0) {
-            continue;
-        }
-        if (strcmp(owner, text_of(account, "owner")) == 0) {
-            here++;
-            continue;
-        }
-        elsewhere++;
-        TRY(registry_writer_add(
-            w, "withdraw",
-            json_pack("{ss ss ss}", "owner", owner, "list_of", c->law.name, "who", party)));
+    return json_pack("{ss ss ss}", "owner", owner, "list_of", c->law.name, "who",
+                     c->given->arguments[1]);
+}
+
+/* The contract is asked, because each list has its own checker and its own readers. */
+static err may_withdraw(struct directory_command *c, const char *signer, const char *owner,
+                        bool *ret)
+{
+    struct law registry;
+    TRY(law_load(&c->session, REGISTRY_CONTRACT, &registry));
+    const err e = hold_event_try((struct hold_event){.law = &registry,
+                                                     .signer = signer,
+                                                     .action = "withdraw",
+                                                     .arguments = withdrawal(c, owner)},
+                                 ret);
+    law_done(&registry);
+    return e;
+}
+
+/* Withdraws the signer's disputes in the lists of owners who have served in between. */
+static err withdraw_elsewhere(struct directory_command *c, json_t *interim,
+                              struct registry_writer *w, bool *ret_any)
+{
+    for (void *at = json_object_iter(interim); at != NULL;
+         at = json_object_iter_next(interim, at)) {
+        const char *owner = json_object_iter_key(at);
+        bool is_hers = false;
+        TRY(may_withdraw(c, w->signer, owner, &is_hers));
+        TRY(is_hers ? registry_writer_add(w, "withdraw", withdrawal(c, owner)) : err_ok());
+        *ret_any |= is_hers;
     }
-    *ret_is_all = elsewhere > 0 && here == 0;
     return err_ok();
 }
 
-static err respond_with(struct directory_command *c, json_t *accounts, struct registry_writer *w)
+/* The checker of such a list cannot read the present one, so she does not learn the new state. */
+static err withdraw_unseen(struct directory_command *c, json_t *accounts, json_t *interim,
+                           struct registry_writer *w)
+{
+    const char *signer = NULL;
+    bool any = false;
+    TRY(find_signer(c, NULL, &signer));
+    TRY(registry_writer_open(&c->session, signer, NULL, w));
+    TRY(withdraw_elsewhere(c, interim, w, &any));
+    if (!any) {
+        return err_fail(&c->session.why, ERR_DENIED,
+                        "%s has not disputed the account of %s, or this profile may not see it",
+                        signer, c->given->arguments[1]);
+    }
+    json_array_append_new(
+        accounts, json_pack("{ss ss}", "party", c->given->arguments[1], "state", "withdrawn"));
+    return registry_writer_flush(w);
+}
+
+static err respond_with(struct directory_command *c, json_t *accounts, json_t *interim,
+                        struct registry_writer *w)
 {
     const bool confirms = c->given->command == &DIRECTORY_CONFIRM;
-    const char *objection = given_has(c->given, "withdraw") ? "withdraw" : "dispute";
+    const bool withdraws = given_has(c->given, "withdraw");
+    const char *objection = withdraws ? "withdraw" : "dispute";
     const char *signer = NULL;
-    TRY(find_account(c, accounts));
+    const err e = find_account(c, accounts, interim);
+    if (err_is(e, ERR_DENIED) && withdraws && json_object_size(interim) > 0) {
+        json_array_clear(accounts);
+        return withdraw_unseen(c, accounts, interim, w);
+    }
+    TRY(e);
     const json_t *account = json_array_get(accounts, 0);
     if (confirms) {
         TRY(check_iban(c, account));
     }
     TRY(find_signer(c, account, &signer));
     TRY(registry_writer_open(&c->session, signer, NULL, w));
-    bool is_all = false;
-    if (confirms || given_has(c->given, "withdraw")) {
-        TRY(withdraw_elsewhere(c, account, w, &is_all));
+    bool is_elsewhere = false;
+    bool is_here = true;
+    if (confirms || withdraws) {
+        TRY(withdraw_elsewhere(c, interim, w, &is_elsewhere));
     }
-    if (confirms || !is_all) {
+    if (withdraws && is_elsewhere) {
+        TRY(may_withdraw(c, signer, text_of(account, "owner"), &is_here));
+    }
+    if (is_here) {
         TRY(registry_writer_add(w, confirms ? "confirm" : objection,
                                 json_pack("{ss ss ss ss*}", "owner", text_of(account, "owner"),
                                           "list_of", c->law.name, "who", text_of(account, "party"),
@@ -291,14 +333,15 @@ static err respond_with(struct directory_command *c, json_t *accounts, struct re
                                           confirms ? text_of(account, "commitment") : NULL)));
     }
     TRY(registry_writer_flush(w));
-    return find_account(c, accounts);
+    return find_account(c, accounts, NULL);
 }
 
 static err respond(struct directory_command *c)
 {
     struct registry_writer writer = {0};
     json_t *accounts = json_array();
-    const err e = respond_with(c, accounts, &writer);
+    json_t *interim = json_object();
+    const err e = respond_with(c, accounts, interim, &writer);
     if (!failed(e) && c->given->json) {
         show_json_line(json_incref(json_array_get(accounts, 0)));
     } else if (!failed(e)) {
@@ -306,6 +349,7 @@ static err respond(struct directory_command *c)
         print_account(json_array_get(accounts, 0));
     }
     registry_writer_done(&writer);
+    json_decref(interim);
     json_decref(accounts);
     return e;
 }

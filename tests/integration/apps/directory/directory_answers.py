@@ -14,6 +14,7 @@ from harness import check, equal
 from wall_clock import Clock
 
 SUCCESSOR, GUARDIAN, COURT, DAYS_AGO = "next.organiser", "aunt", "enedis", 30
+CHECKER = "auditor"
 
 
 class Terms:
@@ -48,18 +49,29 @@ def deploy(bench: Any, template: str, settings: str) -> None:
 
 def unregistered_list(office: Office, terms: Terms) -> None:
     office.store()
-    first_term = office.variant(office.file.read_bytes())
+    first_term = office.file.read_bytes()
     terms.hand_over(SUCCESSOR)
     _, new = office.move_account("roof", 1)
-    office.store()
+    leaver = f"leaver,Leaver,{play_bank.iban('FR', 8)},,,\r\n".encode()
+    office.store(file=office.variant(office.file.read_bytes() + leaver))
     terms.hand_over(OWN)
     check(f"{SUCCESSOR} has kept" in office.export("--dry-run", code=1).stderr,
           "back in office, she does not pay from the file of her first term")
     office.run("directory", "edit", SOLAR, "home", "--set=city=Millau", code=1)
-    check("changed the account of roof" in office.refusal(first_term, code=1),
+    check("changed the account of roof" in office.refusal(office.variant(first_term), code=1),
           "nor does storing that file again bring the replaced account back")
-    office.store()
+
+    kept = office.stored.with_name(f"{SUCCESSOR}.csv")
+    intact = shutil.copy2(kept, office.desk.path("intact.csv"))
+    kept.write_text("not a people list\n")
+    said = office.run("directory", "store", office.file, "--contract", SOLAR).stderr
+    check(f"{kept.name} has errors" in said, "a damaged file of her successor does not stop her")
+    shutil.copy2(intact, kept)
     equal(office.paid()["roof"], new, "her successor's list does")
+
+    office.run("directory", "forget", "leaver", "--contract", SOLAR)
+    check(not office.holds(b"Leaver"), "an erasure rewrites only her successor's file")
+    equal(office.paid()["roof"], new, "which does not make that list the later one")
 
 
 def guardian(office: Office) -> None:
@@ -108,6 +120,25 @@ def registered_list(office: Office, terms: Terms) -> None:
         check("roof" in office.paid(), "she is then paid")
 
 
+def interim_checker(office: Office, terms: Terms) -> None:
+    returning = office.owner
+    terms.hand_over(OWN)
+    office.store()
+    for owner, checker in (OWN, CHECKER), (returning, GUARDIAN):
+        office.bench.run("submit", "registry.directory", "appoint", "--as", COURT,
+                         f"--arg=owner={owner}", f"--arg=list_of={SOLAR}",
+                         f"--arg=checker={checker}")
+    office.run("directory", "dispute", SOLAR, "roof", by=CHECKER)
+    terms.hand_over(returning)
+    office.store()
+    office.run("directory", "confirm", SOLAR, "roof", "--iban", office.desk.ibans["roof"],
+               by=GUARDIAN)
+    check("roof" not in office.paid(), "the present checker does not end another one's dispute")
+    office.run("directory", "dispute", SOLAR, "home", "--withdraw", by=CHECKER, code=1)
+    office.run("directory", "dispute", SOLAR, "roof", "--withdraw", by=CHECKER)
+    check("roof" in office.paid(), "the checker of the list in between withdraws it")
+
+
 def unnamed_folder(office: Office) -> None:
     """As release 0.4 leaves the folder of a ledger that has issued nothing."""
     office.stored.with_name(".ledger").unlink()
@@ -124,15 +155,17 @@ def main(bench: Any, _args: object) -> None:
     bench.up(3, 3000, options=["--zone=UTC"])
     os.makedirs(bench.lab.path("directory"), exist_ok=True)
     deploy(bench, "mandates", f"zone: UTC\nparties: {{council: {COURT}, court: {COURT}}}")
-    deploy(bench, "directory", "uses: {registry.mandates: registry.mandates}")
+    deploy(bench, "directory",
+           f"parties: {{trustee: {COURT}}}\nuses: {{registry.mandates: registry.mandates}}")
     office = Office(bench)
-    office.enrol("roof", GUARDIAN, SUCCESSOR)
+    office.enrol("roof", GUARDIAN, SUCCESSOR, CHECKER)
     office.edit("bakery,H", f"{SUCCESSOR},Next,{play_bank.iban('FR', 9)},,,{play_bank.CREDITOR}"
                 "\r\nbakery,H")
     terms = Terms(office, clock)
     unregistered_list(office, terms)
     guardian(office)
     registered_list(office, terms)
+    interim_checker(office, terms)
     unnamed_folder(office)
 
 
