@@ -4,6 +4,7 @@
 #include "clients/core/rows.h"
 #include "proto/methods.h"
 #include "proto/service.h"
+#include "rules/model/place.h"
 #include "rules/model/program.h"
 
 const char *recorded_text(const json_t *row, const char *field)
@@ -155,22 +156,18 @@ static err read_table(struct scheme *scheme, struct table_reading *t)
     return rows_for_each(law->session, &scan, false, &rows);
 }
 
-/* The place is `spent[B-1]`, with a key in JSON where it needs quotes. */
 static void keep_balance(struct recorded *r, const char *family, const struct listed_account *a)
 {
-    const size_t skipped = strlen(family);
-    if (a->place.size < skipped + 2) {
-        return;
+    struct arena arena;
+    struct rules_place place;
+    arena_init(&arena, SESSION_ARENA);
+    if (rules_place_read(a->place, &arena, &place) && place.count == 1) {
+        json_t *budget = json_object_get(r->budgets, arena_text(&arena, place.keys[0]));
+        if (budget != NULL) {
+            json_object_set_new(budget, family, json_integer(a->quanta));
+        }
     }
-    const char *key = (const char *)a->place.data + skipped + 1;
-    const size_t size = a->place.size - skipped - 2;
-    json_t *quoted = json_loadb(key, size, JSON_DECODE_ANY, NULL);
-    json_t *budget = json_is_string(quoted) ? json_object_get(r->budgets, json_string_value(quoted))
-                                            : json_object_getn(r->budgets, key, size);
-    if (budget != NULL) {
-        json_object_set_new(budget, family, json_integer(a->quanta));
-    }
-    json_decref(quoted);
+    arena_done(&arena);
 }
 
 static err read_balances(const struct law *care, const char *family, struct recorded *r)

@@ -6,6 +6,7 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
+#include "rules/model/place.h"
 
 enum { REQUEST_EVENTS_MAX = 200 };
 
@@ -58,15 +59,6 @@ static void subtract_recovered(void *missing, struct table_row *row)
     add_cents(missing, key_of(row), -field_money(row, "recovered"));
 }
 
-/* `[B-1]`, or `["B 1"]` in JSON if the name could be misread. */
-static json_t *budget_of(const char *keys)
-{
-    const size_t size = strlen(keys);
-    require(size >= 2);
-    json_t *quoted = keys[1] == '"' ? json_loadb(keys + 1, size - 2, JSON_DECODE_ANY, NULL) : NULL;
-    return quoted != NULL ? quoted : json_stringn(keys + 1, size - 2);
-}
-
 static err find_budgets(const struct law *law, json_t *missing)
 {
     json_t *spent = json_object();
@@ -75,9 +67,13 @@ static err find_budgets(const struct law *law, json_t *missing)
     const err e = funder_books_balances(law, "spent", false, spent);
     json_object_foreach(spent, place, cents)
     {
-        json_t *budget = budget_of(place + strlen("spent"));
-        add_cents(missing, json_string_value(budget), json_integer_value(cents));
-        json_decref(budget);
+        struct arena a;
+        struct rules_place account;
+        arena_init(&a, SESSION_ARENA);
+        if (rules_place_read(bytes_text(place), &a, &account) && account.count == 1) {
+            add_cents(missing, arena_text(&a, account.keys[0]), json_integer_value(cents));
+        }
+        arena_done(&a);
     }
     json_decref(spent);
     TRY(e);
