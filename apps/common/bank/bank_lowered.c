@@ -1,15 +1,26 @@
 /* Care claims that officers have lowered, and that a transfer would still pay in full.
  *
  * Version 5 of the contract withholds the excess itself, within the bounds that
- * docs/reference/contracts/care.md gives. Earlier versions never do. */
+ * docs/reference/contracts/care.md gives. Earlier versions never do, and they still review the
+ * claims of their own days after an upgrade. */
 #include "apps/common/bank/bank_export_run.h"
+
+#include <stdlib.h>
+
+#include "proto/service.h"
+#include "rules/model/place.h"
 
 struct lowered {
     struct bank_tables *tables;
-    json_t *reviewed, *overpaid; /* cents by claim */
-    json_t *carried;             /* by payout: the failed ones that it has taken over */
-    json_t *open;                /* by caregiver: her next payout */
-    json_t *credits;             /* cents by claim, of the current caregiver */
+    const char *withholds_from; /* the first day of such a version; NULL: the contract has none */
+    bool has_earlier;           /* a version that withholds nothing governs some day */
+    json_t *flagged, *excess;   /* cents by claim; `excess` only returns with a failed transfer */
+    json_t *carried;            /* by payout: the failed ones that it has taken over */
+    json_t *open;               /* by caregiver: her next payout */
+    json_t *payees;             /* by payout that must be checked: its caregiver */
+    long long first_payout;     /* of the open ones among them that carry none; or LLONG_MAX */
+    json_t *credits;            /* by caregiver: cents by claim */
+    json_t *earlier;            /* as keys: those of the claims that an earlier version reviews */
 };
 
 static const char *key_text(struct bank_tables *b, const json_t *key, size_t place)
@@ -36,14 +47,21 @@ static void add_cents(json_t *by_claim, const char *id, const json_t *amount)
 static err take_flagged(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     const struct lowered *l = ctx;
-    add_cents(l->reviewed, key_text(b, key, 0), json_object_get(row, "in_doubt"));
+    add_cents(l->flagged, key_text(b, key, 0), json_object_get(row, "in_doubt"));
     return err_ok();
 }
 
 static err take_overpaid(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     const struct lowered *l = ctx;
-    add_cents(l->overpaid, key_text(b, key, 0), json_object_get(row, "amount"));
+    add_cents(l->excess, key_text(b, key, 0), json_object_get(row, "amount"));
+    return err_ok();
+}
+
+static err take_lowered(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    const struct lowered *l = ctx;
+    add_cents(l->excess, key_text(b, key, 1), json_object_get(row, "excess"));
     return err_ok();
 }
 
@@ -74,7 +92,17 @@ static err take_open(struct bank_tables *b, void *ctx, const json_t *key, const 
 static err take_credit(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     const struct lowered *l = ctx;
-    add_cents(l->credits, key_text(b, key, 1), json_object_get(row, "amount"));
+    const char *who = json_string_value(json_object_get(l->payees, key_text(b, key, 0)));
+    if (who == NULL) {
+        return err_ok();
+    }
+    const char *id = key_text(b, key, 1);
+    const char *from = json_string_value(json_object_get(row, "from"));
+    add_cents(json_object_get(l->credits, who), id, json_object_get(row, "amount"));
+    if (l->withholds_from == NULL ||
+        (l->has_earlier && from != NULL && strcmp(from, l->withholds_from) < 0)) {
+        json_object_set_new(l->earlier, id, json_true());
+    }
     return err_ok();
 }
 
@@ -91,38 +119,124 @@ static err read_table(struct lowered *l, const char *table, bank_tables_on_row *
     return err_is(e, ERR_DENIED) ? err_ok() : e;
 }
 
-static err read_credits(struct lowered *l, const char *payout)
+static void subtract_account(struct lowered *l, const struct listed_account *account)
 {
-    struct bank_tables *b = l->tables;
-    json_t *payouts = json_pack("[s]", payout);
-    err e = err_ok();
-    json_object_clear(l->credits);
-    for (size_t i = 0; i < json_array_size(payouts) && !failed(e); i++) {
+    struct arena *a = &l->tables->arena;
+    struct rules_place place;
+    if (rules_place_read(account->place, a, &place) && place.count == 1) {
+        const char *id = arena_text(a, place.keys[0]);
+        json_object_set_new(l->excess, id, json_integer(cents_at(l->excess, id) - account->quanta));
+    }
+}
+
+static err subtract_stopped(struct lowered *l)
+{
+    struct session *s = &l->tables->session;
+    buf_clear(&s->token);
+    for (bool more = true; more;) {
+        const struct accounts_request q = {.contract = bytes_text(l->tables->law.name),
+                                           .family = bytes_text("stopped"),
+                                           .page_token = buf_bytes(&s->token),
+                                           .local = l->tables->settings.local};
+        struct accounts_reply *r = NULL;
+        struct bytes answer;
+        accounts_request_encode(&q, &s->request);
+        TRY(session_ask(s, METHOD_ACCOUNTS, &answer));
+        TRY(accounts_reply_decode(answer, &s->arena, &r, &s->why));
+        for (size_t i = 0; i < r->account_count; i++) {
+            subtract_account(l, &r->accounts[i]);
+        }
+        more = session_next_page(s, r->next_page_token);
+    }
+    return err_ok();
+}
+
+static bool withholds(const struct rules_program *version)
+{
+    for (size_t i = 0; i < rules_program_facts(version)->table_count; i++) {
+        if (bytes_equal(rules_program_table(version, i)->name, bytes_text("lowered"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static err find_versions(struct lowered *l)
+{
+    struct law *law = &l->tables->law;
+    int32_t first = INT32_MAX;
+    const struct rules_program *version = NULL;
+    TRY(law_in_force(law, INT32_MAX, &version)); /* fetches the dates */
+    for (size_t i = 0; i < law->date_count; i++) {
+        const int32_t day = law->dates[i].effective;
+        TRY(law_in_force(law, day, &version));
+        l->has_earlier |= !withholds(version);
+        first = withholds(version) && day < first ? day : first;
+    }
+    l->withholds_from = first == INT32_MAX ? NULL : bank_tables_day(l->tables, first);
+    return err_ok();
+}
+
+/* Unless `is_wanted`, only if a transfer to her has failed. */
+static void add_payouts(struct lowered *l, const char *who, bool is_wanted)
+{
+    json_t *next = json_object_get(l->open, who);
+    if (next == NULL) {
+        return;
+    }
+    if (json_object_get(l->carried, json_string_value(next)) == NULL) {
+        if (!is_wanted) {
+            return;
+        }
+        const long long no = strtoll(json_string_value(next), NULL, 10);
+        l->first_payout = no < l->first_payout ? no : l->first_payout;
+    }
+    json_t *payouts = json_pack("[O]", next);
+    json_object_set_new(l->credits, who, json_object());
+    for (size_t i = 0; i < json_array_size(payouts); i++) {
         const char *no = json_string_value(json_array_get(payouts, i));
-        const char *place = arena_printf(&b->arena, "credit[%s]", no);
-        e = bank_tables_query(b, bank_tables_rows_of(b->law.name, place), take_credit, l);
+        json_object_set_new(l->payees, no, json_string(who));
         if (json_object_get(l->carried, no) != NULL) {
             json_array_extend(payouts, json_object_get(l->carried, no));
         }
     }
     json_decref(payouts);
-    return e;
 }
 
-static err check_caregiver(struct lowered *l, const char *who)
+/* One range has the payouts of all whose transfers have not failed, which are recent. The others
+ * are few but may be far older, so each gets a query. */
+static err read_credits(struct lowered *l)
 {
-    const char *payout = json_string_value(json_object_get(l->open, who));
-    /* An overpayment has been ordered, so only a failed transfer brings it back. */
-    if (payout == NULL ||
-        (json_object_size(l->reviewed) == 0 && json_object_get(l->carried, payout) == NULL)) {
+    struct bank_tables *b = l->tables;
+    const long long first = l->first_payout;
+    for (void *at = json_object_iter(l->payees); at != NULL;
+         at = json_object_iter_next(l->payees, at)) {
+        if (strtoll(json_object_iter_key(at), NULL, 10) < first) {
+            const char *place = arena_printf(&b->arena, "credit[%s]", json_object_iter_key(at));
+            TRY(bank_tables_query(b, bank_tables_rows_of(b->law.name, place), take_credit, l));
+        }
+    }
+    if (first == LLONG_MAX) {
         return err_ok();
     }
-    TRY(read_credits(l, payout));
-    for (void *at = json_object_iter(l->credits); at != NULL;
-         at = json_object_iter_next(l->credits, at)) {
+    struct rows_request range = bank_tables_rows_of(b->law.name, "credit");
+    range.from_place = bytes_text(arena_printf(&b->arena, "credit[%lld]", first));
+    return bank_tables_query(b, range, take_credit, l);
+}
+
+/* Returns whether she is owed for a claim that an earlier version reviews. */
+static bool check_caregiver(struct lowered *l, const char *who)
+{
+    json_t *credits = json_object_get(l->credits, who);
+    bool has_earlier = false;
+    for (void *at = json_object_iter(credits); at != NULL;
+         at = json_object_iter_next(credits, at)) {
         const char *id = json_object_iter_key(at);
-        const int64_t waiting = cents_at(l->credits, id);
-        const int64_t excess = cents_at(l->reviewed, id) + cents_at(l->overpaid, id);
+        const bool is_earlier = json_object_get(l->earlier, id) != NULL;
+        const int64_t waiting = cents_at(credits, id);
+        const int64_t excess =
+            cents_at(l->excess, id) + (is_earlier ? cents_at(l->flagged, id) : 0);
+        has_earlier |= is_earlier && waiting > 0;
         if (waiting > 0 && excess > 0) {
             complain(EXIT_DONE,
                      "warning: the transfer to %s includes %s for claim %s that officers doubt or "
@@ -132,29 +246,52 @@ static err check_caregiver(struct lowered *l, const char *who)
                      who);
         }
     }
-    return err_ok();
+    return has_earlier;
 }
 
-static err check_all(struct lowered *l, const struct bank_export *x)
+static void warn_of_hidden(const struct lowered *l, bool owes_earlier)
 {
-    const bool withholds = bank_tables_has(l->tables, "lowered");
-    bool is_hidden = false;
-    TRY(withholds ? err_ok() : read_table(l, "flagged", take_flagged, &is_hidden));
-    TRY(read_table(l, "overpaid", take_overpaid, &is_hidden));
-    if (json_object_size(l->reviewed) + json_object_size(l->overpaid) > 0) {
-        TRY(read_table(l, "carried", take_carried, &is_hidden));
-        TRY(read_table(l, "open_payout", take_open, &is_hidden));
-    }
-    if (is_hidden && !withholds) {
+    if (l->withholds_from == NULL) {
         complain(EXIT_DONE,
                  "warning: this version of %s pays a claim in full after a review has lowered it, "
                  "or after its correction and a failed transfer, and this profile cannot see such "
                  "claims. Ask the officers before you upload the file. To end this, upgrade the "
                  "contract, or get a grant to read its tables flagged and overpaid",
                  l->tables->law.name);
+    } else if (owes_earlier) {
+        complain(EXIT_DONE,
+                 "warning: the transfers include claims from before %s. For those, %s pays a claim "
+                 "in full after a review has lowered it, and this profile cannot see such claims. "
+                 "Ask the officers before you upload the file, or get a grant to read the table "
+                 "flagged",
+                 l->withholds_from, l->tables->law.name);
+    }
+}
+
+static err check_all(struct lowered *l, const struct bank_export *x)
+{
+    bool is_hidden = false;
+    TRY(find_versions(l));
+    TRY(l->has_earlier ? read_table(l, "flagged", take_flagged, &is_hidden) : err_ok());
+    TRY(read_table(l, "lowered", take_lowered, &is_hidden));
+    TRY(json_object_size(l->excess) > 0 ? subtract_stopped(l) : err_ok());
+    TRY(read_table(l, "overpaid", take_overpaid, &is_hidden));
+    const bool checks_all = json_object_size(l->flagged) > 0 ||
+                            (is_hidden && l->has_earlier && l->withholds_from != NULL);
+    if (checks_all || json_object_size(l->excess) > 0) {
+        TRY(read_table(l, "carried", take_carried, &is_hidden));
+        TRY(read_table(l, "open_payout", take_open, &is_hidden));
     }
     for (size_t i = 0; i < x->owed_count; i++) {
-        TRY(check_caregiver(l, x->owed[i].who));
+        add_payouts(l, x->owed[i].who, checks_all);
+    }
+    TRY(read_credits(l));
+    bool owes_earlier = false;
+    for (size_t i = 0; i < x->owed_count; i++) {
+        owes_earlier |= check_caregiver(l, x->owed[i].who);
+    }
+    if (is_hidden) {
+        warn_of_hidden(l, owes_earlier);
     }
     return err_ok();
 }
@@ -164,13 +301,15 @@ err bank_lowered_warn(const struct bank_export *x)
     if (!bank_tables_has(x->tables, "flagged") || !bank_tables_has(x->tables, "carried")) {
         return err_ok();
     }
-    struct lowered l = {x->tables,     json_object(), json_object(),
-                        json_object(), json_object(), json_object()};
+    struct lowered l = {.tables = x->tables, .first_payout = LLONG_MAX};
+    json_t **const maps[] = {&l.flagged, &l.excess,  &l.carried, &l.open,
+                             &l.payees,  &l.credits, &l.earlier};
+    for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
+        *maps[i] = json_object();
+    }
     const err e = check_all(&l, x);
-    json_decref(l.reviewed);
-    json_decref(l.overpaid);
-    json_decref(l.carried);
-    json_decref(l.open);
-    json_decref(l.credits);
+    for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
+        json_decref(*maps[i]);
+    }
     return e;
 }

@@ -17,6 +17,7 @@ from apps.care.story import (CARE, CITY, CITY_OFFICER, DAAN, ELS, LINDE, OFFICE,
 from apps.common.demo import Failure, Story
 
 AUDITOR, NORTH = "rijnstad.rekenkamer", "gemeente.noord"
+BUDGET = "B 1"  # with a blank, a node lists its accounts in JSON
 TEMPLATES = ("mandates", "documents", "care-office", "care", "care-recovery")
 
 
@@ -49,7 +50,7 @@ def file_claims(story):
                  since=since)
     for institution, officer in (OFFICE, OFFICER), (CITY, CITY_OFFICER):
         story.submit(institution, REGISTERS, "appoint", who=officer, until=before + care.YEAR)
-    story.submit(OFFICE, CARE, "grant", id="B", holder=DAAN, law="Wlz", since=since,
+    story.submit(OFFICE, CARE, "grant", id=BUDGET, holder=DAAN, law="Wlz", since=since,
                  before=before + care.YEAR, amount="1000 EUR", any_period=False, short="partial",
                  late="hold", hours="cut")
     claims = []
@@ -57,8 +58,9 @@ def file_claims(story):
         agreement = care.agree(story, DAAN, DAAN, caregiver, "Thuis")
         _, rate, kind = care.TERMS[caregiver]
         line = {"day": since, "minutes": minutes, "rate": rate, "care": kind}
-        story.submit(DAAN, CARE, "submit", agreement_id=agreement, budget_id="B", no=1, attempt=1,
-                     since=since, before=before, handed_over=story.today(), lines=[line])
+        story.submit(DAAN, CARE, "submit", agreement_id=agreement, budget_id=BUDGET, no=1,
+                     attempt=1, since=since, before=before, handed_over=story.today(),
+                     lines=[line])
         claims.append(f"{agreement}/1/1")
     story.submit(DAAN, CARE, "object", id=claims[0])
     story.submit(PAYER, CARE, "paid_out", ref="1", caregiver=ELS, amount="270 EUR")
@@ -113,7 +115,8 @@ def upgrade(story):
     equal([order["who"] for order in report["batches"][0]["orders"]], [LINDE], "and still orders")
     story.run(*command, "care-recovery", "--settings", link)
     equal(export(story, CARE)[1], [], "after both upgrades it checks")
-    equal(export(story, CARE, "pays a claim in full")[1], [], "and no longer warns of that")
+    [said] = export(story, CARE, "pays a claim in full")[1]
+    check(f"from before {story.today()}" in said, "the old version still reviews last month")
     report = export(story, RECOVERY)[0]
     equal((report["batches"], [(one["cause"], one["amount"]) for one in report["left"]]),
           ([], [("withheld", "40.00 EUR")]), "what was repaid early before the upgrade stays")
@@ -131,7 +134,8 @@ def correct_and_recover(story, claim, line):
     equal([(row["reason"], row["before"], row["after"])
            for row in rows(story, DAAN, CARE, "correction")],
           [("Hours mistyped", "270.00 EUR", "45.00 EUR")], "the holder reads the correction")
-    equal(euros(story, DAAN, f"{CARE}/avail[B]"), 949, "the budget has the difference back")
+    equal(euros(story, DAAN, f"{CARE}/avail[{BUDGET}]"), 949,
+          "the budget has the difference back")
     debt = {"ref": "R", "debtor": ELS, "why": "error", "matter": claim}
     check("more than was overpaid"
           in refusal(story, OFFICER, RECOVERY, "propose", **debt, amount="225.01 EUR"),
@@ -145,7 +149,7 @@ def correct_and_recover(story, claim, line):
     story.submit(ELS, RECOVERY, "follow_correction", ref="R")
     equal([euros(story, ELS, f"{one}/payable[{ELS}]") for one in (CARE, RECOVERY)], [45, 225],
           "the caregiver is due the difference, and what she repaid")
-    equal(euros(story, DAAN, f"{CARE}/avail[B]"), 679, "the budget has paid 315.00 once")
+    equal(euros(story, DAAN, f"{CARE}/avail[{BUDGET}]"), 679, "the budget has paid 315.00 once")
     story.submit(PAYER, CARE, "bank_order", batch="A", way="pay", due=story.today(), whom=[ELS])
     story.store_list(CARE, PAYER, story.files / "people.csv")
     out = story.folder / "advices"
@@ -175,7 +179,8 @@ def repair(story, claim):
                   "--repair")
     equal(proposed(), "42.00 EUR", "after a repair, the review uses the corrected rate")
     story.submit(CITY_OFFICER, CARE, "confirm", id=claim, pay="42 EUR")
-    equal(euros(story, DAAN, f"{CARE}/avail[B]"), 659.5, "and is paid from the budget")
+    equal(euros(story, DAAN, f"{CARE}/avail[{BUDGET}]"), 659.5, "and is paid from the budget")
+    equal(export(story, CARE, "pays a claim in full")[1], [], "the export no longer warns")
 
 
 def funders_report(story, party, *options):
@@ -224,6 +229,39 @@ def order_lowered_claim(story, claim, line):
           "the export names an overpayment that the contract has not withheld")
     correct(story, claim, 5, line | {"minutes": 120}, 45, "The transfer has failed")
     equal(export(story, CARE, "found too much", people)[1], [], "the same correction withholds it")
+
+
+def disown(story, claim, caregiver, day):
+    """Adds a paper claim for two hours, of which a review leaves one. Returns its id."""
+    agreement, since = claim.split("/")[0], care.month(story, -1)
+    paper, day = f"{agreement}/2/1", since.replace(day=day)
+    _, rate, kind = care.TERMS[caregiver]
+    hour = float(rate.split()[0])
+    story.submit(OFFICER, CARE, "submit", agreement_id=agreement, budget_id=BUDGET, no=2,
+                 attempt=1, since=since, before=care.month(story, 0), handed_over=story.today(),
+                 received=story.today(), adds_to=claim,
+                 lines=[{"day": day, "minutes": 120, "rate": rate, "care": kind}])
+    story.submit(OFFICER, CARE, "propose", id=paper, allow=[{"day": day, "minutes": 120}])
+    story.submit(CITY_OFFICER, CARE, "confirm", id=paper, pay=f"{2 * hour} EUR")
+    story.submit(DAAN, CARE, "object", id=paper)
+    story.submit("third", CARE, "propose", id=paper, allow=[{"day": day, "minutes": 60}])
+    story.submit("fourth", CARE, "confirm", id=paper, pay=f"{-hour} EUR")
+    return paper
+
+
+def order_disowned_claims(story, often_failed, once_failed):
+    story.register("third", "fourth")
+    for institution, officer in (OFFICE, "third"), (CITY, "fourth"):
+        story.submit(institution, REGISTERS, "appoint", who=officer,
+                     until=story.today() + care.YEAR)
+    story.submit(PAYER, CARE, "bank_order", batch="N", way="pay", due=story.today(), whom=[LINDE])
+    story.submit(PAYER, CARE, "bank_withdraw", batch="N", who=LINDE)
+    disown(story, once_failed, LINDE, 10)
+    paper = disown(story, often_failed, ELS, 9)
+    said = export(story, CARE, "found too much", story.folder / "funders.csv")[1]
+    equal([re.search(r"includes (.*) that officers", line)[1] for line in said],
+          [f"22.50 EUR for claim {paper}"],
+          "the export names a review's excess too, unless the contract has stopped it")
 
 
 def bear_overpayment(story, claim, line):
@@ -300,6 +338,7 @@ def main(bench, _args):
     book_advances(story)
     merge_and_export(story)
     order_lowered_claim(story, paid, line)
+    order_disowned_claims(story, paid, objected)
 
 
 if __name__ == "__main__":
