@@ -13,7 +13,10 @@ void dues_append(struct dues_case *c, struct payment p, struct arena *a)
         all[i] = c->payments[i];
     }
     p.reference = p.cents > 0 ? c->reference : NULL;
-    p.return_code = p.reason == PAYMENT_RETURNED ? p.return_code : NULL;
+    /* A case outlives the bank history that the code comes from. */
+    p.return_code = p.reason == PAYMENT_RETURNED && p.return_code != NULL
+                        ? arena_text(a, bytes_text(p.return_code))
+                        : NULL;
     all[c->count++] = p;
     c->payments = all;
 }
