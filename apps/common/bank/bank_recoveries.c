@@ -238,11 +238,11 @@ static err note_sent(struct bank_tables *b, void *ctx, const json_t *key, const 
 }
 
 static err read_all(struct bank_recoveries *r, struct bank_tables *b, const char *table,
-                    bank_tables_on_row *take)
+                    bank_tables_on_row *take, void *ctx)
 {
     const bool was_sifted = b->sifted;
     b->sifted = false;
-    const err e = bank_tables_each_row(b, table, take, r);
+    const err e = bank_tables_each_row(b, table, take, ctx);
     const bool partly = b->sifted;
     b->sifted = was_sifted;
     if (partly || err_is(e, ERR_DENIED)) {
@@ -262,8 +262,8 @@ static err read_unfinished(struct bank_recoveries *r)
         return e;
     }
     r->floor = floors.earliest;
-    TRY(read_all(r, r->recovery, "set_off_taken", note_taken));
-    return read_all(r, r->care, "set_off_sent", note_sent);
+    TRY(read_all(r, r->recovery, "set_off_taken", note_taken, r));
+    return read_all(r, r->care, "set_off_sent", note_sent, r);
 }
 
 /* ---- new set-offs ---- */
@@ -376,6 +376,67 @@ static err plan_set_off(struct bank_export *x, const char *who, int64_t debt_cen
     return err_ok();
 }
 
+/* ---- recoveries that exceed what is still overpaid ---- */
+
+struct excesses {
+    const struct bank_export *export;
+    json_t *overpaid; /* cents by claim */
+};
+
+static err note_overpaid(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    const struct excesses *all = ctx;
+    int64_t cents = 0;
+    if (bank_tables_cents(json_object_get(row, "amount"), &cents)) {
+        json_object_set_new(all->overpaid, json_string_value(json_array_get(key, 0)),
+                            json_integer(cents));
+    }
+    return err_ok();
+}
+
+static err plan_lowering(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    const struct excesses *all = ctx;
+    const char *claim = json_string_value(json_object_get(row, "matter"));
+    const json_t *overpaid = claim == NULL ? NULL : json_object_get(all->overpaid, claim);
+    const char *debtor = "";
+    const char *ref = "";
+    int64_t total = 0;
+    if (overpaid == NULL || json_unpack((json_t *)key, "[ss]", &debtor, &ref) != 0 ||
+        !bank_tables_cents(json_object_get(row, "total"), &total) ||
+        total <= json_integer_value(overpaid)) {
+        return err_ok();
+    }
+    complain(EXIT_DONE,
+             "warning: claim %s is now overpaid by only %s, so recovery %s from %s %s lowered. "
+             "The next export of %s pays back what was repaid or set off beyond that",
+             claim, bank_tables_amount(b, json_integer_value(overpaid)), ref, debtor,
+             all->export->options->writes ? "is" : "will be", b->law.name);
+    add_event(all->export->recoveries,
+              (struct bank_tables_event){.contract = b,
+                                         .action = "follow_correction",
+                                         .args = json_pack("{s:s}", "ref", ref)});
+    /* One for each claim, since it may leave nothing for a second, which would be rejected. */
+    json_object_del(all->overpaid, claim);
+    return err_ok();
+}
+
+/* The contract collects no such excess in any case; this returns what the debtor has paid of it.
+ * It is not tried first, because the payer may not read the claim. */
+static err plan_lowerings(struct bank_export *x)
+{
+    struct bank_recoveries *r = x->recoveries;
+    if (!bank_tables_has(r->recovery, "reclaimed")) {
+        return err_ok();
+    }
+    TRY(paused_check(&r->recovery->session, r->recovery->law.name));
+    struct excesses all = {x, json_object()};
+    err e = read_all(r, r->care, "overpaid", note_overpaid, &all);
+    e = failed(e) ? e : read_all(r, r->recovery, "reclaimed", plan_lowering, &all);
+    json_decref(all.overpaid);
+    return e;
+}
+
 /* ---- the plan ---- */
 
 static void warn_unchecked(const char *contract, const char *why)
@@ -406,6 +467,7 @@ static err plan_pair(struct bank_export *x, const char *other, struct arena *a)
     if (failed(e) && r->other != NULL) {
         x->tables->session.why = r->other->session.why;
     }
+    const bool is_paired = !failed(e);
     if (err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID)) {
         warn_unchecked(other, x->tables->session.why.text);
         json_object_clear(debts);
@@ -417,7 +479,16 @@ static err plan_pair(struct bank_export *x, const char *other, struct arena *a)
                          json_integer_value(json_object_iter_value(at)), a);
     }
     json_decref(debts);
-    return e;
+    TRY(e);
+    /* After the set-offs, which were tried on the debts as they are. */
+    e = is_paired ? plan_lowerings(x) : err_ok();
+    if (failed(e)) {
+        complain(EXIT_DONE, "warning: could not check whether a recovery of %s is too high: %s",
+                 r->recovery->law.name,
+                 err_is(e, ERR_DENIED) ? "it is paused, or hidden from this profile"
+                                       : r->other->session.why.text);
+    }
+    return err_ok();
 }
 
 static err plan_for_care(struct bank_export *x, struct arena *a)

@@ -61,8 +61,10 @@ err bank_tables_type(struct bank_tables *b, const char *action, const json_t *ar
 const char *bank_tables_signer(struct bank_tables *b, const char *action)
 {
     const char *as = b->settings.signer;
+    /* Many may sign this one; an export sends it as the party that orders. */
+    const char *named_by = strcmp(action, "follow_correction") == 0 ? "bank_order" : action;
     const struct rules_event_facts *e =
-        rules_program_event_find(law_today(&b->law), bytes_text(action));
+        rules_program_event_find(law_today(&b->law), bytes_text(named_by));
     return as != NULL || e == NULL || e->signer_count != 1 ? as
                                                            : arena_text(&b->arena, e->signers[0]);
 }

@@ -152,7 +152,7 @@ def care_recovery(w, t, h):
                 anyone(lambda x, who: f.serves(who, funder_of_recovery(t["recovery"][x.ref, ]))))
     yield "table penalty delay free overdrawn, account payable", to(lambda x: x.holder, w.mandated)
     yield "emit no_penalty", to(lambda x: t["penalty"][x.ref, ].holder, w.mandated)
-    yield ("table recovery asked, emit reminder reminder_withdrawn",
+    yield ("table recovery asked reclaimed, emit reminder reminder_withdrawn",
            to(lambda x: x.debtor, w.mandated), *officers)
     yield ("table contested undecided set_off_taken, account receivable",
            to(lambda x: x.debtor, w.mandated), anyone(f.serves_all))

@@ -16,7 +16,8 @@ from care_office.registers import Registers
 PARTIES = (PAYER, facts.CHILD, facts.OLD_MAN, *facts.CAREGIVERS)
 NOT_SENT_BACK = "a repayment is not sent back"
 COUNTED = ("transfers checked for debts", "repayments before the decision", "set-offs from care",
-           "corrections after two failed transfers", "write-offs")
+           "corrections after two failed transfers", "write-offs",
+           "recoveries overtaken by a failed transfer")
 
 
 def party_of(account: str) -> str:
@@ -43,11 +44,12 @@ class Money:
         self.written_off: collections.Counter[str] = collections.Counter()
         self.recoveries: dict[str, list[str]] = collections.defaultdict(list)  # by claim
         self.asked: collections.Counter[str] = collections.Counter()  # by claim
+        self.is_asking_too_much = False  # until the payer's next export
         self.contested: dict[str, int] = {}  # the amounts of open objections
 
-    def happens(self, kind: str) -> bool:
+    def happens(self, kind: str, months_ago: int = 0) -> bool:
         return bool(self.truth.all(facts.Incident, kind=kind,
-                                   month=months_after(self.ledger.today, 0)))
+                                   month=months_after(self.ledger.today, -months_ago)))
 
     def accounts(self) -> dict[str, str]:
         """The payer's people list."""
@@ -76,11 +78,13 @@ class Money:
 
     def import_files(self, last: bool = False) -> None:
         self.ledger.import_files(self.accounts(), last)
+        self.note_failed_transfers()
 
     def export_orders(self, contract: str) -> None:
         today, payable = self.ledger.today, [f"payable[{party}]" for party in PARTIES]
-        if not any(self.ledger.balances(PAYER, contract, payable)):
+        if not self.is_asking_too_much and not any(self.ledger.balances(PAYER, contract, payable)):
             return  # an export costs ten times as much
+        self.is_asking_too_much = False
         payments = self.ledger.export_orders(contract, today + days(3), self.accounts())
         if contract == CARE:
             self.payouts += [(today, payment) for payment in payments]
@@ -179,6 +183,24 @@ class Money:
             self.bank.counts["corrections after two failed transfers"] += len(since) > 1
             found = cents_of(overpaid[claim.id]["amount"]) if claim.id in overpaid else 0
             self.ledger.expect("only what was paid is overpaid", found, 0, claim)
+
+    def note_failed_transfers(self) -> None:
+        """They lower overpayments. Officers drop proposals, and leave the rest to the export."""
+        officer = self.registers.officers()[1]
+        for claim, row in self.ledger.rows(officer, CARE, "overpaid").items() if self.asked else ():
+            left = cents_of(row["amount"])
+            if left >= self.asked[claim]:
+                continue
+            self.bank.counts["recoveries overtaken by a failed transfer"] += 1
+            for ref in [ref for ref in self.recoveries[claim] if ref in self.undecided]:
+                [recovery] = self.ledger.rows(officer, RECOVERY, "recovery", ref).values()
+                self.ledger.tell(officer, RECOVERY, "decide", ref=ref, yes=False)
+                self.undecided.remove(ref)
+                self.asked[claim] -= cents_of(recovery["amount"])
+            if left > self.asked[claim]:
+                self.ask_back(claim, row["caregiver"], left - self.asked[claim])
+            self.is_asking_too_much |= left < self.asked[claim]
+            self.asked[claim] = left
 
     def follow_corrections(self, lowered: list[Claim]) -> None:
         officer = self.registers.officers()[1]

@@ -62,7 +62,10 @@ class Office:
         today, money = self.ledger.today, self.money
         self.registers.world = World(self.story.setting, self.story.beliefs(today))
         self.ledger.repeating = money.happens("repeats")
-        money.import_files()
+        # Officers then correct and recover before anybody knows that the payment has come back.
+        imports_late = money.happens("payout returned", months_ago=1) and not self.deposits
+        if not imports_late:
+            money.import_files()
         for claims, (day, cents) in list(self.deposits.items()):
             if money.bank.statement_of(day):
                 claims.own_money += cents
@@ -77,6 +80,8 @@ class Office:
         if self.corrections() > corrections:
             money.follow_corrections([claim for claim, cents in before
                                       if claim.paid + claim.own < cents])
+        if imports_late:
+            money.import_files()
         closing = today >= facts.months_after(self.story.setting.end, -4)
         self.move_own_money(closing)
         money.export_orders(CARE)

@@ -103,9 +103,18 @@ class Offline(ledger.Ledger):
             self.tell(PAYER, CARE, "send_set_off", no=no, who=party, at_most=euros(debt))
             self.tell(PAYER, RECOVERY, "take_set_off", no=no)
 
+    def lower_recoveries(self) -> None:
+        """As `bank export` does for either contract."""
+        for key in list(self.tables[RECOVERY, "reclaimed"]):
+            row = self.tables[RECOVERY, "reclaimed"][key]
+            overpaid = self.tables[CARE, "overpaid"][row["matter"], ]
+            if cents_of(row["total"]) > cents_of(overpaid["amount"]):
+                self.tell(PAYER, RECOVERY, "follow_correction", ref=key[1])
+
     def export_orders(self, contract: str, due: date,
                       accounts: dict[str, str]) -> list[play_bank.Payment]:
         batch = f"{due}/{self.events}"
+        self.lower_recoveries()
         for party in accounts if contract == CARE else ():
             self.set_off(party)
         whom = [party for party in accounts if self.amounts[contract, f"payable[{party}]"] > 0]
