@@ -11,6 +11,7 @@
 #include "cli/common/prompt.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
+#include "clients/core/row_fields.h"
 
 static const struct option OPTIONS[] = {
     {"total", "AMOUNT",
@@ -196,6 +197,10 @@ static void print_consequences(struct confirm_command *c)
         const struct entry *e = x->overpaid.items[i];
         printf("overpaid: %s to %s for claim %s\n", entry_money(a, e->overpaid),
                e->claim->caregiver, e->claim->id);
+    }
+    if (x->overpaid.count > 0 && program_has_field(law_today(c->book.law), "lowered", "excess")) {
+        puts("First ask the payer whether the bank has that transfer. If not, `concordat bank "
+             "withdraw` and a new export leave out the excess, and nothing is to be asked back.");
     }
     if (x->overpaid.count > 0) {
         puts("To ask that back, an officer sends `propose` to the recovery contract, with the "

@@ -198,7 +198,7 @@ json_t *bank_excess_after_import(const struct bank_account *a, const struct matc
     return all;
 }
 
-static bool is_listed_again(const json_t *batches, const char *name)
+bool bank_excess_is_given_again(const json_t *batches, const char *name)
 {
     for (size_t i = 0; i < json_array_size(batches); i++) {
         const json_t *batch = json_array_get(batches, i);
@@ -213,7 +213,7 @@ void bank_excess_after_export(struct bank_tables *b, const json_t *batches)
 {
     struct map debtors = {0};
     for (const struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
-        if (is_open_debit(o) && is_listed_again(batches, o->batch)) {
+        if (is_open_debit(o) && bank_excess_is_given_again(batches, o->batch)) {
             (void)add_debtor(b, &debtors, o->who);
         }
     }

@@ -17,6 +17,9 @@ json_t *bank_excess_list(struct bank_tables *b, int32_t today);
 json_t *bank_excess_after_import(const struct bank_account *a, const struct match *m,
                                  const struct bank_tables_event *events, bool dry);
 
+/* Whether that one of `batches` (bank_export.h) was ordered by an earlier export. */
+bool bank_excess_is_given_again(const json_t *batches, const char *name);
+
 /* Warns of those whose debtor is in one of `batches` (bank_export.h) that was ordered earlier. */
 void bank_excess_after_export(struct bank_tables *b, const json_t *batches);
 

@@ -378,6 +378,10 @@ static err finish(struct bank_export *x)
     bank_export_warn_accounts(x);
     bank_export_warn_old_mandates(x);
     bank_excess_after_export(b, x->report->batches);
+    if (failed(bank_lowered_warn_ordered(x))) { /* the files are written, and must be sealed */
+        complain(EXIT_DONE, "warning: could not check the transfers for lowered claims: %s",
+                 b->session.why.text);
+    }
     if (!x->keeps_plans) {
         return err_ok();
     }

@@ -91,6 +91,9 @@ err bank_set_off_follow_payers(struct bank_export *x) ERR_MUST_USE;
 /* Warns of the transfers in `owed` that hold money which officers have found too much. */
 err bank_lowered_warn(const struct bank_export *x) ERR_MUST_USE;
 
+/* The same for the open transfers of batches that were ordered earlier, and are given again. */
+err bank_lowered_warn_ordered(const struct bank_export *x) ERR_MUST_USE;
+
 /* ---- bank_export_obstacles.c ---- */
 
 /* What the options, the list and her history say against a new order. She is covered. */

@@ -7,6 +7,9 @@
 
 #include <stdlib.h>
 
+#include "apps/common/bank/bank_excess.h"
+#include "base/limits.h"
+#include "clients/core/state_cache.h"
 #include "proto/service.h"
 #include "rules/model/place.h"
 
@@ -312,4 +315,62 @@ err bank_lowered_warn(const struct bank_export *x)
         json_decref(*maps[i]);
     }
     return e;
+}
+
+/* ---- orders that are recorded already ---- */
+
+static err take_caregiver(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
+{
+    json_object_set_new(ctx, key_text(b, key, 0), json_true());
+    return err_ok();
+}
+
+/* A withdrawal writes to `credit` only if it takes an excess out of the transfer. */
+static err check_order(struct bank_tables *b, struct mirror *mirror, const struct match_order *o,
+                       struct arena *a)
+{
+    const struct bank_tables_event withdrawal = {
+        .action = "bank_withdraw",
+        .args =
+            json_pack("{s:s,s:s}", "batch", o->part != NULL ? o->part : o->batch, "who", o->who)};
+    struct rules_out out = {0};
+    bool is_lowered = false;
+    arena_reset(a);
+    TRY(bank_export_try(b, mirror, withdrawal, a, &out));
+    for (size_t i = 0; i < out.row_count; i++) {
+        is_lowered |= bytes_equal(rules_program_table(b->law.programs[0], out.rows[i].table)->name,
+                                  bytes_text("credit"));
+    }
+    if (is_lowered) {
+        complain(EXIT_DONE,
+                 "warning: %s transfers %s to %s, and officers have since found a part of that too "
+                 "much; unless the bank has the file and cannot stop it, run `concordat bank "
+                 "withdraw %s %s %s` and export again",
+                 o->batch, bank_tables_amount(b, -o->cents), o->who, b->law.name, o->batch, o->who);
+    }
+    return err_ok();
+}
+
+err bank_lowered_warn_ordered(const struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    if (!bank_tables_has(b, "lowered")) {
+        return err_ok();
+    }
+    json_t *caregivers = json_object();
+    struct mirror *mirror = mirror_new(&b->session, b->law.programs[0]);
+    struct arena a;
+    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    err e = bank_tables_each_row(b, "lowered", take_caregiver, caregivers);
+    for (size_t i = 0; i < b->order_count && !failed(e); i++) {
+        const struct match_order *o = &b->orders[i];
+        if (o->state == MATCH_OPEN && o->cents < 0 && json_object_get(caregivers, o->who) != NULL &&
+            bank_excess_is_given_again(x->report->batches, o->batch)) {
+            e = check_order(b, mirror, o, &a);
+        }
+    }
+    arena_done(&a);
+    mirror_free(mirror);
+    json_decref(caregivers);
+    return err_is(e, ERR_DENIED) ? err_ok() : e;
 }

@@ -146,19 +146,28 @@ def correct_and_recover(story, claim, line):
                  booked=story.today())
 
     correct(story, claim, 2, line | {"minutes": 840}, 315, "It was 14 hours after all")
-    story.submit(ELS, RECOVERY, "follow_correction", ref="R")
+    equal(len(export(story, RECOVERY, f"recovery R from {ELS} is lowered")[1]), 1,
+          "the export lowers a recovery that is now too high")
     equal([euros(story, ELS, f"{one}/payable[{ELS}]") for one in (CARE, RECOVERY)], [45, 225],
           "the caregiver is due the difference, and what she repaid")
     equal(euros(story, DAAN, f"{CARE}/avail[{BUDGET}]"), 679, "the budget has paid 315.00 once")
-    story.submit(PAYER, CARE, "bank_order", batch="A", way="pay", due=story.today(), whom=[ELS])
+    ordering = ("bank", "export", CARE, "--only=pay", "--except", LINDE, "--json", "--out",
+                story.folder / "bank", f"--due={story.today() + care.YEAR / 50}")
     story.store_list(CARE, PAYER, story.files / "people.csv")
+    report, said = output(story, PAYER, *ordering)
+    assert report and json.loads(report)["batches"], report + said
+    first = json.loads(report)["batches"][0]["batch"]
     out = story.folder / "advices"
-    story.run("letter", "write", "remittance", CARE, "A", "--out", out, party=PAYER)
-    text = subprocess.check_output(["pdftotext", "-layout", out / f"A-{ELS}.pdf", "-"], text=True)
+    story.run("letter", "write", "remittance", CARE, first, "--out", out, party=PAYER)
+    text = subprocess.check_output(["pdftotext", "-layout", out / f"{first}-{ELS}.pdf", "-"],
+                                   text=True)
     check("Correctie 2" in text and "14:00" in text and "45,00" in text,
           "the remittance advice names the correction")
-    story.submit(PAYER, CARE, "bank_withdraw", batch="A", who=ELS)
+    check("bank withdraw" not in output(story, PAYER, *ordering)[1], "a right file is not doubted")
     correct(story, claim, 3, line | {"minutes": 780}, "292.50", "13 hours")
+    said = output(story, PAYER, *ordering)[1]
+    check(f"bank withdraw {CARE} {first} {ELS}" in said, "one with a lowered claim does: " + said)
+    story.submit(PAYER, CARE, "bank_withdraw", batch=first, who=ELS)
     story.submit(PAYER, CARE, "bank_order", batch="B", way="pay", due=story.today(), whom=[ELS])
     story.run("letter", "write", "remittance", CARE, "B", "--out", out, party=PAYER)
     text = subprocess.check_output(["pdftotext", "-layout", out / f"B-{ELS}.pdf", "-"], text=True)
