@@ -224,6 +224,12 @@ static err write_notice(struct letters *l, const struct tax_bill *b)
             d, STYLE_NOTICE,
             PHRASE_WITH(d, PHRASE_TAX_RELIEF_COUNTED, locale_money(&d->locale, b->relieved)));
     }
+    if (b->debt.moved > 0 && b->debt.replace_by >= letters_date(l) && left_to_pay(&dues) > 0) {
+        document_text(d, STYLE_NOTICE,
+                      PHRASE_WITH(d, PHRASE_TAX_MOVED, locale_money(&d->locale, b->debt.moved),
+                                  locale_day(&d->locale, b->debt.moved_on),
+                                  locale_day(&d->locale, b->debt.replace_by)));
+    }
     put_calculation(d, b, &dues);
     put_corrections(d, b);
     put_payments(d, b, &dues);

@@ -192,6 +192,9 @@ static void take_correction(void *ctx, struct table_row *row)
 static void take_payment(void *ctx, struct table_row *row)
 {
     struct tax_bill *b = bill_of(ctx, row, "id");
+    if (b != NULL) {
+        dues_bill_add_payment(&b->debt, row);
+    }
     if (b != NULL && b->has_payments && !field_has(row, "returned")) {
         b->received += field_money(row, "amount");
     }
@@ -253,7 +256,8 @@ static err read_tables(struct roll *r)
 static bool is_selected(const struct roll *r, const struct tax_bill *b, bool reminded)
 {
     if (!reminded) {
-        bool selected = b->issued >= r->since;
+        bool selected =
+            b->issued >= r->since || (b->debt.moved > 0 && b->debt.moved_on >= r->since);
         for (const struct tax_correction *c = b->corrections; c != NULL; c = c->next) {
             selected |= c->day >= r->since;
         }

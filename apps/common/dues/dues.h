@@ -85,6 +85,9 @@ struct dues_bill {
     int64_t being_debited;
     int64_t written_off; /* the part of `open` that is not collected */
     struct dues_instalment *instalments;
+    /* Payments that were booked on it by mistake, and taken off on the latest such day. */
+    int64_t moved;
+    int32_t moved_on, replace_by; /* only with `moved` */
     /* Set by dues_read_balances. */
     int64_t open, fees_open, penalties_open; /* the first includes the others */
     int64_t credit;                          /* of the payer */
@@ -96,6 +99,7 @@ struct table_row;
 struct dues_bill dues_bill_from_row(struct table_row *row, struct arena *a);
 void dues_bill_add_instalment(struct dues_bill *bill, struct table_row *row, struct arena *a);
 void dues_bill_add_dunning(struct dues_bill *bill, struct table_row *row);
+void dues_bill_add_payment(struct dues_bill *bill, struct table_row *row);
 
 enum { DUES_BILLS_PER_READ = 64 };
 

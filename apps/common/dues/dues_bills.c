@@ -46,6 +46,20 @@ void dues_bill_add_dunning(struct dues_bill *bill, struct table_row *row)
     }
 }
 
+void dues_bill_add_payment(struct dues_bill *bill, struct table_row *row)
+{
+    if (!field_has(row, "replace_by")) {
+        return;
+    }
+    const int32_t day = field_day(row, "returned");
+    if (bill->moved == 0 || day > bill->moved_on) {
+        bill->moved = 0;
+        bill->moved_on = day;
+        bill->replace_by = field_day(row, "replace_by");
+    }
+    bill->moved += day == bill->moved_on ? field_money(row, "amount") : 0;
+}
+
 static err read_balances(struct session *s, const char *contract, struct dues_bill *const *bills,
                          size_t count, bool local)
 {
@@ -133,12 +147,12 @@ static err read_hers(struct bank_tables *b, const char *payer, struct arena *a, 
     return rows_close(&rows);
 }
 
-enum detail { INSTALMENTS, DUNNING, ASKED };
+enum detail { INSTALMENTS, DUNNING, PAYMENTS, ASKED };
 
 static err read_detail(struct bank_tables *b, enum detail detail, struct dues_bill *bill,
                        struct arena *a)
 {
-    static const char *const TABLES[] = {"instalment", "dunning", "bank_asked"};
+    static const char *const TABLES[] = {"instalment", "dunning", "payment", "bank_asked"};
     const struct bytes key = bytes_text(bill->id);
     struct rows_query query = query_of(b, TABLES[detail], ROWS_OPTIONAL);
     if (query.table == NULL) {
@@ -153,6 +167,8 @@ static err read_detail(struct bank_tables *b, enum detail detail, struct dues_bi
             dues_bill_add_instalment(bill, &rows.row, a);
         } else if (detail == DUNNING) {
             dues_bill_add_dunning(bill, &rows.row);
+        } else if (detail == PAYMENTS) {
+            dues_bill_add_payment(bill, &rows.row);
         } else {
             bill->being_debited = field_money(&rows.row, "amount");
         }
@@ -264,6 +280,23 @@ static err add_orders(struct dues *d, struct dues_bill *bill, struct arena *a, s
     return err_ok();
 }
 
+/* The contract's clause 24.4 gives her a new term, unless she was behind in any case. A direct
+ * debit does not wait for it. */
+static void allow_for_moved(const struct dues_bill *bill, int32_t today, struct dues_case *c)
+{
+    if (bill->moved == 0 || bill->replace_by < today || c->overdue > bill->moved) {
+        return;
+    }
+    c->overdue = 0;
+    for (struct payment *p = c->payments; p < c->payments + c->count; p++) {
+        const bool is_hers = p->method == PAYMENT_TRANSFER || p->method == PAYMENT_UNKNOWN;
+        if (p->overdue && is_hers && p->day < bill->replace_by) {
+            p->day = bill->replace_by;
+        }
+        p->overdue = false;
+    }
+}
+
 /* Without the payer's credit. */
 static err plan_debt(struct dues *d, struct dues_bill bill, struct arena *a, struct dues_case *c)
 {
@@ -275,6 +308,7 @@ static err plan_debt(struct dues *d, struct dues_bill bill, struct arena *a, str
     struct dues_debt debt = debt_of(&bill, d->request.today, a);
     debt.smallest_debit = bank_smallest_debit(&d->tables.law, d->request.today);
     TRY(dues_add_debt(d, bill.payer, &debt, a, c));
+    allow_for_moved(&bill, d->request.today, c);
     dues_carry_rest(c, PAYMENT_OVERPAID, a);
     return err_ok();
 }

@@ -318,6 +318,9 @@ def strangers_payment(city):
                       booked=f"{YEAR}-08-01")
     city.run(f"bank import {TAX} --assign S1=TF-1001", code=1)
     says(city.run(f"row list {TAX}/payment --where ref=S1 --json"), f"{YEAR}-09-03")
+    city.run(f"letter write tax-notice {TAX} bill:TF10 --lang fr --pdf moved.pdf")
+    says(" ".join(city.pages("moved.pdf")), "par erreur un paiement de 30,00",
+         "au plus tard le 3 septembre")
 
 
 def interrupted_print(city, command):
