@@ -20,7 +20,7 @@ static const struct option OPTIONS[] = {
     {"dry-run", NULL, "show the totals without issuing anything", false},
     {"strict", NULL,
      "issue nothing and exit with 1 if readings are missing, estimated\n"
-     "or outside a membership, or somebody to be billed was erased",
+     "or outside a membership, or somebody to be billed is not listed",
      false},
     {"as", "PARTY", "signing party; default: the one that the contract names", false},
     UNSIGNED_OPTION("out"),
@@ -189,9 +189,8 @@ static err plan_events(struct closing *c)
 
 static void note_if_erased(const struct registry_entries *entries, const char *party, json_t *found)
 {
-    const struct registry_entry *entry =
-        party == NULL ? NULL : registry_entries_find(entries, party);
-    if (entry != NULL && entry->erased) {
+    /* Erasing her leaves a marked entry, and removing her row leaves none. */
+    if (party != NULL && registry_entries_listed(entries, party) == NULL) {
         json_object_set_new(found, party, json_true());
     }
 }

@@ -287,6 +287,14 @@ def erased_buyer(c):
                  code=1).stderr
     check("--readmit" in said and "names are missing" in said, "closing names the remedy: " + said)
     equal(c.lines("row", "list", c.contract, "document"), before, "and numbers nothing")
+    rows = c.list.read_text("utf-8").splitlines(keepends=True)
+    c.run("directory", "store", c.list, *listed, "--readmit")
+    equal(c.close("2022-11", "--dry-run")["erased"], [], "listed again, she has a name")
+    shorter = c.home / "shorter.csv"
+    shorter.write_text("".join(row for row in rows if not row.startswith("3;")), "utf-8")
+    check("1 removed" in c.run("directory", "store", shorter, *listed).stdout, "her row goes")
+    c.run("community", "close", c.contract, "2023-01", "--member", SCHOOL, "--strict", code=1)
+    equal(c.lines("row", "list", c.contract, "document"), before, "nor after her row is removed")
 
 
 def only_sums(c):
