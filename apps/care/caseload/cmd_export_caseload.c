@@ -67,6 +67,7 @@ struct exporting {
     json_t *left_out;    /* texts */
     size_t budgets, agreements, representatives;
     int64_t left_cents;
+    bool has_granted; /* the ledger names this party as the funder of a written budget */
 };
 
 /* ---- cells ---- */
@@ -156,6 +157,7 @@ static void put_budget(struct exporting *x, const json_t *b)
     };
     put_row(x, cells);
     json_object_set_new(x->clients, holder, json_false());
+    x->has_granted |= json_object_get(b, "awarded") != NULL;
     x->budgets++;
     x->left_cents += left;
 }
@@ -321,7 +323,9 @@ static void report(const struct exporting *x, const char *path, const char *left
         printf("Left out: %s\n", json_string_value(json_array_get(x->left_out, i)));
     }
     puts("Lower the amounts by what earlier days will still cost here, and add the representatives "
-         "that\nanother issuer has attested. End the budgets here before you import the file.");
+         "that\nanother issuer has attested. End the budgets here before you import the file: the "
+         "import\n"
+         "does not check that, and both schemes would pay for the same days.");
 }
 
 static err export_cases(struct exporting *x, const struct given *g)
@@ -346,6 +350,11 @@ static err export_cases(struct exporting *x, const struct given *g)
         return err_fail(&s->why, ERR_NOT_FOUND,
                         "this profile reads no budget of %s with money left for days from %s",
                         funder, given_value(g, "from"));
+    }
+    const char *reader = profile_only_party(&s->profile);
+    if (!x->has_granted || (reader != NULL && strcmp(reader, funder) != 0)) {
+        leave_out(x, "representatives that are hidden from", reader != NULL ? reader : funder,
+                  "an officer does not read them; export with the funder's own profile");
     }
     if (x->csv.overflow) {
         return err_fail(&s->why, ERR_LIMIT, "%s would exceed 1 GiB", path);

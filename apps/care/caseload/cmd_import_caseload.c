@@ -180,8 +180,10 @@ static err carry_out(struct import *m)
 {
     bool is_taken = false;
     TRY(check_names(m, &is_taken));
-    m->report = (struct import_report){
-        .plan = &m->plan, .contract = m->given->arguments[0], .people_path = m->files.people_path};
+    m->report = (struct import_report){.plan = &m->plan,
+                                       .contract = m->given->arguments[0],
+                                       .people_path = m->files.people_path,
+                                       .has_people = m->files.people.count > 0};
     m->code = EXIT_REFUSED;
     if (is_taken) {
         return err_ok();

@@ -376,10 +376,11 @@ void case_plan_agreement(struct case_plan *p, const struct case_record *agreemen
     c.recorded = json_object_get(p->recorded->agreements, agreement->key);
     c.is_new = json_array_size(json_object_get(c.recorded, "wordings")) == 0;
     if (c.is_new && agreement->wordings->facts[CASE_AGREEMENT]->number != 0) {
-        find_notice(
-            p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
-            "you manage no agreement with this id, so it is entered as a new one; if it "
-            "exists, its funder must first share it (after an upgrade, that is the office)");
+        find_notice(p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
+                    "you manage no agreement with this id, so it is entered as a new one, as is "
+                    "right for a case from another scheme; if it "
+                    "exists in this one, its funder must first share it (after an upgrade, that is "
+                    "the office)");
         json_array_append_new(p->unmanaged, json_string(agreement->key));
     }
     c.recorded = c.is_new ? enter(p, agreement) : c.recorded;

@@ -67,15 +67,18 @@ static void print_end(const struct import_report *r)
     if (r->end == IMPORT_TRIED && p->needs_reason) {
         printf("These changes need --reason TEXT.\n");
     }
-    if (r->end >= IMPORT_WRITTEN) {
+    if (r->end >= IMPORT_WRITTEN && !r->has_people) {
+        puts("The file has no names or accounts, so the payer keeps her list of people.");
+    } else if (r->end >= IMPORT_WRITTEN) {
         printf(
             "For the payer: concordat care apply SETTINGS --update-people\n"
             "It updates her lists for care and recoveries. SETTINGS must name %s under `people`.\n",
             r->people_path);
     }
     if (r->end != IMPORT_STOPPED && p->affects_claims) {
-        printf("This can affect paid claims. List them with: concordat care recalculate %s\n",
-               r->contract);
+        printf("If %s has paid claims for these days, they may change. List them with: concordat "
+               "care recalculate %s\n",
+               r->contract, r->contract);
     }
 }
 

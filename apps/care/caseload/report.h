@@ -9,6 +9,7 @@ enum import_end { IMPORT_STOPPED, IMPORT_TRIED, IMPORT_WRITTEN, IMPORT_SENT };
 struct import_report {
     struct case_plan *plan;
     const char *contract, *people_path;
+    bool has_people; /* that file has rows */
     enum import_end end;
     struct send_result sent;
 };

@@ -381,6 +381,11 @@ def export(north):
     totals = "clients", "budgets", "agreements", "representatives", "left"
     equal([done[one] for one in totals], [written[one] for one in totals], "all of it is imported")
     check(written["representatives"] > 0, "with representatives")
+    check("hidden" not in str(written["left_out"]), "none of which is hidden from the funder")
+    officer = north.scheme.profile(north.scheme.officers(north.party)[0])
+    check("the funder's own profile" in bench.run(
+        "care", "export", "caseload", north.scheme.care, path + ".officer", "--from", first,
+        "--as", north.party, profile=officer).stdout, "an officer is told what her file may lack")
     place = f"{other.care}/avail[{north.party}.b1001]"
     equal(bench.json("account", "show", place, profile=north.profile)["amount"],
           north.balance("avail", "b1001"), "a budget has what was left")
