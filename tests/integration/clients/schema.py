@@ -235,7 +235,7 @@ def governance(node: Node) -> None:
            ("party_add", "vote", "erase", "keys_restore", "level_raise")] ==
           ["officer", "institution", "majority", "vote", "decree"] and
           [a["name"] for a in named(events, "propose")["arguments"] if a.get("optional")] ==
-          ["from", "note", "trial"], f"{len(events)} actions of governance")
+          ["from", "note", "trial", "after"], f"{len(events)} actions of governance")
 
 
 def too_large(node: Node) -> None:

@@ -13,8 +13,8 @@
 
 enum { TODAY = 20887, SATURDAY = TODAY + 3 };
 
-static const struct dues_means DEBIT = {PAYMENT_DEBIT, PAYMENT_USUAL, NO_DAY, NO_DAY};
-static const struct dues_means TRANSFER = {PAYMENT_TRANSFER, PAYMENT_USUAL, NO_DAY, NO_DAY};
+static const struct dues_means DEBIT = {PAYMENT_DEBIT, PAYMENT_USUAL, NO_DAY, NO_DAY, NULL};
+static const struct dues_means TRANSFER = {PAYMENT_TRANSFER, PAYMENT_USUAL, NO_DAY, NO_DAY, NULL};
 
 /* Each payment as cents, method, days from today, "!" if overdue, and the reason's number. */
 static void expect(struct dues_debt debt, struct dues_means means, const char *wanted)
