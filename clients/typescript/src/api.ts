@@ -31,7 +31,14 @@ export type { Listing } from "./listing.js";
 export type { Args, Event, Options } from "./prepare.js";
 export type { Profile } from "./profile.js";
 export { type ProvedRecord, verifyReceipt } from "./proof/receipt.js";
-export type { Account, ListedAccount, Posting, Row, RowsOptions, StatementOptions } from "./reads.js";
+export type {
+  Account,
+  ListedAccount,
+  Posting,
+  Row,
+  RowsOptions,
+  StatementOptions,
+} from "./reads.js";
 export { Request, type SendOptions } from "./request.js";
 export { type Signer, WebCryptoSigner } from "./signer.js";
 export {

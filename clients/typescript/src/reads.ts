@@ -3,7 +3,11 @@ import { type Amount, amountTold } from "./amount.js";
 import { conditionsOf, meetsAll, WHERE_REVISION, type Where } from "./conditions.js";
 import { type Abortable, abortable, type Context } from "./context.js";
 import { BadArgument, ConcordatError, checkOptions, shown } from "./errors.js";
-import { SchemaType_Kind as Kind, type SchemaField, type SchemaReply } from "./gen/concordat/v1/contracts_pb.js";
+import {
+  SchemaType_Kind as Kind,
+  type SchemaField,
+  type SchemaReply,
+} from "./gen/concordat/v1/contracts_pb.js";
 import { Operator } from "./gen/concordat/v1/operator_pb.js";
 import { Query } from "./gen/concordat/v1/query_pb.js";
 import { type Json, parseTold, serializable } from "./json.js";

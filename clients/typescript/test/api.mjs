@@ -172,7 +172,10 @@ test("rows, balances and statements, by keys of any text", async () => {
   assert.deepEqual(jars.map(String), ["2.00 EUR", "0.00 EUR"]);
   const listed = await all(ledger.accounts(KINDS, "jar", [label], { pageSize: 2 }));
   assert.equal(listed.length, 5);
-  assert.deepEqual([{ ...listed[1].keys }, `${listed[1].balance}`], [{ label, number: 2n }, "2.00 EUR"]);
+  assert.deepEqual(
+    [{ ...listed[1].keys }, `${listed[1].balance}`],
+    [{ label, number: 2n }, "2.00 EUR"],
+  );
   await fails(ledger.balance(KINDS, "jar", label), c.BadArgument, /label, number/);
   await fails(ledger.balance(KINDS, "walet", "x"), c.BadArgument, /'wallet'/);
   const paid = [];
