@@ -363,9 +363,9 @@ class Run:
         try:
             return second.write(renderer)
         except Failure as failure:
-            first = "." if self.folder.dry_run else "; the first has the new settings."
+            rest = "." if self.folder.dry_run else "; the first has the new settings."
             raise Failure(f"second server: {failure}\nThat concerns only the machine that "
-                          f"`second_server` names{first}", failure.code) from None
+                          f"`second_server` names{rest}", failure.code) from None
 
     def open_site(self, path: str) -> "Run | None":
         """None if that folder is not here."""

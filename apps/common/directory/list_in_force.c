@@ -188,9 +188,9 @@ json_t *in_force_account(const struct list_in_force *list, const struct registry
         json_object_set_new(account, "payable_at",
                             show_time_json((uint64_t)entry->status.payable_s * NS_PER_S));
     }
-    json_t *objections = json_object_get(list->entries.objections, entry->party);
-    if (objections != NULL) {
-        json_object_set(account, "disputes", objections);
+    json_t *disputes = json_object_get(list->entries.objections, entry->party);
+    if (disputes != NULL) {
+        json_object_set(account, "disputes", disputes);
     }
     set_value(account, "name", row, PEOPLE_NAME);
     set_value(account, "holder", row, PEOPLE_HOLDER);
