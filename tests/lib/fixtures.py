@@ -6,6 +6,7 @@ import socket
 import subprocess
 import tarfile
 import time
+from pathlib import Path
 
 import harness
 import process_clock
@@ -40,6 +41,9 @@ def extract(bench, path, folder):
 def unpack(bench, path):
     """Makes the ledger of a fixture the bench's lab."""
     said, clock = extract(bench, path, bench.lab.folder)
+    # A fixture keeps no file times, and the list of letters to post skips files that look old.
+    for file in Path(bench.lab.folder).glob("stored/*/*/issued/**/*"):
+        os.utime(file, (said["made"], said["made"]))
     daemon = harness.lab_module.binary(bench.build, "concordatd")
     names = [n["name"] for n in json.loads(read(bench.lab.profile))["nodes"]]
     bench.lab.facts = {"concordat": bench.cli, "concordatd": daemon,
