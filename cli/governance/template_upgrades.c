@@ -132,7 +132,7 @@ static void warn_of_values(const struct planner *p, const struct template_build 
     }
 }
 
-/* {key: value}, without the day that each version has anew. NULL unless the text is verified. */
+/* {key: value}, without the effective date of the version. NULL unless the text is verified. */
 static json_t *settings_by_key(struct bytes text)
 {
     json_t *provenance = provenance_json(text, bytes_text(""));

@@ -287,7 +287,7 @@ def remove(layout: Layout, request: Request) -> Request:
 
 
 def judge(report: Request, institution: str | None, is_new_node: bool) -> Request:
-    """What only another institution can mend is reported, but does not fail this run.
+    """What only another institution can fix is reported, but does not fail this run.
 
     A new ledger's first backups are taken in each server's own time. The doctor checks this
     server's in its part `backups`."""
