@@ -49,6 +49,9 @@ def set_up_office(story: Story) -> None:
         story.run("care", "apply", settings)
     except Failure:
         story.run("care", "apply", settings)  # entitlements begin today; midnight may have passed
+    for template, name in (("mandates", MANDATES), ("documents", DOCUMENTS), ("care", CARE),
+                           ("care-office", REGISTERS), ("care-recovery", RECOVERY)):
+        story.save_contract(name, template)
     story.step("Import the budgets")
     story.run("care", "import", "caseload", CARE,
               shutil.copy(story.files / "budgets.csv", story.folder),

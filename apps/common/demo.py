@@ -167,6 +167,11 @@ class Story:
         self.run("contract", "deploy", rendered)
         return rendered
 
+    def save_contract(self, name: str, stem: str) -> None:
+        """Leaves the files that `deploy` would, of a contract that another command has deployed."""
+        self.write(f"{stem}.rules", self.run("contract", "get", name))
+        self.write(f"{stem}.access", self.run("contract", "get", name, "--policy"))
+
     def submit(self, signers: str | Sequence[str], contract: str, event: str, /,
                **arguments: object) -> Any:
         """Submits one event, which must be accepted. A single signer uses its own profile."""

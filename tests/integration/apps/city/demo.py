@@ -51,6 +51,8 @@ def check_city(bench):
     equal((tax["amount"], tax["status"]), (story["tax"]["amount"], "due"), "her tax is due")
     wallet = read("balance", f"{contracts['currency']}/wallet[{resident['party']}]")
     equal(wallet["amount"], story["wallet"]["amount"], "her wallet is funded")
+    deployed = Path(story["dir"], "care.rules").read_text(encoding="utf-8")
+    check(f"contract {contracts['care']} " in deployed, "the demo leaves care's source to change")
     for service in ("energy", "care", "tax", "currency"):
         [people] = Path(story["dir"], "directory", contracts[service]).glob("*.csv")
         text = people.read_text(encoding="utf-8")
