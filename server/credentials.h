@@ -36,8 +36,8 @@ int64_t credentials_authority_ends(const struct ledger_institution *institution)
  * (expiry_forgiven), to enter the next authority: else nobody could once all have expired. This is
  * what it is told of everything else. */
 #define CREDENTIALS_LATE                                                                           \
-    "the certificate, or the authority that issued it, has expired: enter the next authority if "  \
-    "that has (`concordat ca add`), then renew it (`concordat certificate new --renew`)"
+    "the certificate or its CA has expired: add a new CA if needed (`concordat ca add`), then "    \
+    "renew the certificate (`concordat certificate new --renew`)"
 
 /* Why a client's certificate, which was let in when it connected, counts no more; NULL: it does. */
 const char *credentials_ended(const struct node *n, const struct tls_peer *peer);

@@ -28,9 +28,8 @@ static bool accept_node(void *ctx, const struct tls_peer *peer, struct errtext *
     }
     if (t->late == NULL) {
         (void)err_fail(reterr, ERR_DENIED,
-                       "it, or the authority that issued it, has expired: enter the next authority "
-                       "if that has (`concordat ca add`), then renew it (`concordat node "
-                       "keygen --renew`)");
+                       "it or its CA has expired: add a new CA if needed (`concordat ca add`), "
+                       "then renew the certificate (`concordat node keygen --renew`)");
         return false;
     }
     *t->late = true;
