@@ -20,7 +20,7 @@ static const struct option OPTIONS[] = {
     {"dry-run", NULL, "show the totals without issuing anything", false},
     {"strict", NULL,
      "issue nothing and exit with 1 if readings are missing, estimated\n"
-     "or outside a membership, or somebody to be billed is not listed",
+     "or outside a membership, or somebody to be billed was erased",
      false},
     {"as", "PARTY", "signing party; default: the one that the contract names", false},
     UNSIGNED_OPTION("out"),
@@ -38,7 +38,7 @@ struct closing {
     struct findings settling;
     json_t *parties[READING_ISSUES]; /* those with each issue */
     json_t *readings;                /* the issues by meter */
-    json_t *erased;                  /* parties of the documents who are no longer in the list */
+    json_t *erased;                  /* parties of the documents who were erased from the list */
     bool refused;                    /* by --strict */
     json_t *recovery;                /* NULL unless there was one recently */
 };
@@ -187,17 +187,21 @@ static err plan_events(struct closing *c)
     return err_ok();
 }
 
-static void note_if_erased(const struct registry_entries *entries, const char *party, json_t *found)
+/* The value says whether she was erased, which leaves a marked entry. Without an entry, her row was
+ * removed or is not stored yet. That does not stop --strict, because a script may close the period
+ * first and store the list before it writes the invoices. */
+static void note_if_unlisted(const struct registry_entries *entries, const char *party,
+                             json_t *found)
 {
-    /* Erasing her leaves a marked entry, and removing her row leaves none. */
     if (party != NULL && registry_entries_listed(entries, party) == NULL) {
-        json_object_set_new(found, party, json_true());
+        const bool is_erased = registry_entries_find(entries, party) != NULL;
+        json_object_set_new(found, party, json_boolean(is_erased));
     }
 }
 
 /* A number cannot be taken back, and an invoice without a name is not lawful. Only a registered
  * list tells the ledger who was erased. */
-static err report_erased(struct closing *c)
+static err report_unlisted(struct closing *c)
 {
     struct seller *s = &c->seller;
     struct succession line;
@@ -210,14 +214,16 @@ static err report_erased(struct closing *c)
     json_t *found = json_object();
     for (size_t i = 0; i < s->member_count && entries.count > 0; i++) {
         for (const struct seller_document *d = s->members[i]->documents; d != NULL; d = d->next) {
-            note_if_erased(&entries, s->members[i]->party, found);
-            note_if_erased(&entries, d->producer, found);
+            note_if_unlisted(&entries, s->members[i]->party, found);
+            note_if_unlisted(&entries, d->producer, found);
         }
     }
     struct name_list names = {0};
     for (void *at = json_object_iter(found); at != NULL; at = json_object_iter_next(found, at)) {
         name_list_add(&names, json_object_iter_key(at), &s->month.arena);
-        json_array_append_new(c->erased, json_string(json_object_iter_key(at)));
+        if (json_is_true(json_object_iter_value(at))) {
+            json_array_append_new(c->erased, json_string(json_object_iter_key(at)));
+        }
     }
     if (names.count > 0) {
         complain(EXIT_DONE,
@@ -253,7 +259,7 @@ static err close_period(struct closing *c, struct session *session, struct selle
     const struct list_import_options submission = list_import_options_of(g);
     list_import_begin(&c->law, &submission, SELLER_EVENT, &c->parts);
     TRY(plan_events(c));
-    TRY(c->seller.document_count > 0 ? report_erased(c) : err_ok());
+    TRY(c->seller.document_count > 0 ? report_unlisted(c) : err_ok());
     c->refused =
         given_has(g, "strict") && json_array_size(c->readings) + json_array_size(c->erased) > 0;
     return given_has(g, "dry-run") || c->refused ? err_ok() : list_import_submit(&c->parts);

@@ -293,8 +293,10 @@ def erased_buyer(c):
     shorter = c.home / "shorter.csv"
     shorter.write_text("".join(row for row in rows if not row.startswith("3;")), "utf-8")
     check("1 removed" in c.run("directory", "store", shorter, *listed).stdout, "her row goes")
-    c.run("community", "close", c.contract, "2023-01", "--member", SCHOOL, "--strict", code=1)
-    equal(c.lines("row", "list", c.contract, "document"), before, "nor after her row is removed")
+    said = c.run("community", "close", c.contract, "2023-01", "--member", SCHOOL, "--strict").stderr
+    check("without a name" in said, "a missing row gets the warning: " + said)
+    check(c.lines("row", "list", c.contract, "document") != before,
+          "but --strict bills her, as in release 0.4")
 
 
 def only_sums(c):
