@@ -97,6 +97,6 @@ test(
   depends: [concordat, concordatd, concordat_gateway, wrong_clock],
   timeout: 1200,
 )
-foreach script : ['messages.py', 'presentations.py']
+foreach script : ['messages.py', 'presentations.py', 'stale_events.py']
   test('pages_' + script.split('.')[0], find_program(script), suite: 'unit', timeout: 120)
 endforeach
