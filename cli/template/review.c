@@ -8,6 +8,13 @@
 
 enum { EXAMPLE_EVENTS_MAX = 10, EXAMPLE_ACCOUNTS_MAX = 24 }; /* about one screen */
 
+/* Other contracts and the commands look for a register under its delivered name. */
+static bool is_name_of_register(const struct template_setting *preset)
+{
+    return preset->kind == SETTING_NAME &&
+           bytes_has_prefix(bytes_text(preset->values[0].text), bytes_text("registry."));
+}
+
 void template_warnings(const struct contract_template *t, const struct template_build *built,
                        struct buf *out)
 {
@@ -15,7 +22,7 @@ void template_warnings(const struct contract_template *t, const struct template_
         const struct template_setting *d = &t->defaults.list[i];
         const struct template_setting *s =
             template_settings_find(&built->output.settings, d->kind, d->name);
-        if (s == NULL && (d->stand_in != NULL || d->is_optional)) {
+        if (is_name_of_register(d) || (s == NULL && (d->stand_in != NULL || d->is_optional))) {
             continue;
         }
         const bool names = d->kind == SETTING_NAME || d->kind == SETTING_PARTY;

@@ -167,6 +167,12 @@ def zone_and_currency():
     assert re.search(r"wallet\[bakery\] +-6.54 CHF", done.stdout), done.stdout  # 7.85 / 1.2
 
 
+def sample_names():
+    said = new("holds", {"name": "registry.holds"}).stderr
+    assert "name has the sample's" not in said and "custodian_1 has the sample's" in said, said
+    assert "name has the sample's" in new("tax", {"name": "city.tax"}).stderr
+
+
 def violations(template, terms, *more, **settings):
     done = new(template, {"name": "a", "terms": terms, **settings}, "--json", *more)
     found = [f"{v['key']}: {v['value']}" for v in json.loads(done.stdout)["violations"]]
@@ -331,6 +337,7 @@ def main():
     write("club.rules", SMALL)
     no_injection()
     zone_and_currency()
+    sample_names()
     kinds_of_tax()
     laws_of_care()
     exact_care()
