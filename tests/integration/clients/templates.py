@@ -6,7 +6,7 @@ from pathlib import Path
 
 import harness
 from harness import check, equal
-from template_files import MANAGER, RELEASED, key, new, write
+from template_files import CONTRACTS, MANAGER, RELEASED, key, new, write
 
 
 def propose(bench, path):
@@ -155,6 +155,22 @@ def new_term(bench):
     equal(upgrade(bench, "community"), (["current"], []), "and which is proposed only once")
 
 
+def delivered_file(bench):
+    """Release 0.4's file was deployed as it is."""
+    def said(template="community"):
+        return bench.run("proposal", "new", "upgrades", template, "--effective=2024-02-01",
+                         "--dry-run").stderr
+
+    bench.run("contract", "deploy", f"{CONTRACTS}/released/0.4/community.rules")
+    warning = said()
+    check(re.search(r"solar.community is not upgraded.*`concordat proposal new contract "
+                    r"\S+/contracts/community.rules`", warning), "it is named with its command")
+    check("readings_by" in warning and "quarter_hour" in warning, "and the term that would change")
+    check("solar.community" not in said("transfer"), "but not for another template")
+    vote(bench, propose(bench, f"{CONTRACTS}/community.rules"))
+    check("solar.community" not in said(), "nor once that command has upgraded it")
+
+
 def main(bench, _options):
     bench.up()
     community(bench)
@@ -164,6 +180,7 @@ def main(bench, _options):
     batches(bench)
     moved_tests(bench)
     new_term(bench)
+    delivered_file(bench)
 
 
 if __name__ == "__main__":
