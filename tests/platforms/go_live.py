@@ -388,7 +388,11 @@ def download_invoice(town, first):
 def shift_clock(host):
     """Lets the product's programs follow the test's clock. Jobs inherit no variables."""
     variables = " ".join(f"{name}={value}" for name, value in SHIFTED.items())
-    host.must(f"""set -e; mkdir /usr/lib/real
+    # The kernel dates .checked by the real clock, so the doctor would find the check overdue.
+    host.machine.write("etc/systemd/system/concordat-directory-backup.service.d/clock.conf",
+                       "[Service]\nExecStartPost=/usr/bin/touch --no-create"
+                       " --reference=${DIRECTORY}/.backup ${DIRECTORY}/.checked\n")
+    host.must(f"""set -e; systemctl daemon-reload; mkdir /usr/lib/real
         for name in concordat concordatd concordat-gateway concordat-directory-backup python3; do
             [ -e /usr/bin/$name ] || continue
             real=/usr/lib/real/$name
