@@ -3,11 +3,12 @@
  * Version 5 of the contract withholds the excess itself, within the bounds that
  * docs/reference/contracts/care.md gives. Earlier versions never do, and they still review the
  * claims of their own days after an upgrade. */
-#include "apps/common/bank/bank_export_run.h"
+#include "apps/common/bank/bank_lowered.h"
 
 #include <stdlib.h>
 
 #include "apps/common/bank/bank_excess.h"
+#include "apps/common/bank/bank_export_run.h"
 #include "base/limits.h"
 #include "clients/core/state_cache.h"
 #include "proto/service.h"
@@ -122,36 +123,68 @@ static err read_table(struct lowered *l, const char *table, bank_tables_on_row *
     return err_is(e, ERR_DENIED) ? err_ok() : e;
 }
 
-static void subtract_account(struct lowered *l, const struct listed_account *account)
+static void take_stopped(struct bank_tables *b, const struct listed_account *account, json_t *ret)
 {
-    struct arena *a = &l->tables->arena;
     struct rules_place place;
-    if (rules_place_read(account->place, a, &place) && place.count == 1) {
-        const char *id = arena_text(a, place.keys[0]);
-        json_object_set_new(l->excess, id, json_integer(cents_at(l->excess, id) - account->quanta));
+    if (account->quanta != 0 && rules_place_read(account->place, &b->arena, &place) &&
+        place.count == 1) {
+        json_object_set_new(ret, arena_text(&b->arena, place.keys[0]),
+                            json_integer(account->quanta));
     }
 }
 
-static err subtract_stopped(struct lowered *l)
+/* Fills the object with cents by claim. */
+static err read_stopped(struct bank_tables *b, json_t *ret)
 {
-    struct session *s = &l->tables->session;
+    struct session *s = &b->session;
     buf_clear(&s->token);
     for (bool more = true; more;) {
-        const struct accounts_request q = {.contract = bytes_text(l->tables->law.name),
+        const struct accounts_request q = {.contract = bytes_text(b->law.name),
                                            .family = bytes_text("stopped"),
                                            .page_token = buf_bytes(&s->token),
-                                           .local = l->tables->settings.local};
+                                           .local = b->settings.local};
         struct accounts_reply *r = NULL;
         struct bytes answer;
         accounts_request_encode(&q, &s->request);
         TRY(session_ask(s, METHOD_ACCOUNTS, &answer));
         TRY(accounts_reply_decode(answer, &s->arena, &r, &s->why));
         for (size_t i = 0; i < r->account_count; i++) {
-            subtract_account(l, &r->accounts[i]);
+            take_stopped(b, &r->accounts[i], ret);
         }
         more = session_next_page(s, r->next_page_token);
     }
     return err_ok();
+}
+
+static err subtract_stopped(struct lowered *l)
+{
+    json_t *stopped = json_object();
+    const err e = read_stopped(l->tables, stopped);
+    for (void *at = json_object_iter(stopped); at != NULL;
+         at = json_object_iter_next(stopped, at)) {
+        const char *id = json_object_iter_key(at);
+        json_object_set_new(l->excess, id,
+                            json_integer(cents_at(l->excess, id) - cents_at(stopped, id)));
+    }
+    json_decref(stopped);
+    return e;
+}
+
+err bank_lowered_list_stopped(struct bank_tables *b, json_t *ret)
+{
+    if (!bank_tables_has(b, "lowered")) {
+        return err_ok();
+    }
+    json_t *stopped = json_object();
+    const err e = read_stopped(b, stopped);
+    for (void *at = json_object_iter(stopped); at != NULL;
+         at = json_object_iter_next(stopped, at)) {
+        const char *id = json_object_iter_key(at);
+        json_array_append_new(ret, json_pack("{s:s,s:s}", "claim", id, "amount",
+                                             bank_tables_amount(b, cents_at(stopped, id))));
+    }
+    json_decref(stopped);
+    return err_is(e, ERR_DENIED) ? err_ok() : e;
 }
 
 static bool withholds(const struct rules_program *version)

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "apps/common/bank/bank_excess.h"
+#include "apps/common/bank/bank_lowered.h"
 #include "apps/common/bank/bank_options.h"
 #include "apps/common/bank/bank_report.h"
 #include "apps/common/bank/bank_unsettled.h"
@@ -53,6 +54,16 @@ static void print_rejection(const json_t *one)
            field(one, "open"), field(one, "order"), field(one, "who"),
            code[0] == '\0' ? "unknown" : code, meaning == NULL ? "" : ": ",
            meaning == NULL ? "" : meaning, next_step(one));
+}
+
+static void print_stopped(const json_t *stopped)
+{
+    for (size_t i = 0; i < json_array_size(stopped); i++) {
+        const json_t *one = json_array_get(stopped, i);
+        printf("%10s %16s  STOPPED     claim %s\n"
+               "    a review has found this too much; it waits until officers correct the claim\n",
+               "", field(one, "amount"), field(one, "claim"));
+    }
 }
 
 static void print_report(struct bank_tables *b, const json_t *entries, const json_t *rejections,
@@ -121,13 +132,17 @@ static int run(const struct given *g)
     json_t *entries = json_array();
     json_t *rejections = json_array();
     json_t *excess = NULL;
-    const err e = list_waiting(&b, entries, rejections, &excess);
+    json_t *stopped = json_array();
+    err e = list_waiting(&b, entries, rejections, &excess);
+    e = failed(e) ? e : bank_lowered_list_stopped(&b, stopped);
     if (!failed(e) && g->json) {
-        show_json_line(json_pack("{s:O,s:O,s:O}", "entries", entries, "rejections", rejections,
-                                 "excess_orders", excess));
+        show_json_line(json_pack("{s:O,s:O,s:O,s:O}", "entries", entries, "rejections", rejections,
+                                 "excess_orders", excess, "stopped", stopped));
     } else if (!failed(e)) {
+        print_stopped(stopped);
         print_report(&b, entries, rejections, excess);
     }
+    json_decref(stopped);
     json_decref(excess);
     json_decref(entries);
     json_decref(rejections);
@@ -143,7 +158,8 @@ const struct command BANK_LIST_WAITING = {
     "The entries are those that imports have kept; decide on them with `bank import`.\n"
     "An order that the bank rejected or returned in the last 14 months is listed until\n"
     "its amount is paid, written off or no longer due. So is a coming direct debit that\n"
-    "takes more than is now owed. Nothing is changed.",
+    "takes more than is now owed, and what a review has stopped of a care claim.\n"
+    "Nothing is changed.",
     OPTIONS,
     "  concordat bank list-waiting solar.roq\n"
     "  concordat bank list-waiting city.tax --no-holds --json\n",

@@ -265,12 +265,16 @@ def order_disowned_claims(story, often_failed, once_failed):
                      until=story.today() + care.YEAR)
     story.submit(PAYER, CARE, "bank_order", batch="N", way="pay", due=story.today(), whom=[LINDE])
     story.submit(PAYER, CARE, "bank_withdraw", batch="N", who=LINDE)
-    disown(story, once_failed, LINDE, 10)
+    stopped = disown(story, once_failed, LINDE, 10)
     paper = disown(story, often_failed, ELS, 9)
     said = export(story, CARE, "found too much", story.folder / "funders.csv")[1]
     equal([re.search(r"includes (.*) that officers", line)[1] for line in said],
           [f"22.50 EUR for claim {paper}"],
           "the export names a review's excess too, unless the contract has stopped it")
+    waiting = ("bank", "list-waiting", CARE, "--no-holds")
+    equal(json.loads(story.run(*waiting, "--json", party=PAYER))["stopped"],
+          [{"claim": stopped, "amount": "48.00 EUR"}], "the payer lists what is stopped")
+    check(re.search(rf"STOPPED +claim {stopped}", story.run(*waiting, party=PAYER)), "also as text")
 
 
 def bear_overpayment(story, claim, line):
