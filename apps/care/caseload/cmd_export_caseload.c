@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "apps/care/caseload/fact.h"
+#include "apps/care/caseload/files.h"
 #include "apps/care/caseload/numbering.h"
 #include "apps/care/caseload/recorded.h"
 #include "apps/formats/text/csv.h"
@@ -61,6 +62,8 @@ struct exporting {
     struct numbering numbering;
     struct arena arena;
     struct buf csv;
+    struct buf endings; /* CSV of the `amend` events that end the budgets in this scheme */
+    const char *path, *end_path;
     int32_t from;
     int32_t unpaid_from; /* no day from it on is paid or held */
     json_t *clients;     /* of the written budgets: whether she has a written agreement */
@@ -129,6 +132,18 @@ static bool is_own_budget(const struct exporting *x, const json_t *budget)
            (awarded == NULL || numbering_has(&x->numbering, recorded_text(awarded, "funder")));
 }
 
+/* A period cannot be empty, so a budget that has no earlier day loses its amount instead. */
+static void put_ending(struct exporting *x, const json_t *b)
+{
+    const bool has_earlier_days = recorded_day(b, "from") < x->from;
+    const int64_t cents = has_earlier_days ? -json_integer_value(json_object_get(b, "granted")) : 0;
+    const int32_t before = has_earlier_days ? x->from : recorded_day(b, "before");
+    csv_put_text(&x->arena, recorded_text(b, "id"), &x->endings);
+    buf_put_text(&x->endings,
+                 arena_printf(&x->arena, ",%s,%s\r\n", case_cents_text(&x->arena, cents, "EUR"),
+                              case_day_text(&x->arena, before)));
+}
+
 static void put_budget(struct exporting *x, const json_t *b)
 {
     const char *holder = recorded_text(b, "holder");
@@ -137,6 +152,7 @@ static void put_budget(struct exporting *x, const json_t *b)
         json_integer_value(json_object_get(b, "granted")) == 0) {
         return;
     }
+    put_ending(x, b); /* also if nothing is left, since a correction can refill it */
     if (left == 0) {
         leave_out(x, "budget", recorded_text(b, "id"), "nothing is left of it");
         return;
@@ -241,6 +257,7 @@ static void put_cases(struct exporting *x)
     const json_t *one;
     buf_put_text(&x->csv, "\xef\xbb\xbf");
     put_row(x, HEADINGS);
+    buf_put_text(&x->endings, "id,amount,before\r\n");
     json_object_foreach(x->recorded.budgets, name, one)
     {
         put_budget(x, one);
@@ -307,38 +324,51 @@ static err check_unpaid(struct exporting *x)
 
 /* ---- the command ---- */
 
-static void report(const struct exporting *x, const char *path, const char *left)
+/* The import cannot check this, because the other ledger does not read this one. */
+static void warn_of_running_budgets(struct exporting *x, const char *funder)
+{
+    (void)fflush(stdout);
+    complain(EXIT_DONE,
+             "warning: the budgets still run here, so both schemes would pay for the same days. "
+             "Before you import %s, end them with `concordat request import %s %s --event amend "
+             "--as %s`. Then repeat this export to another file: it must find no budget",
+             x->path, x->scheme.names[SCHEME_CARE], x->end_path, funder);
+}
+
+static void report(const struct exporting *x, const char *left)
 {
     if (x->session.given->json) {
-        show_json_line(json_pack("{so sI sI sI sI ss sO}", "file", show_text(bytes_text(path)),
-                                 "clients", (json_int_t)json_object_size(x->clients), "budgets",
-                                 (json_int_t)x->budgets, "agreements", (json_int_t)x->agreements,
-                                 "representatives", (json_int_t)x->representatives, "left", left,
-                                 "left_out", x->left_out));
+        show_json_line(
+            json_pack("{so so sI sI sI sI ss sO}", "file", show_text(bytes_text(x->path)),
+                      "end_file", show_text(bytes_text(x->end_path)), "clients",
+                      (json_int_t)json_object_size(x->clients), "budgets", (json_int_t)x->budgets,
+                      "agreements", (json_int_t)x->agreements, "representatives",
+                      (json_int_t)x->representatives, "left", left, "left_out", x->left_out));
         return;
     }
     printf("Wrote %s: %zu clients, %zu budgets with %s left, %zu agreements, %zu representatives\n",
-           path, json_object_size(x->clients), x->budgets, left, x->agreements, x->representatives);
+           x->path, json_object_size(x->clients), x->budgets, left, x->agreements,
+           x->representatives);
     for (size_t i = 0; i < json_array_size(x->left_out); i++) {
         printf("Left out: %s\n", json_string_value(json_array_get(x->left_out, i)));
     }
     puts("Lower the amounts by what earlier days will still cost here, and add the representatives "
-         "that\nanother issuer has attested. End the budgets here before you import the file: the "
-         "import\n"
-         "does not check that, and both schemes would pay for the same days.");
+         "that\nanother issuer has attested.");
 }
 
 static err export_cases(struct exporting *x, const struct given *g)
 {
     struct session *s = &x->session;
-    const char *path = g->arguments[1];
     const char *funder =
         given_has(g, "as") ? given_value(g, "as") : profile_only_party(&s->profile);
     if (funder == NULL) {
         return err_fail(&s->why, ERR_INVALID, "whose caseload is it? Give --as FUNDER");
     }
-    if (access(path, F_OK) == 0) {
-        return err_fail(&s->why, ERR_INVALID, "%s exists; name a new file", path);
+    x->path = g->arguments[1];
+    x->end_path = case_files_end_path(&x->arena, x->path);
+    const char *taken = access(x->path, F_OK) == 0 ? x->path : x->end_path;
+    if (access(taken, F_OK) == 0) {
+        return err_fail(&s->why, ERR_INVALID, "%s exists; name a new file", taken);
     }
     TRY(scheme_load(s, g->arguments[0], &x->scheme));
     TRY(numbering_read(&x->scheme.parts[SCHEME_CARE], funder, &x->arena, &x->numbering));
@@ -356,11 +386,13 @@ static err export_cases(struct exporting *x, const struct given *g)
         leave_out(x, "representatives that are hidden from", reader != NULL ? reader : funder,
                   "an officer does not read them; export with the funder's own profile");
     }
-    if (x->csv.overflow) {
-        return err_fail(&s->why, ERR_LIMIT, "%s would exceed 1 GiB", path);
+    if (x->csv.overflow || x->endings.overflow) {
+        return err_fail(&s->why, ERR_LIMIT, "%s would exceed 1 GiB", x->path);
     }
-    TRY(keyfile_write_secret(path, buf_bytes(&x->csv), &s->why));
-    report(x, path, case_cents_text(&x->arena, x->left_cents, "EUR"));
+    TRY(keyfile_write_secret(x->end_path, buf_bytes(&x->endings), &s->why));
+    TRY(keyfile_write_secret(x->path, buf_bytes(&x->csv), &s->why));
+    report(x, case_cents_text(&x->arena, x->left_cents, "EUR"));
+    warn_of_running_budgets(x, funder);
     return err_ok();
 }
 
@@ -376,12 +408,14 @@ static int run(const struct given *g)
     }
     arena_init(&x.arena, EXPORT_BYTES_MAX);
     buf_init(&x.csv, EXPORT_BYTES_MAX);
+    buf_init(&x.endings, EXPORT_BYTES_MAX);
     x.clients = json_object();
     x.left_out = json_array();
     const err e = export_cases(&x, g);
     json_decref(x.clients);
     json_decref(x.left_out);
     buf_done(&x.csv);
+    buf_done(&x.endings);
     arena_done(&x.arena);
     recorded_done(&x.recorded);
     scheme_done(&x.scheme);
@@ -397,7 +431,10 @@ const struct command CARE_EXPORT_CASELOAD = {
     "FILE is CSV for `care import caseload`, with the budgets, agreements and representatives\n"
     "that run on the day of --from or later. A budget begins on that day at the earliest, and\n"
     "its amount is what is left of it now. Parties keep their names; the file has no names of\n"
-    "people, addresses or accounts. Nothing changes in the ledger.",
+    "people, addresses or accounts.\n\n"
+    "Nothing changes in the ledger, so the budgets still pay here. A second file,\n"
+    "NAME-end.csv, ends them: send it with `request import --event amend` before you\n"
+    "import FILE.",
     OPTIONS,
     "  concordat care export caseload city.care caseload.csv --from 2028-01-01\n",
     run};

@@ -384,7 +384,7 @@ def export(north):
     check("hidden" not in str(written["left_out"]), "none of which is hidden from the funder")
     officer = north.scheme.profile(north.scheme.officers(north.party)[0])
     check("the funder's own profile" in bench.run(
-        "care", "export", "caseload", north.scheme.care, path + ".officer", "--from", first,
+        "care", "export", "caseload", north.scheme.care, path + ".officer.csv", "--from", first,
         "--as", north.party, profile=officer).stdout, "an officer is told what her file may lack")
     place = f"{other.care}/avail[{north.party}.b1001]"
     equal(bench.json("account", "show", place, profile=north.profile)["amount"],
@@ -395,6 +395,17 @@ def export(north):
         equal([new.get(one) for one in terms], [old[key].get(one) for one in terms],
               f"{key[0]} has its terms")
     check("exists" in write(other.care, "export.csv", code=2)[1].stderr, "no file is replaced")
+    check(f"{written['end_file']} --event amend" in said.stderr, "the export says how to end them")
+
+    bench.run("submit", other.care, "amend", f"--arg=id={north.party}.b1001", "--arg=amount=90 EUR",
+              f"--arg=since={month(3)}", "--as", north.party, profile=north.profile)
+    ending = json.loads(write(other.care, "again.csv", month(2))[1].stdout)["end_file"]
+    bench.run("request", "import", other.care, ending, "--event", "amend", "--as", north.party,
+              profile=north.profile)
+    check("no budget" in write(other.care, "check.csv", month(2), 2)[1].stderr,
+          "that file ends all budgets, also one that begins later")
+    earlier = json.loads(write(other.care, "earlier.csv")[1].stdout)
+    equal(earlier["budgets"], written["budgets"] - 1, "the others still pay for earlier days")
 
 
 def merger(north, south):
