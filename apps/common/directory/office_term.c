@@ -1,21 +1,8 @@
 #include "apps/common/directory/office_term.h"
 
+#include "input/figures.h"
 #include "rules/host/lookup.h"
 #include "rules/model/program.h"
-
-static bool has_todays_roles(const struct law *law, const struct rules_program *version,
-                             const char *party)
-{
-    const struct rules_program *today = law_today(law);
-    for (size_t i = 0; i < today->party_count; i++) {
-        const struct bytes holder = rules_party_in_role(version, today->parties[i]->name);
-        if (bytes_equal(today->parties[i]->text, bytes_text(party)) && holder.size > 0 &&
-            !bytes_equal(holder, bytes_text(party))) {
-            return false;
-        }
-    }
-    return true;
-}
 
 /* The loaded version that was in force on the eve of a day, or NULL. */
 static const struct rules_program *version_until(const struct law *law, int32_t day)
@@ -33,19 +20,35 @@ static const struct rules_program *version_until(const struct law *law, int32_t 
     return found;
 }
 
-struct office_term office_term_find(const struct law *law, const char *party)
+static int32_t role_resumed(const struct law *law, struct bytes role, const char *holder,
+                            const char *other)
 {
-    bool is_present_term = true;
-    struct office_term term = {0};
+    int32_t since = NO_DAY;
+    bool is_interrupted = false;
     for (const struct rules_program *p = law_today(law); p != NULL;
          p = version_until(law, rules_program_facts(p)->effective)) {
-        const bool is_hers = has_todays_roles(law, p, party);
-        is_present_term &= is_hers;
-        if (is_present_term) {
-            term.since = rules_program_facts(p)->effective;
-        } else if (is_hers && rules_declares_party(p, bytes_text(party))) {
-            term.has_returned = true;
+        const struct bytes in_office = rules_party_in_role(p, role);
+        if (!bytes_equal(in_office, bytes_text(holder))) {
+            is_interrupted |= since != NO_DAY && bytes_equal(in_office, bytes_text(other));
+        } else if (is_interrupted) {
+            return since;
+        } else {
+            since = rules_program_facts(p)->effective;
         }
     }
-    return term;
+    return NO_DAY;
+}
+
+int32_t office_term_resumed(const struct law *law, const char *party, const char *holder,
+                            const char *other)
+{
+    const struct rules_program *today = law_today(law);
+    int32_t latest = NO_DAY;
+    for (size_t i = 0; i < today->party_count; i++) {
+        if (bytes_equal(today->parties[i]->text, bytes_text(party))) {
+            const int32_t day = role_resumed(law, today->parties[i]->name, holder, other);
+            latest = day > latest ? day : latest;
+        }
+    }
+    return latest;
 }

@@ -1,15 +1,13 @@
-/* Since when a party has had her roles in a contract. */
+/* Who has held a party's roles in a contract, and when. */
 #ifndef APPS_COMMON_DIRECTORY_OFFICE_TERM_H
 #define APPS_COMMON_DIRECTORY_OFFICE_TERM_H
 
 #include "clients/core/contract_fetch.h"
 
-struct office_term {
-    int32_t since;     /* the first day of her present term */
-    bool has_returned; /* she also held these roles before somebody else did */
-};
-
-/* From the loaded versions, so call law_predecessors first. */
-struct office_term office_term_find(const struct law *law, const char *party);
+/* The last day on which `holder` got one of the party's present roles back, after `other` had it
+ * between two of her terms; NO_DAY if that never happened. The holder may be the party herself.
+ * From the loaded versions, so call law_predecessors first. */
+int32_t office_term_resumed(const struct law *law, const char *party, const char *holder,
+                            const char *other);
 
 #endif

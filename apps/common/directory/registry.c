@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "apps/common/directory/office_term.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -23,7 +24,6 @@ err succession_find(struct law *law, const char *party, struct succession *ret)
         snprintf(ret->parties[i + 1], PARTY_SIZE, "%.*s", (int)name.size, (const char *)name.data);
     }
     ret->count = earlier.count + 1;
-    ret->term = office_term_find(law, party);
     return err_ok();
 }
 
@@ -105,6 +105,15 @@ static void add_party(struct succession *list, const char *party)
     snprintf(list->parties[list->count++], PARTY_SIZE, "%s", party);
 }
 
+/* A list has the disputes of its predecessor's as of its opening. Empty if she has been in office
+ * since, when more may have been made. */
+static const char *inherited_by(const struct law *law, const struct succession *line,
+                                const struct registration *r)
+{
+    const int32_t resumed = office_term_resumed(law, line->parties[0], r->owner, r->predecessor);
+    return registry_day(law, r->opened_s) < resumed ? "" : r->predecessor;
+}
+
 err registration_find(struct law *law, const struct succession *line, struct registration *ret)
 {
     size_t at = 0;
@@ -112,11 +121,8 @@ err registration_find(struct law *law, const struct succession *line, struct reg
         TRY(read_registration(law, line->parties[at++], ret));
     } while (!ret->registered && at < line->count);
 
-    /* A list has the disputes of its predecessor's as of its opening, but none made there later. */
     struct succession inherited = {0};
-    const bool is_resumed =
-        at == 1 && line->term.has_returned && registry_day(law, ret->opened_s) < line->term.since;
-    add_party(&inherited, is_resumed ? "" : ret->predecessor);
+    add_party(&inherited, inherited_by(law, line, ret));
     for (bool is_next = true; at < line->count; at++) {
         struct registration other;
         TRY(read_registration(law, line->parties[at], &other));
@@ -129,7 +135,7 @@ err registration_find(struct law *law, const struct succession *line, struct reg
         if (!succession_has(&inherited, other.owner)) {
             add_party(&ret->interim, other.owner);
         }
-        add_party(&inherited, other.predecessor);
+        add_party(&inherited, inherited_by(law, line, &other));
     }
     return err_ok();
 }

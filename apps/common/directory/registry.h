@@ -4,7 +4,6 @@
 #define APPS_COMMON_DIRECTORY_REGISTRY_H
 
 #include "apps/common/directory/commitment.h"
-#include "apps/common/directory/office_term.h"
 #include "base/limits.h"
 #include "clients/core/contract_fetch.h"
 
@@ -16,7 +15,6 @@ enum { PARTY_SIZE = NAME_BYTES_MAX + 1 };
 struct succession {
     char parties[LAW_VERSIONS_MAX + 1][PARTY_SIZE];
     size_t count;
-    struct office_term term; /* of the first */
 };
 
 err succession_find(struct law *law, const char *party, struct succession *ret) ERR_MUST_USE;

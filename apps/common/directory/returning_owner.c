@@ -3,7 +3,9 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "apps/common/directory/office_term.h"
 #include "cli/common/command.h"
+#include "input/figures.h"
 
 /* 0 if she has no file here. */
 static int64_t stored_ns(const struct list_in_force *list, const char *owner)
@@ -18,11 +20,18 @@ static int64_t stored_ns(const struct list_in_force *list, const char *owner)
     return (file.st_mtim.tv_sec * (int64_t)NS_PER_S) + file.st_mtim.tv_nsec;
 }
 
-static bool is_of_earlier_term(const struct list_in_force *list)
+/* The list's owner may be a predecessor, who had returned before she handed it on. */
+static int32_t returned_after(const struct list_in_force *list, const char *other)
+{
+    return office_term_resumed(list->stored.law, list->line.parties[0], list->stored.owner, other);
+}
+
+/* Whether the owner has not stored her list since she took the office back from the other. */
+static bool is_of_term_before(const struct list_in_force *list, const char *other)
 {
     const int64_t own_ns = stored_ns(list, list->stored.owner);
-    return list->line.term.has_returned && !in_force_is_inherited(list) && own_ns != 0 &&
-           registry_day(list->stored.law, own_ns / (int64_t)NS_PER_S) < list->line.term.since;
+    return own_ns != 0 &&
+           registry_day(list->stored.law, own_ns / (int64_t)NS_PER_S) < returned_after(list, other);
 }
 
 /* The latest of those who have kept the list in the meantime, or NULL. */
@@ -33,11 +42,12 @@ static const char *find_keeper(const struct list_in_force *list)
     for (size_t i = 1; i < line->count && own_ns != 0; i++) {
         const char *other = line->parties[i];
         const bool has_registered = succession_has(&list->registration.interim, other);
-        if (!has_registered && (!line->term.has_returned || in_force_is_inherited(list))) {
+        if (!has_registered && returned_after(list, other) == NO_DAY) {
             continue;
         }
         const int64_t other_ns = stored_ns(list, other);
-        if (other_ns > own_ns || (is_of_earlier_term(list) && (has_registered || other_ns != 0))) {
+        if (other_ns > own_ns ||
+            (is_of_term_before(list, other) && (has_registered || other_ns != 0))) {
             return other;
         }
     }
@@ -53,11 +63,13 @@ err returning_owner_check(const struct list_in_force *list)
                         "and store it as yours with `concordat directory store`",
                         keeper, list->stored.owner, keeper);
     }
-    if (is_of_earlier_term(list)) {
-        complain(EXIT_DONE,
-                 "warning: this people list is from an earlier term of %s; ask %s for changed "
-                 "accounts, and store the list again",
-                 list->stored.owner, list->line.parties[1]);
+    for (size_t i = 1; i < list->line.count; i++) {
+        if (is_of_term_before(list, list->line.parties[i])) {
+            complain(EXIT_DONE,
+                     "warning: this people list is from an earlier term of %s; ask %s for changed "
+                     "accounts, and store the list again",
+                     list->stored.owner, list->line.parties[i]);
+        }
     }
     return err_ok();
 }

@@ -1,5 +1,6 @@
 /* An owner who returns to office still has the list of her earlier term, with accounts that her
- * successor may have replaced. Reasons of failures are in the session's `why`. */
+ * successor may have replaced. So has whoever inherits that list from her. Reasons of failures are
+ * in the session's `why`. */
 #ifndef APPS_COMMON_DIRECTORY_RETURNING_OWNER_H
 #define APPS_COMMON_DIRECTORY_RETURNING_OWNER_H
 

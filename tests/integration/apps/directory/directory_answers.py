@@ -14,7 +14,7 @@ from harness import check, equal
 from wall_clock import Clock
 
 SUCCESSOR, GUARDIAN, COURT, DAYS_AGO = "next.organiser", "aunt", "enedis", 30
-CHECKER = "auditor"
+CHECKER, THIRD = "auditor", "third.organiser"
 
 
 class Terms:
@@ -47,6 +47,11 @@ def deploy(bench: Any, template: str, settings: str) -> None:
     bench.run("contract", "deploy", f"{path}.rules")
 
 
+def appoint(office: Office, owner: str, checker: str) -> None:
+    office.bench.run("submit", "registry.directory", "appoint", "--as", COURT,
+                     f"--arg=owner={owner}", f"--arg=list_of={SOLAR}", f"--arg=checker={checker}")
+
+
 def unregistered_list(office: Office, terms: Terms) -> None:
     office.store()
     first_term = office.file.read_bytes()
@@ -60,6 +65,12 @@ def unregistered_list(office: Office, terms: Terms) -> None:
     office.run("directory", "edit", SOLAR, "home", "--set=city=Millau", code=1)
     check("changed the account of roof" in office.refusal(office.variant(first_term), code=1),
           "nor does storing that file again bring the replaced account back")
+    terms.hand_over(THIRD)
+    check(f"{SUCCESSOR} has kept" in office.export("--dry-run", code=1).stderr,
+          "whoever follows her does not inherit that file")
+    check("changed the account of roof" in office.refusal(office.variant(first_term), code=1),
+          "and cannot store it")
+    terms.hand_over(OWN)
 
     kept = office.stored.with_name(f"{SUCCESSOR}.csv")
     intact = shutil.copy2(kept, office.desk.path("intact.csv"))
@@ -102,6 +113,10 @@ def guardian(office: Office) -> None:
     office.run("directory", "confirm", SOLAR, "bakery", "--iban", new, by=GUARDIAN)
     equal(office.paid()["bakery"], new, "and her confirmation releases it")
 
+    appoint(office, OWN, CHECKER)
+    office.run("directory", "dispute", SOLAR, "bakery", by=CHECKER)
+    office.run("directory", "dispute", SOLAR, "bakery", "--withdraw", by=CHECKER)
+
 
 def registered_list(office: Office, terms: Terms) -> None:
     def dispute(*options: str) -> str:
@@ -124,16 +139,17 @@ def interim_checker(office: Office, terms: Terms) -> None:
     returning = office.owner
     terms.hand_over(OWN)
     office.store()
-    for owner, checker in (OWN, CHECKER), (returning, GUARDIAN):
-        office.bench.run("submit", "registry.directory", "appoint", "--as", COURT,
-                         f"--arg=owner={owner}", f"--arg=list_of={SOLAR}",
-                         f"--arg=checker={checker}")
+    appoint(office, returning, GUARDIAN)
     office.run("directory", "dispute", SOLAR, "roof", by=CHECKER)
     terms.hand_over(returning)
     office.store()
     office.run("directory", "confirm", SOLAR, "roof", "--iban", office.desk.ibans["roof"],
                by=GUARDIAN)
     check("roof" not in office.paid(), "the present checker does not end another one's dispute")
+    terms.hand_over(THIRD)
+    check("roof" not in office.paid(), "nor does a further handover")
+    office.store()
+    check("roof" not in office.paid(), "even once the new owner has her own list")
     office.run("directory", "dispute", SOLAR, "home", "--withdraw", by=CHECKER, code=1)
     office.run("directory", "dispute", SOLAR, "roof", "--withdraw", by=CHECKER)
     check("roof" in office.paid(), "the checker of the list in between withdraws it")
@@ -158,9 +174,10 @@ def main(bench: Any, _args: object) -> None:
     deploy(bench, "directory",
            f"parties: {{trustee: {COURT}}}\nuses: {{registry.mandates: registry.mandates}}")
     office = Office(bench)
-    office.enrol("roof", GUARDIAN, SUCCESSOR, CHECKER)
-    office.edit("bakery,H", f"{SUCCESSOR},Next,{play_bank.iban('FR', 9)},,,{play_bank.CREDITOR}"
-                "\r\nbakery,H")
+    office.enrol("roof", GUARDIAN, SUCCESSOR, THIRD, CHECKER)
+    for number, owner in enumerate((SUCCESSOR, THIRD), 9):
+        office.edit("bakery,H", f"{owner},Next,{play_bank.iban('FR', number)},,,"
+                    f"{play_bank.CREDITOR}\r\nbakery,H")
     terms = Terms(office, clock)
     unregistered_list(office, terms)
     guardian(office)
