@@ -293,7 +293,8 @@ err stored_list_replace(struct stored_list *list, struct bytes content, const st
     return install(list, temporary, FILE_SUFFIX);
 }
 
-/* The copy keeps the file's time, which tells who has stored a list last; see returning_owner.h. */
+/* The copy keeps the file's time, which tells who has stored a list last; see returning_owner.h.
+ * One of the same size is a second later, or rsync would take it for unchanged. */
 static err write_content(const struct stored_list *list, const struct buf *content, const char *to)
 {
     struct stat facts;
@@ -304,6 +305,7 @@ static err write_content(const struct stored_list *list, const struct buf *conte
         return unreadable(list->path, why(list));
     }
     TRY(keyfile_write_secret(to, buf_bytes(content), why(list)));
+    facts.st_mtim.tv_sec += (size_t)facts.st_size == buf_bytes(content).size;
     const struct timespec times[] = {{.tv_nsec = UTIME_OMIT}, facts.st_mtim};
     return utimensat(AT_FDCWD, to, times, 0) == 0
                ? err_ok()
