@@ -349,9 +349,9 @@ static err respond(struct directory_command *c)
         print_account(json_array_get(accounts, 0));
     }
     if (!failed(e) && c->given->command == &DIRECTORY_CONFIRM &&
-        json_array_size(json_object_get(json_array_get(accounts, 0), "disputes")) > 0) {
+        strcmp(text_of(json_array_get(accounts, 0), "state"), "disputed") == 0) {
         complain(EXIT_DONE, "note: the account stays disputed until whoever has disputed it "
-                            "confirms it: the payee or her guardian, or the checker");
+                            "confirms or withdraws: the payee or her guardian, or the checker");
     }
     registry_writer_done(&writer);
     json_decref(interim);

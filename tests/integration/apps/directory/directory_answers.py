@@ -121,6 +121,8 @@ def guardian(office: Office) -> None:
 
     appoint(office, OWN, CHECKER)
     office.run("directory", "dispute", SOLAR, "bakery", by=CHECKER)
+    said = office.run("directory", "confirm", SOLAR, "bakery", "--iban", new, by=GUARDIAN).stderr
+    check("stays disputed" in said, "she is told that it does not end the checker's dispute")
     office.run("directory", "dispute", SOLAR, "bakery", "--withdraw", by=CHECKER)
 
 
