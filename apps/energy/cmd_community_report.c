@@ -6,6 +6,7 @@
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
 #include "apps/common/letters/document_output.h"
+#include "apps/common/letters/issuing.h"
 #include "apps/energy/billing/stale_periods.h"
 #include "apps/energy/books/books_fetch.h"
 #include "apps/energy/books/books_json.h"
@@ -29,7 +30,7 @@ static const struct option OPTIONS[] = {
     {"people", "FILE", "people list (CSV or .xlsx); default: the organiser's stored list", false},
     {"lang", "LANGUAGE", "language of the files: en, fr, nl or de; default: LANG", false},
     DIRECTORY_OPTION,
-    LOCAL_OPTION,
+    ISSUING_LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };

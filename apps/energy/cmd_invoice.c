@@ -46,7 +46,7 @@ static const struct option OPTIONS[] = {
      false},
     PRESENTATION_OPTION,
     ISSUING_OPTIONS,
-    LOCAL_OPTION,
+    ISSUING_LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };

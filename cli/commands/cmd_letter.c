@@ -37,7 +37,7 @@ static const struct option OPTIONS[] = {
     {"original", NULL, "write the first issued version of each letter to --out", false},
     PRESENTATION_OPTION,
     ISSUING_OPTIONS,
-    LOCAL_OPTION,
+    ISSUING_LOCAL_OPTION,
     SESSION_OPTIONS,
     {NULL, NULL, NULL, false},
 };

@@ -39,8 +39,7 @@ static void take_ids(struct bank_tables *b, struct bank_tables_batch *batch,
 
 err bank_old_ids_restore(struct bank_tables *b, struct archive *archive)
 {
-    /* The floor is read from a leader, and --local must work without one. */
-    for (size_t i = 0; i < b->batch_count && !b->settings.local; i++) {
+    for (size_t i = 0; i < b->batch_count; i++) {
         struct bank_tables_batch *batch = &b->batches[i];
         bool is_old = false;
         TRY(batch->count == 0 ? err_ok() : is_before_floor(b, batch->due, &is_old));

@@ -7,12 +7,11 @@
 
 static const struct bank_tables_batch NEXT = {.made_s = BANK_NOT_ORDERED};
 
-/* A job can read no other folder, and --local must work without a leader. */
+/* A job can read no other folder. */
 static err open_related(struct dues *d)
 {
     struct bank_tables *b = &d->tables;
-    if (!d->request.archive->as_issuer || b->folder.in_job || b->folder.path[0] == '\0' ||
-        b->settings.local) {
+    if (!d->request.archive->as_issuer || b->folder.in_job || b->folder.path[0] == '\0') {
         return err_ok();
     }
     json_t *names = json_array();

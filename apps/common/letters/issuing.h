@@ -19,6 +19,10 @@
         {"unsigned", "FILE", "write the requests that seal new documents to this file", false},    \
         DIRECTORY_OPTION
 
+/* The contract, the signed list and the retention floor always come from a leader. */
+#define ISSUING_LOCAL_OPTION                                                                       \
+    {"local", NULL, "read rows from the node's possibly stale state; still needs a quorum", false}
+
 struct issuing_request {
     struct law *law;
     const char *role;               /* of the issuer, in the contract's header */

@@ -123,6 +123,15 @@ def other_contract(desk: Desk) -> None:
     equal((set(ordered(report)), list(left(report, "held"))), ({"bakery", "roof"}, ["home"]),
           "a hold applies in the signer's other contract, until a new account or a release")
     desk.bench.run("directory", "store", other.people, "--contract", other.contract, "--owner", OWN)
+    [heading, *rows] = read(other.people).decode().splitlines()
+    with open(other.path("addresses.csv"), "w", encoding="utf-8") as f:
+        print(f"{heading},street,postcode,city,country,vat,register", file=f)
+        for row in rows:
+            print(f"{row},1 rue Haute,12250,Roquefort,FR,FR15000000001,000000001", file=f)
+    desk.bench.run("invoice", "write", other.contract, "2026-07", "--member=home", "--local",
+                   "--people", f.name, "--pdf", other.path("home.pdf"), "--lang=en")
+    check("Please transfer" in text_of(read(other.path("home.pdf"))),
+          "her invoice minds that hold, also with --local")
 
 
 def holds(desk: Desk) -> None:
