@@ -27,6 +27,10 @@ static const char *state_of(struct arena *a, const struct tax_bill *b)
     for (const struct tax_correction *c = b->corrections; c != NULL; c = c->next) {
         state = arena_printf(a, "%s corrected=%d", state, c->day);
     }
+    if (b->debt.moved > 0) {
+        state = arena_printf(a, "%s moved=%lld on=%d", state, (long long)b->debt.moved,
+                             b->debt.moved_on);
+    }
     return b->debt.written_off == 0
                ? state
                : arena_printf(a, "%s written_off=%lld", state, (long long)b->debt.written_off);
@@ -214,6 +218,17 @@ static void put_objection(struct document *d, const struct tax_bill *b, int32_t 
     document_text(d, STYLE_NORMAL, text);
 }
 
+/* The new term never ends before the bill's own. */
+static void put_moved(struct document *d, const struct tax_bill *b, const struct dues_case *dues)
+{
+    const int32_t due = dues->count > 0 ? dues->payments[0].due : NO_DAY;
+    const int32_t last_day = due > b->debt.replace_by ? due : b->debt.replace_by;
+    document_text(d, STYLE_NOTICE,
+                  PHRASE_WITH(d, PHRASE_TAX_MOVED, locale_money(&d->locale, b->debt.moved),
+                              locale_day(&d->locale, b->debt.moved_on),
+                              locale_day(&d->locale, last_day)));
+}
+
 static err write_notice(struct letters *l, const struct tax_bill *b)
 {
     struct document *d = &l->document;
@@ -225,10 +240,7 @@ static err write_notice(struct letters *l, const struct tax_bill *b)
             PHRASE_WITH(d, PHRASE_TAX_RELIEF_COUNTED, locale_money(&d->locale, b->relieved)));
     }
     if (b->debt.moved > 0 && b->debt.replace_by >= letters_date(l) && left_to_pay(&dues) > 0) {
-        document_text(d, STYLE_NOTICE,
-                      PHRASE_WITH(d, PHRASE_TAX_MOVED, locale_money(&d->locale, b->debt.moved),
-                                  locale_day(&d->locale, b->debt.moved_on),
-                                  locale_day(&d->locale, b->debt.replace_by)));
+        put_moved(d, b, &dues);
     }
     put_calculation(d, b, &dues);
     put_corrections(d, b);

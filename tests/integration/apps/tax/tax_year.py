@@ -322,6 +322,18 @@ def strangers_payment(city):
     says(" ".join(city.pages("moved.pdf")), "par erreur un paiement de 30,00",
          "au plus tard le 3 septembre")
 
+    city.story.submit(OFFICE, TAX, "assess", id="TF-8", payer=LEA, kind="land", base="2200 EUR",
+                      base_day=f"{YEAR}-01-01", object="AB 8")
+    write = f"letter write tax-notice {TAX} bill:TF-8 --lang fr --pdf moved.pdf"
+    city.run(write)
+    city.story.submit(OFFICE, TAX, "bank_received", ref="S2", who="TF-8", amount="30 EUR",
+                      booked=f"{YEAR}-08-20")
+    city.run(f"bank import {TAX} --assign S2=TF-1001", code=1)
+    city.run(write)
+    says(" ".join(city.pages("moved.pdf")), "par erreur", "réglée au plus tard le 4 octobre")
+    equal(len(list(city.work.glob("directory/*/issued/notice-TF-8*.json"))), 2,
+          "that is a new version, although the amount is the same again")
+
 
 def interrupted_print(city, command):
     """Presses Ctrl-C at the first sign of progress, and returns what the terminal shows."""
