@@ -23,7 +23,7 @@ office_dep = declare_dependency(
       'bank/bank_schema.c', 'bank/bank_tables.c', 'bank/cmd_bank_export.c', 'bank/cmd_bank_import.c',
       'bank/bank_account.c', 'bank/bank_documents.c', 'bank/bank_options.c',
       'bank/bank_floor.c', 'bank/bank_late.c', 'bank/bank_old_ids.c',
-      'bank/bank_excess.c', 'bank/bank_origins.c',
+      'bank/bank_excess.c', 'bank/bank_failed_debits.c', 'bank/bank_origins.c',
       'bank/bank_rejections.c', 'bank/bank_repeated.c', 'bank/bank_report.c',
       'bank/bank_returns.c', 'bank/bank_unsettled.c', 'bank/cmd_bank_list_waiting.c',
       'bank/cmd_bank_withdraw.c', 'bank/bank_files.c', 'bank/bank_kept.c', 'bank/bank_status.c',

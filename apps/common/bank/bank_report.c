@@ -261,11 +261,11 @@ static json_t *report_left_out(struct report *u)
 
 static void tell_step(struct report *u, const struct match_step *s)
 {
-    const char *what = (s->with_next || s->surplus || s->removal) && s->of != NULL ? "undone"
-                       : s->of != NULL                                             ? "returned"
-                       : s->batch != NULL     ? s->booking.cents > 0 ? "collected" : "paid"
-                       : s->booking.cents > 0 ? "received"
-                                              : "charged";
+    const char *what = match_step_is_return(s) ? "returned"
+                       : s->of != NULL         ? "undone"
+                       : s->batch != NULL      ? s->booking.cents > 0 ? "collected" : "paid"
+                       : s->booking.cents > 0  ? "received"
+                                               : "charged";
     json_t *j = booking_json(u->books, &s->booking);
     json_object_set_new(j, "ref", json_string(match_ledger_ref(u->of.match, s->booking.ref)));
     json_object_set_new(j, "what", json_string(what));

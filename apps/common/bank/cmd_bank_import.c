@@ -3,10 +3,12 @@
 #include "apps/common/commands.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "apps/common/bank/bank_advances.h"
 #include "apps/common/bank/bank_due.h"
+#include "apps/common/bank/bank_failed_debits.h"
 #include "apps/common/bank/bank_files.h"
 #include "apps/common/bank/bank_mapping.h"
 #include "apps/common/bank/bank_options.h"
@@ -413,6 +415,10 @@ static err import(const struct given *g, struct importing *u, int *ret_code)
                                              .status = &u->status,
                                              .has_files = g->argument_count > 1};
         *ret_code = bank_report_print(&outcome) ? EXIT_DONE : EXIT_REFUSED;
+        if (!u->dry && !g->json) {
+            (void)fflush(stdout);
+            bank_failed_debits_advise(&u->status, step_events(u));
+        }
     } else if (g->json && mapping != NULL) {
         show_json_line(json_pack("{s:O}", "mapping", mapping));
     }

@@ -67,6 +67,12 @@ struct match_step {
     const struct movement *movement;
 };
 
+/* Whether the bank has taken a payment back, and the step is no correction. */
+static inline bool match_step_is_return(const struct match_step *s)
+{
+    return s->of != NULL && !s->with_next && !s->surplus && !s->removal;
+}
+
 enum { MATCH_LIKELY_MAX = 5 };
 
 struct match_left {

@@ -335,6 +335,27 @@ def strangers_payment(city):
           "that is a new version, although the amount is the same again")
 
 
+def failed_debits(city):
+    """The import says how to tell Omar, after a rejection and after a return."""
+    def order():
+        city.run(f"bank export {TAX} --due {debit_day('10-04')} --only collect --out failed")
+        path = str(max(city.work.glob("failed/*.xml"), key=os.path.getmtime))
+        return path, city.bank.read(path)[0]
+
+    def advised(file):
+        said = city.run(f"bank import {TAX} {file}")
+        city.run(re.search("debit has failed for .*: concordat (letter write .*)", said)[1])
+        says(city.pages("letter.pdf")[0], "Omar")
+
+    _, batch = order()
+    (city.work / "report.xml").write_text(play_bank.status_report(batch, "10", "AM04"))
+    advised("report.xml")
+    path, batch = order()
+    city.go(f"{batch.day:%m-%d}")
+    city.bank.give_back(city.bank.take(path)[-1], batch.day)
+    advised(city.bank.write(str(city.work / "return.xml"), batch.day, batch.day))
+
+
 def interrupted_print(city, command):
     """Presses Ctrl-C at the first sign of progress, and returns what the terminal shows."""
     screen, terminal = pty.openpty()
@@ -407,6 +428,7 @@ def main(bench, _args):
     instalments_after_an_order(city)
     strangers_payment(city)
     large_print(city)
+    failed_debits(city)
 
 
 if __name__ == "__main__":
