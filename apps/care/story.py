@@ -52,6 +52,9 @@ def set_up_office(story: Story) -> None:
     for template, name in (("mandates", MANDATES), ("documents", DOCUMENTS), ("care", CARE),
                            ("care-office", REGISTERS), ("care-recovery", RECOVERY)):
         story.save_contract(name, template)
+    # The lab's directory is older than the scheme, and so does not know its guardians yet.
+    story.run("proposal", "new", "upgrades", "directory", f"--uses=registry.mandates={MANDATES}",
+              "--effective=2024-01-01", "--repair")
     story.step("Import the budgets")
     story.run("care", "import", "caseload", CARE,
               shutil.copy(story.files / "budgets.csv", story.folder),

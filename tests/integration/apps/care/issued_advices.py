@@ -11,7 +11,7 @@ from typing import Any
 import harness
 from harness import check, equal
 
-from apps.care.story import CARE, ELS, LINDE, PAYER, RECOVERY, set_up
+from apps.care.story import CARE, ELS, LINDE, MOTHER, NOOR, PAYER, RECOVERY, set_up
 from apps.common.demo import Failure, Story
 
 
@@ -122,6 +122,8 @@ def main(bench: Any, _args: Any) -> None:
     story = Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
                   Path(bench.build).resolve(), ["--no-pages"])
     set_up(story)
+    equal(story.query("directory", "dispute", CARE, NOOR, party=MOTHER)["state"], "disputed",
+          "on the demo's lab, a parent answers for her child's account")
 
     def advices(*options: str) -> dict[str, bytes]:
         out = Path(tempfile.mkdtemp(dir=bench.folder))
