@@ -329,10 +329,11 @@ def two_faced(world, leads):
     for name in world.honest:
         wait_named(world, name, "two-heads", [f"of {liar} signed", "only that head is false"])
     check_evidence(world, True, NO_RECORD)
-    for name in world.honest:
-        wait_named(world, name, "peer-refused", [f"{name} refuses", "two different tree heads"])
-    wait_for(lambda: dishonest_leader.leader_at(bench, world.honest[0]) in world.honest,
-             "an honest leader")
+    if bench.level >= 2:  # earlier heads do not name their ledger, and so prove no guilt
+        for name in world.honest:
+            wait_named(world, name, "peer-refused", [f"{name} refuses", "two different tree heads"])
+        wait_for(lambda: dishonest_leader.leader_at(bench, world.honest[0]) in world.honest,
+                 "an honest leader")
     for name in world.names:
         wait_shut(world, name)
     later = govern(world, "of.meanwhile")

@@ -65,9 +65,10 @@ def from_export(bench):
     epoch.run()
     equal(bench.facts()["epoch_size"], size, f"all {size} records of the export are there")
     options = max(Path(epoch.data(bench.nodes[0]), "state").glob("OPTIONS-*"))
-    check("layout_3" in options.read_text()
-          and not any("makes the state again" in bench.log(name) for name in bench.nodes),
-          "the state that was computed from it has the newest layout, so no node migrates")
+    equal("layout_3" in options.read_text(), bench.level >= 2,
+          "the state that was computed from it has the layout of the ledger's level")
+    check(not any("makes the state again" in bench.log(name) for name in bench.nodes),
+          "so no node migrates")
 
 
 def from_nothing(bench):
