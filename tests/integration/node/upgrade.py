@@ -59,9 +59,10 @@ def replace_all(bench, old, new):
 
 
 def wait_refused(bench, name):
-    """The old build is told nothing; or it ends, once its own state is of the new level or layout:
-    that depends on what was flushed and made again until it was started."""
-    own = ("start the release that wrote it", "not opened: layout_", "a newer format")
+    """The old build is told nothing; or it ends, once its own state or signed head is of the new
+    level or layout: that depends on what was flushed and made again until it was started."""
+    own = ("start the release that wrote it", "not opened: layout_", "a newer format",
+           "signed is of another ledger")
 
     def reasons():
         _, facts = bench.status(bench.nodes[0])
