@@ -1,5 +1,9 @@
-/* concordat care export caseload: a funder's running cases from a day on, as a file that
- * `care import caseload` enters into another scheme. */
+/* concordat care export caseload: a funder's cases, as a file that `care import caseload` enters
+ * into another scheme, which pays from a day on.
+ *
+ * Every budget keeps its period and amount, and states its earlier days as paid. So the other
+ * scheme refuses those days, whatever list the funder imports there later. A budget that was left
+ * out or shortened would return with such a list, and pay them again. */
 #include "apps/care/commands.h"
 
 #include <stdio.h>
@@ -38,6 +42,8 @@ static const char *const HEADINGS[CASE_COLUMNS] = {
     [CASE_BUDGET_FIRST] = "Budget first day",
     [CASE_BUDGET_LAST] = "Budget last day",
     [CASE_AMOUNT] = "Budget amount (EUR)",
+    [CASE_SPENT] = "Already spent (EUR)",
+    [CASE_PAID_THROUGH] = "Paid through",
     [CASE_ANY_PERIOD] = "Any period",
     [CASE_SHORT] = "If short",
     [CASE_LATE] = "If late",
@@ -66,9 +72,11 @@ struct exporting {
     const char *path, *end_path;
     int32_t from;
     int32_t unpaid_from; /* no day from it on is paid or held */
-    json_t *clients;     /* of the written budgets: whether she has a written agreement */
+    json_t *clients;     /* the set of the written budgets' holders */
+    json_t *served;      /* those of the running ones: whether she has a written agreement */
     json_t *left_out;    /* texts */
     size_t budgets, agreements, representatives;
+    size_t running; /* budgets with days from `from` on */
     int64_t left_cents;
     bool has_granted; /* the ledger names this party as the funder of a written budget */
 };
@@ -102,10 +110,9 @@ static const char *yes_or_no(const json_t *row, const char *field)
     return json_is_true(json_object_get(row, field)) ? "yes" : "no";
 }
 
-static const char *first_day(struct exporting *x, const json_t *row, const char *field)
+static const char *euros(struct exporting *x, int64_t cents)
 {
-    const int32_t day = recorded_day(row, field);
-    return case_day_text(&x->arena, day < x->from ? x->from : day);
+    return without_unit(x, case_cents_text(&x->arena, cents, "EUR"));
 }
 
 static const char *kinds_of_care(struct exporting *x, const json_t *kinds)
@@ -147,24 +154,25 @@ static void put_ending(struct exporting *x, const json_t *b)
 static void put_budget(struct exporting *x, const json_t *b)
 {
     const char *holder = recorded_text(b, "holder");
+    const int64_t granted = -json_integer_value(json_object_get(b, "granted"));
     const int64_t left = json_integer_value(json_object_get(b, "avail"));
-    if (!is_own_budget(x, b) || recorded_day(b, "before") <= x->from ||
-        json_integer_value(json_object_get(b, "granted")) == 0) {
+    if (!is_own_budget(x, b) || granted == 0) {
         return;
     }
-    put_ending(x, b); /* also if nothing is left, since a correction can refill it */
-    if (left == 0) {
-        leave_out(x, "budget", recorded_text(b, "id"), "nothing is left of it");
-        return;
-    }
+    const int32_t before = recorded_day(b, "before");
+    const bool is_running = before > x->from;
+    const int32_t paid_through = (is_running ? x->from : before) - 1;
     const char *const cells[CASE_COLUMNS] = {
         [CASE_CLIENT] = in_full(x, b, "holder"),
         [CASE_DIED] = recorded_text(json_object_get(x->recorded.deaths, holder), "day"),
         [CASE_BUDGET] = in_full(x, b, "id"),
         [CASE_LAW] = recorded_text(b, "law"),
-        [CASE_BUDGET_FIRST] = first_day(x, b, "from"),
-        [CASE_BUDGET_LAST] = case_day_text(&x->arena, recorded_day(b, "before") - 1),
-        [CASE_AMOUNT] = without_unit(x, case_cents_text(&x->arena, left, "EUR")),
+        [CASE_BUDGET_FIRST] = recorded_text(b, "from"),
+        [CASE_BUDGET_LAST] = case_day_text(&x->arena, before - 1),
+        [CASE_AMOUNT] = euros(x, granted),
+        [CASE_SPENT] = euros(x, granted - left), /* with what is held for review */
+        [CASE_PAID_THROUGH] =
+            paid_through < recorded_day(b, "from") ? NULL : case_day_text(&x->arena, paid_through),
         [CASE_ANY_PERIOD] = yes_or_no(b, "any_period"),
         [CASE_SHORT] = recorded_text(b, "short"),
         [CASE_LATE] = recorded_text(b, "late"),
@@ -172,10 +180,15 @@ static void put_budget(struct exporting *x, const json_t *b)
         [CASE_REVIEW_ABOVE] = without_unit(x, recorded_text(b, "review_above")),
     };
     put_row(x, cells);
-    json_object_set_new(x->clients, holder, json_false());
+    json_object_set_new(x->clients, holder, json_true());
     x->has_granted |= json_object_get(b, "awarded") != NULL;
     x->budgets++;
     x->left_cents += left;
+    if (is_running) {
+        put_ending(x, b); /* also if nothing is left, since a correction can refill it */
+        json_object_set_new(x->served, holder, json_false());
+        x->running++;
+    }
 }
 
 /* `newest` has the holder, and `last` is the wording's last day. */
@@ -195,7 +208,7 @@ static void put_wording(struct exporting *x, const json_t *newest, const json_t 
             json_integer_value(minutes) == 0
                 ? NULL
                 : arena_printf(&x->arena, "%lld", (long long)json_integer_value(minutes)),
-        [CASE_AGREEMENT_FIRST] = first_day(x, w, "since"),
+        [CASE_AGREEMENT_FIRST] = recorded_text(w, "since"),
         [CASE_AGREEMENT_LAST] = last == CIVIL_DAY_MAX ? NULL : case_day_text(&x->arena, last),
         [CASE_TOP_UP] = yes_or_no(w, "top_up"),
     };
@@ -207,7 +220,7 @@ static void put_agreement(struct exporting *x, const json_t *wordings)
     const size_t count = json_array_size(wordings);
     const json_t *newest = json_array_get(wordings, count - 1);
     bool is_written = false;
-    if (json_object_get(x->clients, recorded_text(newest, "holder")) == NULL) {
+    if (json_object_get(x->served, recorded_text(newest, "holder")) == NULL) {
         return;
     }
     for (size_t i = 0; i < count; i++) {
@@ -221,7 +234,7 @@ static void put_agreement(struct exporting *x, const json_t *wordings)
         }
     }
     if (is_written) {
-        json_object_set_new(x->clients, recorded_text(newest, "holder"), json_true());
+        json_object_set_new(x->served, recorded_text(newest, "holder"), json_true());
         x->agreements++;
     }
 }
@@ -266,7 +279,7 @@ static void put_cases(struct exporting *x)
     {
         put_agreement(x, json_object_get(one, "wordings"));
     }
-    json_object_foreach(x->clients, name, one)
+    json_object_foreach(x->served, name, one)
     {
         const json_t *mandates = json_object_get(x->recorded.mandates, name);
         for (size_t i = 0; i < json_array_size(mandates); i++) {
@@ -331,19 +344,20 @@ static void warn_of_running_budgets(struct exporting *x, const char *funder)
     complain(EXIT_DONE,
              "warning: the budgets still run here, so both schemes would pay for the same days. "
              "Before you import %s, end them with `concordat request import %s %s --event amend "
-             "--as %s`. Then repeat this export to another file: it must find no budget",
+             "--as %s`. Then repeat this export to another file: it must say that no budget runs",
              x->path, x->scheme.names[SCHEME_CARE], x->end_path, funder);
 }
 
-static void report(const struct exporting *x, const char *left)
+static void report(const struct exporting *x, const char *funder, const char *left)
 {
+    const char *from = given_value(x->session.given, "from");
     if (x->session.given->json) {
-        show_json_line(
-            json_pack("{so so sI sI sI sI ss sO}", "file", show_text(bytes_text(x->path)),
-                      "end_file", show_text(bytes_text(x->end_path)), "clients",
-                      (json_int_t)json_object_size(x->clients), "budgets", (json_int_t)x->budgets,
-                      "agreements", (json_int_t)x->agreements, "representatives",
-                      (json_int_t)x->representatives, "left", left, "left_out", x->left_out));
+        show_json_line(json_pack(
+            "{so so* sI sI sI sI sI ss sO}", "file", show_text(bytes_text(x->path)), "end_file",
+            x->running > 0 ? show_text(bytes_text(x->end_path)) : NULL, "clients",
+            (json_int_t)json_object_size(x->clients), "budgets", (json_int_t)x->budgets, "running",
+            (json_int_t)x->running, "agreements", (json_int_t)x->agreements, "representatives",
+            (json_int_t)x->representatives, "left", left, "left_out", x->left_out));
         return;
     }
     printf("Wrote %s: %zu clients, %zu budgets with %s left, %zu agreements, %zu representatives\n",
@@ -352,8 +366,15 @@ static void report(const struct exporting *x, const char *left)
     for (size_t i = 0; i < json_array_size(x->left_out); i++) {
         printf("Left out: %s\n", json_string_value(json_array_get(x->left_out, i)));
     }
-    puts("Lower the amounts by what earlier days will still cost here, and add the representatives "
-         "that\nanother issuer has attested.");
+    if (x->running == 0) {
+        printf("No budget of %s runs on or after %s, so none has to be ended.\n"
+               "This covers the budgets that this profile may read.\n",
+               funder, from);
+        return;
+    }
+    printf("Raise 'Already spent' by what earlier days will still cost here, and add the "
+           "representatives\nthat another issuer has attested. Import the file on %s or later.\n",
+           from);
 }
 
 static err export_cases(struct exporting *x, const struct given *g)
@@ -378,21 +399,26 @@ static err export_cases(struct exporting *x, const struct given *g)
     put_cases(x);
     if (x->budgets == 0) {
         return err_fail(&s->why, ERR_NOT_FOUND,
-                        "this profile reads no budget of %s with money left for days from %s",
-                        funder, given_value(g, "from"));
+                        "%s has no budget here, or this profile may not read its budgets; check "
+                        "--as and --profile",
+                        funder);
     }
     const char *reader = profile_only_party(&s->profile);
-    if (!x->has_granted || (reader != NULL && strcmp(reader, funder) != 0)) {
+    if (x->running > 0 && (!x->has_granted || (reader != NULL && strcmp(reader, funder) != 0))) {
         leave_out(x, "representatives that are hidden from", reader != NULL ? reader : funder,
                   "an officer does not read them; export with the funder's own profile");
     }
     if (x->csv.overflow || x->endings.overflow) {
         return err_fail(&s->why, ERR_LIMIT, "%s would exceed 1 GiB", x->path);
     }
-    TRY(keyfile_write_secret(x->end_path, buf_bytes(&x->endings), &s->why));
+    if (x->running > 0) {
+        TRY(keyfile_write_secret(x->end_path, buf_bytes(&x->endings), &s->why));
+    }
     TRY(keyfile_write_secret(x->path, buf_bytes(&x->csv), &s->why));
-    report(x, case_cents_text(&x->arena, x->left_cents, "EUR"));
-    warn_of_running_budgets(x, funder);
+    report(x, funder, case_cents_text(&x->arena, x->left_cents, "EUR"));
+    if (x->running > 0) {
+        warn_of_running_budgets(x, funder);
+    }
     return err_ok();
 }
 
@@ -410,9 +436,11 @@ static int run(const struct given *g)
     buf_init(&x.csv, EXPORT_BYTES_MAX);
     buf_init(&x.endings, EXPORT_BYTES_MAX);
     x.clients = json_object();
+    x.served = json_object();
     x.left_out = json_array();
     const err e = export_cases(&x, g);
     json_decref(x.clients);
+    json_decref(x.served);
     json_decref(x.left_out);
     buf_done(&x.csv);
     buf_done(&x.endings);
@@ -427,12 +455,13 @@ const struct command CARE_EXPORT_CASELOAD = {
     "CONTRACT FILE",
     2,
     2,
-    "Write a funder's running cases for another scheme\n\n"
-    "FILE is CSV for `care import caseload`, with the budgets, agreements and representatives\n"
-    "that run on the day of --from or later. A budget begins on that day at the earliest, and\n"
-    "its amount is what is left of it now. Parties keep their names; the file has no names of\n"
-    "people, addresses or accounts.\n\n"
-    "Nothing changes in the ledger, so the budgets still pay here. A second file,\n"
+    "Write a funder's cases for another scheme\n\n"
+    "FILE is CSV for `care import caseload`, with all budgets, and the agreements and\n"
+    "representatives that run on the day of --from or later. Each budget states what it has\n"
+    "spent, and its days before --from as paid, so the other scheme refuses them. Import FILE on\n"
+    "that day or later. Parties keep their names; the file has no names of people, addresses\n"
+    "or accounts.\n\n"
+    "Nothing changes in the ledger, so budgets that run still pay here. A second file,\n"
     "NAME-end.csv, ends them: send it with `request import --event amend` before you\n"
     "import FILE.",
     OPTIONS,

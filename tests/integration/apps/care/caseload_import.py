@@ -359,11 +359,54 @@ def names_in_hours(north, south):
     check("of this name" in refusal, "a mistyped name of her own funder is still refused")
 
 
+def enter_hours(north, scheme, days, *options):
+    """An hour of care for client 1008 on each day, entered by that scheme's first officer."""
+    path = os.path.join(north.bench.folder, "moved-hours.csv")
+    with open(path, "w", encoding="utf-8") as f:
+        f.write("Cliëntnummer;Datum;Uren\n" + "".join(f"1008;{one};1\n" for one in days))
+    return north.bench.run("care", "import", "hours", scheme.care, path, "--received", month(0),
+                           *options, profile=scheme.profile(scheme.officers(north.party)[0]))
+
+
+def usual_file(north):
+    """Imports and returns it, with budgets that are exhausted, have ended, and begin later."""
+    exhausted = row_with(north.rows, "Cliëntnummer", "1007")
+    exhausted["Al besteed (€)"] = exhausted["Budgetbedrag (€)"]
+    added = [*DEMO["client_rows"](DEMO["month"](TODAY, -12), 30000, "Wlz"),
+             {"Cliëntnummer": "1011", "Budgetnummer": "B2", "Wet": "Wlz", "Budgetbedrag (€)": "90",
+              "Ingangsdatum budget": month(6), "Einddatum budget": DEMO["last_day"](TODAY, 17)}]
+    north.run(*REASON, rows=[exhausted, *added])
+    return north.rows + added
+
+
+def usual_file_after_move(north, other, rows, first):
+    def budgets():
+        return [north.table(other.care, table) for table in ("budget", "opening")]
+
+    before, path = budgets(), os.path.join(north.bench.folder, "usual.csv")
+    without_spending = [row | {"Al besteed (€)": "", "Betaald tot en met": ""} for row in rows]
+    for version in rows, without_spending:
+        DEMO["write"](path, version)
+        done = north.bench.json("care", "import", "caseload", other.care, path, *REASON,
+                                profile=north.profile)
+        equal(budgets(), before, "the usual file reopens no day, and brings back no budget")
+    equal([one for one in done["changes"] if one["what"] == "budget"], [],
+          "without its spending, no budget differs")
+    eve = datetime.date.fromisoformat(first) - datetime.timedelta(1)
+    said = enter_hours(north, other, [month(-2), eve, first], "--dry-run")
+    check("total: 1:00 h" in said.stdout and "LEFT OUT" in said.stderr,
+          "the new scheme pays the day of the move, and no earlier one")
+    equal(before[1][(f"{north.party}.b31001",)]["paid_through"],
+          str(DEMO["month"](TODAY, -6) - datetime.timedelta(1)), "nor one of an ended budget")
+
+
 def export(north):
-    """Into a second scheme of the same funder, and out of it again."""
-    bench, first = north.bench, month(1)
+    """Into a second scheme of the same funder in the middle of a month, and out of it again."""
+    bench, first = north.bench, DEMO["month"](TODAY, -1).replace(day=16).isoformat()
+    rows = usual_file(north)
+    enter_hours(north, north.scheme, [month(-2)])
     other = care_scheme.Scheme(bench, "city", funders=())
-    other.settings["funders"][north.party] = {"officers": {}}
+    other.settings["funders"][north.party] = {"officers": {"city.o1": care_scheme.OFFICERS_UNTIL}}
     other.settings["rates"] = north.scheme.settings["rates"]
     other.apply()
     other.apply(profile=north.profile)
@@ -386,26 +429,29 @@ def export(north):
     check("the funder's own profile" in bench.run(
         "care", "export", "caseload", north.scheme.care, path + ".officer.csv", "--from", first,
         "--as", north.party, profile=officer).stdout, "an officer is told what her file may lack")
-    place = f"{other.care}/avail[{north.party}.b1001]"
-    equal(bench.json("account", "show", place, profile=north.profile)["amount"],
-          north.balance("avail", "b1001"), "a budget has what was left")
     terms = "holder", "caregiver", "kind", "rate", "functions", "minutes", "top_up", "until"
     old = north.table(north.scheme.agreements, "agreement")
     for key, new in north.table(other.agreements, "agreement").items():
         equal([new.get(one) for one in terms], [old[key].get(one) for one in terms],
               f"{key[0]} has its terms")
+    usual_file_after_move(north, other, rows, first)
+    for number in "b1001", "b1007", "b1008":
+        place = f"{other.care}/avail[{north.party}.{number}]"
+        equal(bench.json("account", "show", place, profile=north.profile)["amount"],
+              north.balance("avail", number), f"{number} has what was left")
     check("exists" in write(other.care, "export.csv", code=2)[1].stderr, "no file is replaced")
     check(f"{written['end_file']} --event amend" in said.stderr, "the export says how to end them")
 
-    bench.run("submit", other.care, "amend", f"--arg=id={north.party}.b1001", "--arg=amount=90 EUR",
-              f"--arg=since={month(3)}", "--as", north.party, profile=north.profile)
     ending = json.loads(write(other.care, "again.csv", month(2))[1].stdout)["end_file"]
     bench.run("request", "import", other.care, ending, "--event", "amend", "--as", north.party,
               profile=north.profile)
-    check("no budget" in write(other.care, "check.csv", month(2), 2)[1].stderr,
+    said = bench.run("care", "export", "caseload", other.care, path + ".check.csv", "--from",
+                     month(2), profile=north.profile)
+    check(f"No budget of {north.party} runs on or after {month(2)}" in said.stdout
+          and "warning" not in said.stderr,
           "that file ends all budgets, also one that begins later")
     earlier = json.loads(write(other.care, "earlier.csv")[1].stdout)
-    equal(earlier["budgets"], written["budgets"] - 1, "the others still pay for earlier days")
+    equal(earlier["running"], written["running"] - 1, "the others still pay for earlier days")
 
 
 def merger(north, south):
