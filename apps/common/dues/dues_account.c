@@ -127,12 +127,14 @@ static void date_debt(const struct dues *d, const struct bank_charge *newest, in
         if (c->cents > 0) {
             *--part = (struct dues_part){c->cents < cents ? c->cents : cents, c->due,
                                          c->due < d->request.today};
+            debt->billed = c->issued != NO_DAY && c->issued < c->due ? c->issued : c->due;
             cents -= part->cents;
             debt->count++;
         }
     }
     if (cents > 0) { /* where every charge has a term, this is older than them all */
         *--part = (struct dues_part){cents, NO_DAY, bank_tables_has(&d->tables, "charged")};
+        debt->billed = NO_DAY;
         debt->count++;
     }
     debt->parts = part;

@@ -79,6 +79,12 @@ static void set_debit(struct payment *p, const struct dues_debt *debt,
     }
 }
 
+/* An account's debit also takes what is billed and not due yet. */
+static int32_t collectable_since(const struct dues_debt *debt, const struct dues_part *part)
+{
+    return debt->in_one_debit && part == debt->parts ? debt->billed : part->due;
+}
+
 void dues_plan(struct dues_case *c, const struct dues_debt *debt, const struct dues_means *means,
                int32_t today, struct arena *a)
 {
@@ -99,7 +105,7 @@ void dues_plan(struct dues_case *c, const struct dues_debt *debt, const struct d
                             .reason = means->reason,
                             .overdue = part->overdue};
         if (p.reason == PAYMENT_USUAL && means->failed_day != NO_DAY &&
-            first->due <= means->failed_day) {
+            collectable_since(debt, first) <= means->failed_day) {
             p.reason = PAYMENT_RETURNED;
         }
         p.return_code = means->return_code;

@@ -15,6 +15,7 @@ struct dues_debt {
     const struct dues_part *parts; /* by due date */
     size_t count;
     bool in_one_debit;      /* the contract collects it all at once, due or not */
+    int32_t billed;         /* with in_one_debit: since when its oldest part can be collected */
     int64_t smallest_debit; /* less waits */
     int32_t pay_by;         /* of a reminder of what is overdue, or NO_DAY */
 };

@@ -374,6 +374,20 @@ def closed_account(c: Office) -> None:
     check(not is_mailed_as_outdated(c, record), "unlike that of an invoice with a debit")
 
 
+def early_debit(c: Office) -> None:
+    """It is dated before the invoice is due, and is rejected."""
+    who, day = c.party(5), datetime.date.today() + datetime.timedelta(4)
+    for month in "2023-02", "2023-03":
+        c.submit("charge", who=who, period=f"{month}-01", text="Fee", amount="10 EUR")
+        c.close(month, "--member", who)
+        if month == "2023-02":
+            c.submit("bank_order", batch="early", way="collect", due=day, whom=json.dumps([who]))
+            c.submit("bank_withdraw", batch="early", who=who, return_code="AM04")
+        [payment] = c.lines("dues", "show", c.contract, who)[0]["cases"][0]["payments"]
+        equal((payment.get("reason"), payment.get("return_code")), ("returned", "AM04"),
+              f"her dues give the reason after the invoice of {month}")
+
+
 def waiting_account(c: Office) -> None:
     c.edit(ACCOUNT, OTHER_ACCOUNT)
     c.run("directory", "store", c.list, "--contract", c.contract)
@@ -490,6 +504,7 @@ def main(bench: Any, _args: Any) -> None:
     written_off(c)
     letterheads(c)
     closed_account(c)
+    early_debit(c)
     waiting_account(c)
     another_ledger(c)
 

@@ -82,6 +82,17 @@ static void only_the_debt_that_came_back_is_called_returned(void **state)
     expect((struct dues_debt){DEBT(parts)}, again, "500 debit! returned;600 debit +30;");
 }
 
+static void a_debit_before_the_due_date_is_called_returned_too(void **state)
+{
+    const struct dues_part parts[] = {{500, TODAY + 2, false}, {600, TODAY + 30, false}};
+    struct dues_debt account = {DEBT(parts), .in_one_debit = true, .billed = TODAY - 12};
+    struct dues_means again = DEBIT;
+    again.failed_day = TODAY - 9;
+    expect(account, again, "1100 debit +30 returned;");
+    account.billed = TODAY - 8; /* the debt that came back is gone, as by a credit note */
+    expect(account, again, "1100 debit +30;");
+}
+
 static void no_day_is_promised_while_an_account_waits(void **state)
 {
     const struct dues_part parts[] = {{500, TODAY + 2, false}, {600, TODAY + 30, false}};
@@ -99,6 +110,7 @@ int main(void)
         cmocka_unit_test(overdue_transfers_are_one_with_the_reminders_deadline),
         cmocka_unit_test(a_small_debit_waits_for_the_next),
         cmocka_unit_test(only_the_debt_that_came_back_is_called_returned),
+        cmocka_unit_test(a_debit_before_the_due_date_is_called_returned_too),
         cmocka_unit_test(no_day_is_promised_while_an_account_waits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
