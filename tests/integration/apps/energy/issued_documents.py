@@ -344,6 +344,7 @@ def closed_account(c: Office) -> None:
     text = text_of((c.home / "returned.pdf").read_bytes())
     check(0 < text.find("the account is closed") < text.find("Please transfer")
           < text.find("Balance on"), "its reason and her payment come before the entries")
+    check("your new IBAN" in text, "it asks for her new account")
     c.submit("charge", who=c.member, period="2023-01-01", text="Fee", amount="10 EUR")
     c.close("2023-01")
     text = text_of(only_pdf(c.write("2023-01", "--lang=en")))
