@@ -227,9 +227,9 @@ static err report_unlisted(struct closing *c)
     }
     if (names.count > 0) {
         complain(EXIT_DONE,
-                 "%s would get an invoice without a name, after being erased or removed from the "
-                 "list; first store the list with that row again, using `concordat directory store "
-                 "--readmit`",
+                 "%s: erased or removed from the list, and an invoice without a name is not valid; "
+                 "store the list with that row again, using `concordat directory store --readmit`, "
+                 "before you run `concordat invoice write`",
                  name_list_text(&names, &s->month.arena));
     }
     json_decref(found);

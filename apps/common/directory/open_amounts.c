@@ -157,8 +157,9 @@ err open_amounts_warn_if_admitted(const struct law *law, const char *party, stru
     } else if (last != NO_DAY) {
         ret->correctable_until[civil_day_print(last, ret->correctable_until)] = '\0';
         complain(EXIT_DONE,
-                 "warning: the bills of %s can be corrected until %s, and a correction needs her "
-                 "name; she would then have to be stored again",
+                 "warning: if the last month of %s is not billed yet, her final invoice needs her "
+                 "name. So does a correction, and her bills can be corrected until %s. For either, "
+                 "she would have to be stored again",
                  party, ret->correctable_until);
     }
     return err_ok();

@@ -276,7 +276,8 @@ def erased_buyer(c):
           "a statement from the stored list names her sellers")
     c.submit("leave", who=SCHOOL, last_day="2022-12-02")
     said = c.run("directory", "forget", SCHOOL, *listed, "--force").stderr
-    check("can be corrected until 2122-12-31" in said, "erasing her warns of corrections: " + said)
+    check("not billed yet" in said and "can be corrected until 2122-12-31" in said,
+          "erasing her warns of her final invoice and of corrections: " + said)
     c.submit("correct_price", meter=c.meters[P], since=NOVEMBER, price="0.2 EUR/kWh", reason="Typo")
     c.run("community", "settle", c.contract)
     equal(c.close("2022-11", "--dry-run")["erased"], [SCHOOL], "a correction's preview lists her")
@@ -294,7 +295,8 @@ def erased_buyer(c):
     shorter.write_text("".join(row for row in rows if not row.startswith("3;")), "utf-8")
     check("1 removed" in c.run("directory", "store", shorter, *listed).stdout, "her row goes")
     said = c.run("community", "close", c.contract, "2023-01", "--member", SCHOOL, "--strict").stderr
-    check("without a name" in said, "a missing row gets the warning: " + said)
+    check("without a name" in said and "before you run `concordat invoice write`" in said,
+          "a missing row gets the warning, with a remedy that is still possible: " + said)
     check(c.lines("row", "list", c.contract, "document") != before,
           "but --strict bills her, as in release 0.4")
 
