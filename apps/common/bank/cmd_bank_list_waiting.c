@@ -9,6 +9,7 @@
 #include "apps/common/bank/bank_options.h"
 #include "apps/common/bank/bank_report.h"
 #include "apps/common/bank/bank_unsettled.h"
+#include "apps/formats/bank/returns.h"
 #include "base/clock.h"
 #include "cli/common/show.h"
 #include "rules/host/lookup.h"
@@ -49,7 +50,7 @@ static const char *next_step(const json_t *rejection)
 static void print_rejection(const json_t *one)
 {
     const char *code = field(one, "return_code");
-    const char *meaning = sepa_final_return(code);
+    const char *meaning = return_code_meaning(code);
     printf("%s %16s  REJECTED    %s, %s, reason %s%s%s\n    %s\n", field(one, "due"),
            field(one, "open"), field(one, "order"), field(one, "who"),
            code[0] == '\0' ? "unknown" : code, meaning == NULL ? "" : ": ",

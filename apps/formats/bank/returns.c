@@ -53,3 +53,11 @@ const char *return_code_prefer(const char *first, const char *second)
     }
     return sepa_final_return(first) == NULL && sepa_final_return(second) != NULL ? second : first;
 }
+
+const char *return_code_meaning(const char *code)
+{
+    if (strcmp(code, "AM04") == 0) {
+        return "there is not enough money in the account";
+    }
+    return strcmp(code, "MS03") == 0 ? "the bank does not say why" : sepa_final_return(code);
+}

@@ -26,6 +26,9 @@ const char *return_code_of(const struct camt_payment *payment);
  * stop further orders. */
 const char *return_code_prefer(const char *first, const char *second);
 
+/* What a code means, in English; NULL if that is not known. */
+const char *return_code_meaning(const char *code);
+
 /* The order and the payment must have opposite signs. */
 bool return_is_proven(const struct camt_payment *payment, int64_t order_cents);
 

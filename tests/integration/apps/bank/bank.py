@@ -206,6 +206,8 @@ def paid_meanwhile(desk: Desk, payments: Payments) -> None:
 
     desk.bank.give_back(payments[desk.ibans["bakery"]], desk.next_day())
     desk.book(desk.statement())
+    check("reason AM04: there is not enough money" in desk.run("list-waiting").stdout,
+          "a reason that sets no hold is explained too")
     desk.next_day()
     [batch] = desk.export()["batches"]
     equal(reasons(), [("returned", "AM04")], "her dues give the latest reason")
