@@ -106,7 +106,7 @@ function Review(props: Props) {
       {isDone && (
         <div class="buttons">
           <a class="button primary" href={bankHref(of, file.way)}>
-            {t("bank.order_again")}
+            {t(who ? "bank.see_due" : "bank.order_again")}
           </a>
         </div>
       )}
