@@ -199,7 +199,8 @@ static void print_consequences(struct confirm_command *c)
                e->claim->caregiver, e->claim->id);
     }
     if (x->overpaid.count > 0 && program_has_field(law_today(c->book.law), "lowered", "excess")) {
-        puts("First ask the payer whether the bank has that transfer. If not, `concordat bank "
+        puts("If that transfer is ordered and the bank does not have it yet, the payer's "
+             "`concordat bank "
              "withdraw` and a new export leave out the excess, and nothing is to be asked back.");
     }
     if (x->overpaid.count > 0) {
