@@ -467,6 +467,17 @@ static bool is_misbooking(const struct match_step *step)
            cents < 0;
 }
 
+/* While a replacement is open it holds her credit, so all of the payment would become a debt, and a
+ * contract that sets nothing off would pay the credit again. NULL: no debt is to arise. */
+static const char *former_batch(const struct match_step *s)
+{
+    const struct match_order *o = s->withdrawn != NULL ? s->withdrawn : s->repeats;
+    if (o == NULL || s->booking.cents > 0 || s->replacement != NULL) {
+        return NULL;
+    }
+    return o->part != NULL ? o->part : o->batch;
+}
+
 struct bank_tables_event bank_account_event(struct bank_account *a, const struct match *m,
                                             const struct match_step *step)
 {
@@ -495,8 +506,9 @@ struct bank_tables_event bank_account_event(struct bank_account *a, const struct
                            "amount", amount, "booked", day);
     } else {
         e.action = k->cents > 0 ? "bank_received" : "bank_paid";
-        e.args = json_pack("{s:s,s:s,s:s,s:s,s:s*}", "ref", ref, "who", who, "amount", amount,
-                           "booked", day, "batch", step->part);
+        e.args = json_pack("{s:s,s:s,s:s,s:s,s:s*,s:s*}", "ref", ref, "who", who, "amount", amount,
+                           "booked", day, "batch", step->part, "former_batch",
+                           bank_schema_books_former_orders(program) ? former_batch(step) : NULL);
     }
     return e;
 }

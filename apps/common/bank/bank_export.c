@@ -396,6 +396,7 @@ static err write_one_batch(struct bank_export *x)
     struct bank_tables *b = x->tables;
     TRY(make_output_folder(b, x->options->folder));
     TRY(bank_invoices_read(b, false, &x->invoices));
+    bank_export_find_paid_unbooked(x);
     TRY(bank_export_files(x));
     return finish(x);
 }
@@ -433,6 +434,7 @@ static err export_all(struct bank_export *x)
         return write_one_batch(x);
     }
     TRY(open_related(x));
+    bank_export_find_paid_unbooked(x);
     if (may_miss_somebody(x)) {
         session_note_sifted("accounts are examined only if the list of people or a visible row "
                             "names them; make sure that the list is complete");
@@ -468,11 +470,13 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
                             .report = ret,
                             .fresh = json_object(),
                             .lost = json_array(),
-                            .set_offs = json_object()};
+                            .set_offs = json_object(),
+                            .paid_unbooked = json_object()};
     err e = export_all(&x);
     json_decref(x.fresh);
     json_decref(x.lost);
     json_decref(x.set_offs);
+    json_decref(x.paid_unbooked);
     json_decref(x.former_parties);
     bank_related_free(x.related);
     bank_recoveries_free(x.recoveries);

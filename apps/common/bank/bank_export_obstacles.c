@@ -1,5 +1,6 @@
 /* Decides who gets no order although an amount is due. */
 #include "apps/common/bank/bank_export_run.h"
+#include "apps/common/bank/bank_kept.h"
 #include "input/figures.h"
 
 static struct bank_obstacle on_hold(struct bank_tables *b, const struct match_order *hold,
@@ -70,6 +71,46 @@ static err check_history(struct bank_export *x, const struct bank_tables_batch *
     return err_ok();
 }
 
+static void add_executed(struct bank_tables *b, const struct folder *folder, json_t *ids)
+{
+    if (folder->path[0] != '\0' && failed(bank_kept_find_executed(b, folder, ids))) {
+        complain(EXIT_DONE,
+                 "warning: could not check whether the bank has executed withdrawn transfers: %s",
+                 b->session.why.text);
+    }
+}
+
+static const char *paid_unbooked(const struct bank_export *x, const struct match_order *o)
+{
+    return json_string_value(json_object_get(x->paid_unbooked, o->holder));
+}
+
+void bank_export_find_paid_unbooked(struct bank_export *x)
+{
+    struct bank_tables *b = x->tables;
+    const struct match_order *const end = b->orders + b->order_count;
+    json_t *ids = json_object();
+    add_executed(b, &b->folder, ids);
+    for (const struct bank_related *r = x->related; r != NULL; r = r->next) {
+        add_executed(b, &r->tables.folder, ids); /* it may have come first in the import */
+    }
+    for (const struct match_order *o = b->orders; o < end; o++) {
+        if (o->state == MATCH_WITHDRAWN && json_object_get(ids, o->id) != NULL) {
+            json_object_set_new(x->paid_unbooked, o->holder, json_string(o->id));
+        }
+    }
+    json_decref(ids);
+    for (const struct match_order *o = b->orders; o < end; o++) {
+        if (o->state == MATCH_OPEN && o->cents < 0 && paid_unbooked(x, o) != NULL) {
+            complain(EXIT_DONE,
+                     "warning: %s pays %s again, since a statement shows the withdrawn order %s; "
+                     "unless the bank has the file and cannot stop it, run: concordat bank "
+                     "withdraw %s %s %s",
+                     o->batch, o->who, paid_unbooked(x, o), b->law.name, o->batch, o->who);
+        }
+    }
+}
+
 err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_batch *batch,
                               const struct match_order *o, struct bank_obstacle *ret)
 {
@@ -81,6 +122,15 @@ err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_ba
     *ret = ret->cause != NULL ? *ret : bank_obstacle_to_order(x->tables, batch, o);
     TRY(ret->cause == NULL ? bank_export_check_booking(x, batch->collects, o, ret) : err_ok());
     if (ret->cause != NULL || bank_export_names(&x->options->release, o)) {
+        return err_ok();
+    }
+    if (!batch->collects && paid_unbooked(x, o) != NULL) {
+        *ret = (struct bank_obstacle){
+            .cause = "unbooked",
+            .why = arena_printf(&x->tables->arena,
+                                "on hold, because a statement shows the withdrawn order %s, which "
+                                "is not booked. Book it with `bank import`, or add --release %s",
+                                paid_unbooked(x, o), o->holder)};
         return err_ok();
     }
     return check_history(x, batch, o, ret);

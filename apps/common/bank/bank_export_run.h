@@ -34,6 +34,7 @@ struct bank_export {
     json_t *fresh;          /* names of the batches of this run */
     json_t *lost;           /* names of archived batches that the ledger lost in a recovery */
     json_t *set_offs;       /* cents by party, as the trials have found them */
+    json_t *paid_unbooked;  /* by holder: the id of her withdrawn transfer in a kept entry */
     json_t *former_parties; /* the keys have handed over a role; NULL until needed */
 };
 
@@ -95,6 +96,10 @@ err bank_lowered_warn(const struct bank_export *x) ERR_MUST_USE;
 err bank_lowered_warn_ordered(const struct bank_export *x) ERR_MUST_USE;
 
 /* ---- bank_export_obstacles.c ---- */
+
+/* Fills `paid_unbooked` from the folders of this and the related contracts, and warns of the open
+ * transfers to these holders. */
+void bank_export_find_paid_unbooked(struct bank_export *x);
 
 /* What the options, the list and her history say against a new order. She is covered. */
 err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_batch *batch,

@@ -293,6 +293,31 @@ err bank_kept_list(struct bank_tables *b, json_t *list)
     return err_ok();
 }
 
+static void note_executed(void *context, const json_t *entry, json_t *payment)
+{
+    const struct listing_context *l = context;
+    const json_t *open = json_object_get(payment, "open");
+    for (size_t i = 0; i < json_array_size(open); i++) {
+        const json_t *part = json_array_get(open, i);
+        const char *id = text_of(part, "withdrawn_order");
+        if (id[0] != '\0' && !is_signed(l->tables, part)) {
+            json_object_set_new(l->result, id, json_true());
+        }
+    }
+}
+
+err bank_kept_find_executed(struct bank_tables *b, const struct folder *folder, json_t *ids)
+{
+    struct listing_context l = {.tables = b, .result = ids};
+    json_t *file = NULL;
+    TRY(kept_entries_load(folder, &file, &b->session.why));
+    for (size_t i = 0; i < json_array_size(statements_of(file)); i++) {
+        kept_entries_each(json_array_get(statements_of(file), i), note_executed, &l);
+    }
+    json_decref(file);
+    return err_ok();
+}
+
 void bank_kept_done(struct bank_kept *k)
 {
     for (size_t i = 0; i < MATCH_CONTRACTS_MAX; i++) {

@@ -43,6 +43,12 @@ json_t *bank_kept_unmatched(const struct bank_kept *k, const struct match *m);
  * booking was signed since. The caller has read the bookings. CORRUPT. */
 err bank_kept_list(struct bank_tables *b, json_t *list) ERR_MUST_USE;
 
+/* Adds as keys the ids of withdrawn transfers that the bank has executed, according to the entries
+ * that are kept in `folder` and that `b` has not booked since. The caller has read the bookings.
+ * CORRUPT. */
+err bank_kept_find_executed(struct bank_tables *b, const struct folder *folder,
+                            json_t *ids) ERR_MUST_USE;
+
 /* Accepts an all-zero struct. */
 void bank_kept_done(struct bank_kept *k);
 

@@ -360,7 +360,7 @@ static err take_caregiver(struct bank_tables *b, void *ctx, const json_t *key, c
 
 /* A withdrawal writes to `credit` only if it takes an excess out of the transfer. */
 static err check_order(struct bank_tables *b, struct mirror *mirror, const struct match_order *o,
-                       struct arena *a)
+                       struct arena *a, json_t *ret)
 {
     const struct bank_tables_event withdrawal = {
         .action = "bank_withdraw",
@@ -375,18 +375,15 @@ static err check_order(struct bank_tables *b, struct mirror *mirror, const struc
                                   bytes_text("credit"));
     }
     if (is_lowered) {
-        complain(EXIT_DONE,
-                 "warning: %s transfers %s to %s, and officers have since found a part of that too "
-                 "much; unless the bank has the file and cannot stop it, run `concordat bank "
-                 "withdraw %s %s %s` and export again",
-                 o->batch, bank_tables_amount(b, -o->cents), o->who, b->law.name, o->batch, o->who);
+        json_array_append_new(ret, json_pack("{s:s,s:s,s:s,s:s,s:s}", "order", o->id, "batch",
+                                             o->batch, "due", bank_tables_day(b, o->due), "who",
+                                             o->who, "amount", bank_tables_amount(b, -o->cents)));
     }
     return err_ok();
 }
 
-err bank_lowered_warn_ordered(const struct bank_export *x)
+err bank_lowered_list_ordered(struct bank_tables *b, const json_t *batches, json_t *ret)
 {
-    struct bank_tables *b = x->tables;
     if (!bank_tables_has(b, "lowered")) {
         return err_ok();
     }
@@ -398,12 +395,31 @@ err bank_lowered_warn_ordered(const struct bank_export *x)
     for (size_t i = 0; i < b->order_count && !failed(e); i++) {
         const struct match_order *o = &b->orders[i];
         if (o->state == MATCH_OPEN && o->cents < 0 && json_object_get(caregivers, o->who) != NULL &&
-            bank_excess_is_given_again(x->report->batches, o->batch)) {
-            e = check_order(b, mirror, o, &a);
+            (batches == NULL || bank_excess_is_given_again(batches, o->batch))) {
+            e = check_order(b, mirror, o, &a, ret);
         }
     }
     arena_done(&a);
     mirror_free(mirror);
     json_decref(caregivers);
     return err_is(e, ERR_DENIED) ? err_ok() : e;
+}
+
+err bank_lowered_warn_ordered(const struct bank_export *x)
+{
+    json_t *orders = json_array();
+    const err e = bank_lowered_list_ordered(x->tables, x->report->batches, orders);
+    for (size_t i = 0; i < json_array_size(orders); i++) {
+        const json_t *one = json_array_get(orders, i);
+        const char *batch = json_string_value(json_object_get(one, "batch"));
+        const char *who = json_string_value(json_object_get(one, "who"));
+        complain(EXIT_DONE,
+                 "warning: %s transfers %s to %s, and officers have since found a part of that too "
+                 "much; unless the bank has the file and cannot stop it, run `concordat bank "
+                 "withdraw %s %s %s` and export again",
+                 batch, json_string_value(json_object_get(one, "amount")), who, x->tables->law.name,
+                 batch, who);
+    }
+    json_decref(orders);
+    return e;
 }

@@ -9,6 +9,44 @@ static struct bytes party_and_way(const struct match_order *o, struct arena *a)
     return bytes_text(arena_printf(a, "%d %s", o->cents > 0, o->who));
 }
 
+static const char *import_command(const struct match *m, struct arena *a)
+{
+    const char *command = arena_printf(a, "concordat bank import %s", m->contracts[0].name);
+    for (size_t i = 1; i < m->contract_count; i++) {
+        command = arena_printf(a, "%s --with %s", command, m->contracts[i].name);
+    }
+    return command;
+}
+
+static const char *explained(const struct match *m, const struct match_step *s, const char *refusal,
+                             struct arena *a)
+{
+    const struct match_order *open = s->replacement;
+    if (open == NULL) {
+        return arena_printf(a,
+                            "the bank has executed the withdrawn order %s of %s; `%s` books it "
+                            "once she is owed that much, as after her repayment (%s)",
+                            s->withdrawn->id, s->booking.who, import_command(m, a), refusal);
+    }
+    return arena_printf(a,
+                        "the bank has executed the withdrawn order %s of %s, and %s would pay her "
+                        "again; run `concordat bank withdraw %s %s %s` and then `%s`, or, if the "
+                        "bank cannot stop that order, import the statement that shows it (%s)",
+                        s->withdrawn->id, s->booking.who, open->id,
+                        m->contracts[match_contract_of(m, open->who)].name, open->batch,
+                        match_bare(m, open->who), import_command(m, a), refusal);
+}
+
+void bank_repeated_explain(const struct bank_account *a, const struct match *m,
+                           struct bank_tables_event *events)
+{
+    for (size_t i = 0; i < m->step_count; i++) {
+        if (events[i].refusal != NULL && match_step_is_withdrawn_transfer(&m->steps[i])) {
+            events[i].refusal = explained(m, &m->steps[i], events[i].refusal, &a->tables->arena);
+        }
+    }
+}
+
 /* Returns the order after the batch of `first`. */
 static const struct match_order *warn_of_batch(const struct bank_account *a, const struct match *m,
                                                const struct match_order *first,
@@ -41,8 +79,7 @@ static const struct match_order *warn_of_batch(const struct bank_account *a, con
     return o;
 }
 
-json_t *bank_repeated_report(const struct bank_account *a, const struct match *m,
-                             const struct bank_tables_event *events)
+json_t *bank_repeated_report(const struct bank_account *a, const struct match *m)
 {
     struct arena *arena = &a->tables->arena;
     struct name_list withdrawn = {0};
@@ -51,7 +88,7 @@ json_t *bank_repeated_report(const struct bank_account *a, const struct match *m
     map_init(&executed, 0, 0);
     for (size_t i = 0; i < m->step_count; i++) {
         const struct match_order *o = m->steps[i].withdrawn;
-        if (o != NULL && events[i].refusal == NULL) {
+        if (o != NULL) {
             name_list_add(&withdrawn, o->id, arena);
             (void)map_put(&executed, party_and_way(o, arena), ids);
         }

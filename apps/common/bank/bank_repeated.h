@@ -5,8 +5,11 @@
 
 #include "apps/common/bank/bank_account.h"
 
-/* Warns of both. Returns a new array of the ids of those open orders. `events` are the steps'. */
-json_t *bank_repeated_report(const struct bank_account *a, const struct match *m,
-                             const struct bank_tables_event *events);
+/* Adds the cause and the remedy to the refusals of such transfers. `events` are the steps'. */
+void bank_repeated_explain(const struct bank_account *a, const struct match *m,
+                           struct bank_tables_event *events);
+
+/* Warns of both, booked or not. Returns a new array of the ids of those open orders. */
+json_t *bank_repeated_report(const struct bank_account *a, const struct match *m);
 
 #endif

@@ -93,7 +93,8 @@ static void tell_question(struct report *u, const struct match_left *left)
 static void tell_refusal(struct report *u, const struct match_step *s, const char *why)
 {
     const char *hint = u->of.match->own_hint;
-    if (hint != NULL && s->booking.cents < 0 && s->batch == NULL && s->of == NULL) {
+    if (hint != NULL && s->booking.cents < 0 && s->batch == NULL && s->of == NULL &&
+        s->withdrawn == NULL && s->repeats == NULL) {
         why = arena_printf(&u->books->arena, "%s; %s", why, hint);
     }
     why = with_expiry(u, s->movement, s->payment, why);
@@ -591,7 +592,7 @@ bool bank_report_print(const struct bank_outcome *outcome)
     json_object_set_new(report, "before_floor", report_before_floor(&u));
     json_object_set_new(report, "own_transfers", report_transfers(&u));
     json_object_set_new(report, "repeated_orders",
-                        bank_repeated_report(outcome->account, outcome->match, outcome->events));
+                        bank_repeated_report(outcome->account, outcome->match));
     json_object_set_new(
         report, "excess_orders",
         bank_excess_after_import(outcome->account, outcome->match, outcome->events, outcome->dry));

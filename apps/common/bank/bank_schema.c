@@ -60,6 +60,11 @@ bool bank_schema_records_rejections(const struct rules_program *p)
     return argument_type(p, "bank_withdraw", "return_code") != NULL;
 }
 
+bool bank_schema_books_former_orders(const struct rules_program *p)
+{
+    return argument_type(p, "bank_paid", "former_batch") != NULL;
+}
+
 bool bank_schema_has_recoveries(const struct rules_program *p)
 {
     return program_table(p, bytes_text("recovery")) != NULL;

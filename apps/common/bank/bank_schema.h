@@ -28,6 +28,9 @@ bool bank_schema_books_own(const struct rules_program *p);
 bool bank_schema_records_returns(const struct rules_program *p);
 bool bank_schema_records_rejections(const struct rules_program *p);
 
+/* Whether a withdrawn or repeated transfer can be booked beyond the payee's credit. */
+bool bank_schema_books_former_orders(const struct rules_program *p);
+
 /* Whether bank_returned tells a correction from a return. */
 bool bank_schema_records_misbookings(const struct rules_program *p);
 

@@ -13,6 +13,7 @@
 #include "apps/common/bank/bank_mapping.h"
 #include "apps/common/bank/bank_options.h"
 #include "apps/common/bank/bank_origins.h"
+#include "apps/common/bank/bank_repeated.h"
 #include "apps/common/bank/bank_report.h"
 #include "apps/formats/bank/csv.h"
 #include "base/mem.h"
@@ -236,7 +237,8 @@ static struct bank_tables_event *step_events(const struct importing *u)
     return u->events + u->status.event_count;
 }
 
-/* A kept entry stays until the ledger is known to have its booking. */
+/* A kept entry stays until the ledger is known to have its booking. A withdrawn transfer is kept
+ * from the start, so that exports hold its payee even if another program signs and is refused. */
 static void keep_unbooked(struct importing *u, bool sent)
 {
     const struct match *m = &u->match;
@@ -247,7 +249,7 @@ static void keep_unbooked(struct importing *u, bool sent)
     for (size_t i = 0; i < m->step_count; i++) {
         if (sent) {
             whys[i] = step_events(u)[i].refusal;
-        } else if (match_was_kept(&m->steps[i])) {
+        } else if (match_was_kept(&m->steps[i]) || match_step_is_withdrawn_transfer(&m->steps[i])) {
             whys[i] = BANK_KEPT_BOOKABLE;
         }
     }
@@ -262,6 +264,7 @@ static err send_events(struct importing *u)
         step_events(u)[i] = bank_account_event(&u->account, m, &m->steps[i]);
     }
     TRY(bank_advances_send(u->books, u->events, u->status.event_count + m->step_count));
+    bank_repeated_explain(&u->account, m, step_events(u));
     if (!u->dry) {
         keep_unbooked(u, true);
     }

@@ -67,6 +67,18 @@ static void print_stopped(const json_t *stopped)
     }
 }
 
+static void print_lowered(const struct bank_tables *b, const json_t *lowered)
+{
+    for (size_t i = 0; i < json_array_size(lowered); i++) {
+        const json_t *one = json_array_get(lowered, i);
+        printf("%s %16s  TOO HIGH    %s, %s, whose claim was lowered\n"
+               "    unless the bank has the file and cannot stop it: concordat bank withdraw %s %s "
+               "%s\n",
+               field(one, "due"), field(one, "amount"), field(one, "order"), field(one, "who"),
+               b->law.name, field(one, "batch"), field(one, "who"));
+    }
+}
+
 static void print_report(struct bank_tables *b, const json_t *entries, const json_t *rejections,
                          const json_t *excess)
 {
@@ -134,15 +146,23 @@ static int run(const struct given *g)
     json_t *rejections = json_array();
     json_t *excess = NULL;
     json_t *stopped = json_array();
+    json_t *lowered = json_array();
     err e = list_waiting(&b, entries, rejections, &excess);
     e = failed(e) ? e : bank_lowered_list_stopped(&b, stopped);
+    if (!failed(e) && failed(bank_lowered_list_ordered(&b, NULL, lowered))) {
+        complain(EXIT_DONE, "warning: could not check the transfers for lowered claims: %s",
+                 b.session.why.text);
+    }
     if (!failed(e) && g->json) {
-        show_json_line(json_pack("{s:O,s:O,s:O,s:O}", "entries", entries, "rejections", rejections,
-                                 "excess_orders", excess, "stopped", stopped));
+        show_json_line(json_pack("{s:O,s:O,s:O,s:O,s:O}", "entries", entries, "rejections",
+                                 rejections, "excess_orders", excess, "stopped", stopped,
+                                 "lowered_orders", lowered));
     } else if (!failed(e)) {
         print_stopped(stopped);
+        print_lowered(&b, lowered);
         print_report(&b, entries, rejections, excess);
     }
+    json_decref(lowered);
     json_decref(stopped);
     json_decref(excess);
     json_decref(entries);

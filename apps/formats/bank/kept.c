@@ -154,7 +154,7 @@ static json_t *entry_of(struct keeping *k, const struct movement *v)
 }
 
 static void keep(struct keeping *k, const struct movement *v, const struct camt_payment *p,
-                 const struct match_booking *part, const char *why)
+                 const struct match_booking *part, const char *why, const char *withdrawn)
 {
     if (v->recalled || !match_floor_may_keep(k->match, v, p)) {
         return;
@@ -175,8 +175,9 @@ static void keep(struct keeping *k, const struct movement *v, const struct camt_
         map_put(&k->by_payment, ADDRESS(p), payment);
     }
     json_array_append_new(json_object_get(payment, "open"),
-                          json_pack("{s:o,s:I,s:o}", "ref", text_json(part->ref), "cents",
-                                    (json_int_t)part->cents, "why", text_json(why)));
+                          json_pack("{s:o,s:I,s:o,s:s*}", "ref", text_json(part->ref), "cents",
+                                    (json_int_t)part->cents, "why", text_json(why),
+                                    "withdrawn_order", withdrawn));
 }
 
 static void add_peers(struct keeping *k)
@@ -207,12 +208,13 @@ json_t *kept_statements(const struct match *m, const char *const *whys)
     }
     for (size_t i = 0; i < m->left_count; i++) {
         const struct match_left *l = &m->left[i];
-        keep(&k, l->movement, l->payment, &l->booking, l->why);
+        keep(&k, l->movement, l->payment, &l->booking, l->why, l->withdrawn);
     }
     for (size_t i = 0; i < m->step_count && whys != NULL; i++) {
         const struct match_step *s = &m->steps[i];
         if (whys[i] != NULL) {
-            keep(&k, s->movement, s->payment, &s->booking, whys[i]);
+            keep(&k, s->movement, s->payment, &s->booking, whys[i],
+                 match_step_is_withdrawn_transfer(s) ? s->withdrawn->id : NULL);
         }
     }
     if (json_array_size(k.statements) > 0) {

@@ -368,7 +368,7 @@ static void take_word(struct match *m, const struct line *l, const char *to)
     } else if (open != NULL && open->state == MATCH_OPEN && !return_is_claimed(p)) {
         match_carry_out(m, l, open);
     } else {
-        match_book(m, l, to);
+        match_candidates_book(m, l, to, order_named(m, l));
     }
 }
 

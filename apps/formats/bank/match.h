@@ -53,19 +53,26 @@ struct movement;
 
 struct match_step {
     struct match_booking booking;
-    const char *batch;                    /* the order that it carries out; NULL: none */
-    const char *part;                     /* with `batch`: the name that the contract has for it */
-    const char *of;                       /* the booking that it undoes; NULL: none */
-    const struct match_order *withdrawn;  /* the bank has executed it all the same; or NULL */
-    const char *assigned_as;              /* the reference in the user's assignment, or NULL */
-    const struct match_order *like_order; /* her open one of this amount, or NULL */
-    bool with_next;                       /* both steps or none */
-    bool surplus;                         /* `of` repeats the booking of another contract */
-    bool removal;                         /* the user takes `of` out of the books */
-    bool kept;                            /* its entry is on none of the files */
+    const char *batch;                     /* the order that it carries out; NULL: none */
+    const char *part;                      /* with `batch`: the name that the contract has for it */
+    const char *of;                        /* the booking that it undoes; NULL: none */
+    const struct match_order *withdrawn;   /* the bank has executed it all the same; or NULL */
+    const struct match_order *repeats;     /* a booked one that it has executed again; or NULL */
+    const struct match_order *replacement; /* of a `withdrawn` transfer: her open one, or NULL */
+    const char *assigned_as;               /* the reference in the user's assignment, or NULL */
+    const struct match_order *like_order;  /* her open one of this amount, or NULL */
+    bool with_next;                        /* both steps or none */
+    bool surplus;                          /* `of` repeats the booking of another contract */
+    bool removal;                          /* the user takes `of` out of the books */
+    bool kept;                             /* its entry is on none of the files */
     const struct camt_payment *payment;
     const struct movement *movement;
 };
+
+static inline bool match_step_is_withdrawn_transfer(const struct match_step *s)
+{
+    return s->withdrawn != NULL && s->booking.cents < 0;
+}
 
 /* Whether the bank has taken a payment back, and the step is no correction. */
 static inline bool match_step_is_return(const struct match_step *s)
@@ -86,6 +93,7 @@ struct match_left {
     const char *duplicate_of; /* the reference that it may repeat, or NULL */
     const char *return_of;    /* the order or batch that it may return, or NULL */
     const char *waits_for;    /* the rejected order whose other entry will cancel it, or NULL */
+    const char *withdrawn;    /* the withdrawn transfer that it may carry out, or NULL */
     const char *booked_in;    /* a contract outside this import that has it, or NULL */
     const char *choices[2];   /* two that it fits, or NULL */
     const char *likely[MATCH_LIKELY_MAX]; /* see match_likely.h; the unused ones are NULL */

@@ -46,8 +46,50 @@ static void insert(const struct match_order *named[NAMED_MAX], const struct matc
     }
 }
 
+/* `who` NULL: the payment's account tells whose it is. */
+static const struct match_order *find_withdrawn_transfer(const struct match *m,
+                                                         const struct line *l, const char *who)
+{
+    const struct match_order *found = NULL;
+    for (const struct match_order *o = NULL;
+         l->cents < 0 && (o = match_next_order(m, who, o)) != NULL;) {
+        if (o->state == MATCH_WITHDRAWN && o->cents == l->cents &&
+            abs(l->day - o->due) <= LATE_DAYS && is_nearer(l->day, o, found) &&
+            (who != NULL || match_payer_holds(m, l->payment, o))) {
+            found = o;
+        }
+    }
+    return found;
+}
+
+void match_candidates_book(struct match *m, const struct line *l, const char *who,
+                           const struct match_order *named)
+{
+    const bool is_hers =
+        named != NULL && l->cents < 0 && named->cents == l->cents && strcmp(named->who, who) == 0;
+    const struct match_order *o = is_hers ? named : find_withdrawn_transfer(m, l, who);
+    struct match_step *s = match_book(m, l, who);
+    s->withdrawn = o != NULL && o->state == MATCH_WITHDRAWN ? o : NULL;
+    s->repeats = o != NULL && o->state == MATCH_BOOKED ? o : NULL;
+}
+
+static bool ask_about_withdrawn(struct match *m, const struct line *l)
+{
+    const struct match_order *o = find_withdrawn_transfer(m, l, NULL);
+    if (o != NULL) {
+        const char *cause =
+            arena_printf(&m->arena, "it has the amount and account of the withdrawn order %s of %s",
+                         o->id, o->who);
+        match_ask(m, l, cause, NULL)->withdrawn = o->id;
+    }
+    return o != NULL;
+}
+
 bool match_candidates_ask(struct match *m, const struct line *l)
 {
+    if (ask_about_withdrawn(m, l)) {
+        return true;
+    }
     const struct match_order *named[NAMED_MAX] = {NULL};
     enum likelihood best = IMPOSSIBLE;
     size_t count = 0;
@@ -88,10 +130,24 @@ bool match_candidates_ask(struct match *m, const struct line *l)
     return true;
 }
 
+static const struct match_order *find_open_transfer(const struct match *m, const char *who)
+{
+    const struct match_order *found = NULL;
+    for (const struct match_order *o = NULL; (o = match_next_order(m, who, o)) != NULL;) {
+        if (o->state == MATCH_OPEN && o->cents < 0 && (found == NULL || o->due > found->due)) {
+            found = o;
+        }
+    }
+    return found;
+}
+
 void match_candidates_mark(struct match *m)
 {
     for (size_t i = 0; i < m->step_count; i++) {
         struct match_step *s = &m->steps[i];
+        if (match_step_is_withdrawn_transfer(s)) {
+            s->replacement = find_open_transfer(m, s->booking.who);
+        }
         const bool is_assigned = s->assigned_as != NULL;
         const bool is_whole_entry = strchr(s->booking.ref, '#') == NULL;
         if (!(is_assigned || is_whole_entry) || s->batch != NULL || s->of != NULL ||

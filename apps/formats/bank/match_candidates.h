@@ -1,4 +1,4 @@
-/* The open orders that a payment without an id may carry out (apps/formats/bank/match.h). */
+/* The orders that a payment without an id may carry out (apps/formats/bank/match.h). */
 #ifndef APPS_FORMATS_BANK_MATCH_CANDIDATES_H
 #define APPS_FORMATS_BANK_MATCH_CANDIDATES_H
 
@@ -7,8 +7,13 @@
 /* Leaves the payment, and names the likeliest orders that have its amount. False if none has. */
 bool match_candidates_ask(struct match *m, const struct line *l);
 
+/* Books a payment that the user has assigned to `who`, and notes her withdrawn or booked transfer
+ * that it carries out. `named` is the order whose id it has, or NULL. */
+void match_candidates_book(struct match *m, const struct line *l, const char *who,
+                           const struct match_order *named);
+
 /* After the last payment: sets `like_order` in the steps that the user has assigned, and in
- * others if the order was due. */
+ * others if the order was due. Also sets `replacement`. */
 void match_candidates_mark(struct match *m);
 
 #endif

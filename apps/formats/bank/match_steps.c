@@ -158,6 +158,8 @@ void match_carry_out(struct match *m, const struct line *l, struct match_order *
     } else if (o->state == MATCH_WITHDRAWN) {
         s->withdrawn = o;
         o->ref = l->ref;
+    } else {
+        s->repeats = o;
     }
 }
 

@@ -17,6 +17,7 @@ from apps.care.story import (CARE, CITY, CITY_OFFICER, DAAN, ELS, LINDE, OFFICE,
 from apps.common.demo import Failure, Story
 
 AUDITOR, NORTH = "rijnstad.rekenkamer", "gemeente.noord"
+BRAM = "z-c3376f"
 BUDGET = "B 1"  # with a blank, a node lists its accounts in JSON
 TEMPLATES = ("mandates", "documents", "care-office", "care", "care-recovery")
 
@@ -167,6 +168,8 @@ def correct_and_recover(story, claim, line):
     correct(story, claim, 3, line | {"minutes": 780}, "292.50", "13 hours")
     said = output(story, PAYER, *ordering)[1]
     check(f"bank withdraw {CARE} {first} {ELS}" in said, "one with a lowered claim does: " + said)
+    said = story.run("bank", "list-waiting", CARE, "--no-holds", party=PAYER)
+    check(f"bank withdraw {CARE} {first} {ELS}" in said, "it is also among what waits")
     story.submit(PAYER, CARE, "bank_withdraw", batch=first, who=ELS)
     story.submit(PAYER, CARE, "bank_order", batch="B", way="pay", due=story.today(), whom=[ELS])
     story.run("letter", "write", "remittance", CARE, "B", "--out", out, party=PAYER)
@@ -277,6 +280,49 @@ def order_disowned_claims(story, often_failed, once_failed):
     check(re.search(rf"STOPPED +claim {stopped}", story.run(*waiting, party=PAYER)), "also as text")
 
 
+def execute_withdrawn_order(story):
+    """34.56 EUR are ordered, lowered to 19.75, withdrawn, ordered again, and paid in full."""
+    def order(*options):
+        report, said = output(story, PAYER, "bank", "export", CARE, "--only=pay", "--json",
+                              f"--except={ELS}", f"--except={LINDE}", "--out",
+                              story.folder / "bank", f"--due={story.today() + care.YEAR / 25}",
+                              *options)
+        assert report, said
+        report = json.loads(report)
+        return report["batches"], [one["cause"] for one in report["left"]
+                                   if one["who"] == BRAM], said
+
+    care.TERMS[BRAM] = "informal", "29.62 EUR/h", "guidance"
+    agreement, since = care.agree(story, DAAN, DAAN, BRAM, "Thuis"), care.month(story, -1)
+    line = {"day": since, "minutes": 70, "rate": "29.62 EUR/h", "care": "guidance"}
+    story.submit(DAAN, CARE, "submit", agreement_id=agreement, budget_id=BUDGET, no=1, attempt=1,
+                 since=since, before=care.month(story, 0), handed_over=story.today(), lines=[line])
+    [first] = order()[0]
+    bank = play_bank.Bank("NL69TEST0000000001")
+    bank.take(first["file"])
+    correct(story, f"{agreement}/1/1", 1, line | {"minutes": 40}, "19.75", "It was 40 minutes")
+    story.run("bank", "withdraw", CARE, first["batch"], party=PAYER)
+    [second] = order()[0]
+    equal([one["orders"][0]["amount"] for one in (first, second)], ["34.56 EUR", "19.75 EUR"],
+          "the replacement has the lower amount")
+
+    statement = bank.write(str(story.folder / "withdrawn.xml"))
+    report, _ = output(story, PAYER, "bank", "import", CARE, statement, "--json")
+    [left] = json.loads(report)["left"]
+    check("withdrawn order" in left["why"] and "@funding" not in left["why"],
+          "the import says what the entry is: " + left["why"])
+    check(f"{second['batch']} pays {BRAM} again" in order()[2], "the export doubts the replacement")
+    withdraw, book = (command.split() for command in re.findall("`concordat (.*?)`", left["why"]))
+    story.run(*withdraw, party=PAYER)
+    equal(order()[:2], ([], ["unbooked"]), "she is on hold until the entry is booked")
+    equal(order("--dry-run", f"--release={BRAM}")[1], [], "unless she is released")
+    story.run(*book, party=PAYER)
+    equal([euros(story, PAYER, f"{CARE}/{family}[{BRAM}]") for family in ("payable", "arrears")],
+          [0, -14.81], "the import's commands book it, and the excess is her debt")
+    equal(order()[:2], ([], []), "nothing is ordered again")
+    check(funders_report(story, PAYER)[0]["bank"]["reconciles"], "and the books reconcile")
+
+
 def bear_overpayment(story, claim, line):
     before = owed(story, OFFICE)
     correct(story, claim, 4, line | {"minutes": 120}, 45, "It was 2 hours")
@@ -339,7 +385,7 @@ def main(bench, _args):
     story = Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
                   Path(bench.build).resolve(), ["--no-pages"])
     story.found("Europe/Amsterdam", managers=[PAYER])
-    story.register(OFFICE, CITY, PAYER, OFFICER, CITY_OFFICER, DAAN, ELS, AUDITOR, NORTH)
+    story.register(OFFICE, CITY, PAYER, OFFICER, CITY_OFFICER, DAAN, ELS, AUDITOR, NORTH, BRAM)
     paid, line, objected = file_claims(story)
     penalize_and_recover(story)
     upgrade(story)
@@ -352,6 +398,7 @@ def main(bench, _args):
     merge_and_export(story)
     order_lowered_claim(story, paid, line)
     order_disowned_claims(story, paid, objected)
+    execute_withdrawn_order(story)
 
 
 if __name__ == "__main__":
