@@ -317,10 +317,11 @@ def strangers_payment(city):
     city.story.submit(OFFICE, TAX, "bank_received", ref="S1", who="TF10", amount="30 EUR",
                       booked=f"{YEAR}-08-01")
     city.run(f"bank import {TAX} --assign S1=TF-1001", code=1)
-    says(city.run(f"row list {TAX}/payment --where ref=S1 --json"), f"{YEAR}-09-03")
+    last_day = debit_day("09-03")  # like a debit, the term moves from a weekend to Monday
+    says(city.run(f"row list {TAX}/payment --where ref=S1 --json"), str(last_day))
     city.run(f"letter write tax-notice {TAX} bill:TF10 --lang fr --pdf moved.pdf")
     says(" ".join(city.pages("moved.pdf")), "par erreur un paiement de 30,00",
-         "au plus tard le 3 septembre")
+         f"au plus tard le {last_day.day} septembre")
 
     city.story.submit(OFFICE, TAX, "assess", id="TF-8", payer=LEA, kind="land", base="2200 EUR",
                       base_day=f"{YEAR}-01-01", object="AB 8")
