@@ -14,6 +14,7 @@ care_app_dep = declare_dependency(
       'caseload/layout.c',
       'caseload/names.c',
       'caseload/numbering.c',
+      'caseload/paid_days.c',
       'caseload/plan.c',
       'caseload/plan_agreement.c',
       'caseload/plan_budget.c',

@@ -166,13 +166,27 @@ static void check_client(struct case_plan *p, const struct case_record *client, 
     }
 }
 
-static void plan_client(struct case_plan *p, const struct case_record *client)
+/* The rows by holder and id, as a new object. */
+static json_t *budgets_by_holder(const struct recorded *r)
+{
+    json_t *holders = json_object();
+    const char *id;
+    json_t *budget;
+    json_object_foreach(r->budgets, id, budget)
+    {
+        const char *holder = recorded_text(budget, "holder");
+        if (json_object_get(holders, holder) == NULL) {
+            json_object_set_new(holders, holder, json_object());
+        }
+        json_object_set(json_object_get(holders, holder), id, budget);
+    }
+    return holders;
+}
+
+static void plan_client(struct case_plan *p, const struct case_record *client, json_t *budgets)
 {
     p->totals.clients++;
-    for (const struct case_record *b = client->budgets; b != NULL; b = b->next) {
-        p->totals.budgets++;
-        case_plan_budget(p, b);
-    }
+    case_plan_budgets(p, client, budgets);
     for (const struct case_record *a = client->agreements; a != NULL; a = a->next) {
         p->totals.agreements++;
         case_plan_agreement(p, a);
@@ -233,14 +247,16 @@ void case_plan_make(struct case_plan *p)
     p->unmanaged = json_array();
     report_second_agreements(p);
     json_t *own = own_clients(p->recorded);
+    json_t *budgets = budgets_by_holder(p->recorded);
     for (const struct case_record *client = p->file->clients; client != NULL;
          client = client->next) {
         const size_t first = p->count;
-        plan_client(p, client);
+        plan_client(p, client, json_object_get(budgets, client->key));
         if (enters_something(p, first)) {
             check_client(p, client, own);
         }
     }
+    json_decref(budgets);
     json_decref(own);
 }
 

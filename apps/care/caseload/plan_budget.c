@@ -1,6 +1,7 @@
 /* Budgets, and what they had spent before they came to the ledger. */
 #include "apps/care/caseload/plan.h"
 
+#include "apps/care/caseload/paid_days.h"
 #include "rules/model/civil.h"
 
 /* What cannot change after the grant. The defaults pay nothing beyond budget and agreement, and
@@ -155,13 +156,17 @@ static bool changes_opening(struct case_plan *p, const struct case_record *b, co
     return case_plan_change(p, b, change);
 }
 
-void case_plan_budget(struct case_plan *p, const struct case_record *budget)
+static void take_period(struct budget_span *span, const struct case_record *b)
 {
-    const json_t *was = json_object_get(p->recorded->budgets, budget->key);
-    if (was == NULL) {
-        grant(p, budget);
-        return;
-    }
+    span->first = b->facts[CASE_BUDGET_FIRST]->number;
+    span->last = b->facts[CASE_BUDGET_LAST]->number;
+    span->is_granted = b->facts[CASE_AMOUNT]->number > 0;
+}
+
+/* Brings `span` up to date with the planned events. */
+static void plan_recorded(struct case_plan *p, const struct case_record *budget, const json_t *was,
+                          struct budget_span *span)
+{
     if (json_object_get(was, "granted") == NULL) {
         find_fault(p->findings, PLAN_AT(p, budget), bytes_text(budget->key),
                    "this profile cannot read the budget's amount; use that of its funder");
@@ -186,4 +191,99 @@ void case_plan_budget(struct case_plan *p, const struct case_record *budget)
     p->totals.granted += is_amended ? budget->facts[CASE_AMOUNT]->number : granted;
     p->totals.spent += json_integer_value(json_object_get(was, "spent")) + more_spent;
     p->affects_claims |= is_amended || is_opened;
+    if (is_amended) {
+        take_period(span, budget);
+    }
+    if (is_opened) {
+        span->paid_through = case_plan_paid_through(p, budget);
+    }
+}
+
+static struct budget_span recorded_span(const json_t *row)
+{
+    const json_t *opening = json_object_get(row, "opening");
+    return (struct budget_span){
+        .id = recorded_text(row, "id"),
+        .law = recorded_text(row, "law"),
+        .first = recorded_day(row, "from"),
+        .last = recorded_day(row, "before") - 1,
+        .paid_through = opening == NULL ? CIVIL_DAY_MIN : recorded_day(opening, "paid_through"),
+        .is_granted = json_integer_value(json_object_get(row, "granted")) != 0,
+        .has_recorded_opening = opening != NULL};
+}
+
+/* Plans the changes of her recorded budgets. Returns all her budgets as the import leaves them. */
+static struct budget_spans plan_spans(struct case_plan *p, const struct case_record *client,
+                                      json_t *rows)
+{
+    size_t most = json_object_size(rows);
+    for (const struct case_record *b = client->budgets; b != NULL; b = b->next) {
+        most++;
+    }
+    struct budget_spans all = {.items = arena_new(&p->arena, most + 1, sizeof *all.items)};
+    json_t *unlisted = json_copy(rows);
+    for (const struct case_record *b = client->budgets; b != NULL; b = b->next) {
+        const json_t *was = json_object_get(p->recorded->budgets, b->key);
+        struct budget_span *span = &all.items[all.count++];
+        if (was != NULL) {
+            *span = recorded_span(was);
+            plan_recorded(p, b, was, span);
+            json_object_del(unlisted, b->key);
+        } else {
+            *span = (struct budget_span){.id = b->key,
+                                         .law = b->facts[CASE_LAW]->text,
+                                         .paid_through = case_plan_paid_through(p, b)};
+            take_period(span, b);
+        }
+    }
+    const char *id;
+    const json_t *row;
+    json_object_foreach(unlisted, id, row)
+    {
+        all.items[all.count++] = recorded_span(row);
+    }
+    json_decref(unlisted);
+    return all;
+}
+
+static const char *paid_twice_text(struct case_plan *p, struct paid_twice twice)
+{
+    return arena_printf(&p->arena,
+                        "the client's budget %s has paid for days of this one, through %s; so that "
+                        "they are not paid again, give this row that 'Paid through', and 'Already "
+                        "spent' even if it is 0",
+                        twice.by->id, case_day_text(&p->arena, twice.through));
+}
+
+/* A file that brings both budgets, or gives the new one a paid day, has stated what is paid. */
+static bool may_grant(struct case_plan *p, const struct case_record *b, struct paid_twice twice)
+{
+    if (twice.by == NULL || !twice.by->has_recorded_opening ||
+        b->facts[CASE_PAID_THROUGH] != NULL) {
+        return true;
+    }
+    struct change change = {"budget", b->key, json_array(), paid_twice_text(p, twice), true};
+    case_plan_compare(change.fields, "amount", "", b->facts[CASE_AMOUNT]->text);
+    case_plan_compare(change.fields, "first day", "", b->facts[CASE_BUDGET_FIRST]->text);
+    return case_plan_change(p, b, change);
+}
+
+void case_plan_budgets(struct case_plan *p, const struct case_record *client, json_t *rows)
+{
+    const struct budget_spans all = plan_spans(p, client, rows);
+    const struct budget_span *span = all.items; /* those of the file come first, in its order */
+    for (const struct case_record *b = client->budgets; b != NULL; b = b->next, span++) {
+        const json_t *was = json_object_get(p->recorded->budgets, b->key);
+        const struct paid_twice twice = paid_days_find(all, span);
+        const bool is_added = was == NULL && may_grant(p, b, twice);
+        const bool begins_earlier = was != NULL && span->first < recorded_day(was, "from");
+        p->totals.budgets++;
+        if (is_added) {
+            grant(p, b);
+        }
+        if (twice.by != NULL && (is_added || begins_earlier)) {
+            find_notice(p->findings, PLAN_AT(p, b), bytes_text(b->key), "%s",
+                        paid_twice_text(p, twice));
+        }
+    }
 }

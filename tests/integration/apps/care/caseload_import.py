@@ -400,6 +400,48 @@ def usual_file_after_move(north, other, rows, first):
           str(DEMO["month"](TODAY, -6) - datetime.timedelta(1)), "nor one of an ended budget")
 
 
+def new_budgets_after_move(north, other, first):
+    """The moved Wlz budget of client 1009 is paid until the day before `first`."""
+    path, old = os.path.join(north.bench.folder, "new.csv"), f"{north.party}.b1009"
+    eve = str(datetime.date.fromisoformat(first) - datetime.timedelta(1))
+    moved = row_with(north.rows, "Budgetnummer", "B1009") | {"Al besteed (€)": "",
+                                                             "Betaald tot en met": ""}
+    new = {"Cliëntnummer": "1009", "Budgetnummer": "B3", "Wet": "Wlz", "Budgetbedrag (€)": "90",
+           "Ingangsdatum budget": month(-2), "Einddatum budget": DEMO["last_day"](TODAY, 5)}
+    wmo, ended = new | {"Wet": "Wmo"}, moved | {"Einddatum budget": DEMO["last_day"](TODAY, -3)}
+
+    def load(*rows, options=("--dry-run",)):
+        """The numbers of new budgets, of those held back, and of warnings about paid days."""
+        DEMO["write"](path, rows)
+        said = north.bench.run("care", "import", "caseload", other.care, path, "--json", *REASON,
+                               *options, profile=north.profile)
+        done = json.loads(said.stdout)
+        why = f"{old} has paid for days of this one, through {eve}"
+        held = [one for one in done["changes"] if why in one.get("held_back", "")]
+        return done["new"]["budgets"], len(held), said.stderr.count("has paid for days")
+
+    def paid(through):
+        return {"Al besteed (€)": "0", "Betaald tot en met": through}
+
+    sent, held, warned = (1, 0, 0), (0, 1, 0), (1, 0, 1)
+    equal(load(new), held, "a new budget beside a paid one is held back, with that one and its day")
+    equal(load(wmo, moved), held, "also under another law")
+    equal(load(new, options=["--dry-run", "--overwrite"]), warned, "--overwrite sends it")
+    equal(load(new | paid(eve)), sent, "so does its own paid day")
+    equal(load(new | paid(month(-2))), warned, "an earlier one gets a warning")
+    equal(load(new | {"Ingangsdatum budget": first}), sent, "a budget for later days needs none")
+    equal(load(new, ended), sent, "nor one that follows, which the contract bars")
+    equal(load(wmo, ended), sent, "or that replaces it under another law")
+    equal(load(new, ended, options=["--dry-run", "--only-new"]), held,
+          "unless the old budget's end is left out")
+    equal(load(new, wmo | {"Budgetnummer": "B4"}, ended), (1, 1, 0), "only one of two follows")
+    stranger = {"Cliëntnummer": "8"}
+    equal(load(new | stranger | paid(eve), wmo | stranger | {"Budgetnummer": "B4"}), (2, 0, 1),
+          "budgets that arrive together go in, with a warning")
+    equal(load(new, options=()), held, "a real import holds it back too")
+    check((f"{north.party}.b3",) not in north.table(other.care, "budget"), "and grants nothing")
+
+
 def export(north):
     """Into a second scheme of the same funder in the middle of a month, and out of it again."""
     bench, first = north.bench, DEMO["month"](TODAY, -1).replace(day=16).isoformat()
@@ -435,6 +477,7 @@ def export(north):
         equal([new.get(one) for one in terms], [old[key].get(one) for one in terms],
               f"{key[0]} has its terms")
     usual_file_after_move(north, other, rows, first)
+    new_budgets_after_move(north, other, first)
     for number in "b1001", "b1007", "b1008":
         place = f"{other.care}/avail[{north.party}.{number}]"
         equal(bench.json("account", "show", place, profile=north.profile)["amount"],
