@@ -71,9 +71,11 @@ static err check_history(struct bank_export *x, const struct bank_tables_batch *
     return err_ok();
 }
 
-static void add_executed(struct bank_tables *b, const struct folder *folder, json_t *ids)
+static void add_unbooked(struct bank_export *x, const struct folder *folder, json_t *ids)
 {
-    if (folder->path[0] != '\0' && failed(bank_kept_find_executed(b, folder, ids))) {
+    struct bank_tables *b = x->tables;
+    if (folder->path[0] != '\0' &&
+        failed(bank_kept_find_unbooked(b, folder, ids, &x->unbooked_receipts))) {
         complain(EXIT_DONE,
                  "warning: could not check whether the bank has executed withdrawn transfers: %s",
                  b->session.why.text);
@@ -90,9 +92,9 @@ void bank_export_find_paid_unbooked(struct bank_export *x)
     struct bank_tables *b = x->tables;
     const struct match_order *const end = b->orders + b->order_count;
     json_t *ids = json_object();
-    add_executed(b, &b->folder, ids);
+    add_unbooked(x, &b->folder, ids);
     for (const struct bank_related *r = x->related; r != NULL; r = r->next) {
-        add_executed(b, &r->tables.folder, ids); /* it may have come first in the import */
+        add_unbooked(x, &r->tables.folder, ids); /* it may have come first in the import */
     }
     for (const struct match_order *o = b->orders; o < end; o++) {
         if (o->state == MATCH_WITHDRAWN && json_object_get(ids, o->id) != NULL) {

@@ -27,6 +27,7 @@ struct bank_export {
     bool warned_of_address;
     struct name_list old_mandates;      /* their holders */
     struct name_list untraced_mandates; /* likewise; their amendments may be missing */
+    struct name_list unbooked_receipts; /* the references of kept incoming money */
     struct match_order *owed;           /* owned; for the current direction */
     size_t owed_count;
     size_t later_count; /* the debits that `as_announced` has left out of it */
@@ -97,8 +98,8 @@ err bank_lowered_warn_ordered(const struct bank_export *x) ERR_MUST_USE;
 
 /* ---- bank_export_obstacles.c ---- */
 
-/* Fills `paid_unbooked` from the folders of this and the related contracts, and warns of the open
- * transfers to these holders. */
+/* Fills `paid_unbooked` and `unbooked_receipts` from the folders of this and the related contracts,
+ * and warns of the open transfers to these holders. */
 void bank_export_find_paid_unbooked(struct bank_export *x);
 
 /* What the options, the list and her history say against a new order. She is covered. */

@@ -206,6 +206,7 @@ struct listing_context {
     const json_t *statement;
     const char *command; /* that would match it; NULL: not wanted */
     json_t *result;
+    struct name_list *receipts;
 };
 
 static bool is_signed(const struct bank_tables *b, const json_t *part)
@@ -293,7 +294,7 @@ err bank_kept_list(struct bank_tables *b, json_t *list)
     return err_ok();
 }
 
-static void note_executed(void *context, const json_t *entry, json_t *payment)
+static void note_unbooked(void *context, const json_t *entry, json_t *payment)
 {
     const struct listing_context *l = context;
     const json_t *open = json_object_get(payment, "open");
@@ -303,16 +304,20 @@ static void note_executed(void *context, const json_t *entry, json_t *payment)
         if (id[0] != '\0' && !is_signed(l->tables, part)) {
             json_object_set_new(l->result, id, json_true());
         }
+        if (json_integer_value(json_object_get(part, "cents")) > 0 && !is_signed(l->tables, part)) {
+            name_list_add(l->receipts, text_of(part, "ref"), &l->tables->arena);
+        }
     }
 }
 
-err bank_kept_find_executed(struct bank_tables *b, const struct folder *folder, json_t *ids)
+err bank_kept_find_unbooked(struct bank_tables *b, const struct folder *folder, json_t *ids,
+                            struct name_list *receipts)
 {
-    struct listing_context l = {.tables = b, .result = ids};
+    struct listing_context l = {.tables = b, .result = ids, .receipts = receipts};
     json_t *file = NULL;
     TRY(kept_entries_load(folder, &file, &b->session.why));
     for (size_t i = 0; i < json_array_size(statements_of(file)); i++) {
-        kept_entries_each(json_array_get(statements_of(file), i), note_executed, &l);
+        kept_entries_each(json_array_get(statements_of(file), i), note_unbooked, &l);
     }
     json_decref(file);
     return err_ok();

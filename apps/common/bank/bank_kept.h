@@ -8,6 +8,7 @@
 #define APPS_COMMON_BANK_BANK_KEPT_H
 
 #include "apps/common/bank/bank_account.h"
+#include "apps/formats/text/name_list.h"
 
 /* Why an entry is kept while its booking is not known to be signed. */
 #define BANK_KEPT_BOOKABLE "it can be booked now"
@@ -43,11 +44,11 @@ json_t *bank_kept_unmatched(const struct bank_kept *k, const struct match *m);
  * booking was signed since. The caller has read the bookings. CORRUPT. */
 err bank_kept_list(struct bank_tables *b, json_t *list) ERR_MUST_USE;
 
-/* Adds as keys the ids of withdrawn transfers that the bank has executed, according to the entries
- * that are kept in `folder` and that `b` has not booked since. The caller has read the bookings.
- * CORRUPT. */
-err bank_kept_find_executed(struct bank_tables *b, const struct folder *folder,
-                            json_t *ids) ERR_MUST_USE;
+/* Examines the entries that are kept in `folder` and that `b` has not booked since. Adds as keys
+ * the ids of withdrawn transfers that the bank has executed, and the references of incoming money
+ * to `receipts`. The caller has read the bookings. CORRUPT. */
+err bank_kept_find_unbooked(struct bank_tables *b, const struct folder *folder, json_t *ids,
+                            struct name_list *receipts) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */
 void bank_kept_done(struct bank_kept *k);
