@@ -9,11 +9,18 @@ static struct bytes party_and_way(const struct match_order *o, struct arena *a)
     return bytes_text(arena_printf(a, "%d %s", o->cents > 0, o->who));
 }
 
-static const char *import_command(const struct match *m, struct arena *a)
+static const char *import_command(const struct match *m, const struct match_step *s,
+                                  struct arena *a)
 {
     const char *command = arena_printf(a, "concordat bank import %s", m->contracts[0].name);
     for (size_t i = 1; i < m->contract_count; i++) {
         command = arena_printf(a, "%s --with %s", command, m->contracts[i].name);
+    }
+    /* A kept entry does not remember its assignment. */
+    for (const struct match_word *w = m->words; w < m->words + m->word_count; w++) {
+        if (s->assigned_as != NULL && w->to != NULL && strcmp(w->ref, s->assigned_as) == 0) {
+            return arena_printf(a, "%s --assign '%s=%s'", command, w->ref, w->to);
+        }
     }
     return command;
 }
@@ -26,7 +33,7 @@ static const char *explained(const struct match *m, const struct match_step *s, 
         return arena_printf(a,
                             "the bank has executed the withdrawn order %s of %s; `%s` books it "
                             "once she is owed that much, as after her repayment (%s)",
-                            s->withdrawn->id, s->booking.who, import_command(m, a), refusal);
+                            s->withdrawn->id, s->booking.who, import_command(m, s, a), refusal);
     }
     return arena_printf(a,
                         "the bank has executed the withdrawn order %s of %s, and %s would pay her "
@@ -34,7 +41,7 @@ static const char *explained(const struct match *m, const struct match_step *s, 
                         "bank cannot stop that order, import the statement that shows it (%s)",
                         s->withdrawn->id, s->booking.who, open->id,
                         m->contracts[match_contract_of(m, open->who)].name, open->batch,
-                        match_bare(m, open->who), import_command(m, a), refusal);
+                        match_bare(m, open->who), import_command(m, s, a), refusal);
 }
 
 void bank_repeated_explain(const struct bank_account *a, const struct match *m,

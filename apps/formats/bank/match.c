@@ -514,7 +514,7 @@ static void take_line(struct match *m, struct line *l)
     } else if (w != NULL) {
         take_word(m, l, w->to);
     } else if (doubt != NULL && !l->distinct && (o == NULL || o->state != MATCH_OPEN)) {
-        match_ask_duplicate(m, l, doubt->ref, doubt_reason(m, l));
+        match_candidates_ask_duplicate(m, l, doubt->ref, doubt_reason(m, l));
     } else if (o != NULL && !(p->fee && l->cents < 0 && llabs(l->cents) < llabs(o->cents))) {
         take_order(m, l, o);
     } else if (p->fee && l->cents < 0) {

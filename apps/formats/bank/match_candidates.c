@@ -85,6 +85,21 @@ static bool ask_about_withdrawn(struct match *m, const struct line *l)
     return o != NULL;
 }
 
+void match_candidates_ask_duplicate(struct match *m, const struct line *l, const char *of,
+                                    const char *why)
+{
+    const struct match_order *o =
+        l->payment->end_to_end[0] == '\0' ? find_withdrawn_transfer(m, l, NULL) : NULL;
+    if (o == NULL) {
+        match_ask_duplicate(m, l, of, why);
+        return;
+    }
+    const char *advice = arena_printf(
+        &m->arena, "%s; --skip '%s' if it is the same payment, --assign '%s=%s' if it is another",
+        why, l->ref, l->ref, o->who);
+    match_leave(m, l, advice)->duplicate_of = of;
+}
+
 bool match_candidates_ask(struct match *m, const struct line *l)
 {
     if (ask_about_withdrawn(m, l)) {

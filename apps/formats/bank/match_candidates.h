@@ -7,6 +7,11 @@
 /* Leaves the payment, and names the likeliest orders that have its amount. False if none has. */
 bool match_candidates_ask(struct match *m, const struct line *l);
 
+/* As match_ask_duplicate, but advises --assign where the payment fits a withdrawn transfer, which
+ * --distinct alone would not book. */
+void match_candidates_ask_duplicate(struct match *m, const struct line *l, const char *of,
+                                    const char *why);
+
 /* Books a payment that the user has assigned to `who`, and notes her withdrawn or booked transfer
  * that it carries out. `named` is the order whose id it has, or NULL. */
 void match_candidates_book(struct match *m, const struct line *l, const char *who,

@@ -1,8 +1,11 @@
 """Care contracts of release 0.3 with a paid and an open claim are upgraded. The paid claim is
 corrected both ways and recovered, and a repaired template reaches the open one. The funders'
 report catches up with the old version, and follows their advances and a merger."""
+import datetime
+import functools
 import json
 import re
+import shlex
 import subprocess
 from pathlib import Path
 
@@ -280,18 +283,19 @@ def order_disowned_claims(story, often_failed, once_failed):
     check(re.search(rf"STOPPED +claim {stopped}", story.run(*waiting, party=PAYER)), "also as text")
 
 
-def execute_withdrawn_order(story):
-    """34.56 EUR are ordered, lowered to 19.75, withdrawn, ordered again, and paid in full."""
-    def order(*options):
-        report, said = output(story, PAYER, "bank", "export", CARE, "--only=pay", "--json",
-                              f"--except={ELS}", f"--except={LINDE}", "--out",
-                              story.folder / "bank", f"--due={story.today() + care.YEAR / 25}",
-                              *options)
-        assert report, said
-        report = json.loads(report)
-        return report["batches"], [one["cause"] for one in report["left"]
-                                   if one["who"] == BRAM], said
+def order_for_bram(story, *options):
+    report, said = output(story, PAYER, "bank", "export", CARE, "--only=pay", "--json",
+                          f"--except={ELS}", f"--except={LINDE}", "--out", story.folder / "bank",
+                          f"--due={story.today() + care.YEAR / 25}", *options)
+    assert report, said
+    report = json.loads(report)
+    return report["batches"], [one["cause"] for one in report["left"] if one["who"] == BRAM], said
 
+
+def execute_withdrawn_order(story):
+    """34.56 EUR are ordered, lowered to 19.75, withdrawn, ordered again, and paid in full.
+    Returns the claim and its line."""
+    order = functools.partial(order_for_bram, story)
     care.TERMS[BRAM] = "informal", "29.62 EUR/h", "guidance"
     agreement, since = care.agree(story, DAAN, DAAN, BRAM, "Thuis"), care.month(story, -1)
     line = {"day": since, "minutes": 70, "rate": "29.62 EUR/h", "care": "guidance"}
@@ -321,6 +325,52 @@ def execute_withdrawn_order(story):
           [0, -14.81], "the import's commands book it, and the excess is her debt")
     equal(order()[:2], ([], []), "nothing is ordered again")
     check(funders_report(story, PAYER)[0]["bank"]["reconciles"], "and the books reconcile")
+    return f"{agreement}/1/1", line
+
+
+def execute_order_without_id(story, claim, line):
+    """She repays her 14.81 EUR, which are also set off. The bank executes the withdrawn transfer
+    of the remaining 24.68 EUR twice, and its statements have no ids."""
+    def book(*options, entry=None):
+        if entry:
+            options += (story.write("plain.csv", f"date,amount,iban\n{entry}\n"),
+                        "--save-mapping", story.folder / f"mapping-{entry[:10]}.yaml")
+        report, said = output(story, PAYER, "bank", "import", CARE, "--json", *options)
+        assert report, said
+        report = json.loads(report)
+        return report["left"] + report["kept"]
+
+    def balances():
+        return [euros(story, PAYER, f"{CARE}/{family}[{BRAM}]")
+                for family in ("payable", "arrears")]
+
+    correct(story, claim, 2, line | {"minutes": 120}, "59.24", "It was 2 hours")
+    warning = "receipts are not booked"
+    check(warning not in order_for_bram(story, "--dry-run")[2], "a set-off alone is no warning")
+    [receipt] = book(entry=f"{story.today()},14.81,{play_bank.iban('NL', 78)}")
+    [first], _, said = order_for_bram(story)
+    check(f"{warning}: {receipt['ref']}" in said, "one beside a waiting receipt is: " + said)
+    book(f"--assign={receipt['ref']}={BRAM}")
+    story.run("bank", "withdraw", CARE, first["batch"], party=PAYER)
+    story.submit(PAYER, CARE, "refund", holder=BRAM, keep="0 EUR")
+    [second] = order_for_bram(story)[0]
+    equal([one["orders"][0]["amount"] for one in (first, second)], ["24.68 EUR", "39.49 EUR"],
+          "`refund` adds the repayment to her next transfer")
+
+    day, account = datetime.date.fromisoformat(first["due"]), first["orders"][0]["iban"]
+    [left] = book(entry=f"{day},-24.68,{account}")
+    check("amount and account of the withdrawn order" in left["why"], left["why"])
+    [left] = book(f"--assign={left['ref']}={BRAM}")
+    withdraw, again = map(shlex.split, re.findall("`concordat (.*?)`", left["why"]))
+    story.run(*withdraw, party=PAYER)
+    equal(order_for_bram(story)[:2], ([], ["unbooked"]), "an entry without an id holds her too")
+    story.run(*again, party=PAYER)
+    equal(balances(), [14.81, 0], "the advised import repeats the assignment")
+
+    [left] = book(entry=f"{day + datetime.timedelta(1)},-24.68,{account}")
+    advice = re.search(r"same payment, (.*) if it is another", left["why"])[1]
+    equal(book(*shlex.split(advice)), [], "the first advice books a second equal transfer")
+    equal(balances(), [0, -9.87], "whose excess is her debt")
 
 
 def bear_overpayment(story, claim, line):
@@ -398,7 +448,7 @@ def main(bench, _args):
     merge_and_export(story)
     order_lowered_claim(story, paid, line)
     order_disowned_claims(story, paid, objected)
-    execute_withdrawn_order(story)
+    execute_order_without_id(story, *execute_withdrawn_order(story))
 
 
 if __name__ == "__main__":
