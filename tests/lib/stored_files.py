@@ -290,12 +290,13 @@ def reprint_invoices(bench):
     bench.run("directory", "verify", SOLAR, *SIGNED)
 
 
-def verify(bench, said):
+def verify(bench, said, has_released_templates):
     """Work continues with each file, once the ledger has moved on."""
     with contextlib.chdir(bench.lab.path("stored")):
         if Path("signed").exists():
             reprint_invoices(bench)
-        upgrade_contracts(bench, said)
+        if has_released_templates:
+            upgrade_contracts(bench, said)
         continue_backups(bench, said)
         submit(bench, ["grid2"], "own.mandates", "check_card", hash=card_hash())
         Path("amended.txt").write_text("Garage, 24 m²\n")

@@ -17,6 +17,9 @@ HOUR = 3600
 OLDER_LAYOUTS = {"b4dabbf.tar.xz"}  # than their level allows
 # No release wrote these. Each has a test of its own, in the full tier.
 BETWEEN_RELEASES = {"718e1cc4.tar.xz", "4f9e0c1b.tar.xz", "07ce8761.tar.xz"}
+# Their templates changed before the release. The command has only those of releases, and so can
+# neither verify the provenance of such a contract nor upgrade it.
+UNRELEASED_TEMPLATES = {"5a054fb2.tar.xz"}
 # What a question says of the moment at which it is asked, and texts that may be worded better.
 MOMENT = {"leader_id", "node_states", "words"}
 
@@ -232,11 +235,15 @@ def main(bench, args):
         same_answers(bench, said)
         if os.path.basename(path) in OLDER_LAYOUTS:
             new_layout(bench, said)
+        has_released_templates = os.path.basename(path) not in UNRELEASED_TEMPLATES
+        if not has_released_templates:
+            del said["stored"]["exported proposal"]["provenance"]
+            said["stored"]["template of a proposal"] = {"status": "unknown"}
         if "stored" in said:
             same_files(bench, said)
         goes_on(bench, clock, said)
         if "stored" in said:
-            stored_files.verify(bench, said)
+            stored_files.verify(bench, said, has_released_templates)
         bench.down()
         later_versions(bench, bench.nodes[0])
         check(not bench.findings(), "no log tells of an internal error")
