@@ -221,6 +221,10 @@ static err add_case(struct pass *p, const json_t *keys)
         return err_ok();
     }
     TRY(typed);
+    if (e.dated_by_row && !e.has_legal) { /* a node would refuse the dry run of the whole batch */
+        keep(p, place, bytes_text("its date is in a row that this profile may not read"));
+        return err_ok();
+    }
     const uint32_t index = p->fill.events;
     p->places[index] = place;
     p->events[index] = (struct event){.contract = bytes_text(p->request->law->name),

@@ -12,7 +12,7 @@ BODY = r".*(\n +.*)*"  # the rest of a definition
 
 class Bug(NamedTuple):
     template: str
-    changes: dict[str, str]  # patterns, each of which occurs once, and what replaces them
+    changes: dict[str, str]  # patterns and what replaces them; a procedure's occur at each use
     check: str
 
 
@@ -41,6 +41,6 @@ def plant(bug: Bug, templates: Path, copy: Path) -> Path:
     text = path.read_text("utf-8")
     for pattern, replacement in bug.changes.items():
         text, count = re.subn(pattern, replacement, text)
-        assert count == 1, f"{path} has {pattern} {count} times"
+        assert count > 0, f"{path} does not have {pattern}"
     path.write_text(text, "utf-8")
     return copy

@@ -49,6 +49,7 @@ class Reader:
         (self.role.home / key.name).hardlink_to(key)
         self.database = town.folder / "mirror" / "whole.db"
         self.granted_until = None
+        self.closed = set()
 
     def renew_grants(self):
         town = self.office.town
@@ -71,13 +72,16 @@ class Reader:
             found |= archive(contract, self.office.directory(contract))
             found |= people_list(contract, self.office.directory(contract))
         for person in people:
-            if person.name in self.office.roles and signs_in(self.office.role(person.name)):
+            if person.name in self.office.roles and self.signs_in(self.office.role(person.name)):
                 found[Item("", "party", person.name)] = Content({}, person.name)
         return found
 
-
-def signs_in(role):
-    return role.run("key", "list", role.name, codes=(0, 1, 2, 3)).returncode == 0
+    def signs_in(self, role):
+        """A closed party is asked once: after a CA rotation, its command waits for its deadline."""
+        if role.name not in self.closed and role.run("key", "list", role.name,
+                                                     codes=(0, 1, 2, 3)).returncode != 0:
+            self.closed.add(role.name)
+        return role.name not in self.closed
 
 
 def opened(path):

@@ -41,6 +41,14 @@ def check_guards(office):
     office.tell(OFFICE, CARE, "lift_hold", who="only.in.care")
 
 
+def check_undated(office):
+    [preview] = office.role(PAYER).lines("row", "forget", CARE, "--dry-run", "--holds-checked")
+    [overpaid] = (table for table in preview["tables"] if table["table"] == "overpaid")
+    equal([kept["reason"] for kept in overpaid["kept"]],
+          ["its date is in a row that this profile may not read"],
+          "the payer, who reads no claim, leaves the overpayments to an officer")
+
+
 def forget(office):
     for contract, party in RUNS:
         office.role(party).run("row", "forget", contract, f"--as={party}",
@@ -57,6 +65,7 @@ def run(office, reader, before):
                     who=HELD)
     office.raise_floors(date(office.town.today.year - YEARS_KEPT, 1, 1))
     check_guards(office)
+    check_undated(office)
     forget(office)
     after = reader.inventory(newcomers(FIRST_YEAR))
     equal(evidence.losses(HELD, before, after), {}, "`row forget` keeps the held person's case")
