@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Checks pages/messages against the C sources: every finding about a user's file is translated,
-every translated message still exists, and a file whose faults name an option also suggests it."""
+"""Checks pages/messages against the C sources: every finding about a user's file and every warning
+about a care scheme is translated, every translated message still exists, and a file whose faults
+name an option also suggests it."""
 import re
 import sys
 from pathlib import Path
@@ -17,6 +18,10 @@ def text_of(token):
     joined = "".join(part[1:-1] for part in re.findall(STRING, token))
     joined = joined.removeprefix("concordat: ").removesuffix("\\n")
     return re.sub(r"""\\(["'\\])""", r"\1", joined)
+
+
+def is_prose(text):
+    return re.search(r"\b[a-z]+ [a-z]+", text)
 
 
 def literals(path):
@@ -41,6 +46,14 @@ def unsuggested_options(found):
     return sorted(ASKED.intersection(re.findall(r"--([a-z-]+)", faults)) - suggested)
 
 
+def untranslated_warnings(path, translated):
+    """The settings page shows each warning of `care apply`. A row may join several literals."""
+    for call in re.findall(r"\brun_warn\((.*?)\);$", path.read_text(), re.S | re.M):
+        for text in map(text_of, re.findall(rf"(?:{STRING}\s*)+", call)):
+            if is_prose(text) and not all(part in translated for part in text.split("%s")):
+                yield text
+
+
 def main():
     rows = {line.split("\t")[0]: path.name for path in (ROOT / "pages/messages").glob("*.tsv")
             for line in path.read_text().split("# Composed at run time")[0].splitlines()[1:]
@@ -54,8 +67,12 @@ def main():
         for text, call, index in found:
             texts.append(text)
             is_finding = call in ("find_fault", "find_notice") and index == 3
-            if is_finding and re.search(r"\b[a-z]+ [a-z]+", text) and text not in known:
+            if is_finding and is_prose(text) and text not in known:
                 problems.append(f"{path.relative_to(ROOT)}: not translated: {text}")
+    translated = (ROOT / "pages/messages/care-scheme.tsv").read_text()
+    for path in sorted((ROOT / "apps/care/apply").glob("*.c")):
+        problems += (f"{path.relative_to(ROOT)}: not translated: {text}"
+                     for text in untranslated_warnings(path, translated))
     source = "\n".join(texts)
     for text, name in rows.items():
         # A row may join several literals, with %s where one ends.
