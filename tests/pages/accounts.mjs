@@ -6,7 +6,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "./expect.mjs";
-import { BUILD, ROOT } from "./lab.mjs";
+import { BUILD } from "./lab.mjs";
 import { play } from "./stage.mjs";
 
 const [CONTRACT, MANAGER, CHECKER] = ["solar.roq", "roq.office", "roq.treasurer"];
@@ -224,12 +224,8 @@ async function guardian(stage) {
   const mandates = stage.path("mandates.rules");
   await stage.run("contract", "new", "mandates", "--settings", stage.scratch("mandates.yaml", settings), "--out", mandates);
   await stage.run("contract", "deploy", mandates);
-  for (const name of ["directory.access", "directory.rules"]) {
-    const text = readFileSync(join(ROOT, "contracts", name), "utf8").replaceAll("//+mandates ", "");
-    writeFileSync(stage.path(name), text.replace("version 2", "version 3").replace("replaces 1", "replaces 2"));
-  }
-  await stage.run("contract", "deploy", stage.path("directory.rules"));
   const day = (ahead) => new Date(Date.now() + ahead * DAY_S * 1000).toISOString().slice(0, 10);
+  await stage.run("proposal", "new", "upgrades", "directory", "--uses=registry.mandates", `--effective=${day(0)}`);
   const period = { type: "curator", since: day(0), until: day(1) };
   const curator = { id: "G", holder: party(HOUSEHOLD), agent: CURATOR, scope: "approve", may_pass_on: false };
   const court = await stage.ledger(CHECKER);

@@ -342,7 +342,7 @@ async function dismissed(b, proposer, confirmer) {
 async function amended(holder) {
   await ledger.submit(CARE, "amend", { id: "A", amount: "6000 EUR" });
   await holder.go("#/care");
-  const card = holder.locator(".card", { hasText: "Budget of holder.a" });
+  const card = holder.locator(".card", { hasText: holder.t("care.budget", { holder: "holder.a" }) });
   const amounts = async () => (await card.innerText()).match(/€[\d,.]+/g);
   await expect.poll(amounts).toEqual(["€1,243.13", "€0.00"]);
   await holder.sees("care.budget.unknown", { funder: OFFICE });
