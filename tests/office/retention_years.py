@@ -212,6 +212,15 @@ def check_kept(plan, ours, twin):
     equal(evidence.PROOFS - compared, set(), "each kind of proof was compared below a floor")
 
 
+def discount_permanent_rows(year):
+    """Each floor that was ever raised stays, for the holds. So do the funders' monthly accounts,
+    each of which has an entry in the row index."""
+    tables = collections.Counter(item.table for item in year.inventory)
+    accounts = tables["cost"] + tables["charge"]
+    year.size.entries["rows"] -= tables["former_floor"] + accounts
+    year.size.entries["local"] -= accounts
+
+
 def main():
     options = argparse.ArgumentParser(description=__doc__)
     options.add_argument("--seed", type=int, default=1, help="of the holds and the order of runs")
@@ -233,9 +242,8 @@ def main():
             equal(ours[year].amounts, twin[year].amounts, f"{year} gives the twin's amounts")
     check_kept(plan, ours, twin)
     if args.history:
-        for year in ours.values():  # each floor that was ever raised stays, for the holds
-            year.size.entries["rows"] -= sum(item.table == "former_floor"
-                                             for item in year.inventory)
+        for year in ours.values():
+            discount_permanent_rows(year)
         sizes = [[year.size for year in years.values()] for years in (ours, twin)]
         growth.report(*sizes)
         growth.check(*sizes, settled=plan.horizon.lift - FIRST_YEAR + 1)
