@@ -28,7 +28,8 @@ async function deliveredViews(stage, page) {
   async function deploy(name) {
     const uses = read(files.get(name)).matchAll(/\}\s+from\s+([a-z]\S+)/g);
     for (const [, used] of uses) await deploy(used);
-    const path = join(folder, files.get(name));
+    // A view may name what only the contract's optional lines declare.
+    const path = stage.scratch(files.get(name), read(files.get(name)).replaceAll("//+ ", ""));
     await stage.once(name, () => stage.run("contract", "deploy", path, "--no-policy"));
   }
   const presentation = (name) => JSON.parse(read(files.get(name).replace(".rules", ".ui.json")));
