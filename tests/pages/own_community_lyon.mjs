@@ -232,7 +232,7 @@ async function earlierTax(stage, page) {
   await expect(page.field("community:arg.excise"), "October had none").toHaveValue("");
   await page.enter(page.getByLabel(/^Motif(?! de)/), "Rescrit");
   await page.press("forms.check");
-  await page.sees(/jusqu’au 31 oct\. 2022\. Dès le 1 nov\. 2022.*accise\s: 0,02/);
+  await page.sees(/jusqu’au 31 oct\. 2022 inclus\. Dès le 1 nov\. 2022.*accise\s: 0,02/);
   await step(stage, page, "lyon-earlier-tax");
   await page.go(`#/community/${CONTRACT}/members`);
   stage.ok("a tax form begins with the values of its day, and says which entry ends them");
