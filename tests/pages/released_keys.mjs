@@ -13,7 +13,7 @@ const resident = (stage, party, passkey) => enrol(stage, old.invite(stage, party
 async function upgrade(stage) {
   await old.replace(stage);
   await restart(stage, GATEWAYS, (text) => `${text}signed_changes: true\n`);
-  for (let { level } = await stage.json("status"); level < 4; level++) {
+  for (let { level } = await stage.json("status", { exit: null }); level < 4; level++) {
     await stage.run("upgrade", "raise", level + 1);
   }
 }

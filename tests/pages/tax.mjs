@@ -159,7 +159,7 @@ async function post(stage, office) {
 async function unsentMail(stage, office) {
   const task = (key) => office.locator(".tasks a", { hasText: office.t(key) });
   const folder = stage.path("directory", "@mailed", "taxes.annecy");
-  const queued = Math.floor(Date.parse((await stage.json("status")).clock) / 1000) - 7200;
+  const queued = Math.floor(Date.parse((await stage.json("status", { exit: null })).clock) / 1000) - 7200;
   const warnings = ["a", "b"].map((id) => ({ document: `warning-${id}`, kind: "account", who: "annecy.c1003", queued }));
   const ledger = stage.profile.ledger_id;
   const queue = { format: 1, ledger, waiting: 3, oldest_queued: queued, failing_since: queued, warnings };

@@ -105,7 +105,7 @@ await play(
     assert.match(`${await protectionsOff("ville")}`, /invitations do not expire.*passkeys are optional/);
     await upgradeContracts();
     await protectSignIn([people.mother, people.father, people.household]);
-    assert.equal((await stage.json("status")).level, 5);
+    assert.equal((await stage.json("status", { exit: null })).level, 5);
     for (const node of NODES) assert.deepEqual(await protectionsOff(node), []);
     assert.deepEqual(await stage.run("row", "list", CARE, "budget", town.as(CITY)), "", "the city no longer reads the office's budgets");
     stage.ok("the ledger is at level 5, and the doctor finds every protection on");

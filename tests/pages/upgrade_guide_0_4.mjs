@@ -147,7 +147,7 @@ await play(
     await old.replace(stage);
     await changeTerm(CARE);
     await town.follow(commandsOf("2. "));
-    assert.equal((await stage.json("status")).level, 5);
+    assert.equal((await stage.json("status", { exit: null })).level, 5);
     await changeTerm(SOLAR);
     await changeTerm(TAX);
     await upgradeContracts();

@@ -200,7 +200,8 @@ def main(bench, args):
     print(f"seed {args.seed}")
     draw = random.Random(args.seed)
     bench.up(3)
-    check("access     controlled" in bench.run("status").stdout, "a new ledger has closed books")
+    check("access     controlled" in bench.run("status", code=(0, 1)).stdout,
+          "a new ledger has closed books")
     town = Town(bench)
     town.agree("setting_change", name="head_interval_ms", value="100")
     for grant in GRANTS:

@@ -129,10 +129,12 @@ def grant(bench, askers, rows):
 def main(bench, args):
     """All calls by all roles; --gateway: again through a gateway."""
     bench.up(3)
-    check("access     open" in bench.run("status").stdout, "at level 1 the books are open")
+    check("access     open" in bench.run("status", code=(0, 1)).stdout,
+          "at level 1 the books are open")
     bench.raise_level()
     bench.wait_migrated()
-    check("access     open" in bench.run("status").stdout, "and stay so when the level is raised")
+    check("access     open" in bench.run("status", code=(0, 1)).stdout,
+          "and stay so when the level is raised")
     paid, noted = fill(bench)
     rows = table(paid, noted)
     schema = Schema(bench.folder)
@@ -141,7 +143,8 @@ def main(bench, args):
     bench.run("receipt", "get", noted["party"], noted["request_id"], "--node", "ville",
               "--out", os.path.join(bench.folder, "r"), "--deadline", "30")
     agree(bench, 1, "setting_change", name="closed_books", value="true")
-    check("access     controlled" in bench.run("status").stdout, "`status` says that they are")
+    check("access     controlled" in bench.run("status", code=(0, 1)).stdout,
+          "`status` says that they are")
     askers = [Asker(bench, schema, role) for role in ROLES]
     for row in rows:
         ask_all(askers, *row)

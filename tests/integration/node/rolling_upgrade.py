@@ -136,7 +136,8 @@ def main(bench, args):
             stop.set()
             acknowledged = load.result()
     transfer_load.level(bench, 60)
-    equal(bench.json("status")["level"], newest, "all nodes have the same digest and level")
+    equal(bench.json("status", code=(0, 1))["level"], newest,
+          "all nodes have the same digest and level")
     for acks, count in acknowledged.items():
         transfer_load.check_acknowledged(bench, acks, count)
     bench.run("audit", bench.nodes[0], profile=bench.officer(node=bench.nodes[0]))

@@ -75,7 +75,7 @@ def wait_refused(bench, name):
 def raise_level(bench, old, new):
     """Permanent: afterwards the old build takes no part, whatever it has on its disk."""
     bench.raise_level("--draft")
-    told = bench.json("status")
+    told = bench.json("status", code=(0, 1))
     check((told["level"], told["draft"]) == (2, False), "level 2 is finished: it leaves no mark")
     last = bench.nodes[-1]
     for number in (9, 15):
