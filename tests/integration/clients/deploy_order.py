@@ -213,7 +213,8 @@ def walk_templates(bench, release):
             behind[path] = re.findall(r"(?m)^  concordat (.*)", said)
     for path in filter(behind.get, paths):
         for command in behind[path]:
-            bench.run(*shlex.split(command.replace("DATE", FUTURE)))
+            uninstalled = re.sub(r"\S*/share/concordat/contracts", str(CONTRACTS), command)
+            bench.run(*shlex.split(uninstalled.replace("DATE", FUTURE)))
     for path in paths:
         check(is_from(deployed(bench, f"{prefix}.{name_of(path)}")["text"], CONTRACTS / path.name),
               f"{path.stem} of {release.name}: the named commands lead to the newest template")
@@ -236,6 +237,7 @@ def previews(bench):
     nowhere = {"uses": {"registry.mandates": "nowhere"}}
     preview = upgrade(nowhere, "--dry-run", code=1)
     check("nowhere, which is not deployed" in preview[0]["detail"], "a preview checks the uses")
+    equal(preview[0].pop("changes"), [], "and lists no changed settings")
     equal(upgrade(nowhere, code=1), preview, "the run agrees, and proposes nothing")
     printed = bench.run("contract", "new", "care-recovery", "--print-settings").stdout
     settings = write(bench, "all.yaml", printed.replace("name: care.recovery", "name: early.second")

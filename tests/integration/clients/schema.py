@@ -229,13 +229,14 @@ def versions(node: Node) -> None:
 
 def governance(node: Node) -> None:
     events = node.agrees("ledger")["events"]
+    optional = ["from", "note", "trial"] + ["after"] * (node.bench.facts()["level"] >= 5)
     check(named(events, "party_add")["arguments"][1] ==
           {"name": "key", "type": {"kind": "bytes", "min_bytes": 32, "max_bytes": 32}} and
           [named(events, name)["signers"]["kind"] for name in
            ("party_add", "vote", "erase", "keys_restore", "level_raise")] ==
           ["officer", "institution", "majority", "vote", "decree"] and
           [a["name"] for a in named(events, "propose")["arguments"] if a.get("optional")] ==
-          ["from", "note", "trial", "after"], f"{len(events)} actions of governance")
+          optional, f"{len(events)} actions of governance")
 
 
 def too_large(node: Node) -> None:
