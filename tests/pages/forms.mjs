@@ -32,7 +32,7 @@ async function sheets(ledger) {
 async function mistakes(stage, page, field) {
   const typed = [
     ["Count", "1,5", /number/],
-    ["Price", "1.250", /Write 1250 or 1.25/],
+    ["Price", "1.250", /Enter 1250 or 1.25/],
     ["First day", "3/4/2026", /3 April 2026 or 4 March 2026/],
     ["Friend", "Léa Martin", /without spaces/],
     ["Note", "é".repeat(13), /no more than 24/],
