@@ -211,10 +211,10 @@ def walk_templates(bench, release):
         check(value in deployed(bench, name)["text"], f"{label}: version 2 has the new value")
         if NOTICE in said:
             behind[path] = re.findall(r"(?m)^  concordat (.*)", said)
-    for path in filter(behind.get, paths):
-        for command in behind[path]:
-            uninstalled = re.sub(r"\S*/share/concordat/contracts", str(CONTRACTS), command)
-            bench.run(*shlex.split(uninstalled.replace("DATE", FUTURE)))
+    named = [command for path in paths for command in behind.get(path, [])]
+    for command in sorted(set(named), key=named.index):  # several may need the same contract
+        uninstalled = re.sub(r"\S*/share/concordat/contracts", str(CONTRACTS), command)
+        bench.run(*shlex.split(uninstalled.replace("DATE", FUTURE)))
     for path in paths:
         check(is_from(deployed(bench, f"{prefix}.{name_of(path)}")["text"], CONTRACTS / path.name),
               f"{path.stem} of {release.name}: the named commands lead to the newest template")
@@ -249,6 +249,8 @@ def previews(bench):
                       f"{bench.folder}/early.recovery.rules", "--out", f"{bench.folder}/next.rules")
     check(NOTICE in made["warnings"][0], "--replaces follows the same rule")
     preview = upgrade({"title": "Ours"}, "--dry-run")
+    equal(preview[0].pop("changes"), [{"key": "title", "before": None, "after": "Ours"}],
+          "a preview lists the changed settings")
     equal(upgrade({"title": "Ours"})[:1], preview, "they also agree on the version that is taken")
 
 
