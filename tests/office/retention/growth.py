@@ -40,11 +40,14 @@ def report(pruned, twin):
 
 def check(pruned, twin, settled):
     """`settled`: the number of the last year in which a hold is placed or lifted. What the holds
-    have kept is pruned three years later, so only the last two years are alike."""
+    have kept is pruned three years later, so only the last two years are alike.
+
+    The bytes also depend on the run's duration: a node keeps up to 1,024 recent tree heads, which
+    take about a megabyte in the state, and as much again in a snapshot that does not share them."""
     for what in "data_bytes", "backup_bytes":
         ours, theirs = (getattr(years[-1], what) - getattr(years[STEADY_YEAR - 1], what)
                         for years in (pruned, twin))
-        harness.check(ours < theirs / 10, f"{what} grow by {ours}, and the twin's by {theirs}")
+        harness.check(ours < theirs / 5, f"{what} grow by {ours}, and the twin's by {theirs}")
     for family in sorted(pruned[-1].entries.keys() - PERMANENT):
         counts = [year.entries[family] for year in pruned[settled:]]
         half = len(counts) // 2
