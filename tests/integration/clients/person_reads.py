@@ -201,7 +201,7 @@ def main(bench, args):
     draw = random.Random(args.seed)
     bench.up(3)
     check("access     controlled" in bench.run("status", code=(0, 1)).stdout,
-          "a new ledger has closed books")
+          "a new ledger has read access control")
     town = Town(bench)
     town.agree("setting_change", name="head_interval_ms", value="100")
     for grant in GRANTS:

@@ -130,11 +130,11 @@ def main(bench, args):
     """All calls by all roles; --gateway: again through a gateway."""
     bench.up(3)
     check("access     open" in bench.run("status", code=(0, 1)).stdout,
-          "at level 1 the books are open")
+          "level 1 has no read access control")
     bench.raise_level()
     bench.wait_migrated()
     check("access     open" in bench.run("status", code=(0, 1)).stdout,
-          "and stay so when the level is raised")
+          "nor does it after the level is raised")
     paid, noted = fill(bench)
     rows = table(paid, noted)
     schema = Schema(bench.folder)
@@ -144,7 +144,7 @@ def main(bench, args):
               "--out", os.path.join(bench.folder, "r"), "--deadline", "30")
     agree(bench, 1, "setting_change", name="closed_books", value="true")
     check("access     controlled" in bench.run("status", code=(0, 1)).stdout,
-          "`status` says that they are")
+          "`status` says that it is on")
     askers = [Asker(bench, schema, role) for role in ROLES]
     for row in rows:
         ask_all(askers, *row)
