@@ -44,10 +44,11 @@ def check(pruned, twin, settled):
 
     The bytes also depend on the run's duration: a node keeps up to 1,024 recent tree heads, which
     take about a megabyte in the state, and as much again in a snapshot that does not share them."""
-    for what in "data_bytes", "backup_bytes":
+    for what, divisor in ("data_bytes", 5), ("backup_bytes", 10):
         ours, theirs = (getattr(years[-1], what) - getattr(years[STEADY_YEAR - 1], what)
                         for years in (pruned, twin))
-        harness.check(ours < theirs / 5, f"{what} grow by {ours}, and the twin's by {theirs}")
+        harness.check(ours < theirs / divisor,
+                      f"{what} grow by {ours}, and the twin's by {theirs}")
     for family in sorted(pruned[-1].entries.keys() - PERMANENT):
         counts = [year.entries[family] for year in pruned[settled:]]
         half = len(counts) // 2
