@@ -28,7 +28,7 @@ from facts import Trouble
 FIRST_YEAR, RATIO_MAX = 2027, 1.5
 MEASURED_MONTHS = range(7, 12)  # the figure is their median
 ENERGY, MANAGER, MONEY = "solar.aged", "aged.office", "money.cigalon"
-CLIENTS, PAYMENTS = 3, 200
+CAREGIVER, CLIENTS, PAYMENTS = "caregiver", 3, 200
 COLUMNS = ("time", "meter", "consumption", "production", "allocation")
 ACCOUNT = play_bank.iban("AT", 0)
 
@@ -43,6 +43,7 @@ class Decade:
         self.town, self.cases, self.office = town, cases, cases.Office(town)
         self.households = range(1, households + 1)
         self.manager = self.office.role(MANAGER)
+        self.office.role(CAREGIVER)
         self.bank = play_bank.Bank(ACCOUNT, "at")
         self.returned: dict[str, int] = {}  # cents by IBAN, which the next debit includes
         self.cpu: dict[str, list[float]] = defaultdict(list)  # by step, for each month
@@ -144,7 +145,7 @@ class Decade:
             self.office.tell(who, cases.DOCUMENTS, "register", id=f"A{year}-{who}", no=1,
                              type="agreement", seal=cases.digest(f"{year}{who}"), since=since)
             self.office.tell(cases.OFFICE, cases.DOCUMENTS, "agree", id=f"A{year}-{who}", no=1,
-                             holder=who, caregiver=cases.CAREGIVER, kind="informal", since=since,
+                             holder=who, caregiver=CAREGIVER, kind="informal", since=since,
                              rate="20 EUR/h", functions=["care"], top_up=False, until=until)
             self.office.tell(cases.CITY, cases.CARE, "grant", id=f"B{year}-{who}", holder=who,
                              law="Wmo", since=since, before=until + datetime.timedelta(1),
@@ -201,7 +202,7 @@ def live(args: argparse.Namespace) -> tuple[Decade, Decade]:
     """Returns the young ledger and the old one."""
     sys.path.append(os.path.join(harness.ROOT, "tests", "office"))
     towns, cases = map(importlib.import_module, ("town", "retention.cases"))
-    settings = argparse.Namespace(verbose=False, prune=False, level=4, keep=args.keep)
+    settings = argparse.Namespace(verbose=False, prune=False, level=args.level, keep=args.keep)
     with contextlib.ExitStack() as running:
         def grow(years: int) -> Decade:
             town = towns.founded(datetime.date(FIRST_YEAR, 1, 1), settings, args.build)
@@ -232,5 +233,5 @@ def suite_aged(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, objec
         yield {"figure": "aged", "what": what, "first_cpu_s": first, "last_cpu_s": last,
                "ratio": ratios[-1],
                "summary": f"{first:.2f} s of CPU, then {last:.2f}: {ratios[-1]} times"}
-    if max(ratios) > RATIO_MAX:
+    if args.years > 1 and max(ratios) > RATIO_MAX:
         raise Trouble(f"a step takes {max(ratios)} times the CPU of its first year")

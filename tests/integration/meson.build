@@ -69,6 +69,16 @@ test(
 )
 
 test(
+  'bench_aged',
+  test_python,
+  args: [files('../../bench/run'), 'aged', '--years', '1', '--households', '10',
+    '--build', meson.project_build_root()],
+  suite: 'integration',
+  depends: [concordat, concordatd, wrong_clock],
+  timeout: 1200,
+)
+
+test(
   'bench_city',
   test_python,
   args: [files('../../bench/run'), 'city', '--scale', '0.002', '--seconds', '2', '--rate', '50',

@@ -110,7 +110,7 @@ FULL_ONLY = [
     "community_prices",                       # CI reads the files in `energy_price_files`
     "producer_years",                         # CI bills producers in `producer_sales`
     "catchup", "large_tables", "person_reads_cost",       # costs at size
-    "bench_city",                             # the benchmark, at a tiny scale
+    "bench_city", "bench_aged",               # these benchmarks, at a tiny scale
     "directory_edits",                        # CI edits a person in the browser
     "demo",                                   # CI runs its steps in other tests
     "separation",                             # eleven nodes, and a search of their memory
