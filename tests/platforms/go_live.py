@@ -98,6 +98,11 @@ class Operator:
         assert done.returncode == 0, f"{self.name}: {text}\n{done.stdout}{done.stderr}"
         return done.stdout
 
+    def wait_until_healthy(self, status):
+        """A node clears its alarm `backup-old` up to six seconds after its first backup."""
+        wait_for(lambda: self.run(status), f"{self.name}: {status}",
+                 lambda done: done.returncode == 0, 20)
+
     def edit(self, yaml):
         """Replaces the sections that the guide shows, as an operator would."""
         text = self.settings.read_text(encoding="utf-8")
@@ -175,7 +180,10 @@ class Town:
             installation.together(people, block)
             return
         for sender in people:
-            sender.must(block)
+            if re.fullmatch(r"(export .*\n)?concordat status.*\n", block):
+                sender.wait_until_healthy(block)
+            else:
+                sender.must(block)
             for pattern in (f"{sender.folder}/*-founder.json", "genesis.bin", f"{sender.name}.sig",
                             "*.request"):
                 for path in sender.home.glob(pattern):
