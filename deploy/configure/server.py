@@ -101,8 +101,24 @@ def action_for(layout: Layout, service: str, planned: list[Change], wanted: bool
     return "reload" if names else ""
 
 
+def fails_to_start(unit: str) -> bool:
+    """A node that waits for the others has started, as far as its configuration goes.
+
+    A service first runs with `--check`, and repeats that work before it listens. So the time that
+    the check takes on this machine is added to the wait."""
+    began = time.monotonic()
+    deadline = began + SETTLE_S
+    while (state := state_of(unit)) not in ("auto-restart", "failed"):
+        now = time.monotonic()
+        if state == "start-pre":  # systemd ends it after TimeoutStartSec
+            deadline = now + SETTLE_S + (now - began)
+        if now >= deadline:
+            return False
+        time.sleep(0.2)
+    return True
+
+
 def carry_out(action: str, unit: str, service: str) -> None:
-    """A node that waits for the others has started, as far as its configuration goes."""
     if action == "stop":
         run("systemctl", "disable", "--now", unit)
         return
@@ -113,10 +129,7 @@ def carry_out(action: str, unit: str, service: str) -> None:
         run("systemctl", "stop", unit)
         attempt("systemctl", "reset-failed", unit)
         run("systemctl", "enable", "--now", "--no-block", unit)
-        deadline = time.monotonic() + SETTLE_S
-        while not (failed := state_of(unit) in ("auto-restart", "failed")) and (
-                time.monotonic() < deadline):
-            time.sleep(0.2)
+        failed = fails_to_start(unit)
     if failed:
         log = attempt("journalctl", "--quiet", "--output=cat", f"--since=@{since}",
                       f"_SYSTEMD_UNIT={unit}.service").stdout.strip().splitlines()

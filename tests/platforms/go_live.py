@@ -236,6 +236,9 @@ def refuse_wrong_settings(town):
              " find /etc/concordat* /etc/apache2 -type f | sort | xargs sha256sum")
     before = server.must(state)
     (anna.home / "founding/proxy/other.key").write_text("not a key\n")
+    slow_start = "/run/systemd/system/concordat-gateway.service.d"  # as on a busy server
+    server.must(f"mkdir -p {slow_start}; printf '[Service]\\nExecStartPre=/bin/sleep 4\\n'"
+                f" >{slow_start}/slow.conf")
     for section, mark, words in [
             ("node:\n  memory_mb: 512\n", "memory_mb", "did you mean `memory_mib`?"),
             ("node:\n  heartbeat_ms: 900\n", "heartbeat_ms", "election_timeout_ms"),
@@ -256,6 +259,7 @@ def refuse_wrong_settings(town):
         equal(server.must(state), before, "the running configuration stays")
         anna.settings.write_text(right, encoding="utf-8")
     (anna.home / "founding/proxy/other.key").unlink()
+    server.must(f"rm -r {slow_start}; systemctl daemon-reload")
     server.must("echo 'workers: 3' >>/etc/concordat/node.yaml")
     check("- workers: 3" in anna.run("concordat-configure").stderr, "an edit by hand is not lost")
     anna.must("concordat-configure --force")
