@@ -270,9 +270,34 @@ static void add_all_contracts(struct search *s)
     }
 }
 
-enum candidates_end candidates_records(const struct sight *who, const struct bytes *contracts,
-                                       size_t contract_count, uint64_t from,
-                                       struct index_matches *matches)
+static void add_readable(struct search *s, const struct wanted_records *wanted)
+{
+    if (wanted->contract_count == 0) {
+        add_all_contracts(s);
+    }
+    for (size_t i = 0; i < wanted->contract_count; i++) {
+        add_contract(s, wanted->contracts[i]);
+    }
+    for (const struct tree_node *n = tree_first(&s->values); n != NULL; n = n->next) {
+        s->scan = s->scan || !party_index_holds(n->key);
+        add_term(s, bytes_text(""), n->key);
+    }
+}
+
+/* For one contract only: the pairs of many would each cost a check and a seek per page. The index
+ * has no terms for governance actions. */
+static bool reads_actions_whole(const struct sight *who, const struct wanted_records *wanted)
+{
+    bool whole = wanted->contract_count == 1 && wanted->action_count > 0 &&
+                 !bytes_equal(wanted->contracts[0], bytes_text(GOVERNANCE_CONTRACT));
+    for (size_t i = 0; whole && i < wanted->action_count; i++) {
+        whole = sight_decision(who, wanted->contracts[0], wanted->actions[i]);
+    }
+    return whole;
+}
+
+enum candidates_end candidates_records(const struct sight *who, const struct wanted_records *wanted,
+                                       uint64_t from, struct index_matches *matches)
 {
     struct search s;
     if (!sight_listed(who)) {
@@ -282,15 +307,12 @@ enum candidates_end candidates_records(const struct sight *who, const struct byt
         return CANDIDATES_NOT_YET;
     }
     search_init(&s, who);
-    if (contract_count == 0) {
-        add_all_contracts(&s);
-    }
-    for (size_t i = 0; i < contract_count; i++) {
-        add_contract(&s, contracts[i]);
-    }
-    for (const struct tree_node *n = tree_first(&s.values); n != NULL; n = n->next) {
-        s.scan = s.scan || !party_index_holds(n->key);
-        add_term(&s, bytes_text(""), n->key);
+    if (reads_actions_whole(who, wanted)) {
+        for (size_t i = 0; i < wanted->action_count; i++) {
+            add_term(&s, wanted->contracts[0], wanted->actions[i]);
+        }
+    } else {
+        add_readable(&s, wanted);
     }
     for (const struct tree_node *n = tree_first(&s.terms); n != NULL && !s.scan; n = n->next) {
         uint64_t term = 0;

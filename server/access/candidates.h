@@ -3,8 +3,9 @@
  *   own parties --mandate table--> holders --lookups of the policy, backwards--> identifiers
  *
  * Candidates contain one of these values. For records, so does whatever touches a subject that the
- * caller reads whole or by a condition. The search is repeated for each page, on the current state
- * and policy. Every candidate must still be authorized. Loop thread only. */
+ * caller reads whole or by a condition. A caller who asks only for actions that it reads whole
+ * needs none of this: their records are the candidates. The search is repeated for each page, on
+ * the current state and policy. Every candidate must still be authorized. Loop thread only. */
 #ifndef SERVER_ACCESS_CANDIDATES_H
 #define SERVER_ACCESS_CANDIDATES_H
 
@@ -21,9 +22,14 @@ enum candidates_end {
 enum candidates_end candidates_rows(const struct sight *who, const struct ledger_place *place,
                                     const struct kv_range *range, struct index_matches *matches);
 
-/* The first positions from `from` on. They suffice for these contracts; none means all. */
-enum candidates_end candidates_records(const struct sight *who, const struct bytes *contracts,
-                                       size_t contract_count, uint64_t from,
-                                       struct index_matches *matches);
+/* An empty list stands for all. */
+struct wanted_records {
+    const struct bytes *contracts, *actions;
+    size_t contract_count, action_count;
+};
+
+/* The first positions from `from` on. They suffice for the wanted records. */
+enum candidates_end candidates_records(const struct sight *who, const struct wanted_records *wanted,
+                                       uint64_t from, struct index_matches *matches);
 
 #endif

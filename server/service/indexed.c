@@ -2,7 +2,6 @@
 
 #include "base/cursor.h"
 #include "ledger/query/pages.h"
-#include "server/access/candidates.h"
 #include "server/parts.h"
 
 enum {
@@ -140,8 +139,7 @@ err indexed_records(struct indexed_read *read, const struct ledger_records_query
     read->used = false;
     if (may_help(read) && size > FEW && query->from < size - FEW) {
         struct index_matches matches = new_matches(query->limit, a);
-        take_end(read, candidates_records(read->who, read->contracts, read->contract_count,
-                                          query->from, &matches));
+        take_end(read, candidates_records(read->who, &read->records, query->from, &matches));
         if (read->used) {
             return load_records(l, &matches, ret, reterr);
         }

@@ -3,7 +3,7 @@
 #ifndef SERVER_SERVICE_INDEXED_H
 #define SERVER_SERVICE_INDEXED_H
 
-#include "server/access/access_control.h"
+#include "server/access/candidates.h"
 #include "server/service/row_search.h"
 
 /* Maintains the party index, in turns with long reads. */
@@ -12,8 +12,7 @@ void indexed_second(struct node *n);
 
 struct indexed_read {
     const struct sight *who;
-    const struct bytes *contracts; /* whose records are wanted; none: all */
-    size_t contract_count;
+    struct wanted_records records;
     const struct row_search *search; /* of rows */
     bool scan;                       /* the index has proved useless for this read */
     bool used; /* for the last page, whose end must then not be shown: it may be a hidden match */

@@ -514,8 +514,10 @@ static err watcher_read(struct watcher *w, struct bytes message, struct arena *a
     }
     TRY(watch_filter_init(&w->filter, q, ledger, reterr));
     w->indexed = (struct indexed_read){.who = &w->who,
-                                       .contracts = w->filter.contracts.items,
-                                       .contract_count = w->filter.contracts.count};
+                                       .records = {.contracts = w->filter.contracts.items,
+                                                   .contract_count = w->filter.contracts.count,
+                                                   .actions = w->filter.actions.items,
+                                                   .action_count = w->filter.actions.count}};
     return watch_filter_check_names(&w->filter, ledger, a, reterr);
 }
 

@@ -94,7 +94,8 @@ def compare(d, draw, what):
             indexed, scanned = (rows(reader, **query) for reader in pair)
             assert indexed == scanned, (query, indexed, scanned)
         query = dict(until_now=True, requests=draw.random() < 0.7,
-                     contract=draw.choice(("", "", FILES)),
+                     contract=draw.choice(("", FILES)),
+                     actions=draw.choice(([], [], ["tidy", "admit"], ["tidy", "note"])),
                      from_position=draw.choice((0, 0, draw.randrange(size))))
         indexed, scanned = (patiently(reader, "Ledger/Watch", **query) for reader in pair)
         assert indexed == scanned, (query, {e.position for e in scanned} ^
@@ -103,6 +104,18 @@ def compare(d, draw, what):
             reader.channel.close()
     work = [d.metric("read_examined_total", n) - b for n, b in zip(("ville", "energie"), before)]
     check(work[0] < work[1], f"{what}: equal answers, examining {work[0]:.0f} of {work[1]:.0f}")
+
+
+def check_watch_of_actions(d):
+    """The keeper also reads every sheet, but pays only for the records that she asks for."""
+    reader = d.person("keeper")
+    patiently(reader, "Contracts/List")
+    d.wait_indexed(reader)
+    before = d.metric("read_examined_total", "ville")
+    entries = patiently(reader, "Ledger/Watch", contract=FILES, actions=["admit"], until_now=True)
+    harness.equal(len(entries), len(PEOPLE), "a watch of one action has its records")
+    harness.equal(d.metric("read_examined_total", "ville") - before, len(PEOPLE),
+                  "and examines no others")
 
 
 def check_scans_block_no_page(d):
@@ -170,6 +183,7 @@ def main(bench, args):
     check([d.metric("row_index", node) for node in ("ville", "energie")] == [3, 0] and
           "row index" not in bench.log("ville"), "the row index never had to be built")
 
+    check_watch_of_actions(d)
     check_scans_block_no_page(d)
 
     set_policy(d, "not a policy")
