@@ -284,16 +284,21 @@ static void add_readable(struct search *s, const struct wanted_records *wanted)
     }
 }
 
-/* For one contract only: the pairs of many would each cost a check and a seek per page. The index
- * has no terms for governance actions. */
-static bool reads_actions_whole(const struct sight *who, const struct wanted_records *wanted)
+/* Whoever reads an event whole also reads its tables, so her own candidates are most of the
+ * contract's records, at a seek per table and page. A person's are few, unlike an action's.
+ * The index has no terms for governance actions. */
+static bool actions_are_fewer(const struct sight *who, const struct wanted_records *wanted)
 {
-    bool whole = wanted->contract_count == 1 && wanted->action_count > 0 &&
-                 !bytes_equal(wanted->contracts[0], bytes_text(GOVERNANCE_CONTRACT));
-    for (size_t i = 0; whole && i < wanted->action_count; i++) {
-        whole = sight_decision(who, wanted->contracts[0], wanted->actions[i]);
+    if (wanted->contract_count != 1 ||
+        bytes_equal(wanted->contracts[0], bytes_text(GOVERNANCE_CONTRACT))) {
+        return false;
     }
-    return whole;
+    for (size_t i = 0; i < wanted->action_count; i++) {
+        if (sight_decision(who, wanted->contracts[0], wanted->actions[i])) {
+            return true;
+        }
+    }
+    return false;
 }
 
 enum candidates_end candidates_records(const struct sight *who, const struct wanted_records *wanted,
@@ -307,7 +312,7 @@ enum candidates_end candidates_records(const struct sight *who, const struct wan
         return CANDIDATES_NOT_YET;
     }
     search_init(&s, who);
-    if (reads_actions_whole(who, wanted)) {
+    if (actions_are_fewer(who, wanted)) {
         for (size_t i = 0; i < wanted->action_count; i++) {
             add_term(&s, wanted->contracts[0], wanted->actions[i]);
         }

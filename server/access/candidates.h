@@ -3,9 +3,9 @@
  *   own parties --mandate table--> holders --lookups of the policy, backwards--> identifiers
  *
  * Candidates contain one of these values. For records, so does whatever touches a subject that the
- * caller reads whole or by a condition. A caller who asks only for actions that it reads whole
- * needs none of this: their records are the candidates. The search is repeated for each page, on
- * the current state and policy. Every candidate must still be authorized. Loop thread only. */
+ * caller reads whole or by a condition. When a contract's staff ask for some of its actions, the
+ * records of those are the candidates instead. The search is repeated for each page, on the current
+ * state and policy. Every candidate must still be authorized. Loop thread only. */
 #ifndef SERVER_ACCESS_CANDIDATES_H
 #define SERVER_ACCESS_CANDIDATES_H
 

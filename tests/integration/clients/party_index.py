@@ -107,15 +107,22 @@ def compare(d, draw, what):
 
 
 def check_watch_of_actions(d):
-    """The keeper also reads every sheet, but pays only for the records that she asks for."""
+    """The keeper also reads every sheet, but pays only for the records that she asks for,
+    although she reads only a part of those of `charge`."""
     reader = d.person("keeper")
+    first = patiently(reader, "Contracts/List").at.size
+    d.do("keeper", FILES, "admit", dict(who="p1"))
+    d.do("p4", FILES, "charge", dict(target="nobody's"))
+    d.do("p4", FILES, "file", *(dict(id=f"s{n}", target="none", seal=bytes(4), no=1)
+                                for n in range(40)))
     patiently(reader, "Contracts/List")
     d.wait_indexed(reader)
     before = d.metric("read_examined_total", "ville")
-    entries = patiently(reader, "Ledger/Watch", contract=FILES, actions=["admit"], until_now=True)
-    harness.equal(len(entries), len(PEOPLE), "a watch of one action has its records")
-    harness.equal(d.metric("read_examined_total", "ville") - before, len(PEOPLE),
-                  "and examines no others")
+    entries = patiently(reader, "Ledger/Watch", contract=FILES, actions=["admit", "charge"],
+                        from_position=first, until_now=True)
+    harness.equal([entry.action for entry in entries], ["admit"], "a watch has her record")
+    harness.equal(d.metric("read_examined_total", "ville") - before, 2,
+                  "and examines only those of its actions")
 
 
 def check_scans_block_no_page(d):
