@@ -5,7 +5,10 @@
  *   the file $CLOCK  text that a test overwrites in place to move the time of running processes
  *
  * The kernel compares absolute deadlines with the real clock, so these are shifted back. Otherwise
- * the timers of RocksDB and gRPC would never fire, or spin. File times are not shifted. */
+ * the timers of RocksDB and gRPC would never fire, or spin.
+ *
+ * A file's times follow $CLOCK_OFFSET, so that a new file is not taken for an old one. They do not
+ * follow $CLOCK: when a test moves the time on, its files age. */
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <linux/futex.h>
@@ -13,6 +16,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <time.h>
@@ -26,6 +30,7 @@ enum {
 
 static int (*real_clock_gettime)(clockid_t, struct timespec *);
 static long (*real_syscall)(long, ...);
+static int (*real_fstatat)(int, const char *, struct stat *, int);
 static time_t fixed_offset_s;
 static const char *file_offset_s = "0";
 
@@ -36,6 +41,7 @@ __attribute__((constructor)) static void initialize(void)
         return;
     }
     *(void **)&real_clock_gettime = dlsym(RTLD_NEXT, "clock_gettime");
+    *(void **)&real_fstatat = dlsym(RTLD_NEXT, "fstatat64");
     *(void **)&real_syscall = dlsym(RTLD_NEXT, "syscall");
     const char *offset = getenv("CLOCK_OFFSET");
     if (offset != NULL) {
@@ -131,4 +137,57 @@ long syscall(long number, ...)
         args[3] = &real;
     }
     return real_syscall(number, args[0], args[1], args[2], args[3], args[4], args[5]);
+}
+
+/* ---- file times ---- */
+
+static int shifted_stat(int folder, const char *path, void *ret, int flags)
+{
+    struct stat *facts = ret;
+    initialize();
+    const int rc = real_fstatat(folder, path, facts, flags);
+    if (rc == 0) {
+        facts->st_atime += fixed_offset_s;
+        facts->st_mtime += fixed_offset_s;
+        facts->st_ctime += fixed_offset_s;
+    }
+    return rc;
+}
+
+/* Programs call one name or the other, depending on _FILE_OFFSET_BITS. */
+#define STAT_CALL(name, parameters, ...)                                                           \
+    int shifted_##name##_call parameters __asm__(#name);                                           \
+    int shifted_##name##_call parameters                                                           \
+    {                                                                                              \
+        return shifted_stat(__VA_ARGS__);                                                          \
+    }
+
+STAT_CALL(stat, (const char *path, void *ret), AT_FDCWD, path, ret, 0)
+STAT_CALL(stat64, (const char *path, void *ret), AT_FDCWD, path, ret, 0)
+STAT_CALL(lstat, (const char *path, void *ret), AT_FDCWD, path, ret, AT_SYMLINK_NOFOLLOW)
+STAT_CALL(lstat64, (const char *path, void *ret), AT_FDCWD, path, ret, AT_SYMLINK_NOFOLLOW)
+STAT_CALL(fstat, (int fd, void *ret), fd, "", ret, AT_EMPTY_PATH)
+STAT_CALL(fstat64, (int fd, void *ret), fd, "", ret, AT_EMPTY_PATH)
+STAT_CALL(fstatat, (int fd, const char *path, void *ret, int flags), fd, path, ret, flags)
+STAT_CALL(fstatat64, (int fd, const char *path, void *ret, int flags), fd, path, ret, flags)
+
+static int set_real_times(int fd, const char *path, const struct timespec *times, int flags)
+{
+    struct timespec real[2];
+    initialize();
+    for (size_t i = 0; times != NULL && i < 2; i++) {
+        real[i] = times[i]; /* the kernel ignores the seconds of UTIME_NOW and UTIME_OMIT */
+        real[i].tv_sec -= fixed_offset_s;
+    }
+    return (int)real_syscall(SYS_utimensat, fd, path, times == NULL ? NULL : real, flags);
+}
+
+int utimensat(int folder, const char *path, const struct timespec times[2], int flags)
+{
+    return set_real_times(folder, path, times, flags);
+}
+
+int futimens(int fd, const struct timespec times[2])
+{
+    return set_real_times(fd, NULL, times, 0);
 }

@@ -63,6 +63,12 @@ export class Release {
     return { party, code };
   }
 
+  /** The lab of 0.3 ignores the wrapper with which `tests/run --date` gives gateway jobs its date. */
+  async shiftJobs(stage) {
+    const desk = process.env.CONCORDAT_LAB_DESK;
+    if (desk) await restart(stage, GATEWAYS, (text) => text.replace(/^desk: .*/m, `desk: ${JSON.stringify(desk)}`));
+  }
+
   /** A rolling upgrade to today's programs and pages. */
   async replace(stage) {
     const current = (text) => text.replaceAll(this.site, join(PAGES, "served")).replaceAll(this.build, BUILD);

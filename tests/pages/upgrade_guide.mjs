@@ -94,6 +94,7 @@ async function everybodyGetsIn(people) {
 await play(
   async (given) => {
     [stage, town] = [given, new Installation(given, old)];
+    await old.shiftJobs(stage);
     town.billCommunity(storeMembers);
     town.appointAuditor(TEMPLATES);
     const people = await town.enrolPeople();
