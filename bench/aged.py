@@ -3,6 +3,10 @@
 Every month is worked in full, with each role's own key: the grid operator's file, the close, the
 bank files, the statement, care claims and currency payments. Amounts are checked each month.
 The measured months of the two ledgers take turns, because a machine's speed drifts.
+
+Every few months a node compacts its tables and hashes them for a snapshot, which takes longer than
+all of a month's steps. A measured step therefore begins and ends with idle nodes, so that it pays
+for what it causes and for nothing else. The mean of whole months includes all background work.
 """
 import argparse
 import calendar
@@ -14,6 +18,7 @@ import os
 import resource
 import statistics
 import sys
+import time
 import zoneinfo
 from collections import defaultdict
 from collections.abc import Iterator
@@ -27,6 +32,7 @@ from facts import Trouble
 
 FIRST_YEAR, RATIO_MAX = 2027, 1.5
 MEASURED_MONTHS = range(7, 12)  # the figure is their median
+IDLE_WINDOW_S, IDLE_CORES_MAX, IDLE_WAIT_S = 0.2, 0.05, 600
 ENERGY, MANAGER, MONEY = "solar.aged", "aged.office", "money.cigalon"
 CAREGIVER, CLIENTS, PAYMENTS = "caregiver", 3, 200
 COLUMNS = ("time", "meter", "consumption", "production", "allocation")
@@ -47,6 +53,8 @@ class Decade:
         self.bank = play_bank.Bank(ACCOUNT, "at")
         self.returned: dict[str, int] = {}  # cents by IBAN, which the next debit includes
         self.cpu: dict[str, list[float]] = defaultdict(list)  # by step, for each month
+        self.month_cpu: list[float] = []
+        self.is_measured = False
         self.month = datetime.date(FIRST_YEAR, 1, 1)  # the next to be worked
         self.found_community()
         self.found_currency()
@@ -57,14 +65,27 @@ class Decade:
         return commands.ru_utime + commands.ru_stime + sum(
             case_reads.cpu_ns(bench.lab.pid(node)) for node in bench.nodes) / 1e9
 
+    def cpu_s_when_idle(self) -> float:
+        deadline, before = time.monotonic() + IDLE_WAIT_S, self.cpu_s()
+        while time.monotonic() < deadline:
+            time.sleep(IDLE_WINDOW_S)
+            if (now := self.cpu_s()) - before < IDLE_WINDOW_S * IDLE_CORES_MAX:
+                return before
+            before = now
+        raise Trouble(f"the nodes are still busy after {IDLE_WAIT_S} s without requests")
+
     @contextlib.contextmanager
     def step(self, what: str) -> Iterator[None]:
+        if not self.is_measured:
+            yield
+            return
+        self.cpu_s_when_idle()
         before = self.cpu_s()
         yield
-        self.cpu[what].append(self.cpu_s() - before)
+        self.cpu[what].append(self.cpu_s_when_idle() - before)
 
     def figure(self, what: str) -> float:
-        return round(statistics.median(self.cpu[what][-len(MEASURED_MONTHS):]), 3)
+        return statistics.median(self.cpu[what])
 
     # ---- energy ----
 
@@ -179,6 +200,7 @@ class Decade:
 
     def work_a_month(self) -> None:
         month, self.month = self.month, next_month(self.month)
+        before = self.cpu_s()
         os.environ["CLOCK"] = str(self.town.folder / "clock")  # for its commands
         if month.month == 1:
             self.open_budgets(month.year)
@@ -188,6 +210,7 @@ class Decade:
         self.office.go(next_month(month).replace(day=27))
         self.book()
         self.pay()
+        self.month_cpu.append(self.cpu_s() - before)
 
 
 def next_month(month: datetime.date) -> datetime.date:
@@ -211,6 +234,7 @@ def live(args: argparse.Namespace) -> tuple[Decade, Decade]:
                 if ledger.month.month == 1:
                     args.progress(f"year {ledger.month.year - FIRST_YEAR + 1} of {years}")
                 ledger.work_a_month()
+            ledger.is_measured = True
             return ledger
 
         old, young = grow(args.years), grow(1)
@@ -220,18 +244,23 @@ def live(args: argparse.Namespace) -> tuple[Decade, Decade]:
     return young, old
 
 
+def comparison(what: str, first: float, last: float) -> dict[str, Any]:
+    ratio = round(last / first, 2)
+    return {"figure": "aged", "what": what, "first_cpu_s": round(first, 3),
+            "last_cpu_s": round(last, 3), "ratio": ratio,
+            "summary": f"{first:.2f} s of CPU, then {last:.2f}: {ratio} times"}
+
+
 def suite_aged(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
     """Later suites must not inherit the clock, and the test helpers print their checks."""
     with mock.patch.dict(os.environ, CONCORDAT_BUILD=args.build), \
             mock.patch("tempfile.tempdir", outer.folder), \
             contextlib.redirect_stdout(io.StringIO()):
         young, old = live(args)
-    ratios = []
-    for what in young.cpu:
-        first, last = young.figure(what), old.figure(what)
-        ratios.append(round(last / first, 2))
-        yield {"figure": "aged", "what": what, "first_cpu_s": first, "last_cpu_s": last,
-               "ratio": ratios[-1],
-               "summary": f"{first:.2f} s of CPU, then {last:.2f}: {ratios[-1]} times"}
-    if args.years > 1 and max(ratios) > RATIO_MAX:
-        raise Trouble(f"a step takes {max(ratios)} times the CPU of its first year")
+    steps = [comparison(what, young.figure(what), old.figure(what)) for what in young.cpu]
+    yield from steps
+    yield comparison("a whole month, on average", statistics.mean(young.month_cpu),
+                     statistics.mean(old.month_cpu[-len(young.month_cpu):]))
+    worst = max(step["ratio"] for step in steps)
+    if args.years > 1 and worst > RATIO_MAX:
+        raise Trouble(f"a step takes {worst} times the CPU of its first year")
