@@ -110,6 +110,7 @@ void conn_abort(struct conn *conn, const char *reason)
     }
     if (conn->state == CONN_DIALING) {
         conn->reason[0] = '\0'; /* a refused earlier address is in reason itself */
+        conn_dial_done(conn);   /* a lookup may end before the task frees the conn */
     }
     set_reason(conn, reason);
     conn->state = CONN_DEAD;

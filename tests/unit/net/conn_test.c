@@ -15,6 +15,7 @@
 #include "net/conn.h"
 #include "net/listener.h"
 #include "net/loop.h"
+#include "net/pool.h"
 #include "tests/unit/net/pki.h"
 
 /* One end: counts what happens, and checks that bytes come in order (they are i % 251). */
@@ -437,6 +438,24 @@ static void test_garbage_is_not_tls(void **state)
     assert_false(w->accepted[0].opened);
 }
 
+/* The lookup ends after the close, and before the loop has freed the connection. */
+static void test_close_during_a_name_lookup(void **state)
+{
+    struct world *w = *state;
+    struct end e = {0};
+    char address[32];
+    start_listener(w, (struct listener_options){0});
+    snprintf(address, sizeof(address), "localhost:%u", listener_port(w->listener));
+    struct conn_options o = {.loop = w->loop, .tls = w->dialler, .events = &events, .ctx = &e};
+    assert_false(failed(pool_new(w->loop, 1, 1, &o.pool, NULL)));
+    assert_false(failed(conn_dial(&o, address, &e.conn, NULL)));
+    assert_int_equal(pool_busy(o.pool), 1);
+    conn_close(e.conn);
+    pool_free(o.pool);
+    RUN_UNTIL(w, 5, e.closed);
+    assert_string_equal(e.reason, "closed before it was open");
+}
+
 int main(void)
 {
 #define T(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
@@ -448,6 +467,7 @@ int main(void)
         T(test_expiry_is_forgiven_where_policy_says),
         T(test_bad_contexts_are_named),
         T(test_dial_failures_come_as_close),
+        T(test_close_during_a_name_lookup),
         T(test_silent_newcomer_times_out),
         T(test_reader_that_takes_nothing_is_cut),
         T(test_listener_limits),
