@@ -16,7 +16,7 @@ from harness import check, note
 HOUR = 3600
 OLDER_LAYOUTS = {"b4dabbf.tar.xz"}  # than their level allows
 # No release wrote these. Each has a test of its own, in the full tier.
-BETWEEN_RELEASES = {"718e1cc4.tar.xz", "4f9e0c1b.tar.xz", "07ce8761.tar.xz"}
+BETWEEN_RELEASES = {"718e1cc4.tar.xz", "4f9e0c1b.tar.xz", "07ce8761.tar.xz", "5a054fb2.tar.xz"}
 # Their templates changed before the release. The command has only those of releases, and so can
 # neither verify the provenance of such a contract nor upgrade it.
 UNRELEASED_TEMPLATES = {"5a054fb2.tar.xz"}
