@@ -17,7 +17,8 @@ CONTRACTS = Path(__file__).resolve().parents[2] / "contracts"
 RELEASES = {"0.1": "010a0c20af5937b878c36e5d08a912c900ccdd9372ae5d26dcb18508ac4d0f1c",
             "0.2": "10b67c1761d9b4c41aadb800a7bd0319d5b969daaa41ce7a3d7c4b7027efe6f0",
             "0.3": "b7598cdd12ee1baa5699a430b5589c00416848ef3ccd653339099e17258a1ac1",
-            "0.4": "ab91f7fc5f8a56f93452cde6f30355c9d4ac70ddccc14a0ae43f2cd5c3e3f25f"}
+            "0.4": "ab91f7fc5f8a56f93452cde6f30355c9d4ac70ddccc14a0ae43f2cd5c3e3f25f",
+            "0.5": "0cb757512b8503bcbe6fc9b3d6ff495634859659cc9564717aefc1b161a68a04"}
 # Since 0.2 the city may sign `note` too; a request signed by the office alone is still accepted.
 EXCEPTIONS = {"0.1/care-office.rules: events.note: other signers"}
 SAMPLE = """rules 1 contract a.b version 1 effective 2026-01-01
