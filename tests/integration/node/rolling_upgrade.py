@@ -1,7 +1,7 @@
 """A cluster of an earlier release is upgraded node by node under load, and no request fails.
 
 Snapshots travel in both directions between the releases, and one node is downgraded on the way.
-Searches stay right, although only this release maintains the row index.
+Searches stay right, although releases before 0.5 do not maintain the row index.
 """
 import json
 import os
@@ -17,7 +17,8 @@ import transfer_load
 from harness import check, equal, wait_for
 
 # The commit and the feature level of each release.
-RELEASES = {"0.2": ("f2ea034", 2), "0.3": ("d630bc42", 3), "0.4": ("a8992262", 4)}
+RELEASES = {"0.2": ("f2ea034", 2), "0.3": ("d630bc42", 3), "0.4": ("a8992262", 4),
+            "0.5": ("d9efa244", 5)}
 CONTRACT = os.path.join(harness.ROOT, "contracts", "released", "0.2", "transfer.rules")
 COMPACTED, INSTALLED = "the log begins at entry", "the state is that of height"
 NOTES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "rolling_upgrade.rules")
@@ -72,7 +73,7 @@ def check_search(bench, name, owner, after):
 
 
 def roll_back_and_forth(bench, name, old, new):
-    """The old release changes rows beside an index that it does not know."""
+    """The old release changes rows beside an index that it may not know."""
     releases.run_as(bench, name, old)
     owner = assign_notes(bench)
     bench.run("contract", "list", "--node", name)  # it has applied that
@@ -145,4 +146,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, release="0.4")
+    harness.main(main, strict_reads=False, release="0.5")
