@@ -296,11 +296,12 @@ class Bench:
         code, facts = lab_module.status(self.lab, name)
         return code, facts
 
-    def facts(self, seconds=30):
-        """What a node says of the ledger; on a busy machine the first question may find none."""
+    def facts(self, seconds=60):
+        """What a node says of the ledger; on a busy machine the first question may find none,
+        and one question under a sanitizer may take most of the time."""
         deadline = time.time() + seconds
         while time.time() < deadline:
-            facts = self.status()[1]
+            facts = lab_module.status(self.lab, timeout=seconds)[1]
             if facts:
                 return facts
             time.sleep(0.1)
