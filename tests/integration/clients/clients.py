@@ -35,10 +35,10 @@ def node_client(bench):
         return None, "node and npm are not installed"
     folder = os.path.join(bench.folder, "js")
     shutil.copytree(os.path.join(CLIENTS, "js"), folder)
-    done = subprocess.run(["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund"], cwd=folder, capture_output=True,
-                          text=True, timeout=300)
+    done = subprocess.run(["npm", "ci", "--loglevel=error", "--ignore-scripts", "--no-audit", "--no-fund"],
+                          cwd=folder, capture_output=True, text=True, timeout=300)
     if done.returncode != 0:
-        return None, "npm ci: " + (done.stderr.strip().splitlines() or ["failed"])[-1]
+        return None, "npm ci: " + (done.stderr.strip().splitlines() or ["failed"])[0]
     return ["node", os.path.join(folder, "submit.js"), "--proto",
             os.path.join(harness.ROOT, "proto")], ""
 

@@ -56,7 +56,8 @@ def install(folder):
     """buf, and the validator; None if the machine cannot have them."""
     shutil.copytree(os.path.join(HERE, "stock"), folder)
     done = shutil.which("npm") and subprocess.run(
-        ["npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund", "--prefer-offline"],
+        ["npm", "ci", "--loglevel=error", "--ignore-scripts", "--no-audit", "--no-fund",
+         "--prefer-offline"],
         cwd=folder, capture_output=True, text=True, timeout=300)
     if not done or done.returncode != 0:
         why = "npm ci: " + " ".join(done.stderr.split())[:300] if done else "npm is not installed"
