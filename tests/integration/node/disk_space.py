@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Disks that fill up: business waits, governance, status and reads go on, and it clears by itself.
 
-Two of three nodes have their data on a small file system of their own (tmpfs; needs root).
+Each node has its data on a small file system of its own (tmpfs; needs root), and two of them fill
+up. The third is in memory too: beside them, a busy real disk would raise the alarm disk-slow.
 """
 import json
 import os
@@ -149,7 +150,7 @@ def main(bench, _args):
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     small = bench.nodes[:2]
     try:
-        for name in small:
+        for name in bench.nodes:
             mount(bench, name)
         business(bench)
         low = handed_over(bench, small)
@@ -158,7 +159,7 @@ def main(bench, _args):
         short(bench, small)
         gone(bench, small)
     finally:
-        for name in small:
+        for name in bench.nodes:
             if bench.lab.pid(name):
                 bench.kill(name, 9)
             subprocess.run(["umount", "-l", bench.lab.path(name, "data")], capture_output=True)
