@@ -6,7 +6,7 @@ import time
 import faulty
 import harness
 import membership
-from harness import check
+from harness import check, note
 from spoiled_blocks import spoil
 
 
@@ -38,7 +38,7 @@ def wait_for(what, text, seconds=30):
         if time.time() > deadline:
             raise AssertionError(f"not in {seconds} s: {text}")
         time.sleep(0.5)
-    check(True, text)
+    note(text)
     return found
 
 

@@ -7,7 +7,7 @@ import time
 
 import harness
 import transfer_load
-from harness import check
+from harness import check, note
 
 MIB = 1 << 20
 CHECKPOINT, TAIL, SEGMENT, RATE = 512 << 10, 128 << 10, MIB, 4 * MIB
@@ -101,7 +101,7 @@ def fall_behind(bench, follower, seconds):
     height = transfer_load.height_of(bench.status(follower)[1])
     bench.kill(follower, 9)
     load_until_cut(bench, others, seconds, f"away{height}", others, height + NO_BLOCKS)
-    check(True, "the others have cut their logs beyond it")
+    note("the others have cut their logs beyond it")
 
 
 def wait_settled(bench, name, seconds=60):

@@ -15,7 +15,7 @@ import tempfile
 import time
 
 import harness
-from harness import check
+from harness import check, note
 
 CONTRACT = "solar.roquefort"
 
@@ -261,7 +261,7 @@ def peers(bench, folder):
                 pass
         except ConnectionError:
             pass
-        check(True, "no TLS on the nodes' port: cut off")
+        note("no TLS on the nodes' port: cut off")
 
 
 def files(bench, folder):

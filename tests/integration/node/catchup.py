@@ -32,7 +32,7 @@ import harness
 import membership as members
 import snapshot_load as snapshot
 import transfer_load as restart
-from harness import check
+from harness import check, note
 
 MIB = 1 << 20
 MEMORY_MB = 256
@@ -164,7 +164,7 @@ def behind(bench, args):
         facts = bench.status()[1]
         size = facts["size"] if facts else size
     rate = (size - start) / (time.time() - began)
-    check(True, f"{follower} is {size - start} records behind; {rate:.0f} records/s went in")
+    note(f"{follower} is {size - start} records behind; {rate:.0f} records/s went in")
     end_load(load)
     load = start_load(bench, usable(bench), "meanwhile", more=("--rate", str(args.rate // EVENTS)))
     watch = Watch(bench)
@@ -172,11 +172,11 @@ def behind(bench, args):
     bench.start(follower)
     wait_near(bench, follower, 3600)
     print(seconds_of(bench, follower) or "(from the log: no checkpoint had cut it yet)")
-    check(True, f"{follower} follows the load again after {time.time() - began:.0f} s")
+    note(f"{follower} follows the load again after {time.time() - began:.0f} s")
     tell("while it caught up", bench, watch, watch.end())
     end_load(load)
     head = restart.level(bench, 300)
-    check(True, f"all nodes are level at height {head[0]} with one digest")
+    note(f"all nodes are level at height {head[0]} with one digest")
     if all(snapshot.checkpoints(bench, name) for name in bench.nodes):
         check(len(snapshot.same_states(bench)) > 0, "the nodes hold checkpoints of one state")
     judge(bench, args, watch, base)
@@ -281,13 +281,13 @@ def join(bench, args):
     wait_said(bench, name, "the state is that of height", 1, 3600)
     print(seconds_of(bench, name))
     wait_near(bench, name, 1800)
-    check(True, f"{name} follows the load after {time.time() - began:.0f} s")
+    note(f"{name} follows the load after {time.time() - began:.0f} s")
     time.sleep(65)
     tell("while it joined", bench, watch, watch.end())
     check(load.poll() is None, "the load went on all the time")
     end_load(load)
     head = restart.level(bench, 600)
-    check(True, f"all nodes are level at height {head[0]} with one digest")
+    note(f"all nodes are level at height {head[0]} with one digest")
     try:
         judge(bench, args, watch, base)
     finally:

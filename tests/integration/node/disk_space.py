@@ -13,7 +13,7 @@ import faulty
 import harness
 import transfer_load as restart
 from disks import LOW_MIB, STOP_MIB, fill, mount
-from harness import check
+from harness import check, note
 
 CONTRACT = "transfer.roquefort"
 
@@ -72,14 +72,14 @@ def handed_over(bench, small):
     fill(bench, leader, (LOW_MIB + STOP_MIB) // 2)
     others = [n for n in bench.nodes if n != leader]
     now = wait_leader_in(bench, others)
-    check(True, f"{leader} is low and hands over to {now}")
+    note(f"{leader} is low and hands over to {now}")
     business(bench)
     facts = bench.wait_alarm(now, "disk-low")
     alarm = [a for a in facts["alarms"] if a["code"] == "disk-low"]
     check([a["node"] for a in alarm] == [leader], f"the others say so: {alarm[0]['text']}")
     own = [a["text"] for a in bench.wait_alarm(leader, "disk-low")["alarms"]]
     check(any(f"`disk_low_mib` of {LOW_MIB}" in text for text in own), "it names its threshold")
-    check(True, "and business goes on")
+    note("and business goes on")
     return leader
 
 
@@ -95,7 +95,7 @@ def short(bench, small):
     harness.wait_for(lambda: "no node accepted the request" in business(bench, code=3).stderr,
                      "its outcome is not called unknown, once the leader has stopped changing")
     governance(bench, "while.low")
-    check(True, "governance goes on")
+    note("governance goes on")
     bench.run("balance", CONTRACT + "/wallet[a1]")
     check(bench.status()[0] == 1, "reads and status go on")
     for name in small:
@@ -104,7 +104,7 @@ def short(bench, small):
     done = governance(bench, "while.stopped", code=(1, 3))
     check("DISK_LOW" in done.stderr, "below the lower threshold governance is refused, too")
     bench.run("balance", CONTRACT + "/wallet[a1]")
-    check(True, "reads go on")
+    note("reads go on")
     for name in small:
         fill(bench, name, LOW_MIB + LOW_MIB // 16)
     time.sleep(3)
@@ -116,7 +116,7 @@ def short(bench, small):
     for name in bench.nodes:
         wait_no_alarm(bench, name, "disks-short")
     business(bench)
-    check(True, "with room again business goes on, nobody had to do anything")
+    note("with room again business goes on, nobody had to do anything")
 
 
 def gone(bench, small):
@@ -136,7 +136,7 @@ def gone(bench, small):
     said = bench.log(victim).strip().splitlines()[-1]
     check(lost == 1 and ("cannot be written" in said), f"{victim} stops, exit {lost}: {said[25:]}")
     business(bench)
-    check(True, "the others go on")
+    note("the others go on")
     fill(bench, victim, None)
     bench.start(victim)
     bench.wait_well()

@@ -13,7 +13,7 @@ import threading
 import time
 
 import harness
-from harness import check
+from harness import check, note
 from lab_client import Access, Line, Refused, leader_of
 
 ELECTIONS = 2                # the median of all kills, in election timeouts
@@ -106,7 +106,7 @@ def steady(bench):
         if code != 0:
             raise AssertionError(f"alarms without a cause: {(facts or {}).get('alarms')}")
         time.sleep(0.2)
-    check(True, f"{STEADY_S} s of one transfer after the other raise no alarm")
+    note(f"{STEADY_S} s of one transfer after the other raise no alarm")
 
 
 def main(bench, args):

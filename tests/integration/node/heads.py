@@ -8,7 +8,7 @@ import time
 
 import harness
 import lab_client
-from harness import check
+from harness import check, note
 from tree_heads import Client, cosigners, proved, wait_cosigned
 
 COSIGNED = 1
@@ -85,12 +85,12 @@ def test(bench, args):
     follower = [n for n in nodes if n != bench.leader()][0]
     bench.kill(follower)
     client.pay(bench.leader(), COSIGNED)
-    check(True, "with one node lost a majority still cosigns")
+    note("with one node lost a majority still cosigns")
     last = client.pay(bench.leader(), COSIGNED)[0].outcomes[0].position + 1
     bench.start(follower)
     bench.wait_well()
     wait_cosigned(bench, last)
-    check(True, "the node that was away has the checkpoint, too, and nothing new was recorded")
+    note("the node that was away has the checkpoint, too, and nothing new was recorded")
 
     for name in nodes:
         bench.kill(name)

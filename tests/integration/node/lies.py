@@ -18,7 +18,7 @@ import faulty
 import harness
 import membership as members
 import tree_heads as heads
-from harness import check
+from harness import check, note
 
 try:
     import lab_client
@@ -206,7 +206,7 @@ def wait_named(world, name, code, words):
         return [a for a in (facts or {}).get("alarms", []) if a["code"] == code and
                 a["node"] == world.liar and all(w in a["text"] for w in words)]
     found = wait_for(look, f"{code} about {world.liar} with {words} at {name}")
-    check(True, f"{name} says: {found[0]['text']}")
+    note(f"{name} says: {found[0]['text']}")
 
 
 # ---- what goes on ----
@@ -251,7 +251,7 @@ def check_receipts(world, ids, given, first_wrong):
         check(position < first_wrong and heads.proved(world.bench, "receipt", text, policy) and
               truth[key] == (position, text.split("\n")[1:2]),
               f"the liar has given the true receipt of record {position}")
-    check(True, f"the others prove {len(truth)} records, and prove the same")
+    note(f"the others prove {len(truth)} records, and prove the same")
     check(all(position >= first_wrong for position, _ in truth.values()) and not given,
           f"{world.liar} has given no receipt from record {first_wrong} on")
 
@@ -291,7 +291,7 @@ def alone(world, lie):
         world.client.lines[liar].balance("ada", True, 5)
         raise AssertionError(f"{liar} still serves clients")
     except lab_client.Refused as no:
-        check(True, f"{liar} serves no client: {no}")
+        note(f"{liar} serves no client: {no}")
     code = faulty.exit_code(bench, liar)
     check(code != 0, f"{liar} stops by itself, exit {code}")
     check(f"of institutions from position {position} on" in bench.log(liar),
@@ -316,7 +316,7 @@ def wait_shut(world, name):
         except lab_client.Refused as no:
             return no if no.reason == "LEDGER_FORKED" else None
     no = wait_for(refused, f"{name} refuses business")
-    check(True, f"{name} refuses business: {no}")
+    note(f"{name} refuses business: {no}")
 
 
 def two_faced(world, leads):
@@ -337,7 +337,7 @@ def two_faced(world, leads):
     for name in world.names:
         wait_shut(world, name)
     later = govern(world, "of.meanwhile")
-    check(True, "governance goes on")
+    note("governance goes on")
     receipt = wait_for(lambda: last_receipt(world, later), "a checkpoint of what came later")
     policy = world.client.policy(world.honest[0])
     check(not any(f"/{liar}/" in c for c in heads.cosigners(receipt)) and

@@ -12,7 +12,7 @@ import harness
 import snapshot_load as snapshot
 import transfer_load as restart
 from disks import flip
-from harness import check
+from harness import check, note
 
 
 def wait_scrubbed(bench, name, since, seconds=60):
@@ -65,7 +65,7 @@ def main(bench, _args):
         if time.time() > deadline:
             raise AssertionError("the alarm log-damaged stays although the log is sound")
         time.sleep(0.5)
-    check(True, "sound again: the alarm is over")
+    note("sound again: the alarm is over")
     rot_table(bench, victim, "from the log")
     cut_logs(bench, victim)
     rot_table(bench, victim, "a checkpoint of another node")

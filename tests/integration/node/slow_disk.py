@@ -11,7 +11,7 @@ import time
 import faulty
 import harness
 import transfer_load as restart
-from harness import check
+from harness import check, note
 
 SLOW_TIMES = 6      # as slow as the others' slowest of a hundred syncs; four would do
 SLOW_MS_MIN = 200   # and over the 20 ms below which no disk is called slow
@@ -97,7 +97,7 @@ def main(bench, _args):
     whole_load(bench, number)
     for name in bench.nodes:
         wait_no_alarm(bench, name, "disk-slow", WITHIN_S)
-    check(True, "when its disk is well again the alarm ends by itself")
+    note("when its disk is well again the alarm ends by itself")
 
 
 if __name__ == "__main__":

@@ -17,7 +17,7 @@ import time
 
 import harness
 import transfer_load as restart
-from harness import check
+from harness import check, note
 from snapshot_load import (CHECKPOINT, MIB, RATE, SEGMENT, TAIL, checkpoints, end_load, fall_behind,
                            load_until_cut, said, same_states, start_load, wait_said, wait_settled)
 
@@ -50,7 +50,7 @@ def come_back(bench, follower, kills, seed):
     wait_said(bench, follower, "this node is too far behind", behind + 1, 60)
     if kills == 0:
         facts = bench.wait_alarm(follower, "installing")
-        check(True, [a["text"] for a in facts["alarms"] if a["code"] == "installing"][0])
+        note([a["text"] for a in facts["alarms"] if a["code"] == "installing"][0])
     for _ in range(kills):
         time.sleep(dice.uniform(0.05, 1.5))
         victim = dice.choice([follower, follower, *others])
@@ -63,7 +63,7 @@ def come_back(bench, follower, kills, seed):
         time.sleep(0.05)
     check(installed(bench, follower) > installs, f"{follower} has installed a checkpoint")
     head = restart.level(bench, 120)
-    check(True, f"{follower} is level at height {head[0]} after {kills} kills (seed {seed})")
+    note(f"{follower} is level at height {head[0]} after {kills} kills (seed {seed})")
 
 
 def source_of(bench, follower):
@@ -89,7 +89,7 @@ def lose_source(bench, follower, seconds):
     wait_said(bench, follower, "the state is that of height", installs + 1, INSTALL_SECONDS)
     bench.start(victim)
     restart.level(bench, 120)
-    check(True, f"{follower} has installed it, and all are level")
+    note(f"{follower} has installed it, and all are level")
 
 
 def spoil_checkpoints(bench, name):
@@ -139,8 +139,8 @@ def lose_state(bench, name, damage):
     bench.start(name)
     wait_said(bench, name, "resumes from its own snapshot", 2 if damage else 1, 60)
     restart.level(bench, 120)
-    check(True, f"{name} went on from its own checkpoint after its state was "
-                f"{'damaged' if damage else 'lost'}")
+    note(f"{name} went on from its own checkpoint after its state was "
+         f"{'damaged' if damage else 'lost'}")
 
 
 def main(bench, args):

@@ -12,7 +12,7 @@ import subprocess
 import harness
 from community_data import (CONTRACT, ZONE, admit_all, deploy_community, generate, import_command,
                             largest_remainder, mwh, read_wide, rows, run_import)
-from harness import check, equal
+from harness import check, equal, note
 
 
 def settle(path):
@@ -137,7 +137,7 @@ def main(bench, args):
     check(report["accepted"] + report.get("skipped", 0) == slots and report["rejected"] == 0,
           f"all {slots} slots are accepted")
     height, digest = bench.wait_level()
-    check(True, f"all {args.nodes} nodes are at height {height} with digest {digest[:16]}...")
+    note(f"all {args.nodes} nodes are at height {height} with digest {digest[:16]}...")
     got = recorded(bench)
     compare(got, want, "ledger")
     check(sum(m["slots"] for m in got.values()) == slots, f"{slots} slots are recorded once")
