@@ -9,6 +9,7 @@ consensus_lib = static_library(
   consensus_sources,
   include_directories: root_inc,
   dependencies: [base_dep, raft_dep],
+  c_args: hot_args,
 )
 consensus_dep = declare_dependency(
   link_with: consensus_lib,
@@ -22,7 +23,7 @@ consensus_test_lib = static_library(
   consensus_sources,
   include_directories: root_inc,
   dependencies: [base_dep, raft_dep],
-  c_args: ['-DCONSENSUS_TEST_SWITCHES'],
+  c_args: [hot_args, '-DCONSENSUS_TEST_SWITCHES'],
   build_by_default: false,
 )
 consensus_test_dep = declare_dependency(

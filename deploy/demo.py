@@ -27,7 +27,7 @@ import zoneinfo
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 sys.path.insert(0, ROOT)
-from apps.common.demo import Failure  # noqa: E402
+from apps.common.demo import Failure, build_programs  # noqa: E402
 from apps.energy.demo import people  # noqa: E402
 from apps.energy.demo.readings import (  # noqa: E402
     generate, import_and_kill_leader, instant, month_bounds, survey, wait_for_agreement)
@@ -54,8 +54,8 @@ def step(text):
 def run(*command, quiet=False):
     done = subprocess.run(command, text=True, stdout=subprocess.PIPE if quiet else None)
     if done.returncode != 0:
-        if quiet:  # meson and ninja report errors on standard output
-            sys.stderr.write(re.sub(r"(?m)^\[\d+/\d+\] .*\n", "", done.stdout))
+        if quiet:
+            sys.stderr.write(done.stdout)
         raise Failure(f"`{' '.join(command)}` ended with code {done.returncode}")
     return done.stdout
 
@@ -97,10 +97,7 @@ class Demo:
                    quiet=quiet)
 
     def build(self):
-        if not os.path.exists(os.path.join(self.args.build, "build.ninja")):
-            run("meson", "setup", "--buildtype=debugoptimized", self.args.build, ROOT, quiet=True)
-        run("ninja", "-C", self.args.build, "cli/concordat", "server/concordatd",
-            "gateway/concordat-gateway", quiet=True)
+        build_programs(pathlib.Path(self.args.build))
         say(f"built in {os.path.relpath(self.args.build)}")
 
     def found(self):

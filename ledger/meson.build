@@ -35,6 +35,7 @@ ledger_lib = static_library(
   ),
   include_directories: root_inc,
   dependencies: [base_dep, crypto_dep, rules_dep, storage_dep, proto_dep],
+  c_args: hot_args,
 )
 ledger_dep = declare_dependency(
   link_with: ledger_lib,

@@ -59,6 +59,7 @@ proto_lib = static_library(
   include_directories: [root_inc, include_directories('.')],
   link_with: [proto_messages_lib],
   dependencies: [base_dep, crypto_dep, protobuf_c_dep],
+  c_args: hot_args,
 )
 proto_dep = declare_dependency(
   link_with: proto_lib,

@@ -37,6 +37,7 @@ rules_lib = static_library(
   custom_target(input: 'explain/words.tsv', output: 'explain_catalog.h', command: catalog_command),
   include_directories: root_inc,
   dependencies: base_dep,
+  c_args: hot_args,
 )
 rules_dep = declare_dependency(
   link_with: rules_lib,

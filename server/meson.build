@@ -51,6 +51,7 @@ server_lib = static_library(
   ),
   include_directories: root_inc,
   dependencies: [consensus_dep, ledger_dep, net_dep, proto_dep, storage_dep, verify_dep, version_dep, config_file_dep],
+  c_args: hot_args,
 )
 server_dep = declare_dependency(
   link_with: server_lib,

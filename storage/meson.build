@@ -12,6 +12,7 @@ storage_lib = static_library(
   storage_sources,
   include_directories: root_inc,
   dependencies: [rocksdb_dep, lz4_dep, zstd_dep, threads_dep],
+  c_args: hot_args,
 )
 storage_dep = declare_dependency(
   link_with: storage_lib,

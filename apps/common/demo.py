@@ -218,11 +218,12 @@ def parse_arguments(name: str, description: str | None,
     return args
 
 
-def build_programs(story: Story) -> None:
-    story.step("Build")
-    if not (story.build / "build.ninja").exists():
-        execute("meson", "setup", "--buildtype=debugoptimized", story.build, ROOT)
-    execute("ninja", "-C", story.build, *PROGRAMS)
+def build_programs(build: Path) -> None:
+    """Builds as tests/run does, so that either can use the other's objects."""
+    if not (build / "build.ninja").exists():
+        execute("meson", "setup", "-Dquick=true", build, ROOT)
+    execute("env", "CCACHE_NOHASHDIR=1", "CCACHE_DEPEND=1", "ninja", "--quiet", "-C", build,
+            *PROGRAMS)
 
 
 def report(story: Story, args: argparse.Namespace) -> None:
@@ -262,7 +263,8 @@ def main(set_up: Callable[[Story], None], description: str | None,
     keep = False
     try:
         if not args.no_build:
-            build_programs(story)
+            story.step("Build")
+            build_programs(story.build)
         set_up(story)
         report(story, args)
         keep = args.keep or args.json

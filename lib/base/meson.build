@@ -8,6 +8,7 @@ base_lib = static_library(
     'utf8.c',
   ),
   include_directories: root_inc,
+  c_args: hot_args,
 )
 
 # Apart from the rest: it changes with each commit. A tarball has no history, and a checkout around

@@ -8,6 +8,7 @@ crypto_lib = static_library(
   ),
   include_directories: root_inc,
   dependencies: [base_dep, crypto_ssl_dep, sodium_dep, decaf_dep, threads_dep],
+  c_args: hot_args,
 )
 crypto_dep = declare_dependency(
   link_with: crypto_lib,

@@ -10,6 +10,7 @@ net_lib = static_library(
   ),
   include_directories: root_inc,
   dependencies: net_deps,
+  c_args: hot_args,
 )
 net_dep = declare_dependency(
   link_with: net_lib,

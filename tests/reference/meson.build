@@ -4,6 +4,7 @@ reference_lib = static_library(
   'apply.c', 'apportion.c', 'builtin.c', 'canon.c', 'eval.c', 'eval_call.c', 'exec.c',
   'exec_effect.c', 'missing.c', 'overlay.c', 'print.c', 'tree.c',
   dependencies: rules_dep,
+  c_args: hot_args,
 )
 rules_differ = executable(
   'rules_differ',

@@ -2,6 +2,7 @@ sim_exe = executable(
   'driver_sim',
   files('chaos.c', 'check.c', 'node.c', 'sim.c', 'world.c'),
   include_directories: root_inc,
+  c_args: hot_args,
   dependencies: [consensus_test_dep],
 )
 

@@ -25,7 +25,7 @@ sim_product = executable(
   'sim',
   sim_sources,
   include_directories: root_inc,
-  c_args: ['-DSOURCE_ROOT="@0@"'.format(meson.project_source_root())],
+  c_args: [hot_args, '-DSOURCE_ROOT="@0@"'.format(meson.project_source_root())],
   link_args: sim_wraps,
   dependencies: [cli_dep, server_dep, rules_dep],
 )
