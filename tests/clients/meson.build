@@ -3,7 +3,7 @@ test(
   test_python,
   args: [files('verify_test.py'), concordat_verify],
   suite: 'vectors',
-  timeout: 0,
+  timeout: 300,
 )
 
 test(
@@ -11,7 +11,7 @@ test(
   test_python,
   args: files('proto_test.py'),
   suite: 'vectors',
-  timeout: 0,
+  timeout: 300,
 )
 
 # The npm package; whichever comes first builds it.
@@ -45,7 +45,7 @@ foreach script : ['python_vectors.py', 'python_majorities.py']
     test_python,
     args: [files(script), meson.project_build_root()],
     suite: 'vectors',
-    timeout: 0,
+    timeout: 300,
   )
 endforeach
 
@@ -102,7 +102,7 @@ test(
   test_python,
   args: [files('bridge_input.py'), meson.project_build_root()],
   suite: 'vectors',
-  timeout: 0,
+  timeout: 300,
 )
 
 # The mail service's delivery, without a ledger.

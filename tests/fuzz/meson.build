@@ -59,7 +59,7 @@ foreach folder, parts : {
         seeds,
       ],
       suite: 'fuzz-smoke',
-      timeout: 0,
+      timeout: 60, # tests/run multiplies it by the seconds of fuzzing
     )
   endforeach
 endforeach

@@ -412,6 +412,15 @@ def contract_for(folder, effective="2022-10-01", zone="Europe/Berlin", level=Non
     return path
 
 
+def with_command_of(other, build, folder):
+    """A build directory in that folder, with the node of `build` and the command of `other`."""
+    mixed = os.path.join(folder, "programs")
+    os.mkdir(mixed)
+    for name, source in {"cli": other, "server": build, "meson-info": build}.items():
+        os.symlink(os.path.abspath(os.path.join(source, name)), os.path.join(mixed, name))
+    return mixed
+
+
 def main(test, strict_reads=True, **defaults):
     """A test that reads as an officer or as a whole institution turns strict_reads off."""
     parser = argparse.ArgumentParser(description=test.__doc__)
@@ -428,6 +437,8 @@ def main(test, strict_reads=True, **defaults):
             parser.add_argument("--" + name, type=type(value), default=value)
     args = parser.parse_args()
     folder = tempfile.mkdtemp(prefix="concordat-test-")
+    if other := os.environ.get("CONCORDAT_COMMAND_BUILD"):  # tests/run sets it for ThreadSanitizer
+        args.build = with_command_of(other, args.build, folder)
     code = 1
     bench = None
     try:

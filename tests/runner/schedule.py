@@ -1,7 +1,8 @@
 """The order of builds and tests.
 
-Tests with real nodes mostly wait for elections, timers and disks. The later builds, the unit tests
-and the tests that only compute run beside them. Tests that measure time run last, alone.
+Tests with real nodes mostly wait for elections, timers and disks. The later builds run beside them,
+and then the tests of applications, the unit tests and those that only compute. Tests that measure
+time run last, alone.
 """
 import os
 import time
@@ -17,6 +18,7 @@ BUILD_NICENESS = 15
 GROUPS = {
     "unit": (CORES, 0, 6),
     "nodes": (CORES + 1, 0, 1),
+    "dated": (CORES + 1, 0, 1),
     "compute": (CORES, 5, 10),
     "alone": (1, 0, 1),
 }
@@ -25,6 +27,8 @@ GROUPS = {
 def group_of(test: tiers.Test) -> str:
     if not test.parallel:
         return "alone"
+    if tiers.is_dated(test):
+        return "dated"
     if test.suites & {"integration", "sanitized"}:
         return "nodes"
     return "compute" if test.suites & {"tidy", "vectors", "sim"} else "unit"
@@ -48,7 +52,7 @@ def run_builds(builds: list[Build], results: list[Result]) -> None:
     background = ThreadPoolExecutor(1)
     built = {build: background.submit(make, build) for build in builds}
     computing = [background.submit(run, build, group)
-                 for build in builds for group in ("unit", "compute")]
+                 for group in ("dated", "unit", "compute") for build in builds]
     for build in builds:
         run(build, "nodes")
     for job in computing:

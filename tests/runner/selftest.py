@@ -18,7 +18,7 @@ test('new', sh, args: ['-c', 'true'], suite: 'integration', is_parallel: false)
 test('data', sh, args: ['-c', 'echo SKIP: no data; exit 77'], suite: 'vectors')
 test('varies', sh, args: files('varies.sh'), suite: 'integration')
 """,
-    "meson_options.txt": "option('tests', type: 'boolean')\n",
+    "meson_options.txt": "option('tests', type: 'boolean')\noption('quick', type: 'boolean')\n",
     "small.c": "int main(void) { return 0; }\n",
     "long.c": "int main(void) { return 0; }\n",
     "varies.sh": "echo 'SKIP: the proxy: no nginx' >&2\n",
@@ -26,10 +26,10 @@ test('varies', sh, args: files('varies.sh'), suite: 'integration')
 }
 LISTS = """
 STAGES = {"plain": STAGES["plain"],
-          "asan": Stage("build-asan", "gcc", (), ("unit", "sim", "sanitized"),
+          "asan": Stage("build-asan", "cc", (), ("unit", "sim", "sanitized"),
                         ("unit", "sanitized"), ("integration",))}
 QUICK, FULL_ONLY, DECLARED_SKIPS = ["varies"], ["lo*"], [("data", "no data")]
-SLOW_UNDER_ASAN, APPLICATIONS = [], []
+SLOW_UNDER_ASAN, DATED, DATED_FOLDERS = [], [], []
 PARTS = {"node": ["."], "apps": ["apps", "tests"], "sanitizers": []}
 """
 
@@ -99,8 +99,9 @@ def other_dates(root):
     (root / "tests/faulty/meson.build").write_text(
         "shared_module('wrong_clock', 'clock.c', name_prefix: '', c_args: '-D_GNU_SOURCE')\n")
     append(root / "meson.build", "subdir('tests/faulty')\n")
-    append(root / "tests/runner/tiers.py", "APPLICATIONS = ['varies']\n")
+    append(root / "tests/runner/tiers.py", "DATED, FIXED_DATE = ['varies'], '2025-03-04'\n")
     (root / "varies.sh").write_text("date -u +%FT%H; exit 1")
+    expect(root, "--ci varies", 1, "| 2025-03-04T12\n0 passed, 1 failed, 0 skipped")
     expect(root, "--date 2024-02-29", 1, "| 2024-02-29T12\n0 passed, 1 failed, 0 skipped",
            "FAILED plain@2024-02-29: varies")
     expect(root, "--date 2023-02-29", 2, "", "'2023-02-29' is not a day")
@@ -113,18 +114,21 @@ def other_dates(root):
 def broken_projects(root):
     (root / "small.c").write_text("int main(void) { int spare; return 0; }\n")
     expect(root, "small", 0, "1 passed, 0 failed, 0 skipped")
-    output = expect(root, "--ci --stages plain", 1, "0 passed, 1 failed, 0 skipped")
-    assert "-Werror=unused-variable" in output.partition("FAILED plain: build")[2], output
+    for _ in range(2):  # the second run has no reason of its own to compile the file
+        output = expect(root, "--ci --stages plain", 1, "0 passed, 1 failed, 0 skipped")
+        assert "-Wunused-variable" in output.partition("FAILED plain: build")[2], output
     append(root / "tests/runner/tiers.py", "QUICK += ['vareis']\ndel PARTS['apps']\n")
-    append(root / "meson.build", "test('lost', sh, suite: 'uint')\n")
+    append(root / "meson.build", "test('lost', sh, suite: 'uint', timeout: 0)\n")
     expect(root, "", 1, "0 passed, 1 failed, 0 skipped", "'vareis', which matches no test",
-           "no stage runs the test 'lost'", "no part of CI runs the test 'app'")
+           "no stage runs the test 'lost'", "no part of CI runs the test 'app'",
+           "the test 'lost' has no timeout")
 
 
 def main():
     with tempfile.TemporaryDirectory() as folder:
         root = pathlib.Path(folder)
-        shutil.copytree(HERE, root / "tests/runner", ignore=shutil.ignore_patterns("__pycache__"))
+        shutil.copytree(HERE, root / "tests/runner", symlinks=True,
+                        ignore=shutil.ignore_patterns("__pycache__"))
         shutil.copy(HERE.parent / "run.py", root / "tests")
         append(root / "tests/runner/tiers.py", LISTS)
         for name, text in FILES.items():

@@ -23,7 +23,7 @@ test(
     json_kinds_set,
   ],
   suite: 'unit',
-  timeout: 0,
+  timeout: 300,
 )
 test(
   'gateway_limits',

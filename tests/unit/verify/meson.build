@@ -35,7 +35,7 @@ foreach name, times : {
     forgery,
     args: [name, sanitized ? '500' : times],
     suite: 'unit',
-    timeout: 0,
+    timeout: 300,
   )
 endforeach
 
