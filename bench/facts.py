@@ -72,7 +72,7 @@ def package_version(*names):
 
 
 def build_options(build):
-    wanted = {"buildtype", "optimization", "b_sanitize", "b_ndebug", "b_lto"}
+    wanted = {"buildtype", "optimization", "b_sanitize", "b_ndebug", "b_lto", "quick"}
     try:
         options = json.loads(read(os.path.join(build, "meson-info", "intro-buildoptions.json")))
     except OSError:
@@ -80,9 +80,19 @@ def build_options(build):
     return {o["name"]: o["value"] for o in options if o["name"] in wanted}
 
 
+def quick_build(build: str) -> str | None:
+    """Why this build's figures are not those of a release, if deploy/demo or tests/run made it."""
+    if not build_options(build).get("quick"):
+        return None
+    return (f"{build} is a quick build, in which only the node is optimized; "
+            f"run `meson configure {build} -Dquick=false && ninja -C {build}`")
+
+
 def unlike_builds(ours: str, theirs: str) -> str | None:
     """Why a ratio of these two would compare compilers' settings, if it would."""
     mine, other = build_options(ours), build_options(theirs)
+    if mine.get("quick", False) != other.get("quick", False):
+        return quick_build(ours) or quick_build(theirs)
     for name in "optimization", "b_sanitize":
         if name in mine and name in other and mine[name] != other[name]:
             return (f"{ours} is built with {name}={mine[name]}, but {theirs} with {other[name]}; "
