@@ -53,9 +53,30 @@ def git(root, *arguments):
                     "-c", "commit.gpgsign=false", *arguments], check=True, capture_output=True)
 
 
-def lint(root, since="HEAD", path=os.environ["PATH"]):
-    return subprocess.run([sys.executable, LINT, "--since", since, root], capture_output=True,
-                          text=True, env=dict(os.environ, PATH=path))
+def lint(root, since="HEAD", path=os.environ["PATH"], options=("--thorough",)):
+    environment = dict(os.environ, PATH=path, XDG_CACHE_HOME=os.path.join(root, ".git", "cache"))
+    return subprocess.run([sys.executable, LINT, "--since", since, *options, root],
+                          capture_output=True, text=True, env=environment)
+
+
+def check_cache(root, fail):
+    """A clean file is skipped until it or a header changes. A finding is reported every time."""
+    faulty = "int f(int a)\n{\n    if (a > 0)\n        ;\n    {\n        a = 1;\n    }\n"
+    faulty += "    return a;\n}\n"
+    files = {"outer.h": '#include "inner.h"\n', "inner.h": "#define FAULTY 0\n",
+             "y.c": f'#include "outer.h"\n#if FAULTY\n{faulty}#endif\n'}
+    steps = [("a new file", files, 0, "1 of 1 C files"),
+             ("an unchanged file", {}, 0, "0 of 1 C files"),
+             ("a changed header", {"inner.h": "#define FAULTY 1\n"}, 1, "suspicious-semicolon"),
+             ("the same finding", {}, 1, "suspicious-semicolon")]
+    for name, changes, code, words in steps:
+        write(root, changes)
+        run = lint(root, options=())
+        if run.returncode != code or words not in run.stdout:
+            fail(f"the cache and {name}", run)
+    for name in files:
+        os.remove(os.path.join(root, name))
+    return len(steps)
 
 
 def check_faults(root, fail):
@@ -119,7 +140,7 @@ def main():
             os.remove(os.path.join(root, name))
         check_faults(root, fail)
         check_legacy(root, fail)
-        count = 2 + len(FAULTS) + check_skips(root, fail)
+        count = 2 + len(FAULTS) + check_cache(root, fail) + check_skips(root, fail)
     print(f"lint_selftest: {count - len(failures)} of {count} cases")
     return 1 if failures else 0
 
