@@ -69,7 +69,41 @@ sim_bugs = executable(
 
 # Under sanitizers a history costs ten times as much, and the planted bugs show nothing more.
 sim_sanitized = get_option('b_sanitize') != 'none'
-foreach first : [1, 51, 101, 151]
+
+# Random histories: options, first seed, number of seeds in CI, and number under sanitizers.
+# The full tier adds NAME_more, with as many further seeds.
+foreach name, run : {
+  'product_1': [[], 1, 25, 8],
+  # The level of new ledgers: institutions vote from the start on.
+  'product_council': [['--level', '4'], 1001, 20, 5],
+  # Timers multiply, and institutions pause their contract.
+  'product_brakes': [['--level', '5'], 1, 7, 1],
+  'product_pruning': [['--prune'], 2001, 15, 3],
+  'product_small_disks': [['--small-disks'], 3001, 8, 2],
+  # Clocks jump and a leader lies about the time, during the other faults and after them.
+  'product_clocks': [['--clocks', '--level', '4', '--steps', '8000'], 1, 8, 2],
+  # Hung disks, slow links and cut links.
+  'product_liveness': [['--liveness', '--level', '4'], 1, 50, 5],
+  # A leader ignores requests, during the other faults and after them.
+  'product_dishonest': [['--dishonest', '--level', '4', '--steps', '4000'], 1, 8, 2],
+  # Voters stop, or lose their log tails, while the others lag.
+  'product_lagging': [['--lagging', '--level', '4'], 1, 20, 3],
+  # Two institutions run two voters each, and one of them loses both disks.
+  'product_two_hosts': [['--nodes', '4', '--level', '4', '--steps', '3000'], 1, 6, 2],
+}
+  count = sim_sanitized ? run[3] : run[2]
+  foreach suffix, first : {'': run[1], '_more': run[1] + count}
+    test(
+      name + suffix,
+      sim_product,
+      args: [run[0], '--seed', first.to_string(), '--count', count.to_string()],
+      suite: 'sim',
+      timeout: 600,
+    )
+  endforeach
+endforeach
+
+foreach first : [51, 101, 151]
   test(
     'product_@0@'.format(first),
     sim_product,
@@ -78,24 +112,6 @@ foreach first : [1, 51, 101, 151]
     timeout: 600,
   )
 endforeach
-
-# The level of new ledgers: institutions vote from the start on.
-test(
-  'product_council',
-  sim_product,
-  args: ['--level', '4', '--seed', '1001', '--count', sim_sanitized ? '10' : '40'],
-  suite: 'sim',
-  timeout: 600,
-)
-
-# Timers multiply, and institutions pause their contract.
-test(
-  'product_brakes',
-  sim_product,
-  args: ['--level', '5', '--count', sim_sanitized ? '2' : '14'],
-  suite: 'sim',
-  timeout: 600,
-)
 
 # An old source was compared with one that had pruned more.
 test(
@@ -114,25 +130,9 @@ test(
 )
 
 test(
-  'product_pruning',
-  sim_product,
-  args: ['--prune', '--seed', '2001', '--count', sim_sanitized ? '6' : '30'],
-  suite: 'sim',
-  timeout: 600,
-)
-
-test(
   'product_index',
   sim_product,
   args: ['--index', '--prune', '--seed', '4001', '--count', sim_sanitized ? '2' : '20'],
-  suite: 'sim',
-  timeout: 600,
-)
-
-test(
-  'product_small_disks',
-  sim_product,
-  args: ['--small-disks', '--seed', '3001', '--count', sim_sanitized ? '3' : '15'],
   suite: 'sim',
   timeout: 600,
 )
@@ -165,33 +165,6 @@ test(
   timeout: 300,
 )
 
-# Clocks jump and a leader lies about the time, during the other faults and after them.
-test(
-  'product_clocks',
-  sim_product,
-  args: ['--clocks', '--level', '4', '--steps', '8000', '--count', sim_sanitized ? '3' : '16'],
-  suite: 'sim',
-  timeout: 300,
-)
-
-# Hung disks, slow links and cut links.
-test(
-  'product_liveness',
-  sim_product,
-  args: ['--liveness', '--level', '4', '--count', sim_sanitized ? '10' : '100'],
-  suite: 'sim',
-  timeout: 300,
-)
-
-# A leader ignores requests, during the other faults and after them.
-test(
-  'product_dishonest',
-  sim_product,
-  args: ['--dishonest', '--level', '4', '--steps', '4000', '--count', sim_sanitized ? '3' : '16'],
-  suite: 'sim',
-  timeout: 300,
-)
-
 # A follower misses a step of ledger time, and a node that took it has been silent since.
 test(
   'product_stale_time_report',
@@ -216,15 +189,6 @@ test(
   suite: 'sim',
 )
 
-# Voters stop, or lose their log tails, while the others lag.
-test(
-  'product_lagging',
-  sim_product,
-  args: ['--lagging', '--level', '4', '--count', sim_sanitized ? '6' : '40'],
-  suite: 'sim',
-  timeout: 300,
-)
-
 # A returning voter needs a snapshot whose other signer is down.
 test(
   'product_snapshot_signer_down',
@@ -239,15 +203,6 @@ test(
   sim_product,
   args: ['--liveness', '--level', '2', '--seed', '202685'],
   suite: 'sim',
-)
-
-# Two institutions run two voters each, and one of them loses both disks.
-test(
-  'product_two_hosts',
-  sim_product,
-  args: ['--nodes', '4', '--level', '4', '--steps', '3000', '--count', sim_sanitized ? '3' : '12'],
-  suite: 'sim',
-  timeout: 300,
 )
 
 # All machines but one burn, twice.
