@@ -106,7 +106,7 @@ test(
   args: [
     files('docs_editor.py'),
     meson.project_source_root() / 'contracts/editor',
-    files('../../contracts/solar.rules', '../../contracts/care.rules'),
+    files('../../contracts/certificates.rules'),
   ],
   suite: 'vectors',
 )

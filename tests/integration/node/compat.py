@@ -14,6 +14,7 @@ from fixtures import alone, crc32c, read, unpack
 from harness import check, note
 
 HOUR = 3600
+LATEST_RELEASE = "d9efa244"
 OLDER_LAYOUTS = {"b4dabbf.tar.xz"}  # than their level allows
 # No release wrote these. Each has a test of its own, in the full tier.
 BETWEEN_RELEASES = {"718e1cc4.tar.xz", "4f9e0c1b.tar.xz", "07ce8761.tar.xz", "5a054fb2.tar.xz"}
@@ -204,11 +205,12 @@ def later_versions(bench, name):
 
 
 def main(bench, args):
-    """Opens the fixture of each release."""
-    fixtures = sorted(glob.glob(os.path.join(harness.ROOT, "tests", "compat",
-                                             args.fixture + ".tar.xz")))
-    if args.fixture == "*":
-        fixtures = [path for path in fixtures if os.path.basename(path) not in BETWEEN_RELEASES]
+    """Opens the fixture that --fixture names, or with --earlier those of all other releases."""
+    folder = os.path.join(harness.ROOT, "tests", "compat")
+    fixtures = glob.glob(os.path.join(folder, args.fixture + ".tar.xz"))
+    if args.earlier:
+        fixtures = [path for path in sorted(glob.glob(os.path.join(folder, "*.tar.xz")))
+                    if path not in fixtures and os.path.basename(path) not in BETWEEN_RELEASES]
     check(fixtures, "there are fixtures")
     if harness.sanitized(bench.build):
         raise harness.Skip("a sanitizer and a clock both want to be loaded first")
@@ -253,4 +255,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, fixture="*")
+    harness.main(main, fixture=LATEST_RELEASE, earlier=False)

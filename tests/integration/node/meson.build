@@ -11,6 +11,7 @@ scripts += {
   'compat_4f9e0c1b': [files('compat.py'), ['--fixture', '4f9e0c1b']],
   'compat_5a054fb2': [files('compat.py'), ['--fixture', '5a054fb2']],
   'compat_718e1cc4': [files('compat.py'), ['--fixture', '718e1cc4']],
+  'compat_earlier': [files('compat.py'), ['--earlier']],
   'concurrent_copies': [files('concurrent_copies.py'), []],
   'cross_contract_payments': [files('cross_contract_payments.py'), []],
   'decades': [files('decades.py'), []],
