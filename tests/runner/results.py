@@ -33,6 +33,12 @@ class Result:
             return self.output.strip().splitlines()[-1:] or ["no reason given"]
         return list(dict.fromkeys(found))
 
+    def undeclared_skips(self) -> list[str]:
+        return [skip for skip in self.skips() if not tiers.is_declared(self.name, skip)]
+
+    def is_accepted(self, strict: bool) -> bool:
+        return not self.failed and not (strict and self.undeclared_skips())
+
 
 def print_times(results: list[Result]) -> None:
     """A run fills the cores, so CPU time says what to shorten. The rest of a test is waiting."""
@@ -55,14 +61,14 @@ def summarize(results: list[Result], strict: bool) -> int:
     passed = skipped = 0
     for result in results:
         title, skips = f"{result.stage}: {result.name}", result.skips()
-        undeclared = [skip for skip in skips if not tiers.is_declared(result.name, skip)]
         for skip in skips:
             print(f"SKIPPED {title}{'' if result.status == 'SKIP' else ' (in part)'}: {skip}")
         if result.failed:
             failures.append((f"{title} ({result.status})",
                              result.output.strip().splitlines()[-result.shown_lines:]))
-        elif strict and undeclared:
-            failures.append((f"{title} (skip not declared in tests/runner/tiers.py)", undeclared))
+        elif not result.is_accepted(strict):
+            failures.append((f"{title} (skip not declared in tests/runner/tiers.py)",
+                             result.undeclared_skips()))
         elif skips:
             skipped += 1
         else:

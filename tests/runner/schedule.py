@@ -65,4 +65,4 @@ def run_script(stage: str) -> Result:
     began = time.monotonic()
     code, output = execute([os.path.join(ROOT, tiers.SCRIPTS[stage])], stage)
     status = {0: "OK", 77: "SKIP"}.get(code, f"exit {code}")
-    return Result(stage, stage, status, output, time.monotonic() - began)
+    return Result(stage, stage, status, output, time.monotonic() - began, part=stage)

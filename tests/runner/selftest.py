@@ -22,6 +22,8 @@ test('varies', sh, args: files('varies.sh'), suite: 'integration')
     "small.c": "int main(void) { return 0; }\n",
     "long.c": "int main(void) { return 0; }\n",
     "varies.sh": "echo 'SKIP: the proxy: no nginx' >&2\n",
+    ".gitignore": "build*\ndetached\n__pycache__\n",
+    "tests/last_passed.txt": "node 0000000\n",
     "tests/platforms/run": "#!/bin/sh\necho fresh root\n",
 }
 LISTS = """
@@ -93,6 +95,44 @@ def parts(root):
     assert not pathlib.Path("/proc", (root / "detached").read_text().strip()).exists()
 
 
+def commit_all(root):
+    git = ["git", "-C", root, "-c", "user.name=test", "-c", "user.email=test@localhost",
+           "-c", "commit.gpgsign=false"]
+    for arguments in (["init", "-q"], ["add", "."], ["commit", "-qm", "test"]):
+        subprocess.run([*git, *arguments], check=True, capture_output=True)
+    return subprocess.check_output([*git, "rev-parse", "--short=8", "HEAD"], text=True).strip()
+
+
+def changed_files(root):
+    def selected(arguments):
+        return expect(root, f"--list {arguments}", 0, "").split()[2::3]
+
+    append(root / "tests/runner/changes.py", "RULES.insert(0, ('apps/*', ['apps', 'new']))\n")
+    commit_all(root)
+    expect(root, "--changed", 2, "", "no file has changed")
+    expect(root, "--changed nowhere", 2, "", "git cannot compare with 'nowhere'")
+    (root / "apps/untracked").touch()
+    assert sorted(selected("--changed")) == ["app", "new"]
+    commit_all(root)
+    assert sorted(selected("--changed HEAD~1")) == ["app", "new"]
+    append(root / "small.c", "/* No rule knows this file. */\n")
+    assert sorted(selected("--changed")) == ["app", "data", "new", "nodes", "small", "varies"]
+
+
+def record_of_passes(root):
+    """Only a whole part that passes on a commit's own files is recorded."""
+    def recorded():
+        return (root / "tests/last_passed.txt").read_text().split("\n", 1)[1].split()
+
+    (root / "varies.sh").write_text("exit 1")
+    expect(root, "--full --part apps", 0, "0 skipped", "apps passed, but is not recorded")
+    commit = commit_all(root)
+    expect(root, "--full --part apps app", 0, "0 skipped")
+    assert recorded() == ["node", "0000000"]
+    expect(root, "--full --stages plain", 1, "1 skipped", f"{commit}  0 commits ago")
+    assert recorded() == ["node", "0000000", "apps", commit]
+
+
 def other_dates(root):
     (root / "tests/faulty").mkdir()
     shutil.copy(HERE.parent / "faulty/clock.c", root / "tests/faulty")
@@ -138,6 +178,8 @@ def main():
         tiers_and_skips(root)
         slow_tests_run_once(root)
         parts(root)
+        changed_files(root)
+        record_of_passes(root)
         other_dates(root)
         broken_projects(root)
 
