@@ -1,9 +1,11 @@
 """Each institution exchanges its authority: renewed clients get in and old ones do not, and the
-nodes are connected all along."""
+nodes are connected all along. ca_rotation_clients.py has the steps about imports and profiles."""
 import os
 import signal
 import subprocess
 
+import ca_rotation_clients
+import faulty
 import grpc
 import harness
 import lab_client
@@ -98,12 +100,17 @@ class Watch:
 
 
 def main(bench, args):
-    """A ledger at level 2 exchanges all authorities."""
+    """All authorities are exchanged while clients work."""
     del args
-    bench.up(3)
+    faulty.needs(bench)
+    bench.up(3, election_ms=3000)  # the import must not cause an election on a busy machine
+    access = lab_client.Access(bench.lab.folder, bench.folder)
     watch = Watch(bench)
     try:
-        exchange(bench, lab_client.Access(bench.lab.folder, bench.folder))
+        running = ca_rotation_clients.start_import(bench)
+        exchange(bench, access)
+        ca_rotation_clients.import_goes_on(bench, running)
+        ca_rotation_clients.first_day(bench)
         away(bench)
         last = f'"position":{bench.facts()["size"] - 1},'.encode()
         what = "who has watched since then sees the last record"
@@ -112,9 +119,11 @@ def main(bench, args):
     finally:
         watch.process.kill()
         watch.process.wait()
-    newest = "later" if os.path.exists(bench.lab.path(bench.nodes[0], "later")) else "next"
-    bench.run("ledger", "audit", bench.nodes[0], profile=bench.officer(newest))
+    newest = {"ville": "later", "energie": "later", "social": "next"}
+    bench.run("ledger", "audit", "ville", profile=bench.officer(newest["ville"]))
     note("the audit finds nothing wrong")
+    ca_rotation_clients.liar(bench)
+    ca_rotation_clients.too_late(bench, newest)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
-"""What clients notice when every institution exchanges its authority: nothing. An import runs
-through it, a profile of the first day gets in afterwards, and a node that lies about who certifies
-is named and not believed. Who comes too late for any proof is told why, and what to do.
+"""Part of ca_rotation.py: what clients notice of it. An import runs through it, a profile of the
+first day gets in afterwards, and a node that lies about who certifies is named and not believed.
+Who comes too late for any proof is told why, and what to do.
 """
 import json
 import os
@@ -8,17 +8,11 @@ import pathlib
 import subprocess
 import time
 
+import community_data
+import faulty
 import harness
+import membership
 from harness import check, equal
-
-try:
-    import ca_renewal
-    import community_data
-    import faulty
-    import membership
-except ImportError as skip:
-    print(f"SKIP: {skip}")
-    raise SystemExit(77) from skip
 
 DAYS, SECONDS = 10, 25  # an import that takes so long at least; the exchange takes some ten
 
@@ -43,22 +37,14 @@ class Import:
         return json.loads(out.splitlines()[-1])
 
 
-def exchange(bench):
-    """All three authorities, one after another; the old ones end."""
-    for name in bench.nodes:
-        ca_renewal.next_authority(bench, name, "keys", "next")
-    for name in bench.nodes:
-        ca_renewal.renew_node(bench, name, "next")
-    for name in bench.nodes:
-        bench.run("ca", "revoke", bench.lab.path(name, "keys", "ca.crt"), "--as", name)
-
-
-def import_through_exchange(bench):
+def start_import(bench):
     bench.run("contract", "deploy", harness.contract_for(bench.folder))
     community_data.admit_all(bench, bench.folder)
-    running = Import(bench)
-    exchange(bench)
-    time.sleep(1.5)  # then nodes have let go of who came with a certificate of before
+    return Import(bench)
+
+
+def import_goes_on(bench, running):
+    """The nodes have closed the connections that use a certificate of the old CAs."""
     before = bench.facts()["size"]
     check(running.process.poll() is None, "an import is under way when the old authorities end")
     report = running.end()
@@ -108,10 +94,10 @@ def liar(bench):
     faulty.set_fault(bench, name, "charter")
 
 
-def too_late(bench):
+def too_late(bench, authorities):
     """The only running node has lost the tree heads that two founders' keys signed."""
     for name in bench.nodes:
-        last = membership.replace_live(bench, name, "next").name
+        last = membership.replace_live(bench, name, authorities[name]).name
     bench.run("receipt", "get", "--position", str(bench.facts()["size"] - 1), "--node", last)
     bench.run("ledger", "get-policy", "--verified")
     known = forget(bench)
@@ -130,18 +116,3 @@ def too_late(bench):
         json.dump(known, f)
     check(not bench.run("ledger", "get-policy", "--local", "--node", last).stderr,
           "and gets in with it")
-
-
-def main(bench, args):
-    """A ledger at level 2 exchanges all authorities while clients work."""
-    del args
-    faulty.needs(bench)
-    bench.up(3)
-    import_through_exchange(bench)
-    first_day(bench)
-    liar(bench)
-    too_late(bench)
-
-
-if __name__ == "__main__":
-    harness.main(main)

@@ -1,6 +1,5 @@
 scripts += {
   'ca_rotation': [files('ca_rotation.py'), []],
-  'ca_rotation_clients': [files('ca_rotation_clients.py'), []],
   'certificate_expiry': [files('certificate_expiry.py'), []],
   'configure': [files('configure.py'), []],
   'configure_files': [files('configure_files.py'), []],
