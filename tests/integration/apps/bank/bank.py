@@ -11,8 +11,8 @@ import bank_orders
 import harness
 import pain_rules
 import play_bank
-from bank_desk import OWN, SOLAR, SUPPLIER, Desk, Payments, bill_july, ordered, read, wallets
-from bank_files import sign
+from bank_desk import OWN, SOLAR, SUPPLIER, Desk, Payments, ordered, read, wallets
+from bank_files import open_desk, sign
 from harness import check, equal
 
 
@@ -319,9 +319,7 @@ def foreign_statements(desk: Desk) -> None:
 
 
 def solar(bench: Any) -> None:
-    bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "solar.rules"))
-    desk = Desk(bench, SOLAR, OWN, ["bakery", "home", "roof"])
-    bill_july(desk)
+    desk = open_desk(bench)
     lists(desk)
     unsigned(desk)
     partial_view(desk)

@@ -6,6 +6,7 @@ from pathlib import Path
 from typing import Any
 
 import harness
+import party_keys
 import play_bank
 from bank_desk import Desk, ordered
 from harness import check, equal
@@ -22,12 +23,8 @@ STRANGER = play_bank.iban("NL", 77)
 def deploy(bench: Any) -> None:
     for name in ("mandates", "documents", "care-office", "care", "care-recovery"):
         bench.run("contract", "deploy", str(CONTRACTS / "released/0.3" / f"{name}.rules"))
-    profile = json.loads(Path(bench.lab.profile).read_text("utf-8"))
     for party in SIGNERS:
-        path = profile["parties"][party] = str(Path(bench.folder) / f"{party}.key")
-        bench.run("key", "new", party, "--out", path)
-        bench.run("party", "add", party, "--key", path + ".pub", "--as", "ville.officer")
-    Path(bench.lab.profile).write_text(json.dumps(profile), "utf-8")
+        party_keys.register(bench, party, "ville")
     for officer in ("g1", "g2"):
         bench.run("submit", "care.office", "appoint", "--as", CITY, f"--arg=who={officer}",
                   f"--arg=until={datetime.date.today() + datetime.timedelta(30)}")

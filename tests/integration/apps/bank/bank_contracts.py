@@ -12,6 +12,7 @@ from typing import Any
 import bank_files
 import contract_versions
 import harness
+import party_keys
 import play_bank
 from bank_desk import Desk, ordered, read
 from contract_versions import month
@@ -34,14 +35,8 @@ def deploy(bench: Any) -> None:
                 check(name in (*TEXTS, "solar", "community"), f"{name} is tried with a bank")
     for name in TEXTS:
         bench.run("contract", "deploy", os.path.join(folder, name + ".rules"))
-    with open(bench.lab.profile, encoding="utf-8") as f:
-        profile = json.load(f)
     for party in SIGNERS:
-        path = profile["parties"][party] = os.path.join(bench.folder, party + ".key")
-        bench.run("key", "new", party, "--out", path)
-        bench.run("party", "add", party, "--key", path + ".pub", "--as", "ville.officer")
-    with open(bench.lab.profile, "w", encoding="utf-8") as f:
-        json.dump(profile, f)
+        party_keys.register(bench, party, "ville")
 
 
 def pay_in(desk: Desk, who: str, cents: int, text: str = "") -> None:
