@@ -8,3 +8,8 @@ test(
   executable('visits_test', 'visits_test.c', dependencies: [care_app_dep, energy_app_dep, cmocka_dep]),
   suite: 'unit',
 )
+test(
+  'care_plan',
+  executable('plan_test', 'plan_test.c', dependencies: [care_app_dep, cmocka_dep]),
+  suite: 'unit',
+)

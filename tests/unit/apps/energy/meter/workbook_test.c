@@ -249,6 +249,33 @@ static void hidden_sheets_and_1904_are_read(void **state)
                  "bersicht] 1904\n1:1#|\n[B] 1904\n1:2#|\n");
 }
 
+static void expect_date_system(const char *spelling, const char *expected)
+{
+    char book[256];
+    snprintf(book, sizeof book,
+             "<workbook><workbookPr date1904=\"%s\"/>"
+             "<sheets><sheet name=\"A\" id=\"s\"/></sheets></workbook>",
+             spelling);
+    const struct part parts[] = {
+        ROOT,
+        {"xl/workbook.xml", book, 0},
+        {"xl/_rels/workbook.xml.rels",
+         "<Relationships><Relationship Id=\"s\" Type=\"" TYPE
+         "worksheet\" Target=\"a.xml\"/></Relationships>",
+         0},
+        {"xl/a.xml", "<worksheet><sheetData><row><c><v>1</v></c></row></sheetData></worksheet>", 0},
+    };
+    expect_parts(parts, 4, expected);
+}
+
+static void the_date_system_is_read_in_both_spellings(void **state)
+{
+    expect_date_system("true", "[A] 1904\n1:1#|\n");
+    expect_date_system("1", "[A] 1904\n1:1#|\n");
+    expect_date_system("false", "[A]\n1:1#|\n");
+    expect_date_system("0", "[A]\n1:1#|\n");
+}
+
 static void what_is_no_workbook_is_told(void **state)
 {
     static const struct part ods[] = {
@@ -436,6 +463,7 @@ int main(void)
         cmocka_unit_test(prefixes_and_utf16_do_not_matter),
         cmocka_unit_test(cells_that_cannot_be_are_faults),
         cmocka_unit_test(hidden_sheets_and_1904_are_read),
+        cmocka_unit_test(the_date_system_is_read_in_both_spellings),
         cmocka_unit_test(what_is_no_workbook_is_told),
         cmocka_unit_test(old_and_damaged_files_are_told),
         cmocka_unit_test(a_sheet_made_to_fill_the_memory_is_refused),

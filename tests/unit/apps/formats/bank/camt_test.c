@@ -119,6 +119,18 @@ static void payments_add_up_to_their_entry(void **state)
     run(EXAMPLES, sizeof EXAMPLES / sizeof *EXAMPLES, false, true);
 }
 
+/* XML Schema has two spellings for each value of a boolean. */
+static void a_reversal_is_read_in_both_spellings(void **state)
+{
+    static const struct example EXAMPLES[] = {
+        {FIVE(TAG(RvslInd, "true")), "REF00001 500 returned;"},
+        {FIVE(TAG(RvslInd, "1")), "REF00001 500 returned;"},
+        {FIVE(TAG(RvslInd, "false")), "REF00001 500;"},
+        {FIVE(TAG(RvslInd, "0")), "REF00001 500;"},
+    };
+    run(EXAMPLES, sizeof EXAMPLES / sizeof *EXAMPLES, false, true);
+}
+
 static void references_tell_entries_apart(void **state)
 {
 #define TWO(first, second, day)                                                                    \
@@ -293,6 +305,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(files_are_read_however_they_are_saved),
                                        cmocka_unit_test(payments_add_up_to_their_entry),
+                                       cmocka_unit_test(a_reversal_is_read_in_both_spellings),
                                        cmocka_unit_test(references_tell_entries_apart),
                                        cmocka_unit_test(what_cannot_be_trusted_is_refused),
                                        cmocka_unit_test(mt940_dialects_are_read),
