@@ -99,6 +99,14 @@ class Watch:
             return b"".join(f.read().splitlines()[-1:])
 
 
+def audit(bench, authority):
+    """Under strict reads, an officer would need a grant."""
+    bench.run("proposal", "new", "action", "setting_change", "--arg=name=strict_reads",
+              "--arg=value=false")
+    bench.run("ledger", "audit", "ville", profile=bench.officer(authority))
+    note("the audit finds nothing wrong")
+
+
 def main(bench, args):
     """All authorities are exchanged while clients work."""
     del args
@@ -120,11 +128,10 @@ def main(bench, args):
         watch.process.kill()
         watch.process.wait()
     newest = {"ville": "later", "energie": "later", "social": "next"}
-    bench.run("ledger", "audit", "ville", profile=bench.officer(newest["ville"]))
-    note("the audit finds nothing wrong")
+    audit(bench, newest["ville"])
     ca_rotation_clients.liar(bench)
     ca_rotation_clients.too_late(bench, newest)
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False)
+    harness.main(main)
