@@ -13,10 +13,7 @@ sanitized = [
 
 # What measures times has the machine for itself. The others wait most of the time, for elections,
 # timers and disks, so several of them run side by side.
-measured = [
-  'catchup', 'failover', 'flood', 'heads', 'idle', 'large_tables', 'person_reads_cost', 'restart',
-  'slow_disk',
-]
+measured = ['catchup', 'idle', 'large_tables', 'person_reads_cost', 'read_slowdown', 'slow_disk']
 longest = [
   'care', 'chaos_3', 'chaos_5', 'community_faults', 'disk_faults', 'office_retention_history',
   'snapshot', 'void_blocks',

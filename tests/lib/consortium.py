@@ -109,7 +109,11 @@ class Consortium:
         self.days_ahead += days
         with open(self.folder / "clock", "r+", encoding="ascii") as file:  # it is mapped
             file.write(f"{self.days_ahead * 86400:<20}")
-        time.sleep(2.5)  # block times follow the clocks that the nodes have last heard of
+        for owner in self.institutions:
+            if owner.node.process.poll() is None:
+                harness.wait_for(lambda: self.json("clock", "show", "--node", owner.node.name,
+                                                   profile=owner.profile),
+                                 "ledger time follows the clocks", harness.clocks_followed)
 
     def date(self, days):
         return time.strftime("%F", time.gmtime(time.time() + (self.days_ahead + days) * 86400))

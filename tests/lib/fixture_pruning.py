@@ -20,7 +20,7 @@ class Fixture:
     def wait_days(self, days):
         self.clock.ahead += days * DAY
         self.clock.set(self.clock.ahead)
-        time.sleep(2.5)  # block times follow the clocks that the nodes have last heard of
+        self.bench.wait_for_clocks()
 
     def date(self, days):
         return time.strftime("%F", time.gmtime(time.time() + self.clock.ahead + days * DAY))

@@ -25,6 +25,7 @@ sys.dont_write_bytecode = True
 from deploy import labs as lab_module  # noqa: E402
 
 FOUNDED_AT = {}  # the folder of a test: the level at which its ledger was founded
+CLOCK_TOLERANCE_S = 2  # beyond it, nodes raise an alarm
 
 
 class Skip(Exception):
@@ -108,17 +109,10 @@ def sanitized(build):
     return options.get("b_sanitize", "none") != "none"
 
 
-def busy():
-    """Whether over four threads want to run for each core: then times say little.
-
-    The load average remembers the last minute, but needs as long to notice a new load. So this also
-    counts the threads that want to run now. Ask right after a measurement that missed its limit."""
-    runnable = []
-    for _ in range(20):
-        with open("/proc/loadavg", encoding="ascii") as f:
-            runnable.append(int(f.read().split()[3].partition("/")[0]))
-        time.sleep(0.01)
-    return max(os.getloadavg()[0], sum(runnable) / len(runnable)) > 4 * os.cpu_count()
+def clocks_followed(shown):
+    """Whether a node's ledger time agrees with all clocks in its `clock show --json`."""
+    offsets = [clock["offset_seconds"] for clock in shown["clocks"]]
+    return bool(offsets) and max(map(abs, offsets)) < CLOCK_TOLERANCE_S
 
 
 class Bench:
@@ -331,6 +325,13 @@ class Bench:
 
     def wait_well(self, seconds=60):
         lab_module.wait_ready(self.lab, self.nodes, seconds)
+
+    def wait_for_clocks(self):
+        """After the clocks have jumped, waits until ledger time has followed at each running node.
+        Unlike wait_for_time(), it adds no record."""
+        for name in filter(self.lab.pid, self.nodes):
+            wait_for(lambda: self.json("clock", "show", "--node", name),
+                     f"ledger time at {name} follows the clocks", clocks_followed)
 
     def wait_for_time(self, moment, contract, party, profile=None):
         """Waits until blocks are stamped with a day or UTC time. After the clocks jump, the ledger

@@ -70,7 +70,7 @@ class Town(District):
 
     def go(self, days):
         self.clock.go(days)
-        time.sleep(2.5)  # block times follow the clocks that the nodes have last heard of
+        self.bench.wait_for_clocks()
 
     def holds(self, party):
         return [(hold["who"], hold["contract"])

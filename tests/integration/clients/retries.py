@@ -11,6 +11,7 @@ import python_package
 from harness import check
 
 CONTRACT, OFFICE = "transfer.roquefort", "pmo.roquefort"
+CALL_TIMEOUT_S = 10  # CLIENT_ATTEMPT_NS
 c = None  # the package, once its wheel is built
 
 
@@ -61,19 +62,17 @@ def command(bench):
           "or says that it saved another one")
 
     Path("receipt").write_text("of an earlier request")
-    impatient = (*submit, "--receipt=receipt", "--deadline=1")
-    done = bench.run(*impatient)
-    check("not cosigned yet" in done.stderr and not Path("receipt").exists(),
-          "an earlier receipt is removed")
 
-    def seconds_waited():
+    def wait_for_receipt():
         began = time.monotonic()
-        bench.run(*impatient)
-        return time.monotonic() - began
+        done = bench.run(*submit, "--receipt=receipt", "--deadline=1", code=(0, 3))
+        return done.returncode == 0 and "not cosigned yet" in done.stderr, time.monotonic() - began
 
-    # A busy machine may delay one run, but no run that ignores the deadline is short.
-    check(any(seconds_waited() < 10 for _ in range(5)),
-          "the deadline ends the wait before the call times out")
+    # A busy machine may delay a run, or make it miss its deadline before the request is answered.
+    # But no run that ignores the deadline ends before its call times out.
+    harness.wait_for(wait_for_receipt, "the deadline ends the wait before the call times out",
+                     lambda run: run[0] and run[1] < CALL_TIMEOUT_S)
+    check(not Path("receipt").exists(), "an earlier receipt is removed")
 
 
 def main(bench, _args):

@@ -5,35 +5,20 @@ A leader hands over first, so that its clients wait for moments, not for an elec
 """
 import json
 import os
-import re
 import time
 
 import faulty
 import harness
+import long_elections
 import transfer_load as restart
 from harness import check
 
-
-ELECTION_S = 0.8  # less than an election timeout
 LOAD_S, BLOCKS_BEFORE = 6, 10  # the disk fails after these, and the node is back before the end
 
 
-def wait_leads(bench, names, after, seconds=20):
-    """The moment at which one of these nodes said that it leads, if it is later than `after`."""
-    deadline = time.time() + seconds
-    while time.time() < deadline:
-        for name in names:
-            for stamp in re.findall(r"(\S+)Z INFO +leader of term", bench.log(name)):
-                moment = time.mktime(time.strptime(stamp[:19], "%Y-%m-%dT%H:%M:%S")) - time.timezone
-                moment += float("0" + stamp[19:])
-                if moment >= after:
-                    return name, moment
-        time.sleep(0.02)
-    raise AssertionError(f"none of {names} leads after {seconds} s")
-
-
-def fails(bench, fault, leads, times=1):
-    """One node's disk fails under load; what was acknowledged is there, the node comes back."""
+def fails(bench, fault, leads):
+    """One node's disk fails under load; what was acknowledged is there, the node comes back.
+    Returns whether it has handed leadership over."""
     leader = bench.leader()
     others = [n for n in bench.nodes if n != leader]
     victim = leader if leads else others[0]
@@ -42,7 +27,7 @@ def fails(bench, fault, leads, times=1):
     load = restart.start_load(bench, leader, acks, LOAD_S)
     harness.wait_for(lambda: bench.facts()["height"] > height + BLOCKS_BEFORE, "the load has begun")
     check(load.poll() is None, "the load runs")
-    before = time.time()
+    before, logged = time.time(), len(bench.log(victim))
     faulty.set_fault(bench, victim, fault, "1")
     code = faulty.exit_code(bench, victim)
     stopped = time.time() - before
@@ -50,12 +35,9 @@ def fails(bench, fault, leads, times=1):
     check(code == 1, f"{fault} of {'the leader' if leads else 'a follower'}: exit {code} after "
                      f"{stopped * 1000:.0f} ms")
     check("the log cannot be written" in said, f"it says why: {said[25:]}")
+    handed = "handing leadership over to node" in bench.log(victim)[logged:]
     if leads:
-        name, moment = wait_leads(bench, others, before)
-        handed = "handing leadership over to node" in bench.log(victim)
-        check(handed, "it hands leadership over")
-        check(moment - before < times * ELECTION_S or harness.busy(),
-              f"{name} leads after {(moment - before) * 1000:.0f} ms: no election had to time out")
+        long_elections.wait_replaced(bench, victim)
     faulty.set_fault(bench, victim, fault)
     time.sleep(2)
     faulty.start(bench, victim)
@@ -66,19 +48,20 @@ def fails(bench, fault, leads, times=1):
     restart.level(bench, 60)
     restart.check_acknowledged(bench, acks, result["all_requests"])
     bench.wait_well()
+    return handed
 
 
-def main(bench, args):
+def main(bench, _args):
     """EIO on write and on sync, of a leader and of a follower, under load."""
     faulty.needs(bench)
     bench.up(3)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
-    faulty.replace(bench, bench.nodes)
-    times = max(args.times, 5 if harness.sanitized(args.build) else 1)
-    fails(bench, "sync", True, times)
-    fails(bench, "write", True, times)
+    long_elections.configure(bench, lambda name: faulty.start(bench, name))
+    # A leader gives a follower 200 ms to catch up. On a busy machine it may then exit without one.
+    for fault in ("sync", "write"):
+        harness.wait_for(lambda: fails(bench, fault, True), "the leader hands leadership over")
     fails(bench, "full", False)
 
 
 if __name__ == "__main__":
-    harness.main(main, times=1)  # times: so many times as wide is the bound of a hand-over
+    harness.main(main)

@@ -4,6 +4,7 @@
 Each node has its data on a small file system of its own (tmpfs; needs root), and two of them fill
 up. The third is in memory too: beside them, a busy real disk would raise the alarm disk-slow.
 """
+import itertools
 import json
 import os
 import subprocess
@@ -18,46 +19,36 @@ from harness import check, note
 CONTRACT = "transfer.roquefort"
 
 
+def patience(code):
+    """The command retries a refusal until its deadline, so an expected one gets a short deadline."""
+    return "--deadline", "100" if code == 0 else "2"
+
+
 def business(bench, code=0):
     return bench.run("submit", CONTRACT, "pay", "--as", "pmo.roquefort", "--arg", "debtor=a1",
-                     "--arg", "creditor=b1", "--arg", "amount=1.00 EUR", "--deadline", "2", code=code)
+                     "--arg", "creditor=b1", "--arg", "amount=1.00 EUR", *patience(code), code=code)
 
 
 def governance(bench, name, code=0):
     key = os.path.join(bench.folder, name + ".key")
     bench.run("keygen", "party", name, "--out", key)
     return bench.run("party", "add", name, "--key", key + ".pub", "--as", "energie.officer",
-                     "--deadline", "5", code=code)
+                     *patience(code), code=code)
 
 
-def wait_refused(bench, seconds=10):
+def wait_refused(send):
     """Each node counts the others' disks once a second: a new leader may still take a request."""
-    deadline = time.time() + seconds
-    while time.time() < deadline:
-        done = business(bench, code=(0, 1, 3))
-        if done.returncode != 0:
-            return done
-    raise AssertionError(f"business is still accepted after {seconds} s")
+    return harness.wait_for(lambda: send(code=(0, 1, 3)), "a request is refused with DISK_LOW",
+                            lambda done: done.returncode != 0 and "DISK_LOW" in done.stderr)
 
 
-def wait_leader_in(bench, names, seconds=20):
-    deadline = time.time() + seconds
-    while time.time() < deadline:
-        leader = bench.leader()
-        if leader in names:
-            return leader
-        time.sleep(0.2)
-    raise AssertionError(f"none of {names} leads after {seconds} s")
+def wait_leader_in(bench, names):
+    return harness.wait_for(bench.leader, f"one of {names} leads", lambda leader: leader in names)
 
 
-def wait_no_alarm(bench, name, code, seconds=20):
-    deadline = time.time() + seconds
-    while time.time() < deadline:
-        _, facts = bench.status(name)
-        if facts and all(a["code"] != code for a in facts["alarms"]):
-            return
-        time.sleep(0.2)
-    raise AssertionError(f"the alarm {code} stays at {name}")
+def wait_no_alarm(bench, name, code):
+    harness.wait_for(lambda: bench.status(name)[1], f"the alarm {code} ends at {name}",
+                     lambda facts: facts and all(a["code"] != code for a in facts["alarms"]))
 
 
 def handed_over(bench, small):
@@ -89,9 +80,8 @@ def short(bench, small):
         fill(bench, name, (LOW_MIB + STOP_MIB) // 2)
     for name in bench.nodes:
         bench.wait_alarm(name, "disks-short")
-    done = wait_refused(bench)
-    check("DISK_LOW" in done.stderr and "later" in done.stderr,
-          f"business is refused with a hint: {done.stderr.strip()[-140:]}")
+    done = wait_refused(lambda code: business(bench, code))
+    check("later" in done.stderr, f"business is refused with a hint: {done.stderr.strip()[-140:]}")
     harness.wait_for(lambda: "no node accepted the request" in business(bench, code=3).stderr,
                      "its outcome is not called unknown, once the leader has stopped changing")
     governance(bench, "while.low")
@@ -100,9 +90,9 @@ def short(bench, small):
     check(bench.status()[0] == 1, "reads and status go on")
     for name in small:
         fill(bench, name, STOP_MIB // 2)
-    time.sleep(3)
-    done = governance(bench, "while.stopped", code=(1, 3))
-    check("DISK_LOW" in done.stderr, "below the lower threshold governance is refused, too")
+    numbers = itertools.count()
+    wait_refused(lambda code: governance(bench, f"while.stopped{next(numbers)}", code))
+    note("below the lower threshold governance is refused, too")
     bench.run("balance", CONTRACT + "/wallet[a1]")
     note("reads go on")
     for name in small:

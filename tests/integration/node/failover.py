@@ -1,23 +1,21 @@
 #!/usr/bin/python3
 """The leader is killed, and asked to stop, while one client sends one transfer after the other.
 
-Measured is the longest time between two answers, as a client sees it that tries the next node after
-a few milliseconds. Killed: the median is under two election timeouts. SIGTERM: always under 200 ms,
-and the client sees no error that it cannot settle by asking again.
+Either way another node leads before an election timeout, and the client sees no error that it
+cannot settle by asking again. After SIGTERM the leader has handed over before it exits.
+`bench/run failover` measures the time without answers.
 """
 import os
 import random
-import statistics
 import tempfile
 import threading
 import time
 
 import harness
+import long_elections
 from harness import check, note
 from lab_client import Access, Line, Refused, leader_of
 
-ELECTIONS = 2                # the median of all kills, in election timeouts
-STOPPED_MS = 200
 ATTEMPT_S = 0.25             # then the client asks another node
 PAUSE_S = 0.004              # between two attempts
 STEADY_S = 24                # records without a pause: longer than HEADS_STALE_NS and 10 intervals
@@ -32,7 +30,7 @@ class Sender(threading.Thread):
         self.access, self.draw = access, random.Random(1)
         self.lines = {node: Line(access, node) for node in access.nodes}
         self.order = list(access.nodes)
-        self.answers = []  # (when, node)
+        self.answers = 0
         self.errors = []   # what no retry can settle
         self.troubles = []
         self.finished = threading.Event()
@@ -43,7 +41,7 @@ class Sender(threading.Thread):
             try:
                 reply = self.lines[node].submit(envelope, ATTEMPT_S)
             except Refused as refused:
-                self.troubles.append((time.monotonic(), node, str(refused)))
+                self.troubles.append((node, str(refused)))
                 if refused.never:
                     self.errors.append(str(refused))
                     return
@@ -52,7 +50,7 @@ class Sender(threading.Thread):
                 continue
             if reply.outcomes[0].end != self.access.ledger.END_ACCEPTED:
                 self.errors.append(reply.outcomes[0].text)
-            self.answers.append((time.monotonic(), node))
+            self.answers += 1
             return
 
     def run(self):
@@ -62,83 +60,58 @@ class Sender(threading.Thread):
             self.send(self.access.pay(a, b, 1, self.draw)[0])
             number += 1
 
-    def gap_ms(self, since):
-        """The longest time between answers from the last one before `since` on."""
-        times = [t for t, _ in list(self.answers)]
-        near = [t for t in times if t < since][-1:] + [t for t in times if t >= since]
-        return 1000 * max(b - a for a, b in zip(near, near[1:]))
-
-    def wait_answers(self, count, seconds=60):
-        wanted, deadline = len(self.answers) + count, time.monotonic() + seconds
-        while len(self.answers) < wanted:
-            if time.monotonic() > deadline:
-                raise AssertionError(f"no {count} answers in {seconds} s: {self.troubles[-3:]}")
-            time.sleep(0.01)
+    def wait_answers(self, count):
+        wanted = self.answers + count
+        harness.wait_for(lambda: (self.answers, self.troubles[-3:]), f"{count} more answers",
+                         lambda seen: seen[0] >= wanted)
 
 
-def one(bench, access, sender, number, verbose=False):
-    """The gap in ms that the end of the leader makes."""
+def end_leader(bench, access, sender, number):
+    """Ends the leader with that signal, and starts it again. Returns what it logged as it ended."""
     leader = leader_of(access)
     sender.wait_answers(20)
-    began = time.monotonic()
+    logged = len(bench.log(leader))
     bench.kill(leader, number)
-    stopped = time.monotonic() - began
-    time.sleep(0.3)
+    said = bench.log(leader)[logged:]
+    long_elections.wait_replaced(bench, leader)
     sender.wait_answers(50)
-    gap = sender.gap_ms(began)
-    said = [text for when, _, text in sender.troubles if when >= began]
-    print(f"    {leader} ended by {number} after {1000 * stopped:.0f} ms: {gap:.0f} ms without an "
-          f"answer, {len(said)} attempts failed, the first: {(said or ['-'])[0][:100]}", flush=True)
-    if verbose:
-        for when, node, text in sender.troubles:
-            if when >= began:
-                print(f"        {1000 * (when - began):5.0f} ms, {node}: {text[:100]}")
     bench.start(leader)
-    bench.wait_well(60)
-    return gap
+    bench.wait_well()
+    return said
 
 
 def steady(bench):
     """Nothing is wrong with nodes that keep up: what is on its way is no alarm."""
     until = time.monotonic() + STEADY_S
     while time.monotonic() < until:
-        code, facts = bench.status()
-        if code != 0:
-            raise AssertionError(f"alarms without a cause: {(facts or {}).get('alarms')}")
+        alarms = [a for a in bench.facts()["alarms"] if a["code"] != "disk-slow"]  # a busy host
+        if alarms:
+            raise AssertionError(f"alarms without a cause: {alarms}")
         time.sleep(0.2)
     note(f"{STEADY_S} s of one transfer after the other raise no alarm")
 
 
 def main(bench, args):
-    """Gaps when the leader is killed and when it is stopped."""
-    slow = harness.sanitized(args.build)
-    bench.up(args.nodes, election_ms=args.election_ms)
+    """The ledger goes on when the leader is killed and when it is stopped."""
+    bench.up(args.nodes)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
+    long_elections.configure(bench, bench.start)
     with tempfile.TemporaryDirectory() as scratch:
         access = Access(bench.lab.folder, scratch)
         sender = Sender(access)
         sender.start()
         sender.wait_answers(100)
         steady(bench)
-        killed = [one(bench, access, sender, 9, args.verbose) for _ in range(args.kills)]
-        stopped = [one(bench, access, sender, 15, args.verbose) for _ in range(args.stops)]
+        for _ in range(args.kills):
+            end_leader(bench, access, sender, 9)
+        for _ in range(args.stops):
+            said = end_leader(bench, access, sender, 15)
+            check("follower of term" in said.partition("handing leadership over to node")[2],
+                  "it has handed leadership over before it exits")
         sender.finished.set()
         sender.join(30)
-    print(f"killed: median {statistics.median(killed):.0f} ms, longest {max(killed):.0f} ms; "
-          f"stopped: median {statistics.median(stopped):.0f} ms, longest {max(stopped):.0f} ms")
     check(not sender.errors, f"a client that retries sees no error {sender.errors[:3] or ''}".strip())
-    busy = harness.busy()
-    factor = max(args.times, 5 if slow or busy else 1)
-    if busy:
-        print(f"    the machine is busy (load {os.getloadavg()[0]:.0f}): bounds are {factor} times as wide")
-    killed_ms = factor * ELECTIONS * args.election_ms
-    check(statistics.median(killed) < killed_ms,
-          f"the median of {args.kills} kills is under {killed_ms} ms")
-    # One of them may meet a moment when the machine does something else.
-    check(statistics.median(stopped) < factor * STOPPED_MS,
-          f"the median of {args.stops} stops is under {factor * STOPPED_MS} ms")
 
 
 if __name__ == "__main__":
-    # times: so many times as wide are the bounds, where others use the machine too
-    harness.main(main, kills=5, stops=5, nodes=3, election_ms=1000, verbose=False, times=1)
+    harness.main(main, kills=1, stops=1, nodes=3)

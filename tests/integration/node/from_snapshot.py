@@ -154,7 +154,7 @@ def main(bench, args):
 
     def go_to_day(day):
         clock.go(noon + day)
-        time.sleep(2.5)  # block times follow the clocks that the nodes have last heard of
+        bench.wait_for_clocks()
 
     clock.go(noon)
     bench.up(3)

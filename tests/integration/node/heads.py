@@ -1,10 +1,8 @@
 #!/usr/bin/env python3
-"""Heads of the tree in a lab of three: receipts cosigned by a majority, within one head interval at
-idle; they survive restarts, the loss of a node, and prove themselves offline.
+"""Heads of the tree in a lab of three: receipts cosigned by a majority, also at idle; they survive
+restarts, the loss of a node, and prove themselves offline. `bench/run heads` limits their latency.
 """
 import os
-import statistics
-import time
 
 import harness
 import lab_client
@@ -12,26 +10,15 @@ from harness import check, note
 from tree_heads import Client, cosigners, proved, wait_cosigned
 
 COSIGNED = 1
-HEAD_INTERVAL_S = 1.0  # of a genesis that does not say otherwise
 
 
-def idle(client, nodes, bound):
-    """One request after a pause, again and again: the time until it is recorded, and cosigned."""
-    committed, cosigned = [], []
-    for i in range(6):
-        time.sleep(1.3 * HEAD_INTERVAL_S)
-        name = nodes[i % len(nodes)]
-        committed.append(client.pay(name, 0)[2])
-        time.sleep(1.3 * HEAD_INTERVAL_S)
+def idle(bench, client):
+    """A head is signed without a further request, whether or not a client waits for it."""
+    for name in bench.nodes:
+        wait_cosigned(bench, client.pay(name, 0)[0].outcomes[0].position + 1)
         reply, _, seconds = client.pay(name, COSIGNED)
-        cosigned.append(seconds)
-        if not reply.receipt.startswith("c2sp.org/tlog-proof@v1\n"):
-            raise AssertionError("no receipt came with the answer")
-    trip = statistics.median(committed)
-    print(f"idle: recorded in {1000 * trip:.0f} ms, cosigned in "
-          f"{1000 * statistics.median(cosigned):.0f} ms (longest {1000 * max(cosigned):.0f} ms)")
-    check(statistics.median(cosigned) < HEAD_INTERVAL_S + bound * trip + bound * 0.2,
-          "at idle a receipt is cosigned within a head interval and a round trip")
+        check(reply.receipt.startswith("c2sp.org/tlog-proof@v1\n"),
+              f"at idle {name} answers with a receipt, after {1000 * seconds:.0f} ms")
 
 
 def statement(bench, client, name):
@@ -49,7 +36,7 @@ def statement(bench, client, name):
     check(proved(bench, "statement", text, client.policy(name)), "it proves itself offline, too")
 
 
-def test(bench, args):
+def test(bench, _args):
     bench.up(3)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     client = Client(bench)
@@ -79,7 +66,7 @@ def test(bench, args):
     except lab_client.Refused as no:
         check(no.reason == "NOT_FOUND", "no receipt for what is not there")
 
-    idle(client, nodes, args.times)
+    idle(bench, client)
     statement(bench, client, nodes[1])
 
     follower = [n for n in nodes if n != bench.leader()][0]
@@ -107,4 +94,4 @@ def test(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(test, times=1)
+    harness.main(test)

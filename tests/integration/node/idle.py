@@ -65,9 +65,9 @@ def main(bench, args):
               f"written; ms of threads: { {t: round(1000 * s) for t, s in busy.items() if s} }",
               flush=True)
     percent = 100 * total / seconds
-    if slow or harness.busy():  # where many wait, each wake-up costs several times as much
+    if slow:
         harness.skip_part(f"the limit on CPU use ({percent:.2f} % of a core)",
-                          "the machine is busy, or the build has sanitizers")
+                          "the build has sanitizers")
     else:
         bound = CPU_PERCENT * args.times
         check(percent < bound, f"three idle nodes take {percent:.2f} % of a core, under {bound} %")

@@ -70,7 +70,7 @@ class Town:
     def wait_days(self, days):
         self.day += days
         self.clock.go(self.day)
-        time.sleep(2.5)  # block times follow the clocks that the nodes have last heard of
+        self.bench.wait_for_clocks()
 
     def date(self, day):
         return time.strftime("%F", time.gmtime(time.time() + day * 86400))

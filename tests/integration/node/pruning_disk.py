@@ -35,7 +35,7 @@ class Town:
     def wait_days(self, days):
         self.day += days
         self.clock.go(self.day)
-        time.sleep(2.5)  # block times follow the clocks that the nodes have last heard of
+        self.bench.wait_for_clocks()
 
     def date(self, days):
         return time.strftime("%F", time.gmtime(time.time() + (self.day + days) * 86400))
@@ -70,7 +70,7 @@ def prepare(town):
 def preview(town):
     command = "history", "prune", "--before", town.date(-402), "--dry-run"
     wait_for(lambda: town.bench.run(*command).stdout, "the preview says that every node will wait",
-             lambda shown: shown.count("it will wait for more space") == 3, seconds=10)
+             lambda shown: shown.count("it will wait for more space") == 3)
     nodes = town.bench.json(*command)["nodes"]
     equal([node["node"] for node in nodes], town.bench.nodes, "it names each node")
     family = ROWS * ROW_BYTES

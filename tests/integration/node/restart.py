@@ -1,22 +1,25 @@
 #!/usr/bin/env python3
-"""A node with 250,000 readings stops and starts: how soon it serves, what it takes, what it loses.
+"""A node with 250,000 readings stops and starts: what it replays, what it takes, what it loses.
 
-Restart under 5 s, by SIGTERM and by -9, of one node and of all; memory under 256 MB at all times;
-SIGTERM of the leader under load loses no acknowledged request, and clients that retry see no error.
+Restart by SIGTERM and by -9, of one node and of all; memory under 256 MB at all times; SIGTERM of
+the leader under load loses no acknowledged request, and clients that retry see no error.
+`bench/run restart` measures how soon a node serves.
 """
 import json
 import os
+import re
 import time
 
 import community_data as community
 import harness
-from harness import check
+from harness import check, note
 from transfer_load import (CONTRACT, check_acknowledged, cpu_seconds, height_of, level, memory_mb,
                            start_load, wait_listening)
 
-SERVE_SECONDS = 5
+PATIENCE_S = 120
 DAYS, DAYS_SLOW = 77, 10  # 251,232 readings; a build that watches itself is spared most of them
 MEMORY_MB = 256
+BLOCKS_BEFORE = 100  # of the load, before its leader is stopped
 
 
 def check_memory(bench, when, slow):
@@ -29,74 +32,53 @@ def check_memory(bench, when, slow):
                                     f"under {MEMORY_MB}")
 
 
-def stop(bench, name, number):
-    began = time.time()
+def wait_served(bench, name):
+    """Until the node answers status, reads through a quorum, and has caught up."""
+    wait_listening(bench, name, time.time() + PATIENCE_S)
+    harness.wait_for(lambda: bench.status(name)[1], f"{name} answers status")
+    bench.run("balance", f"{CONTRACT}/wallet[nobody]", "--node", name)
+    level(bench, PATIENCE_S)
+
+
+def check_nothing_replayed(bench, name, height):
+    applied = int(re.findall(r"log: entries .*; applied (\d+)", bench.log(name))[-1])
+    check(applied >= height, f"{name} starts at entry {applied}, and replays none of {height} blocks")
+
+
+def restart(bench, name, number):
     bench.kill(name, number)
-    return time.time() - began
-
-
-def wait_served(bench, name, began, limit):
-    """Seconds from exec until the node answers status, reads through a quorum, and is level."""
-    deadline = began + 10 * limit
-    wait_listening(bench, name, deadline)
-    times = {"listens": time.time() - began}
-    print(f"{name} took {cpu_seconds(bench, name):.2f} s of CPU to start")
-    facts = None
-    while facts is None and time.time() < deadline:
-        facts = bench.status(name)[1]
-    check(facts is not None, f"{name} answers status")
-    times["answers"] = time.time() - began
-    bench.run("balance", f"{CONTRACT}/wallet[nobody]", "--node", name, timeout=10 * limit)
-    times["reads"] = time.time() - began
-    others = [n for n in bench.nodes if n != name]
-    while time.time() < deadline:
-        wanted = max(height_of(bench.status(n)[1]) or 0 for n in others)
-        if (height_of(bench.status(name)[1]) or 0) >= wanted:
-            times["level"] = time.time() - began
-            break
-    check("level" in times, f"{name} is level with the others")
-    return times
-
-
-def restart(bench, name, number, limit):
-    what = {15: "SIGTERM", 9: "SIGKILL"}[number]
-    stopped = stop(bench, name, number)
     bench.leader()  # the others go on
     began = time.time()
     bench.start(name)
-    times = wait_served(bench, name, began, limit)
-    said = ", ".join(f"{key} after {value:.2f} s" for key, value in times.items())
-    check(max(times.values()) < limit, f"{name} after {what} (stopped in {stopped:.2f} s): {said}, "
-                                       f"under {limit} s")
+    wait_served(bench, name)
+    note(f"{name} serves {time.time() - began:.2f} s after its start, for "
+         f"{cpu_seconds(bench, name):.2f} s of CPU (it had got signal {number})")
 
 
-def restart_all(bench, limit):
+def restart_all(bench, height):
     for name in bench.nodes:
-        stop(bench, name, 15)
-    began = time.time()
+        bench.kill(name, 15)
     for name in bench.nodes:
         bench.start(name)
     for name in bench.nodes:
-        wait_listening(bench, name, began + 10 * limit)
-    listening = time.time() - began
-    bench.wait_well(10 * limit)
-    bench.run("balance", f"{CONTRACT}/wallet[nobody]")
-    seconds = time.time() - began
-    # Nobody leads a ledger of which all nodes have just started before an election timeout is over.
-    check(seconds < 2 * limit, f"all nodes: listen after {listening:.2f} s, serve after "
-                               f"{seconds:.2f} s, under {2 * limit} s")
+        wait_served(bench, name)
+        check_nothing_replayed(bench, name, height)
+    bench.wait_well()
 
 
 # ---- SIGTERM under load ----
 
-def drain(bench, limit):
+def drain(bench):
     acks = os.path.join(bench.folder, "acks.txt")
     leader = bench.leader()
+    height, logged = height_of(bench.facts()), len(bench.log(leader))
     process = start_load(bench, leader, acks)
-    time.sleep(4)
+    harness.wait_for(lambda: height_of(bench.facts()) > height + BLOCKS_BEFORE, "the load has begun")
     check(process.poll() is None, "the load runs")
-    seconds = stop(bench, leader, 15)
-    check(seconds < 3 * limit, f"the leader {leader} has drained in {seconds:.2f} s under load")
+    bench.kill(leader, 15)
+    # It hands over only when all its requests are answered, and not once its time to drain is up.
+    check("handing leadership over to node" in bench.log(leader)[logged:],
+          f"the leader {leader} has drained under load")
     time.sleep(1)
     bench.start(leader)
     out, errors = process.communicate(timeout=300)
@@ -121,7 +103,7 @@ def main(bench, args):
     path = os.path.join(bench.folder, "readings.csv")
     community.generate(path, days)
     readings = sum(len(values) for _, values in community.read_wide(path))
-    bench.up(3)
+    bench.up(3, election_ms=3000)  # a busy machine alone must not end the leader's term
     bench.run("contract", "deploy", harness.contract_for(bench.folder))
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     community.admit_all(bench, bench.folder)
@@ -132,19 +114,21 @@ def main(bench, args):
     check_memory(bench, "after the import", slow)
     leader = bench.leader()
     follower = [n for n in bench.nodes if n != leader][0]
-    limit = SERVE_SECONDS * max(args.times, 10 if slow else 5 if harness.busy() else 1)
-    restart(bench, follower, 15, limit)
-    restart(bench, follower, 9, limit)
-    restart(bench, leader, 15, limit)
-    restart(bench, bench.leader(), 9, limit)
-    restart_all(bench, limit)
+    restart(bench, follower, 15)
+    check_nothing_replayed(bench, follower, height)
+    restart(bench, follower, 9)
+    check_nothing_replayed(bench, follower, height)
+    restart(bench, leader, 15)
+    check_nothing_replayed(bench, leader, height)
+    restart(bench, bench.leader(), 9)
+    restart_all(bench, height)
     check(level(bench, 60) == (height, digest), "height and digest are what they were")
     check_memory(bench, "after the restarts", slow)
-    drain(bench, limit)
+    drain(bench)
     check_memory(bench, "at the end", slow)
     trial = bench.trial_balance()["lines"]
     check(trial and all(int(line["sum"]) == 0 for line in trial), "every family sums to zero")
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, days=0, times=1)  # times: a factor for the bounds
+    harness.main(main, strict_reads=False, days=0)

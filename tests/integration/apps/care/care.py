@@ -8,12 +8,12 @@ import datetime
 import json
 import os
 import shutil
-import time
 
 import harness
 from care_setup import (CARE, CITY, COURT, MANDATES, OFFICE, PAYER, PEOPLE, RECOVERY, Care, day,
                         deploy, prepare, register_parties)
 from harness import check
+from wall_clock import Clock
 
 # Which decision, the language of its letter, and what it must say.
 LETTERS = (
@@ -27,7 +27,7 @@ LETTERS = (
     ("H", "en", ("412.50 EUR", "107.50 EUR")),
     ("H again", "fr", ("REPLAY already decided",)),
 )
-CROWD, CROWD_LATER_S = 1000, 20
+CROWD = 1000
 TIMER = """rules 1
 contract lab.timer version 1 effective 2019-01-01
 "Timers, to see them fire"
@@ -199,68 +199,58 @@ def dated_by_a_row(care):
     check(done["outcomes"][0]["clause"] == "0.3", "without the row the ledger says so")
 
 
-def wind_timer(care, number):
-    """Asks to be woken as soon as a contract may, which is a minute after the request is in the log:
-    later if the machine is too slow for that. When it will be."""
-    for seconds in (62, 70, 90, 150):
-        wake = datetime.datetime.now(datetime.timezone.utc).replace(microsecond=0) + datetime.timedelta(seconds=seconds)
-        done = care.submit("lab.timer", "wind", PAYER, code=(0, 1), id=number, wake=wake.strftime("%Y-%m-%dT%H:%M:%SZ"))
-        if done["outcomes"][0]["end"] == "accepted":
-            return wake
-        check(done["outcomes"][0].get("fault") == "range", f"{seconds} seconds were too few")
-    raise AssertionError("no request came into the log within a minute and a half")
+def in_hours(hours):
+    """A time that is so far ahead of the test's own clock, which does not jump with the lab's."""
+    moment = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(hours=hours)
+    return moment.strftime("%Y-%m-%dT%H:%M:%SZ")
 
 
-def timer_while_down(care, wake):
-    """The claims have filled the minute that a timer waits at least; on a slow machine more than that."""
+def timer_while_down(care, clock):
     bench = care.bench
-    number = 1
-    if time.time() > wake.timestamp() - 5:
-        number, wake = 2, wind_timer(care, 2)
-    stamp = wake.strftime("%Y-%m-%dT%H:%M:%SZ")
-    crowd = range(1000, 1000 + CROWD)
-    # A timer must be a minute ahead, however long the claims took.
-    earliest = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(seconds=60)
-    late = (max(wake, earliest) + datetime.timedelta(seconds=CROWD_LATER_S)).strftime("%Y-%m-%dT%H:%M:%SZ")
-    for first in crowd[::100]:
-        care.submit("lab.timer", "wind_all", PAYER, ids=list(range(first, first + 100)), wake=late)
+    stamp = in_hours(1)
+    care.submit("lab.timer", "wind", PAYER, id=1, wake=stamp)
     for name in bench.nodes:
         bench.kill(name)
-    check(time.time() < wake.timestamp(), "and all of them are gone before")
-    time.sleep(max(0, wake.timestamp() + 1 - time.time()))
+    clock.go(2 / 24)
     for name in bench.nodes:
         bench.start(name)
     bench.wait_well()
-    deadline = time.time() + 30
-    while time.time() < deadline and (number,) not in care.rows("lab.timer", "rung"):
-        time.sleep(0.2)
-    check(care.rows("lab.timer", "rung")[(number,)] == {"at": stamp, "times": 1},
+    rung = harness.wait_for(lambda: care.rows("lab.timer", "rung").get((1,)), "the timer fires")
+    check(rung == {"at": stamp, "times": 1},
           f"a timer due at {stamp}, while every node was down, fired with its own time")
     care.submit("lab.timer", "wind", PAYER, id=3, wake=day(-9) + "T00:00:00Z")
     fired = [r["outcome"]["now"] for r in bench.lines("watch", "--contract", "lab.timer")
              if r["action"] == "ring"]
     check(fired.count(stamp) == 1, "it fired once")
-    crowd_wakes(care, crowd, late)
 
 
-def crowd_wakes(care, crowd, late):
+def crowd_wakes(care, clock):
     """More timers are due at once than fire before one block: no request may suffer from that."""
-    ends, number = [], 2000
-    while not ends or time.time() < datetime.datetime.fromisoformat(late[:-1] + "+00:00").timestamp() + 2:
-        number += 1
-        done = care.submit("lab.timer", "wind", PAYER, code=(0, 1), id=number, wake=day(-9) + "T00:00:00Z")
+    crowd, late, ends = range(1000, 1000 + CROWD), in_hours(3), []
+    for first in crowd[::100]:
+        care.submit("lab.timer", "wind_all", PAYER, ids=list(range(first, first + 100)), wake=late)
+
+    def request():
+        done = care.submit("lab.timer", "wind", PAYER, code=(0, 1), id=2000 + len(ends),
+                           wake=day(-9) + "T00:00:00Z")
         ends.append(done["outcomes"][0].get("clause", "accepted"))
+        return done["time"]
+
+    clock.go(4 / 24)
+    harness.wait_for(request, "a request after the timers are due", lambda now: now > late,
+                     longest_pause=0)
     check(set(ends) == {"accepted"}, f"{len(ends)} requests beside {CROWD} timers, none refused for them: {set(ends)}")
-    check(set(care.rows("lab.timer", "rung")) >= {(i,) for i in crowd}, "and each of those fired")
+    harness.wait_for(lambda: set(care.rows("lab.timer", "rung")) >= {(i,) for i in crowd},
+                     "each of those timers fires")
 
 
 def main(bench, _args):
     """Claims through the command, on real nodes."""
+    clock = Clock(bench.build, bench.folder)
     bench.up(3, parties=("auditor", OFFICE, CITY, COURT, PAYER, *PEOPLE))
     care = Care(bench)
     register_parties(bench)
     deploy_timer(care)
-    wake = wind_timer(care, 1)
     dated_by_a_row(care)
     deploy(care)
     bench.auditor()
@@ -271,7 +261,8 @@ def main(bench, _args):
     short_budgets(care)
     letters(care)
     own_reasons(bench)
-    timer_while_down(care, wake)
+    timer_while_down(care, clock)
+    crowd_wakes(care, clock)
     bench.wait_level()
     totals = bench.trial_balance()["totals"]
     check(totals and all(t["sum"] == 0 for t in totals), "every family sums to zero")

@@ -28,7 +28,7 @@ class Lyon(Community):
     def __init__(self, bench):
         super().__init__(bench, "lyon", None)
         self.clock = Clock(bench.build, bench.folder)
-        self.go(TODAY)
+        self.set_clock(TODAY)
 
     def lines(self, *words, code=0):
         return [json.loads(line)
@@ -41,10 +41,13 @@ class Lyon(Community):
     def rows(self, table):
         return self.lines("row", "list", self.contract, table)
 
-    def go(self, day):
+    def set_clock(self, day):
         noon = datetime.datetime.combine(day, datetime.time(12), datetime.timezone.utc)
         self.clock.go((noon.timestamp() - time.time()) / 86400)
-        time.sleep(2.5)  # block times follow the clocks that the nodes have last heard of
+
+    def go(self, day):
+        self.set_clock(day)
+        self.bench.wait_for_clocks()
 
     def write_list(self, street="Weg"):
         rows = [("organiser", "Soleil", "ATU12345675", 99, "", ""),
