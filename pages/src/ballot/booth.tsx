@@ -43,7 +43,7 @@ function OptionText({ election, option }: { election: Election; option: Option }
   );
 }
 
-function TotalCost({ election, chosen }: Selection) {
+export function TotalCost({ election, chosen }: Selection) {
   const options = election.options.filter(({ no }) => chosen.includes(no));
   if (!election.currency || options.length === 0) return null;
   const amount = money(

@@ -124,7 +124,7 @@ function checkWithdrawals(shown: Rejection[], events: Event<Args>[], isShared: b
 }
 
 /** A funder's advance is a funding entry, and the event that follows it. */
-function checkBookings(shown: Booked[], all: Event<Args>[], isShared: boolean): void {
+export function checkBookings(shown: Booked[], all: Event<Args>[], isShared: boolean): void {
   let count = 0;
   for (const [index, { contract, action, args }] of all.entries()) {
     if (action === "assign_advance") {

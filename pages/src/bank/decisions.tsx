@@ -120,7 +120,7 @@ function Shares({ account, likely, value, onValue }: SharesProps) {
 }
 
 /** Throws UserError. */
-function typedShares(shares: Share[]): Share[] {
+export function typedShares(shares: Share[]): Share[] {
   const given = shares.filter(({ who, amount }) => who || amount);
   if (given.length === 0 || given.some(({ who, amount }) => !who || !amount)) {
     throw new UserError(t("community.split.incomplete"));

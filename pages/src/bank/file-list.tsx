@@ -30,7 +30,7 @@ function withdrawnPartOf(file: BankFile): Tally | undefined {
   return isPartly && hasAny(file.withdrawn) ? file.withdrawn : undefined;
 }
 
-function remainderOf(file: BankFile): Tally | undefined {
+export function remainderOf(file: BankFile): Tally | undefined {
   const [all, less] = [file.all, withdrawnPartOf(file)];
   return all && less ? { count: all.count - less.count, sum: all.sum.add(less.sum.negate()) } : all;
 }

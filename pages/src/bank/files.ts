@@ -69,7 +69,7 @@ export const hasAny = (tally: Tally | undefined) => tally?.count !== 0;
 export const sumOf = (amounts: Amount[]) =>
   amounts.reduce((sum, one) => sum.add(one), new Amount(0n, 2, "EUR"));
 
-const tallyOf = (orders: Order[]): Tally => ({
+export const tallyOf = (orders: Order[]): Tally => ({
   count: orders.length,
   sum: sumOf(orders.map(({ amount }) => amount)),
 });
@@ -187,7 +187,7 @@ function stateOf({ open, booked, isRejected }: Tallies, archived?: Archived): Fi
 }
 
 /** The total that an export has noted also gives the one tally that could not be counted. */
-function fileOf(batch: Batch, tallies: Tallies, archived?: Archived): BankFile {
+export function fileOf(batch: Batch, tallies: Tallies, archived?: Archived): BankFile {
   const counted = ORDER_STATES.flatMap((state) => tallies[state] ?? []);
   const known = {
     count: counted.reduce((count, one) => count + one.count, 0),

@@ -172,7 +172,7 @@ function Signing(props: SigningProps) {
   );
 }
 
-function Figures({ of, way, report }: { of: Bank; way: Way; report: Report }) {
+export function Figures({ of, way, report }: { of: Bank; way: Way; report: Report }) {
   const total = (amounts: string[]) => format.amount(sumOf(amounts.map((one) => new Amount(one))));
   const count = report.batches.reduce((count, { orders }) => count + orders.length, 0);
   return (

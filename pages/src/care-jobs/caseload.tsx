@@ -61,7 +61,7 @@ interface Report extends Counts, Record<"granted" | "spent" | "left", string> {
 type Args = { amount?: string };
 
 /** The budgets that she grants must be those that the totals count. */
-function checkEvents(events: Event<Args>[], report: Report): void {
+export function checkEvents(events: Event<Args>[], report: Report): void {
   const grants = events.filter(({ action }) => action === "grant");
   const granted = sum(grants.map(({ args }) => new Amount(`${args.amount}`)));
   insist(events.length === report.events, "another number of events");

@@ -131,7 +131,7 @@ function sheetOf({ timesheet_differs: it }: Entry): string {
 
 const signed = (amount: Amount) => format.amount(amount, { signed: amount.count !== 0n });
 
-function Totals({ entries }: { entries: Entry[] }) {
+export function Totals({ entries }: { entries: Entry[] }) {
   const total = (field: "before" | "after" | "difference" | "moved" | "overpaid") =>
     sum(entries.map((it) => new Amount(it[field])));
   const others = (["moved", "overpaid"] as const).filter((field) => total(field).count > 0n);

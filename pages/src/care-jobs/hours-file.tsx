@@ -54,7 +54,7 @@ interface Report {
 type Args = { id?: string; agreement_id?: string; since?: string; lines?: { minutes: number }[] };
 
 /** What she signs must have the hours that the preview shows. */
-function checkEvents(events: Event<Args>[], periods: Period[]): void {
+export function checkEvents(events: Event<Args>[], periods: Period[]): void {
   for (const { action, args } of events.filter(({ args }) => args.lines)) {
     const minutes = args.lines?.reduce((all, line) => all + Number(line.minutes), 0);
     const isShown = (it: Period) =>

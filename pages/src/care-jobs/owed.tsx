@@ -40,7 +40,7 @@ interface Report {
 
 const isZero = (text: string) => new Amount(text).count === 0n;
 
-function Funder({ account: { funder, opening, lines, owes } }: { account: Account }) {
+export function Funder({ account: { funder, opening, lines, owes } }: { account: Account }) {
   const title = useNameOf()(funder);
   const debt = new Amount(owes);
   return (

@@ -42,7 +42,7 @@ function Purse(props: { spent: Amount; held: Amount; left: Amount }) {
   );
 }
 
-function totalsOf(claims: Claim[], opening?: Budget["opening"]) {
+export function totalsOf(claims: Claim[], opening?: Budget["opening"]) {
   const paid = [...claims.map(({ paid }) => paid), ...(opening ? [opening.amount] : [])];
   return { spent: sum(paid), held: sum(claims.map(waiting)) };
 }

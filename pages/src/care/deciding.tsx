@@ -95,7 +95,7 @@ async function reviewed(id: string): Promise<Case> {
   return found;
 }
 
-function proposalText({ paid }: Claim, officer: string, pay: Amount): string {
+export function proposalText({ paid }: Claim, officer: string, pay: Amount): string {
   if (pay.count < 0n)
     return t("care.proposed.less", { officer, amount: format.amount(pay.negate()) });
   return t(paid.count > 0n ? "care.proposed" : "care.proposed.first", {

@@ -125,7 +125,7 @@ async function aboutClaim(of: Ranked, id: string, holder?: string): Promise<stri
   return about(of, holder, filing?.caregiver);
 }
 
-function decisionTitle(claim: Claim): string {
+export function decisionTitle(claim: Claim): string {
   const named = { period: period(claim.from, claim.before) };
   const refused = claim.claimed.subtract(claim.paid);
   return refused.count > 0n && ["approved_cut", "rejected"].includes(claim.status)

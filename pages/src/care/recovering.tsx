@@ -58,7 +58,7 @@ async function overpaymentOf(id: string): Promise<Overpayment> {
   return { ...row, claim, recoveries, isTied: await declares(scheme().recovery, "overpaid") };
 }
 
-function NextStep({ of }: { of: Overpayment }) {
+export function NextStep({ of }: { of: Overpayment }) {
   const nameOf = useNameOf();
   const asked = sum(of.recoveries.map(({ amount }) => amount));
   const left = of.amount.subtract(asked);

@@ -83,7 +83,7 @@ export function Work(props: Props) {
 /** A transfer that was made, or a payout that was wholly set off. `batch` selects its advice. */
 type Settled = { key: string; amount: Amount; day: string; batch?: string; deduction?: Deduction };
 
-async function loadIncome() {
+export async function loadIncome() {
   const { party } = visit();
   const [entries, { items, owed, ordered }, deducted] = await Promise.all([
     rowsIfDeclared<Transfer & { booked: string; undone: boolean }>(scheme().care, "bank_entry"),

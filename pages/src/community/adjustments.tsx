@@ -47,7 +47,7 @@ function addedDebt({ effects }: Told, who: string): Amount {
   return total(amounts, "EUR", 2);
 }
 
-function BalanceChange({ of, told }: { of: Community; told: Told }) {
+export function BalanceChange({ of, told }: { of: Community; told: Told }) {
   const { who: party } = told.args;
   const who = `${party}`;
   const load = useLoad(() => visit().ledger.balance(of.name, "wallet", who), [who, told.dry]);
@@ -143,7 +143,7 @@ export function AdjustmentList(props: { of: Community; rows: Adjustment[]; isHer
   );
 }
 
-function Recorded({ of, rows }: { of: Community; rows: Adjustment[] }) {
+export function Recorded({ of, rows }: { of: Community; rows: Adjustment[] }) {
   const sumOf = (kind: string) =>
     total(
       rows.flatMap((row) => (row.kind === kind ? row.amount : [])),

@@ -77,7 +77,7 @@ const credit = (one: OpenAmount) => Math.max(-one.closing_cents, 0);
 const overdue = (one: OpenAmount) => one.overdue_cents;
 const deposit = (one: OpenAmount) => one.deposit_cents;
 
-function Sums({ report: { parties, vat } }: { report: Report }) {
+export function Sums({ report: { parties, vat } }: { report: Report }) {
   const figure = (label: Word, cents: typeof debt) => (
     <Figure label={t(label)} value={euros(parties.reduce((all, one) => all + cents(one), 0))} />
   );
@@ -229,7 +229,7 @@ function DocumentNumbers({ of }: { of: Community }) {
 }
 
 /** Today's open amounts are those of Members, also if a booking is dated after the range. */
-async function booksOf(
+export async function booksOf(
   of: Community,
   range: Range,
   run: (range: Range) => Promise<Job<Report, object>>,

@@ -123,7 +123,7 @@ function ProducerFiles({ bills, order }: { bills: Bill[]; order: Order }) {
   );
 }
 
-function rowsOf(bills: Bill[]) {
+export function rowsOf(bills: Bill[]) {
   return bills.flatMap(({ party, name, bought, sold }) => [
     ...bought.map((one) => ({ ...one, party, name, cents: one.gross_cents })),
     ...sold.map((one) => ({ ...one, party, name, cents: -one.gross_cents })),

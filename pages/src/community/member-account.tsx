@@ -104,7 +104,7 @@ function OtherAdjustment({ of, party }: Membership) {
   );
 }
 
-function actionsOf(
+export function actionsOf(
   member: Membership,
   { debt, deposit, overdue, collecting, isCreditKept }: Account,
 ) {

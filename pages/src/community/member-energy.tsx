@@ -44,7 +44,7 @@ async function energyOf({ of, schema, meters }: Membership) {
 
 type Energy = NonNullable<Awaited<ReturnType<typeof energyOf>>>;
 
-function SidePlot({ rows, parts, isByMonth, side }: Energy & { side: Member["side"] }) {
+export function SidePlot({ rows, parts, isByMonth, side }: Energy & { side: Member["side"] }) {
   function kWh(part: string, amountOf: (row: Row) => Amount): number | null {
     const within = rows.filter(({ period, day = period }) => day === part);
     if (within.length === 0) return null;

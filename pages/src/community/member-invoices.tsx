@@ -91,7 +91,7 @@ async function saveFile(
   save(file.name, file.content);
 }
 
-function Documents({ member, rows }: { member: Membership; rows: Row[] }) {
+export function Documents({ member, rows }: { member: Membership; rows: Row[] }) {
   const { of, party } = member;
   const isHerSale = ({ side, seller }: Row) => side === "made" || seller === party;
   const debtOf = (row: Row) => (isHerSale(row) ? row.gross.negate() : row.gross);

@@ -61,7 +61,7 @@ async function listOf(of: Community) {
 
 type Listed = Awaited<ReturnType<typeof listOf>>;
 
-function Sums({ rows, today }: { rows: Row[]; today: string }) {
+export function Sums({ rows, today }: { rows: Row[]; today: string }) {
   const current = rows.flatMap(({ meters }) => meters.filter((one) => takesPart(one, today)));
   const count = (side: string) => format.number(current.filter((one) => one.side === side).length);
   const sum = (amounts: Amount[]) =>

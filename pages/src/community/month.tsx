@@ -39,7 +39,7 @@ async function usualMonth(of: Community): Promise<string> {
 }
 
 /** Of the template `solar`. */
-async function billingOf({ of, month }: Of) {
+export async function billingOf({ of, month }: Of) {
   const rows = <T,>(table: string) => rowsOf<T>(of, table, [`${month}-01`]);
   const [[closed], billed] = await Promise.all([
     rows<{ first: Date }>("closed"),
@@ -63,7 +63,7 @@ async function stateOf({ of, month }: Of) {
 
 type State = Awaited<ReturnType<typeof stateOf>>;
 
-function Energy({ state: { month, daily, unsettled } }: { state: State }) {
+export function Energy({ state: { month, daily, unsettled } }: { state: State }) {
   const isShared = !unsettled.some(
     ({ day, stage }) => day.startsWith(month) && awaitsShares(stage),
   );
@@ -83,7 +83,7 @@ function Energy({ state: { month, daily, unsettled } }: { state: State }) {
   );
 }
 
-function Money({ of, bills, note }: { of: Community; bills: Bill[]; note: string }) {
+export function Money({ of, bills, note }: { of: Community; bills: Bill[]; note: string }) {
   const sum = (side: "bought" | "sold") =>
     bills.flatMap((bill) => bill[side]).reduce((cents, one) => cents + one.gross_cents, 0);
   return (

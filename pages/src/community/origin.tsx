@@ -46,7 +46,7 @@ async function holdingsOf(of: Community, source: Source) {
     .filter(({ amounts }) => amounts.some(({ count }) => count !== 0n));
 }
 
-function Holdings({ of, source }: { of: Community; source: Source }) {
+export function Holdings({ of, source }: { of: Community; source: Source }) {
   const load = useLoad(() => holdingsOf(of, source), [source.contract]);
   const nameOf = useNames(of.name);
   return (

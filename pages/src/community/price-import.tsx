@@ -36,7 +36,7 @@ type Schedule = {
 type Options = Record<string, string>;
 type PricesJob = Job<Report, TermArgs & Schedule>;
 
-function priceRange({ days }: Schedule): string {
+export function priceRange({ days }: Schedule): string {
   const distinct = new Set(days.flatMap(({ prices }) => prices));
   const sorted = [...distinct].map((text) => new Amount(text)).sort((a, b) => a.compare(b));
   return [...new Set([...sorted.slice(0, 1), ...sorted.slice(-1)])].map(perKwh).join(" – ");

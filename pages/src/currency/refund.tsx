@@ -11,7 +11,7 @@ import { gather, Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 
-async function refundable(way: Way, position: bigint) {
+export async function refundable(way: Way, position: bigint) {
   const [sale, ...later] = await gather(transfersFrom(way, position));
   if (sale?.position !== position || sale.payee !== visit().party)
     throw new UserError(t("my.not_yours"));

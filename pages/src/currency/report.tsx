@@ -29,7 +29,7 @@ function holderOf({ family, keys }: Extract<Effect, { kind: "issue" }>["to"]): H
   return { account: JSON.stringify([family, keys]), party: `${keys.who}` };
 }
 
-function kindOf(action: string, effect: Effect): Movement["kind"] {
+export function kindOf(action: string, effect: Effect): Movement["kind"] {
   if (effect.kind === "issue") return "issued";
   if (action === "pay") return "paid";
   return action.startsWith("redeem") || action === "close_wallet" ? "redeemed" : "other";
@@ -79,7 +79,7 @@ function seriesOf(
   return { label, colour, values, text: (at: number) => textOf(report, counts[at]) };
 }
 
-function Flows({ report }: { report: Published }) {
+export function Flows({ report }: { report: Published }) {
   const { months } = report;
   const sumOf = (name: string) => total(months.map(({ categories }) => categories.get(name) ?? 0n));
   const names = [...new Set(months.flatMap(({ categories }) => [...categories.keys()]))];
@@ -132,7 +132,7 @@ function Flows({ report }: { report: Published }) {
   );
 }
 
-function Rounds({ report }: { report: Published }) {
+export function Rounds({ report }: { report: Published }) {
   const { rounds } = report;
   if (rounds.length < 2) return <p>{t("report.rounds.few")}</p>;
   const share = Number(total(rounds.slice(1))) / Number(total(rounds));

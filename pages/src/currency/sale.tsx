@@ -8,7 +8,6 @@ import {
   noteOf,
   refundMemo,
   saleMemo,
-  sumOf,
   type Transfer,
   transfersFrom,
 } from "../my/transfers";
@@ -21,6 +20,7 @@ import { ledgerSize } from "../shell/live";
 import { gather, Incomplete, useLive } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
+import { paymentsFor, settlementOf } from "./settlement";
 
 /** Stored as a draft, so that it survives a reload. `from` is a position. */
 type Open = Record<"amount" | "memo" | "from", string>;
@@ -59,17 +59,16 @@ function OpenSale({ way, sale, onClose }: { way: Way; sale: Open; onClose(): voi
     [sale.memo],
   );
   const transfers = load.value ?? [];
-  const payments = transfers.filter(({ payee, memo }) => payee === party && memo === sale.memo);
+  const payments = paymentsFor(sale.memo, party, transfers);
   const refundMemos = payments.map(refundMemo);
   const isRefunded = transfers.some((one) => isRefund(one) && refundMemos.includes(one.memo));
   useEffect(() => {
     if (isRefunded) onClose();
   }, [isRefunded]);
   if (isRefunded) return null;
-  // The customer can edit the link, so the memo alone proves nothing.
-  const [asked, received, last] = [new Amount(sale.amount), sumOf(way, payments), payments.at(-1)];
-  const isPaid = last !== undefined && received.compare(asked) >= 0;
-  const rest = asked.subtract(received);
+  const [asked, last] = [new Amount(sale.amount), payments.at(-1)];
+  const { received, rest, isCovered } = settlementOf(way, asked, payments);
+  const isPaid = last !== undefined && isCovered;
   const link = new URL(payLink(way, party, `${rest}`, sale.memo), location.href).href;
   return (
     <>

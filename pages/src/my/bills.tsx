@@ -230,7 +230,7 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
 }
 
 /** The community collects for her, but she declares the taxes herself. */
-function OwnSales({ contract, sales }: { contract: string; sales: Sales }) {
+export function OwnSales({ contract, sales }: { contract: string; sales: Sales }) {
   const { rates, documents } = sales;
   const sum = (field: "energy_cents" | "excise_cents") =>
     rates.reduce((cents, rate) => cents + rate[field], 0);

@@ -279,7 +279,7 @@ interface DayProps {
   days: Daily[];
 }
 
-function DayRead({ meter, day, readings, days }: DayProps) {
+export function DayRead({ meter, day, readings, days }: DayProps) {
   const load = useLoad(() => sharesOf(meter, day, readings), [readings]);
   const over = Math.floor((Date.now() - startOf(day, meter.zone)) / QUARTER_MS);
   const expected = Math.min(quartersOf(day, meter.zone), over);

@@ -13,7 +13,7 @@ function row(from: string, side: Side, ...energies: (Amount | undefined)[]): Cel
   return [from, t(`my.${side}`), ...inKwh];
 }
 
-async function rowsOf(meter: Meter, span: string): Promise<Cell[][]> {
+export async function rowsOf(meter: Meter, span: string): Promise<Cell[][]> {
   if (span.length < 10) {
     return (await daysOf(meter, span)).map(({ day, side, energy, local, pending }) =>
       row(day, side, energy, pending ? undefined : local),

@@ -103,6 +103,17 @@ interface Issued {
 }
 
 /** The documents of a period are one amount, whoever has issued them and whenever. */
+export function sumsByPeriod(documents: Issued[]): Issued[] {
+  const sums = new Map<string, Issued>();
+  for (const one of documents.toSorted((a, b) => a.issued.localeCompare(b.issued))) {
+    const key = `${one.period} ${one.side}`;
+    const before = sums.get(key);
+    const gross = before?.gross.add(one.gross) ?? one.gross;
+    sums.set(key, { ...one, gross, cites: before?.cites ?? one.cites });
+  }
+  return [...sums.values()];
+}
+
 async function newBills(schema: SchemaReply): Promise<Task[]> {
   const [own, bought, sold] = await Promise.all([
     taskRows<Issued>(schema, "invoice"),
@@ -111,17 +122,10 @@ async function newBills(schema: SchemaReply): Promise<Task[]> {
   ]);
   const onSide = (rows: Issued[], side: Side) => rows.map((row) => ({ ...row, side }));
   const recent = [...own, ...onSide(bought, "used"), ...onSide(sold, "made")];
-  const sums = new Map<string, Issued>();
-  for (const one of recent.sort((a, b) => a.issued.localeCompare(b.issued))) {
-    const key = `${one.period} ${one.side}`;
-    const before = sums.get(key);
-    const gross = before?.gross.add(one.gross) ?? one.gross;
-    sums.set(key, { ...one, gross, cites: before?.cites ?? one.cites });
-  }
   // What a note corrects may be too old to be news.
   const [since] = recent.flatMap(({ cites, period }) => (cites ? [period] : [])).sort();
   const wholes = since ? await monthsIn(schema, Infinity, since) : [];
-  return [...sums.values()].map(({ period, months, issued, gross, side, cites }) => {
+  return sumsByPeriod(recent).map(({ period, months, issued, gross, side, cites }) => {
     const billed = periodOf(period, Number(months));
     const whole = wholes.find(({ month }) => month === billed);
     return {

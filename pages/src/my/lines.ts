@@ -37,7 +37,7 @@ export function postingsOf({ schema, family, keys }: Account, options: Statement
   return visit().ledger.statement(nameOf(schema), family, keys, { ...options, newestFirst: true });
 }
 
-async function linesOfOne(account: Account, most: number, range: StatementOptions) {
+export async function linesOfOne(account: Account, most: number, range: StatementOptions) {
   const lines: Line[] = [];
   for await (const posting of postingsOf(account, { ...range, pageSize: 200 })) {
     const { position, time, amount, balance } = posting;

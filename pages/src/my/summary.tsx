@@ -45,7 +45,7 @@ async function draftOf({ schema }: Meter, month: string): Promise<Money> {
 }
 
 /** The bill of a quarter or year is spread over its months by their shared energy. */
-async function figuresOf(meter: Meter, month: string, bills: Month[]): Promise<Figures> {
+export async function figuresOf(meter: Meter, month: string, bills: Month[]): Promise<Figures> {
   const energy = await energyOf(meter, [month]);
   if (energy.used.slots + energy.made.slots === 0n) return { month, ...energy, money: {} };
   const bill = bills.find((one) => monthsOfPeriod(one.month).includes(month));
@@ -110,7 +110,7 @@ function SupplierPrice({ price, onPrice }: { price: string; onPrice(price: strin
 
 type Row = { label: string; text(figures: Figures): string; isHeadline?: boolean };
 
-function rowsOf(side: Side, price: number): Row[] {
+export function rowsOf(side: Side, price: number): Row[] {
   function euros({ isEstimate }: Money, cents: number): string {
     if (Number.isNaN(cents)) return "–";
     return (

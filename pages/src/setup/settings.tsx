@@ -10,7 +10,7 @@ type Name = keyof Options;
 
 const EXEMPTION_BYTES_MAX = 120;
 
-function readNumber(typed: string, decimals: number, most: number): string {
+export function readNumber(typed: string, decimals: number, most: number): string {
   const value = Number(format.typedNumber(typed.replace(/[%€]\s*$/, ""), decimals));
   if (value < 0 || value >= most) throw new UserError(t("setup.range", { most }));
   return `${value}`;

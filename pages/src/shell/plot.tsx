@@ -38,7 +38,7 @@ const ZOOM_MAX = 1.5;
 const THEMES = ["(prefers-color-scheme: dark)", "(forced-colors: active)"];
 
 /** Each series ends where it and those of its sign before it end. The tallest is drawn first. */
-function stacked(series: Series[]): (number | null)[][] {
+export function stacked(series: Series[]): (number | null)[][] {
   const end = (upTo: number, at: number, sign: number) =>
     series.slice(0, upTo + 1).reduce((sum, { values }) => {
       const value = values[at] ?? 0;

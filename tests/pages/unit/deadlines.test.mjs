@@ -1,8 +1,10 @@
 // Which actions a case view offers after a pause.
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 import { Time } from "concordat";
 import { Scope } from "pages/view/scope";
+
+mock.timers.enable({ apis: ["Date"], now: Date.parse("2027-03-10T12:00Z") });
 
 const daysAgo = (days) => new Date(Date.now() - days * 86_400_000);
 

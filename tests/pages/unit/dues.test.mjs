@@ -49,3 +49,10 @@ test("without a list, a return does not refer her to the invoice's debit", () =>
   const { note } = firstFigureOf([bill("A", { cents: 2341, day: null, method: "unknown", reason: "returned" })]);
   assert.match(note, /ask us how to pay\.$/);
 });
+
+test("only payments of one day and one method are added up", () => {
+  const transfer = { cents: 700, day: "2027-02-15", method: "transfer" };
+  const { note, data } = firstFigureOf([bill("A", debit(50, "2027-02-16")), bill("B", debit(1000)), bill("C", transfer)]);
+  assert.equal(data["due-cents"], "1000");
+  assert.match(note, /All your bills together: €17\.50\.$/);
+});

@@ -1,10 +1,12 @@
 // Rules that count or compare institutions. Of four, two are half and no majority.
 import assert from "node:assert/strict";
 import { generateKeyPairSync, sign } from "node:crypto";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 import { askMajority } from "pages/ballot/gateways";
 import { DOCUMENT, poll } from "pages/proofs/quorum";
 import { homeNodes, loadSite } from "pages/shell/site";
+
+mock.timers.enable({ apis: ["Date"], now: Date.parse("2027-03-10T12:00Z") });
 
 const DOWN = undefined;
 const KEYS = generateKeyPairSync("ec", { namedCurve: "P-256" });

@@ -2,4 +2,5 @@
 export const localStorage = { getItem: () => null, setItem() {} };
 export const navigator = { languages: ["en-GB"] };
 export const location = { href: "https://gateway0.example/" };
+export const history = { state: null };
 export function addEventListener() {}

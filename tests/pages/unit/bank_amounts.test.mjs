@@ -1,0 +1,82 @@
+// The totals of bank files and of waiting entries, and the check of the bookings that are signed.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { checkBookings } from "pages/bank/booking";
+import { typedShares } from "pages/bank/decisions";
+import { remainderOf } from "pages/bank/file-list";
+import { fileOf, openSumOf, tallyOf } from "pages/bank/files";
+import { Figures } from "pages/bank/orders";
+import { entryFigures } from "pages/bank/waiting";
+import { current } from "pages/shell/cache";
+import { UserError } from "pages/shell/words";
+import { draw, figuresIn, propsWith } from "./screen.mjs";
+import { eur } from "./visitor.mjs";
+
+const tally = (count, sum) => ({ count, sum: eur(sum) });
+const NONE = tally(0, "0.00");
+const TALLIES = { open: tally(3, "30.00"), booked: tally(2, "12.50"), withdrawn: tally(1, "4.00") };
+
+test("the preview of orders has the total of all batches, apart from what is not ordered", () => {
+  const batches = [{ sum: "263.49 EUR", orders: [{}, {}] }, { sum: "12.50 EUR", orders: [{}] }];
+  const left = [{ amount: "5.00 EUR" }, { amount: "0.75 EUR" }];
+  const tree = draw(Figures, { way: "collect", report: { due: "2026-05-15", batches, left } });
+  const figures = figuresIn(tree);
+  assert.deepEqual([figures.Total, figures["Not ordered"]], ["€275.99", "€5.75"]);
+  assert.equal(propsWith("note", tree).note, "3 direct debits");
+});
+
+test("a file's total has its open, booked and withdrawn orders", () => {
+  assert.deepEqual(tallyOf([{ amount: eur("10.00") }, { amount: eur("2.50") }]), tally(2, "12.50"));
+  assert.deepEqual(fileOf({}, TALLIES, { orders: 9, sum: "99.00 EUR" }).all, tally(6, "46.50"));
+});
+
+test("the noted total of a large file gives one tally that was not counted, but not two", () => {
+  const noted = { orders: 1000, sum: "5000.00 EUR" };
+  const file = fileOf({}, { ...TALLIES, open: undefined }, noted);
+  assert.deepEqual([file.all, file.open], [tally(1000, "5000.00"), tally(997, "4983.50")]);
+  assert.equal(fileOf({}, { withdrawn: TALLIES.withdrawn }, noted).open, undefined);
+});
+
+test("withdrawn orders are deducted from a file, unless all of it is withdrawn", () => {
+  assert.deepEqual(remainderOf(fileOf({}, TALLIES)), tally(5, "42.50"));
+  assert.deepEqual(remainderOf(fileOf({}, { ...TALLIES, open: NONE })), tally(2, "12.50"));
+  assert.deepEqual(remainderOf(fileOf({}, { ...TALLIES, open: NONE, booked: NONE })), tally(1, "4.00"));
+});
+
+test("the open sum of files is unknown if that of one file is", () => {
+  assert.deepEqual(openSumOf([TALLIES, { open: tally(1, "0.75") }]), eur("30.75"));
+  assert.equal(openSumOf([TALLIES, { open: undefined }]), undefined);
+});
+
+test("waiting entries do not cancel, and what is ordered again does not wait", async () => {
+  const waiting = {
+    entries: [{ amount: "10.00 EUR" }, { amount: "-2.50 EUR" }],
+    rejections: [{ state: "ordered", open: "100.00 EUR" }, { state: "waiting", open: "-7.00 EUR" }],
+    excess_orders: [{ amount: "0.75 EUR" }],
+  };
+  await current(["bank waiting", "c"], async () => waiting);
+  assert.deepEqual(await entryFigures({ name: "c" }), {
+    unbooked: { count: 2, sum: "€12.50" },
+    failed: { count: 1, sum: "€7.00" },
+    excess: { count: 1, sum: "€0.75" },
+  });
+});
+
+test("a booking is signed only with the amount and direction that are shown", () => {
+  function check(shown, action, more) {
+    const args = { ref: "R", booked: "2026-05-04", who: "ann", amount: "12.50 EUR", ...more };
+    checkBookings([{ ref: "R", day: "2026-05-04", who: "ann", amount: `${shown} EUR` }], [{ action, args }], false);
+  }
+  assert.doesNotThrow(() => check("12.50", "bank_received"));
+  assert.doesNotThrow(() => check("-12.50", "bank_paid"));
+  assert.doesNotThrow(() => check("-12.50", "bank_other", { way: "out" }));
+  assert.throws(() => check("12.51", "bank_received"), UserError);
+  assert.throws(() => check("-12.50", "bank_received"), UserError);
+  assert.throws(() => check("12.50", "bank_paid"), UserError);
+});
+
+test("the shares of a split entry are read in cents, and half a row is refused", () => {
+  const shares = [{ who: "ann", amount: "1 250,5" }, { who: "", amount: "" }];
+  assert.deepEqual(typedShares(shares), [{ who: "ann", amount: "1250.50" }]);
+  assert.throws(() => typedShares([...shares, { who: "", amount: "1" }]), UserError);
+});

@@ -1,0 +1,214 @@
+// The amounts that a community's manager sees, other than in an import.
+import assert from "node:assert/strict";
+import { mock, test } from "node:test";
+import { Amount } from "concordat";
+import { BalanceChange, Recorded } from "pages/community/adjustments";
+import { booksOf, Sums as BookSums } from "pages/community/books";
+import { readingsOf } from "pages/community/gaps";
+import { rowsOf as invoiceRows } from "pages/community/invoices";
+import { KeyTable } from "pages/community/key-table";
+import { actionsOf } from "pages/community/member-account";
+import { SidePlot } from "pages/community/member-energy";
+import { Documents } from "pages/community/member-invoices";
+import { accountOf } from "pages/community/member-record";
+import { Sums as MemberSums } from "pages/community/members";
+import { billingOf, Energy, Money } from "pages/community/month";
+import { Holdings } from "pages/community/origin";
+import { Vat, VatFigure } from "pages/community/vat";
+import { draw, drawChild, figuresIn, loadedWith, plotIn, propsWith, tableIn, textOf } from "./screen.mjs";
+import { eur, schemaWith, signInAs, wh } from "./visitor.mjs";
+
+mock.timers.enable({ apis: ["Date"], now: Date.parse("2026-03-31T12:00Z") });
+
+const of = { name: "c", zone: "Europe/Paris", isSeller: true, hasAdjustments: true };
+const vat = (side, vat_cents) => ({ side, vat_cents, net_cents: 5 * vat_cents, vat_pct: 20 });
+const TOTALS = [vat("sales", 2000), vat("sales", 550), vat("purchases", 730)];
+
+test("input VAT is deducted from the VAT on sales", () => {
+  const shown = (totals) => figuresIn(draw(VatFigure, { totals }));
+  assert.deepEqual(shown(TOTALS), { "VAT to declare": "€18.20" });
+  assert.deepEqual(shown([vat("sales", 730), vat("purchases", 731)]), { "VAT to reclaim": "€0.01" });
+  assert.deepEqual(shown([vat("sales", 730), vat("purchases", 730)]), { "VAT to declare": "€0.00" });
+});
+
+test("the VAT return proposes that sum with its sign, unless a month has a return", () => {
+  function proposed(totals, declared = []) {
+    const card = draw(Vat, { of, totals, from: "2026-01-01", to: "2026-12-31" });
+    const [action] = propsWith("all", loadedWith(declared, drawChild("cents", card))).all;
+    return propsWith("given", action.form()).given;
+  }
+  assert.deepEqual(proposed(TOTALS), { period: "2026-01-01", amount: eur("18.20") });
+  assert.deepEqual(proposed([vat("purchases", 730)]).amount, eur("-7.30"));
+  assert.equal(proposed(TOTALS, [{ period: "2026-02-01", amount: eur("1.00") }]), undefined);
+});
+
+test("the books do not set one member's credit against another's debt", () => {
+  const parties = [
+    { closing_cents: 1000, overdue_cents: 400, deposit_cents: 5000 },
+    { closing_cents: 250, overdue_cents: 30, deposit_cents: 0 },
+    { closing_cents: -300, overdue_cents: 0, deposit_cents: 2000 },
+  ];
+  assert.deepEqual(figuresIn(draw(BookSums, { report: { parties, vat: [] } })), {
+    "Owed to the community": "€12.50",
+    "Of which overdue": "€4.30",
+    "Owed by the community": "€3.00",
+    "Deposits held": "€70.00",
+  });
+});
+
+test("open amounts include later bookings only if the range reaches today", async () => {
+  async function closing(to, balance) {
+    await signInAs("manager", { balances: { "wallet ann": balance } });
+    async function run(range) {
+      const parties = [{ party: "ann", closing_cents: range.to === "2027-12-31" ? 1500 : 1000 }];
+      return { exit: 0, report: { ...range, today: "2026-03-31", parties } };
+    }
+    return (await booksOf(of, { from: "2026-01-01", to }, run)).report.parties[0].closing_cents;
+  }
+  assert.equal(await closing("2026-03-31", "-10.00"), 1000);
+  assert.equal(await closing("2026-03-31", "-15.00"), 1500);
+  assert.equal(await closing("2026-03-30", "-15.00"), 1000);
+});
+
+test("the list of members has debts and credits apart, and counts today's meters", () => {
+  const meter = (owner, side, since, inside = true) => ({ owner, side, presence: [{ since, inside }] });
+  const rows = [
+    { debt: eur("10.00"), meters: [meter("ann", "used", "2026-03-31"), meter("ann", "made", "2026-01-01")] },
+    { debt: eur("2.50"), meters: [meter("bob", "used", "2026-03-31", false)] },
+    { debt: eur("-3.00"), meters: [meter("eve", "used", "2026-01-01")] },
+  ];
+  assert.deepEqual(figuresIn(draw(MemberSums, { rows, today: "2026-03-31" })), {
+    Members: "2",
+    "Consumption meters": "2",
+    "Production meters": "1",
+    "Owed to the community": "€12.50",
+    "Owed by the community": "€3.00",
+  });
+});
+
+async function account(balance, amounts) {
+  const rowsOf = ([table, figures]) => [table, figures.map((figure) => ({ amount: eur(figure) }))];
+  const tables = Object.fromEntries(Object.entries(amounts).map(rowsOf));
+  await signInAs("manager", { tables, balances: { "wallet ann": balance } });
+  return accountOf({ of, schema: schemaWith(...Object.keys(tables)), party: "ann" });
+}
+
+test("a member's debt is the opposite of her balance, and her open orders are added up", async () => {
+  const orders = { bank_asked: ["10.00", "2.50"], transfer_open: ["4.00"] };
+  const { debt, collecting, paying } = await account("-30.00", orders);
+  assert.deepEqual([debt, collecting, paying], ["30.00", "12.50", "4.00"].map(eur));
+});
+
+test("a credit is kept if she has prepaid, or has paid what was written off", async () => {
+  const isKept = async (balance, amounts) => (await account(balance, amounts)).isCreditKept;
+  assert.equal(await isKept("0.01", { prepaid: ["0.01"] }), true);
+  assert.equal(await isKept("0.01", { written_off: ["0.01"] }), true);
+  assert.equal(await isKept("0.01", {}), false);
+  assert.equal(await isKept("0.00", { prepaid: ["0.01"] }), false);
+});
+
+test("a write-off proposes the debt that is not being collected", async () => {
+  await signInAs("manager");
+  function proposed(debt, collecting) {
+    const actions = actionsOf({ of, party: "ann", meters: [] }, { debt: eur(debt), collecting: eur(collecting) });
+    const writeOff = actions.find((action) => /write.off/i.test(action?.label));
+    return propsWith("given", writeOff.form()).given.amount;
+  }
+  assert.deepEqual(proposed("30.00", "12.50"), eur("17.50"));
+  assert.equal(proposed("12.50", "12.50"), undefined);
+});
+
+test("an adjustment's forecast counts only the transfers of her wallet", async () => {
+  await signInAs("manager");
+  const transfer = (from, to, amount) => ["transfer", "", 0, from[0], [from[1]], to[0], [to[1]], `${amount} EUR`];
+  const [hers, other] = [["wallet", "ann"], ["income", "manager"]];
+  const effects = [
+    transfer(hers, other, "20.00"),
+    transfer(other, hers, "1.50"),
+    transfer(["wallet", "bob"], other, "100.00"),
+    transfer(["deposits", "ann"], other, "200.00"),
+    ["put", "", 0, "wallet", ["ann"]],
+  ];
+  const tree = draw(BalanceChange, { of, told: { dry: true, args: { who: "ann" }, effects } });
+  assert.match(textOf(loadedWith(eur("5.00"), tree)), /€5\.00 in credit.*owes €13\.50/);
+});
+
+test("recorded adjustments are added up by kind", () => {
+  const rows = [["opening", "10.00"], ["write_off", "4.00"], ["opening", "-2.50"]];
+  const tree = draw(Recorded, { of, rows: rows.map(([kind, amount]) => ({ kind, amount: eur(amount) })) });
+  assert.deepEqual(Object.values(figuresIn(tree)).sort(), ["€4.00", "€7.50"]);
+});
+
+test("a month's shared energy counts once, and only when its shares are known", () => {
+  const row = (side, energy, local) => ({ side, energy: wh(energy), local: wh(local) });
+  const daily = [row("made", 9000, 1900), row("used", 2000, 1500), row("used", 1000, 300)];
+  const shown = (day) =>
+    figuresIn(draw(Energy, { state: { month: "2026-02", daily, unsettled: [{ day, stage: "share" }] } }));
+  assert.deepEqual(shown("2026-03-01"), { Produced: "9.0 kWh", Consumed: "3.0 kWh", "Shared among members": "1.8 kWh" });
+  assert.doesNotMatch(shown("2026-02-28")["Shared among members"], /kWh/);
+});
+
+const documents = (...all) => all.map((gross_cents) => ({ gross_cents }));
+const BILLS = [
+  { bought: documents(6491, -262), sold: [] },
+  { bought: documents(1000), sold: documents(3725, 75) },
+];
+
+test("a period's invoices are added up with their credit notes, apart from the producers' credits", () => {
+  assert.deepEqual(figuresIn(draw(Money, { of, bills: BILLS })), {
+    "Invoiced, incl. VAT": "€72.29",
+    "Credited to producers": "€38.00",
+  });
+});
+
+test("in the list of a period's documents, a sale lowers the debt", () => {
+  assert.deepEqual(invoiceRows(BILLS).map(({ cents }) => cents), [6491, -262, 1000, -3725, -75]);
+});
+
+test("a month of the template `solar` is the sum of what its payers were billed", async () => {
+  await signInAs("manager", { tables: { billed: [{ total: eur("10.00") }, { total: eur("2.50") }] } });
+  assert.deepEqual((await billingOf({ of, month: "2026-02" })).sum, eur("12.50"));
+});
+
+test("in a member's documents, her sales lower her debt, and only a debt has a due date", () => {
+  const row = (gross, more) => ({ period: "2026-02-01", due: "2026-03-15", gross: eur(gross), ...more });
+  const rows = [row("10.00"), row("-2.00"), row("7.00", { side: "made" }), row("-1.00", { seller: "ann" })];
+  const cells = tableIn(draw(Documents, { member: { of, party: "ann" }, rows }));
+  assert.deepEqual(cells.map(([, , due, amount]) => [amount, due !== "–"]), [
+    ["€10.00", true],
+    ["-€2.00", false],
+    ["-€7.00", false],
+    ["€1.00", true],
+  ]);
+});
+
+test("a member's plot splits the energy of all her meters into local and the rest", () => {
+  const row = (period, energy, local) => ({ period, energy: wh(energy), local: wh(local) });
+  const rows = [row("2026-01-01", 5000, 1200), row("2026-01-01", 1000, 300), row("2026-03-01", 700, 0)];
+  const parts = ["2026-01-01", "2026-02-01", "2026-03-01"];
+  const tree = draw(SidePlot, { rows, parts, isByMonth: true, side: "used" });
+  assert.deepEqual(plotIn(tree), [[1.5, null, 0], [4.5, null, 0.7]]);
+});
+
+test("quarter-hours are missing only on a member's days that are over", async () => {
+  const presence = [["0001-01-01", false], ["2026-03-28", true]].map(([since, inside]) => ({ meter: "ann", since, inside }));
+  const daily = [["2026-03-28", 96n], ["2026-03-29", 90n]].map(([day, slots]) => ({ meter: "ann", side: "used", day, slots }));
+  await signInAs("manager", { tables: { member: [{ meter: "ann" }], presence, daily } });
+  const { strips, missing } = await readingsOf({ ...of, isSeller: false }, "2026-03");
+  // The clocks go forward on the 29th, which has 92 quarter-hours. Today is the 31st.
+  const days = strips[0].days.slice(26).map((day) => `${day.state} ${day.missing}`);
+  assert.deepEqual(days, ["away 0", "whole 0", "part 2", "none 96", "away 0"]);
+  assert.equal(missing, 98);
+});
+
+test("a key states the sum of its fixed shares", () => {
+  const part = (meter, share) => ({ meter, share: new Amount(`${share} pct`) });
+  const parts = [part("a", "12.5000"), part("b", "30.0625"), { meter: "c", rank: 1n }];
+  assert.match(textOf(draw(KeyTable, { title: "", rounds: 1n, parts })), /42\.5625% in total/);
+});
+
+test("certificates of origin are added up by account", () => {
+  const tree = draw(Holdings, { of, source: { families: ["held", "claimed"] } });
+  const rows = [{ amounts: [wh(1000), wh(200)] }, { amounts: [wh(500), wh(4000)] }];
+  assert.deepEqual(Object.values(figuresIn(loadedWith(rows, tree))), ["1.5 kWh", "4.2 kWh"]);
+});

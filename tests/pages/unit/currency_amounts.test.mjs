@@ -1,0 +1,144 @@
+// A shop's takings, sales and refunds in a local currency, and the report for the city.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { Circulation } from "pages/currency/circulation";
+import { signed, takingsOf, totalsOf } from "pages/currency/day";
+import { refundable } from "pages/currency/refund";
+import { Flows, kindOf, Rounds } from "pages/currency/report";
+import { paymentsFor, settlementOf } from "pages/currency/settlement";
+import { typedAmount } from "pages/my/payment";
+import { UserError } from "pages/shell/words";
+import { draw, figuresIn, plotIn, tableIn } from "./screen.mjs";
+import { eur, schemaWith, signInAs } from "./visitor.mjs";
+
+const WAY = { schema: schemaWith(), family: "wallet", unit: "EUR", decimals: 2 };
+
+/** Each payment is `[payer, payee, amount, memo, time]`, at the position of its index. */
+function signInAsShop(payments) {
+  const account = (who) => ({ family: "wallet", keys: { who } });
+  const records = payments.map(([payer, payee, amount, memo = "", time = "2026-05-04T12:00+02:00"], at) => ({
+    position: BigInt(at),
+    time: new Date(time),
+    action: "pay",
+    accepted: true,
+    args: { memo },
+    namedEffects: [{ kind: "transfer", from: account(payer), to: account(payee), amount: `${amount} EUR` }],
+  }));
+  return signInAs("shop", {
+    statement: (_contract, _family, _keys, { since }) => records.filter(({ time }) => time >= since),
+    watch: ({ fromPosition }) => records.filter(({ position }) => position >= fromPosition),
+  });
+}
+
+test("a day's takings are its sales less its refunds, without what the shop buys", async () => {
+  await signInAsShop([
+    ["ann", "shop", "100.00", "", "2026-05-03T23:59+02:00"],
+    ["ann", "shop", "10.00", "", "2026-05-04T00:00+02:00"],
+    ["shop", "mill", "40.00"],
+    ["shop", "ann", "3.00", "[refund 1]"],
+    ["bob", "shop", "2.50", "[refund 1]"], // A customer's memo makes no refund.
+    ["ann", "shop", "200.00", "", "2026-05-05T00:00+02:00"],
+  ]);
+  const takings = await takingsOf(WAY, "2026-05-04");
+  assert.deepEqual(takings.map(signed), ["10.00", "-3.00", "2.50"].map(eur));
+  assert.deepEqual(totalsOf(WAY, takings), { net: eur("9.50"), refunded: eur("3.00"), count: 2 });
+  assert.deepEqual(await takingsOf(WAY, "2026-05-04", takings.slice(0, 1)), takings);
+});
+
+test("a sale can be refunded up to what its earlier refunds have left", async () => {
+  await signInAsShop([
+    ["ann", "shop", "10.00"],
+    ["bob", "shop", "5.00"],
+    ["shop", "ann", "3.00", "[refund 0]"],
+    ["shop", "bob", "5.00", "[refund 1]"],
+    ["shop", "ann", "0.50", "[refund 0]"],
+    ["ann", "shop", "1.00", "[refund 0]"],
+  ]);
+  assert.deepEqual((await refundable(WAY, 0n)).rest, eur("6.50"));
+  await assert.rejects(refundable(WAY, 1n), UserError);
+});
+
+test("a sale is paid once the payments with its memo reach its amount", () => {
+  const transfers = [["shop", "a", "6.00"], ["shop", "b", "50.00"], ["mill", "a", "70.00"], ["shop", "a", "4.00"]];
+  const payments = paymentsFor("a", "shop", transfers.map(([payee, memo, amount]) => ({ payee, memo, amount: eur(amount) })));
+  for (const [asked, rest, isCovered] of [["10.01", "0.01", false], ["10.00", "0.00", true], ["9.00", "-1.00", true]]) {
+    assert.deepEqual(settlementOf(WAY, eur(asked), payments), { received: eur("10.00"), rest: eur(rest), isCovered });
+  }
+});
+
+test("a typed payment may have its unit, and must be above zero", () => {
+  for (const text of ["12,5", "€12.50", "12,50 eur"]) assert.deepEqual(typedAmount(text, WAY), eur("12.50"), text);
+  assert.deepEqual(typedAmount("0.01", WAY), eur("0.01"));
+  for (const text of ["0", "-1", "0.001"]) assert.throws(() => typedAmount(text, WAY), UserError, text);
+});
+
+/** Each step is `[count, kind, amount, from, to, category]`, and is made by `count` pairs of parties. */
+function published(steps) {
+  const circulation = new Circulation();
+  for (const [count, kind, amount, from, to, category] of steps) {
+    for (let no = 0; no < count; no++) {
+      const holder = (name) => name && { account: name + no, party: name + no };
+      circulation.add({ month: "2026-05", kind, amount, from: holder(from), to: holder(to), category });
+    }
+  }
+  const { months, rounds } = circulation.publish(["2026-05"]);
+  return { ...months[0], categories: Object.fromEntries(months[0].categories), rounds };
+}
+
+const ISSUE = [5, "issued", 1000n, undefined, "home"];
+
+test("money that is spent again leaves an account in proportion to its rounds", () => {
+  const report = published([
+    ISSUE,
+    [5, "paid", 300n, "home", "shop", "food"],
+    [5, "issued", 100n, undefined, "shop"],
+    // Of each shop's 400, a quarter is new: 50 are spent for the first time, and 150 for the second.
+    [5, "paid", 200n, "shop", "mill", "trade"],
+    [5, "other", 7n, "home"],
+    [5, "redeemed", 60n, "mill"],
+  ]);
+  const categories = { food: 1500n, trade: 1000n };
+  assert.deepEqual(report, { month: "2026-05", issued: 5500n, paid: 2500n, redeemed: 300n, categories, rounds: [1750n, 750n] });
+});
+
+test("a month of four payers is suppressed", () => {
+  const { issued, paid, categories, rounds } = published([ISSUE, [4, "paid", 300n, "home", "shop", "food"]]);
+  assert.deepEqual([issued, paid, categories, rounds], [5000n, undefined, {}, []]);
+});
+
+test("a category or round of four payers is merged, so that subtraction does not reveal it", () => {
+  const { categories, rounds } = published([
+    ISSUE,
+    [5, "paid", 300n, "home", "shop", "food"],
+    [5, "paid", 100n, "home", "cafe", "drink"],
+    [4, "paid", 10n, "shop", "mill", "trade"],
+  ]);
+  assert.deepEqual([categories, rounds], [{ food: 1500n, "": 540n }, [2040n]]);
+});
+
+test("an account cannot spend more than the history has given it", () => {
+  assert.equal(published([ISSUE, [5, "redeemed", 1000n, "home"]]).redeemed, 5000n);
+  assert.throws(() => published([ISSUE, [5, "redeemed", 1001n, "home"]]), /incomplete/);
+});
+
+test("a closed wallet counts as redeemed, and demurrage does not count", () => {
+  const kinds = ["pay", "redeem", "close_wallet", "demurrage"].map((action) => kindOf(action, { kind: "transfer" }));
+  assert.deepEqual([kindOf("buy", { kind: "issue" }), ...kinds], ["issued", "paid", "redeemed", "redeemed", "other"]);
+});
+
+test("the report draws the four largest categories of the year, and the rest together", () => {
+  const month = (name, paid, categories) => ({ month: name, paid, categories: new Map(Object.entries(categories)) });
+  const months = [
+    month("2026-01", 2100n, { a: 100n, b: 200n, c: 300n, d: 400n, e: 500n, "": 600n }),
+    month("2026-02", 900n, { a: 900n }),
+    month("2026-03", undefined, {}),
+  ];
+  const tree = draw(Flows, { report: { months, money: (cents) => eur((Number(cents) / 100).toFixed(2)) } });
+  assert.deepEqual(tableIn(tree).map(([, sum]) => sum), ["€10.00", "€5.00", "€4.00", "€3.00", "€2.00", "€6.00"]);
+  assert.deepEqual(plotIn(tree).at(-1), [8, 0, null]);
+});
+
+test("money is spent again in each round but the first", () => {
+  const tree = draw(Rounds, { report: { rounds: [600n, 300n, 100n], money: (count) => eur(count) } });
+  assert.deepEqual(figuresIn(tree), { "Spent again": "40%" });
+});
