@@ -369,6 +369,12 @@ static err save_test(struct trying *t, const char *title)
     buf_init_in(&old, &t->arena, CONTRACT_BYTES_MAX);
     TRY(access(path, F_OK) == 0 ? keyfile_read_public(path, &old, &t->why) : err_ok());
     const char *gap = old.size == 0 ? "" : old.data[old.size - 1] == '\n' ? "\n" : "\n\n";
+    if (old.size + strlen(gap) + test.size > CONTRACT_BYTES_MAX) {
+        return err_fail(&t->why, ERR_LIMIT,
+                        "with this test, %s would exceed %d bytes; keep tests in several files of "
+                        "the folder NAME.tests, beside NAME.rules",
+                        path, CONTRACT_BYTES_MAX);
+    }
     TRY(write_file(
         t, path, "a",
         bytes_text(arena_printf(&t->arena, "%s%.*s", gap, BYTES_ARG(buf_bytes(&test))))));

@@ -9,6 +9,7 @@
 #include "rules/model/canon.h"
 #include "rules/tools/interactive.h"
 #include "rules/tools/memory.h"
+#include "rules/tools/test_file.h"
 
 enum { COLUMNS = 100, STEP_BYTES_MAX = 16 << 20 };
 
@@ -85,21 +86,15 @@ static void put_moves(const struct sandbox *s, struct buf *step, struct buf *out
 
 static err passes(const struct rules_program *p, struct bytes test, struct errtext *reterr)
 {
-    struct buf whole;
     struct rules_program *with = NULL;
     struct rules_diag diag;
     struct rules_test_result r = {.passed = true};
     int64_t steps = RULES_TESTS_STEPS_MAX;
-    buf_init(&whole, CONTRACT_BYTES_MAX + 1 + test.size);
-    buf_put_bytes(&whole, p->facts.text);
-    buf_put_text(&whole, "\n");
-    buf_put_bytes(&whole, test);
-    const err e = rules_compile(&p->env, buf_bytes(&whole), &with, &diag);
+    const err e = rules_test_file_compile_at(p, p->env.level, test, &with, &diag);
     if (!failed(e)) {
-        rules_test_run(with, with->test_count - 1, &steps, &r);
+        rules_test_run(with, 0, &steps, &r);
     }
     rules_program_free(with);
-    buf_done(&whole);
     if (failed(e)) {
         return err_fail(reterr, ERR_INVALID, "this test does not compile: %s", diag.message);
     }

@@ -48,7 +48,7 @@ static int tests_compile(const struct job *j, const struct law_file *env)
     const char *path = NULL;
     struct errtext why;
     struct law_file contract = {0};
-    struct rules_test_file tests = {.program = NULL};
+    struct rules_program *tests = NULL;
     struct rules_diag diag;
     const err e = test_file_contract(j->expanded.path, j->arena, &path, &why);
     int code = failed(e) ? complain_err(e, &why) : law_file_beside(env, path, false, &contract);
@@ -57,7 +57,7 @@ static int tests_compile(const struct job *j, const struct law_file *env)
         source_report_diag(j->expanded, SOURCE_TESTS, &diag);
         code = EXIT_REFUSED;
     }
-    rules_program_free(tests.program);
+    rules_program_free(tests);
     return law_file_close(&contract, code);
 }
 

@@ -139,7 +139,7 @@ err test_file_contract(const char *path, struct arena *a, const char **ret, stru
 static bool run_file(const char *path, struct bytes text, const struct rules_program *contract,
                      const void *ctx, test_passed *on_passed)
 {
-    struct rules_test_file file;
+    struct rules_program *file = NULL;
     struct rules_diag diag;
     if (failed(rules_test_file_compile(contract, text, &file, &diag))) {
         source_report_diag((struct source_file){path, text}, SOURCE_TESTS, &diag);
@@ -147,17 +147,16 @@ static bool run_file(const char *path, struct bytes text, const struct rules_pro
     }
     struct rules_test_result r = {.passed = true};
     int64_t steps = RULES_TESTS_STEPS_MAX;
-    const size_t count = rules_program_facts(file.program)->test_count;
-    for (size_t i = file.first_test; r.passed && i < count; i++) {
-        rules_test_run(file.program, i, &steps, &r);
+    const size_t count = rules_program_facts(file)->test_count;
+    for (size_t i = 0; r.passed && i < count; i++) {
+        rules_test_run(file, i, &steps, &r);
         if (!r.passed) {
-            r.line -= file.lines_before;
             source_report_test((struct source_file){path, text}, SOURCE_TESTS, &r);
         } else if (on_passed != NULL) {
             on_passed(ctx, &r);
         }
     }
-    rules_program_free(file.program);
+    rules_program_free(file);
     return r.passed;
 }
 

@@ -32,9 +32,8 @@ static const char *value_of(const struct renderer *r, enum setting_kind kind, co
     return given != NULL ? given : template_settings_text(&r->from->defaults, kind, name);
 }
 
-static const char *party_at(const struct renderer *r, size_t token)
+static const char *party_of(const struct renderer *r, const char *role)
 {
-    const char *role = arena_text(r->arena, r->tokens.at[token].text);
     while (template_settings_find(r->settings, SETTING_PARTY, role) == NULL) {
         const struct template_setting *sample =
             template_settings_find(&r->from->defaults, SETTING_PARTY, role);
@@ -44,6 +43,11 @@ static const char *party_at(const struct renderer *r, size_t token)
         role = sample->stand_in;
     }
     return value_of(r, SETTING_PARTY, role);
+}
+
+static const char *party_at(const struct renderer *r, size_t token)
+{
+    return party_of(r, arena_text(r->arena, r->tokens.at[token].text));
 }
 
 /* ---- declarations of a contract ---- */
@@ -60,16 +64,27 @@ static void edit_heading(struct renderer *r)
         tokens_next_declaration(&r->tokens, tokens_name_end(&r->tokens, name))};
 }
 
-static void edit_party(struct renderer *r, const struct party *party)
+static void edit_party_in_tests(struct renderer *r, struct bytes sample, const char *party)
 {
-    const char *literal = setting_quote(party_at(r, party->token), r->arena);
-    for (size_t i = 0; i < r->tokens.count; i++) {
-        const struct token *k = &r->from->program->tokens[i];
-        const bool in_test = r->keep_tests && k->silent && k->kind == TOKEN_STRING &&
-                             bytes_equal(k->text, party->text);
-        if (in_test || i == (size_t)party->token + 2) {
+    const struct source_tokens *k = &r->tokens;
+    const char *literal = setting_quote(party, r->arena);
+    size_t test_end = 0;
+    for (size_t i = 0; i < k->count; i++) {
+        if (i >= test_end) {
+            test_end = tokens_test_end(k, i);
+        } else if (k->at[i].kind == TOKEN_STRING && bytes_equal(k->at[i].text, sample)) {
             r->edits[i] = (struct token_edit){literal, i + 1};
         }
+    }
+}
+
+static void edit_party(struct renderer *r, const struct party *party)
+{
+    const char *name = party_at(r, party->token);
+    const size_t value = (size_t)party->token + 2;
+    r->edits[value] = (struct token_edit){setting_quote(name, r->arena), value + 1};
+    if (r->keep_tests) {
+        edit_party_in_tests(r, party->text, name);
     }
 }
 
@@ -250,6 +265,21 @@ static err render_contract(struct renderer *r, struct bytes *ret, struct errtext
     return e;
 }
 
+/* Gives the tests of the example file the parties and currencies of the settings. */
+static err render_example(struct renderer *r, struct bytes *ret, struct errtext *reterr)
+{
+    const struct template_settings *samples = &r->from->defaults;
+    TRY(begin(r, with_chosen_parts(r, r->from->source.example), reterr));
+    edit_references(r);
+    for (const struct template_setting *s = samples->list; s < samples->list + samples->count;
+         s++) {
+        if (s->kind == SETTING_PARTY) {
+            edit_party_in_tests(r, bytes_text(s->values[0].text), party_of(r, s->name));
+        }
+    }
+    return tokens_write(&r->tokens, r->edits, r->keep_tests, r->arena, ret, reterr);
+}
+
 static err render_policy(struct renderer *r, struct bytes *ret, struct errtext *reterr)
 {
     const char *exact = value_of(r, SETTING_EXACT_READS, "");
@@ -307,10 +337,12 @@ err template_render(const struct contract_template *t, const struct template_set
 }
 
 err template_render_with_tests(const struct contract_template *t,
-                               const struct template_settings *checked, struct bytes *ret,
+                               const struct template_settings *checked, struct template_source *ret,
                                struct errtext *reterr)
 {
     struct renderer r = {
         .from = t, .settings = checked, .arena = t->arena, .version = 1, .keep_tests = true};
-    return render_contract(&r, ret, reterr);
+    *ret = (struct template_source){.name = t->source.name};
+    TRY(render_contract(&r, &ret->text, reterr));
+    return t->program->test_count > 0 ? err_ok() : render_example(&r, &ret->example, reterr);
 }

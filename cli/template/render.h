@@ -16,9 +16,9 @@ err template_render(const struct contract_template *t, const struct template_set
                     int64_t version, struct template_output *ret,
                     struct errtext *reterr) ERR_MUST_USE;
 
-/* For a worked example: the contract with its tests and without a header. */
+/* For a worked example: the contract with its tests and without a header, and its example file. */
 err template_render_with_tests(const struct contract_template *t,
-                               const struct template_settings *checked, struct bytes *ret,
+                               const struct template_settings *checked, struct template_source *ret,
                                struct errtext *reterr) ERR_MUST_USE;
 
 #endif

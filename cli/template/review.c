@@ -3,7 +3,6 @@
 #include "cli/template/provenance.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
-#include "rules/tools/test_file.h"
 #include "rules/tools/test_run.h"
 
 enum { EXAMPLE_EVENTS_MAX = 10, EXAMPLE_ACCOUNTS_MAX = 24 }; /* about one screen */
@@ -114,12 +113,18 @@ static bool on_event(void *to, const struct rules_event *event, const struct rul
     return result->end == RULES_ACCEPTED && ++x->event_count < EXAMPLE_EVENTS_MAX;
 }
 
+/* The example is the first test: in the template itself, or else in its example file. */
+static const struct rules_program *example_program(const struct contract_template *contract)
+{
+    return contract->example != NULL ? contract->example : contract->program;
+}
+
 static void replay(const struct contract_template *contract, template_example_step *on_step,
                    void *ctx)
 {
     struct replay x = {
         .program = contract->program, .arena = contract->arena, .on_step = on_step, .ctx = ctx};
-    test_replay(contract->program, 0, on_event, &x);
+    test_replay(example_program(contract), 0, on_event, &x);
 }
 
 static void print_step(void *to, const struct rules_program *program,
@@ -166,26 +171,6 @@ static const char *run_example(const struct contract_template *contract, struct 
     return x.fault;
 }
 
-/* The example is the first test: in the template itself, or else in its example file. */
-static err render_example(const struct contract_template *t,
-                          const struct template_settings *settings, struct bytes *ret,
-                          struct errtext *reterr)
-{
-    if (t->program->test_count > 0) {
-        return template_render_with_tests(t, settings, ret, reterr);
-    }
-    struct template_source source = t->source;
-    struct contract_template joined;
-    struct buf text;
-    buf_init_in(&text, t->arena, source.text.size + 1 + source.example.size);
-    (void)rules_test_file_join(source.text, source.example, &text);
-    source.text = buf_bytes(&text);
-    err e = template_open(&source, &t->program->env, t->arena, &joined, reterr);
-    e = failed(e) ? e : template_render_with_tests(&joined, settings, ret, reterr);
-    template_close(&joined);
-    return e;
-}
-
 static bool has_example(const struct contract_template *t)
 {
     return t->program->test_count > 0 || t->source.example.size > 0;
@@ -198,7 +183,7 @@ static err open_example(const struct contract_template *t, const struct template
                         struct errtext *reterr)
 {
     struct template_settings settings = {.count = 0};
-    struct template_source source = {.name = t->source.name};
+    struct template_source source;
     for (size_t i = 0; i < given->count; i++) {
         struct template_setting s = given->list[i];
         while (s.count > 1 && s.values[1].from <= rendered->facts.effective) {
@@ -210,8 +195,8 @@ static err open_example(const struct contract_template *t, const struct template
                 setting_of(s.kind, s.name, s.values[0].text, t->arena);
         }
     }
-    TRY(render_example(t, &settings, &source.text, reterr));
-    return template_open(&source, &rendered->env, t->arena, ret, reterr);
+    TRY(template_render_with_tests(t, &settings, &source, reterr));
+    return template_open_example(&source, &rendered->env, t->arena, ret, reterr);
 }
 
 const char *template_example(const struct contract_template *t, const struct template_build *built,
@@ -226,7 +211,7 @@ const char *template_example(const struct contract_template *t, const struct tem
     if (failed(
             open_example(t, &built->output.settings, built->compiled.program, &contract, &why))) {
         buf_printf(out, "The template's example does not fit these settings: %s\n", why.text);
-    } else if (contract.program->test_count > 0) {
+    } else if (example_program(&contract)->test_count > 0) {
         fault = run_example(&contract, out);
     }
     template_close(&contract);
@@ -237,12 +222,9 @@ const char *template_example(const struct contract_template *t, const struct tem
 static err open_own_example(const struct template_source *delivered, const struct rules_env *env,
                             struct arena *a, struct contract_template *ret)
 {
-    struct template_source source = {.name = delivered->name};
-    struct buf text;
-    buf_init_in(&text, a, delivered->text.size + 1 + delivered->example.size);
-    (void)rules_test_file_join(delivered->text, delivered->example, &text);
-    source.text = buf_bytes(&text);
-    return template_open(&source, env, a, ret, NULL);
+    const struct template_source source = {
+        .name = delivered->name, .text = delivered->text, .example = delivered->example};
+    return template_open_example(&source, env, a, ret, NULL);
 }
 
 void template_example_of(const struct rules_program *program, template_example_step *on_step,
@@ -267,7 +249,7 @@ void template_example_of(const struct rules_program *program, template_example_s
             has_example(&from) &&
             !failed(open_example(&from, &origin.rendered.settings, program, &contract, NULL));
     }
-    if (is_open && contract.program->test_count > 0) {
+    if (is_open && example_program(&contract)->test_count > 0) {
         replay(&contract, on_step, ctx);
     }
     template_close(&contract);

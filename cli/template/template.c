@@ -10,6 +10,7 @@
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
 #include "rules/tools/policy_tests.h"
+#include "rules/tools/test_file.h"
 
 enum { HASH_TEXT_SIZE = 2 * RULES_HASH_SIZE + 1, COMMENT_BYTES_MAX = 4096 };
 
@@ -342,6 +343,18 @@ err template_open(const struct template_source *source, const struct rules_env *
     return find_defaults(ret, &tokens, reterr);
 }
 
+err template_open_example(const struct template_source *source, const struct rules_env *env,
+                          struct arena *a, struct contract_template *ret, struct errtext *reterr)
+{
+    struct rules_diag diag;
+    TRY(template_open(source, env, a, ret, reterr));
+    if (ret->program->test_count == 0 &&
+        failed(rules_test_file_compile(ret->program, source->example, &ret->example, &diag))) {
+        return compile_error(&diag, reterr);
+    }
+    return err_ok();
+}
+
 uint32_t template_parts_on(const struct contract_template *t,
                            const struct template_settings *settings)
 {
@@ -419,8 +432,10 @@ err template_test(const struct contract_template *t, struct errtext *reterr)
 
 void template_close(struct contract_template *t)
 {
+    rules_program_free(t->example);
     rules_program_free(t->program);
     rules_registry_free(t->registry);
+    t->example = NULL;
     t->program = NULL;
     t->registry = NULL;
 }

@@ -45,6 +45,7 @@ struct contract_template {
     struct arena *arena;
     struct rules_registry *registry; /* owned; NULL if no measure was missing */
     struct rules_program *program;   /* owned */
+    struct rules_program *example;   /* owned; see template_open_example */
     const char *missing_measures;    /* lines `measure CHF to 0.01` that the environment lacks */
     struct optional_parts optional;
     struct template_settings defaults;
@@ -56,6 +57,11 @@ struct contract_template {
 err template_open(const struct template_source *source, const struct rules_env *env,
                   struct arena *a, struct contract_template *ret,
                   struct errtext *reterr) ERR_MUST_USE;
+
+/* The same, and compiles the source's example file unless the contract has tests of its own. */
+err template_open_example(const struct template_source *source, const struct rules_env *env,
+                          struct arena *a, struct contract_template *ret,
+                          struct errtext *reterr) ERR_MUST_USE;
 
 /* The set of optional parts whose contracts the settings name. */
 uint32_t template_parts_on(const struct contract_template *t,

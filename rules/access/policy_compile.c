@@ -467,19 +467,6 @@ static uint32_t append_tokens(struct compile *c, const struct rules_program *con
     return (uint32_t)first;
 }
 
-/* The checker marks the tables that an expression walks, and changes no other declaration. The
- * contract's own marks decide events, so a policy must never reach them. */
-static void copy_tables(struct compile *c)
-{
-    struct pointers copies = {0};
-    for (size_t i = 0; i < c->program->table_count; i++) {
-        struct table *copy = compile_new(c, 1, sizeof *copy);
-        *copy = *c->program->tables[i];
-        compile_push(c, &copies, copy);
-    }
-    c->program->tables = (struct table **)copies.at;
-}
-
 static struct rules_policy *compile_policy(struct compile *c, const struct rules_program *contract,
                                            struct bytes text, struct arena *scratch)
 {
@@ -489,7 +476,7 @@ static struct rules_policy *compile_policy(struct compile *c, const struct rules
         compile_fail_at(c, 0, "a read policy has at most %d bytes", RULES_POLICY_BYTES_MAX);
     }
     text = arena_copy(c->arena, text);
-    copy_tables(c);
+    check_copy_tables(c);
     /* Whatever the contract's level is: ledgers at level 3 record a policy's messages. */
     program->env.level = 3;
     c->bars_first = contract->env.level >= 5;

@@ -20,6 +20,8 @@ struct compile {
     struct bytes text;
     struct token *tokens;
     size_t token_count;
+    uint32_t first_own_token;      /* in a test file, those before it are its contract's */
+    size_t spare_bytes;            /* by which a mutant may exceed the size limit of a contract */
     struct rules_program *program; /* being built */
     struct rules_diag *diag;       /* the caller's */
     enum err_code code;            /* written before the jump */

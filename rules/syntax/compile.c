@@ -66,7 +66,7 @@ void compile_fail(struct compile *c, uint32_t token, const char *fmt, ...)
     if (!c->bare && compile_knows(c, 4)) {
         remedy_at_token(c, token);
     }
-    stop(c, c->tokens[token].offset, ERR_INVALID);
+    stop(c, token < c->first_own_token ? 0 : c->tokens[token].offset, ERR_INVALID);
 }
 
 void compile_fail_at(struct compile *c, size_t offset, const char *fmt, ...)

@@ -1,4 +1,4 @@
-/* Input is compiled as an extra test appended to the contract, so it has the semantics of a test.
+/* Input is compiled as a test file with one test, so it has the semantics of a test.
  * Recursion follows types, whose depth the parser limits. */
 #include "rules/tools/interactive.h"
 
@@ -12,6 +12,7 @@
 #include "rules/model/json.h"
 #include "rules/syntax/confusables.h"
 #include "rules/tools/memory.h"
+#include "rules/tools/test_file.h"
 
 /* ---- reading ---- */
 
@@ -33,13 +34,13 @@ static err compile_typed(const struct rules_program *p, struct bytes text,
 {
     struct buf whole;
     struct rules_diag diag;
-    buf_init(&whole, 2 * CONTRACT_BYTES_MAX);
-    buf_put_bytes(&whole, p->facts.text);
-    buf_put_text(&whole, is_step(text) ? "\ntest \"\" {\n" : "\ntest \"\" { then size([(\n");
+    buf_init(&whole, CONTRACT_BYTES_MAX);
+    buf_put_text(&whole, is_step(text) ? "test \"\" {\n" : "test \"\" { then size([(\n");
     buf_put_bytes(&whole, text);
     buf_put_text(&whole, is_step(text) ? "\n}\n" : "\n)]) > 0 }\n");
     err e = whole.overflow ? err_fail(reterr, ERR_INVALID, "this is too long") : err_ok();
-    if (!failed(e) && failed(rules_compile(&p->env, buf_bytes(&whole), ret, &diag))) {
+    if (!failed(e) &&
+        failed(rules_test_file_compile_at(p, p->env.level, buf_bytes(&whole), ret, &diag))) {
         const char *for_files = strstr(diag.message, FMT_HINT);
         const size_t size =
             for_files == NULL ? strlen(diag.message) : (size_t)(for_files - diag.message);
@@ -146,8 +147,8 @@ err rules_interactive_read(struct rules_run *run, struct bytes text, struct rule
     struct rules_program *p = NULL;
     *ret = (struct rules_interactive){0};
     TRY(compile_typed(base, text, &p, &ret->diag, reterr));
-    const struct test *test = p->tests[p->test_count - 1];
-    const bool one = p->test_count == base->test_count + 1 && test->count == 1;
+    const struct test *test = p->tests[0];
+    const bool one = p->test_count == 1 && test->count == 1;
     const struct node *expression = one && !is_step(text) ? expression_of(test->steps[0]) : NULL;
     err e = err_fail(reterr, ERR_INVALID, "one step or one expression is expected on a line");
     if (one && (is_step(text) || expression != NULL)) {

@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "rules/host/mutant.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
 #include "rules/model/span.h"
@@ -16,7 +17,7 @@
 /* Tests that are compiled together: the contract's own, or those of a file. */
 struct suite {
     struct bytes file;
-    struct rules_test_file unchanged;
+    struct rules_program *unchanged; /* the compiled file; NULL for the contract's own tests */
     bool *reached;     /* by token: whether its tests can execute it */
     bool meets_change; /* they can execute a changed token of the present mutant */
 };
@@ -42,7 +43,7 @@ struct mutation {
     struct site *sites;
     size_t site_count;
     struct rules_mutation *totals;
-    struct buf text, joined; /* the changed contract, alone and with a suite */
+    struct buf text; /* the changed contract */
     struct bytes clause;
     struct bytes commented;
 };
@@ -62,53 +63,60 @@ uint32_t rules_mutation_percent(const struct rules_mutation *m)
 
 /* ---- one change ---- */
 
-static enum rules_fate run_suite(struct mutation *x, const struct suite *suite,
-                                 struct bytes *ret_test)
+/* A test's name is taken from the unchanged program, which outlives the changed one. */
+static enum rules_fate run_tests(const struct rules_program *changed,
+                                 const struct rules_program *unchanged, struct bytes *ret_test)
 {
-    const struct rules_program *unchanged = suite->unchanged.program;
-    struct rules_program *changed = NULL;
-    struct rules_diag diag;
-    buf_clear(&x->joined);
-    (void)rules_test_file_join(buf_bytes(&x->text), suite->file, &x->joined);
-    if (failed(rules_compile(&unchanged->env, buf_bytes(&x->joined), &changed, &diag))) {
-        return RULES_GUARDED;
-    }
-    enum rules_fate fate = RULES_SURVIVED;
     int64_t steps = RULES_TESTS_STEPS_MAX;
-    for (size_t i = suite->unchanged.first_test; i < changed->test_count && fate == RULES_SURVIVED;
-         i++) {
+    for (size_t i = 0; i < changed->test_count; i++) {
         struct rules_test_result r;
         rules_test_run(changed, i, &steps, &r);
         if (!r.passed) {
-            fate = RULES_KILLED;
-            *ret_test = unchanged->tests[i]->name; /* the same text, in the program that stays */
+            *ret_test = unchanged->tests[i]->name;
+            return RULES_KILLED;
         }
     }
-    rules_program_free(changed);
+    return RULES_SURVIVED;
+}
+
+static enum rules_fate run_suite(const struct mutation *x, const struct rules_program *changed,
+                                 const struct suite *suite, struct bytes *ret_test)
+{
+    if (suite->unchanged == NULL) {
+        return run_tests(changed, x->p, ret_test);
+    }
+    struct rules_program *tests = NULL;
+    struct rules_diag diag;
+    if (failed(rules_test_file_compile(changed, suite->file, &tests, &diag))) {
+        return RULES_GUARDED;
+    }
+    const enum rules_fate fate = run_tests(tests, suite->unchanged, ret_test);
+    rules_program_free(tests);
     return fate;
 }
 
-/* Runs the tests of a changed text. Compiling takes most of the time, so a suite is left out if it
- * cannot execute the change. One is always compiled, since the compiler may refuse the change. */
+/* Runs the tests of a changed text. A suite is left out if it cannot execute the change. */
 static enum rules_fate judge(struct mutation *x, struct bytes *ret_test)
 {
-    bool is_compiled = false;
-    for (size_t i = 0; i < x->suite_count; i++) {
+    struct rules_program *changed = NULL;
+    struct rules_diag diag;
+    if (failed(rules_compile_mutant(&x->p->env, buf_bytes(&x->text), &changed, &diag))) {
+        return RULES_GUARDED;
+    }
+    enum rules_fate fate = RULES_SURVIVED;
+    for (size_t i = 0; i < x->suite_count && fate == RULES_SURVIVED; i++) {
         const struct suite suite = x->suites[i];
         if (!suite.meets_change) {
             continue;
         }
-        const enum rules_fate fate = run_suite(x, &suite, ret_test);
+        fate = run_suite(x, changed, &suite, ret_test);
         if (fate == RULES_KILLED) {
             memmove(x->suites + 1, x->suites, i * sizeof suite);
             x->suites[0] = suite;
         }
-        if (fate != RULES_SURVIVED) {
-            return fate;
-        }
-        is_compiled = true;
     }
-    return is_compiled ? RULES_SURVIVED : run_suite(x, &x->suites[0], ret_test);
+    rules_program_free(changed);
+    return fate;
 }
 
 /* Whether the line with that offset begins with a comment. */
@@ -266,41 +274,35 @@ static void change_require(struct mutation *x, size_t i)
 
 /* ---- the walk ---- */
 
-static err add_suite(struct mutation *x, struct bytes file, bool own, struct errtext *reterr)
+static err add_suite(struct mutation *x, struct suite suite, struct errtext *reterr)
 {
-    struct suite *suite = &x->suites[x->suite_count];
-    struct rules_diag diag;
-    if (failed(rules_test_file_compile(x->p, file, &suite->unchanged, &diag))) {
-        return err_fail(reterr, ERR_INVALID, "line %u of a test file: %s", diag.line, diag.message);
-    }
-    x->suite_count++;
-    suite->file = file;
-    suite->reached = reach_of_tests(suite->unchanged.program);
-    if (own) {
-        suite->unchanged.first_test = suite->unchanged.lines_before = 0;
-    }
-    const struct rules_program *p = suite->unchanged.program;
+    const struct rules_program *p = suite.unchanged != NULL ? suite.unchanged : x->p;
+    suite.reached = reach_of_tests(p);
+    x->suites[x->suite_count++] = suite;
     int64_t steps = RULES_TESTS_STEPS_MAX;
-    for (size_t i = suite->unchanged.first_test; i < p->test_count; i++) {
+    for (size_t i = 0; i < p->test_count; i++) {
         struct rules_test_result r;
         rules_test_run(p, i, &steps, &r);
         if (!r.passed) {
             return err_fail(reterr, ERR_INVALID, "test \"%.*s\" fails at line %u: %s",
-                            BYTES_ARG(r.name), r.line - suite->unchanged.lines_before, r.message);
+                            BYTES_ARG(r.name), r.line, r.message);
         }
     }
     return err_ok();
 }
 
-/* Without any test, an empty suite still finds the changes that do not compile. */
 static err add_suites(struct mutation *x, const struct rules_mutation_input *input,
                       struct errtext *reterr)
 {
-    if (x->p->test_count > 0 || input->test_file_count == 0) {
-        TRY(add_suite(x, bytes_text(""), true, reterr));
-    }
+    TRY(add_suite(x, (struct suite){.unchanged = NULL}, reterr));
     for (size_t i = 0; i < input->test_file_count; i++) {
-        TRY(add_suite(x, input->test_files[i], false, reterr));
+        struct suite suite = {.file = input->test_files[i]};
+        struct rules_diag diag;
+        if (failed(rules_test_file_compile(x->p, suite.file, &suite.unchanged, &diag))) {
+            return err_fail(reterr, ERR_INVALID, "line %u of a test file: %s", diag.line,
+                            diag.message);
+        }
+        TRY(add_suite(x, suite, reterr));
     }
     return err_ok();
 }
@@ -340,8 +342,7 @@ err rules_mutate(const struct rules_mutation_input *input, void *to,
     x.commented = input->commented;
     x.sites = mem_new(SITES_PER_TOKEN * program->token_count, sizeof *x.sites);
     x.suites = mem_new(input->test_file_count + 1, sizeof *x.suites);
-    buf_init(&x.text, 2 * CONTRACT_BYTES_MAX);
-    buf_init(&x.joined, 3 * CONTRACT_BYTES_MAX);
+    buf_init(&x.text, MUTANT_BYTES_MAX);
     const err e = add_suites(&x, input, reterr);
     for (size_t i = 0; !failed(e) && i < program->token_count; i++) {
         const struct token *t = &program->tokens[i];
@@ -361,11 +362,10 @@ err rules_mutate(const struct rules_mutation_input *input, void *to,
     try_sites(&x);
     free(x.sites);
     for (size_t i = 0; i < x.suite_count; i++) {
-        rules_program_free(x.suites[i].unchanged.program);
+        rules_program_free(x.suites[i].unchanged);
         free(x.suites[i].reached);
     }
     free(x.suites);
     buf_done(&x.text);
-    buf_done(&x.joined);
     return e;
 }

@@ -1,22 +1,19 @@
-/* A test file holds tests of one contract, and definitions that only they use. It is compiled as
- * if it followed the contract, but is never deployed and never counts for another file's size. */
+/* A test file holds tests of one contract, and definitions that only they use. It is never
+ * deployed. It extends the compiled contract, and shares none of the compiler's limits with it. */
 #ifndef RULES_TOOLS_TEST_FILE_H
 #define RULES_TOOLS_TEST_FILE_H
 
 #include "rules/rules.h"
 
-struct rules_test_file {
-    struct rules_program *program; /* of both texts; the caller's */
-    size_t first_test;             /* those before it are the contract's own */
-    uint32_t lines_before;         /* subtract it from a line of the program */
-};
+/* The result is the contract with the file's tests in place of its own. It borrows from the
+ * contract, and must be freed before it. The lines of the tests and of *reterr are those of the
+ * file. INVALID or LIMIT. */
+err rules_test_file_compile_at(const struct rules_program *contract, uint32_t level,
+                               struct bytes file, struct rules_program **ret,
+                               struct rules_diag *reterr) ERR_MUST_USE;
 
-/* Appends the contract and the file as one text. Returns the number of lines before the file. */
-uint32_t rules_test_file_join(struct bytes contract, struct bytes file, struct buf *out);
-
-/* Compiles at the contract's level or, if the tests need it, at a higher one. INVALID or LIMIT:
- * *reterr has a line of the file. */
+/* The same at the contract's feature level or, if the tests need it, at a higher one. */
 err rules_test_file_compile(const struct rules_program *contract, struct bytes file,
-                            struct rules_test_file *ret, struct rules_diag *reterr) ERR_MUST_USE;
+                            struct rules_program **ret, struct rules_diag *reterr) ERR_MUST_USE;
 
 #endif

@@ -119,7 +119,7 @@ static void run_all_tests(const char *path, const struct rules_program *p, uint6
     struct compiled_tests tests = test_files_compile(path, p);
     run_tests(p, both.events + share);
     for (size_t i = 0; i < tests.count; i++) {
-        run_tests(tests.files[i].program, both.events + share / tests.count);
+        run_tests(tests.files[i], both.events + share / tests.count);
     }
     test_files_free(&tests);
 }

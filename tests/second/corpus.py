@@ -72,6 +72,8 @@ def with_tests(concordat: str, contract: Path) -> dict[str, str]:
         if len((texts[name] + tests).encode()) > CONTRACT_BYTES_MAX or "\ndefine " in tests:
             name = str(path.relative_to(ROOT))  # two files may define the same name
         texts[name] = texts.get(name, rules) + tests
+        if len(texts[name].encode()) > CONTRACT_BYTES_MAX:  # each part may have that size
+            texts[name] = re.sub(r"^ *(//.*\n)?", "", texts[name], flags=re.M)
     return texts
 
 

@@ -163,11 +163,10 @@ static void put_test(struct buf *out, const struct rules_program *p, const struc
     memory_done(&empty);
 }
 
-/* Adds the tests from `first` on, and lowers *earliest to the first day of each. */
-static void put_tests(struct buf *out, const struct rules_program *p, size_t first,
-                      int32_t *earliest)
+/* Adds the tests, and lowers *earliest to the first day of each. */
+static void put_tests(struct buf *out, const struct rules_program *p, int32_t *earliest)
 {
-    for (size_t i = first; i < p->test_count; i++) {
+    for (size_t i = 0; i < p->test_count; i++) {
         buf_put_text(out, out->data[out->size - 1] == ']' ? ",[" : "[");
         put_test(out, p, p->tests[i]);
         buf_put_text(out, "]");
@@ -183,9 +182,9 @@ static int32_t put_text(struct buf *out, const struct rules_program *p, const ch
     buf_put_text(out, "{");
     put_declarations(out, p);
     buf_put_text(out, ",\"tests\":[");
-    put_tests(out, p, 0, &earliest);
+    put_tests(out, p, &earliest);
     for (size_t i = 0; i < tests.count; i++) {
-        put_tests(out, tests.files[i].program, tests.files[i].first_test, &earliest);
+        put_tests(out, tests.files[i], &earliest);
     }
     buf_put_text(out, "]}\n");
     test_files_free(&tests);

@@ -55,12 +55,12 @@ static void check_bounds(const char *path, const struct rules_program *p)
     }
 }
 
-static void check_tests(const char *path, const struct rules_test_file *file)
+static void check_tests(const char *path, const struct rules_program *file)
 {
     int64_t steps = RULES_TESTS_STEPS_MAX;
-    for (size_t i = 0; i < rules_program_facts(file->program)->test_count; i++) {
+    for (size_t i = 0; i < rules_program_facts(file)->test_count; i++) {
         struct rules_test_result r;
-        rules_test_run(file->program, i, &steps, &r);
+        rules_test_run(file, i, &steps, &r);
         if (!r.passed) {
             fail_msg("%s: test \"%.*s\": %s", path, (int)r.name.size, (const char *)r.name.data,
                      r.message);
@@ -82,7 +82,7 @@ static void contract_passes_its_own_tests(void **state)
     struct compiled_tests tests = test_files_compile(path, p);
     assert_true(tests.count > 0);
     for (size_t i = 0; i < tests.count; i++) {
-        check_tests(path, &tests.files[i]);
+        check_tests(path, tests.files[i]);
     }
     test_files_free(&tests);
 }

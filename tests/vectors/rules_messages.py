@@ -412,6 +412,16 @@ def compile_policy(concordat, folder, call):
     return done.stderr.split("\n")[0].replace("p.access", "x.rules")
 
 
+def compile_test_file(concordat, folder, text):
+    os.mkdir(os.path.join(folder, "t.tests"))
+    for name, content in ("t.rules", DECLS), ("t.tests/x.test", text):
+        with open(os.path.join(folder, name), "w", encoding="utf-8") as f:
+            f.write(content)
+    done = subprocess.run([concordat, "contract", "test", "t.rules"], cwd=folder,
+                          capture_output=True, text=True)
+    return done.stderr.split("\n")[0].replace("t.tests/x.test", "x.rules")
+
+
 def run_lines(concordat, folder, lines):
     with open(os.path.join(folder, "x.rules"), "w", encoding="utf-8") as f:
         f.write(INPUT)
@@ -463,6 +473,8 @@ def main():
                      for t, text in level_5_cases()]
         compiled += [("level 5, a policy that calls " + call, compile_policy(concordat, folder, call))
                      for call in ("first", "any")]
+        compiled.append(("an account in a test file",
+                         compile_test_file(concordat, folder, "account more: EUR")))
         lines = list(input_cases())
         judged = list(zip([t for t, _ in lines],
                           run_lines(concordat, folder, [line for _, line in lines])))

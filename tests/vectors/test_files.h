@@ -17,7 +17,7 @@
 #include "rules/tools/test_file.h"
 
 struct compiled_tests {
-    struct rules_test_file *files;
+    struct rules_program **files;
     size_t count;
 };
 
@@ -44,13 +44,13 @@ static inline err test_files_find_module(void *arena, const char *name,
     return err_ok();
 }
 
-static inline struct rules_test_file test_files_compile_one(const char *path,
-                                                            const struct rules_program *contract)
+static inline struct rules_program *test_files_compile_one(const char *path,
+                                                           const struct rules_program *contract)
 {
     struct arena a;
     struct expansion expansion;
     struct expand_error error;
-    struct rules_test_file compiled;
+    struct rules_program *compiled = NULL;
     struct rules_diag diag;
     arena_init(&a, EXPAND_ARENA_MAX);
     const struct expand_request request = {test_files_read(path, &a), sha256, &a,
@@ -85,7 +85,7 @@ static inline struct compiled_tests test_files_compile(const char *contract_path
 static inline void test_files_free(struct compiled_tests *all)
 {
     for (size_t i = 0; i < all->count; i++) {
-        rules_program_free(all->files[i].program);
+        rules_program_free(all->files[i]);
     }
     free(all->files);
 }

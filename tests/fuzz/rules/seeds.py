@@ -124,6 +124,7 @@ def texts():
     transfer = read(ROOT + "/contracts/transfer.rules")
     for test in glob.glob(ROOT + "/contracts/transfer.tests/*.test"):
         yield transfer + read(test)
+        yield transfer + "\0define one(): int = 1\n" + read(test)
 
 
 def everything():

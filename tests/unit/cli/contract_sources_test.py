@@ -14,6 +14,7 @@ CONCORDAT = os.path.abspath(sys.argv[1])
 CONTRACTS = Path(__file__).resolve().parents[3] / "contracts"
 BANK_PAGE = CONTRACTS.parent / "docs/reference/bank.md"
 RETENTION_PAGE = CONTRACTS.parent / "docs/reference/contracts/retention.md"
+BYTES_MAX = 262144  # of a contract, and of a test file
 HEAD = """rules 1
 contract a.b version 1 effective 2026-07-01
 measure EUR to 0.01
@@ -119,17 +120,69 @@ def test_mistakes_in_test_files():
         has(run("test", "a.rules", code=1).stderr, "t.test:2:1: a test file holds only")
     write("a.rules", PLAIN + "define one(): int = 1\n")
     write("a.tests/t.test", '+ 1\ntest "t" { then one() == 2 }\n')
-    has(run("test", "a.rules", code=1).stderr, "t.test:1:1: a test file holds only")
+    has(run("test", "a.rules", code=1).stderr, "t.test:1:1: a declaration is expected here")
+
+
+def padded(text, size):
+    return text + "//" + "x" * (size - len(text) - 3) + "\n"
 
 
 def test_size_limit():
+    for contract_size in BYTES_MAX - 1, BYTES_MAX:
+        write("a.rules", padded(PLAIN, contract_size))
+        for file_size in BYTES_MAX - 1, BYTES_MAX:
+            write("a.tests/a.test", padded(paying("a"), file_size))
+            equal(tested("a.rules"), ["a"])
+    write("a.tests/a.test", padded(paying("a"), BYTES_MAX + 1))
+    has(run("test", "a.rules", code=1).stderr, "a.test:1:1: a test file has at most 262144 bytes")
+    write("a.tests/a.test", paying("a"))
+    write("a.rules", padded(PLAIN, BYTES_MAX + 1))
+    has(run("test", "a.rules", code=2).stderr, "262144")
+
+
+def test_tools_take_the_largest_contract_with_the_largest_test_file():
+    def largest(contract):
+        """A rendered contract lacks the optional line, and so has room for its header."""
+        optional = f"//+ uses other [k: int] {{ n: int }} from c.other //{'x' * 2000}\n"
+        return padded(contract.replace("x >= 1 EUR", "x > 1 EUR") + optional, BYTES_MAX)
+
+    write("old.rules", largest(PLAIN))
+    write("a.rules", largest(PLAIN.replace("1 effective 2026-07-01",
+                                           "2 effective 2026-08-01 replaces 1")))
+    write("a.tests/a.test", padded(paying("pays"), BYTES_MAX))
+    run("check", "a.rules", "--against", "old.rules")
+    equal(run("expand", "a.tests/a.test").stdout, read("a.tests/a.test"))
+    has(run("mutate", "a.rules").stdout, "'>' could be '>='")  # a mutant of one byte more
+    write("s.yaml", "name: c.d\n")
+    has(run("new", "a.rules", "--settings", "s.yaml", "--out", "o.rules").stdout,
+        'pay {"x":"2.00 EUR"}')
+    session = "pay x=5 EUR\nbalance(till) + 1 EUR\nsave test tried\n"
+    has(run("try", "a.rules", stdin=session).stdout, "6.00 EUR")
+    equal(tested("a.tests/tried.test"), ["tried"])
+    refused = run("try", "old.rules", stdin=session, code=2)
+    has(refused.stderr, "old.rules would exceed 262144 bytes")
+    equal(read("old.rules"), largest(PLAIN))
+
+
+def test_a_test_file_has_its_own_limits_on_definitions():
+    def definitions(prefix, count):
+        """Their uses expand to 127,000 of the 200,000 tokens that a text may have."""
+        items = ", ".join(["1"] * 247)
+        return (f"define {prefix}0(): int = size([{items}])\n"
+                + "".join(f"define {prefix}{i}(): int = {prefix}0()\n" for i in range(1, count)))
+
+    write("a.rules", PLAIN + definitions("c", 256))
+    for count in 255, 256:
+        write("a.tests/a.test", definitions("t", count) + 'test "a" { then t254() == c255() }\n')
+        equal(tested("a.rules"), ["a"])
+    write("a.tests/a.test", definitions("t", 257))
+    has(run("test", "a.rules", code=1).stderr, "a.test:257:8: at most 256 definitions")
+
+
+def test_a_test_file_may_need_a_higher_level():
     write("a.rules", PLAIN)
-    padding = ("// " + "x" * 96 + "\n") * 1500
-    for name in "ab":
-        write(f"a.tests/{name}.test", padding + paying(name))
-    equal(tested("a.rules"), ["a", "b"])
-    write("a.tests/b.test", 2 * padding)
-    has(run("test", "a.rules", code=1).stderr, "b.test:1:1: this file and its contract exceed")
+    write("a.tests/a.test", 'define two(): int = 2\ntest "a" { then first([2, 3], 1) == [two()] }\n')
+    has(run("test", "a.rules", "--level", "1").stdout, '"test":"a"')
 
 
 def test_tools_use_the_folder():
