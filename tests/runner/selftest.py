@@ -31,7 +31,7 @@ STAGES = {"plain": STAGES["plain"],
           "asan": Stage("build-asan", "cc", (), ("unit", "sim", "sanitized"),
                         ("unit", "sanitized"), ("integration",))}
 QUICK, FULL_ONLY, DECLARED_SKIPS = ["varies"], ["lo*"], [("data", "no data")]
-SLOW_UNDER_ASAN, DATED, DATED_FOLDERS = [], [], []
+NODES_UNDER_ASAN, SLOW_UNDER_ASAN, DATED, DATED_FOLDERS = [], [], [], []
 PARTS = {"node": ["."], "apps": ["apps", "tests"], "sanitizers": []}
 """
 
@@ -73,7 +73,8 @@ def tiers_and_skips(root):
 
 
 def slow_tests_run_once(root):
-    append(root / "tests/runner/tiers.py", "SLOW_UNDER_ASAN = ['small']\n")
+    append(root / "tests/runner/tiers.py",
+           "SLOW_UNDER_ASAN, NODES_UNDER_ASAN = ['small'], ['nodes']\n")
     append(root / "meson.build", "test('nodes', sh, suite: ['integration', 'sanitized'])\n")
     assert expect(root, "--ci --list small nodes", 0, "nodes").split()[::3] == ["plain", "asan"]
     assert len(expect(root, "--full --list small nodes", 0, "small").splitlines()) == 4
