@@ -463,7 +463,7 @@ static uint32_t append_tokens(struct compile *c, const struct rules_program *con
     }
     memcpy(all + first, c->tokens, c->token_count * sizeof *all);
     c->tokens = all;
-    c->token_count += first;
+    c->token_count += (uint32_t)first;
     return (uint32_t)first;
 }
 

@@ -11,24 +11,35 @@
 #include <setjmp.h>
 
 #include "base/arena.h"
+#include "base/limits.h"
 #include "rules/model/lex.h"
 #include "rules/rules.h"
 
+/* Its size must not change. It counts towards the memory limit of a compilation, and ledgers record
+ * which texts exceed that limit. */
 struct compile {
     const struct rules_env *env;
     struct arena *arena; /* the program's */
     struct bytes text;
     struct token *tokens;
-    size_t token_count;
+    uint32_t token_count;
     uint32_t first_own_token;      /* in a test file, those before it are its contract's */
-    size_t spare_bytes;            /* by which a mutant may exceed the size limit of a contract */
     struct rules_program *program; /* being built */
     struct rules_diag *diag;       /* the caller's */
     enum err_code code;            /* written before the jump */
     bool bare;       /* an expression by itself: blanks, characters and words are CEL's */
     bool bars_first; /* a read policy of a contract whose level has `first` */
+    bool is_mutant;  /* its text may exceed the size limit of a contract */
     jmp_buf fail;
 };
+
+/* A change such as `<` to `<=` lengthens a contract, which may already have the greatest size. */
+enum { MUTANT_BYTES_MAX = 2 * CONTRACT_BYTES_MAX };
+
+static inline size_t compile_bytes_max(const struct compile *c)
+{
+    return c->is_mutant ? MUTANT_BYTES_MAX : CONTRACT_BYTES_MAX;
+}
 
 /* Whether the text may say what came with that level. */
 static inline bool compile_knows(const struct compile *c, uint32_t level)
