@@ -308,8 +308,11 @@ static int mutate_text(const struct mutation_job *job, const struct law_file *t)
         !test_files_run(&job->files, t->program, NULL, NULL)) {
         return EXIT_REFUSED;
     }
-    const struct rules_mutation_input input = {t->program, job->files.texts, job->files.count,
-                                               origin_of, job->plain};
+    const struct rules_mutation_input input = {.program = t->program,
+                                               .test_files = job->files.texts,
+                                               .test_file_count = job->files.count,
+                                               .origin_of = origin_of,
+                                               .commented = job->plain};
     source_map_open(&printer.map, loaded, SOURCE_CONTRACT);
     const err e = rules_mutate(&input, &printer, print_mutant, &m, &why);
     source_map_close(&printer.map);

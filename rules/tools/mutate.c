@@ -18,11 +18,13 @@
 struct suite {
     struct bytes file;
     struct rules_program *unchanged; /* the compiled file; NULL for the contract's own tests */
-    bool *reached;     /* by token: whether its tests can execute it */
-    bool meets_change; /* they can execute a changed token of the present mutant */
+    bool *reached;                   /* by token: whether its tests can execute it */
+    bool meets_change;               /* they can execute a changed token of the present mutant */
 };
 
-enum { SITES_PER_TOKEN = 2 }; /* it may begin a part of a require, and be swapped itself */
+/* A token may begin a part of a require, and be swapped itself. A rounding mode has more changes,
+ * but the other tokens of its call leave room for them. */
+enum { SITES_PER_TOKEN = 2 };
 
 /* A possible change. */
 struct site {
@@ -40,6 +42,8 @@ struct mutation {
     void *to;
     void (*on_mutant)(void *to, const struct rules_mutant *m);
     struct rules_origin (*origin_of)(void *to, uint32_t line, uint32_t column);
+    bool (*is_wanted)(void *to, const struct rules_mutant *m);
+    bool tries_every_mode;
     struct site *sites;
     size_t site_count;
     struct rules_mutation *totals;
@@ -205,10 +209,10 @@ static void skip_other_sites(struct mutation *x)
 static void try_sites(struct mutation *x)
 {
     for (struct site *s = x->sites; s < x->sites + x->site_count; s++) {
-        if (s->is_tried) {
+        struct rules_mutant *m = &s->mutant;
+        if (s->is_tried || (x->is_wanted != NULL && !x->is_wanted(x->to, m))) {
             continue;
         }
-        struct rules_mutant *m = &s->mutant;
         write_mutant(x, s);
         m->fate = judge(x, &m->test);
         x->totals->killed += m->fate == RULES_KILLED;
@@ -235,6 +239,16 @@ static const char *swapped(const struct token *t, const struct swap *swaps, size
     return NULL;
 }
 
+static void change_to_every_mode(struct mutation *x, size_t i)
+{
+    static const char *const modes[] = {"half_up", "half_even", "down", "up", "floor", "ceiling"};
+    for (size_t k = 0; k < sizeof modes / sizeof modes[0]; k++) {
+        if (!token_is(&x->p->tokens[i], modes[k])) {
+            change(x, RULES_CHANGE_MODE, i, i, modes[k]);
+        }
+    }
+}
+
 static void change_token(struct mutation *x, size_t i)
 {
     static const struct swap modes[] = {{"half_up", "down"},  {"half_even", "down"},
@@ -244,7 +258,9 @@ static void change_token(struct mutation *x, size_t i)
                                               {"<=", "<"},  {">", ">="},  {">=", ">"}};
     static const struct swap signs[] = {{"+", "-"}, {"-", "+"}};
     const struct token *t = &x->p->tokens[i];
-    if (t->role == ROLE_MODE) {
+    if (t->role == ROLE_MODE && x->tries_every_mode) {
+        change_to_every_mode(x, i);
+    } else if (t->role == ROLE_MODE) {
         change(x, RULES_CHANGE_MODE, i, i, swapped(t, modes, sizeof modes / sizeof modes[0]));
     } else if (t->role == ROLE_SIGN && token_is(t, "-")) {
         change(x, RULES_CHANGE_SIGN, i, i, " ");
@@ -340,6 +356,8 @@ err rules_mutate(const struct rules_mutation_input *input, void *to,
     require(input->commented.size == 0 || input->commented.size == program->facts.text.size);
     x.origin_of = input->origin_of;
     x.commented = input->commented;
+    x.is_wanted = input->is_wanted;
+    x.tries_every_mode = input->tries_every_mode;
     x.sites = mem_new(SITES_PER_TOKEN * program->token_count, sizeof *x.sites);
     x.suites = mem_new(input->test_file_count + 1, sizeof *x.suites);
     buf_init(&x.text, MUTANT_BYTES_MAX);

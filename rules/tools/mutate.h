@@ -55,6 +55,9 @@ struct rules_mutation_input {
     /* Optional: a text of the program's size. Only places that it has in a comment are changed,
      * and of those neither generated ones nor copies of a place outside the comments. */
     struct bytes commented;
+    /* Optional; gets `to`, and each change before it is tried. Others are not reported. */
+    bool (*is_wanted)(void *to, const struct rules_mutant *m);
+    bool tries_every_mode; /* of rounding, instead of one other mode */
 };
 
 /* Tells `on_mutant` of every change in order of the text; the views live during the call.

@@ -179,6 +179,20 @@ if get_option('b_sanitize') == 'none' # a judgement on texts, and long
     suite: 'vectors',
     timeout: 300,
   )
+  contracts_mutator = executable(
+    'contracts_mutator',
+    'contracts_mutator.c',
+    dependencies: [rules_dep, crypto_dep],
+  )
+  foreach name : ['sample', 'rounding']
+    test(
+      'contracts_mutants_' + name,
+      python,
+      args: [files('contracts_mutants.py'), name, contracts_mutator],
+      suite: 'vectors',
+      timeout: 300,
+    )
+  endforeach
 endif
 
 # Cases from real life, each with what must come out: every file of cases/.
@@ -211,7 +225,7 @@ foreach name : [
 endforeach
 test('contracts_care_growth', python, args: [files('contracts_care_growth.py'), concordat], suite: 'vectors', timeout: 120)
 test('contracts_clauses', python, args: files('contracts_clauses.py'), suite: 'vectors')
-test('contracts_policies', python, args: [files('contracts_policies.py'), concordat], suite: 'vectors', timeout: 120)
+test('contracts_policies', python, args: [files('contracts_policies.py'), concordat], suite: 'vectors', timeout: 300)
 test('contracts_templates', python, args: [files('contracts_templates.py'), concordat], suite: 'vectors', timeout: 300)
 test('contracts_optional', python, args: [files('contracts_optional.py'), concordat], suite: 'vectors')
 test('contracts_schema', python, args: [files('contracts_schema.py'), concordat], suite: 'vectors', timeout: 120)

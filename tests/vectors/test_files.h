@@ -1,9 +1,8 @@
-/* Compiles the test files of a contract, NAME.tests/TOPIC.test, for a test program. */
+/* Reads and compiles the test files of a contract, NAME.tests/TOPIC.test, for a test program. */
 #ifndef TESTS_VECTORS_TEST_FILES_H
 #define TESTS_VECTORS_TEST_FILES_H
 
 #include <glob.h>
-#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,6 +14,12 @@
 #include "crypto/sha256.h"
 #include "rules/modules/expand.h"
 #include "rules/tools/test_file.h"
+
+struct test_texts {
+    const char **paths;
+    struct bytes *texts; /* expanded */
+    size_t count;
+};
 
 struct compiled_tests {
     struct rules_program **files;
@@ -44,41 +49,49 @@ static inline err test_files_find_module(void *arena, const char *name,
     return err_ok();
 }
 
-static inline struct rules_program *test_files_compile_one(const char *path,
-                                                           const struct rules_program *contract)
+static inline struct bytes test_files_expand_one(const char *path, struct arena *a)
 {
-    struct arena a;
     struct expansion expansion;
     struct expand_error error;
-    struct rules_program *compiled = NULL;
-    struct rules_diag diag;
-    arena_init(&a, EXPAND_ARENA_MAX);
-    const struct expand_request request = {test_files_read(path, &a), sha256, &a,
+    const struct expand_request request = {test_files_read(path, a), sha256, a,
                                            test_files_find_module};
-    if (failed(expand_source(&request, &a, &expansion, &error))) {
+    if (failed(expand_source(&request, a, &expansion, &error))) {
         die("%s: %s", path, error.why.text);
     }
-    if (failed(rules_test_file_compile(contract, expansion.text, &compiled, &diag))) {
-        die("%s: %s, in `%s`", path, diag.message, diag.source);
+    return expansion.text;
+}
+
+/* The arena must allow EXPAND_ARENA_MAX. */
+static inline struct test_texts test_files_expand(const char *contract_path, struct arena *a)
+{
+    glob_t found = {0};
+    const int stem = (int)(strlen(contract_path) - strlen(".rules"));
+    (void)glob(arena_printf(a, "%.*s.tests/*.test", stem, contract_path), 0, NULL, &found);
+    const struct test_texts all = {arena_new(a, found.gl_pathc + 1, sizeof *all.paths),
+                                   arena_new(a, found.gl_pathc + 1, sizeof *all.texts),
+                                   found.gl_pathc};
+    for (size_t i = 0; i < all.count; i++) {
+        all.paths[i] = arena_printf(a, "%s", found.gl_pathv[i]);
+        all.texts[i] = test_files_expand_one(all.paths[i], a);
     }
-    arena_done(&a);
-    return compiled;
+    globfree(&found);
+    return all;
 }
 
 static inline struct compiled_tests test_files_compile(const char *contract_path,
                                                        const struct rules_program *contract)
 {
-    char pattern[PATH_MAX];
-    glob_t found = {0};
-    const int stem = (int)(strlen(contract_path) - strlen(".rules"));
-    (void)snprintf(pattern, sizeof pattern, "%.*s.tests/*.test", stem, contract_path);
-    (void)glob(pattern, 0, NULL, &found);
-    const struct compiled_tests all = {mem_new(found.gl_pathc + 1, sizeof *all.files),
-                                       found.gl_pathc};
+    struct arena a;
+    arena_init(&a, EXPAND_ARENA_MAX);
+    const struct test_texts files = test_files_expand(contract_path, &a);
+    const struct compiled_tests all = {mem_new(files.count + 1, sizeof *all.files), files.count};
     for (size_t i = 0; i < all.count; i++) {
-        all.files[i] = test_files_compile_one(found.gl_pathv[i], contract);
+        struct rules_diag diag;
+        if (failed(rules_test_file_compile(contract, files.texts[i], &all.files[i], &diag))) {
+            die("%s: %s, in `%s`", files.paths[i], diag.message, diag.source);
+        }
     }
-    globfree(&found);
+    arena_done(&a);
     return all;
 }
 
