@@ -1,6 +1,11 @@
 #!/usr/bin/env python3
 """Every delivered contract has a read policy whose tests pass, also under other party names, and
-fail without any one of its `allow` statements.
+fail without any one of its `allow` statements, and without any conjunct of a condition, except for
+those in data/equivalent_conditions.tsv.
+
+A policy is deployed with its tests, and `proposal show` calls it custom unless it is the delivered
+one byte for byte. So further tests of a released policy are in data/policy_tests/NAME.access.test
+or NAME.exact.test. Move them into the policy with the contract's next version.
 
 usage: contracts_policies.py CONCORDAT"""
 import re
@@ -11,6 +16,14 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 CONTRACTS = ROOT / "contracts"
+FURTHER_TESTS = ROOT / "tests/vectors/data/policy_tests"
+EQUIVALENT_CONDITIONS = ROOT / "tests/vectors/data/equivalent_conditions.tsv"
+OPTIONAL = r"(?://\+\w* )"
+# A line that names readers, and its continuation lines, which are indented further.
+CONDITION = re.compile(rf"^{OPTIONAL}?  (?:to|from) (?:.|\n{OPTIONAL}?   )*?\bif "
+                       rf"(?P<condition>.*(?:\n{OPTIONAL}?   .*)*)", re.M)
+# Either a test fails, or the compiler asks for the has() that guards an optional field.
+IS_NEEDED = re.compile(r': test "|may be absent here')
 
 
 def run_tests(contract, policy):
@@ -36,6 +49,86 @@ def check_policy(name, contract, policy):
             f"{name}: no test needs {statement}"
 
 
+def conjuncts(policy, start, end):
+    """The spans of the parts that `&&` joins outside brackets, or else of the whole condition."""
+    spans = []
+    first, depth = start, 0
+    for sign in re.compile(r"[][()?]|&&|\|\|").finditer(policy, start, end):
+        depth += (sign[0] in "([") - (sign[0] in ")]")
+        if depth == 0 and sign[0] in ("||", "?"):
+            return [(start, end)]
+        if depth == 0 and sign[0] == "&&":
+            last = re.compile(rf"\s*(\n{OPTIONAL} *)?$").search(policy, first, sign.start()).start()
+            spans.append((first, last))
+            first = sign.end() + 1
+    return [*spans, (first, end)]
+
+
+def weakened(policy):
+    """For each conjunct: its reader with » before it, and the policy without it."""
+    lines = list(CONDITION.finditer(policy))
+    code = re.sub(r'".*"|// .*', "", policy)
+    assert len(lines) == len(re.findall(r"\bif\b", code)), f"CONDITION misses an `if` in {policy}"
+    for line in lines:
+        # The compiler refuses a condition for `anyone` that does not mention the reader.
+        true = "who == who" if "anyone as who" in line[0] else "true"
+        for start, end in conjuncts(policy, *line.span("condition")):
+            marked = policy[line.start():start] + "»" + policy[start:line.end()]
+            reader = " ".join(re.sub(OPTIONAL, "", marked).split())
+            yield reader, policy[:start] + true + policy[end:]
+
+
+def further_tests(path):
+    further = FURTHER_TESTS / f"{path.name}.test"
+    return "\n" + read(further) if further.exists() else ""
+
+
+def render_exact(path):
+    """The contract and its policy with the setting `exact_reads`, and the tests of NAME.exact."""
+    with tempfile.TemporaryDirectory() as folder:
+        settings, contract = Path(folder, "settings.yaml"), Path(folder, "own.rules")
+        settings.write_text("name: own\nexact_reads: true\n", encoding="utf-8")
+        done = subprocess.run([sys.argv[1], "contract", "new", path.stem, "--settings", settings,
+                               "--out", contract, "--offline"],
+                              capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+        tests = read(path)[read(path).index('\ntest "'):] + further_tests(path)
+        return read(contract), read(contract.with_suffix(".access")) + tests
+
+
+def untested_conjuncts(path):
+    """Those that no test needs, neither of the policy itself nor of its form with exact reads."""
+    forms = [(read(path.with_suffix(".rules")), read(path) + further_tests(path))]
+    if path.with_suffix(".exact").exists():
+        forms.append(render_exact(path.with_suffix(".exact")))
+    found, needed = set(), set()
+    for contract, policy in forms:
+        done = run_tests(contract, policy)
+        assert done.returncode == 0, f"{path.name}: {done.stderr}"
+        mutants = [mutant for mutant in weakened(policy) if mutant[0] not in needed]
+        survivors = set()
+        for reader, mutant in mutants:
+            done = run_tests(contract, mutant)
+            if done.returncode == 0:
+                survivors.add(reader)
+            else:
+                assert IS_NEEDED.search(done.stderr), f"{path.name}: {reader}: {done.stderr}"
+        found |= {reader for reader, _ in mutants}
+        needed |= {reader for reader, _ in mutants} - survivors
+    return found - needed
+
+
+def check_conditions():
+    untested = {f"{path.stem}\t{reader}" for path in CONTRACTS.glob("*.access")
+                for reader in untested_conjuncts(path)}
+    equivalent = {row for row in read(EQUIVALENT_CONDITIONS).splitlines()
+                  if row and not row.startswith("#")}
+    assert untested <= equivalent, \
+        "\n".join(["no test needs the conjunct at »:", *sorted(untested - equivalent)])
+    assert equivalent <= untested, \
+        "\n".join([f"remove from {EQUIVALENT_CONDITIONS}:", *sorted(equivalent - untested)])
+
+
 def mandate_definitions(name):
     return re.findall(r"^define (?:root|runs|lapsed|in_force)\(.*\n(?:  .*\n)*", read(name), re.M)
 
@@ -44,6 +137,7 @@ def main():
     paths = [*sorted(CONTRACTS.glob("*.rules")), CONTRACTS / "released/0.2/care.rules"]
     for path in paths:
         check_policy(path, read(path), read(path.with_suffix(".access")))
+    check_conditions()
     guide = read(ROOT / "docs/how-to/govern/write-a-read-policy.md")
     check_policy("the guide", read("tax.rules"), re.search(r"```access\n(.*?)```", guide, re.S)[1])
     assert len(mandate_definitions("care.rules")) == 4
