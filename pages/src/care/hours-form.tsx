@@ -71,7 +71,11 @@ export function aboveAgreed({ terms: { minutes: most } }: Period, entries: Entry
   return isAbove ? t("care.hours.above", { hours: spelled(most) }) : "";
 }
 
-export function read(typed: Typed, span: Period, most: bigint): { entries: Entry[]; problem?: string } {
+export function read(
+  typed: Typed,
+  span: Period,
+  most: bigint,
+): { entries: Entry[]; problem?: string } {
   const entries: Entry[] = [];
   for (const day of daysOf(span).filter((one) => one in typed.days)) {
     const work = { ...typed, ...typed.days[day] };
