@@ -179,6 +179,8 @@ def main(bench, args):
           "every policy compiled, and the index never failed")
 
     d.agree("erase", position=str(erased))
+    # A node that is down while the erasure cuts the log gets a snapshot, and builds its row index.
+    bench.run("erasure", "status", str(erased), "--wait", "110")
     restart(d, "ville", 15, lambda: shutil.rmtree(index))
     compare(d, draw, "rebuilt after an erasure")
     restart(d, "ville", 15, lambda: None)
