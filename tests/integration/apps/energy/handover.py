@@ -343,7 +343,7 @@ def follow_guide(bench: Any) -> None:
            parties={"organiser": OLD, "grid": OLD})
     guide.run(bench, "how-to/govern/hand-over-a-role.md", setup=f"""
 export CONCORDAT_PROFILE={bench.lab.profile}
-move_clock() {{ printf %-20s $(($(date -d "$1" +%s) - $(LD_PRELOAD= date +%s))) 1<>"$CLOCK"; }}
+move_clock() {{ printf %-20s $(($(<"$CLOCK") + $(date -d "$1" +%s) - $(date +%s))) 1<>"$CLOCK"; }}
 """)
 
 
