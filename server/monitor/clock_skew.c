@@ -21,7 +21,7 @@ enum clock_verdict clock_skew_judge(const struct time_verdict *v, uint64_t clock
     if (distance(clock_ns, v->median_ns) <= CLOCK_AHEAD_NS_MAX) {
         return CLOCK_WELL;
     }
-    if (near <= v->count / 2 || v->held_ns != 0) {
+    if (near <= v->count / 2) {
         return CLOCK_DOUBTFUL;
     }
     return clock_ns > v->median_ns ? CLOCK_AHEAD : CLOCK_BEHIND;

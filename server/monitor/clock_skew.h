@@ -1,7 +1,7 @@
 /* Alarms about the clocks that server/clock/ collects.
  *
  *   one node far from the median, most institutions near it --> the alarm names that node
- *   too few agree, or a step is being held                  --> it says only that they differ */
+ *   too few agree                                           --> it says only that they differ */
 #ifndef SERVER_MONITOR_CLOCK_SKEW_H
 #define SERVER_MONITOR_CLOCK_SKEW_H
 

@@ -125,7 +125,7 @@ static void a_clock_set_back_keeps_no_alarm(void **state)
 
 static enum clock_verdict judge(uint64_t a, uint64_t b, uint64_t c, size_t count, size_t i)
 {
-    struct time_verdict v = {.count = count};
+    struct time_verdict v = {.count = count, .held_ns = NS_PER_S}; /* which hides no name */
     v.clocks[0].clock_ns = a * NS_PER_S;
     v.clocks[1].clock_ns = b * NS_PER_S;
     v.clocks[2].clock_ns = c * NS_PER_S;
