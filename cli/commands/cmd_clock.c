@@ -144,7 +144,7 @@ const struct command CLOCK_CONFIRM = {
     1,
     "Confirm a step of ledger time that a clock contradicts\n\n"
     "TIME is the present (RFC 3339), read from an independent clock. It must be within\n"
-    "5 minutes of a clock that asks for the step. The step is taken when a majority of\n"
+    "5 minutes of an institution's clock. The step is taken when a majority of\n"
     "institutions has confirmed it within 15 minutes, and cannot be undone. Requires\n"
     "the certificate of an officer of the node's institution.",
     CONFIRM_OPTIONS,

@@ -218,8 +218,8 @@ groups:
         for: 0s
         labels: {severity: critical}
         annotations:
-          summary: "{{ with $labels.node }}{{ . }}: {{ end }}clock-step-held: the clocks of at least half of the reachable institutions are ahead of ledger time, and another's contradicts them; ledger time runs on at its normal rate"
-          remedy: "compare `concordat clock show` with an independent clock and fix the wrong ones; if those that are ahead are right, officers of a majority can run `concordat clock confirm TIME`"
+          summary: "{{ with $labels.node }}{{ . }}: {{ end }}clock-step-held: some institutions' clocks are ahead of ledger time, and another's contradicts them; ledger time runs on, but if no majority has kept it, as after a shutdown, nothing is recorded"
+          remedy: "compare `concordat clock show` with an independent clock and fix the wrong ones; if that has to wait, officers of a majority can run `concordat clock confirm TIME`"
       - alert: ConcordatLedgerTimeAhead
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='ledger-time-ahead'}) == 1"
         for: 0s

@@ -139,14 +139,26 @@ void clocks_heard(struct node *n, uint64_t from, uint64_t clock_ns)
     (void)clocks_update(n);
 }
 
-uint64_t clocks_leader(struct node *n)
+bool clocks_hold_blocks(struct node *n)
 {
-    return clocks_update(n)->stamp_ns;
+    return clocks_update(n)->waits;
 }
 
-bool clocks_hold_blocks(const struct node *n)
+uint64_t clocks_leader(struct node *n)
 {
-    return n->clocks.time.verdict.waits;
+    return n->clocks.time.verdict.stamp_ns;
+}
+
+bool clocks_refuse(const struct node *n, struct refusal *ret)
+{
+    if (!n->clocks.time.verdict.refuses) {
+        return false;
+    }
+    /* A reason that every release knows, and retries. */
+    *ret = refusal_of(REASON_NO_LEADER,
+                      "the nodes' clocks disagree, so the leader cannot date the request; fix the "
+                      "clock that `concordat clock show` shows to be wrong, and send it again");
+    return true;
 }
 
 uint64_t clocks_latest(struct node *n)

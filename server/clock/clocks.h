@@ -7,6 +7,7 @@
 #include "server/clock/ledger_time.h"
 
 struct node;
+struct refusal;
 
 struct clocks {
     struct ledger_time time;
@@ -36,11 +37,15 @@ void clocks_heard(struct node *n, uint64_t from, uint64_t clock_ns);
 /* Brings n->clocks.time up to date. Wakes the block builder when ledger time has stepped. */
 const struct time_verdict *clocks_update(struct node *n);
 
-/* Ledger time, for a leader's next block and for its timers. It may be before the last block. */
+/* Whether a block would get the wrong time, because a step is near or the time is disputed. */
+bool clocks_hold_blocks(struct node *n);
+
+/* Ledger time as of that call, for a leader's next block and for its timers. It may be before the
+ * last block. */
 uint64_t clocks_leader(struct node *n);
 
-/* A step is about to be taken, so a block would get the wrong time. Lasts a few seconds at most. */
-bool clocks_hold_blocks(const struct node *n);
+/* Whether blocks are held for more than a few seconds, so that requests should not wait. */
+bool clocks_refuse(const struct node *n, struct refusal *ret);
 
 /* The latest time that the clocks support: what is ahead of it is ahead of the present. */
 uint64_t clocks_latest(struct node *n);

@@ -83,7 +83,7 @@ static bool majority_refuses(const struct node *n, uint64_t leader, uint64_t sta
         const struct time_source *s = &t->sources[i];
         uint64_t time_ns = 0;
         refuses[i] = s->member.id != leader && s->reported_ns >= since_ns &&
-                     ledger_time_reported_by(t, i, &time_ns) &&
+                     ledger_time_reported_by(t, i, &time_ns) && time_ns != 0 &&
                      stamp_ns > time_ns + allowance_ns(n);
     }
     return ledger_time_reached(t, refuses) != 0;
@@ -128,7 +128,8 @@ uint32_t future_blocks_storable(struct node *n, const struct consensus_offer *of
         const uint32_t excused = count_excused(n, offer, limit_ns);
         count = excused > count ? excused : count;
     }
-    if (count < offer->count && offer->attaches) {
+    /* A node that has no agreed time yet cannot blame the leader. */
+    if (count < offer->count && offer->attaches && n->clocks.time.agreed) {
         note_refusal(n, offer->from, stamp_of(offer->entries[count]));
     } else if (offer->attaches) {
         n->clocks.refused.leader = 0;

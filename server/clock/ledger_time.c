@@ -11,7 +11,9 @@
 #define OBJECTION_WAIT_NS (2 * NS_PER_S)
 /* Followers may have to sit out that wait themselves. */
 #define FOLLOWERS_WAIT_NS (OBJECTION_WAIT_NS + NS_PER_S)
-/* A clock that arrives earlier in a dispute may have been read before all clocks were set. */
+/* Longer than all those waits together. */
+#define REFUSE_AFTER_NS (5 * NS_PER_S)
+/* A clock that arrives earlier in a contest may have been read before all clocks were set. */
 #define OBJECTION_AFTER_NS NS_PER_S
 
 enum { SLEW_DIVISOR = 2000 }; /* 500 ppm, the most by which NTP corrects a clock's rate */
@@ -157,15 +159,26 @@ bool ledger_time_reported_by(const struct ledger_time *t, size_t source, uint64_
     if (!s->reports || !is_reachable(t, s)) {
         return false;
     }
-    *ret_ns = s->member.id == t->self ? t->time_ns : carried(t, s, s->report.time_ns);
+    const uint64_t own_ns = t->agreed ? t->time_ns : 0;
+    *ret_ns = s->member.id == t->self ? own_ns : carried(t, s, s->report.time_ns);
     return true;
+}
+
+/* The later of that source's agreed time and its officer's confirmation; 0: it has neither. */
+static uint64_t vouched_by(const struct ledger_time *t, const struct time_source *s)
+{
+    return carried(t, s, later(s->report.time_ns, s->report.confirmed_ns));
 }
 
 struct time_report ledger_time_report(const struct ledger_time *t)
 {
     const uint64_t age_ns = t->now_ns - t->confirmed_at_ns;
     const bool confirms = t->confirmed_ns != 0 && age_ns <= CLOCK_CONFIRMATION_NS;
-    return (struct time_report){t->clock_ns, t->time_ns, confirms ? t->confirmed_ns + age_ns : 0};
+    return (struct time_report){
+        .clock_ns = t->clock_ns,
+        .time_ns = t->agreed ? t->time_ns : 0,
+        .confirmed_ns = confirms ? t->confirmed_ns + age_ns : 0,
+    };
 }
 
 /* ---- counting institutions ---- */
@@ -178,6 +191,46 @@ static size_t counted_institutions(const struct ledger_time *t)
 size_t ledger_time_majority(const struct ledger_time *t)
 {
     return counted_institutions(t) / 2 + 1;
+}
+
+static bool hears_quorum(const struct ledger_time *t)
+{
+    size_t voters = 0;
+    size_t heard = 0;
+    for (size_t i = 0; i < t->source_count; i++) {
+        const struct time_source *s = &t->sources[i];
+        voters += s->member.votes;
+        heard += s->member.votes && is_reachable(t, s);
+    }
+    return heard > voters / 2;
+}
+
+/* How many institutions' clocks must support a time: a majority. But if one institution runs most
+ * voters, a quorum may have fewer. It must be able to start, so then all of them suffice. */
+static size_t clocks_needed(const struct ledger_time *t)
+{
+    const size_t majority = ledger_time_majority(t);
+    return !t->agreed && hears_quorum(t) ? earlier(t->verdict.count, majority) : majority;
+}
+
+/* How many institutions' clocks are within that distance of the time. */
+static size_t clocks_near(const struct ledger_time *t, uint64_t time_ns, uint64_t within_ns)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < t->verdict.count; i++) {
+        count += distance(t->verdict.clocks[i].clock_ns, time_ns) <= within_ns;
+    }
+    return count;
+}
+
+/* How many institutions' clocks are so far ahead of the time that they dispute it. */
+static size_t clocks_disputing(const struct ledger_time *t, uint64_t time_ns)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < t->verdict.count; i++) {
+        count += t->verdict.clocks[i].clock_ns > time_ns + CLOCK_DISPUTE_NS;
+    }
+    return count;
 }
 
 /* Each institution's greatest value in ascending order, without zeros. */
@@ -266,8 +319,7 @@ static void adopt_vouched(struct ledger_time *t)
 {
     uint64_t vouched[NODES_MAX];
     for (size_t i = 0; i < t->source_count; i++) {
-        const struct time_source *s = &t->sources[i];
-        vouched[i] = carried(t, s, later(s->report.time_ns, s->report.confirmed_ns));
+        vouched[i] = vouched_by(t, &t->sources[i]);
     }
     const uint64_t goal_ns = earlier(ledger_time_reached(t, vouched), highest_clock(t));
     /* Following smaller differences would make the nodes drive each other forward. */
@@ -306,7 +358,7 @@ static void step_unopposed(struct ledger_time *t, uint64_t head_ns)
 {
     struct time_verdict *v = &t->verdict;
     const uint64_t goal_ns = unopposed_goal(t, head_ns);
-    const bool supported = v->count >= ledger_time_majority(t) || has_precedent(t, goal_ns);
+    const bool supported = v->count >= clocks_needed(t) || has_precedent(t, goal_ns);
     const bool pending = supported && v->count < counted_institutions(t) &&
                          distance(goal_ns, t->time_ns) > TOLERANCE_NS;
     if (spell_length(&t->unopposed, pending, t->now_ns) < OBJECTION_WAIT_NS && pending) {
@@ -317,16 +369,92 @@ static void step_unopposed(struct ledger_time *t, uint64_t head_ns)
     }
 }
 
+/* Whether a majority says, by their clocks or by vouching, that it is not much later than this
+ * node's ledger time. That it is earlier is no dispute, because the last block may be ahead. */
+static bool is_backed(const struct ledger_time *t)
+{
+    uint64_t backs[NODES_MAX];
+    for (size_t i = 0; i < t->source_count; i++) {
+        const uint64_t vouched_ns = vouched_by(t, &t->sources[i]);
+        backs[i] = vouched_ns != 0 && vouched_ns <= t->time_ns + CLOCK_DISPUTE_NS;
+    }
+    return t->verdict.count - clocks_disputing(t, t->time_ns) >= clocks_needed(t) ||
+           ledger_time_reached(t, backs) != 0;
+}
+
+/* A node that was suspended has lost time without knowing. So its agreed time is believed only if
+ * some clock shows it too, and no majority of clocks disputes it. */
+static bool is_credible(const struct ledger_time *t, uint64_t time_ns)
+{
+    return time_ns <= t->clock_ns + CLOCK_SLOW_NS_MAX &&
+           clocks_near(t, time_ns, CLOCK_DISPUTE_NS) > 0 &&
+           clocks_disputing(t, time_ns) < ledger_time_majority(t);
+}
+
+/* The time that a node's clock shows in each of a majority of institutions; 0: there is none. One
+ * node suffices for its institution, or one slow clock of four would stop two hosts. */
+static uint64_t time_of_majority(const struct ledger_time *t)
+{
+    uint64_t clocks[NODES_MAX];
+    uint64_t shows[NODES_MAX];
+    for (size_t i = 0; i < t->source_count; i++) {
+        if (!ledger_time_clock_of(t, i, &clocks[i])) {
+            clocks[i] = 0;
+        }
+    }
+    const uint64_t time_ns = ledger_time_reached(t, clocks);
+    for (size_t i = 0; i < t->source_count; i++) {
+        shows[i] = distance(clocks[i], time_ns) <= CLOCK_DISPUTE_NS;
+    }
+    return ledger_time_reached(t, shows) != 0 ? time_ns : 0;
+}
+
+/* What to believe without a majority's backing; 0: nothing. That is the latest credible time of a
+ * peer. If no node has an agreed time, as after a shutdown, it is that of a majority's clocks. */
+static uint64_t believed_time(const struct ledger_time *t)
+{
+    bool any_agreed = t->agreed;
+    uint64_t believed_ns = 0;
+    for (size_t i = 0; i < t->source_count; i++) {
+        const struct time_source *s = &t->sources[i];
+        const uint64_t time_ns = earlier(carried(t, s, s->report.time_ns), highest_clock(t));
+        if (s->member.id == t->self || !s->member.votes || time_ns == 0) {
+            continue;
+        }
+        any_agreed = true;
+        if (is_credible(t, time_ns)) {
+            believed_ns = later(believed_ns, time_ns);
+        }
+    }
+    if (any_agreed) {
+        return believed_ns;
+    }
+    const uint64_t shown_ns = time_of_majority(t);
+    return shown_ns <= t->time_ns + CLOCK_SLOW_NS_MAX ? shown_ns : 0;
+}
+
+static void seek_agreement(struct ledger_time *t)
+{
+    const bool backed = is_backed(t);
+    const uint64_t believed_ns = backed ? 0 : believed_time(t);
+    const bool believes = believed_ns != 0 && believed_ns < BLOCK_TIME_NS_MAX;
+    /* A node that knows better may be just connecting. */
+    if (spell_length(&t->unbacked, believes, t->now_ns) >= OBJECTION_WAIT_NS) {
+        if (believed_ns > t->time_ns + TOLERANCE_NS) {
+            t->time_ns = believed_ns;
+        }
+        t->agreed = true;
+    } else if (backed) {
+        t->agreed = true;
+    }
+}
+
 /* While one clock is wrong for months, the monotonic clock's drift must not add up. */
 static void slew(struct ledger_time *t, uint64_t elapsed_ns)
 {
     const uint64_t wanted_ns = wanted_time(t);
     const uint64_t off_ns = distance(wanted_ns, t->time_ns);
-    size_t agreeing = 0;
-    for (size_t i = 0; i < t->verdict.count; i++) {
-        agreeing += distance(t->verdict.clocks[i].clock_ns, wanted_ns) <= TOLERANCE_NS;
-    }
-    if (agreeing >= ledger_time_majority(t) && off_ns <= SPREAD_NS) {
+    if (clocks_near(t, wanted_ns, TOLERANCE_NS) >= ledger_time_majority(t) && off_ns <= SPREAD_NS) {
         const uint64_t by_ns = earlier(off_ns, elapsed_ns / SLEW_DIVISOR);
         t->time_ns = wanted_ns > t->time_ns ? t->time_ns + by_ns : t->time_ns - by_ns;
     }
@@ -338,24 +466,25 @@ bool ledger_time_is_ahead(const struct ledger_time *t, const struct institution_
 }
 
 /* An objection outlives its node's connection. Otherwise restarting the one node with the right
- * clock, which the other clocks make look wrong, would release the step. */
+ * clock, which the other clocks make look wrong, would release the step. That holds only
+ * if one of the two has an agreed time: two nodes that start would not miss the third either. */
 static void note_objections(struct ledger_time *t)
 {
     struct time_verdict *v = &t->verdict;
     const struct institution_clock *upper = &v->clocks[v->count / 2];
     const bool forward = ledger_time_is_ahead(t, upper);
     const bool backward = v->median_ns + SPREAD_NS < t->time_ns;
-    (void)spell_length(&t->disputed, forward || backward, t->now_ns);
+    (void)spell_length(&t->contested, forward || backward, t->now_ns);
     for (size_t i = 0; i < t->source_count; i++) {
         struct time_source *s = &t->sources[i];
         const uint64_t clock_ns = peer_clock_read(&s->clock, t->now_ns);
         const bool opposes = (forward && clock_ns <= t->time_ns + SPREAD_NS) ||
                              (backward && clock_ns + SPREAD_NS >= t->time_ns);
-        if (!t->disputed.active) {
+        if (!t->contested.active) {
             s->objects = false;
         } else if (is_reachable(t, s)) {
-            s->objects =
-                opposes && s->clock.arrived_ns >= t->disputed.since_ns + OBJECTION_AFTER_NS;
+            s->objects = opposes && (t->agreed || vouched_by(t, s) != 0) &&
+                         s->clock.arrived_ns >= t->contested.since_ns + OBJECTION_AFTER_NS;
         }
     }
     if (forward && v->count >= ledger_time_majority(t)) {
@@ -365,26 +494,52 @@ static void note_objections(struct ledger_time *t)
 
 /* ---- the verdict ---- */
 
-/* Followers refuse what they cannot justify, so a leader stays with the majority's ledger time even
- * if it knows better. Older releases accept any stamp. */
-static void decide_stamp(struct ledger_time *t)
+/* The ledger time that a majority of the reachable institutions has. Releases up to 0.4 accept any
+ * stamp. A node without an agreed time follows none, but still counts as reachable. */
+static uint64_t followed_time(const struct ledger_time *t)
 {
-    struct time_verdict *v = &t->verdict;
     uint64_t times[NODES_MAX];
     uint64_t sorted[NODES_MAX];
     for (size_t i = 0; i < t->source_count; i++) {
-        if (!ledger_time_reported_by(t, i, &times[i])) {
+        if (ledger_time_reported_by(t, i, &times[i])) {
+            times[i] = later(times[i], 1);
+        } else {
             times[i] = is_reachable(t, &t->sources[i]) ? t->time_ns : 0;
         }
     }
     const size_t count = greatest_of_each(t, times, sorted);
-    const uint64_t followed_ns =
-        count == 0 ? t->time_ns : sorted[count - earlier(count, ledger_time_majority(t))];
-    v->stamp_ns = earlier(t->time_ns, followed_ns + CLOCK_LEAD_NS_MAX);
+    return count == 0 ? t->time_ns : sorted[count - earlier(count, ledger_time_majority(t))];
+}
+
+/* Whether a peer's agreed time is much later, and no majority speaks for this node's. */
+static bool is_overtaken(const struct ledger_time *t)
+{
+    for (size_t i = 0; i < t->source_count; i++) {
+        const struct time_source *s = &t->sources[i];
+        if (s->member.votes && carried(t, s, s->report.time_ns) > t->time_ns + CLOCK_DISPUTE_NS) {
+            return !is_backed(t);
+        }
+    }
+    return false;
+}
+
+/* Followers refuse what they cannot justify, so a leader stays with the majority's ledger time. If
+ * it knows that time to be far behind, it stamps nothing. */
+static void decide_stamp(struct ledger_time *t)
+{
+    struct time_verdict *v = &t->verdict;
+    v->stamp_ns = earlier(t->time_ns, followed_time(t) + CLOCK_LEAD_NS_MAX);
     const bool unfollowed = v->stamp_ns < t->time_ns;
     if (spell_length(&t->unfollowed, unfollowed, t->now_ns) < FOLLOWERS_WAIT_NS && unfollowed) {
         v->waits = true;
     }
+    /* Ledger time is ahead of all clocks while it waits at the last block. */
+    const uint64_t present_ns = v->count == 0 ? t->time_ns : earlier(t->time_ns, highest_clock(t));
+    const bool disputed =
+        !t->agreed || is_overtaken(t) || v->stamp_ns + CLOCK_DISPUTE_NS < present_ns;
+    v->waits = v->waits || disputed;
+    v->refuses =
+        spell_length(&t->disputed, disputed && hears_quorum(t), t->now_ns) >= REFUSE_AFTER_NS;
 }
 
 /* Beyond its own ledger time, a follower accepts what was its time a moment ago, since blocks may
@@ -414,6 +569,7 @@ void ledger_time_advance(struct ledger_time *t, const struct time_reading *readi
     const uint64_t elapsed_ns = reading->now_ns - t->now_ns;
     const uint64_t paced_ns = t->time_ns + elapsed_ns;
     const uint64_t paced_clock_ns = t->clock_ns + elapsed_ns;
+    const bool had_agreed = t->agreed;
     t->now_ns = reading->now_ns;
     t->clock_ns = bounded(reading->clock_ns);
     t->time_ns = later(paced_ns, reading->resuming ? reading->head_ns : 0);
@@ -427,15 +583,16 @@ void ledger_time_advance(struct ledger_time *t, const struct time_reading *readi
     if (v->count > 0) {
         adopt_vouched(t);
         step_unopposed(t, reading->head_ns);
+        seek_agreement(t);
         slew(t, elapsed_ns);
         note_objections(t);
     }
-    if (own.confirmed_ns <= t->time_ns + TOLERANCE_NS) {
+    if (t->agreed && own.confirmed_ns <= t->time_ns + TOLERANCE_NS) {
         t->confirmed_ns = 0; /* it serves for one step */
     }
     decide_stamp(t);
     decide_justified(t);
-    v->stepped = distance(t->time_ns, paced_ns) > TOLERANCE_NS ||
+    v->stepped = t->agreed != had_agreed || distance(t->time_ns, paced_ns) > TOLERANCE_NS ||
                  distance(t->clock_ns, paced_clock_ns) > TOLERANCE_NS;
     require(v->stamp_ns <= v->justified_ns);
 }
@@ -445,7 +602,7 @@ bool ledger_time_confirm(struct ledger_time *t, uint64_t said_ns)
     const struct institution_clock *nearest = NULL;
     for (size_t i = 0; i < t->verdict.count; i++) {
         const struct institution_clock *c = &t->verdict.clocks[i];
-        if (ledger_time_is_ahead(t, c) &&
+        if ((!t->agreed || ledger_time_is_ahead(t, c)) &&
             (nearest == NULL ||
              distance(c->clock_ns, said_ns) < distance(nearest->clock_ns, said_ns))) {
             nearest = c;

@@ -9,7 +9,12 @@
  *
  * So no step is taken that a reachable institution contradicts, unless a majority of institutions
  * vouches for it. An institution vouches for the ledger time that one of its nodes has, and for a
- * time that its officer has confirmed. That is also how a restarted node gets the time back.
+ * time that its officer has confirmed.
+ *
+ * A node starts at its last block, which may be days old. Its time is *agreed* once a majority
+ * backs it, by their clocks or by vouching. Until then it vouches for nothing and stamps nothing.
+ * Where no majority backs its time, it believes a node whose time is agreed, or else a majority of
+ * the clocks, but for at most CLOCK_SLOW_NS_MAX.
  *
  * Only institutions with a voter count. `now_ns` is monotonic time; other times are Unix time. */
 #ifndef SERVER_CLOCK_LEDGER_TIME_H
@@ -25,6 +30,11 @@
 
 /* Of a leader's stamp over a majority's ledger time, whose reports may be late. */
 #define CLOCK_LEAD_NS_MAX (5 * NS_PER_S)
+/* Times that differ by less are not worth stopping the ledger for. */
+#define CLOCK_DISPUTE_NS (30 * NS_PER_S)
+/* A clock that is slow by up to a day does not stop the ledger. It cannot be told from a peer that
+ * lies, so this is also how far such a peer can move ledger time while no majority contradicts. */
+#define CLOCK_SLOW_NS_MAX (86400 * NS_PER_S + CLOCK_DISPUTE_NS)
 /* An officer reads a time off a watch, and the others need a while to do the same. */
 #define CLOCK_CONFIRM_WINDOW_NS (300 * NS_PER_S)
 #define CLOCK_CONFIRMATION_NS (900 * NS_PER_S)
@@ -38,7 +48,7 @@ struct time_member {
 /* What a node tells the others. Releases up to 0.4 tell only their clock. */
 struct time_report {
     uint64_t clock_ns;     /* its wall clock */
-    uint64_t time_ns;      /* its ledger time */
+    uint64_t time_ns;      /* its ledger time; 0: not agreed. Release 0.5.0 always tells one */
     uint64_t confirmed_ns; /* the present, according to its officer; 0: no confirmation */
 };
 
@@ -48,7 +58,7 @@ struct time_source {
     struct time_report report;
     uint64_t reported_ns;   /* monotonic */
     bool heard, reports;    /* on its present connection: a clock, a whole report */
-    bool objects;           /* it contradicts the disputed step, and counts even when silent */
+    bool objects;           /* it contradicts the contested step, and counts even when silent */
     unsigned wrong_seconds; /* for monitor/clock_skew.c */
 };
 
@@ -63,8 +73,9 @@ struct time_verdict {
     uint64_t justified_ns; /* a follower measures stamps against this */
     uint64_t median_ns;    /* the lower median of `clocks`; this node's clock if there is none */
     uint64_t held_ns;      /* half of a majority's clocks or more ask for this step; 0: none */
-    bool waits;            /* a step is about to be taken, so a leader should not stamp yet */
-    bool stepped;          /* ledger time or this node's clock has jumped: tell the others */
+    bool waits;            /* a leader must not stamp: a step is near, or the time is disputed */
+    bool refuses;          /* the time has been disputed for too long to let requests wait */
+    bool stepped;          /* a time has jumped, or become agreed: tell the others */
     size_t count;
     struct institution_clock clocks[NODES_MAX]; /* the reachable institutions, earliest first */
 };
@@ -81,9 +92,10 @@ struct ledger_time {
     size_t source_count;
     uint32_t counted;                   /* bit i: institution i has a voter */
     uint64_t now_ns, clock_ns, time_ns; /* as of the last ledger_time_advance */
+    bool agreed;                        /* time_ns has been agreed at some point since the start */
     uint64_t peak_ns, peak_at_ns;       /* the greatest recent time_ns */
     uint64_t confirmed_ns, confirmed_at_ns;
-    struct time_spell unopposed, unfollowed, disputed;
+    struct time_spell unopposed, unbacked, unfollowed, contested, disputed;
     struct time_verdict verdict;
 };
 
@@ -111,14 +123,14 @@ void ledger_time_advance(struct ledger_time *t, const struct time_reading *readi
 struct time_report ledger_time_report(const struct ledger_time *t);
 
 /* An officer says that it is about said_ns now. For CLOCK_CONFIRMATION_NS this node then vouches
- * for the nearest institution's clock, as it runs on from here. False if no clock that is ahead of
- * ledger time lies within CLOCK_CONFIRM_WINDOW_NS of said_ns. */
+ * for the nearest institution's clock, as it runs on from here. False if no clock lies within
+ * CLOCK_CONFIRM_WINDOW_NS of said_ns. Once the time is agreed, only clocks ahead of it count. */
 bool ledger_time_confirm(struct ledger_time *t, uint64_t said_ns);
 
 /* Whether that institution's clock asks for a step forward. */
 bool ledger_time_is_ahead(const struct ledger_time *t, const struct institution_clock *clock);
 
-/* The wall clock of a source, and its ledger time; false if that is not known. */
+/* The wall clock of a source, and its ledger time (0: not agreed); false if that is not known. */
 bool ledger_time_clock_of(const struct ledger_time *t, size_t source, uint64_t *ret_ns);
 bool ledger_time_reported_by(const struct ledger_time *t, size_t source, uint64_t *ret_ns);
 

@@ -24,7 +24,7 @@ enum {
 
 bool leadership_holds(const struct node *n)
 {
-    return n->leadership.target != 0 || clocks_hold_blocks(n);
+    return n->leadership.target != 0;
 }
 
 uint64_t leadership_best(struct node *n)

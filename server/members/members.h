@@ -154,7 +154,7 @@ void leadership_done(struct node *n);
 uint64_t leadership_best(struct node *n);
 /* Begins; true, or why not. target 0: any. Nobody waits for its end. */
 bool leadership_begin(struct node *n, uint64_t target, const char *what, struct refusal *ret);
-/* No block may be proposed: the target has to catch up, or ledger time is about to step. */
+/* No block may be proposed: the target has to catch up. */
 bool leadership_holds(const struct node *n);
 void leadership_asked(struct node *n, uint64_t from, struct bytes frame);
 void leadership_answered(struct node *n, uint64_t from, struct bytes frame);

@@ -112,10 +112,11 @@
       "the nodes' clocks are over 2 s apart, and too few agree to determine which is correct",     \
       "compare the clocks of all nodes (chronyc tracking) and fix the wrong one")                  \
     X(CLOCK_STEP_HELD, "clock-step-held", CAUSE,                                                   \
-      "the clocks of at least half of the reachable institutions are ahead of ledger time, and "   \
-      "another's contradicts them; ledger time runs on at its normal rate",                        \
-      "compare `concordat clock show` with an independent clock and fix the wrong ones; if those " \
-      "that are ahead are right, officers of a majority can run `concordat clock confirm TIME`")   \
+      "some institutions' clocks are ahead of ledger time, and another's contradicts them; "       \
+      "ledger time runs on, but if no majority has kept it, as after a shutdown, nothing is "      \
+      "recorded",                                                                                  \
+      "compare `concordat clock show` with an independent clock and fix the wrong ones; if that "  \
+      "has to wait, officers of a majority can run `concordat clock confirm TIME`")                \
     X(TIME_AHEAD, "ledger-time-ahead", FIGURES,                                                    \
       "all clocks were ahead for a while, so ledger time, which never decreases, is ahead too; "   \
       "until the clocks catch up, all records get the same timestamp, and deadlines and legal "    \

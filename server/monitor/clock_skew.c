@@ -75,6 +75,22 @@ static void list_institutions(const struct node *n, bool ahead, char ret[NAMES_B
     }
 }
 
+static void raise_disputed(struct node *n, const char *ahead, const char *others)
+{
+    const struct ledger_time *t = &n->clocks.time;
+    if (ahead[0] == '\0' || others[0] == '\0') {
+        alarm_raise(n, ALARM_CLOCK_STEP_HELD, 0,
+                    "nothing is recorded until a majority of institutions agrees on the time");
+        return;
+    }
+    const uint64_t spread_ns =
+        t->verdict.clocks[t->verdict.count - 1].clock_ns - t->verdict.clocks[0].clock_ns;
+    alarm_raise(n, ALARM_CLOCK_STEP_HELD, 0,
+                "nothing is recorded until the time is agreed: the clocks of %s are up to %llu s "
+                "later, contradicted by %s",
+                ahead, (unsigned long long)(spread_ns / NS_PER_S), others);
+}
+
 static void watch_held_step(struct node *n)
 {
     const struct time_verdict *v = &n->clocks.time.verdict;
@@ -84,7 +100,9 @@ static void watch_held_step(struct node *n)
     list_institutions(n, false, opposing);
     const bool held = v->held_ns != 0 && opposing[0] != '\0';
     n->clocks.held_seconds = held ? n->clocks.held_seconds + 1 : 0;
-    if (n->clocks.held_seconds >= WRONG_SECONDS) {
+    if (v->refuses) {
+        raise_disputed(n, proposing, opposing);
+    } else if (n->clocks.held_seconds >= WRONG_SECONDS) {
         alarm_raise(n, ALARM_CLOCK_STEP_HELD, 0,
                     "ledger time does not step forward by %llu s: the clocks of %s ask for it, "
                     "contradicted by %s",

@@ -236,12 +236,26 @@ static bool choose(struct node *n, uint64_t stamp, bool timers_due, struct infli
     return *ret_count > 0 || for_timers;
 }
 
+/* Whether no block can be dated now. If that lasts, the queued requests are refused. */
+static bool waits_for_time(struct node *n)
+{
+    struct refusal no;
+    if (!clocks_hold_blocks(n)) {
+        return false;
+    }
+    while (n->queue.count > 0 && clocks_refuse(n, &no)) {
+        queue_begin(&n->queue);
+        submit_refuse(n, queue_pop(&n->queue), &no);
+    }
+    return true;
+}
+
 void builder_pump(struct loop_task *task)
 {
     struct node *n = task->ctx;
     struct errtext why;
     while (host_leads(n) && n->failure[0] == '\0' && n->failing[0] == '\0' &&
-           !leadership_holds(n) && !ledger_outdated(n->ledger)) {
+           !leadership_holds(n) && !ledger_outdated(n->ledger) && !waits_for_time(n)) {
         block_pace_applied(&n->block_pace, ledger_applied_index(n->ledger),
                            clock_monotonic_ns(&n->clock));
         const bool contracts_turn = timer_blocks_contracts_turn(n);

@@ -145,7 +145,8 @@ static bool has_public_fault(struct node *n, uint64_t leader, bool governance)
     const enum disk_level enough = governance ? DISK_LOW : DISK_ROOM;
     return (told != NULL && told->id == leader && told->disk_level > enough) ||
            n->disks_short > enough || mesh_reports(n, leader, ALARM_DISKS_SHORT, 0) ||
-           progress_is_suspect(n, leader) || (!governance && n->lies.standing != HEADS_AT_ONE);
+           mesh_reports(n, leader, ALARM_CLOCK_STEP_HELD, 0) || progress_is_suspect(n, leader) ||
+           (!governance && n->lies.standing != HEADS_AT_ONE);
 }
 
 static void sample(struct node *n, const struct consensus_status *s)

@@ -106,9 +106,35 @@ def month_off(c):
     harness.note("the third catches up, although its clock has stood still")
 
 
+def cold_start(c):
+    one, two, stuck = c.bench.nodes
+    c.stop(one, two, stuck)
+    c.set(MONTH + 3 * DAY, one, two)
+    c.start(stuck, one, two)
+    alarm = wait_for(lambda: [alarm for alarm in c.alarms(one, "clock-step-held")
+                              if "nothing is recorded" in alarm["text"]], "the time is disputed")[0]
+    check(alarm["text"].endswith(f"contradicted by {stuck}"), alarm["text"])
+    named = wait_for(lambda: c.alarms(one, "clock-behind"), "a clock is named")
+    equal([alarm["node"] for alarm in named], [stuck], "two clocks agree, so the third is named")
+    early = c.request("too.early")
+    wait_for(lambda: c.bench.run(*early, "--deadline", "1", code=3).stderr,
+             "a request is refused for now", lambda said: "clocks disagree" in said)
+    c.stop(stuck)
+    equal(c.days_ahead(), 33, "once the node with the old clock is stopped, the others go on")
+
+
+def slow_clock(c):
+    one, two, slow = c.bench.nodes
+    c.stop(two)
+    c.set(MONTH + 3 * DAY - DAY // 2, slow)
+    c.start(slow)
+    equal(c.days_ahead("--node", slow), 33, "a bare majority commits although one clock is slow")
+    c.start(two)
+    c.set(MONTH + 3 * DAY, slow)
+
+
 def confirmation(c):
     one, two, stuck = c.bench.nodes
-    c.set(MONTH, stuck)
     wait_for(lambda: all(abs(clock["offset_seconds"]) < 2 for clock in c.bench.json(
         "clock", "show", "--node", one)["clocks"]), "the clocks agree")
     c.set(2 * MONTH, one, two)
@@ -121,7 +147,7 @@ def confirmation(c):
     clocks = c.bench.json("clock", "show", "--node", stuck)["clocks"]
     equal([clock["institution"] for clock in clocks if clock["confirmed"]], [one],
           "the others show who has confirmed")
-    equal(c.days_ahead(), 30, "one confirmation moves nothing")
+    equal(c.days_ahead(), 33, "one confirmation moves nothing")
     c.confirm(two, 2 * MONTH)
     equal(c.days_ahead("--node", stuck), 60, "after two, even the node that objected follows")
     c.set(2 * MONTH, stuck)
@@ -163,7 +189,8 @@ def main(bench, _args):
     """Clocks jump, stand still and are confirmed; a leader stamps a year ahead."""
     faulty.needs(bench)
     cluster = Cluster(bench)
-    for part in (two_clocks_jump, month_off, confirmation, history_in_the_future, lying_leader):
+    for part in (two_clocks_jump, month_off, cold_start, slow_clock, confirmation,
+                 history_in_the_future, lying_leader):
         part(cluster)
 
 

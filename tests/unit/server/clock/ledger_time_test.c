@@ -1,181 +1,29 @@
-/* A cluster of the pure rules, whose nodes exchange reports ten times a second. */
+/* Ledger time under wrong clocks, restarts and lies. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
 
 #include <cmocka.h>
-#include <string.h>
 
-#include "base/clock.h"
-#include "server/clock/ledger_time.h"
+#include "tests/unit/server/clock/time_cluster.h"
 
-#define SECOND ((int64_t)NS_PER_S)
-#define HOUR (3600 * SECOND)
-#define DAY (24 * HOUR)
-#define MONTH (30 * DAY)
-#define YEAR (365 * DAY)
-#define START (57 * YEAR)
-#define TICK (SECOND / 10)
-
-enum { A, B, C, D, E, SIZE_MAXIMUM };
-
-static struct cluster {
-    size_t size;
-    struct time_member members[SIZE_MAXIMUM];
-    int64_t true_ns, head_ns;
-    struct machine {
-        struct ledger_time time;
-        int64_t offset_ns; /* of its wall clock */
-        int64_t uptime_ns, drift_ppm;
-        bool up, stuck, suspended, old_release;
-        uint32_t deaf_to; /* by bit */
-    } machines[SIZE_MAXIMUM];
-} cluster;
-
-static struct time_reading reading_of(const struct machine *m)
-{
-    return (struct time_reading){.now_ns = (uint64_t)m->uptime_ns,
-                                 .clock_ns = (uint64_t)(cluster.true_ns + m->offset_ns),
-                                 .head_ns = (uint64_t)cluster.head_ns};
-}
-
-static void start(size_t i)
-{
-    struct machine *m = &cluster.machines[i];
-    const struct time_reading reading = reading_of(m);
-    ledger_time_init(&m->time, i + 1, &reading);
-    ledger_time_members(&m->time, cluster.members, cluster.size);
-    ledger_time_advance(&m->time, &reading);
-    m->up = true;
-}
-
-static void stop(size_t i)
-{
-    cluster.machines[i].up = false;
-    for (size_t k = 0; k < cluster.size; k++) {
-        ledger_time_disconnect(&cluster.machines[k].time, i + 1);
-    }
-}
-
-static bool runs(const struct machine *m)
-{
-    return m->up && !m->suspended;
-}
-
-static void tell(size_t from, struct machine *to)
-{
-    const struct time_report report = ledger_time_report(&cluster.machines[from].time);
-    const struct time_reading reading = reading_of(to);
-    if (cluster.machines[from].old_release) {
-        ledger_time_hear_clock(&to->time, from + 1, report.clock_ns, reading.now_ns);
-    } else {
-        ledger_time_hear_report(&to->time, from + 1, &report, reading.now_ns);
-    }
-    ledger_time_advance(&to->time, &reading);
-}
-
-static void tick(int64_t by_ns)
-{
-    cluster.true_ns += by_ns;
-    for (size_t i = 0; i < cluster.size; i++) {
-        struct machine *m = &cluster.machines[i];
-        m->offset_ns -= m->stuck || m->suspended ? by_ns : 0;
-        m->uptime_ns += m->suspended ? 0 : by_ns + by_ns / 1000000 * m->drift_ppm;
-        const struct time_reading reading = reading_of(m);
-        if (runs(m)) {
-            ledger_time_advance(&m->time, &reading);
-        }
-    }
-    for (size_t from = 0; from < cluster.size; from++) {
-        for (size_t to = 0; to < cluster.size && runs(&cluster.machines[from]); to++) {
-            struct machine *m = &cluster.machines[to];
-            if (to != from && runs(m) && (m->deaf_to >> from & 1) == 0) {
-                tell(from, m);
-            }
-        }
-    }
-}
-
-static void run(int64_t for_ns)
-{
-    for (; for_ns > 0; for_ns -= TICK) {
-        tick(TICK);
-    }
-}
-
-/* A letter for each node's institution; a capital one is a standby. No node runs yet. */
-static void found(const char *institutions)
-{
-    cluster = (struct cluster){.size = strlen(institutions), .true_ns = START, .head_ns = START};
-    for (size_t i = 0; i < cluster.size; i++) {
-        const char letter = institutions[i];
-        cluster.members[i] =
-            (struct time_member){i + 1, (uint32_t)((letter | 0x20) - 'a'), letter >= 'a'};
-    }
-}
-
-static void found_and_start(const char *institutions)
+/* The cluster was off for a month, and the clock of C is off by so much. */
+static void start_cold(const char *institutions, int64_t offset_ns)
 {
     found(institutions);
+    cluster.true_ns += MONTH;
+    set_clock(C, offset_ns);
     for (size_t i = 0; i < cluster.size; i++) {
         start(i);
     }
-    run(SECOND);
+    run_without_wrong_stamp();
 }
 
-static void set_clock(size_t i, int64_t offset_ns)
-{
-    cluster.machines[i].offset_ns = offset_ns;
-}
-
-static void set_clocks(int64_t offset_ns)
-{
-    for (size_t i = 0; i < cluster.size; i++) {
-        set_clock(i, offset_ns);
-    }
-}
-
-static const struct time_verdict *verdict(size_t i)
-{
-    return &cluster.machines[i].time.verdict;
-}
-
-/* What that node would stamp as leader, relative to the true time. */
-static int64_t stamp(size_t i)
-{
-    return (int64_t)verdict(i)->stamp_ns - cluster.true_ns;
-}
-
-static int64_t justified(size_t i)
-{
-    return (int64_t)verdict(i)->justified_ns - cluster.true_ns;
-}
-
-#define assert_near(value, wanted, within)                                                         \
-    assert_in_range((value) - (wanted) + (within), 0, 2 * (within))
-
-/* Whichever node leads. */
-#define assert_all_stamp(wanted)                                                                   \
-    for (size_t node = 0; node < cluster.size; node++) {                                           \
-        assert_near(cluster.machines[node].up ? stamp(node) : (wanted), wanted, SECOND);           \
-    }
-
-static bool confirm(size_t i, int64_t offset_ns)
-{
-    return ledger_time_confirm(&cluster.machines[i].time, (uint64_t)(cluster.true_ns + offset_ns));
-}
-
-/* The cluster was off for a month, and the clock of C has not moved meanwhile. */
+/* The clock of C has not moved during that month. */
 static void start_contested(void)
 {
-    found("abc");
-    cluster.true_ns += MONTH;
-    set_clock(C, -MONTH);
-    for (size_t i = 0; i < cluster.size; i++) {
-        start(i);
-    }
-    run(10 * SECOND);
+    start_cold("abc", -MONTH);
 }
 
 static void a_healthy_leader_stamps_its_own_clock(void **state)
@@ -251,7 +99,8 @@ static void a_month_off_with_a_node_missing(void **state)
     cluster.true_ns += MONTH;
     start(A);
     run(10 * SECOND);
-    assert_true(stamp(A) < -MONTH + HOUR);
+    assert_true(verdict(A)->waits);
+    assert_false(verdict(A)->refuses); /* it lacks a quorum, not the time */
     start(B);
     for (int i = 0; i < 25; i++) {
         tick(TICK);
@@ -272,7 +121,8 @@ static void a_node_that_connects_late_can_still_object(void **state)
     run(SECOND);
     start(A);
     run(10 * SECOND);
-    assert_all_stamp(0);
+    assert_all_refuse();
+    assert_near(justified(B), 0, 2 * SECOND);
 }
 
 static void an_objection_outlives_its_node(void **state)
@@ -285,6 +135,7 @@ static void an_objection_outlives_its_node(void **state)
     stop(A);
     run(60 * SECOND);
     assert_all_stamp(0);
+    assert_false(confirm(B, 0));
     assert_true(confirm(B, YEAR));
     assert_true(confirm(C, YEAR));
     run(SECOND);
@@ -315,22 +166,190 @@ static void a_restart_with_a_wrong_clock_gets_the_time_back(void **state)
     }
 }
 
-/* Its only follower cannot tell it from a liar, and commits must go on. */
-static void a_leader_stamps_what_its_quorum_accepts(void **state)
+static void a_cold_start_goes_on_if_clocks_are_near_or_one_is_a_day_slow(void **state)
 {
     (void)state;
+    static const int64_t OFFSETS[] = {0, YEAR, -HOUR, -DAY};
+    for (size_t i = 0; i < sizeof OFFSETS / sizeof *OFFSETS; i++) {
+        start_cold("abc", OFFSETS[i]);
+        assert_all_stamp(0);
+    }
+    start_cold("a", 0);
+    assert_all_stamp(0);
+    found("aabb");
+    cluster.true_ns += MONTH;
+    set_clock(A, -HOUR);
+    for (size_t i = A; i <= D; i++) {
+        start(i);
+        run_without_wrong_stamp();
+    }
+    assert_all_stamp(0);
+    found("ab");
+    set_clock(B, 20 * SECOND);
+    start(A);
+    start(B);
+    run(2 * TICK);
+    assert_all_stamp(0);
+}
+
+static void a_disputed_cold_start_waits_for_the_clock_to_be_set(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *institutions;
+        int64_t offset_ns;
+    } CASES[] = {{"abc", -2 * DAY}, {"abc", -YEAR}, {"aab", -HOUR}, {"aab", HOUR}};
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        start_cold(CASES[i].institutions, CASES[i].offset_ns);
+        assert_all_refuse();
+        set_clock(C, 0);
+        run_without_wrong_stamp();
+        assert_all_stamp(0);
+    }
+}
+
+static void stopping_the_wrong_node_ends_a_disputed_cold_start(void **state)
+{
+    (void)state;
+    start_contested();
+    stop(C);
+    run_without_wrong_stamp();
+    assert_all_stamp(0);
+}
+
+static void officers_confirm_the_earlier_of_two_clocks(void **state)
+{
+    (void)state;
+    start_cold("aab", YEAR);
+    assert_true(confirm(A, 0));
+    run(SECOND);
+    assert_all_refuse();
+    assert_true(confirm(C, 0));
+    run(SECOND);
+    assert_all_stamp(0);
+}
+
+static void a_quorum_of_one_institution_starts(void **state)
+{
+    (void)state;
+    found("aab");
+    cluster.true_ns += MONTH;
+    start(A);
+    start(B);
+    run_without_wrong_stamp();
+    assert_all_stamp(0);
+}
+
+/* A keeps running, B fails, and C returns to a ledger whose last block is a month old. */
+static void return_for_the_quorum(size_t wrong, int64_t offset_ns)
+{
     found_and_start("abc");
     cluster.head_ns -= MONTH;
     stop(B);
     stop(C);
-    set_clock(C, -YEAR);
+    set_clock(wrong, offset_ns);
     start(C);
-    run(4 * SECOND);
-    assert_false(verdict(A)->waits);
-    assert_near(stamp(A), justified(C), (int64_t)CLOCK_LEAD_NS_MAX + SECOND);
+    run_without_wrong_stamp();
+}
+
+static void a_bare_majority_goes_on_with_one_wrong_clock(void **state)
+{
+    (void)state;
+    static const int64_t OFFSETS[] = {-2 * 60 * SECOND, -HOUR, -DAY, HOUR, YEAR};
+    for (size_t i = 0; i < sizeof OFFSETS / sizeof *OFFSETS; i++) {
+        for (size_t wrong = A; wrong <= C; wrong += C - A) {
+            return_for_the_quorum(wrong, OFFSETS[i]);
+            assert_all_stamp(0);
+            assert_near(justified(C), 0, SECOND);
+        }
+    }
+}
+
+/* Its only follower cannot tell the leader from a liar. */
+static void a_bare_majority_waits_for_a_clock_that_is_over_a_day_slow(void **state)
+{
+    (void)state;
+    return_for_the_quorum(C, -DAY - HOUR);
+    assert_all_refuse();
     assert_true(confirm(C, 0));
     run(SECOND);
     assert_all_stamp(0);
+}
+
+static void one_of_two_hosts_restarts_with_an_old_clock(void **state)
+{
+    (void)state;
+    found_and_start("aabb");
+    cluster.head_ns -= MONTH;
+    set_clock(D, -YEAR);
+    for (size_t i = C; i <= D; i++) {
+        stop(i);
+        start(i);
+    }
+    run_without_wrong_stamp();
+    assert_all_stamp(0);
+}
+
+static void suspend_for_the_quorum(int64_t for_ns)
+{
+    found_and_start("abc");
+    cluster.machines[C].suspended = true;
+    tick(for_ns);
+    run(SECOND);
+    stop(B);
+    cluster.machines[C].suspended = false;
+    run_without_wrong_stamp();
+}
+
+static void a_bare_majority_goes_on_after_a_suspension_of_up_to_a_day(void **state)
+{
+    (void)state;
+    suspend_for_the_quorum(HOUR);
+    assert_all_stamp(0);
+    suspend_for_the_quorum(2 * DAY);
+    assert_all_refuse();
+}
+
+static void nodes_that_start_do_not_believe_one_against_a_majority_of_clocks(void **state)
+{
+    (void)state;
+    found_and_start("abc");
+    cluster.machines[A].suspended = true;
+    stop(B);
+    stop(C);
+    tick(HOUR);
+    cluster.machines[A].suspended = false;
+    start(B);
+    start(C);
+    run_without_wrong_stamp();
+    assert_all_refuse();
+}
+
+/* A reports a clock and a time that are so far ahead of the time that B has. */
+static void lie_to_b(int64_t by_ns)
+{
+    struct machine *m = &cluster.machines[B];
+    const int64_t lead_ns = justified(B) + by_ns;
+    cluster.machines[A].up = false;
+    for (int i = 0; i < 100; i++) {
+        const uint64_t said_ns = (uint64_t)(cluster.true_ns + lead_ns);
+        const struct time_report lie = {said_ns, said_ns, 0};
+        ledger_time_hear_report(&m->time, A + 1, &lie, (uint64_t)m->uptime_ns);
+        tick(TICK);
+    }
+}
+
+static void a_liar_gains_a_day_at_most_and_only_while_a_node_is_down(void **state)
+{
+    (void)state;
+    found_and_start("abc");
+    lie_to_b(20 * HOUR);
+    assert_near(justified(B), 0, SECOND);
+    stop(C);
+    lie_to_b(20 * HOUR);
+    assert_near(justified(B), 20 * HOUR, SECOND);
+    lie_to_b(20 * HOUR);
+    assert_near(justified(B), 20 * HOUR, SECOND);
 }
 
 static void a_suspended_machine_catches_up(void **state)
@@ -397,7 +416,8 @@ static void clocks_count_per_institution(void **state)
     run(10 * SECOND);
     start(C);
     run(10 * SECOND);
-    assert_all_stamp(0);
+    assert_all_refuse();
+    assert_near(justified(A), 0, SECOND);
     assert_int_equal(verdict(A)->count, 2);
 }
 
@@ -428,12 +448,11 @@ static void a_majority_confirms_a_contested_step(void **state)
 {
     (void)state;
     start_contested();
-    assert_near(stamp(A), -MONTH, SECOND);
+    assert_all_refuse();
     assert_false(confirm(A, 301 * SECOND));
-    assert_false(confirm(A, -MONTH));
     assert_true(confirm(A, 299 * SECOND));
     run(60 * SECOND);
-    assert_all_stamp(-MONTH);
+    assert_all_refuse();
     assert_true(confirm(B, 0));
     run(SECOND);
     assert_all_stamp(0);
@@ -448,7 +467,7 @@ static void a_confirmation_expires(void **state)
     run((int64_t)CLOCK_CONFIRMATION_NS + SECOND);
     assert_true(confirm(B, 0));
     run(SECOND);
-    assert_all_stamp(-MONTH);
+    assert_all_refuse();
 }
 
 static void a_confirmation_covers_no_later_jump(void **state)
@@ -461,7 +480,8 @@ static void a_confirmation_covers_no_later_jump(void **state)
     run(SECOND);
     assert_true(confirm(B, YEAR));
     run(SECOND);
-    assert_all_stamp(0);
+    assert_near(justified(A), 0, SECOND);
+    assert_near(justified(B), 0, SECOND);
 }
 
 static void a_liar_gains_nothing_from_reports_or_blocks(void **state)
@@ -510,7 +530,17 @@ int main(void)
         cmocka_unit_test(an_objection_outlives_its_node),
         cmocka_unit_test(a_node_that_fell_silent_before_does_not_object),
         cmocka_unit_test(a_restart_with_a_wrong_clock_gets_the_time_back),
-        cmocka_unit_test(a_leader_stamps_what_its_quorum_accepts),
+        cmocka_unit_test(a_cold_start_goes_on_if_clocks_are_near_or_one_is_a_day_slow),
+        cmocka_unit_test(a_disputed_cold_start_waits_for_the_clock_to_be_set),
+        cmocka_unit_test(stopping_the_wrong_node_ends_a_disputed_cold_start),
+        cmocka_unit_test(officers_confirm_the_earlier_of_two_clocks),
+        cmocka_unit_test(a_quorum_of_one_institution_starts),
+        cmocka_unit_test(a_bare_majority_goes_on_with_one_wrong_clock),
+        cmocka_unit_test(a_bare_majority_waits_for_a_clock_that_is_over_a_day_slow),
+        cmocka_unit_test(one_of_two_hosts_restarts_with_an_old_clock),
+        cmocka_unit_test(a_bare_majority_goes_on_after_a_suspension_of_up_to_a_day),
+        cmocka_unit_test(nodes_that_start_do_not_believe_one_against_a_majority_of_clocks),
+        cmocka_unit_test(a_liar_gains_a_day_at_most_and_only_while_a_node_is_down),
         cmocka_unit_test(a_suspended_machine_catches_up),
         cmocka_unit_test(time_waits_at_the_last_block_for_clocks_that_were_set_back),
         cmocka_unit_test(a_step_without_a_block_is_taken_back),
