@@ -49,6 +49,8 @@
     X(LOWEST_CLOCK, "lowest-clock")     /* ... or the lowest of them */                            \
     X(OBJECTION_FORGOTTEN, "objection-forgotten") /* a node that stops no longer objects */        \
     X(UNHEARD_IGNORED, "unheard-ignored")         /* a step does not wait for the unheard */       \
+    X(COLD_START, "cold-start")                   /* a node trusts the time that it starts with */ \
+    X(SLOW_CLOCK, "slow-clock")                   /* a node believes only a majority's time */     \
     X(FUTURE_STORED, "future-stored")             /* a follower stores any block */                \
     X(LEADS_ADD_UP, "leads-add-up")               /* a stamp is measured against the last block */ \
     X(LIAR_LEADS, "liar-leads")                   /* a leader whose blocks are refused stays */    \

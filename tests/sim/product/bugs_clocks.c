@@ -16,6 +16,12 @@ void __wrap_ledger_time_advance(struct ledger_time *t, const struct time_reading
     if (bugs_is(BUG_UNHEARD_IGNORED)) {
         t->unopposed = (struct time_spell){true, 0};
     }
+    if (bugs_is(BUG_COLD_START)) {
+        t->agreed = true;
+    }
+    if (bugs_is(BUG_SLOW_CLOCK) && t->verdict.count < (size_t)__builtin_popcount(t->counted)) {
+        t->unbacked.active = false; /* only with a node down, so that no cold start finds it */
+    }
     __real_ledger_time_advance(t, reading);
     if (bugs_is(BUG_OWN_CLOCK)) {
         v->stamp_ns = reading->clock_ns;

@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "tests/sim/product/backup.h"
 #include "tests/sim/product/check.h"
+#include "tests/sim/product/clock_faults.h"
 #include "tests/sim/product/machine.h"
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/tails.h"
@@ -211,6 +212,7 @@ static void jump_clock(struct world *w)
     uint64_t most_ms = draw_below(&w->random, 4) == 0 ? 3600000 : 5000;
     int64_t by_ns = (int64_t)ms_up_to(w, most_ms) - (int64_t)(most_ms / 2 * NS_PER_MS);
     m->wall_ns += by_ns;
+    clock_faults_observe(w);
     w->counts.jumps++;
     trace(w, "%llu: its clock jumps by %lld ms", (unsigned long long)m->id,
           (long long)(by_ns / (int64_t)NS_PER_MS));

@@ -79,9 +79,11 @@ foreach name, run : {
   # Timers multiply, and institutions pause their contract.
   'product_brakes': [['--level', '5'], 1, 7, 1],
   'product_pruning': [['--prune'], 2001, 15, 3],
-  'product_small_disks': [['--small-disks'], 3001, 8, 2],
-  # Clocks jump and a leader lies about the time, during the other faults and after them.
-  'product_clocks': [['--clocks', '--level', '4', '--steps', '8000'], 1, 8, 2],
+  'product_small_disks': [['--small-disks'], 3001, 6, 2],
+  # Clocks jump, nodes start with old ones, and a leader lies about the time.
+  'product_clocks': [['--clocks', '--level', '4', '--steps', '8000'], 1, 6, 2],
+  # The same with pauses, recoveries, and erasures on small disks. Two hosts always need a recovery.
+  'product_protections': [['--clocks', '--level', '5', '--small-disks', '--nodes', '4', '--steps', '6000'], 1, 3, 1],
   # Hung disks, slow links and cut links.
   'product_liveness': [['--liveness', '--level', '4'], 1, 50, 5],
   # A leader ignores requests, during the other faults and after them.
@@ -419,7 +421,7 @@ endif
 # Those of ledger time.
 foreach bug : sim_sanitized ? [] : [
   'median-clock', 'lowest-clock', 'objection-forgotten', 'unheard-ignored', 'future-stored',
-  'leads-add-up', 'liar-leads',
+  'leads-add-up', 'liar-leads', 'cold-start', 'slow-clock',
 ]
   test(
     'product_bug_' + bug,

@@ -17,6 +17,7 @@
 #include "tests/sim/product/model.h"
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/signing.h"
+#include "tests/sim/product/swarm_book.h"
 
 enum {
     FIRST_FIRE_MS = 12000,
@@ -542,6 +543,7 @@ static void begin_epoch(struct plan *p)
     w->officer = officer_new(w);
     w->recovery->lost = false;
     w->counts.recoveries++;
+    w->counts.recovered_paused += w->swarm_book != NULL && swarm_book_is_paused(w->swarm_book);
     w->counts.recovered_again += w->epoch > 2;
 }
 

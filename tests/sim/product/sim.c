@@ -47,7 +47,7 @@ static const char HELP[] =
     "  --profile NAME general (all faults), calm (none), network, disks, crashes: some classes\n"
     "  --slow-leader  the leader's disk becomes slow; it must hand over (with --profile calm)\n"
     "  --wrong-clock  the leader's clock becomes wrong; the ledger's time must not\n"
-    "  --clocks       clocks jump by up to years, and a leader lies; ledger time must stay right\n"
+    "  --clocks       clocks jump, nodes start with old ones, a leader lies; time must stay right\n"
     "  --burn         twice all machines but one burn; the ledger must go on (with calm)\n"
     "  --liveness     hung disks, slow and cut links alone; a healthy majority must commit\n"
     "  --lagging      voters stop or lose their log tails while the others lag\n"
@@ -123,6 +123,7 @@ static void heal(struct world *w)
     for (uint64_t i = 1; i % QUIET_EVERY != 0 || !is_well(w, &why); i++) {
         if (i % QUIET_EVERY == 0) {
             officer_help(w);
+            clock_faults_help(w);
         }
         if (!world_step(w) || w->now_ns > until_ns) {
             violation(w, "not well %llu s after everything has healed: %s",

@@ -10,6 +10,7 @@
 #include "ledger/state/timers_list.h"
 #include "server/disk.h"
 #include "server/parts.h"
+#include "tests/sim/product/clock_faults.h"
 #include "tests/sim/product/council_book.h"
 #include "tests/sim/product/keyring.h"
 #include "tests/sim/product/model.h"
@@ -89,6 +90,7 @@ void __wrap_timer_blocks_proposed(struct node *n, uint32_t requests)
 {
     const struct machine *m = machine_running();
     struct sim_swarm *s = m->world->swarm;
+    clock_faults_check_date(m);
     if (s != NULL && requests > 0) {
         s->overtaking[m->number] = 0;
     } else if (s != NULL && !s->marker_wanted && !m->dead) {

@@ -137,6 +137,11 @@ struct swarm_book;
     X(pauses, "pauses")                                                                            \
     X(jumps, "clocks jump")                                                                        \
     X(clock_episodes, "... all but one institution's at most")                                     \
+    X(old_clocks, "starts with an old clock")                                                      \
+    X(cold_starts, "... of all nodes, a week later")                                               \
+    X(slow_quorums, "... of a node that the quorum needs")                                         \
+    X(disputes, "disputed times ended by operators")                                               \
+    X(dated_blocks, "blocks compared with the true time")                                          \
     X(time_liars, "leaders replaced for lying about the time")                                     \
     X(kills, "kills")                                                                              \
     X(power_cuts, "power cuts")                                                                    \
@@ -229,7 +234,8 @@ struct swarm_book;
     X(hosts_lost, "one of two hosts lost, and nothing acknowledged")                               \
     X(hosts_lagging, "... though one of the other's disks lacked some")                            \
     X(recoveries, "ledgers recovered")                                                             \
-    X(recovered_again, "... that were before")                                                     \
+    X(recovered_paused, "... while a contract was paused")                                         \
+    X(recovered_again, "... that were recovered before")                                           \
     X(log_only, "blocks that came in from a log alone")                                            \
     X(lost, "requests lost with their disks")                                                      \
     X(lost_answers, "... which had been answered")                                                 \
@@ -315,10 +321,14 @@ struct world {
     struct clock_faults {
         uint64_t random;
         struct machine *keeper; /* its clock is right; NULL: all are */
+        struct machine *slow;   /* it has started with an old clock */
         struct machine *liar;
         bool creeps;            /* the liar adds a little to each block's time, instead of a year */
         bool lied;              /* ever */
         uint64_t behind_ns_max; /* of a new block; 0: other faults go on */
+        bool knows_time;        /* a majority of clocks has been right since the nodes were */
+        uint32_t weeks;         /* that had passed by then */
+        uint64_t latest_ns;     /* of all blocks ever proposed */
     } clock_faults;
     struct liveness {
         struct bytes large;      /* the envelope that is slow to send; the fixture's */
