@@ -9,6 +9,9 @@
 
 /* A follower learns of a step, or of the others' heights, well within this time. */
 #define PERSISTENT_NS (2 * NS_PER_S)
+/* A peer that has died holds a step back until its last clock reading is too old. The leader may
+ * have noticed its death sooner, so it is not refused before these nodes can have followed. */
+#define CUT_OFF_NS (TOLD_FRESH_NS + PERSISTENT_NS + NS_PER_S)
 /* A report that arrives sooner after a block may have been sent before the block was stamped. */
 #define REPORT_DELAY_NS (PERSISTENT_NS / 2)
 
@@ -107,7 +110,7 @@ static void note_refusal(struct node *n, uint64_t leader, uint64_t stamp_ns)
                 "%.*s sends a block that is %llu s ahead of ledger time; this node refuses it",
                 (int)name.size, (const char *)name.data,
                 (unsigned long long)((stamp_ns - t->verdict.justified_ns) / NS_PER_S));
-    if (majority_refuses(n, leader, stamp_ns)) {
+    if (t->now_ns - r->first_ns >= CUT_OFF_NS && majority_refuses(n, leader, stamp_ns)) {
         peer_refuse_for_a_while(n, leader, "stamped a block in the future");
     }
 }

@@ -17,7 +17,7 @@
 #define ALLOWANCE_NS (60 * NS_PER_S)
 #define BEHIND_NS_MAX (5 * NS_PER_S)
 #define RESTARTED_BEHIND_NS_MAX (15 * NS_PER_S) /* those that restart resume at their last block */
-#define REPLACED_NS (10 * NS_PER_S)
+#define REPLACED_NS (16 * NS_PER_S)
 #define RIGHT_NS (10 * NS_PER_S) /* a clock or a ledger time that is off by less is right */
 #define MISDATED_NS (60 * NS_PER_S)
 #define DISPUTE_NS (7 * NS_PER_S) /* long enough for an election, a step and a refusal */

@@ -9,7 +9,7 @@
  *
  *  1. No honest node stores a block that is over 8 s ahead, or over 68 s once a leader has lied.
  *  2. Without other faults, no block is stamped over 5 s behind (15 s after restarts),
- *  3. the honest majority commits, and a lying leader is replaced within 10 s.
+ *  3. the honest majority commits, and a lying leader is replaced within 16 s.
  *  4. In every mode, no block is dated over a minute from the true time while a majority of
  *     institutions has right clocks. */
 #ifndef TESTS_SIM_PRODUCT_CLOCK_FAULTS_H

@@ -175,6 +175,14 @@ test(
   suite: 'sim',
 )
 
+# Only the followers still count the clock of a node that has lost power, and miss a step.
+test(
+  'product_dead_clock',
+  sim_product,
+  args: ['--level', '5', '--small-disks', '--index', '--seed', '4023019'],
+  suite: 'sim',
+)
+
 # A recovery votes down a proposal that another one follows.
 test(
   'product_recovery_ends_follower',
