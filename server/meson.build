@@ -33,7 +33,7 @@ server_lib = static_library(
     'monitor/metrics.c', 'monitor/metrics_port.c', 'monitor/pace.c', 'monitor/prometheus.c',
     'monitor/disk_probe.c', 'monitor/recent.c',
     'monitor/addresses.c', 'monitor/mesh.c', 'monitor/progress.c', 'monitor/systemd.c',
-    'request/abandoned.c', 'request/apply.c', 'request/block_pace.c', 'request/builder.c', 'request/timer_blocks.c', 'request/deferred_refusals.c',
+    'request/abandoned.c', 'request/apply.c', 'request/builder.c', 'request/timer_blocks.c', 'request/deferred_refusals.c',
     'request/inflight.c', 'request/outcome.c', 'request/queue.c', 'request/submit.c',
     'request/person_quota.c', 'request/sequence.c', 'request/verify.c',
     'service/answers.c', 'service/archive.c', 'service/backtest.c', 'service/balances.c',

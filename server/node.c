@@ -561,7 +561,6 @@ void node_close(struct node *n)
         loop_timer_stop(n->loop, &n->fail_timer);
         loop_timer_stop(n->loop, &n->apply_timer);
         loop_timer_stop(n->loop, &n->timer_blocks.wake);
-        loop_timer_stop(n->loop, &n->gather_timer);
         loop_timer_stop(n->loop, &n->lane.timer);
         loop_timer_stop(n->loop, &n->row_index_builder.timer);
         repair_done(n);

@@ -37,7 +37,6 @@
 #include "server/monitor/recent.h"
 #include "server/refusal.h"
 #include "server/request/abandoned.h"
-#include "server/request/block_pace.h"
 #include "server/request/deferred_refusals.h"
 #include "server/request/inflight.h"
 #include "server/request/outcome.h"
@@ -139,8 +138,6 @@ struct node {
     struct block_queue queue; /* QUEUED */
     struct loop_task pump_task;
     struct timer_blocks timer_blocks;
-    struct block_pace block_pace;
-    struct loop_timer gather_timer; /* ends its wait */
     bool proposing;   /* inside consensus_submit: signatures are verified already */
     struct buf block; /* encoding of the block under way */
     struct tail {     /* the last block of the log, as far as this leader made it */

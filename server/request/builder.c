@@ -67,29 +67,9 @@ static uint64_t block_stamp(struct node *n, uint64_t last_ns)
     return now > last_ns ? now : last_ns + 1;
 }
 
-static void on_gathered(struct loop_timer *timer)
-{
-    struct node *n = timer->ctx;
-    loop_post(n->loop, &n->pump_task);
-}
-
-/* Whether the queued requests wait for more. The builder runs again when they have. */
-static bool gathers(struct node *n)
-{
-    const uint64_t wait_ns =
-        n->chain.count == 0
-            ? 0
-            : block_pace_wait_ns(&n->block_pace, n->queue.bytes, clock_monotonic_ns(&n->clock));
-    if (wait_ns > 0) {
-        loop_timer_start(n->loop, &n->gather_timer, wait_ns, 0);
-    }
-    return wait_ns > 0;
-}
-
 void builder_init(struct node *n)
 {
     loop_task_init(&n->pump_task, builder_pump, n);
-    loop_timer_init(&n->gather_timer, on_gathered, n);
     timer_blocks_init(n);
 }
 
@@ -256,11 +236,9 @@ void builder_pump(struct loop_task *task)
     struct errtext why;
     while (host_leads(n) && n->failure[0] == '\0' && n->failing[0] == '\0' &&
            !leadership_holds(n) && !ledger_outdated(n->ledger) && !waits_for_time(n)) {
-        block_pace_applied(&n->block_pace, ledger_applied_index(n->ledger),
-                           clock_monotonic_ns(&n->clock));
         const bool contracts_turn = timer_blocks_contracts_turn(n);
         const bool timers_due = contracts_turn || timer_blocks_due(n);
-        if (!n->purge.marker_wanted && !timers_due && (n->queue.count == 0 || gathers(n))) {
+        if (!n->purge.marker_wanted && !timers_due && n->queue.count == 0) {
             return;
         }
         if (n->chain.count >= BLOCKS_PROPOSED_MAX) {
@@ -288,11 +266,5 @@ void builder_pump(struct loop_task *task)
         }
         note_proposed(n, first, at.term);
         timer_blocks_proposed(n, count);
-        loop_timer_stop(n->loop, &n->gather_timer);
-        block_pace_proposed(&n->block_pace,
-                            (struct paced_block){.term = at.term,
-                                                 .index = at.index,
-                                                 .proposed_ns = clock_monotonic_ns(&n->clock),
-                                                 .lone = count <= 1 && n->chain.count == 1});
     }
 }

@@ -1,5 +1,5 @@
 /* The leader's block builder: queued requests become blocks, which it proposes while there is
- * something and the pipeline has room; at once when idle, else as block_pace.h says. A decree
+ * something and the pipeline has room. Under load, requests gather while it is full. A decree
  * (ledger/apply/decree.h) has a block of its own, once all before it are applied. Loop thread
  * only. */
 #ifndef SERVER_REQUEST_BUILDER_H

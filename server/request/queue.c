@@ -75,7 +75,6 @@ void queue_add(struct block_queue *q, struct inflight *r)
     r->queue_next = NULL;
     p->held++;
     q->count++;
-    q->bytes += r->envelope_size;
     if (r->governance) {
         *q->govern_last = r;
         q->govern_last = &r->queue_next;
@@ -123,7 +122,6 @@ struct inflight *queue_pop(struct block_queue *q)
 {
     require(q->count > 0);
     q->count--;
-    q->bytes -= queue_peek(q)->envelope_size;
     if (governance_first(q)) {
         q->governed++;
         return shift(&q->govern_first, &q->govern_last);
@@ -170,7 +168,6 @@ static void first_again(struct block_queue *q, struct inflight *r)
 {
     struct queue_party *p = r->party;
     q->count++;
-    q->bytes += r->envelope_size;
     if (r->governance) {
         unshift(&q->govern_first, &q->govern_last, r);
         return;

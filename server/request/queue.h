@@ -29,9 +29,8 @@ struct block_queue {
     struct inflight *govern_first, **govern_last;
     struct queue_party *turn_first, **turn_last;
     struct queue_party *skipped; /* chained by next, the last one first */
-    size_t count;      /* queued */
-    size_t bytes;      /* of their envelopes */
-    uint32_t governed; /* governance requests taken since queue_begin */
+    size_t count;                /* queued */
+    uint32_t governed;           /* governance requests taken since queue_begin */
 };
 
 void queue_init(struct block_queue *q, uint64_t seed0, uint64_t seed1);

@@ -167,6 +167,14 @@ test(
   timeout: 300,
 )
 
+# Timer blocks must not overtake a payment, as they do if the leader waits to gather requests.
+test(
+  'product_payment_before_timers',
+  sim_product,
+  args: ['--level', '5', '--seed', '4011039', '--count', '2'],
+  suite: 'sim',
+)
+
 # A follower misses a step of ledger time, and a node that took it has been silent since.
 test(
   'product_stale_time_report',

@@ -8,7 +8,7 @@ foreach path : [
   'members/identity', 'members/plan', 'members/rollback_guard', 'members/tables',
   'monitor/alarms', 'monitor/expiry', 'monitor/pace', 'monitor/prometheus', 'monitor/systemd',
   'monitor/recent',
-  'request/abandoned', 'request/block_pace', 'request/inflight', 'request/queue',
+  'request/abandoned', 'request/inflight', 'request/queue',
 ]
   name = path.split('/')[-1]
   test(
