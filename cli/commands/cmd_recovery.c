@@ -598,7 +598,8 @@ const struct command RECOVERY_PROPOSE = {
     "a file as for `genesis new` and uses only its `nodes`. Each node needs a new\n"
     "certificate, head key and directory (`node keygen`).\n\n"
     "The recovery ends all proposals that are open for votes, because objections may\n"
-    "be lost. With --height it gives up the later blocks, and repeats their erasures.",
+    "be lost. With --height it gives up the later blocks, repeats their erasures, and\n"
+    "pauses the contracts that they stopped.",
     PROPOSE_OPTIONS,
     "  concordat recovery propose /mnt/ville/concordat --nodes nodes.json --institution ville \\\n"
     "      --out recovery.request\n",

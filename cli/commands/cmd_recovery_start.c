@@ -61,7 +61,7 @@ const struct command RECOVERY_SIGN = {
     1,
     "Review and sign a recovery document\n\n"
     "Without a key, only shows the document. A key signs one document per epoch,\n"
-    "together with the votes and erasures that the document lists.\n\n"
+    "together with the votes, pauses and erasures that the document lists.\n\n"
     "Warning: stop your old nodes permanently before you sign.",
     SIGN_OPTIONS,
     "  concordat recovery sign recovery.request\n"

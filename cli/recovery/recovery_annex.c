@@ -10,13 +10,17 @@
 #include "cli/common/show.h"
 #include "cli/recovery/recovery_members.h"
 #include "ledger/governance/proposals.h"
+#include "ledger/state/brakes.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/erasures.h"
 #include "ledger/state/history.h"
 #include "ledger/state/level.h"
 #include "ledger/state/stored.h"
 
-enum { EFFECT_ARGUMENTS_FROM = 3 }; /* after its name, clause and line */
+enum {
+    EFFECT_ARGUMENTS_FROM = 3, /* after its name, clause and line */
+    POSITIONS_SHOWN_MAX = 8,   /* of one action: a line; --json has all */
+};
 
 /* ---- proposals ---- */
 
@@ -92,30 +96,65 @@ static err erasures_list(json_t *positions, const struct recovery_source *base,
     return e;
 }
 
-/* Effects that can take a right away, or delete data. */
-static bool is_protective(const char *effect)
+json_t *recovery_annex_stopped(const struct recovery_source *base)
 {
-    static const char *const NAMES[] = {
-        "key_revoke",         "keys_restore", "party_close", "certificate_revoke", "authority_end",
-        "institution_remove", "sight_grant",  "policy_set",  "setting_change",     "prune",
-    };
-    for (size_t i = 0; effect != NULL && i < sizeof NAMES / sizeof *NAMES; i++) {
-        if (strcmp(effect, NAMES[i]) == 0) {
-            return true;
+    require(base->rewound_from != NULL);
+    json_t *names = json_array();
+    struct arena a;
+    size_t count = 0;
+    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
+    const struct ledger_contract *versions = ledger_contracts(base->ledger, &a, &count);
+    for (size_t i = 0; i < count; i++) {
+        const struct bytes name = versions[i].name;
+        const bool is_first_version = i == 0 || !bytes_equal(name, versions[i - 1].name);
+        if (is_first_version && !ledger_brake(base->ledger, name).paused &&
+            ledger_stopped_after(base->rewound_from->ledger, name, base->head.height)) {
+            json_array_append_new(names, show_text(name));
         }
     }
-    return false;
+    arena_done(&a);
+    return names;
 }
 
+/* Below level 5 nothing can pause a contract, which is harmless only if it has no timers. */
+static err timers_check(const struct recovery_source *base, const char *contract,
+                        struct errtext *reterr)
+{
+    uint64_t waiting = 0;
+    TRY(timers_waiting_stored(base->kv, bytes_text(contract), &waiting, reterr));
+    if (waiting == 0) {
+        return err_ok();
+    }
+    return err_fail(reterr, ERR_INVALID,
+                    "%s was stopped later, but cannot be paused at height %" PRIu64
+                    ", below feature level 5, so its timers would fire; keep the raise of the "
+                    "level, with --before-record %" PRIu64 " or later",
+                    contract, base->head.height,
+                    ledger_level_size(base->rewound_from->ledger, LEVEL_5));
+}
+
+static err pauses_list(json_t *pauses, const struct recovery_source *base, struct errtext *reterr)
+{
+    json_t *stopped = recovery_annex_stopped(base);
+    err e = err_ok();
+    if (ledger_level(base->ledger) >= LEVEL_5) {
+        json_array_extend(pauses, stopped);
+    } else {
+        for (size_t i = 0; !failed(e) && i < json_array_size(stopped); i++) {
+            e = timers_check(base, json_string_value(json_array_get(stopped, i)), reterr);
+        }
+    }
+    json_decref(stopped);
+    return e;
+}
+
+/* Effects name what was done, also where a vote or a timer did it. A rejection has none. */
 static void undone_add(json_t *undone, const struct ledger_record *r)
 {
     json_t *effects = show_parsed(r->effects_json);
     for (size_t i = 0; i < json_array_size(effects); i++) {
         const json_t *effect = json_array_get(effects, i);
         const char *name = json_string_value(json_array_get(effect, 0));
-        if (!is_protective(name)) {
-            continue;
-        }
         json_t *details = json_array();
         for (size_t k = EFFECT_ARGUMENTS_FROM; k < json_array_size(effect); k++) {
             json_array_append(details, json_array_get(effect, k));
@@ -159,9 +198,23 @@ err recovery_annex_abandon(json_t *annex, const struct recovery_source *base,
                   lost_requests == NULL ? json_null() : json_integer((json_int_t)*lost_requests),
                   "until", show_time_json(end->time_ns)));
     json_object_set_new(annex, "erasures", json_array());
+    json_object_set_new(annex, "pauses", json_array());
     json_object_set_new(annex, "undone", json_array());
     TRY(erasures_list(json_object_get(annex, "erasures"), base, reterr));
+    TRY(pauses_list(json_object_get(annex, "pauses"), base, reterr));
     return undone_list(json_object_get(annex, "undone"), base, reterr);
+}
+
+char *recovery_annex_encode(const json_t *annex)
+{
+    json_t *copy = json_deep_copy(annex);
+    const json_t *undone = json_object_get(copy, "undone");
+    for (size_t i = 0; i < json_array_size(undone); i++) {
+        (void)json_object_del(json_array_get(undone, i), "details");
+    }
+    char *text = json_dumps(copy, JSON_COMPACT);
+    json_decref(copy);
+    return text;
 }
 
 json_t *recovery_annex_parse(struct bytes text)
@@ -214,17 +267,79 @@ static void abandoned_print(const json_t *abandoned, uint64_t base_time_ns)
     }
 }
 
-static void undone_print(const json_t *list)
+/* {action: [entry]}, so that a revocation stands out among thousands of registrations. */
+static json_t *group_by_action(const json_t *undone)
 {
-    if (json_array_size(list) > 0) {
-        puts("  UNDONE: revoked keys and rights are valid again. Repeat these decisions at once:");
+    json_t *groups = json_object();
+    for (size_t i = 0; i < json_array_size(undone); i++) {
+        json_t *entry = json_array_get(undone, i);
+        const char *action = text_of(entry, "action");
+        if (json_object_get(groups, action) == NULL) {
+            json_object_set_new(groups, action, json_array());
+        }
+        json_array_append(json_object_get(groups, action), entry);
     }
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *one = json_array_get(list, i);
-        char *details = json_dumps(json_object_get(one, "details"), 0);
-        printf("    record %lld: %s %s\n", number_of(one, "position"), text_of(one, "action"),
+    return groups;
+}
+
+static void details_print(const char *action, const json_t *entries)
+{
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        const json_t *entry = json_array_get(entries, i);
+        char *details = json_dumps(json_object_get(entry, "details"), 0);
+        printf("    record %lld: %s %s\n", number_of(entry, "position"), action,
                details == NULL ? "" : details);
         free(details);
+    }
+}
+
+static void positions_print(const char *action, const json_t *entries)
+{
+    const size_t count = json_array_size(entries);
+    printf("    %s: record%s", action, count == 1 ? "" : "s");
+    for (size_t i = 0; i < count && i < POSITIONS_SHOWN_MAX; i++) {
+        printf("%s %lld", i == 0 ? "" : ",", number_of(json_array_get(entries, i), "position"));
+    }
+    if (count > POSITIONS_SHOWN_MAX) {
+        printf(" and %zu more", count - POSITIONS_SHOWN_MAX);
+    }
+    putchar('\n');
+}
+
+static void undone_print(const json_t *undone)
+{
+    if (json_array_size(undone) == 0) {
+        return;
+    }
+    const bool has_details = json_object_get(json_array_get(undone, 0), "details") != NULL;
+    json_t *groups = group_by_action(undone);
+    const char *action = NULL;
+    json_t *entries = NULL;
+    puts("  UNDONE: these decisions. Revoked keys and rights are valid again, so repeat at once\n"
+         "  what is still wanted:");
+    json_object_foreach(groups, action, entries)
+    {
+        if (has_details) {
+            details_print(action, entries);
+        } else {
+            positions_print(action, entries);
+        }
+    }
+    if (!has_details) {
+        puts("    At a host, `concordat recovery plan` with this --height shows their arguments.");
+    }
+    json_decref(groups);
+}
+
+static void pauses_print(const json_t *pauses)
+{
+    if (json_array_size(pauses) > 0) {
+        puts("  The recovery pauses these contracts, which were stopped in the blocks given up.\n"
+             "  Repeat their corrections and cancel their wrong timers before you resume them:");
+    }
+    for (size_t i = 0; i < json_array_size(pauses); i++) {
+        const char *contract = json_string_value(json_array_get(pauses, i));
+        printf("    %s\n", contract == NULL ? "" : contract);
     }
 }
 
@@ -236,6 +351,7 @@ void recovery_annex_print(const json_t *annex)
         abandoned_print(abandoned, (uint64_t)number_of(annex, "base_time_ns"));
     }
     undone_print(json_object_get(annex, "undone"));
+    pauses_print(json_object_get(annex, "pauses"));
     for (size_t i = 0; i < json_array_size(erasures); i++) {
         printf("%s    the request of record %lld\n",
                i == 0 ? "  The recovery repeats these erasures:\n" : "",

@@ -17,7 +17,9 @@
  *
  *   abandoned           {blocks, records, requests, until}; requests is null if some were pruned
  *   erasures            positions of kept requests that were erased later; the signers repeat that
- *   undone              [{position, action, details}]: revocations and the like, to repeat by hand
+ *   pauses              the contracts of recovery_annex_stopped; the signers pause them
+ *   undone              [{position, action, details}]: every effect of the contract `ledger`, to
+ *                       repeat by hand. A document has no details, unless release 0.5 wrote it
  */
 #ifndef CLI_RECOVERY_RECOVERY_ANNEX_H
 #define CLI_RECOVERY_RECOVERY_ANNEX_H
@@ -30,11 +32,20 @@
 err recovery_annex_new(const struct ledger *base, json_t **ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
+/* The text for a document, which the caller frees. It leaves out the details of `undone`: they name
+ * parties, and a signer may be a member that must not hold the ledger's data. */
+char *recovery_annex_encode(const json_t *annex);
+
 /* That of a document, which the caller owns; NULL: the text is empty, or no JSON. */
 json_t *recovery_annex_parse(struct bytes text);
 
-/* Adds what a rewound source (cli/backup/recovery_rewind.h) gives up. lost_requests NULL: they
- * could not be counted. INVALID: an erasure could not be repeated at that height. IO, CORRUPT. */
+/* The names of the contracts that run in a rewound source (cli/backup/recovery_rewind.h), although
+ * an abandoned block paused them or cancelled their timers. One that was resumed since counts too,
+ * because its correction is abandoned as well. The caller owns the array. */
+json_t *recovery_annex_stopped(const struct recovery_source *base);
+
+/* Adds what a rewound source gives up. lost_requests NULL: they could not be counted. INVALID: an
+ * erasure or a pause could not be repeated at that height. IO, CORRUPT. */
 err recovery_annex_abandon(json_t *annex, const struct recovery_source *base,
                            const uint64_t *lost_requests, struct errtext *reterr) ERR_MUST_USE;
 

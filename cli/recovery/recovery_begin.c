@@ -10,6 +10,7 @@
 #include "cli/recovery/recovery_members.h"
 #include "consensus/consensus.h"
 #include "ledger/state/erasures.h"
+#include "ledger/state/level.h"
 #include "ledger/state/stored.h"
 #include "proto/block.h"
 #include "server/checkpoint/checkpoint_work.h"
@@ -139,6 +140,24 @@ static err proposals_check(const struct begin *b, struct errtext *reterr)
     return e;
 }
 
+/* Documents of release 0.5 pause no contract, and must still start. */
+static void warn_of_running_contracts(const struct begin *b)
+{
+    if (b->source->rewound_from == NULL || ledger_level(b->source->ledger) < LEVEL_5) {
+        return;
+    }
+    json_t *running = recovery_annex_stopped(b->source);
+    for (size_t i = 0; i < json_array_size(running); i++) {
+        (void)complain(EXIT_DONE,
+                       "warning: %s does not pause %s, which was stopped in the blocks given up. "
+                       "Its timers can fire as soon as the nodes start. To keep it stopped, "
+                       "propose again with --epoch %u",
+                       b->document->path, json_string_value(json_array_get(running, i)),
+                       b->document->recovery.epoch + 1);
+    }
+    json_decref(running);
+}
+
 /* No audit would accept a ledger with an erased request and no decision to erase it. */
 static err stubs_check(const struct begin *b, struct errtext *reterr)
 {
@@ -262,6 +281,7 @@ err recovery_begin(const struct recovery_file *document, struct recovery_source 
     TRY(document_apply(&b, reterr));
     TRY(proposals_check(&b, reterr));
     TRY(stubs_check(&b, reterr));
+    warn_of_running_contracts(&b);
     err e = data_put(&b, reterr);
     if (!failed(e)) {
         *ret = b.manifest->id;

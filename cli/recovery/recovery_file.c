@@ -110,7 +110,8 @@ static err file_decode(struct recovery_file *f, struct arena *a, struct errtext 
     return followups_read(f, &c, reterr)
                ? err_ok()
                : err_fail(reterr, ERR_INVALID,
-                          "%s: its votes or erasures are damaged; get the document again", f->path);
+                          "%s: its votes, pauses or erasures are damaged; get the document again",
+                          f->path);
 }
 
 err recovery_file_read(const char *path, struct arena *a, struct recovery_file *ret,
@@ -176,7 +177,7 @@ err recovery_file_write(const char *path, const uint8_t ledger_id[32], const cha
     struct arena a;
     struct buf args;
     struct buf wire;
-    char *text = recovery_annex_is_needed(annex) ? json_dumps(annex, JSON_COMPACT) : NULL;
+    char *text = recovery_annex_is_needed(annex) ? recovery_annex_encode(annex) : NULL;
     struct recovery_file f = {.path = path, .annex = bytes_text(text == NULL ? "" : text)};
     arena_init(&a, RECOVERY_FILE_ARENA_MAX);
     buf_init(&args, ARGS_BYTES_MAX);

@@ -5,6 +5,7 @@
 
 #include "base/require.h"
 #include "ledger/governance/proposals.h"
+#include "ledger/state/brakes.h"
 #include "ledger/state/contracts.h"
 #include "ledger/state/erasures.h"
 #include "ledger/state/recovery.h"
@@ -14,6 +15,22 @@
 enum { PER_BLOCK = ERASURES_A_BLOCK_MAX };
 static_assert((int)PROPOSALS_OPEN_MAX <= (int)PER_BLOCK, "all votes stand in the first block");
 
+/* Appends the arguments, and returns the action. */
+static const char *action_of(const struct recovery_followup *f, struct buf *args)
+{
+    if (f->kind == FOLLOWUP_VOTE) {
+        rules_args_put_int(args, "proposal", (int64_t)f->number);
+        rules_args_put_text(args, "vote", bytes_text("no"));
+        return "vote";
+    }
+    if (f->kind == FOLLOWUP_PAUSE) {
+        rules_args_put_text(args, "contract", f->contract);
+        return "contract_pause";
+    }
+    rules_args_put_int(args, "position", (int64_t)f->number);
+    return "erase";
+}
+
 /* One event each, since the setting events_max may allow no more. */
 static struct bytes body_of(const struct body *recovery, const struct recovery_followup *f,
                             size_t index, uint64_t base_time_ns, struct arena *a)
@@ -22,12 +39,9 @@ static struct bytes body_of(const struct body *recovery, const struct recovery_f
     struct buf wire;
     buf_init(&args, ARGS_BYTES_MAX);
     buf_init(&wire, BODY_BYTES_MAX);
-    rules_args_put_int(&args, f->erases ? "position" : "proposal", (int64_t)f->subject);
-    if (!f->erases) {
-        rules_args_put_text(&args, "vote", bytes_text("no"));
-    }
+    const char *action = action_of(f, &args);
     struct event event = {.contract = bytes_text(GOVERNANCE_CONTRACT),
-                          .action = bytes_text(f->erases ? "erase" : "vote"),
+                          .action = bytes_text(action),
                           .args = buf_bytes(&args)};
     struct body body = *recovery;
     body.events = &event;
@@ -42,27 +56,46 @@ static struct bytes body_of(const struct body *recovery, const struct recovery_f
     return copy;
 }
 
+/* The annex may come from a file, so its members can be of any type. */
+static struct recovery_followup followup_at(const json_t *annex, size_t index, struct arena *a)
+{
+    const json_t *proposals = json_object_get(annex, "ended_proposals");
+    if (index < json_array_size(proposals)) {
+        const json_t *number = json_object_get(json_array_get(proposals, index), "number");
+        return (struct recovery_followup){.kind = FOLLOWUP_VOTE,
+                                          .number = (uint64_t)json_integer_value(number)};
+    }
+    index -= json_array_size(proposals);
+    const json_t *pauses = json_object_get(annex, "pauses");
+    if (index < json_array_size(pauses)) {
+        const char *name = json_string_value(json_array_get(pauses, index));
+        const bool is_name = name != NULL && strlen(name) <= NAME_BYTES_MAX;
+        return (struct recovery_followup){
+            .kind = FOLLOWUP_PAUSE, .contract = arena_copy(a, bytes_text(is_name ? name : ""))};
+    }
+    index -= json_array_size(pauses);
+    const json_t *position = json_array_get(json_object_get(annex, "erasures"), index);
+    return (struct recovery_followup){.kind = FOLLOWUP_ERASE,
+                                      .number = (uint64_t)json_integer_value(position)};
+}
+
 err recovery_followups_make(const struct body *recovery, const json_t *annex, struct arena *a,
                             struct recovery_followups *ret, struct errtext *reterr)
 {
     require(recovery_asked(recovery));
-    const json_t *proposals = json_object_get(annex, "ended_proposals");
-    const json_t *erasures = json_object_get(annex, "erasures");
     const uint64_t time_ns = (uint64_t)json_integer_value(json_object_get(annex, "base_time_ns"));
-    const size_t votes = json_array_size(proposals);
-    const size_t count = votes + json_array_size(erasures);
+    const size_t count = json_array_size(json_object_get(annex, "ended_proposals")) +
+                         json_array_size(json_object_get(annex, "pauses")) +
+                         json_array_size(json_object_get(annex, "erasures"));
     if (count > FOLLOWUPS_MAX) {
         return err_fail(reterr, ERR_LIMIT,
-                        "the recovery would repeat %zu erasures, and at most %zu are possible; "
-                        "choose a later height",
-                        count - votes, FOLLOWUPS_MAX - votes);
+                        "the recovery would need %zu votes, pauses and erasures, and at most %d "
+                        "are possible; choose a later height",
+                        count, FOLLOWUPS_MAX);
     }
     struct recovery_followup *list = arena_new(a, count + 1, sizeof *list);
     for (size_t i = 0; i < count; i++) {
-        const json_t *subject = i < votes ? json_object_get(json_array_get(proposals, i), "number")
-                                          : json_array_get(erasures, i - votes);
-        list[i] = (struct recovery_followup){.erases = i >= votes,
-                                             .subject = (uint64_t)json_integer_value(subject)};
+        list[i] = followup_at(annex, i, a);
         list[i].body = body_of(recovery, &list[i], i, time_ns, a);
     }
     *ret = (struct recovery_followups){list, count};
@@ -105,24 +138,39 @@ static bool is_stopped(const struct ledger_proposal *p)
            (p->state == PROPOSAL_FAILED && bytes_equal(p->clause, bytes_text("20.7")));
 }
 
+static err pause_check(struct bytes contract, const struct ledger *l, struct errtext *reterr)
+{
+    if (ledger_brake(l, contract).paused) {
+        return err_ok();
+    }
+    return err_fail(reterr, ERR_DENIED,
+                    "the contract '%.*s' cannot be paused at the base block; propose again with "
+                    "the next --epoch",
+                    (int)contract.size, (const char *)contract.data);
+}
+
 /* Looks at the state, and not at the outcome: a timer may have erased the request first. */
 static err effect_check(const struct recovery_followup *f, const struct ledger *l, struct arena *a,
                         struct errtext *reterr)
 {
-    const struct ledger_proposals_query query = {.number = f->subject};
+    if (f->kind == FOLLOWUP_PAUSE) {
+        return pause_check(f->contract, l, reterr);
+    }
+    const bool erases = f->kind == FOLLOWUP_ERASE;
+    const struct ledger_proposals_query query = {.number = f->number};
     struct ledger_proposals found = {.count = 0};
     struct ledger_erasure erasure;
     arena_reset(a);
-    const err e = f->erases ? ledger_query_erasure(l, f->subject, &erasure, reterr)
-                            : ledger_query_proposals(l, &query, a, &found, reterr);
+    const err e = erases ? ledger_query_erasure(l, f->number, &erasure, reterr)
+                         : ledger_query_proposals(l, &query, a, &found, reterr);
     TRY(err_is(e, ERR_NOT_FOUND) ? err_ok() : e);
-    if (!failed(e) && (f->erases || (found.count == 1 && is_stopped(&found.list[0])))) {
+    if (!failed(e) && (erases || (found.count == 1 && is_stopped(&found.list[0])))) {
         return err_ok();
     }
     return err_fail(reterr, ERR_DENIED,
                     "%s %" PRIu64 " failed, because a decision or closing date was due at the base "
                     "block; propose again with an earlier --height and the next --epoch",
-                    f->erases ? "erasing record" : "ending proposal", f->subject);
+                    erases ? "erasing record" : "ending proposal", f->number);
 }
 
 err recovery_followups_apply(const struct recovery_followups *f, struct ledger *l,

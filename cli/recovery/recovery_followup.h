@@ -1,10 +1,12 @@
 /* Follow-ups: ordinary governance requests that the signers of a recovery document sign with it.
- * They vote "no" on the annex's open proposals and repeat its erasures (recovery_annex.h).
+ * They vote "no" on the annex's open proposals, pause its stopped contracts and repeat its erasures
+ * (recovery_annex.h).
  *
  *   base at T --> recovery block at T + 1 ns --> follow-ups at T + 2 ns, ... --> the new nodes
  *
  * No closing date can pass in between, and apply needs no rule of its own, so this works at every
- * feature level that has proposals. Each expires with its block, so it is useless anywhere else. */
+ * feature level that has proposals. Each expires with its block, so it is useless anywhere else.
+ * Where pauses exist, a block of governance requests fires no timer, so none precedes a pause. */
 #ifndef CLI_RECOVERY_RECOVERY_FOLLOWUP_H
 #define CLI_RECOVERY_RECOVERY_FOLLOWUP_H
 
@@ -15,11 +17,14 @@
 
 enum { FOLLOWUPS_MAX = 20000 }; /* each is signed separately, perhaps by a slow token */
 
+enum followup_kind { FOLLOWUP_VOTE, FOLLOWUP_PAUSE, FOLLOWUP_ERASE }; /* in the file's order */
+
 struct recovery_followup {
-    bool erases;       /* else it votes */
-    uint64_t subject;  /* the record's position, or the proposal's number */
-    struct bytes body; /* follows from the recovery request and the annex alone */
-    struct bytes wire; /* its envelope; empty: nobody has signed */
+    enum followup_kind kind;
+    uint64_t number;       /* VOTE: of the proposal; ERASE: the record's position */
+    struct bytes contract; /* PAUSE; in the arena */
+    struct bytes body;     /* follows from the recovery request and the annex alone */
+    struct bytes wire;     /* its envelope; empty: nobody has signed */
 };
 
 struct recovery_followups {

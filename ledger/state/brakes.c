@@ -115,6 +115,18 @@ uint64_t ledger_announced_grace_end_ns(const struct ledger *l, struct bytes cont
     return end_ns;
 }
 
+bool ledger_stopped_after(const struct ledger *l, struct bytes contract, uint64_t height)
+{
+    size_t count = 0;
+    const struct brake *list = brakes_of(&l->brakes, contract, &count);
+    for (size_t i = 0; i < count; i++) {
+        if (list[i].height > height && list[i].kind != BRAKE_RESUME) {
+            return true;
+        }
+    }
+    return false;
+}
+
 size_t ledger_paused_contracts(const struct ledger *l, struct bytes *ret_first)
 {
     size_t paused = 0;

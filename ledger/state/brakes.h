@@ -34,6 +34,9 @@ struct brake_status ledger_brake(const struct ledger *l, struct bytes contract);
 /* The end of the grace period that its latest resume announced, also during a later pause; or 0. */
 uint64_t ledger_announced_grace_end_ns(const struct ledger *l, struct bytes contract);
 
+/* Whether a block above that height has paused the contract, or cancelled timers of it. */
+bool ledger_stopped_after(const struct ledger *l, struct bytes contract, uint64_t height);
+
 /* How many contracts are paused, and the name of the first. The view lives until the next block. */
 size_t ledger_paused_contracts(const struct ledger *l, struct bytes *ret_first);
 

@@ -1,8 +1,9 @@
 """A ledger goes back to the block before a wrong payment. The abandoned blocks also hold a veto, an
-erasure and a revocation, and the nightly backups have verified them."""
+erasure, a revocation, pauses and cancelled timers, and the nightly backups have verified them."""
 import json
 import os
 import pathlib
+import re
 import shutil
 import struct
 
@@ -15,6 +16,15 @@ from harness import check, equal, wait_for
 
 SERVICE, MARKED = 65534, "zqmarkedperson"
 MAGIC = b"concordat recovery 2\n"
+PERSON = "zqrevokedperson"
+STOPPED = ["cancelled.town", "paused.town", "resumed.town"]  # in the abandoned blocks
+PAUSED_BEFORE = "earlier.town"
+FINES = f"""rules 1
+contract NAME version 1 effective 2020-01-01
+party office = "{recovery_load.PARTY}"
+on send() signed by office dated day(now, "UTC") {{ schedule fine() at now + duration("48h") }}
+on fine() signed by clock {{ emit fined {{ amount: 40 }} }}
+"""
 
 
 class Case:
@@ -47,6 +57,11 @@ class Case:
                                 *(f"--arg={arg}" for arg in args), self.key("ville"))
         return str(said[-1]["proposal"]["number"])
 
+    def deploy_with_timer(self, name):
+        (self.folder / "fines.rules").write_text(FINES.replace("NAME", name))
+        self.bench.run("contract", "deploy", str(self.folder / "fines.rules"))
+        self.bench.run("submit", name, "send", "--as", recovery_load.PARTY)
+
     def states(self):
         return [p["state"] for p in self.bench.lines("proposal", "list", "--all")]
 
@@ -64,12 +79,31 @@ class Case:
         return json.loads(taken.stdout)["backup"], taken.stderr
 
 
+def before_pauses_existed(case):
+    """Returns the position of the raise to level 5. Each contract has a timer by then."""
+    for name in *STOPPED, PAUSED_BEFORE:
+        case.deploy_with_timer(name)
+    raised = case.bench.size()
+    case.bench.raise_level("5")
+    case.bench.run("contract", "pause", PAUSED_BEFORE)
+    return raised
+
+
+def stop_contracts(case):
+    bench = case.bench
+    case.deploy_with_timer("later.town")
+    for name in "later.town", "paused.town", "resumed.town":
+        bench.run("contract", "pause", name)
+    bench.run("contract", "resume", "resumed.town", "--grace=0")
+    bench.run("timer", "cancel", "cancelled.town", "--all")
+
+
 def history(case):
     """Returns the erased position, the wrong payment's position, and the requests from it on."""
     bench = case.bench
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     bench.run("key", "new", "lea", "--out", str(case.folder / "lea.key"))
-    bench.run("party", "add", "lea", f"--key={case.folder / 'lea.key.pub'}", "--as=ville.officer")
+    bench.run("party", "add", PERSON, f"--key={case.folder / 'lea.key.pub'}", "--as=ville.officer")
     bench.run("submit", recovery_load.CONTRACT, "pay", "--as", recovery_load.PARTY,
               f"--arg=debtor={MARKED}", f"--arg=creditor={MARKED}", "--arg=amount=0 EUR", code=1)
     erased = bench.size() - 1
@@ -81,9 +115,13 @@ def history(case):
     check(file_search.holders(str(case.folder / "older"), MARKED), "a backup has personal data")
     wrong, position = case.pay("wrong")
     bench.run("proposal", "vote", shorter, "no", case.key("social"))
-    bench.run("key", "revoke", "lea", f"--key={case.folder / 'lea.key.pub'}", "--as=ville.officer")
+    bench.run("key", "revoke", PERSON, f"--key={case.folder / 'lea.key.pub'}", "--as=ville.officer")
     bench.run("erasure", "new", "request", str(erased))
     bench.run("erasure", "status", str(erased), "--wait", "110")
+    case.pay("running")
+    bench.run("backup", "new", str(case.folder / "unstopped"), "--config",
+              bench.lab.path("ville", "node.yaml"))
+    stop_contracts(case)
     late, _ = case.pay("late")
     equal(case.states(), ["refused", "open", "executed"],
           "one institution has vetoed the shorter history")
@@ -96,17 +134,27 @@ def planned(case, erased, position, lost):
     annex = told["annex"]
     equal(told["records"], position, "the plan ends before the wrong payment")
     check(lost < {r["request_id"] for r in told["lost"]}, "it lists the abandoned requests")
-    equal(annex["abandoned"]["requests"], 5, "and counts them for the signers")
+    equal(annex["abandoned"]["requests"], 13, "and counts them for the signers")
     equal([p["number"] for p in annex["ended_proposals"]], [1, 2], "it ends both proposals")
     equal(annex["erasures"], [erased], "it repeats the erasure")
-    equal([(u["action"], u["details"][0]) for u in annex["undone"]], [("key_revoke", "lea")],
-          "it names the revocation")
+    equal(annex["pauses"], STOPPED, "it pauses what was stopped, if that exists and runs there")
+    undone = {u["action"]: u["details"] for u in annex["undone"]}
+    equal(set(undone), {"vote", "proposal_end", "key_revoke", "propose", "erase", "contract",
+                        "contract_pause", "contract_resume", "timer_cancel", "timer_step"},
+          "it lists every decision")
+    equal(undone["key_revoke"][0], PERSON, "and tells the host whose key was revoked")
     by_time, _ = recovery_load.plan(bench, f"--before={told['lost'][0]['time']}",
                                     sources=[case.data])
     equal(by_time["height"], told["height"], "the payment's time leads to the same block")
     said = bench.run("recovery", "plan", case.data, "--height=999", code=2).stderr
     check(f"possible heights: 1 to {told['sources'][0]['height']}" in said, said.strip())
     return told["height"]
+
+
+def too_far_back(case, raised):
+    said = case.bench.run("recovery", "plan", case.data, f"--before-record={raised}", code=2).stderr
+    check("its timers would fire" in said and f"--before-record {raised + 1} " in said,
+          f"below level 5, nothing could keep a contract stopped: {said.strip()}")
 
 
 def request_of(document):
@@ -118,13 +166,13 @@ def tampered(case, epoch):
     """The annex and the votes can be neither changed nor dropped."""
     bench, copy = case.bench, case.folder / "copy.request"
     whole = pathlib.Path(epoch.document).read_bytes()
-    for changed in whole.replace(b'"requests":5', b'"requests":1'), request_of(whole):
+    for changed in whole.replace(b'"requests":13', b'"requests":10'), request_of(whole):
         copy.write_bytes(changed)
         said = bench.run("recovery", "sign", str(copy), "--key", epoch.key("social"), code=2).stderr
         check("annex was changed or removed" in said, said.strip())
     copy.write_bytes(whole.replace(b"\x02no", b"\x02ok"))
     said = bench.run("recovery", "sign", str(copy), "--key", epoch.key("social"), code=2).stderr
-    check("votes or erasures are damaged" in said, said.strip())
+    check("votes, pauses or erasures are damaged" in said, said.strip())
 
 
 def of_old_release(case, epoch):
@@ -145,20 +193,43 @@ def of_old_release(case, epoch):
     check("leaves proposal 1 (setting_change) open" in said, "it starts, with a warning")
 
 
+def without_pauses(case, epoch, height):
+    """A source that lacks the pauses gives a document without any, as release 0.5 does."""
+    bench, document = case.bench, str(case.folder / "running.request")
+    bench.run("recovery", "propose", str(case.folder / "unstopped"), f"--height={height}",
+              "--nodes", bench.lab.path("nodes.json"), "--institution=ville", "--epoch=8",
+              f"--out={document}", "--key", epoch.key("ville"), "--key", epoch.key("energie"))
+    said = bench.run("recovery", "start", document, case.data,
+                     f"--data={case.folder / 'running'}").stderr
+    equal(re.findall(r"does not pause (\S+),", said), STOPPED, "it starts, with warnings")
+
+
+def stay_stopped(case):
+    bench = case.bench
+    equal([one["contract"] for one in bench.json("status", code=1)["installation"]["paused"]],
+          sorted([*STOPPED, PAUSED_BEFORE]), "what was stopped is paused on the new nodes")
+    for name in STOPPED:
+        equal(len(bench.lines("timer", "list", name)), 1, f"the timer of {name} waits")
+
+
 def recovered(case, height, erased):
     bench = case.bench
     epoch = Epoch(bench, 2, case.data)
     epoch.propose(f"--height={height}")
     tampered(case, epoch)
     of_old_release(case, epoch)
+    without_pauses(case, epoch, height)
     said = epoch.sign("energie").stdout
-    for words in "GIVEN UP", "key_revoke", "proposal 1 of ville", "proposed again":
+    for words in "GIVEN UP", "key_revoke", "proposal 1 of ville", "proposed again", *STOPPED:
         check(words in said, f"a signer reads: {words}")
+    check(PERSON not in said and PERSON.encode() not in pathlib.Path(epoch.document).read_bytes(),
+          "but no party's name, since she may be of a member without a node")
     case.hand_over(pathlib.Path(epoch.data("ville")))
     sources = {"ville": case.data, "energie": str(case.folder / "older"),
                "social": epoch.data("ville")}
-    digests = {json.loads(epoch.begin(name, source=source).stdout)["state_digest"]
-               for name, source in sources.items()}
+    begun = [epoch.begin(name, source=source) for name, source in sources.items()]
+    check(not any("does not pause" in done.stderr for done in begun), "no contract is left running")
+    digests = {json.loads(done.stdout)["state_digest"] for done in begun}
     equal(len(digests), 1, "the disk, a backup from before the erasure and a result give one state")
     case.check_owner(epoch.data("ville"))
     epoch.configs["ville"] += f"backups: {case.backups}\n"
@@ -168,10 +239,11 @@ def recovered(case, height, erased):
     listed = bench.run("backup", "list", str(case.backups), "--proved-within=3", code=1).stdout
     check("(before the recovery)" in listed, "nor does it count in the list")
     equal(case.states(), ["refused", "refused"], "no proposal survives the lost veto")
+    stay_stopped(case)
     bench.run("erasure", "status", str(erased), "--wait", "110")
     equal(file_search.holders(os.path.join(epoch.data("energie"), "state"), MARKED), [],
           "what was erased stays erased")
-    equal(case.pay("wrong2")[1], bench.facts()["epoch_size"] + 4, "business goes on")
+    equal(case.pay("wrong2")[1], bench.facts()["epoch_size"] + 4 + len(STOPPED), "business goes on")
     equal([a["account"] for a in bench.lines("account", "list", f"{recovery_load.CONTRACT}/wallet")
            if "wrong]" in a["account"] or "late]" in a["account"]], [],
           "without the abandoned payments")
@@ -195,12 +267,15 @@ def nights(case, abandoned):
 
 
 def main(bench, _args):
+    bench.level = 4
     bench.up(3, 500)
     case = Case(bench)
+    raised = before_pauses_existed(case)
     erased, position, lost = history(case)
     abandoned, _ = case.night()
     for name in bench.nodes:
         bench.kill(name)
+    too_far_back(case, raised)
     recovered(case, planned(case, erased, position, lost), erased)
     nights(case, abandoned)
 
