@@ -118,5 +118,6 @@ void disk_budget_second(struct node *n)
             disk_budget_end(n, work);
         }
     }
+    disk_erasure_second(n);
     disk_turn_second(n);
 }

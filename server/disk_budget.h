@@ -12,6 +12,7 @@
 #ifndef SERVER_DISK_BUDGET_H
 #define SERVER_DISK_BUDGET_H
 
+#include "server/disk_erasure.h"
 #include "server/disk_turn.h"
 
 enum disk_work {
@@ -40,6 +41,7 @@ struct disk_budget {
         bool takes_turn;
     } requests[DISK_WORK_COUNT];
     struct disk_turn turn;
+    struct disk_erasure erasure;
 };
 
 /* Whether the work may start now. */

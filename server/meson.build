@@ -1,7 +1,7 @@
 server_lib = static_library(
   'server',
   files(
-    'chain.c', 'credentials.c', 'disk.c', 'disk_budget.c', 'disk_turn.c',
+    'chain.c', 'credentials.c', 'disk.c', 'disk_budget.c', 'disk_erasure.c', 'disk_turn.c',
     'failure.c', 'frames.c', 'gossip.c', 'gossip_table.c',
     'host.c', 'host_status.c', 'lost_tail.c', 'node.c', 'refusal.c', 'reload.c', 'resume.c', 'services.c',
     'state_open.c',

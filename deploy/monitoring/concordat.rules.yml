@@ -191,7 +191,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}disks-short: too few voters have enough disk space: business requests (or all requests) are refused with `DISK_LOW`; reads and status keep working"
-          remedy: "free or add disk space on the nodes with disk-low; the alarm then clears"
+          remedy: "pause contracts whose deadlines are passing (docs/how-to/operate/disk-space.md), then free or add disk space on the nodes with disk-low"
       - alert: ConcordatClockAhead
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='clock-ahead'}) == 1"
         for: 0s

@@ -133,3 +133,40 @@ void govern_erase_due(struct deed *d, const struct timer *timer)
                     cause.text);
     }
 }
+
+/* ---- what a request asks, for a leader ---- */
+
+static uint64_t erasures_of(const struct ledger *l, const struct event *event, struct arena *a)
+{
+    struct deed d = {.l = (struct ledger *)(uintptr_t)l, /* nothing is made */
+                     .action = deed_action(event->action)};
+    if (d.action == ACTION_ERASE) {
+        return 1;
+    }
+    if (d.action != ACTION_ERASE_LIST || !deed_arguments(&d, event->args)) {
+        return 0;
+    }
+    struct erase_list *list = arena_new(a, 1, sizeof *list);
+    return govern_erase_list_parse(d.args[ARG_POSITIONS], list) ? list->count : 0;
+}
+
+uint64_t govern_erasures_asked(const struct ledger *l, struct bytes envelope)
+{
+    struct arena request_arena;
+    struct arena event_arena;
+    struct envelope *e = NULL;
+    uint64_t count = 0;
+    arena_init(&request_arena, ENVELOPE_ARENA_MAX + ARENA_SLACK);
+    arena_init(&event_arena, LEDGER_QUERY_ARENA_MAX);
+    const bool decodes = !failed(envelope_decode(envelope, &request_arena, &e, NULL));
+    for (uint32_t i = 0; decodes && i < e->body.event_count; i++) {
+        struct event event = e->body.events[i];
+        arena_reset(&event_arena);
+        /* Every vote counts as the deciding one, since another may be under way. */
+        (void)govern_asks(l, e, &event, &event_arena);
+        count += erasures_of(l, &event, &event_arena);
+    }
+    arena_done(&event_arena);
+    arena_done(&request_arena);
+    return count;
+}

@@ -117,6 +117,9 @@ bool govern_is_key_change(const struct ledger *l, const struct request *request)
 err govern_try_key_change(const struct ledger *l, const struct request *request,
                           struct errtext *reterr) ERR_MUST_USE;
 
+/* How many requests a governance request erases, proposes to erase, or votes to erase. */
+uint64_t govern_erasures_asked(const struct ledger *l, struct bytes envelope);
+
 /* The level that the action of a decree asks for, and whether as a draft; 0: it asks for none. */
 uint32_t govern_raise_asked(const struct event *event, bool *ret_draft);
 

@@ -101,7 +101,8 @@
     X(DISKS_SHORT, "disks-short", FIGURES,                                                         \
       "too few voters have enough disk space: business requests (or all requests) are refused "    \
       "with `DISK_LOW`; reads and status keep working",                                            \
-      "free or add disk space on the nodes with disk-low; the alarm then clears")                  \
+      "pause contracts whose deadlines are passing (docs/how-to/operate/disk-space.md), then "     \
+      "free or add disk space on the nodes with disk-low")                                         \
     X(CLOCK, "clock-ahead", QUIET,                                                                 \
       "the named node's clock is over 2 s ahead of the others' median",                            \
       "synchronise the clock of NODE (chrony, ntpd)")                                              \

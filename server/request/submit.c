@@ -15,6 +15,7 @@
 #include "proto/service.h"
 #include "server/credentials.h"
 #include "server/disk.h"
+#include "server/disk_erasure.h"
 #include "server/frames.h"
 #include "server/host.h"
 #include "server/members/levels.h"
@@ -153,6 +154,12 @@ struct request_check {
     struct inflight *request;
 };
 
+/* After the signatures, so that a forged erasure sets no space aside. */
+static bool has_space(struct node *n, const struct inflight *r, struct refusal *ret)
+{
+    return !r->governance || disk_erasure_admit(n, bytes_of(r->envelope, r->envelope_size), ret);
+}
+
 bool submit_verified(struct node *n, struct inflight *r, bool valid)
 {
     struct refusal no;
@@ -161,7 +168,7 @@ bool submit_verified(struct node *n, struct inflight *r, bool valid)
         no = refusal_of(REASON_BAD_SIGNATURE, "a signature does not verify");
     } else if (n->role != CONSENSUS_LEADER) {
         no = refusal_of(REASON_NO_LEADER, "this node lost leadership; retry");
-    } else if (person_quota_charge(n, r, &no)) {
+    } else if (has_space(n, r, &no) && person_quota_charge(n, r, &no)) {
         enqueue(n, r);
         return true;
     }
