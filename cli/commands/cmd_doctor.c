@@ -11,6 +11,7 @@
 #include "cli/common/show.h"
 #include "cli/doctor/doctor.h"
 #include "cli/doctor/instances.h"
+#include "cli/doctor/lab.h"
 #include "clients/core/addresses.h"
 
 enum { ARENA_BYTES_MAX = 256 << 20 };
@@ -113,6 +114,7 @@ static void check_ledger(const struct given *g, struct doctor *d)
         return;
     }
     d->profile = arena_text(&d->arena, bytes_text(p.path));
+    d->is_lab = lab_is_origin(bytes_text(p.origin));
     d->own_directory = is_own ? own_directory(d, &p) : NULL;
     addresses_find(&p, NULL);
     doctor_find_removal(d, node_config, &p);
@@ -128,11 +130,18 @@ static void check_ledger(const struct given *g, struct doctor *d)
     }
 }
 
+/* An alarm that shares its cause with the finding before it. */
+static bool is_part(const json_t *finding)
+{
+    return json_object_get(finding, "part_of") != NULL;
+}
+
 static size_t count_level(const json_t *findings, enum diagnosis_level level)
 {
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(findings); i++) {
-        count += diagnosis_is(json_array_get(findings, i), level);
+        const json_t *f = json_array_get(findings, i);
+        count += diagnosis_is(f, level) && !is_part(f);
     }
     return count;
 }
@@ -144,12 +153,15 @@ static void print_findings(const json_t *findings)
     for (enum diagnosis_level level = DIAGNOSIS_OK; level <= DIAGNOSIS_PROBLEM; level++) {
         for (size_t i = 0; i < json_array_size(findings); i++) {
             const json_t *f = json_array_get(findings, i);
-            if (!diagnosis_is(f, level)) {
+            if (!diagnosis_is(f, level) || is_part(f)) {
                 continue;
             }
             const char *instance = diagnosis_text(f, "instance");
             printf("%-8s %-12s %s%s%s\n", diagnosis_text(f, "level"), diagnosis_text(f, "part"),
                    instance, instance[0] == '\0' ? "" : ": ", diagnosis_text(f, "text"));
+            for (size_t k = i + 1; is_part(json_array_get(findings, k)); k++) {
+                printf("%21s with %s\n", "", diagnosis_text(json_array_get(findings, k), "text"));
+            }
             if (level != DIAGNOSIS_OK) {
                 printf("%21s remedy: %s\n", "", diagnosis_text(f, "remedy"));
             }
@@ -182,8 +194,12 @@ static void check_instance(const struct given *g, const char *instance, json_t *
     /* A file that the user names tells its instance by where it lies. */
     const char *named = has_service ? given_value(g, SERVICES[0].option) : d.profile;
     const bool follows_file = instance[0] == '\0' && named != NULL;
-    instance_adapt_remedies(&d.arena, d.findings,
-                            follows_file ? instance_of_profile(&d.arena, named) : instance);
+    if (d.is_lab) {
+        lab_adapt_remedies(&d.arena, d.findings, d.profile);
+    } else {
+        instance_adapt_remedies(&d.arena, d.findings,
+                                follows_file ? instance_of_profile(&d.arena, named) : instance);
+    }
     json_array_extend(all, d.findings);
     json_decref(d.findings);
     arena_done(&d.arena);

@@ -13,8 +13,10 @@
 #include "cli/commands/status_ledgers.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
+#include "cli/doctor/alarm_groups.h"
 #include "cli/doctor/gateway_survey.h"
 #include "cli/doctor/instances.h"
+#include "cli/doctor/lab.h"
 #include "clients/core/addresses.h"
 #include "clients/core/client.h"
 #include "clients/core/diagnosis.h"
@@ -304,6 +306,24 @@ static void print_margins(const struct status_reply *r)
     putchar('\n');
 }
 
+static void print_alarm(const char *prefix, const struct alarm_status *a)
+{
+    printf("%s%.*s: %.*s\n", prefix, (int)a->code.size, (const char *)a->code.data,
+           (int)a->text.size, (const char *)a->text.data);
+}
+
+static void print_finding(const struct status_reply *r, size_t head)
+{
+    const struct bytes remedy = r->alarms[head].remedy;
+    print_alarm("! ", &r->alarms[head]);
+    for (size_t i = 0; i < r->alarm_count; i++) {
+        if (i != head && alarm_group_head(r, i) == head) {
+            print_alarm("    with ", &r->alarms[i]);
+        }
+    }
+    printf("    remedy: %.*s\n", (int)remedy.size, (const char *)remedy.data);
+}
+
 static void print_status(const struct status_reply *r)
 {
     char time[SHOW_TIME_SIZE];
@@ -364,11 +384,13 @@ static void print_status(const struct status_reply *r)
                (int)p->what.size, (const char *)p->what.data, (int)p->why.size,
                (const char *)p->why.data);
     }
+    if (r->alarm_count > 0) {
+        putchar('\n');
+    }
     for (size_t i = 0; i < r->alarm_count; i++) {
-        const struct alarm_status *a = &r->alarms[i];
-        printf("%s! %.*s: %.*s\n    remedy: %.*s\n", i == 0 ? "\n" : "", (int)a->code.size,
-               (const char *)a->code.data, (int)a->text.size, (const char *)a->text.data,
-               (int)a->remedy.size, (const char *)a->remedy.data);
+        if (alarm_group_head(r, i) == i) {
+            print_finding(r, i);
+        }
     }
 }
 
@@ -451,14 +473,26 @@ static void warn_of_expiry(const struct profile *p)
     json_decref(d.findings);
 }
 
-static void adapt_remedies(struct arena *a, const char *instance, struct status_reply *r,
+static void adapt_remedies(struct arena *a, const struct profile *p, struct status_reply *r,
                            json_t *installation)
 {
+    const char *instance = instance_of_profile(a, p->path);
+    const bool is_lab = lab_is_origin(r->origin);
+    json_t *findings = json_object_get(installation, "findings");
     for (size_t i = 0; i < r->alarm_count; i++) {
-        const char *remedy = arena_text(a, r->alarms[i].remedy);
-        r->alarms[i].remedy = bytes_text(instance_remedy(a, remedy, instance));
+        struct alarm_status *alarm = &r->alarms[i];
+        const char *remedy = arena_text(a, alarm->remedy);
+        if (is_lab) {
+            alarm->remedy = bytes_text(lab_remedy(a, remedy, arena_text(a, alarm->node), p->path));
+        } else {
+            alarm->remedy = bytes_text(instance_remedy(a, remedy, instance));
+        }
     }
-    instance_adapt_remedies(a, json_object_get(installation, "findings"), instance);
+    if (is_lab) {
+        lab_adapt_remedies(a, findings, p->path);
+    } else {
+        instance_adapt_remedies(a, findings, instance);
+    }
 }
 
 /* `gateways` is NULL if the installation is left out. Only the table is printed here. */
@@ -467,7 +501,7 @@ static void show(const struct given *g, const struct profile *p, struct status_r
 {
     enum health verdict = r->health;
     json_t *installation = gateways == NULL ? NULL : status_installation(p, r, gateways, &verdict);
-    adapt_remedies(a, instance_of_profile(a, p->path), r, installation);
+    adapt_remedies(a, p, r, installation);
     if (g->json) {
         json_t *status = status_json(r);
         status_add_recent(status, r, given_has(g, "history"));

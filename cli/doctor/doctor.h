@@ -16,6 +16,7 @@ struct doctor {
     const char *own_directory; /* that of the user's profile; NULL: it has none */
     bool has_gateway_directory;
     uint32_t level;  /* the ledger's feature level; 0: no node has answered */
+    bool is_lab;     /* the profile is that of a test ledger (lab.h) */
     bool is_removed; /* this machine's node was removed from the ledger */
 };
 

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "cli/common/probe.h"
 #include "cli/common/show.h"
+#include "cli/doctor/alarm_groups.h"
 #include "cli/governance/govern.h"
 #include "clients/core/addresses.h"
 #include "clients/core/node_table.h"
@@ -74,16 +75,31 @@ static void report_receipts(struct diagnosis ledger, const struct status_reply *
                   r->failures_survived);
 }
 
+static json_t *report_alarm(struct doctor *d, const struct alarm_status *a)
+{
+    json_t *finding =
+        diagnosis_add(doctor_part(d, "ledger"), DIAGNOSIS_PROBLEM, arena_text(&d->arena, a->remedy),
+                      "%s: %s", arena_text(&d->arena, a->code), arena_text(&d->arena, a->text));
+    json_object_update_new(finding,
+                           json_pack("{s:o,s:o,s:o}", "alarm", show_text(a->code), "institution",
+                                     show_text(a->institution), "node", show_text(a->node)));
+    return finding;
+}
+
+/* Alarms that share a cause follow the one whose remedy covers them, and name it in `part_of`. */
 static void report_alarms(struct doctor *d, const struct status_reply *r)
 {
-    for (size_t i = 0; i < r->alarm_count; i++) {
-        const struct alarm_status *a = &r->alarms[i];
-        json_t *finding = diagnosis_add(
-            doctor_part(d, "ledger"), DIAGNOSIS_PROBLEM, arena_text(&d->arena, a->remedy), "%s: %s",
-            arena_text(&d->arena, a->code), arena_text(&d->arena, a->text));
-        json_object_update_new(finding, json_pack("{s:o,s:o,s:o}", "alarm", show_text(a->code),
-                                                  "institution", show_text(a->institution), "node",
-                                                  show_text(a->node)));
+    for (size_t head = 0; head < r->alarm_count; head++) {
+        if (alarm_group_head(r, head) != head) {
+            continue;
+        }
+        (void)report_alarm(d, &r->alarms[head]);
+        for (size_t i = 0; i < r->alarm_count; i++) {
+            if (i != head && alarm_group_head(r, i) == head) {
+                json_object_set_new(report_alarm(d, &r->alarms[i]), "part_of",
+                                    show_text(r->alarms[head].code));
+            }
+        }
     }
 }
 

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "base/limits.h"
 #include "base/require.h"
+#include "cli/doctor/lab.h"
 #include "clients/core/diagnosis.h"
 #include "storage/directory_backup.h"
 
@@ -217,7 +218,9 @@ static void check_gateway(struct subject s, const json_t *gateway, const struct 
             "the gateway of %s does not report its mail and backups: %s", s.node,
             diagnosis_text(gateway, "withheld"));
     }
-    check_directory(s, json_object_get(gateway, "directory"));
+    if (!lab_is_origin(r->origin)) {
+        check_directory(s, json_object_get(gateway, "directory"));
+    }
     check_mail(s, json_object_get(gateway, "mail"));
 }
 
@@ -228,7 +231,9 @@ struct verdict_on_installation verdict_decide(const struct status_reply *r, cons
         const json_t *gateway = json_array_get(gateways, i);
         check_gateway((struct subject){findings, diagnosis_text(gateway, "node")}, gateway, r);
     }
-    check_ledger_backup((struct subject){findings, ""}, r);
+    if (!lab_is_origin(r->origin)) {
+        check_ledger_backup((struct subject){findings, ""}, r);
+    }
     const bool is_lowered = r->health == HEALTH_GOOD && json_array_size(findings) > 0;
     return (struct verdict_on_installation){is_lowered ? HEALTH_DEGRADED : r->health, findings};
 }

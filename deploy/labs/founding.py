@@ -10,7 +10,7 @@ from .programs import Failure, knows_levels, run
 from .state import Lab, write_json
 
 INSTITUTIONS = ["ville", "energie", "social", "reseau", "habitat", "commune", "region"]
-ORIGIN = "concordat.example/lab"
+ORIGIN = "concordat.example/lab"  # by this, cli/doctor/lab.c recognizes a lab
 # Parties that sign requests, and the institution that registers each.
 PARTIES = {"enedis": "energie", "pmo.roquefort": "ville", "supplier.surplus": "energie"}
 

@@ -9,5 +9,10 @@ await play(
     const parts = { council, operator };
     for (const name of only === undefined ? Object.keys(parts) : [only]) await parts[name](stage);
   },
-  { options: { only: { type: "string" } }, strictReads: false },
+  {
+    options: { only: { type: "string" } },
+    // Under its default origin a lab needs no backups, and has other remedies.
+    lab: ["--origin=concordat.example/town"],
+    strictReads: false,
+  },
 );

@@ -10,7 +10,7 @@ import type { Problem, Status } from "./status";
 import type { Survey } from "./survey";
 
 /** Other words in backticks are keys of node.yaml. */
-const COMMAND = /^(concordat|systemctl|journalctl|chronyc) /;
+const COMMAND = /^(concordat|deploy\/lab|systemctl|journalctl|chronyc) /;
 
 function WithCode({ text }: { text: string }) {
   const pieces = text.split("`");

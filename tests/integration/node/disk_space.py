@@ -7,6 +7,7 @@ up. The third is in memory too: beside them, a busy real disk would raise the al
 import itertools
 import json
 import os
+import re
 import subprocess
 import time
 
@@ -74,12 +75,57 @@ def handed_over(bench, small):
     return leader
 
 
+def one_finding(bench, small):
+    """The alarms of one cause are shown together, with one remedy; programs get each."""
+    def grouped(text):
+        found = re.search(r"disks-short: .*\n((?: +with .*\n)+) +remedy: ", text)
+        return found and sorted(re.findall(r"with disk-low: (\w+) has", found[1])) == sorted(small)
+    for command in "status", "doctor":
+        shown = harness.wait_for(lambda: bench.run(command, code=(1, 2)).stdout,
+                                 f"{command} shows the low disks under disks-short", grouped)
+        check(shown.count("disk-low: ") == len(small), f"{command} shows them nowhere else")
+    codes = [alarm["code"] for alarm in bench.wait_alarm(small[0], "disk-low")["alarms"]]
+    check("disks-short" in codes, "--json has both alarms")
+
+
+def erasure_fits(bench, small):
+    """An erasure stores each request's block again. It is refused unless that fits above the
+    reserve at a majority of the voters, so it never makes the ledger refuse a payment."""
+    positions = []
+    for _ in range(6):
+        business(bench)
+        positions.append(str(bench.size() - 1))
+    free_mib = LOW_MIB + LOW_MIB // 8 + 8  # the reserve, and three blocks of the greatest size
+    key = f"--key=ville={bench.lab.path('ville', 'keys', 'governance.key')}"
+    proposal = bench.lines("erasure", "new", "request", *positions[1:], key)[-1]["proposal"]
+    vote = "proposal", "vote", str(proposal["number"])
+    voter = f"--key=social={bench.lab.path('social', 'keys', 'governance.key')}"
+    for name in small:
+        fill(bench, name, free_mib)
+    for name in bench.nodes:
+        harness.wait_for(lambda: bench.status(name)[1], f"{name} knows the free space",
+                         lambda facts: facts and all(n["disk_free_bytes"] >> 20 <= free_mib
+                                                     for n in facts["nodes"] if n["name"] in small))
+    for command in (*vote, "yes", voter), ("erasure", "new", "request", *positions[1:]):
+        said = bench.run(*command, *patience(3), code=3).stderr
+        check("DISK_LOW" in said and "erase fewer requests at a time" in said, said.strip())
+    bench.run("erasure", "new", "request", positions[0], *patience(0))
+    business(bench)
+    note("a smaller erasure fits, and business goes on")
+    fill(bench, small[0], None)
+    bench.run(*vote, "yes", voter, *patience(0))
+    fill(bench, small[1], None)
+    bench.run("erasure", "status", *positions, "--wait", "110")
+    note("with space at a majority, the same vote is accepted")
+
+
 def short(bench, small):
     """Two of three are low: business is refused with a hint, all else goes on; it clears by itself."""
     for name in small:
         fill(bench, name, (LOW_MIB + STOP_MIB) // 2)
     for name in bench.nodes:
         bench.wait_alarm(name, "disks-short")
+    one_finding(bench, small)
     done = wait_refused(lambda code: business(bench, code))
     check("later" in done.stderr, f"business is refused with a hint: {done.stderr.strip()[-140:]}")
     harness.wait_for(lambda: "no node accepted the request" in business(bench, code=3).stderr,
@@ -127,6 +173,10 @@ def gone(bench, small):
     check(lost == 1 and ("cannot be written" in said), f"{victim} stops, exit {lost}: {said[25:]}")
     business(bench)
     note("the others go on")
+    shown = harness.wait_for(lambda: bench.run("status", code=(0, 1, 2)).stdout,
+                             f"status names {victim}", lambda text: "node-unreachable" in text)
+    check(f"`deploy/lab start {victim} --dir {bench.lab.folder}`" in shown and
+          "systemctl" not in shown, "a lab is told its own command")
     fill(bench, victim, None)
     bench.start(victim)
     bench.wait_well()
@@ -143,9 +193,14 @@ def main(bench, _args):
         for name in bench.nodes:
             mount(bench, name)
         business(bench)
+        harness.wait_for(lambda: bench.run("status", "--strict", code=(0, 1, 2)).stdout,
+                         "a lab is not degraded by its lack of backups",
+                         lambda shown: "installation: good" in shown)
         low = handed_over(bench, small)
         fill(bench, low, None)
         wait_no_alarm(bench, low, "disk-low")
+        if bench.level >= 3:  # which brings lists of erasures
+            erasure_fits(bench, small)
         short(bench, small)
         gone(bench, small)
     finally:

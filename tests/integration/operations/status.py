@@ -238,7 +238,7 @@ def elections(bench):
 
 def main(bench, _args):
     """Roles, term, height, lag, last contact, quorum, failures survived; exit 0, 1, 2."""
-    bench.up(3)
+    bench.up(3, options=["--origin=concordat.example/town"])  # an installation, and no lab
     for name in bench.nodes:
         facts = wait_code(bench, name, 0)
         check(facts["failures_survived"] == 1 and facts["quorum"] == 2 and facts["voters"] == 3,
@@ -264,6 +264,7 @@ def main(bench, _args):
         alarm = alarm_of(facts, "node-unreachable")
         check(alarm["node"] == others[0] and alarm["remedy"], f"{name}: {alarm['text']}: "
                                                               f"{alarm['remedy']}")
+        check("`systemctl start concordat-node`" in alarm["remedy"], "an installation has units")
     bench.kill(leader)
     facts = wait_code(bench, others[1], 2)
     check(any(a["code"] == "no-quorum" for a in facts["alarms"]),

@@ -2,6 +2,7 @@ foreach path : [
   'billing/people',
   'commands/command_table',
   'common/pipeline', 'common/query_options',
+  'doctor/findings',
   'governance/proposal_diff', 'governance/release',
   'template/restore',
 ]
