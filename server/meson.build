@@ -46,7 +46,7 @@ server_lib = static_library(
     'service/reads.c', 'service/receipts.c', 'service/reflection.c', 'service/row_search.c', 'service/rows_batch.c', 'service/rows.c',
     'service/schema.c', 'service/statement.c', 'service/status.c', 'service/timers.c',
     'service/status_receipts.c',
-    'service/accounts.c',
+    'service/accounts.c', 'service/precompile.c',
     'service/trial_balance.c', 'service/watch.c', 'service/watch_entry.c', 'service/watch_filter.c',
   ),
   include_directories: root_inc,

@@ -153,10 +153,14 @@ void sight_note_entries(const struct sight *s, enum look_kind kind,
 void sight_note_effects(const struct sight *s, enum look_kind kind, struct bytes contract,
                         struct bytes effects);
 
-/* A trace or an argument has no types: each word counts that is the name of a registered party.
- * None does if the event touches a secret table of its contract. */
+/* A text has no types: each word counts that is the name of a registered party. None does if the
+ * event touches a secret table of its contract. */
+void sight_note_text(const struct sight *s, enum look_kind kind, struct bytes contract,
+                     struct bytes action, struct bytes text);
+
+/* The same for the strings in the JSON of a trace or of arguments. A number is never a party. */
 void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes contract,
-                      struct bytes action, struct bytes trace);
+                      struct bytes action, struct bytes json);
 
 /* Logs that the caller's dry run has read these data, whether or not any are shown. */
 void sight_note_dry_run(const struct sight *s, const struct ledger_read *read);

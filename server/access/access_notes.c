@@ -255,27 +255,80 @@ void sight_note_effects(const struct sight *s, enum look_kind kind, struct bytes
     sight_note_entries(s, kind, &(struct watch_entry){.contract = contract, .effects = effects}, 1);
 }
 
-void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes contract,
-                      struct bytes action, struct bytes trace)
+/* ---- texts ---- */
+
+/* To find that a word is no party takes a read of the database, and the arguments of one event can
+ * have tens of thousands of words. So each is looked up only once. */
+struct word_search {
+    struct noting noting;
+    struct map looked_up;
+};
+
+static void note_words(struct word_search *search, struct bytes text)
 {
     struct ledger_party party;
-    struct contract_view a;
-    if (sight_open(s) || trace.size == 0 || !view_open(s, contract, &a) ||
-        view_event_secret(&a, action)) {
-        return;
-    }
-    struct noting n = {s, trail_in(&a, kind)};
-    for (size_t from = 0, i = 0; n.trail != NULL && i <= trace.size; i++) {
-        if (i < trace.size && strchr("\"\\[], ", trace.data[i]) == NULL) {
+    for (size_t from = 0, i = 0; i <= text.size; i++) {
+        if (i < text.size && strchr("\"\\[], ", text.data[i]) == NULL) {
             continue;
         }
-        const struct bytes word = bytes_of(trace.data + from, i - from);
-        if (word.size > 0 && ledger_party_find(s->node->ledger, word, &party)) {
-            note_party(&n, word);
+        const struct bytes word = bytes_of(text.data + from, i - from);
+        if (word.size > 0 && map_put(&search->looked_up, word, search) == NULL &&
+            ledger_party_find(search->noting.s->node->ledger, word, &party)) {
+            note_party(&search->noting, word);
         }
         from = i + 1;
     }
 }
+
+static void note_strings(struct word_search *search, struct bytes json)
+{
+    for (size_t i = 0; i < json.size; i++) {
+        if (json.data[i] != '"') {
+            continue;
+        }
+        const size_t from = ++i;
+        while (i < json.size && json.data[i] != '"') {
+            i += json.data[i] == '\\' ? 2 : 1;
+        }
+        note_words(search, bytes_of(json.data + from, (i < json.size ? i : json.size) - from));
+    }
+}
+
+/* False: nothing of this event is logged. */
+static bool word_search_begin(const struct sight *s, enum look_kind kind, struct bytes contract,
+                              struct bytes action, struct word_search *ret)
+{
+    struct contract_view v;
+    if (sight_open(s) || !view_open(s, contract, &v) || view_event_secret(&v, action)) {
+        return false;
+    }
+    ret->noting = (struct noting){s, trail_in(&v, kind)};
+    const uint64_t *seed = s->node->reads.tokens.seed; /* random, and cheaper than a new one */
+    map_init(&ret->looked_up, seed[0], seed[1]);
+    return ret->noting.trail != NULL;
+}
+
+void sight_note_text(const struct sight *s, enum look_kind kind, struct bytes contract,
+                     struct bytes action, struct bytes text)
+{
+    struct word_search search;
+    if (text.size > 0 && word_search_begin(s, kind, contract, action, &search)) {
+        note_words(&search, text);
+        map_done(&search.looked_up);
+    }
+}
+
+void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes contract,
+                      struct bytes action, struct bytes json)
+{
+    struct word_search search;
+    if (json.size > 0 && word_search_begin(s, kind, contract, action, &search)) {
+        note_strings(&search, json);
+        map_done(&search.looked_up);
+    }
+}
+
+/* ---- dry runs ---- */
 
 void sight_note_dry_run(const struct sight *s, const struct ledger_read *read)
 {

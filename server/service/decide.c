@@ -164,8 +164,8 @@ static void note_named(const struct decide *d, const struct body *body)
         size_t at = 0;
         bool more = false;
         while (!failed(rules_args_next(body->events[i].args, &at, &arg, &more)) && more) {
-            sight_note_trace(&d->who, LOOK_SIMULATION, body->events[i].contract,
-                             body->events[i].action, arg.bytes);
+            sight_note_text(&d->who, LOOK_SIMULATION, body->events[i].contract,
+                            body->events[i].action, arg.bytes);
         }
     }
 }

@@ -5,6 +5,7 @@
 #include "proto/wire.h"
 #include "rules/model/civil.h"
 #include "server/parts.h"
+#include "server/service/precompile.h"
 #include "server/service/query.h"
 
 enum { SCHEMAS_PAGE_MAX = 32, SCHEMAS_FIELD = 1, NEXT_PAGE_TOKEN_FIELD = 2 };
@@ -145,37 +146,65 @@ const struct query_kind SCHEMA_KIND = {.path = METHOD_SCHEMA,
                                        .permit = query_everybody,
                                        .serve = serve};
 
+struct schemas_reading {
+    const struct list_contracts_request *q;
+    struct precompile page;
+    struct bytes next_page_token;
+};
+
+static err decode_all(struct bytes wire, struct arena *a, void **ret, bool *ret_local,
+                      struct errtext *reterr)
+{
+    void *request;
+    TRY(decode_list_contracts_request(wire, a, &request, ret_local, reterr));
+    struct schemas_reading *r = arena_new(a, 1, sizeof *r);
+    r->q = request;
+    *ret = r;
+    return err_ok();
+}
+
+static void choose_page(const struct node *n, struct schemas_reading *r, struct arena *a)
+{
+    const struct precompile all = precompile_list(n, a);
+    const bool fits = r->q->page_size > 0 && r->q->page_size < SCHEMAS_PAGE_MAX;
+    struct query_page page =
+        query_page_of(r->q->page_token, fits ? r->q->page_size : SCHEMAS_PAGE_MAX, all.count);
+    r->page = (struct precompile){.names = all.names + page.from, .count = page.count};
+    r->next_page_token = arena_copy(a, buf_bytes(&page.next));
+    buf_done(&page.next);
+}
+
+static err piece_all(struct node *n, void *request, struct arena *a, bool *ret_more,
+                     struct errtext *reterr)
+{
+    struct schemas_reading *r = request;
+    (void)reterr;
+    if (r->page.names == NULL) {
+        choose_page(n, r, a);
+    }
+    *ret_more = precompile_next(n, &r->page);
+    return err_ok();
+}
+
 static err serve_all(struct node *n, const void *request, struct arena *a, struct buf *reply,
                      struct refusal *no, struct errtext *reterr)
 {
-    const struct list_contracts_request *q = request;
-    size_t versions = 0;
-    size_t count = 0;
-    const struct ledger_contract *all = ledger_contracts(n->ledger, a, &versions);
-    struct bytes *names = arena_new(a, versions + 1, sizeof *names);
-    for (size_t i = 0; i < versions; i++) {
-        if (count == 0 || !bytes_equal(names[count - 1], all[i].name)) {
-            names[count++] = all[i].name;
-        }
-    }
-    const bool fits = q->page_size > 0 && q->page_size < SCHEMAS_PAGE_MAX;
-    struct query_page page =
-        query_page_of(q->page_token, fits ? q->page_size : SCHEMAS_PAGE_MAX, count);
+    const struct schemas_reading *r = request;
     err e = err_ok();
-    for (size_t i = 0; i < page.count && !failed(e) && no->reason == REASON_NONE; i++) {
-        const struct schema_request one = {.contract = names[page.from + i]};
+    for (size_t i = 0; i < r->page.count && !failed(e) && no->reason == REASON_NONE; i++) {
+        const struct schema_request one = {.contract = r->page.names[i]};
         const size_t begun = wire_begin(reply, SCHEMAS_FIELD);
         e = serve(n, &one, a, reply, no, reterr);
         wire_end(reply, begun);
     }
-    if (page.next.size > 0) {
-        wire_put_bytes(reply, NEXT_PAGE_TOKEN_FIELD, buf_bytes(&page.next));
+    if (r->next_page_token.size > 0) {
+        wire_put_bytes(reply, NEXT_PAGE_TOKEN_FIELD, r->next_page_token);
     }
-    buf_done(&page.next);
     return e;
 }
 
 const struct query_kind SCHEMAS_KIND = {.path = METHOD_SCHEMAS,
-                                        .decode = decode_list_contracts_request,
+                                        .decode = decode_all,
                                         .permit = query_everybody,
-                                        .serve = serve_all};
+                                        .serve = serve_all,
+                                        .piece = piece_all};

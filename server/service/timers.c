@@ -48,7 +48,7 @@ static struct timer_shown shown_to(const struct sight *who, const struct ledger_
         shown.args_json = t->args_json;
         shown.outcome = t->refused ? services_outcome(&t->outcome, a) : shown.outcome;
         sight_note_trace(who, LOOK_RECORDS, t->contract, t->event, t->args_json);
-        sight_note_trace(who, LOOK_RECORDS, t->contract, t->event, t->outcome.text);
+        sight_note_text(who, LOOK_RECORDS, t->contract, t->event, t->outcome.text);
     }
     return shown;
 }

@@ -1,10 +1,12 @@
 /* Query.TrialBalance: the sums of those families of which the caller may read every account. */
 #include "server/parts.h"
+#include "server/service/precompile.h"
 #include "server/service/query.h"
 
 struct trial_reading {
     const struct trial_balance_request *q;
     const struct sight *who;
+    struct precompile contracts;
 };
 
 QUERY_DECODE(trial_balance_request)
@@ -25,6 +27,18 @@ static void permit(const struct sight *who, void *request, struct refusal *no)
     struct trial_reading *r = request;
     (void)no;
     r->who = who;
+}
+
+static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
+                 struct errtext *reterr)
+{
+    struct trial_reading *r = request;
+    (void)reterr;
+    if (r->contracts.names == NULL) {
+        r->contracts = precompile_list(n, a);
+    }
+    *ret_more = precompile_next(n, &r->contracts);
+    return err_ok();
 }
 
 static struct trial_balance_line line_of(const struct ledger_trial_line *l)
@@ -85,5 +99,8 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     return err_ok();
 }
 
-const struct query_kind TRIAL_BALANCE_KIND = {
-    .path = METHOD_TRIAL_BALANCE, .decode = decode, .permit = permit, .serve = serve};
+const struct query_kind TRIAL_BALANCE_KIND = {.path = METHOD_TRIAL_BALANCE,
+                                              .decode = decode,
+                                              .permit = permit,
+                                              .serve = serve,
+                                              .piece = piece};

@@ -20,6 +20,10 @@
 enum {
     WATCH_BATCH = 64,        /* records asked of the ledger at once: a fraction of a slice */
     WATCH_BATCH_ALONE = 256, /* the same while nobody writes */
+    /* A batch of large records would hold up heartbeats: checking, naming and logging cost by the
+     * byte. So a step also ends after this much JSON, which takes some milliseconds. */
+    STEP_BYTES = 256 << 10,
+    BLOCK_BYTES_PER_STEP_BYTE = 16, /* a block is only read and decoded */
     QUIET_MAX = 10000, /* records of others between two messages: the watcher hears how far it is */
     CHUNK_BYTES = GRPC_MESSAGE_BYTES_MAX / 2,
     UNSPLIT_BYTES_MAX = GRPC_MESSAGE_BYTES_MAX / 4 * 3, /* by watch_entry_size; the rest fits */
@@ -41,6 +45,8 @@ struct watcher {
     bool sifted, contracts_sifted; /* since the last message */
     bool chunks, requests, named_effects, omit_effects, skip_pruned;
     uint64_t skipped_to;
+    size_t step_bytes; /* of the records that the current step has worked on */
+    bool hides_next;   /* the step has stopped where the caller may not know of a record */
     struct origin_cursor origins; /* released after each page */
     uint64_t offset;              /* bytes of the next entry's effects that the caller has */
     struct sight who;
@@ -85,12 +91,27 @@ static void fill_entry(const struct ledger_record *r, struct watch_entry *ret)
     memcpy(ret->request_hash, r->record.request_hash, 32);
 }
 
+/* Counts the request towards the step. *ret is NULL for a timer. */
+static err find_origin(struct watcher *w, const struct record *record, const struct origin **ret,
+                       struct errtext *reterr)
+{
+    const struct ledger_revelation *block = &w->origins.block;
+    const bool has_block = block->decoded != NULL && block->height == record->height;
+    TRY(origin_cursor_find(&w->origins, w->who.node->ledger, record, ret, reterr));
+    if (*ret != NULL && !has_block) {
+        w->step_bytes += block->block.size / BLOCK_BYTES_PER_STEP_BYTE;
+    }
+    if (*ret != NULL && (*ret)->stub == NULL) {
+        w->step_bytes += (*ret)->envelope->body.events[record->index].args.size;
+    }
+    return err_ok();
+}
+
 /* Reduces the entry to what the watcher may read, and adds the parts that it asked for. */
 static err complete_entry(struct watcher *w, const struct ledger_record *r, bool whole,
                           struct arena *a, struct watch_entry *entry, bool *ret_wanted,
                           struct errtext *reterr)
 {
-    const struct ledger *l = w->who.node->ledger;
     const struct origin *origin = NULL;
     const bool readable = whole || sight_record(&w->who, r, a, &entry->effects);
     if (!readable) {
@@ -100,8 +121,9 @@ static err complete_entry(struct watcher *w, const struct ledger_record *r, bool
     entry->sifted = !whole && (entry->kind != RECORD_GOVERNANCE || !readable);
     const bool matches =
         (readable || w->requests) && watch_filter_effects(&w->filter, &w->who, entry);
+    w->step_bytes += r->outcome_json.size + r->effects_json.size;
     if (matches && w->requests) {
-        TRY(origin_cursor_find(&w->origins, l, &r->record, &origin, reterr));
+        TRY(find_origin(w, &r->record, &origin, reterr));
     }
     *ret_wanted =
         matches &&
@@ -116,7 +138,7 @@ static err complete_entry(struct watcher *w, const struct ledger_record *r, bool
         watch_entry_add_request(entry, &w->who, origin, a);
     }
     if (*ret_wanted && w->named_effects) {
-        watch_entry_add_names(entry, l, a);
+        watch_entry_add_names(entry, w->who.node->ledger, a);
     }
     return err_ok();
 }
@@ -130,9 +152,16 @@ static err take_seen(struct watcher *w, const struct ledger_records *found, uint
     const struct ledger_record *judged = NULL;
     bool whole = all; /* decided once for a run of the same event */
     reply->entries = arena_new(a, found->count, sizeof *reply->entries);
+    w->step_bytes = 0;
+    w->hides_next = w->indexed.used; /* the next candidate may be hidden */
     for (size_t i = 0; i < found->count && found->records[i].record.position < end; i++) {
         struct watch_entry *entry = &reply->entries[reply->entry_count];
         const struct ledger_record *r = &found->records[i];
+        if (w->step_bytes >= STEP_BYTES) {
+            reply->next_position = r->record.position;
+            w->hides_next = true; /* a hidden record may have filled the step */
+            break;
+        }
         fill_entry(r, entry);
         if (!watch_filter_event(&w->filter, entry)) {
             continue;
@@ -314,7 +343,7 @@ static bool send_reply(struct watcher *w, struct grpc_call *call, const struct w
 static bool is_quiet(const struct watcher *w, const struct watch_reply *reply, uint64_t end)
 {
     return reply->entry_count == 0 && reply->next_position < end &&
-           (w->offset > 0 || w->indexed.used ||
+           (w->offset > 0 || w->hides_next ||
             (w->first_sent && reply->next_position - w->quiet_from < QUIET_MAX));
 }
 
@@ -347,7 +376,7 @@ static bool send_page(struct watcher *w, struct grpc_call *call, uint64_t end, s
         w->from = reply.next_position;
         return true;
     }
-    if (w->indexed.used && reply.next_position < end) { /* the next candidate may be hidden */
+    if (w->hides_next && reply.next_position < end) {
         reply.next_position = reply.entries[reply.entry_count - 1].position + 1;
     }
     cut_chunk(w, &reply);

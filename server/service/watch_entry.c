@@ -65,7 +65,7 @@ void watch_entry_add_request(struct watch_entry *entry, const struct sight *who,
                                             : arena_copy(a, buf_bytes(&args));
     }
     buf_done(&args);
-    sight_note_trace(who, LOOK_RECORDS, entry->contract, entry->action, entry->party);
+    sight_note_text(who, LOOK_RECORDS, entry->contract, entry->action, entry->party);
     sight_note_trace(who, LOOK_RECORDS, entry->contract, entry->action, entry->args);
 }
 

@@ -10,6 +10,7 @@ import time
 from pathlib import Path
 
 import harness
+import read_calls
 from gateway_crowd import pay, watch_url
 from gateways import Gateway, events
 from harness import check, equal
@@ -18,6 +19,7 @@ from persons_town import MEALS, PAY, Reader, Town, grpc, reason
 HERE = os.path.dirname(os.path.abspath(__file__))
 LIBRARY, DESK = "town.library", "pmo.roquefort"
 WATCH, NOTICE = "Ledger/Watch", "partial view"
+STEP_BYTES = 256 << 10
 
 
 def replies(reader, **fields):
@@ -197,6 +199,40 @@ def large_record(town, gateway):
           f"a slow reader of the gateway gets each of {len(parts)} parts once")
 
 
+def notify(town, events):
+    """Returns the position of the first."""
+    path = Path(town.bench.folder, "notices.jsonl")
+    path.write_text("".join(json.dumps({"action": "notify", "args": args}) + "\n"
+                            for args in events))
+    at = pay(town, 1) + 1
+    town.bench.run("submit", LIBRARY, "--events", str(path), "--as", DESK)
+    town.settle()
+    return at
+
+
+def short_steps(town, _gateway):
+    """The node builds each message in one piece, during which it sends no heartbeat."""
+    large = [{"who": "tom", "other": "tom", "numbers": list(range(20)), "text": letter * 4000}
+             for letter in "abcdefghijkl"]
+    at = notify(town, [*large, {"who": "lea", "other": "tom", "numbers": [900], "text": "hers"}])
+    messages = [r.entries for r in replies(town.clerk, from_position=at, requests=True)]
+    equal([e.position for entries in messages for e in entries], list(range(at, at + 13)),
+          "a watch gets each large record once")
+    check(all(sum(len(e.effects) for e in entries[:-1]) < STEP_BYTES for entries in messages),
+          "a message ends with the record that fills its step")
+    hers = replies(Reader(town, "ville").open("lea"), from_position=at)
+    equal([([e.position for e in r.entries], r.next_position) for r in hers],
+          [([at + 12], at + 13)], "no message tells a person where hidden records filled a step")
+
+    for name in "7", "8":
+        read_calls.party(town.bench, name, "ville")
+    town.profile = json.loads(town.read("profile.json"))
+    at = notify(town, [{"who": "tom", "other": "tom", "numbers": [7], "text": 'a "word" for 8'}])
+    replies(town.clerk, from_position=at, actions=["notify"], requests=True)
+    equal([len(Reader(town, "ville").open(name).ask("Persons/Looks").looks) for name in "78"],
+          [0, 1], "the access log looks up the words of the arguments, but not their numbers")
+
+
 def lagging(town, _gateway):
     bench = town.bench
     name = next(n for n in ("energie", "social") if n != bench.leader())
@@ -241,7 +277,8 @@ def unsalted(bench):
           "progress stops only behind her own record and at the end")
 
 
-PARTS = (trial_balance, marks, notices, validation, digests, many_balances, large_record, lagging)
+PARTS = (trial_balance, marks, notices, validation, digests, many_balances, large_record,
+         short_steps, lagging)
 
 
 def main(bench, args):
