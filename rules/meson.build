@@ -26,7 +26,7 @@ rules_lib = static_library(
     'syntax/parse_decl.c', 'syntax/parse_expr.c', 'syntax/parse_hint.c', 'syntax/parse_stmt.c',
     'syntax/parse_type.c',
     'tools/advice.c', 'tools/format.c', 'tools/implication.c', 'tools/interactive.c',
-    'tools/retention.c', 'tools/table_end.c',
+    'tools/grace_risk.c', 'tools/retention.c', 'tools/table_end.c', 'tools/timer_chains.c',
     'tools/lint.c', 'tools/memory.c', 'tools/mutate.c', 'tools/normalize.c', 'tools/reach.c',
     'tools/run.c',
     'tools/policy_tests.c', 'tools/test_file.c', 'tools/test_run.c',

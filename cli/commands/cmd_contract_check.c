@@ -17,6 +17,7 @@
 #include "rules/tools/lint.h"
 #include "rules/tools/retention.h"
 #include "rules/tools/table_end.h"
+#include "rules/tools/timer_chains.h"
 
 static const struct option OPTIONS[] = {
     {"against", "OLD",
@@ -85,11 +86,26 @@ static void warn_if_multiplying(void *map, const struct rules_lint_finding *r)
     }
 }
 
+static void warn_of_stale_term(const struct rules_stale_term *stale, struct source_map *map)
+{
+    const struct source_place place = source_map_locate(map, stale->line, 0);
+    complain(EXIT_DONE,
+             "%s:%u: warning: the timer '%.*s' recurs without `dated`, so it keeps the legal date "
+             "on which its chain began, and never sees a later value of '%.*s'; give it `dated "
+             "day(now, ZONE)` or, if such timers already wait, read the term as %.*s[DAY]",
+             place.file->path, place.line, BYTES_ARG(stale->event), BYTES_ARG(stale->term),
+             BYTES_ARG(stale->term));
+}
+
 static void warn_of_timers(const struct rules_program *p, struct source_map *map)
 {
     for (size_t i = 0; i < rules_program_facts(p)->event_count; i++) {
+        struct rules_stale_term stale;
         if (rules_program_event(p, i)->clock) {
             rules_lint(p, i, map, warn_if_multiplying);
+        }
+        if (rules_stale_term(p, i, &stale)) {
+            warn_of_stale_term(&stale, map);
         }
     }
 }
@@ -327,9 +343,9 @@ static int run_check(const struct given *g)
     "Compile a contract or read policy and print bounds\n\n"                                       \
     "Prints JSON lines. `unguarded` lists rows that an event reads without checking\n"             \
     "that they exist, `may_fail` lists what can reject a timer, and `level` is the\n"              \
-    "required feature level, if above 1. Warns if a timer can multiply,\n"                         \
-    "and if a generated file was edited or is older than its source or a module.\n"                \
-    "Also compiles the optional lines."
+    "required feature level, if above 1. Warns if a timer can multiply or keeps an\n"              \
+    "old price, and if a generated file was edited or is older than its source or a\n"             \
+    "module. Also compiles the optional lines."
 
 const struct command CONTRACT_CHECK = {"contract check",
                                        "FILE",

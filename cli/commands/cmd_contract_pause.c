@@ -57,6 +57,7 @@ static err build_resume(struct session *s, const char **ret_action, struct buf *
         TRY(pause_grace_parse(grace, &seconds, &s->why));
         rules_args_put_int(args, "grace", seconds);
     }
+    TRY(brake_review_check(s, bytes_text(*ret_action), buf_bytes(args)));
     brake_review_warn(s, bytes_text(*ret_action), buf_bytes(args));
     return err_ok();
 }
@@ -245,6 +246,7 @@ const struct command CONTRACT_RESUME = {
     "Timers that are due before its end are postponed to it, and then count from that\n"
     "time. With --grace 0 they fire at once with their original times, so a daily\n"
     "timer catches up on every missed day. A grace period cannot be shortened later.\n"
+    "It is refused where it could change a price or break a chain of timers.\n"
     "Requires a majority of institutions; --dry-run counts the timers.",
     RESUME_OPTIONS,
     "  concordat contract resume tax.town --propose --grace 7d\n"

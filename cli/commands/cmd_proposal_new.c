@@ -8,6 +8,7 @@
 #include "cli/commands/propose.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
+#include "cli/governance/brake_review.h"
 #include "cli/governance/deployment.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/node_change.h"
@@ -372,6 +373,7 @@ static err ask_action(struct session *s, const char **ret_action, struct buf *ar
         const struct bytes name = bytes_of(text, (size_t)(equals - text));
         TRY(put_argument(s, arena_text(&s->profile.arena, name), equals + 1, args));
     }
+    TRY(brake_review_check(s, bytes_text(*ret_action), buf_bytes(args)));
     return strcmp(*ret_action, "key_revoke") == 0 ? err_ok() : check_new_keys(s, buf_bytes(args));
 }
 

@@ -1,12 +1,61 @@
 #include "cli/governance/brake_review.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/clock.h"
 #include "cli/common/show.h"
 #include "cli/governance/pauses.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/timer_review.h"
+#include "clients/core/contract_fetch.h"
+#include "rules/tools/grace_risk.h"
+
+/* ---- whether the contract bears a grace period ---- */
+
+static err version_risk(struct session *s, const char *contract, int64_t version, json_t **ret)
+{
+    struct law law;
+    TRY(law_load_version(s, contract, (uint64_t)version, &law));
+    const struct rules_grace_risk risk = rules_grace_risk(law.programs[0]);
+    if (risk.kind != RULES_GRACE_SAFE) {
+        *ret = json_pack("{s:s,s:I,s:o,s:I}", "kind",
+                         risk.kind == RULES_GRACE_PRICE ? "price" : "timer", "version",
+                         (json_int_t)version, "event", show_text(risk.event), "line",
+                         (json_int_t)risk.line);
+    }
+    law_done(&law);
+    return err_ok();
+}
+
+/* A timer or a correction can have any legal date, so each version that applies on some day counts.
+ * *ret stays NULL if none has a risk. */
+static err history_risk(struct session *s, const struct contract_versions *c, json_t **ret)
+{
+    const struct version_history *h = &c->history;
+    for (size_t i = h->count; *ret == NULL && i-- > 0;) {
+        if (version_in_force(h, h->count, h->versions[i].effective) == &h->versions[i]) {
+            TRY(version_risk(s, c->name, h->versions[i].number, ret));
+        }
+    }
+    return err_ok();
+}
+
+/* A new object; NULL if there is no risk, or no such contract. */
+static err find_risk(struct session *s, struct bytes contract, json_t **ret)
+{
+    struct version_list deployed;
+    struct arena a;
+    *ret = NULL;
+    arena_init(&a, SESSION_ARENA);
+    err e = version_list_fetch(s, &a, &deployed);
+    const struct contract_versions *c = failed(e) ? NULL : version_list_find(&deployed, contract);
+    if (c != NULL) {
+        e = history_risk(s, c, ret);
+    }
+    arena_done(&a);
+    return e;
+}
 
 /* ---- reviewing ---- */
 
@@ -62,12 +111,16 @@ static err review_resume(struct session *s, const struct proposal_shown *p, json
     /* An announced end stays. It is a whole second, and a new period begins with the next one. */
     const int64_t announced_s = (int64_t)info.announced_end_s - now_s - 1;
     grace_s = announced_s > grace_s ? announced_s : grace_s;
+    json_t *risk = NULL;
+    if (grace_s > 0) {
+        TRY(find_risk(s, contract, &risk));
+    }
     struct tally tally = {.due_before_s = now_s + grace_s + 1};
     const bool complete = !failed(timer_review_each(s, contract, &tally, count_due));
-    *ret = json_pack("{s:{s:I,s:I,s:I,s:b,s:b}}", "resume", "grace_s", (json_int_t)grace_s,
+    *ret = json_pack("{s:{s:I,s:I,s:I,s:b,s:b,s:o*}}", "resume", "grace_s", (json_int_t)grace_s,
                      "grace_end_s", (json_int_t)(grace_s == 0 ? 0 : tally.due_before_s), "timers",
                      (json_int_t)tally.selected, "complete", complete, "same_rules",
-                     has_same_rules(s, &info));
+                     has_same_rules(s, &info), "risk", risk);
     return err_ok();
 }
 
@@ -108,7 +161,7 @@ json_t *brake_review_json(struct session *s, struct bytes action, struct bytes a
 
 /* ---- in words ---- */
 
-enum { LINES_MAX = 2 };
+enum { LINES_MAX = 3 };
 
 static uint64_t number_of(const json_t *object, const char *key)
 {
@@ -119,6 +172,15 @@ static const char *count_of(const json_t *part, enum word bound, const struct re
 {
     const char *count = reader_number(r, number_of(part, "timers"));
     return json_is_true(json_object_get(part, "complete")) ? count : TOLD(r, bound, count);
+}
+
+static const char *risk_text(const char *contract, const json_t *risk, const struct reader *r)
+{
+    const bool is_price = strcmp(json_string_value(json_object_get(risk, "kind")), "price") == 0;
+    return TOLD(r, is_price ? WORD_GRACE_PRICE : WORD_GRACE_TIMER, contract,
+                arena_printf(r->arena, "%llu", (unsigned long long)number_of(risk, "version")),
+                arena_printf(r->arena, "%llu", (unsigned long long)number_of(risk, "line")),
+                json_string_value(json_object_get(risk, "event")));
 }
 
 static size_t make_lines(const json_t *review, const struct reader *r, const char *ret[LINES_MAX])
@@ -142,8 +204,15 @@ static size_t make_lines(const json_t *review, const struct reader *r, const cha
                  ? TOLD(r, WORD_RESUME_NO_GRACE, contract, count)
                  : TOLD(r, WORD_RESUME_GRACE, contract, grace, count,
                         reader_time(r, number_of(resume, "grace_end_s") * NS_PER_S));
-    ret[1] = TOLD(r, WORD_WARNING, TOLD(r, WORD_RESUME_SAME_RULES, contract));
-    return json_is_true(json_object_get(resume, "same_rules")) ? 2 : 1;
+    const json_t *risk = json_object_get(resume, "risk");
+    size_t lines = 1;
+    if (risk != NULL) {
+        ret[lines++] = TOLD(r, WORD_WARNING, risk_text(contract, risk, r));
+    }
+    if (json_is_true(json_object_get(resume, "same_rules"))) {
+        ret[lines++] = TOLD(r, WORD_WARNING, TOLD(r, WORD_RESUME_SAME_RULES, contract));
+    }
+    return lines;
 }
 
 void brake_review_print(const json_t *review, const struct reader *r)
@@ -164,4 +233,27 @@ void brake_review_warn(struct session *s, struct bytes action, struct bytes args
         complain(EXIT_DONE, "%s", lines[i]);
     }
     json_decref(review);
+}
+
+err brake_review_check(struct session *s, struct bytes action, struct bytes args)
+{
+    const struct bytes contract =
+        proposal_argument(&(struct proposal_shown){.args = args}, "contract");
+    int64_t grace_s = 0;
+    json_t *risk = NULL;
+    if (!bytes_equal(action, bytes_text("contract_resume")) ||
+        (pause_grace_given(args, &grace_s) && grace_s <= 0)) {
+        return err_ok();
+    }
+    TRY(find_risk(s, contract, &risk));
+    if (risk == NULL) {
+        return err_ok();
+    }
+    const char *name = arena_text(&s->arena, contract);
+    const char *cause = risk_text(name, risk, &(struct reader){RULES_ENGLISH, &s->arena});
+    json_decref(risk);
+    return err_fail(&s->why, ERR_DENIED,
+                    "%s. Resume it without one: `concordat contract resume %s --grace 0` (see "
+                    "docs/how-to/govern/stop-a-faulty-contract.md)",
+                    cause, name);
 }

@@ -7,7 +7,10 @@
  *
  * A resume postpones `timers` or, if grace_s is 0, fires them at once. `same_rules`: no version was
  * deployed since the pause began. If a count is not `complete`, it is a lower bound for a resume
- * and an upper bound for a cancellation. */
+ * and an upper bound for a cancellation. A resume whose grace period could do harm also has this,
+ * with the kind `price` or `timer` (rules/tools/grace_risk.h):
+ *
+ *   "risk":{"kind":"price","version":1,"event":"park","line":12} */
 #ifndef CLI_GOVERNANCE_BRAKE_REVIEW_H
 #define CLI_GOVERNANCE_BRAKE_REVIEW_H
 
@@ -24,5 +27,9 @@ void brake_review_print(const json_t *review, const struct reader *r);
 
 /* Reviews, and prints in English on standard error. */
 void brake_review_warn(struct session *s, struct bytes action, struct bytes args);
+
+/* For the commands that build a request. DENIED: it asks for a grace period that has a risk. The
+ * ledger accepts such a request from another client, so voters are warned too. */
+err brake_review_check(struct session *s, struct bytes action, struct bytes args) ERR_MUST_USE;
 
 #endif

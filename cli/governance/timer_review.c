@@ -23,13 +23,19 @@ struct group {
 
 enum risk { RISK_UNKNOWN, RISK_NONE, RISK_SOME };
 
+struct old_rules {
+    bool asked;
+    struct law law; /* empty if the node has not sent it */
+};
+
 struct counter {
     struct session *session;
     const struct timer_review *review;
     struct arena arena;
     struct buf args;
     struct group *groups;
-    enum risk *risks; /* by deployed version, then by new version */
+    enum risk *risks;           /* by deployed version, then by new version */
+    struct old_rules *deployed; /* by deployed version */
 };
 
 static bool same_arguments(const struct event *a, const struct event *b)
@@ -43,38 +49,67 @@ static bool same_arguments(const struct event *a, const struct event *b)
     return same;
 }
 
-/* Whether a new version takes every timer that a deployed one takes. */
-static bool keeps_timer_events(struct counter *c, int64_t version, const struct rules_program *next)
+/* The version that would evaluate a timer without the new ones; NULL if there is none. */
+static const struct deployed_version *deployed_on(const struct counter *c, int32_t legal_date)
 {
-    struct law law;
-    if (failed(law_load_version(c->session, arena_text(&c->arena, c->review->contract),
-                                (uint64_t)version, &law))) {
-        return false;
+    const struct version_history *h = c->review->after;
+    return version_in_force(h, h->count - c->review->added_count, legal_date);
+}
+
+/* NULL if it cannot be fetched. */
+static const struct rules_program *program_of(struct counter *c, const struct deployed_version *v)
+{
+    struct old_rules *old = &c->deployed[v - c->review->after->versions];
+    if (!old->asked &&
+        failed(law_load_version(c->session, arena_text(&c->arena, c->review->contract),
+                                (uint64_t)v->number, &old->law))) {
+        old->law = (struct law){.count = 0};
     }
-    bool kept = true;
-    for (size_t i = 0; kept && i < law.programs[0]->event_count; i++) {
-        const struct event *had = law.programs[0]->events[i];
+    old->asked = true;
+    return old->law.programs[0];
+}
+
+/* A waiting timer has stored the legal date that it inherited. Clause 0.3 rejects it if a `dated`
+ * that was added since then computes another one. */
+static bool gains_dated(const struct event *had, const struct event *has)
+{
+    return had != NULL && had->dated == NULL && has->dated != NULL;
+}
+
+/* Whether a new version takes every timer that a deployed one takes. */
+static bool keeps_timer_events(const struct rules_program *old, const struct rules_program *next)
+{
+    bool kept = old != NULL;
+    for (size_t i = 0; kept && i < old->event_count; i++) {
+        const struct event *had = old->events[i];
         const struct event *has = program_event(next, had->name);
-        kept = !had->facts.clock || (has != NULL && has->facts.clock && same_arguments(had, has));
+        kept = !had->facts.clock || (has != NULL && has->facts.clock && same_arguments(had, has) &&
+                                     !gains_dated(had, has));
     }
-    law_done(&law);
     return kept;
 }
 
 /* A timer whose event is hidden matters only if the new version changes some timer event. */
 static bool is_at_risk(struct counter *c, size_t added, int32_t legal_date)
 {
-    const struct version_history *h = c->review->after;
-    const struct deployed_version *now =
-        version_in_force(h, h->count - c->review->added_count, legal_date);
+    const struct deployed_version *now = deployed_on(c, legal_date);
     if (now == NULL) {
         return true;
     }
-    enum risk *risk = &c->risks[(size_t)(now - h->versions) * c->review->added_count + added];
+    const size_t index = (size_t)(now - c->review->after->versions);
+    enum risk *risk = &c->risks[index * c->review->added_count + added];
     if (*risk == RISK_UNKNOWN) {
-        *risk = keeps_timer_events(c, now->number, c->review->added[added]) ? RISK_NONE : RISK_SOME;
+        *risk =
+            keeps_timer_events(program_of(c, now), c->review->added[added]) ? RISK_NONE : RISK_SOME;
     }
     return *risk == RISK_SOME;
+}
+
+static bool is_dated_differently(struct counter *c, const struct event *has, int32_t legal_date)
+{
+    const struct deployed_version *now = has->dated == NULL ? NULL : deployed_on(c, legal_date);
+    const struct rules_program *old = now == NULL ? NULL : program_of(c, now);
+    return old != NULL && gains_dated(program_event(old, has->name), has);
 }
 
 /* Why a new version may reject a timer; or NULL. */
@@ -87,6 +122,9 @@ static const char *obstacle(struct counter *c, size_t added, const struct timer_
     const struct rules_event_facts *event = rules_program_event_find(p, t->event);
     if (event == NULL || !event->clock) {
         return "no_event";
+    }
+    if (is_dated_differently(c, program_event(p, t->event), t->legal_date)) {
+        return "dated";
     }
     buf_clear(&c->args);
     return t->args_json.size > 0 &&
@@ -204,11 +242,15 @@ json_t *timer_review(struct session *s, const struct timer_review *review)
     json_t *groups = json_array();
     arena_init(&c.arena, SESSION_ARENA);
     c.risks = arena_new(&c.arena, review->after->count * review->added_count, sizeof *c.risks);
+    c.deployed = arena_new(&c.arena, review->after->count, sizeof *c.deployed);
     buf_init(&c.args, ARGS_BYTES_MAX);
     const err e = timer_review_each(s, review->contract, &c, count);
     for (const struct group *g = c.groups; g != NULL; g = g->next) {
         json_array_append_new(groups, group_json(g));
         json_decref(g->events);
+    }
+    for (size_t i = 0; i < review->after->count; i++) {
+        law_done(&c.deployed[i].law);
     }
     buf_done(&c.args);
     arena_done(&c.arena);

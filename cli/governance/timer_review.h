@@ -15,8 +15,9 @@ struct timer_review {
 };
 
 /* A new object. A reason is `earlier` (the timers' legal date is before `date`, when a new version
- * begins), `later` (an older version takes over on `date`), `no_event`, `arguments`, or `hidden`
- * (the new version changes a timer event, and the caller may not see which one these have).
+ * begins), `later` (an older version takes over on `date`), `no_event`, `arguments`, `dated` (the
+ * new version adds it to their event), or `hidden` (the new version changes a timer event, and the
+ * caller may not see which one these have).
  *
  *   {"complete":true,"groups":[{"reason":"earlier","version":1,"date":"2026-12-31","count":144,
  *                               "events":["charge"],"first_legal":"2026-12-29"}]}

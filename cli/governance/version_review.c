@@ -13,6 +13,7 @@
 #include "cli/governance/timer_review.h"
 #include "clients/core/contract_fetch.h"
 #include "rules/tools/lint.h"
+#include "rules/tools/timer_chains.h"
 
 /* ---- reviewing ---- */
 
@@ -36,28 +37,38 @@ struct loop_search {
     const struct rules_facts *version;
 };
 
-static void add_loop(void *ctx, const struct rules_lint_finding *found)
+/* Appends to the list under that key, and returns the new item. */
+static json_t *add_finding(const struct loop_search *search, const char *key, uint32_t line,
+                           struct bytes event)
 {
-    const struct loop_search *search = ctx;
-    if (found->kind != RULES_LINT_MULTIPLY) {
-        return;
-    }
-    if (json_object_get(search->result, "multiplying") == NULL) {
-        json_object_set_new(search->result, "multiplying", json_array());
+    json_t *item = json_pack("{s:I,s:I,s:o}", "version", (json_int_t)search->version->version,
+                             "line", (json_int_t)line, "event", show_text(event));
+    if (json_object_get(search->result, key) == NULL) {
+        json_object_set_new(search->result, key, json_array());
         json_object_set_new(search->result, "contract", show_text(search->version->contract));
     }
-    json_array_append_new(json_object_get(search->result, "multiplying"),
-                          json_pack("{s:I,s:I,s:o}", "version",
-                                    (json_int_t)search->version->version, "line",
-                                    (json_int_t)found->line, "event", show_text(found->what)));
+    json_array_append_new(json_object_get(search->result, key), item);
+    return item;
+}
+
+static void add_loop(void *search, const struct rules_lint_finding *found)
+{
+    if (found->kind == RULES_LINT_MULTIPLY) {
+        (void)add_finding(search, "multiplying", found->line, found->what);
+    }
 }
 
 static void review_loops(struct reviewer *r, const struct rules_program *p)
 {
     struct loop_search search = {r->result, rules_program_facts(p)};
     for (size_t i = 0; i < search.version->event_count; i++) {
+        struct rules_stale_term stale;
         if (rules_program_event(p, i)->clock) {
             rules_lint(p, i, &search, add_loop);
+        }
+        if (rules_stale_term(p, i, &stale)) {
+            json_object_set_new(add_finding(&search, "stale_terms", stale.line, stale.event),
+                                "term", show_text(stale.term));
         }
     }
 }
@@ -315,6 +326,7 @@ static enum word reason_word(const char *reason)
            : strcmp(reason, "later") == 0     ? WORD_TIMERS_LATER
            : strcmp(reason, "no_event") == 0  ? WORD_TIMERS_NO_EVENT
            : strcmp(reason, "arguments") == 0 ? WORD_TIMERS_ARGUMENTS
+           : strcmp(reason, "dated") == 0     ? WORD_TIMERS_DATED
                                               : WORD_TIMERS_HIDDEN;
 }
 
@@ -349,6 +361,7 @@ static void print_review(const json_t *review, struct printer *p)
     const json_t *restores = json_object_get(review, "restores");
     const json_t *shadowed = json_object_get(review, "shadowed");
     const json_t *loops = json_object_get(review, "multiplying");
+    const json_t *stale = json_object_get(review, "stale_terms");
     const json_t *kept = json_object_get(review, "kept_roles");
     p->contract = text_of(p, review, "contract");
     for (size_t i = 0; i < json_array_size(kept); i++) {
@@ -365,6 +378,11 @@ static void print_review(const json_t *review, struct printer *p)
         const json_t *loop = json_array_get(loops, i);
         warn(p, TOLD(p->reader, WORD_TIMERS_MULTIPLY, text_of(p, loop, "version"),
                      text_of(p, loop, "line"), text_of(p, loop, "event")));
+    }
+    for (size_t i = 0; i < json_array_size(stale); i++) {
+        const json_t *one = json_array_get(stale, i);
+        warn(p, TOLD(p->reader, WORD_TIMERS_STALE_TERM, text_of(p, one, "version"),
+                     text_of(p, one, "line"), text_of(p, one, "event"), text_of(p, one, "term")));
     }
     print_timers(p, json_object_get(review, "timers"));
 }

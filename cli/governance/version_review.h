@@ -4,6 +4,8 @@
  *   {"shadowed":{"version":3,"by":2,"effective":"2026-12-01"},   the new version ends before today
  *    "timers":{...},                                             timer_review.h
  *    "multiplying":[{"version":3,"line":21,"event":"tick"}],     schedules itself in a loop
+ *    "stale_terms":[{"version":3,"line":21,"event":"tick",       rules/tools/timer_chains.h
+ *                    "term":"fee"}],
  *    "kept_roles":[{...}],                                       handover_review.h
  *    "restores":[{...}]}                                         restoration.h
  *

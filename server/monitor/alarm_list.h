@@ -214,9 +214,9 @@
     X(TIMER_REFUSED, "timer-refused", FIGURES,                                                     \
       "a contract's timer was rejected or faulted, so its work was not done; the ledger keeps it " \
       "until it is retried or abandoned",                                                          \
-      "`concordat timer list --refused` shows the cause; fix it (for example, fund the account), " \
-      "then run `concordat timer retry CONTRACT POSITION --as OFFICER` or `concordat timer "       \
-      "abandon`")                                                                                  \
+      "`concordat timer list --refused` shows the cause; fund the account or, after a fault, "     \
+      "deploy corrected rules for the timer's legal date; only then run `concordat timer retry "   \
+      "CONTRACT POSITION --as OFFICER` (docs/how-to/govern/retry-timers.md)")                      \
     X(TIMERS_MULTIPLY, "timers-multiply", FIGURES,                                                 \
       "each timer of an event schedules several more of its kind, which will fill the disks",      \
       "pause the contract, correct it and cancel its timers "                                      \

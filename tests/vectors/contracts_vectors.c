@@ -14,6 +14,7 @@
 #include "base/mem.h"
 #include "crypto/sha256.h"
 #include "rules/rules.h"
+#include "rules/tools/grace_risk.h"
 #include "tests/vectors/test_files.h"
 
 enum { FILES_MAX = 32, TEXT_MAX = 256 << 10 };
@@ -55,6 +56,19 @@ static void check_bounds(const char *path, const struct rules_program *p)
     }
 }
 
+/* The runbook names the two contracts that do not bear a grace period. */
+static void check_grace(const char *path, const struct rules_program *p)
+{
+    const struct bytes name = rules_program_facts(p)->contract;
+    const bool is_refused = bytes_equal(name, bytes_text("market.quartier")) ||
+                            bytes_equal(name, bytes_text("city.trigger"));
+    const struct rules_grace_risk risk = rules_grace_risk(p);
+    if ((risk.kind != RULES_GRACE_SAFE) != is_refused) {
+        fail_msg("%s:%u: a grace period is now %s", path, risk.line,
+                 is_refused ? "allowed" : "refused");
+    }
+}
+
 static void check_tests(const char *path, const struct rules_program *file)
 {
     int64_t steps = RULES_TESTS_STEPS_MAX;
@@ -77,6 +91,7 @@ static void contract_passes_its_own_tests(void **state)
     assert_true(program_count < FILES_MAX);
     programs[program_count++] = p;
     check_bounds(path, p);
+    check_grace(path, p);
     assert_true(facts->event_count > 0);
     assert_int_equal(facts->test_count, 0); /* they belong in the folder */
     struct compiled_tests tests = test_files_compile(path, p);

@@ -9,8 +9,14 @@ interface Count {
   complete: boolean;
 }
 
+/** Why the grace period could do harm. */
+interface Risk {
+  kind: "price" | "timer";
+  event: string;
+}
+
 export interface BrakeReview {
-  resume?: Count & { grace_s: number; grace_end_s: number; same_rules: boolean };
+  resume?: Count & { grace_s: number; grace_end_s: number; same_rules: boolean; risk?: Risk };
   cancel?: Count & { waiting: number };
 }
 
@@ -36,6 +42,11 @@ export function Brakes({ resume, cancel }: BrakeReview) {
           time,
         })}
       </p>
+      {resume.risk && (
+        <Notice tone="warn">
+          {t(`council.resume.risk.${resume.risk.kind}`, { event: resume.risk.event })}
+        </Notice>
+      )}
       {resume.same_rules && <Notice tone="warn">{t("council.resume.same_rules")}</Notice>}
     </>
   );

@@ -6,7 +6,7 @@ import { titleOf } from "../values/labels";
 import { headingOf, type Motion } from "./motion";
 
 interface TimerGroup {
-  reason: "earlier" | "later" | "no_event" | "arguments" | "hidden";
+  reason: "earlier" | "later" | "no_event" | "arguments" | "dated" | "hidden";
   version: number;
   date: string;
   count: number;
@@ -33,6 +33,7 @@ export interface Review {
   /** Missing if none is affected, or if the user may not list timers. */
   timers?: { complete: boolean; groups: TimerGroup[] };
   restores?: Restoration[];
+  stale_terms?: { version: number; event: string; term: string }[];
 }
 
 function Restores({ restoration }: { restoration: Restoration }) {
@@ -87,7 +88,7 @@ export function VersionReview({
   review: Review | undefined;
   motion: Motion;
 }) {
-  const { shadowed, restores = [], kept_roles = [] } = review;
+  const { shadowed, restores = [], kept_roles = [], stale_terms = [] } = review;
   // Today's scheduled steps say nothing about a vote that is over.
   const timers = motion.proposal.endedHeight === 0n ? review.timers : undefined;
   const contract = headingOf(motion)?.contract ?? "";
@@ -104,6 +105,11 @@ export function VersionReview({
           {t("council.shadowed", { version: shadowed.by, day: format.day(shadowed.effective) })}
         </Notice>
       )}
+      {stale_terms.map(({ version, event, term }) => (
+        <Notice key={event + version} tone="warn">
+          {t("council.stale_term", { event: titleOf({ contract, event }), term })}
+        </Notice>
+      ))}
       {timers?.groups.map((group) => (
         <Timers
           key={group.reason + group.version}

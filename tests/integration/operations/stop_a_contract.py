@@ -148,6 +148,56 @@ def decisions_are_previewed(bench, one_key):
     bench.run("contract", "resume", "garden.town", "--grace", "0")
 
 
+def garden_version(bench, number, effective, ending):
+    heading = f"version {number} effective {effective} replaces {number - 1}"
+    return garden(bench, heading, "}\n" + ending)
+
+
+def harmful_grace_is_refused(bench, one_key):
+    resume = "contract", "resume", "garden.town"
+    bench.run("contract", "pause", "garden.town")
+    opened = bench.json(*resume, "--grace", "48h", "--propose", *one_key)
+    bench.run("contract", "deploy", garden_version(
+        bench, 2, "2021-01-01", 'schedule tick() at timestamp("2999-01-01T00:00:00Z")'))
+    chain = "could break a chain of timers in garden.town: in version 2, line 16, the timer 'tick'"
+    shown = bench.run("proposal", "show", str(opened["proposal"]["number"]), "--lang", "en").stdout
+    check(chain in shown, "a voter is warned of a risk that came after the proposal")
+    bench.run("contract", "deploy", garden_version(bench, 3, "2022-01-01", AGAIN))
+    generic = "proposal", "new", "action", "contract_resume", "--arg=contract=garden.town", *one_key
+    for command in ((*resume, "--grace", "48h"), (*resume, "--grace", "same", "--propose"),
+                    (*resume, "--grace", "1s", "--out", os.path.join(bench.folder, "no.request")),
+                    generic, (*generic, "--arg=grace=60")):
+        check(chain in bench.run(*command, code=1).stderr,
+              "a grace period is refused while some day has the version with the risk")
+    bench.run(*generic, "--arg=grace=0")
+    bench.run("contract", "deploy", garden_version(bench, 4, "2021-01-01", AGAIN))
+    bench.run(*resume, "--grace", "48h", "--dry-run")
+    by_hour = 'transfer 1 EUR * now.getHours("UTC") from dues[office] to club'
+    bench.run("contract", "deploy", garden_version(bench, 5, "2022-01-01", by_hour))
+    check("could change a price" in bench.run(*resume, "--grace", "48h", code=1).stderr,
+          "so is one that could change a price")
+    bench.run(*resume, "--grace", "0")
+
+
+def recurring_timers_are_reviewed(bench, one_key):
+    """One timer of version 5 is waiting."""
+    fee = f"transfer fee from dues[office] to club\n{AGAIN}"
+    source = Path(garden_version(bench, 6, "2999-01-01", fee))
+    source.write_text(source.read_text("utf-8") + "term fee: EUR = 3 EUR\n", "utf-8")
+    opened = bench.run("proposal", "new", "contract", source, "--json", *one_key)
+    number = json.loads(opened.stdout.splitlines()[-1])["proposal"]["number"]
+    shown = bench.run("proposal", "show", str(number), "--lang", "en").stdout
+    for said in opened.stderr, shown:
+        check("'tick' recurs without `dated`" in said and "keeps the old terms permanently" in said,
+              "proposer and voters learn that a recurring timer misses changed terms")
+    source.write_text(source.read_text("utf-8").replace("2999", "2022").replace(
+        "by clock", 'by clock dated day(now, "UTC")'), "utf-8")
+    said = bench.run("contract", "deploy", source, "--dry-run", "--node", "ville",
+                     profile=bench.officer()).stderr
+    check("recurs" not in said and "1 waiting timers (tick) will be rejected unless" in said,
+          "and that adding `dated` would reject the timers that wait")
+
+
 def tables_are_paged(bench):
     """Not part of the runbook: `first` needs a ledger at level 5, and this is one."""
     with open(os.path.join(harness.ROOT, "tests/vectors/rules/pages.rules"), encoding="utf-8") as f:
@@ -205,7 +255,8 @@ def main(bench, _args):
     check("timers cancelled: 100; still waiting: 0" in said, "one request cancels their timers")
     signers_see_a_moved_schedule(bench)
     hidden_postings_are_reported(bench)
-    decisions_are_previewed(bench, key["ville"].split(" ", 1))
+    for part in decisions_are_previewed, harmful_grace_is_refused, recurring_timers_are_reviewed:
+        part(bench, key["ville"].split(" ", 1))
     tables_are_paged(bench)
     check(bench.json("ledger", "audit", profile=bench.officer())["ok"], "an audit replays it all")
 

@@ -125,7 +125,7 @@ def test_explain(path):
     check("a bad line", run("explain", path, "-", "1", stdin="{}\n")[0], 2)
 
 
-def test_multiplying_timers(path):
+def test_timer_warnings(path):
     table = "table member [who: party] max 9 { n: int }\non charge() signed by clock {\n"
     again = 'schedule charge() at now + duration("24h")'
     for body, warned in ((f"for m in member {{ {again} }}", True),
@@ -134,6 +134,14 @@ def test_multiplying_timers(path):
             f.write(f"{HEAD}{table}{body} }}\n")
         code, _, err = run("check", path)
         check(body, (code, ":7: warning: the timer 'charge' schedules itself" in err), (0, warned))
+    again = f"transfer fee from owed to income\n{again} }}\n"
+    fee = "term fee: EUR = 1 EUR\naccount owed: EUR overdraft unlimited\naccount income: EUR\n"
+    for dated, warned in ("", True), ('dated day(now, "UTC")', False):
+        with open(path, "w", encoding="utf-8") as f:
+            f.write(f"{HEAD}{fee}on charge() signed by clock {dated} {{\n{again}")
+        code, _, err = run("check", path)
+        check("a recurring fee", (code, ":8: warning: the timer 'charge' recurs without" in err),
+              (0, warned))
     delivered = sorted((Path(__file__).resolve().parents[3] / "contracts").glob("*.rules"))
     check("delivered contracts are found", bool(delivered), True)
     for contract in delivered:
@@ -153,7 +161,7 @@ def main():
         test_help()
         test_mutate(path)
         test_explain(path)
-        test_multiplying_timers(path)
+        test_timer_warnings(path)
     print("fmt, mutate, explain, help: as stated")
 
 

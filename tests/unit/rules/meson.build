@@ -32,6 +32,7 @@ foreach path : [
   'eval/apply', 'eval/first',
   'model/args', 'model/direct', 'model/program',
   'modules/expand',
+  'tools/timer_analysis',
 ]
   name = path.split('/')[-1]
   test(
