@@ -25,6 +25,7 @@ struct sim_pruning {
     uint64_t random;
     uint32_t asked, prunings;
     uint64_t request; /* of the call */
+    bool erases;      /* it asks for an erasure, which is refused unless it fits */
     struct grpc_call *call;
     struct ledger_head cut; /* the next one, once a period has passed since; height 0: none */
 };
@@ -36,7 +37,7 @@ struct standing {
     bool sweeping;
     uint64_t proposal; /* an open one, or 0 */
     uint32_t silent;   /* an institution that has not voted on it */
-    bool agreed;
+    bool agreed, erases;
 };
 
 static void drop(struct happening *event)
@@ -91,10 +92,11 @@ static void on_end(void *ctx, const struct rpc_result *r)
     fate->open--;
     fate->maybe = true;
     (void)pruning_hides(p->world, p->request, r);
-    if (p->request >= PRUNING_NUMBERS) {
+    if (p->request >= PRUNING_NUMBERS && !p->erases) {
         space_check_governance(p->world, r);
     }
     p->call = NULL;
+    p->erases = false;
     think(p);
 }
 
@@ -161,6 +163,7 @@ static void propose_erasure(struct sim_pruning *p, const struct standing *s)
     rules_args_put_int(&args, "closes", council_seconds(p->world->weeks, OPEN_S));
     buf_done(&decision);
     p->world->counts.erasures++;
+    p->erases = true;
     govern(p, 0, "propose", &args);
 }
 
@@ -170,6 +173,7 @@ static void vote(struct sim_pruning *p, const struct standing *s)
     buf_init(&args, ARGS_BYTES_MAX);
     rules_args_put_int(&args, "proposal", (int64_t)s->proposal);
     rules_args_put_text(&args, "vote", bytes_text(draw_below(&p->random, 16) == 0 ? "no" : "yes"));
+    p->erases = s->erases;
     govern(p, s->silent, "vote", &args);
 }
 
@@ -198,6 +202,7 @@ static void read_standing(struct machine *m, void *ret)
         }
         s->proposal = open->number;
         s->agreed = yes >= open->needed;
+        s->erases = bytes_equal(open->action, bytes_text("erase"));
     }
     arena_done(&a);
 }
