@@ -171,6 +171,20 @@ STAT_CALL(fstat64, (int fd, void *ret), fd, "", ret, AT_EMPTY_PATH)
 STAT_CALL(fstatat, (int fd, const char *path, void *ret, int flags), fd, path, ret, flags)
 STAT_CALL(fstatat64, (int fd, const char *path, void *ret, int flags), fd, path, ret, flags)
 
+/* The commands `stat` and `ls` use this one. */
+int statx(int folder, const char *path, int flags, unsigned mask, struct statx *ret)
+{
+    initialize();
+    const int rc = (int)real_syscall(SYS_statx, folder, path, flags, mask, ret);
+    if (rc == 0) {
+        ret->stx_atime.tv_sec += fixed_offset_s;
+        ret->stx_mtime.tv_sec += fixed_offset_s;
+        ret->stx_ctime.tv_sec += fixed_offset_s;
+        ret->stx_btime.tv_sec += fixed_offset_s;
+    }
+    return rc;
+}
+
 static int set_real_times(int fd, const char *path, const struct timespec *times, int flags)
 {
     struct timespec real[2];
