@@ -395,8 +395,8 @@ static bool is_credible(const struct ledger_time *t, uint64_t time_ns)
  * node suffices for its institution, or one slow clock of four would stop two hosts. */
 static uint64_t time_of_majority(const struct ledger_time *t)
 {
-    uint64_t clocks[NODES_MAX];
-    uint64_t shows[NODES_MAX];
+    uint64_t clocks[NODES_MAX] = {0};
+    uint64_t shows[NODES_MAX] = {0};
     for (size_t i = 0; i < t->source_count; i++) {
         if (!ledger_time_clock_of(t, i, &clocks[i])) {
             clocks[i] = 0;
