@@ -14,6 +14,7 @@ import { accountOf } from "pages/community/member-record";
 import { Sums as MemberSums } from "pages/community/members";
 import { billingOf, Energy, Money } from "pages/community/month";
 import { Holdings } from "pages/community/origin";
+import { unbilledSteps } from "pages/community/tasks";
 import { Vat, VatFigure } from "pages/community/vat";
 import { draw, drawChild, figuresIn, loadedWith, plotIn, propsWith, tableIn, textOf } from "./screen.mjs";
 import { eur, schemaWith, signInAs, wh } from "./visitor.mjs";
@@ -199,6 +200,17 @@ test("quarter-hours are missing only on a member's days that are over", async ()
   const days = strips[0].days.slice(26).map((day) => `${day.state} ${day.missing}`);
   assert.deepEqual(days, ["away 0", "whole 0", "part 2", "none 96", "away 0"]);
   assert.equal(missing, 98);
+});
+
+test("the days to be settled are counted up to yesterday", async () => {
+  async function toSettle(...days) {
+    const tables = { member: [{ meter: "ann" }], unsettled: days.map((day) => ({ day })) };
+    await signInAs("manager", { tables, status: async () => ({ clockNs: 0n }) });
+    const steps = await unbilledSteps({ ...of, isSeller: false, hasKeys: true });
+    return steps.map(({ name, detail }) => `${name} ${detail}`);
+  }
+  assert.deepEqual(await toSettle("2026-03-30", "2026-03-31"), ["settle Days: 1"]);
+  assert.deepEqual(await toSettle("2026-03-31"), []);
 });
 
 test("a key states the sum of its fixed shares", () => {
