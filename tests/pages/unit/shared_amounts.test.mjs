@@ -135,5 +135,5 @@ test("a ballot adds up the costs of the chosen projects, and the result those of
 
 test("projects are ranked by their online and paper votes together", () => {
   const bars = drawChild("election", draw(Result, { election: ELECTION }));
-  assert.deepEqual(propsWith("rows", bars).rows.map(({ no }) => no), [0, 2, 1]);
+  assert.deepEqual(bars.props.children.map(({ key }) => key), [0, 2, 1]);
 });
