@@ -12,7 +12,7 @@ BEFORE_TIMEOUT_S = 50
 
 def configure(bench, start):
     """Restarts each node with start(name). A lab that began with these settings would wait a minute
-    for its first leader. The leader goes last, since the others could not wait for its heartbeats."""
+    for its first leader. The leader goes last, as the others could not wait for its heartbeats."""
     leader = bench.leader()
     for name in sorted(bench.nodes, key=lambda name: name == leader):
         path = Path(bench.lab.path(name, "node.yaml"))

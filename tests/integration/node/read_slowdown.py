@@ -14,7 +14,7 @@ from harness import check
 
 
 def read_on(access, node, kind, stop):
-    """Pages through a busy account's statement or a table, or follows all records, until told to stop."""
+    """Pages through a statement or a table, or follows all records, until told to stop."""
     line, token = lab_client.Line(access, node), b""
     account = access.query.Account(contract=lab_client.CONTRACT, place="wallet[busy]")
     while not stop.is_set():
@@ -52,7 +52,7 @@ def median_ms(access, node, draw, kinds):
 
 
 def main(bench, _args):
-    """Readers at the leader cost a request less than as much again; a busy machine gets some more."""
+    """Four readers at the leader make a request take less than four times as long."""
     bench.up(3)
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))
     access, draw = lab_client.Access(bench.lab.folder, bench.folder), random.Random(1)
@@ -68,7 +68,8 @@ def main(bench, _args):
               for _ in range(3)]
     alone, among = sorted(rounds, key=lambda times: times[1] / times[0])[1]
     print(f"among readers it takes {among / alone:.2f} times as long")
-    check(among < 4 * alone, f"a request takes {alone:.1f} ms, and {among:.1f} ms among four readers")
+    check(among < 4 * alone,
+          f"a request takes {alone:.1f} ms, and {among:.1f} ms among four readers")
 
 
 if __name__ == "__main__":

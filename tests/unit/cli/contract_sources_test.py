@@ -181,7 +181,8 @@ def test_a_test_file_has_its_own_limits_on_definitions():
 
 def test_a_test_file_may_need_a_higher_level():
     write("a.rules", PLAIN)
-    write("a.tests/a.test", 'define two(): int = 2\ntest "a" { then first([2, 3], 1) == [two()] }\n')
+    write("a.tests/a.test",
+          'define two(): int = 2\ntest "a" { then first([2, 3], 1) == [two()] }\n')
     has(run("test", "a.rules", "--level", "1").stdout, '"test":"a"')
 
 
