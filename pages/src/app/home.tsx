@@ -65,7 +65,7 @@ export function agendaOf(all: Task[], failures: unknown[]): Agenda {
 
 const SOON_MS = 7 * 86_400_000;
 
-function Deadline({ due }: { due: Date | string }) {
+export function Deadline({ due }: { due: Date | string }) {
   const left = deadlineOf({ due }) - +ledgerNow();
   const text = due instanceof Date ? format.time(due) : format.day(due);
   return (

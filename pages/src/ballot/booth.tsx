@@ -53,7 +53,7 @@ export function TotalCost({ election, chosen }: Selection) {
   return <> {t("ballot.total", { amount, budget: money(election, election.budget) })}</>;
 }
 
-function Choose(props: Selection & { onChosen(chosen: number[]): void; onDone(): void }) {
+export function Choose(props: Selection & { onChosen(chosen: number[]): void; onDone(): void }) {
   const { election, chosen } = props;
   const { least, most } = election;
   const range = least === 0 ? "ballot.choose.most" : "ballot.choose.range";

@@ -85,7 +85,7 @@ function Left({ of, left, onRelease }: { of: Bank; left: Report["left"]; onRelea
   );
 }
 
-function DayWarning({ way, proposal, due }: { way: Way; proposal: Proposal; due: string }) {
+export function DayWarning({ way, proposal, due }: { way: Way; proposal: Proposal; due: string }) {
   const { announced } = proposal;
   if (announced === undefined || due === announced) return null;
   const days = { announced: format.day(announced), day: format.day(due) };
@@ -247,7 +247,7 @@ interface PreviewProps {
   related: string[] | undefined;
 }
 
-function Preview({ of, way, people, proposal, related }: PreviewProps) {
+export function Preview({ of, way, people, proposal, related }: PreviewProps) {
   // The day is not kept: the next file is for other invoices.
   const draft = useDraft<Omit<Settings, "due">>(["orders", of.name, way]);
   const [typed, setTyped] = useState<Settings>({

@@ -29,7 +29,7 @@ const subjectOf = (of: Bank, way: Way, count: number | undefined) =>
     .join(" · ");
 
 /** Without amounts, direct debits are due if the notices' day has no file. */
-function isToOrder(way: Way, due: Due | undefined, open: BankFile[]): boolean {
+export function isToOrder(way: Way, due: Due | undefined, open: BankFile[]): boolean {
   const proposal = due?.[way];
   if (proposal === undefined) return false;
   if (proposal.orders !== undefined) return proposal.orders > 0;
@@ -42,7 +42,7 @@ function isToOrder(way: Way, due: Due | undefined, open: BankFile[]): boolean {
  * A notice precedes its debit by months, in which the payer may still choose instalments. But an
  * office that has withdrawn early orders must not forget to replace them.
  */
-async function isTooEarly(of: Bank, way: Way, due: Due | undefined): Promise<boolean> {
+export async function isTooEarly(of: Bank, way: Way, due: Due | undefined): Promise<boolean> {
   if (of.isByParty || !due?.[way]?.upload_from) return false;
   const coming = (await batchesOf(of)).filter((one) => one.way === way && one.due >= bankToday());
   return !(await filesOf(of, coming)).some(({ withdrawn }) => hasAny(withdrawn));

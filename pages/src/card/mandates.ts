@@ -44,7 +44,7 @@ export interface Mandate extends Attestation, Deployed {
   cards: Issued[];
 }
 
-async function mandatesIn(deployed: Deployed): Promise<Mandate[]> {
+export async function mandatesIn(deployed: Deployed): Promise<Mandate[]> {
   const { contract, today } = deployed;
   const { party } = visit();
   const [all, issued, custody] = await Promise.all([

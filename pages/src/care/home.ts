@@ -81,7 +81,7 @@ async function toApprove(of: Ranked): Promise<Task[]> {
 }
 
 /** A caregiver's next month, and those that were sent back. */
-async function toSend(of: Ranked): Promise<Task[]> {
+export async function toSend(of: Ranked): Promise<Task[]> {
   const { scheme, standing } = of;
   if (!standing.takesHours || scheme.documents === "") return [];
   const where = { caregiver: visit().party };

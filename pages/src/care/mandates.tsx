@@ -179,7 +179,7 @@ async function holds(mandate: Attestation, today: string) {
   return told?.end !== "rejected";
 }
 
-async function judged(it: Attestation, today: string): Promise<Mandate> {
+export async function judged(it: Attestation, today: string): Promise<Mandate> {
   if (isOver(it, today)) {
     return { ...it, stands: ["bad", "care.mandate.ended"] };
   }

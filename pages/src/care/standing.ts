@@ -9,7 +9,7 @@ import { SCHEMES, type Scheme, schemesOf } from "./contracts";
 import { funderRow, worksAlone } from "./funders";
 import { readsByGrant, rows, type Standing } from "./rows";
 
-async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
+export async function standingOf(visitor: Visit, scheme: Scheme): Promise<Standing> {
   const { party, ledger } = visitor;
   const schemas = await visitor.schemas();
   const of = (name: string) => schemas.find(({ contract }) => contract?.name === name);

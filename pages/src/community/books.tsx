@@ -172,7 +172,7 @@ function BankMovement({ bank }: Pick<Report, "bank">) {
   );
 }
 
-function Closing({ of, report, onDone }: { of: Community; report: Report; onDone(): void }) {
+export function Closing({ of, report, onDone }: { of: Community; report: Report; onDone(): void }) {
   const { closed_through: closed, to, today } = report;
   const title = titleOf({ contract: of.name, event: "close_books" });
   const canClose = to < today && to > (closed ?? "");

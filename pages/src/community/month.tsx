@@ -143,7 +143,7 @@ function LettersToPost({ of }: { of: Community }) {
   return post && (post.letters.length > 0 || post.last_posted) ? <ToPost post={post} /> : null;
 }
 
-function Closing({ of, month, state, onDone }: Of & { state: State; onDone(): void }) {
+export function Closing({ of, month, state, onDone }: Of & { state: State; onDone(): void }) {
   const { closed, stale, sum } = state.billing as NonNullable<State["billing"]>;
   const over = month < todayIn(of).slice(0, 7);
   const since = closed && { time: format.time(closed.first), sum: format.amount(sum) };

@@ -27,7 +27,7 @@ interface Props {
 }
 
 /** A version begins after the one before it. */
-function earliestDay({ kinds: [{ today }], replaces }: Props): string {
+export function earliestDay({ kinds: [{ today }], replaces }: Props): string {
   return replaces?.follows && replaces.follows >= today ? addDays(replaces.follows, 1) : today;
 }
 

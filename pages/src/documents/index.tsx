@@ -125,7 +125,7 @@ async function screenOf([action, contract, id, no]: string[]) {
   return { action, entitlements, version: versions.find((one) => `${one.no}` === no) };
 }
 
-function Screen({ action, entitlements, version }: Awaited<ReturnType<typeof screenOf>>) {
+export function Screen({ action, entitlements, version }: Awaited<ReturnType<typeof screenOf>>) {
   const [kind, ...kinds] = entitlements.filter((e) => e.from <= e.today && e.today < e.until);
   if (version) {
     return (

@@ -62,7 +62,7 @@ function isVoid({ from }: Row, acts: Act[]): boolean {
 }
 
 /** As `check_document` decides. `next` is the first later version that is not void. */
-function stateOf(row: Row, next: Row | undefined, acts: Act[], today: string): State {
+export function stateOf(row: Row, next: Row | undefined, acts: Act[], today: string): State {
   const isRevoked = acts.some(({ what, effective }) => what === "revoke" && effective <= today);
   if (isRevoked || isVoid(row, acts)) return "revoked";
   if (next && next.from <= today) return "superseded";
@@ -71,7 +71,7 @@ function stateOf(row: Row, next: Row | undefined, acts: Act[], today: string): S
   return row.from <= today ? "valid" : "pending";
 }
 
-async function successions(contract: string, today: string): Promise<Succession[]> {
+export async function successions(contract: string, today: string): Promise<Succession[]> {
   const schema = (await visit().schemas()).find((one) => one.contract?.name === contract);
   if (!schema?.tables.some(({ name }) => name === "successor")) return [];
   return (await rows<Succession>(contract, "successor")).filter(({ since }) => since <= today);

@@ -1,16 +1,22 @@
-// The totals of bank files and of waiting entries, and the check of the bookings that are signed.
+// The totals and days of bank files, waiting entries, and the check of the bookings that are signed.
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { mock, test } from "node:test";
 import { checkBookings } from "pages/bank/booking";
 import { typedShares } from "pages/bank/decisions";
+import { FilePage } from "pages/bank/file";
 import { remainderOf } from "pages/bank/file-list";
 import { fileOf, openSumOf, tallyOf } from "pages/bank/files";
-import { Figures } from "pages/bank/orders";
+import { DayWarning, Figures, Preview } from "pages/bank/orders";
+import { bankSteps, isToOrder, isTooEarly } from "pages/bank/tasks";
 import { entryFigures } from "pages/bank/waiting";
 import { current } from "pages/shell/cache";
+import { loadSite } from "pages/shell/site";
 import { UserError } from "pages/shell/words";
-import { draw, figuresIn, propsWith } from "./screen.mjs";
-import { eur } from "./visitor.mjs";
+import { act } from "preact/test-utils";
+import { draw, figuresIn, loadedWith, propsWith, show, textOf } from "./screen.mjs";
+import { eur, schemaWith, signInAs } from "./visitor.mjs";
+
+mock.timers.enable({ apis: ["Date"], now: Date.parse("2026-05-15T12:00Z") });
 
 const tally = (count, sum) => ({ count, sum: eur(sum) });
 const NONE = tally(0, "0.00");
@@ -79,4 +85,70 @@ test("the shares of a split entry are read in cents, and half a row is refused",
   const shares = [{ who: "ann", amount: "1 250,5" }, { who: "", amount: "" }];
   assert.deepEqual(typedShares(shares), [{ who: "ann", amount: "1250.50" }]);
   assert.throws(() => typedShares([...shares, { who: "", amount: "1" }]), UserError);
+});
+
+const [YESTERDAY, TODAY, TOMORROW] = ["2026-05-14", "2026-05-15", "2026-05-16"];
+const BANK = { name: "c", title: () => "", schema: schemaWith("bank_batch", "bank_item"), mayBook: true };
+
+test("people are debited before their announced day only if the clerk chooses an earlier day", async (context) => {
+  await signInAs("clerk", { headers: async () => ({}) });
+  globalThis.fetch = async () => Response.json({ nodes: [{ name: "ville" }] });
+  await loadSite();
+  const nextJob = () => new Promise((resolve) => {
+    globalThis.fetch = async (_, { body }) => {
+      resolve(JSON.parse(body).options);
+      return Response.json({ exit: 1, output: "", findings: [] });
+    };
+  });
+  const props = { of: BANK, way: "collect", people: new File([], "people.csv"), proposal: { due: TODAY } };
+  const proposed = nextJob();
+  const screen = show(context, Preview, props);
+  assert.equal((await proposed)["as-announced"], "true");
+  const earlier = nextJob();
+  act(() => propsWith("onValue", screen()).onValue({ due: YESTERDAY }));
+  act(() => propsWith("onValue", screen()).run());
+  assert.equal((await earlier)["as-announced"], "false");
+});
+
+test("the clerk is warned of a debit before the announced day", () => {
+  const proposal = { due: TODAY, announced: TODAY };
+  const warning = (due) => textOf(draw(DayWarning, { way: "collect", proposal, due }));
+  assert.match(warning(YESTERDAY), /debited earlier than they were told/);
+  assert.equal(warning(TODAY), "");
+  assert.match(warning(TOMORROW), /but this file is for 16 May 2026\. $/);
+});
+
+test("debits are to be ordered unless there are none, or their announced day has a file", () => {
+  const isDue = (collect, ...days) => isToOrder("collect", { collect }, days.map((due) => ({ way: "collect", due })));
+  assert.deepEqual([0, 1].map((orders) => isDue({ orders })), [false, true]);
+  assert.deepEqual([YESTERDAY, TODAY].map((day) => isDue({ announced: TODAY }, day)), [true, false]);
+});
+
+test("the clerk is told to withdraw a file that was never downloaded only after its day", async () => {
+  await signInAs("clerk");
+  const text = (due) => textOf(loadedWith({ state: "to_download", due }, draw(FilePage, { of: BANK, name: "f" })));
+  assert.match(text(YESTERDAY), /Withdraw it and order again/);
+  assert.doesNotMatch(text(TODAY), /Withdraw/);
+});
+
+function signInWithFile(due, state) {
+  const order = { batch: "f", state, amount: eur("10.00") };
+  const tables = { bank_batch: [{ batch: "f", way: "collect", due }], bank_item: [order] };
+  const rows = (_contract, table, _keys, { from = "" }) => tables[table].filter(({ batch }) => batch >= from);
+  return signInAs("clerk", { rows });
+}
+
+test("a statement is asked for only after the file's day", async () => {
+  await signInWithFile(TODAY, "open");
+  assert.equal((await bankSteps(BANK)).book.length, 0);
+  await signInWithFile(YESTERDAY, "open");
+  assert.equal((await bankSteps(BANK)).book.length, 1);
+});
+
+test("withdrawn early orders are to be replaced until their day is over", async () => {
+  const due = { collect: { upload_from: "2026-09-01" } };
+  await signInWithFile(TODAY, "withdrawn");
+  assert.equal(await isTooEarly(BANK, "collect", due), false);
+  await signInWithFile(YESTERDAY, "withdrawn");
+  assert.equal(await isTooEarly(BANK, "collect", due), true);
 });

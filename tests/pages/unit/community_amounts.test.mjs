@@ -1,9 +1,12 @@
-// The amounts that a community's manager sees, other than in an import.
+// The amounts and days that a community's manager sees, other than in an import.
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { Amount } from "concordat";
 import { BalanceChange, Recorded } from "pages/community/adjustments";
-import { booksOf, Sums as BookSums } from "pages/community/books";
+import { booksOf, Closing as BookClosing, Sums as BookSums } from "pages/community/books";
+import { liesInPast } from "pages/community/changes";
+import { billedFrom } from "pages/community/close-again";
+import { applyingFrom, membersOf, takesPart } from "pages/community/contract";
 import { readingsOf } from "pages/community/gaps";
 import { rowsOf as invoiceRows } from "pages/community/invoices";
 import { KeyTable } from "pages/community/key-table";
@@ -12,11 +15,14 @@ import { SidePlot } from "pages/community/member-energy";
 import { Documents } from "pages/community/member-invoices";
 import { accountOf } from "pages/community/member-record";
 import { Sums as MemberSums } from "pages/community/members";
-import { billingOf, Energy, Money } from "pages/community/month";
+import { taxesOf } from "pages/community/meter-taxes";
+import { priceOn } from "pages/community/meter-text";
+import { billingOf, Closing, Energy, Money } from "pages/community/month";
 import { Holdings } from "pages/community/origin";
-import { unbilledSteps } from "pages/community/tasks";
+import { dryRun } from "pages/community/period";
+import { openSteps, unbilledSteps } from "pages/community/tasks";
 import { Vat, VatFigure } from "pages/community/vat";
-import { draw, drawChild, figuresIn, loadedWith, plotIn, propsWith, tableIn, textOf } from "./screen.mjs";
+import { draw, drawChild, elementsWith, figuresIn, loadedWith, plotIn, propsWith, tableIn, textOf } from "./screen.mjs";
 import { eur, schemaWith, signInAs, wh } from "./visitor.mjs";
 
 mock.timers.enable({ apis: ["Date"], now: Date.parse("2026-03-31T12:00Z") });
@@ -223,4 +229,62 @@ test("certificates of origin are added up by account", () => {
   const tree = draw(Holdings, { of, source: { families: ["held", "claimed"] } });
   const rows = [{ amounts: [wh(1000), wh(200)] }, { amounts: [wh(500), wh(4000)] }];
   assert.deepEqual(Object.values(figuresIn(loadedWith(rows, tree))), ["1.5 kWh", "4.2 kWh"]);
+});
+
+test("a meter takes part from `since` until the day before `until`, in each of its spans", async () => {
+  const span = (since, until) => ({ meter: "m", since: `2026-03-0${since}`, until: `2026-03-0${until}` });
+  async function daysIn(point, ...stay) {
+    await signInAs("manager", { tables: { point: [point], stay } });
+    const [meter] = await membersOf(of);
+    return [1, 2, 3, 4, 5, 6].filter((day) => takesPart(meter, `2026-03-0${day}`));
+  }
+  assert.deepEqual(await daysIn(span(5, 6), span(2, 4)), [2, 3, 5]);
+  assert.deepEqual(await daysIn(span(4, 6), span(2, 4)), [2, 3, 4, 5]);
+  assert.deepEqual(await daysIn(span(2, 2)), []);
+});
+
+test("a price and a VAT rate apply from their first day, and a meter's rate before its owner's", () => {
+  const tariffs = [{ since: "2026-03-01", price: "new" }];
+  const price = (day) => priceOn({ price: "old", tariffs }, day).price;
+  assert.deepEqual(["2026-02-28", "2026-03-01"].map(price), ["old", "new"]);
+  const rows = [{ since: "2026-01-01" }, ...tariffs];
+  assert.deepEqual(["2026-02-28", "2026-03-01"].map((day) => applyingFrom(rows, day)), [rows, tariffs]);
+  const rate = (since, figure) => [{ side: "made", since, rate: new Amount(`${figure} pct`) }];
+  const taxes = taxesOf({ side: "made", presence: [] }, rate("2026-03-01", 10), rate("2026-02-01", 20));
+  assert.deepEqual(taxes.slice(1).map(({ since, text }) => `${since} ${text}`), ["2026-02-01 20%", "2026-03-01 10%"]);
+});
+
+test("a change lies in the past if it begins before today, and concerns the months that it touches", async () => {
+  const isPast = (since) => liesInPast({ field: "price", since }, "2026-03-01");
+  assert.deepEqual(["2026-02-28", "2026-03-01"].map(isPast), [true, false]);
+  await signInAs("manager", { tables: { closed: [{ period: "2026-01-01" }, { period: "2026-02-01" }] } });
+  const months = async (since, until) => [...(await billedFrom(of, since, until)).keys()];
+  assert.deepEqual(await months("2026-01-31", "2026-02-01"), ["2026-01"]);
+  assert.deepEqual(await months("2026-02-01", "2026-02-02"), ["2026-02"]);
+});
+
+test("a month is not offered for closing on its last day", async () => {
+  const daily = (month = "2026-02-01") => [{ meter: "ann", side: "used", day: month, slots: 96n }];
+  await signInAs("manager", { tables: { member: [{ meter: "ann" }], daily }, status: async () => ({ clockNs: 0n }) });
+  async function isStep(month) {
+    const steps = await Promise.all(openSteps({ ...of, isSeller: false }, month));
+    return steps.flat().some(({ name, period }) => name === "close" && period === month);
+  }
+  assert.deepEqual([await isStep("2026-02"), await isStep("2026-03")], [true, false]);
+  const forms = (month) => elementsWith("event", draw(Closing, { of, month, state: { billing: {} } })).length;
+  assert.deepEqual(["2026-02", "2026-03"].map(forms), [1, 0]);
+  assert.equal(await dryRun(of, "2026-03"), undefined);
+});
+
+test("the books are proposed for closing through a day that is over and still open", () => {
+  function proposed(to) {
+    const tree = draw(BookClosing, { of, report: { to, today: "2026-03-31", closed_through: "2026-03-29" } });
+    return propsWith("all", tree).all[0].form().props.given?.through;
+  }
+  assert.deepEqual(["2026-03-29", "2026-03-30", "2026-03-31"].map(proposed), [undefined, "2026-03-30", undefined]);
+});
+
+test("a VAT return is for any month of the range that has begun", () => {
+  const months = (to) => propsWith("months", draw(Vat, { of, totals: [], from: "2026-02-01", to })).months;
+  assert.deepEqual(["2026-02-28", "2026-12-31"].map(months), [["2026-02-01"], ["2026-02-01", "2026-03-01"]]);
 });

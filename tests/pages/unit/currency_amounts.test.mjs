@@ -3,12 +3,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Circulation } from "pages/currency/circulation";
 import { signed, takingsOf, totalsOf } from "pages/currency/day";
-import { refundable } from "pages/currency/refund";
+import { Refund, refundable } from "pages/currency/refund";
 import { Flows, kindOf, Rounds } from "pages/currency/report";
 import { paymentsFor, settlementOf } from "pages/currency/settlement";
 import { typedAmount } from "pages/my/payment";
+import { TopUp } from "pages/my/topup";
 import { UserError } from "pages/shell/words";
-import { draw, figuresIn, plotIn, tableIn } from "./screen.mjs";
+import { draw, figuresIn, loadedWith, plotIn, propsWith, tableIn } from "./screen.mjs";
 import { eur, schemaWith, signInAs } from "./visitor.mjs";
 
 const WAY = { schema: schemaWith(), family: "wallet", unit: "EUR", decimals: 2 };
@@ -141,4 +142,20 @@ test("the report draws the four largest categories of the year, and the rest tog
 test("money is spent again in each round but the first", () => {
   const tree = draw(Rounds, { report: { rounds: [600n, 300n, 100n], money: (count) => eur(count) } });
   assert.deepEqual(figuresIn(tree), { "Spent again": "40%" });
+});
+
+test("a refund may be all that is left of the sale, and not a cent more", async () => {
+  await signInAsShop([["ann", "shop", "10.00"], ["shop", "ann", "3.00", "[refund 0]"]]);
+  const form = loadedWith(await refundable(WAY, 0n), draw(Refund, { way: WAY, position: 0n }));
+  const { validate } = propsWith("preset", form).preset;
+  await assert.doesNotReject(validate(eur("7.00")));
+  await assert.rejects(validate(eur("7.01")), /up to €7\.00/);
+});
+
+test("a top-up goes to the association's new account from the day that was voted", async () => {
+  await signInAs("ann");
+  const values = [{ fromOpt: {}, json: '"OLD"' }, { fromOpt: { value: 20_000 }, json: '"NEW"' }];
+  const terms = [{ name: "iban", values }];
+  const iban = (today) => figuresIn(draw(TopUp, { way: { schema: { terms, today } } })).IBAN;
+  assert.deepEqual([19_999, 20_000].map(iban), ["OLD", "NEW"]);
 });

@@ -1,8 +1,11 @@
-// Which actions a case view offers after a pause.
+// When a task is overdue, and which actions a case view offers after a pause.
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { Time } from "concordat";
+import { Deadline } from "pages/app/home";
+import { pauseOf } from "pages/shell/pauses";
 import { Scope } from "pages/view/scope";
+import { draw, textOf } from "./screen.mjs";
 
 mock.timers.enable({ apis: ["Date"], now: Date.parse("2027-03-10T12:00Z") });
 
@@ -24,4 +27,14 @@ test("only a deadline that passed since the pause began is extended", async () =
 
 test("a period that opened during the pause stays open", async () => {
   assert.equal(await allows("now >= closes && now < closes", 2, daysAgo(4)), true);
+});
+
+test("a grace period is over at the second of its end", () => {
+  const endingIn = (seconds) => pauseOf(0, Date.now() / 1000 + seconds) !== undefined;
+  assert.deepEqual([1, 0].map(endingIn), [true, false]);
+});
+
+test("a task is overdue from the day after its last day", () => {
+  assert.match(textOf(draw(Deadline, { due: "2027-03-10" })), /^By 10 March/);
+  assert.match(textOf(draw(Deadline, { due: "2027-03-09" })), /^Overdue/);
 });

@@ -56,3 +56,8 @@ test("only payments of one day and one method are added up", () => {
   assert.equal(data["due-cents"], "1000");
   assert.match(note, /All your bills together: €17\.50\.$/);
 });
+
+test("a debit is still announced on its day", () => {
+  assert.match(firstFigureOf([bill("A", debit(1518, "2027-01-01"))]).note, /^We will debit/);
+  assert.match(firstFigureOf([bill("A", debit(1518, "2026-12-31"))]).note, /^We asked your bank/);
+});

@@ -75,3 +75,13 @@ test("each day goes to the budget that covers it, unless budgets run side by sid
   assert.deepEqual(shares([old, next], entries.slice(2)), [["next", 1]]);
   assert.deepEqual(shares([old, { ...next, from: "2024-01-10" }], entries), []);
 });
+
+test("an agreement that ends on the first of a month can be claimed for that month", () => {
+  const newest = (until) => periods([{ from: "2024-01-01", until }], "2024-06-01")[0];
+  assert.deepEqual(["2024-01-31", "2024-02-01"].map(newest), ["2024-01-01 2024-02-01", "2024-02-01 2024-03-01"]);
+});
+
+test("a version that begins on the first of a month splits no month", () => {
+  const versions = [{ from: "2024-01-01" }, { from: "2024-02-01" }];
+  assert.deepEqual(periods(versions, "2024-03-01"), ["2024-02-01 2024-03-01", "2024-01-01 2024-02-01"]);
+});

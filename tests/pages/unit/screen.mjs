@@ -2,12 +2,13 @@
 import { readFileSync } from "node:fs";
 import { loadWords } from "pages/shell/words";
 import { h, render } from "preact";
+import { act } from "preact/test-utils";
 
 globalThis.fetch = async (name) => new Response(readFileSync(name));
 await loadWords("en");
 
-/** The elements that a component returns at first. Neither its children nor its effects run. */
-export function draw(Component, props) {
+/** Renders a component without its children. */
+function mount(Component, props) {
   const container = { childNodes: [], ownerDocument: {} };
   let tree;
   function Probe() {
@@ -15,8 +16,24 @@ export function draw(Component, props) {
     return null;
   }
   render(h(Probe), container);
-  render(null, container);
-  return tree;
+  return { elements: () => tree, unmount: () => render(null, container) };
+}
+
+/** The elements that a component returns at first. Neither its children nor its effects run. */
+export function draw(Component, props) {
+  const { elements, unmount } = mount(Component, props);
+  unmount();
+  return elements();
+}
+
+/** Runs its effects too, until the test ends. The result returns its elements as they are by then. */
+export function show(context, Component, props) {
+  let mounted;
+  act(() => {
+    mounted = mount(Component, props);
+  });
+  context.after(mounted.unmount);
+  return mounted.elements;
 }
 
 /** The elements that have this property, in the order of the page. */

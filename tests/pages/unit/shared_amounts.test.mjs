@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Amount } from "concordat";
-import { TotalCost } from "pages/ballot/booth";
+import { makeBallot } from "pages/ballot/belenios";
+import { Choose, TotalCost } from "pages/ballot/booth";
 import { Result } from "pages/ballot/result";
 import { perKwh } from "pages/community/price-text";
 import { DuesPanel, Schedule } from "pages/dues/panel";
@@ -136,4 +137,19 @@ test("a ballot adds up the costs of the chosen projects, and the result those of
 test("projects are ranked by their online and paper votes together", () => {
   const bars = drawChild("election", draw(Result, { election: ELECTION }));
   assert.deepEqual(bars.props.children.map(({ key }) => key), [0, 2, 1]);
+});
+
+test("a voter may choose the least and the most options, but no fewer or more", async () => {
+  const election = { ...ELECTION, least: 1, most: 2 };
+  const finish = (chosen) => propsWith("run", draw(Choose, { election, chosen, onDone() {} })).run();
+  for (const chosen of [[0], [0, 1]]) await assert.doesNotReject(finish(chosen));
+  for (const chosen of [[], [0, 1, 2]]) await assert.rejects(finish(chosen), /Choose 1 to 2/);
+});
+
+test("a ballot is encrypted within the same limits", () => {
+  const public_key = `${"66".repeat(31)}58`; // The base point of Ed25519.
+  const election = JSON.stringify({ uuid: "u", public_key, questions: [{ answers: ["a", "b", "c"], min: 1, max: 2 }] });
+  const encrypt = (chosen) => () => makeBallot(election, "code", chosen);
+  for (const chosen of [[0], [0, 1]]) assert.doesNotThrow(encrypt(chosen));
+  for (const chosen of [[], [0, 1, 2]]) assert.throws(encrypt(chosen), /choose 1 to 2/);
 });

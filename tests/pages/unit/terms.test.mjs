@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { limitsOf } from "pages/council/limits";
 import { fillPlaceholders } from "pages/shell/placeholders";
 import { countText, unitOfCount } from "pages/shell/time-units";
+import { termsOn } from "pages/view/functions";
 
 test("a whole number has the unit in its name", () => {
   assert.equal(countText("terms.objection_weeks", "1"), "1 week");
@@ -24,4 +25,13 @@ test("a unit is singular after a value of 1", () => {
     fillPlaceholders(text, { terms: [{ name: "n", values: [{ fromOpt: {}, json }] }] });
   assert.equal(filled("Binnen {n} weken, {n} weekends", "1"), "Binnen 1 week, 1 weekends");
   assert.equal(filled("Within {n} weeks of {other} days", "11"), "Within 11 weeks of {other} days");
+});
+
+test("a voted value is used in titles and views from its day", async () => {
+  const fromOpt = { value: Date.parse("2027-01-01") / 864e5 };
+  const terms = [{ name: "n", values: [{ fromOpt: {}, json: '"old"' }, { fromOpt, json: '"new"' }] }];
+  const title = (today) => fillPlaceholders("{n}", { terms, today });
+  assert.deepEqual([fromOpt.value - 1, fromOpt.value].map(title), ["old", "new"]);
+  const value = async (day) => (await termsOn({ schema: { terms } }, day)).n;
+  assert.deepEqual(await Promise.all(["2026-12-31", "2027-01-01"].map(value)), ["old", "new"]);
 });

@@ -4,3 +4,4 @@ export const navigator = { languages: ["en-GB"] };
 export const location = { href: "https://gateway0.example/" };
 export const history = { state: null };
 export function addEventListener() {}
+export function removeEventListener() {}
