@@ -90,6 +90,14 @@ def wrong_clocks(t: TwoHosts) -> None:
     t.ledger.environment = None
     t.ledger.start(t.nodes["social"])
 
+    def set_city_clocks(ahead_s: int) -> None:
+        with open(clock, "r+", encoding="ascii") as file:  # it is mapped
+            file.write(f"{ahead_s:<20}")
+
+    def is_disputed() -> None:
+        alarms = t.json("status", "--node", "social", codes=(0, 1, 2))["alarms"]
+        assert any("nothing is recorded" in alarm["text"] for alarm in alarms), alarms
+
     def make_leader(name: str) -> None:
         t.run("node", "transfer", name, profile=t.folder / name / "officer.json", codes=(0, 1))
         nodes = t.json("status", "--node", name, codes=(0, 1))["nodes"]
@@ -107,12 +115,16 @@ def wrong_clocks(t: TwoHosts) -> None:
                   f"{when}, {leader} leads: ledger time is off by {block_s:.0f} s, the city's "
                   f"clocks by {own_s / 86400:.0f} days")
 
+    # At a start, neither host can know whose clocks are right. Later, ledger time runs on.
+    eventually(is_disputed)
+    set_city_clocks(0)
+    t.pay()
+    set_city_clocks(AHEAD_S)
     check_time("one node has never started")
     t.ledger.start(t.nodes["social2"])
     t.wait_for_all()
     check_time("all nodes run")
-    with open(clock, "r+", encoding="ascii") as file:  # it is mapped
-        file.write(f"{0:<20}")
+    set_city_clocks(0)
 
 
 def hosts_are_named(t: TwoHosts) -> None:
