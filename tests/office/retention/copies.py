@@ -79,6 +79,7 @@ def send_mail(office, contract):
 def job_program(town):
     """A job inherits no variables, so this gives it the town's calendar."""
     path, offset = town.folder / "desk", int((town.folder / "clock").read_text())
+    offset += int(os.environ.get("CLOCK_OFFSET", "0"))  # the date of the run
     path.write_text(f"#!/bin/sh\nexec env CLOCK_OFFSET={offset} LD_PRELOAD="
                     f"{os.environ['LD_PRELOAD']} {town.bench.cli} \"$@\"\n")
     path.chmod(0o755)

@@ -34,6 +34,7 @@ export function prepareLab(day) {
   setClock(morningOf(day));
   const environment = {
     CLOCK,
+    CLOCK_OFFSET: process.env.CLOCK_OFFSET ?? "0", // the date of the run, from which CLOCK counts
     LD_PRELOAD: join(BUILD, "tests/faulty/wrong_clock.so"),
     ASAN_OPTIONS: `${process.env.ASAN_OPTIONS ?? ""}:verify_asan_link_order=0`,
   };
