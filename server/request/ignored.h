@@ -5,9 +5,9 @@
  *                                       knows no excuse
  *
  * The alarm needs three failures that span IGNORED_NS. One dropped request is enough, because it
- * waits here that long even if its client gives up. Refused requests must be sent again, with the
- * same id or a new one. Once the party is served through this node, its count begins again, unless
- * all its failures are of one request that is still missing.
+ * waits here that long even if its client gives up, unless its last seconds are excused. Refused
+ * requests must be sent again, with the same id or a new one. Once the party is served through this
+ * node, its count begins again, unless all its failures are of one request that is still missing.
  *
  * The leader's word is no excuse. What this node sees for itself is: it lags, its link broke, the
  * ledger is busy, timers are firing. A condition that the leader publishes as an alarm, such as a

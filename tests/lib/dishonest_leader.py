@@ -1,4 +1,5 @@
 """The others go on without a leader of the test build: automatically, and by `refuse_peers`."""
+import itertools
 import re
 import subprocess
 import time
@@ -86,19 +87,33 @@ def bad_settings_are_refused(bench, name):
         check(done.returncode != 0 and words in done.stderr, f"refuse_peers: {value}: {words}")
 
 
+def retry_until_alarm(bench, name, watcher):
+    """Sends requests of an ignored institution, as its client would, until the watcher knows.
+
+    One request is not always enough. A follower excuses the leader for the seconds around a stall
+    of its own, and on a busy machine a short deadline can pass before the request is sent.
+    """
+    attempts = itertools.count()
+
+    def retry():
+        add_party(bench, f"ignored.again{next(attempts)}", name, name, "--deadline", "3", code=3)
+        return alarms(bench, watcher, "leader-ignores")
+
+    return wait_for(retry, "the other follower shows the alarm", 120)[0]
+
+
 def ignoring_leader_is_removed(bench, liar):
     honest = [name for name in bench.nodes if name != liar]
     number = membership.node_of(bench, liar)["id"]
     make_leader(bench, liar)
     faulty.set_fault(bench, liar, "ignore", f"ledger.{honest[0]}")
     began = time.time()
-    add_party(bench, "ignored", honest[0], honest[0], "--deadline", "1", code=3)
+    add_party(bench, "ignored", honest[0], honest[0], "--deadline", "3", code=3)
     add_party(bench, "served", honest[1], honest[0])
     time.sleep(max(0, began + 27 - time.time()))
     check(time.time() > began + 30 or not alarms(bench, honest[0], "leader-ignores"),
           "no alarm before 30 s")
-    alarm = wait_for(lambda: alarms(bench, honest[1], "leader-ignores"),
-                     "the other follower shows the alarm")[0]
+    alarm = retry_until_alarm(bench, honest[0], watcher=honest[1])
     check(alarm["node"] == liar, "the alarm names the leader")
     check(f"ledger.{honest[0]}" in alarm["text"], "and the party")
     check(f"`refuse_peers: {number}`" in alarm["text"], f"and the next step: {alarm['text']}")
