@@ -75,10 +75,13 @@ static void check_stamp(struct node *n, const struct chained *b, const struct bl
     }
     uint64_t leader = host_leader_of(n, b->term);
     const struct ledger_node *row = node_row(n, leader);
+    if (row == NULL) {
+        return; /* a block from before this node's start, whose leader it no longer knows */
+    }
     alarm_raise(n, ALARM_BLOCK_EARLY, leader,
                 "node %llu of %.*s stamped a block %llu ms ahead of the nodes' clocks",
-                (unsigned long long)leader, row == NULL ? 1 : (int)row->institution.size,
-                row == NULL ? "?" : (const char *)row->institution.data,
+                (unsigned long long)leader, (int)row->institution.size,
+                (const char *)row->institution.data,
                 (unsigned long long)((block->time_ns - now) / NS_PER_MS));
 }
 
