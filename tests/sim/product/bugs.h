@@ -81,6 +81,7 @@
     X(OLD_NODES_STAY, "old-nodes-stay") /* ... that leaves the old nodes in */                     \
     X(OLD_HEADS, "old-heads")           /* ... that lets old nodes sign heads of new records */    \
     X(VETO_LOST, "veto-lost")           /* ... that leaves proposals open */                       \
+    X(PAUSE_DROPPED, "pause-dropped")   /* ... that goes back, and repeats no pause */             \
     X(CURSOR_BELIEVED, "cursor-believed")       /* nobody looks what a watcher has seen */         \
     X(VOTES_TWICE, "votes-twice")               /* a vote that is given again counts once more */  \
     X(SETTINGS_FORGOTTEN, "settings-forgotten") /* a node that starts has those of genesis */      \

@@ -13,6 +13,8 @@
 WRAP(err, recovery_source_furthest, const struct recovery_source sources[], size_t count,
      const struct recovery_source **ret, struct errtext *reterr);
 WRAP(err, recovery_annex_new, const struct ledger *base, json_t **ret, struct errtext *reterr);
+WRAP(err, recovery_annex_abandon, json_t *annex, const struct recovery_source *base,
+     const uint64_t *lost_requests, struct errtext *reterr);
 WRAP(err, logstore_peek, const struct logstore *ls, uint64_t index, struct logstore_info *ret);
 WRAP(void, govern_recover_check, struct deed *d);
 WRAP(void, govern_nodes_remove_all, struct deed *d);
@@ -34,6 +36,16 @@ err __wrap_recovery_annex_new(const struct ledger *base, json_t **ret, struct er
     TRY(__real_recovery_annex_new(base, ret, reterr));
     if (bugs_is(BUG_VETO_LOST)) {
         json_array_clear(json_object_get(*ret, "ended_proposals"));
+    }
+    return err_ok();
+}
+
+err __wrap_recovery_annex_abandon(json_t *annex, const struct recovery_source *base,
+                                  const uint64_t *lost_requests, struct errtext *reterr)
+{
+    TRY(__real_recovery_annex_abandon(annex, base, lost_requests, reterr));
+    if (bugs_is(BUG_PAUSE_DROPPED)) {
+        json_array_clear(json_object_get(annex, "pauses"));
     }
     return err_ok();
 }

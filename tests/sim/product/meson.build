@@ -18,7 +18,7 @@ sim_sources = files(
   'seam_grpc.c', 'seam_kv.c', 'seam_kv_peek.c', 'seam_kv_prune.c', 'seam_log.c', 'seam_loop.c', 'seam_peer.c', 'seam_probe.c', 'seam_product.c', 'seam_rand.c',
   'space.c',
   'liveness.c', 'pruning.c', 'seeds.c', 'signing.c', 'sim.c', 'tails.c', 'view.c', 'world.c',
-  'dishonest.c', 'check_index.c',
+  'dishonest.c', 'check_index.c', 'desk.c', 'go_back.c',
 )
 
 sim_product = executable(
@@ -44,7 +44,7 @@ foreach name : [
   'submit_leadership_lost', 'submit_sweep', 'tables_heard', 'heads_accepted', 'heads_mark_read',
   'heads_mark_write', 'heads_plan_ripe', 'ledger_tree_root', 'levels_suit', 'threshold_count',
   'govern_nodes_remove_all', 'govern_recover_check', 'headkeys_set', 'logstore_peek',
-  'recovery_annex_new', 'recovery_source_furthest', 'watch_request_decode',
+  'recovery_annex_abandon', 'recovery_annex_new', 'recovery_source_furthest', 'watch_request_decode',
   'consensus_arriving', 'mesh_healthy_voters', 'slow_link_first_unsent', 'step_down_second',
   'ignored_refused', 'ignored_second', 'peer_is_refused',
   'disk_budget_ask', 'disk_turn_take', 'kv_purge',
@@ -412,6 +412,13 @@ if not sim_sanitized
     'product_bug_veto-lost',
     sim_bugs,
     args: ['--bug', 'veto-lost', '--level', '4', '--count', '60'],
+    suite: 'sim',
+    timeout: 600,
+  )
+  test(
+    'product_bug_pause-dropped',
+    sim_bugs,
+    args: ['--bug', 'pause-dropped', '--level', '5', '--nodes', '4', '--steps', '6000', '--count', '60'],
     suite: 'sim',
     timeout: 600,
   )

@@ -13,7 +13,9 @@
 #include "ledger/state/history.h"
 #include "proto/genesis.h"
 #include "tests/sim/product/check.h"
+#include "tests/sim/product/desk.h"
 #include "tests/sim/product/fixture.h"
+#include "tests/sim/product/go_back.h"
 #include "tests/sim/product/model.h"
 #include "tests/sim/product/officer.h"
 #include "tests/sim/product/signing.h"
@@ -30,8 +32,7 @@ enum {
 };
 
 struct sim_recovery {
-    bool lost;       /* a majority is, and the ledger has not gone on yet */
-    uint64_t serial; /* of documents */
+    bool lost; /* a majority is, and the ledger has not gone on yet */
 };
 
 enum recovery_what { RECOVERY_FIRE, RECOVERY_BURN, RECOVERY_GO_ON, RECOVERY_GHOST };
@@ -144,26 +145,6 @@ static void fire(struct world *w)
 
 /* ---- the desk ---- */
 
-struct plan {
-    struct world *world;
-    struct machine *desk;
-    struct machine *owners[SIM_NODES_MAX]; /* of the sources */
-    char *names[SIM_NODES_MAX];            /* owned */
-    struct recovery_source *sources;
-    size_t count, best;
-    char *late;      /* owned: a disk that is given up, and turns up too late; NULL: none */
-    uint64_t copies; /* folders that were made on the desk */
-    struct ledger_head head;
-    uint8_t ledger_id[32];
-    struct key_name keys[SIM_INSTITUTIONS_MAX]; /* of the institutions that decide there */
-    uint32_t key_count;
-    struct arena arena;    /* of documents */
-    struct recovery forms; /* the right document */
-    json_t *annex;
-    struct recovery_file document;
-    struct checkpoint_id begun; /* what the first new node begins with */
-};
-
 static char *desk_bring(struct machine *desk, const struct machine *m)
 {
     char *data = machine_data(m->id);
@@ -211,14 +192,6 @@ static void desk_close(struct plan *p)
     json_decref(p->annex);
     arena_done(&p->arena);
     machine_free(p->desk);
-}
-
-/* A new folder on the desk. */
-static const char *desk_folder(struct plan *p)
-{
-    const char *path = arena_printf(&p->arena, "/desk/%llu", (unsigned long long)p->copies++);
-    disk_make(&p->desk->disk, path);
-    return path;
 }
 
 static bool is_further(const struct recovery_source *a, const struct recovery_source *b)
@@ -300,45 +273,6 @@ static void describe_nodes(struct plan *p, struct recovery *r)
     }
 }
 
-/* The document as a file that so many institutions have signed. */
-static struct recovery_file sign(struct plan *p, const struct recovery *r, uint32_t signers)
-{
-    struct recovery_file f = {.path = "recovery.request"};
-    struct errtext why = {""};
-    struct envelope *envelope = NULL;
-    struct buf args;
-    struct buf bytes;
-    const uint64_t number = RECOVERY_NUMBERS | ++p->world->recovery->serial;
-    buf_init(&args, ARGS_BYTES_MAX);
-    buf_init(&bytes, BODY_BYTES_MAX);
-    recovery_args(r, &args);
-    struct event event = {.contract = bytes_text("ledger"),
-                          .action = bytes_text("recover"),
-                          .args = buf_bytes(&args)};
-    struct body body = {
-        .events = &event, .event_count = 1, .on_behalf = bytes_text("ledger.inst1")};
-    memcpy(body.ledger_id, p->ledger_id, sizeof body.ledger_id);
-    for (size_t i = 0; i < 8; i++) {
-        body.request_id[i] = (uint8_t)(number >> (8 * (7 - i)));
-    }
-    body_encode(&body, &bytes);
-    f.wire = signing_by(&p->arena, p->keys, signers, buf_bytes(&bytes));
-    err e = envelope_decode(f.wire, &p->arena, &envelope, &why);
-    e = failed(e) ? e : recovery_read(&envelope->body, &f.recovery, &why);
-    e = failed(e) ? e : recovery_followups_make(&body, p->annex, &p->arena, &f.followups, &why);
-    if (failed(e)) {
-        violation(p->world, "a recovery document cannot be read: %s", why.text);
-    }
-    f.envelope = *envelope;
-    for (size_t i = 0; i < f.followups.count; i++) {
-        struct recovery_followup *vote = &f.followups.list[i];
-        vote->wire = signing_by(&p->arena, p->keys, signers, vote->body);
-    }
-    buf_done(&args);
-    buf_done(&bytes);
-    return f;
-}
-
 /* ---- new nodes ---- */
 
 struct beginning {
@@ -378,7 +312,7 @@ static void refuse(struct plan *p)
     const uint64_t what = random_below(w, 3);
     wrong.epoch -= what == 1;
     wrong.base[0] ^= what == 2;
-    struct recovery_file document = sign(p, &wrong, p->key_count / 2 + (what != 0));
+    struct recovery_file document = desk_sign(p, &wrong, p->key_count / 2 + (what != 0));
     struct beginning b = {.plan = p, .document = &document, .data = "/desk/refused", .trust = true};
     machine_call(p->desk, begin, &b);
     trace(w, "a document is refused: %s", b.why.text);
@@ -585,7 +519,7 @@ static void go_on(struct world *w)
     memcpy(p->forms.base, p->head.block_hash, sizeof p->forms.base);
     describe_nodes(p, &p->forms);
     refuse(p);
-    p->document = sign(p, &p->forms, p->key_count / 2 + 1);
+    p->document = desk_sign(p, &p->forms, p->key_count / 2 + 1);
     count_undecidable(p);
     const uint64_t acknowledged = model_floor(w->model);
     const uint64_t lost_before = w->counts.lost;
@@ -597,6 +531,7 @@ static void go_on(struct world *w)
         check_host_lost(p, acknowledged, w->counts.lost - lost_before);
     }
     check_lost(p, past);
+    go_back_rehearse(p);
     end_epoch(w, past, p->head.position);
     begin_epoch(p);
     desk_close(p);

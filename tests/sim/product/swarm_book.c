@@ -95,6 +95,20 @@ bool swarm_book_was_stopped(const struct swarm_book *b)
     return b->decisions != NULL;
 }
 
+bool swarm_book_stopped_between(const struct swarm_book *b, uint64_t first, uint64_t last)
+{
+    bool stopped = false;
+    for (size_t i = 0; i < b->decision_count && b->decisions[i].height <= last; i++) {
+        const struct decision *d = &b->decisions[i];
+        if (d->height > first) {
+            stopped = stopped || d->deed == DEED_PAUSE || is_cancel(d->deed);
+        } else if (!is_cancel(d->deed)) {
+            stopped = d->deed == DEED_PAUSE;
+        }
+    }
+    return stopped;
+}
+
 const char *swarm_book_clause(const struct swarm_book *b, enum brake_deed deed)
 {
     if (deed == DEED_PAUSE) {

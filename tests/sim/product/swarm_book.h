@@ -35,6 +35,10 @@ void swarm_book_excuse_wait(struct swarm_book *b);
 bool swarm_book_is_paused(const struct swarm_book *b);
 bool swarm_book_was_stopped(const struct swarm_book *b);
 
+/* Whether it was paused after block `first`, or a later block up to `last` paused it or cancelled
+ * timers. */
+bool swarm_book_stopped_between(const struct swarm_book *b, uint64_t first, uint64_t last);
+
 /* How many timers wait, and are due by that time. */
 uint64_t swarm_book_waiting(const struct swarm_book *b, uint64_t due_ns);
 

@@ -20,7 +20,7 @@
  *     keepers.c    keys, and who joins    polls.c      votes on nodes
  *     roster.c     which nodes take part   liveness.c  hung disks and slow links
  *     pruning.c    history is pruned     dishonest.c  a leader ignores requests
- *     space.c      nearly full disks
+ *     space.c      nearly full disks     go_back.c    a recovery from an earlier block
  *     swarm.c      timers and pauses     swarm_book.c what must come of them
  *
  * A *machine* is what a node runs on: its disks and clocks outlive the *process* (struct node). A
@@ -234,7 +234,9 @@ struct swarm_book;
     X(hosts_lost, "one of two hosts lost, and nothing acknowledged")                               \
     X(hosts_lagging, "... though one of the other's disks lacked some")                            \
     X(recoveries, "ledgers recovered")                                                             \
-    X(recovered_paused, "... while a contract was paused")                                         \
+    X(went_back, "rehearsals of going back to a block")                                            \
+    X(went_back_stopped, "... with timers of a stopped contract")                                  \
+    X(recovered_paused, "recoveries while a contract was paused")                                  \
     X(recovered_again, "... that were recovered before")                                           \
     X(log_only, "blocks that came in from a log alone")                                            \
     X(lost, "requests lost with their disks")                                                      \
@@ -295,6 +297,7 @@ struct world {
     struct sim_officer *officer;
     struct sim_releases *releases;
     struct sim_recovery *recovery;
+    uint64_t recovery_documents; /* signed so far */
     struct sim_council *council;
     struct sim_pruning *pruning;
     struct sim_swarm *swarm; /* both NULL without --timers */
