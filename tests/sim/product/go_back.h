@@ -1,5 +1,5 @@
 /* With every recovery of a ledger that has pauses, the institutions also rehearse going back to an
- * earlier block. The product's code makes the data of a new node, which is examined and not started:
+ * earlier block. The product's code makes a new node's data, which is examined and not started:
  *
  *   - A contract that was stopped at that block, or in the blocks given up, cannot fire a timer.
  *   - No other contract is paused.
