@@ -36,7 +36,7 @@ cli_lib = static_library(
     'commands/erase_party.c', 'commands/personal_data.c', 'commands/posting_list.c',
     'commands/propose.c', 'doctor/backups.c',
     'commands/status_installation.c', 'doctor/gateway_survey.c', 'doctor/verdict.c',
-    'commands/status_ledgers.c', 'doctor/alarm_groups.c', 'doctor/instances.c', 'doctor/lab.c',
+    'commands/status_ledgers.c', 'doctor/alarm_groups.c', 'doctor/instances.c',
     'doctor/gateway.c', 'doctor/ledger.c', 'doctor/mail.c', 'doctor/node.c', 'doctor/tool.c',
     'genesis/certificates.c', 'genesis/connectivity.c', 'genesis/current_ca.c',
     'genesis/found_files.c', 'genesis/found_genesis.c', 'genesis/found_keys.c', 'genesis/founder.c',

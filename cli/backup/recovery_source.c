@@ -368,8 +368,8 @@ static err data_open(struct recovery_source *s, uint64_t until, bool silent, str
     err e = log_open(s, silent, &log, &found, reterr);
     if (err_is(e, ERR_AGAIN)) {
         return err_fail(reterr, ERR_AGAIN,
-                        "%s: the node runs; stop it first (systemctl stop concordat-node, or "
-                        "concordat-node@INSTANCE)",
+                        "%s: the node runs; stop it first (the service concordat-node or "
+                        "concordat-node@INSTANCE; in a lab, `deploy/lab stop`)",
                         s->dir);
     }
     if (failed(e)) {

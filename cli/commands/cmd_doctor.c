@@ -7,11 +7,12 @@
 #include <unistd.h>
 
 #include "apps/common/directory/folder.h"
+#include "base/lab.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/doctor/doctor.h"
 #include "cli/doctor/instances.h"
-#include "cli/doctor/lab.h"
+#include "cli/doctor/verdict.h"
 #include "clients/core/addresses.h"
 
 enum { ARENA_BYTES_MAX = 256 << 20 };
@@ -195,7 +196,7 @@ static void check_instance(const struct given *g, const char *instance, json_t *
     const char *named = has_service ? given_value(g, SERVICES[0].option) : d.profile;
     const bool follows_file = instance[0] == '\0' && named != NULL;
     if (d.is_lab) {
-        lab_adapt_remedies(&d.arena, d.findings, d.profile);
+        verdict_adapt_to_lab(&d.arena, d.findings, d.profile);
     } else {
         instance_adapt_remedies(&d.arena, d.findings,
                                 follows_file ? instance_of_profile(&d.arena, named) : instance);

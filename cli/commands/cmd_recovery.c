@@ -1,5 +1,6 @@
 /* concordat recovery plan, propose: what is left of a ledger when most of its disks are lost, and
  * how to go on from there. */
+#include "base/lab.h"
 #include "cli/commands/commands.h"
 
 #include <inttypes.h>
@@ -283,12 +284,17 @@ static void warn_future(const struct plan *p)
 static void tell_next(const struct plan *p)
 {
     const char *name = p->best->base != NULL ? p->best->base : p->best->name;
-    printf("\nWhat now:\n"
-           "  1. Stop the nodes of this ledger that are left, for good (systemctl disable --now\n"
-           "     concordat-node, or concordat-node@INSTANCE for a further ledger), and keep all\n"
-           "     disks as they are, also broken ones.\n"
-           "  2. Check what is left: concordat ledger audit %s\n",
-           name);
+    const char *how_to_stop = lab_is_origin(ledger_origin(p->best->ledger))
+                                  ? "deploy/lab stop NODE --dir DIR"
+                                  : "systemctl disable --now concordat-node (of a further ledger: "
+                                    "concordat-node@INSTANCE)";
+    printf(
+        "\nWhat now:\n"
+        "  1. Stop the nodes of this ledger that are left, for good, and keep all disks as they\n"
+        "     are, also broken ones:\n"
+        "     %s\n"
+        "  2. Check what is left: concordat ledger audit %s\n",
+        how_to_stop, name);
     if (p->best->base != NULL) {
         printf("     Pass both %s and %s to the next commands.\n", p->best->name, name);
     } else if (p->best->kind == RECOVERY_SOURCE_EXPORT) {

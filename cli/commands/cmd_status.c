@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/instance.h"
+#include "base/lab.h"
 #include "base/limits.h"
 #include "cli/commands/status.h"
 #include "cli/commands/status_installation.h"
@@ -16,7 +17,7 @@
 #include "cli/doctor/alarm_groups.h"
 #include "cli/doctor/gateway_survey.h"
 #include "cli/doctor/instances.h"
-#include "cli/doctor/lab.h"
+#include "cli/doctor/verdict.h"
 #include "clients/core/addresses.h"
 #include "clients/core/client.h"
 #include "clients/core/diagnosis.h"
@@ -489,7 +490,7 @@ static void adapt_remedies(struct arena *a, const struct profile *p, struct stat
         }
     }
     if (is_lab) {
-        lab_adapt_remedies(a, findings, p->path);
+        verdict_adapt_to_lab(a, findings, p->path);
     } else {
         instance_adapt_remedies(a, findings, instance);
     }

@@ -4,9 +4,9 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "base/lab.h"
 #include "base/limits.h"
 #include "base/require.h"
-#include "cli/doctor/lab.h"
 #include "clients/core/diagnosis.h"
 #include "storage/directory_backup.h"
 
@@ -236,4 +236,17 @@ struct verdict_on_installation verdict_decide(const struct status_reply *r, cons
     }
     const bool is_lowered = r->health == HEALTH_GOOD && json_array_size(findings) > 0;
     return (struct verdict_on_installation){is_lowered ? HEALTH_DEGRADED : r->health, findings};
+}
+
+void verdict_adapt_to_lab(struct arena *a, json_t *findings, const char *profile)
+{
+    for (size_t i = 0; i < json_array_size(findings); i++) {
+        json_t *finding = json_array_get(findings, i);
+        const char *remedy = json_string_value(json_object_get(finding, "remedy"));
+        if (remedy != NULL) {
+            const char *node = diagnosis_text(finding, "node");
+            json_object_set_new(finding, "remedy",
+                                json_string(lab_remedy(a, remedy, node, profile)));
+        }
+    }
 }

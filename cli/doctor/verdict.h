@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 
+#include "base/arena.h"
 #include "clients/core/mail_state.h"
 #include "proto/service.h"
 
@@ -15,6 +16,9 @@ struct verdict_on_installation {
 
 /* `gateways` is the result of gateway_survey.h. */
 struct verdict_on_installation verdict_decide(const struct status_reply *r, const json_t *gateways);
+
+/* Applies lab_remedy (base/lab.h) to the "remedy" of each finding. */
+void verdict_adapt_to_lab(struct arena *a, json_t *findings, const char *profile);
 
 /* When a node's last verified backup was taken, and its records. Releases before 0.5 tell only of
  * the answering node's. */

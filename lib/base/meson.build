@@ -2,7 +2,7 @@ base_lib = static_library(
   'base',
   files(
     'arena.c', 'buf.c', 'clock.c', 'crc32c.c', 'cursor.c', 'err.c', 'hex.c', 'instance.c',
-    'log.c', 'map.c', 'security_log.c',
+    'lab.c', 'log.c', 'map.c', 'security_log.c',
     'key_ranges.c',
     'mem.c', 'name.c', 'newer.c', 'progress.c', 'require.c', 'siphash.c', 'slab.c', 'tree.c',
     'utf8.c',

@@ -7,6 +7,7 @@
 
 #include "base/arena.h"
 #include "base/instance.h"
+#include "base/lab.h"
 #include "base/log.h"
 #include "base/require.h"
 #include "server/parts.h"
@@ -75,8 +76,12 @@ static void log_alarm(struct node *n, const struct raised *r)
 {
     struct arena a;
     arena_init(&a, 1 << 16);
-    log_error("alarm: %s; remedy: %s", r->text,
-              alarm_remedy(r->code, members_find(n, r->node), &a));
+    const struct ledger_node *about = members_find(n, r->node);
+    const char *remedy = alarm_remedy(r->code, about, &a);
+    if (n->ledger != NULL && lab_is_origin(ledger_origin(n->ledger))) {
+        remedy = lab_remedy(&a, remedy, about == NULL ? "" : arena_text(&a, about->name), "");
+    }
+    log_error("alarm: %s; remedy: %s", r->text, remedy);
     arena_done(&a);
 }
 

@@ -87,16 +87,29 @@ export function Problems({ status: { alarms, installation, clock } }: { status: 
   );
 }
 
-function Miss({ node, kind }: { node: string; kind: "gateway" | "node" }) {
+/** The origins that `deploy/lab up` gives by default, as in lib/base/lab.c. */
+const LAB_ORIGIN = /^concordat\.example\/lab(-|$)/;
+
+/** The commands that start a process, and show its log. */
+function commandsFor(node: string, kind: "gateway" | "node"): string[] {
+  if (LAB_ORIGIN.test(site().profile.origin)) {
+    const target = kind === "gateway" ? `${node}/gateway` : node;
+    return [`deploy/lab start ${target} --dir DIR`, `deploy/lab logs ${target} --dir DIR`];
+  }
   // A further ledger's units are named after its path, unless the operator has chosen otherwise.
   const { path, scope } = site().place;
   const unit = `concordat-${kind}${scope && `@${path.split("/").at(-2)}`}`;
+  return [`systemctl start ${unit}`, `journalctl -u ${unit}`];
+}
+
+function Miss({ node, kind }: { node: string; kind: "gateway" | "node" }) {
   return (
     <section class="card alarm warn">
       <h2>{t(`operator.miss.${kind}`, { node })}</h2>
       <p>{t(`operator.miss.${kind}.help`)}</p>
-      <Command text={`systemctl start ${unit}`} />
-      <Command text={`journalctl -u ${unit}`} />
+      {commandsFor(node, kind).map((command) => (
+        <Command key={command} text={command} />
+      ))}
     </section>
   );
 }

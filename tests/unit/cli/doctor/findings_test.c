@@ -7,8 +7,8 @@
 
 #include <cmocka.h>
 
+#include "base/lab.h"
 #include "cli/doctor/alarm_groups.h"
-#include "cli/doctor/lab.h"
 #include "server/monitor/alarm_list.h"
 
 enum { CASE_ALARMS_MAX = 6 };

@@ -1,9 +1,7 @@
-#include "cli/doctor/lab.h"
+#include "base/lab.h"
 
 #include <string.h>
 #include <unistd.h>
-
-#include "clients/core/diagnosis.h"
 
 #define LAB_ORIGIN "concordat.example/lab"
 
@@ -67,18 +65,5 @@ const char *lab_remedy(struct arena *a, const char *remedy, const char *node, co
         }
         done = arena_printf(a, "%s%.*s`%s`", done, (int)(open - remedy), remedy, command);
         remedy = close + 1;
-    }
-}
-
-void lab_adapt_remedies(struct arena *a, json_t *findings, const char *profile)
-{
-    for (size_t i = 0; i < json_array_size(findings); i++) {
-        json_t *finding = json_array_get(findings, i);
-        const char *remedy = json_string_value(json_object_get(finding, "remedy"));
-        if (remedy != NULL) {
-            const char *node = diagnosis_text(finding, "node");
-            json_object_set_new(finding, "remedy",
-                                json_string(lab_remedy(a, remedy, node, profile)));
-        }
     }
 }
