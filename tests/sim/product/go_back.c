@@ -30,7 +30,7 @@ static uint64_t choose_height(const struct recovery_source *source)
     return source->head.height > first ? first + (random % (source->head.height - first)) : 0;
 }
 
-/* As `concordat recovery propose --height` does. False: it refuses that height. */
+/* As `concordat recovery propose --height` does. False: that height cannot be tried. */
 static bool propose(struct plan *p, const struct recovery_source *source, uint64_t height,
                     struct recovery_source *ret_base)
 {
@@ -38,6 +38,10 @@ static bool propose(struct plan *p, const struct recovery_source *source, uint64
         .sources = source, .count = 1, .best = source, .scratch = desk_folder(p), .silent = true};
     const bool is_pruned = ledger_history(source->ledger)->deleted.height > 0;
     struct errtext why = {""};
+    /* The snapshot that an earlier recovery made names the node's live store in seam_kv.c. */
+    if (is_pruned && ledger_epoch(source->ledger).number > 1) {
+        return false;
+    }
     err e = recovery_rewind(&rewind, height, ret_base, &why);
     if (err_is(e, ERR_INVALID) && is_pruned) {
         return false;
