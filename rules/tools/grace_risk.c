@@ -17,6 +17,7 @@ enum source {
     FROM_DEADLINE = 1 << 3,     /* whether the clock is before a time that is FROM_DATA */
     FROM_MOMENT = 1 << 4,       /* whether it equals one */
     FROM_CALENDAR = 1 << 5,     /* any other function of the clock: an hour, the day's price */
+    FROM_HOUR = 1 << 6,         /* it is a time of day: a midnight, moved by a duration */
     CLOCKS = FROM_CLOCK | FROM_STORED_CLOCK,
 };
 
@@ -24,6 +25,7 @@ enum { SHORTEST_MONTH_DAYS = 28 };
 
 struct flow {
     unsigned sources;
+    bool is_midnight;
     bool is_ahead;     /* however late the clock is, this time or day is not in the past, */
     int128 days_ahead; /* and a day is at least so many after today */
 };
@@ -103,13 +105,14 @@ static unsigned sources_of_all(struct walk *w, struct node *const *nodes, uint32
 }
 
 /* Only a time from an argument or a row is a deadline. One in the text or in a term may as well be
- * the first day of a price. */
+ * the first day of a price, and a time of day may be where a night tariff begins. */
 static unsigned comparison_sources(struct walk *w, const struct node *n)
 {
     const unsigned a = without(sources_of(w, n->a), FROM_STORED_CLOCK);
     const unsigned b = without(sources_of(w, n->b), FROM_STORED_CLOCK);
     const unsigned other = (a & FROM_CLOCK) != 0 ? b : a;
-    if (((a | b) & FROM_CLOCK) == 0 || (other & (FROM_CLOCK | FROM_DATA)) != FROM_DATA) {
+    if (((a | b) & FROM_CLOCK) == 0 ||
+        (other & (FROM_CLOCK | FROM_DATA | FROM_HOUR)) != FROM_DATA) {
         return as_calendar(a | b);
     }
     const bool is_equality = n->kind == NODE_EQ || n->kind == NODE_NE;
@@ -166,7 +169,9 @@ static struct flow call_flow(struct walk *w, const struct node *n)
         return first;
     }
     if (is_call(n, "midnight")) {
-        return (struct flow){first.sources, first.is_ahead && first.days_ahead > 0, 0};
+        return (struct flow){.sources = first.sources,
+                             .is_midnight = true,
+                             .is_ahead = first.is_ahead && first.days_ahead > 0};
     }
     if (is_call(n, "add_days") || is_call(n, "add_months")) {
         return shifted(first, n->items[1], others,
@@ -186,8 +191,9 @@ static struct flow defined_flow(struct walk *w, const struct node *n)
 static struct flow operator_flow(struct walk *w, const struct node *n)
 {
     const struct flow a = n->a == NULL ? (struct flow){0} : flow_of(w, n->a);
+    const unsigned hour = a.is_midnight && holds_time(n->type) ? FROM_HOUR : 0;
     const unsigned others =
-        sources_of(w, n->b) | sources_of(w, n->c) | sources_of_all(w, n->items, n->count);
+        hour | sources_of(w, n->b) | sources_of(w, n->c) | sources_of_all(w, n->items, n->count);
     if (!holds_time(n->type)) {
         return (struct flow){.sources = as_calendar(a.sources | others)};
     }
@@ -319,7 +325,7 @@ static void walk_write(struct walk *w, const struct stmt *s)
 static void walk_require(struct walk *w, const struct stmt *s)
 {
     if (w->event->signed_by == SIGNED_BY_CLOCK &&
-        without(sources_of(w, s->value), FROM_DATA) != 0) {
+        without(sources_of(w, s->value), FROM_DATA | FROM_HOUR) != 0) {
         report(w, RULES_GRACE_TIMER, s);
     }
 }

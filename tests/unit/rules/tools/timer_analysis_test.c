@@ -42,6 +42,9 @@ static void a_price_by_time_is_a_risk(void **state)
         ANYONE("if !(today() in holiday) {\n" PAY("fee") "}\n"),
         ANYONE("if now > midnight(today(), \"UTC\") + duration(\"8h\") {\n" PAY("fee") "}\n"),
         ANYONE("if today() >= date(\"2027-06-01\") {\n" PAY("fee") "}\n"),
+        ANYONE(PAY("(now >= end_of(bill[who].due) - duration(\"2h\") ? 1 EUR : fee)")),
+        ANYONE("let night = midnight(bill[who].due, \"UTC\") + duration(\"22h\")\n" PAY(
+            "(night <= now ? 1 EUR : fee)")),
         ANYONE(PAY("price[<= today()].amount")),
         ANYONE(PAY("fee[today()]")),
         ANYONE(PAY("fee * days(bill[who].due, today())")),
@@ -80,6 +83,8 @@ static void deadlines_and_timers_that_follow_the_clock_are_none(void **state)
     static const char *const TEXTS[] = {
         ANYONE("require now.getHours(\"UTC\") < 20 else \"closed\"\n" PAY("fee")),
         ANYONE(PAY("(today() > bill[who].due ? 40 EUR : 0 EUR)")),
+        ANYONE(PAY("(now >= end_of(bill[who].due) ? 40 EUR : 0 EUR)")),
+        ANYONE(PAY("(now > bill[who].begin + duration(\"48h\") ? 40 EUR : 0 EUR)")),
         ANYONE("set bill[who].due = monday(today())\n" PAY("fee * bill[who].hours")),
         HEAD "on use() signed by office dated today() {\n" PAY("fee[today()]") "}\n",
         TIMER(PAY("fee[d]") AGAIN("now + duration(\"24h\")")),
