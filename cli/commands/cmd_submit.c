@@ -133,7 +133,7 @@ static err explain_timeout(struct session *s, const struct body *body, err e)
     hex_encode(bytes_of(body->request_id, REQUEST_ID_SIZE), id);
     return err_fail(&s->why, ERR_TIMEOUT,
                     "it is not known what became of the request; ask `concordat request show %.*s "
-                    "%s`. %s (%.200s)",
+                    "%s`. %s (%.280s)",
                     (int)body->on_behalf.size, (const char *)body->on_behalf.data, id,
                     has_new_id(s->given) ? "Running this command again could record it twice"
                                          : "Running this command again records it only once",

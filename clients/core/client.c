@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "clients/core/call_failures.h"
 #include "clients/core/changes.h"
 #include "clients/core/home_node.h"
 #include "clients/core/login.h"
@@ -30,15 +31,15 @@ struct link {
     struct client *client;
     const struct profile_node *node;
     struct grpc_channel *channel;
-    bool was_up;            /* the channel, at some time */
-    bool broken;            /* to be freed outside of its callbacks */
-    uint64_t not_before_ns; /* a node that refuses connections is not asked all the time */
-    uint64_t silent_ns;     /* with calls under way, since its last word */
-    bool asked;             /* for a sign of life */
+    bool was_up;              /* the channel, at some time */
+    bool broken;              /* to be freed outside of its callbacks */
+    uint64_t not_before_ns;   /* a node that refuses connections is not asked all the time */
+    uint64_t silent_ns;       /* with calls under way, since its last word */
+    bool asked;               /* for a sign of life */
     uint8_t own[SHA256_SIZE]; /* the client's certificate that it was opened with */
     char reason[CLIENT_TEXT_MAX];
     enum net_failure failure; /* of the last channel */
-    struct login login; /* of a profile without a certificate */
+    struct login login;       /* of a profile without a certificate */
 };
 
 enum op_state { OP_FREE, OP_WAITING, OP_SENT };
@@ -52,11 +53,11 @@ struct op {
     struct grpc_client_call *sent;
     bool given_up; /* SENT: the deadline has passed, its end is on the way */
     bool learned;  /* the client had refreshed its trust before the present attempt */
-    bool in_doubt; /* an attempt may have taken effect */
     unsigned attempts, busy;
-    uint64_t started_ns, due_ns; /* started: 0 until the loop sees it; WAITING: when to send */
-    char last[CLIENT_TEXT_MAX];  /* why the last attempt failed */
+    uint64_t started_ns, due_ns;   /* started: 0 until the loop sees it; WAITING: when to send */
+    char last[CLIENT_TEXT_MAX];    /* why the last attempt failed */
     struct client_setback setback; /* of the present attempt */
+    struct call_failures failures;
 };
 
 struct client {
@@ -197,10 +198,12 @@ static bool may_go_on(struct op *op)
     return o->on_setback == NULL || o->on_setback(o->ctx, &op->setback);
 }
 
-/* The last refusal stands for the whole call only if no attempt is in doubt. */
-static struct client_refusal last_refusal(const struct op *op)
+static void end_unknown(struct op *op, const char *node)
 {
-    return (struct client_refusal){.reason = op->in_doubt ? REASON_NONE : op->setback.reason};
+    struct client_result r = call_failures_result(&op->failures, &op->setback, op->last);
+    r.node = node;
+    r.attempts = op->attempts;
+    op_end(op, &r);
 }
 
 /* The attempt failed: the next node, after a pause. */
@@ -214,18 +217,9 @@ static void op_again(struct op *op, const char *why, bool busy)
         c->at = (c->at + 1) % c->link_count;
     }
     op->attempts++;
-    const enum reason reason = op->setback.reason;
-    op->in_doubt |=
-        op->setback.reached && (reason == REASON_NONE || reason == REASON_UNKNOWN_OUTCOME);
+    call_failures_add(&op->failures, &op->setback, op->last);
     if (!may_go_on(op) || op->call.on_message != NULL || is_last(op)) {
-        struct client_result r = {CLIENT_UNKNOWN,
-                                  {NULL, 0},
-                                  "",
-                                  op->last,
-                                  op->link->node->name,
-                                  op->attempts,
-                                  last_refusal(op)};
-        op_end(op, &r);
+        end_unknown(op, op->link->node->name);
         return;
     }
     op->busy += busy;
@@ -358,6 +352,9 @@ static void on_end(void *ctx, const struct grpc_result *r)
     case VERDICT_REFUSED:
         result.end = CLIENT_REFUSED;
         result.refusal = (struct client_refusal){reason, r->status == GRPC_UNIMPLEMENTED};
+        if (reason == REASON_OTHERS_DATA) {
+            result.text = call_failures_qualify(&op->failures, r->text, why);
+        }
         op_end(op, &result);
         break;
     case VERDICT_AGAIN:
@@ -498,9 +495,7 @@ static bool is_overdue(const struct op *op)
 static void expire(struct op *op)
 {
     if (is_overdue(op)) {
-        struct client_result r = {CLIENT_UNKNOWN, {NULL, 0}, "", op->last, "", op->attempts, {0}};
-        r.refusal = last_refusal(op);
-        op_end(op, &r);
+        end_unknown(op, "");
     }
 }
 

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "clients/core/call_failures.h"
 #include "clients/core/client.h"
 
 struct asking {
@@ -28,7 +29,7 @@ static void on_asked(void *ctx, const struct client_result *r)
                         r->reason[0] == '\0' ? "" : ": ", r->text);
         break;
     case CLIENT_UNKNOWN:
-        if (reason_retry(r->refusal.reason) == RETRY_LATER) {
+        if (call_is_refused_for_now(r->refusal.reason)) {
             a->refusal = r->refusal;
             a->e = err_fail(a->reterr, ERR_TIMEOUT, "refused until the deadline, last by %.380s",
                             r->text);

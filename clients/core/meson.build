@@ -3,7 +3,7 @@ client_deps = [verify_dep, proto_dep, net_dep, rules_dep, jansson_dep, ledger_de
 client_lib = static_library(
   'client',
   files(
-    'addresses.c', 'authorities.c', 'client.c', 'client_ask.c', 'conditions.c',
+    'addresses.c', 'authorities.c', 'call_failures.c', 'client.c', 'client_ask.c', 'conditions.c',
     'contract_fetch.c', 'cosigners.c', 'diagnosis.c',
     'home_node.c', 'json_bytes.c', 'login.c', 'node_table.c', 'profile.c', 'request.c',
     'session_ask.c', 'state_cache.c', 'trust.c', 'trust_refresh.c', 'changes.c', 'recovery_link.c',

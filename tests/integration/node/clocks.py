@@ -118,7 +118,8 @@ def cold_start(c):
     equal([alarm["node"] for alarm in named], [stuck], "two clocks agree, so the third is named")
     early = c.request("too.early")
     wait_for(lambda: c.bench.run(*early, "--deadline", "1", code=3).stderr,
-             "a request is refused for now", lambda said: "clocks disagree" in said)
+             "a request is refused for now",
+             lambda said: "clocks disagree" in said and "no node answers" not in said)
     c.stop(stuck)
     equal(c.days_ahead(), 33, "once the node with the old clock is stopped, the others go on")
 
