@@ -18,6 +18,7 @@ struct group {
     int32_t date, first_legal;
     json_int_t count;
     json_t *events; /* a set; owned */
+    bool undated;   /* some event may pass its timer's legal date on */
     struct group *next;
 };
 
@@ -155,6 +156,15 @@ static struct group classify(struct counter *c, const struct timer_shown *t)
                : (struct group){.reason = "later", .version = v->number, .date = v->effective};
 }
 
+/* Whether the timer's event computes a legal date of its own, so that a chain follows new terms. */
+static bool is_dated(struct counter *c, const struct timer_shown *t)
+{
+    const struct deployed_version *now = t->event.size == 0 ? NULL : deployed_on(c, t->legal_date);
+    const struct rules_program *program = now == NULL ? NULL : program_of(c, now);
+    const struct event *event = program == NULL ? NULL : program_event(program, t->event);
+    return event != NULL && event->dated != NULL;
+}
+
 static bool count(void *ctx, const struct timer_shown *t)
 {
     struct counter *c = ctx;
@@ -175,6 +185,7 @@ static bool count(void *ctx, const struct timer_shown *t)
     }
     struct group *g = *at;
     g->count++;
+    g->undated = g->undated || !is_dated(c, t);
     g->first_legal = t->legal_date < g->first_legal ? t->legal_date : g->first_legal;
     if (t->event.size > 0) {
         json_object_setn_new(g->events, (const char *)t->event.data, t->event.size, json_true());
@@ -231,9 +242,9 @@ static json_t *group_json(const struct group *g)
     }
     rules_day_print(g->date, date);
     rules_day_print(g->first_legal, first);
-    return json_pack("{s:s,s:I,s:s,s:I,s:o,s:s}", "reason", g->reason, "version",
+    return json_pack("{s:s,s:I,s:s,s:I,s:o,s:s,s:b}", "reason", g->reason, "version",
                      (json_int_t)g->version, "date", date, "count", g->count, "events", events,
-                     "first_legal", first);
+                     "first_legal", first, "dated", !g->undated);
 }
 
 json_t *timer_review(struct session *s, const struct timer_review *review)

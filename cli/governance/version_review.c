@@ -344,7 +344,7 @@ static void print_timers(struct printer *p, const json_t *timers)
         const char *line = TOLD(r, word, incomplete ? TOLD(r, WORD_AT_LEAST, count) : count,
                                 events[0] == '\0' ? "" : arena_printf(r->arena, " (%s)", events),
                                 text_of(p, g, "version"), text_of(p, g, "date"));
-        if (word == WORD_TIMERS_EARLIER) {
+        if (word == WORD_TIMERS_EARLIER && !json_is_true(json_object_get(g, "dated"))) {
             line = arena_printf(
                 r->arena, "%s; %s", line,
                 TOLD(r, WORD_TIMERS_REMEDY, text_of(p, g, "first_legal"), p->contract));

@@ -197,6 +197,17 @@ def recurring_timers_are_reviewed(bench, one_key):
     check("recurs" not in said and "1 waiting timers (tick) will be rejected unless" in said,
           "and that adding `dated` would reject the timers that wait")
 
+    dated = GARDEN.replace("garden.town", "orchard.town").replace("ENDING", "}\n" + AGAIN).replace(
+        "by clock", 'by clock dated day(now, "UTC")')
+    first = dated.replace("HEADING", "version 1 effective 2020-01-01")
+    second = dated.replace("HEADING", "version 2 effective 2999-01-01 replaces 1")
+    bench.run("contract", "deploy", write(bench, "orchard.rules", first))
+    bench.run("submit", "orchard.town", "admit", "--as", OFFICE, "--arg", f"who={OFFICE}")
+    said = bench.run("contract", "deploy", write(bench, "orchard.rules", second), "--dry-run",
+                     "--node", "ville", profile=bench.officer()).stderr
+    check("(tick) stay on version 1" in said and "permanently" not in said,
+          "a chain with `dated` follows the new terms, and nobody is told otherwise")
+
 
 def tables_are_paged(bench):
     """Not part of the runbook: `first` needs a ledger at level 5, and this is one."""
