@@ -17,7 +17,6 @@ enum source {
     FROM_DEADLINE = 1 << 3,     /* whether the clock is before a time that is FROM_DATA */
     FROM_MOMENT = 1 << 4,       /* whether it equals one */
     FROM_CALENDAR = 1 << 5,     /* any other function of the clock: an hour, the day's price */
-    FROM_HOUR = 1 << 6,         /* it is a time of day: a midnight, moved by a duration */
     CLOCKS = FROM_CLOCK | FROM_STORED_CLOCK,
 };
 
@@ -26,6 +25,7 @@ enum { SHORTEST_MONTH_DAYS = 28 };
 struct flow {
     unsigned sources;
     bool is_midnight;
+    bool is_moved;     /* by a duration */
     bool is_ahead;     /* however late the clock is, this time or day is not in the past, */
     int128 days_ahead; /* and a day is at least so many after today */
 };
@@ -108,11 +108,15 @@ static unsigned sources_of_all(struct walk *w, struct node *const *nodes, uint32
  * the first day of a price, and a time of day may be where a night tariff begins. */
 static unsigned comparison_sources(struct walk *w, const struct node *n)
 {
-    const unsigned a = without(sources_of(w, n->a), FROM_STORED_CLOCK);
-    const unsigned b = without(sources_of(w, n->b), FROM_STORED_CLOCK);
+    const struct flow left = flow_of(w, n->a);
+    const struct flow right = flow_of(w, n->b);
+    const unsigned a = without(left.sources, FROM_STORED_CLOCK);
+    const unsigned b = without(right.sources, FROM_STORED_CLOCK);
     const unsigned other = (a & FROM_CLOCK) != 0 ? b : a;
-    if (((a | b) & FROM_CLOCK) == 0 ||
-        (other & (FROM_CLOCK | FROM_DATA | FROM_HOUR)) != FROM_DATA) {
+    const bool at_midnight = left.is_midnight || right.is_midnight || n->a->type->kind == TYPE_DATE;
+    const bool is_time_of_day = at_midnight && (left.is_moved || right.is_moved);
+    if (((a | b) & FROM_CLOCK) == 0 || (other & (FROM_CLOCK | FROM_DATA)) != FROM_DATA ||
+        is_time_of_day) {
         return as_calendar(a | b);
     }
     const bool is_equality = n->kind == NODE_EQ || n->kind == NODE_NE;
@@ -191,14 +195,18 @@ static struct flow defined_flow(struct walk *w, const struct node *n)
 static struct flow operator_flow(struct walk *w, const struct node *n)
 {
     const struct flow a = n->a == NULL ? (struct flow){0} : flow_of(w, n->a);
-    const unsigned hour = a.is_midnight && holds_time(n->type) ? FROM_HOUR : 0;
     const unsigned others =
-        hour | sources_of(w, n->b) | sources_of(w, n->c) | sources_of_all(w, n->items, n->count);
+        sources_of(w, n->b) | sources_of(w, n->c) | sources_of_all(w, n->items, n->count);
     if (!holds_time(n->type)) {
         return (struct flow){.sources = as_calendar(a.sources | others)};
     }
-    return n->kind == NODE_ADD ? shifted(a, n->b, others, 0)
-                               : (struct flow){.sources = a.sources | others};
+    struct flow result = {.sources = a.sources | others, .is_midnight = a.is_midnight};
+    if (n->kind == NODE_ADD) {
+        result = shifted(a, n->b, others, 0);
+    }
+    result.is_moved =
+        n->type->kind == TYPE_TIMESTAMP && (n->kind == NODE_ADD || n->kind == NODE_SUBTRACT);
+    return result;
 }
 
 static struct flow computed_flow(struct walk *w, const struct node *n)
@@ -325,7 +333,7 @@ static void walk_write(struct walk *w, const struct stmt *s)
 static void walk_require(struct walk *w, const struct stmt *s)
 {
     if (w->event->signed_by == SIGNED_BY_CLOCK &&
-        without(sources_of(w, s->value), FROM_DATA | FROM_HOUR) != 0) {
+        without(sources_of(w, s->value), FROM_DATA) != 0) {
         report(w, RULES_GRACE_TIMER, s);
     }
 }

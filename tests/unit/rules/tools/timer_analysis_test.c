@@ -45,6 +45,8 @@ static void a_price_by_time_is_a_risk(void **state)
         ANYONE(PAY("(now >= end_of(bill[who].due) - duration(\"2h\") ? 1 EUR : fee)")),
         ANYONE("let night = midnight(bill[who].due, \"UTC\") + duration(\"22h\")\n" PAY(
             "(night <= now ? 1 EUR : fee)")),
+        ANYONE(PAY("(now - duration(\"22h\") >= end_of(bill[who].due) ? 1 EUR : fee)")),
+        ANYONE(PAY("(day(now + duration(\"2h\"), \"UTC\") > bill[who].due ? 1 EUR : fee)")),
         ANYONE(PAY("price[<= today()].amount")),
         ANYONE(PAY("fee[today()]")),
         ANYONE(PAY("fee * days(bill[who].due, today())")),
