@@ -156,13 +156,23 @@ static struct group classify(struct counter *c, const struct timer_shown *t)
                : (struct group){.reason = "later", .version = v->number, .date = v->effective};
 }
 
-/* Whether the timer's event computes a legal date of its own, so that a chain follows new terms. */
+/* Whether the timer's event computes a legal date of its own, so that a chain follows new terms.
+ * If this profile may not see the event, it can be any timer event of its version. */
 static bool is_dated(struct counter *c, const struct timer_shown *t)
 {
-    const struct deployed_version *now = t->event.size == 0 ? NULL : deployed_on(c, t->legal_date);
+    const struct deployed_version *now = deployed_on(c, t->legal_date);
     const struct rules_program *program = now == NULL ? NULL : program_of(c, now);
-    const struct event *event = program == NULL ? NULL : program_event(program, t->event);
-    return event != NULL && event->dated != NULL;
+    if (program == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < program->event_count; i++) {
+        const struct event *event = program->events[i];
+        const bool may_be_its = t->event.size == 0 || bytes_equal(event->name, t->event);
+        if (event->facts.clock && may_be_its && event->dated == NULL) {
+            return false;
+        }
+    }
+    return true;
 }
 
 static bool count(void *ctx, const struct timer_shown *t)

@@ -203,10 +203,11 @@ def recurring_timers_are_reviewed(bench, one_key):
     second = dated.replace("HEADING", "version 2 effective 2999-01-01 replaces 1")
     bench.run("contract", "deploy", write(bench, "orchard.rules", first))
     bench.run("submit", "orchard.town", "admit", "--as", OFFICE, "--arg", f"who={OFFICE}")
-    said = bench.run("contract", "deploy", write(bench, "orchard.rules", second), "--dry-run",
-                     "--node", "ville", profile=bench.officer()).stderr
-    check("(tick) stay on version 1" in said and "permanently" not in said,
-          "a chain with `dated` follows the new terms, and nobody is told otherwise")
+    deploy = "contract", "deploy", write(bench, "orchard.rules", second), "--dry-run"
+    of_officer = bench.run(*deploy, "--node", "ville", profile=bench.officer()).stderr
+    for said, timers in (of_officer, "timers (tick)"), (bench.run(*deploy).stderr, "timers"):
+        check(f"{timers} stay on version 1" in said and "permanently" not in said,
+              "a chain with `dated` follows the new terms, and nobody is told otherwise")
 
 
 def tables_are_paged(bench):
