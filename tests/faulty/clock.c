@@ -8,13 +8,15 @@
  * the timers of RocksDB and gRPC would never fire, or spin.
  *
  * A file's times follow $CLOCK_OFFSET, so that a new file is not taken for an old one. They do not
- * follow $CLOCK: when a test moves the time on, its files age. */
+ * follow $CLOCK: when a test moves the time on, its files age. Python's source files keep theirs. */
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <linux/futex.h>
 #include <pthread.h>
 #include <stdarg.h>
+#include <stdbool.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -141,12 +143,20 @@ long syscall(long number, ...)
 
 /* ---- file times ---- */
 
+/* Python uses a module's bytecode only if the source has the time that is recorded there. With
+ * another time, each start would compile the standard library again, which takes up to a second. */
+static bool is_python_source(const char *path)
+{
+    const char *suffix = strrchr(path, '.');
+    return suffix != NULL && strcmp(suffix, ".py") == 0;
+}
+
 static int shifted_stat(int folder, const char *path, void *ret, int flags)
 {
     struct stat *facts = ret;
     initialize();
     const int rc = real_fstatat(folder, path, facts, flags);
-    if (rc == 0) {
+    if (rc == 0 && !is_python_source(path)) {
         facts->st_atime += fixed_offset_s;
         facts->st_mtime += fixed_offset_s;
         facts->st_ctime += fixed_offset_s;

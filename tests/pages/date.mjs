@@ -1,6 +1,6 @@
 // Every kind of process sees the date of `tests/run --date`; meson.build sets it for this test.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { play } from "./stage.mjs";
 
@@ -25,6 +25,8 @@ await play(async (stage) => {
   assert.match(new Date().toISOString(), ON_DAY);
   const python = "import time; print(time.strftime('%FT%T', time.gmtime(time.time())))";
   assert.match(output("/usr/bin/python3", "-c", python), ON_DAY);
+  const imports = spawnSync("/usr/bin/python3", ["-v", "-c", "import json"], { encoding: "utf8" });
+  assert.match(imports.stderr, /json.*\.pyc matches/, "Python still uses its bytecode");
   const page = await stage.visit();
   assert.match(await page.evaluate(() => new Date().toISOString()), ON_DAY);
   stage.ok("Node, Python and the browser");
