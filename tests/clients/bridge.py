@@ -58,7 +58,7 @@ class Flaky(Receiver):
 class Town:
     def __init__(self, bench, running):
         self.bench, self.folder, self.began = bench, Path(bench.folder), int(time.time())
-        self.wheel, self.tls_port = python_package.wheel(bench.build), reserve_port()
+        self.library, self.tls_port = python_package.installed(bench.build), reserve_port()
         self.broker, self.receiver = self.secure_broker(), Flaky(self.folder / "secret")
         self.config = CONFIG.format(contract=CONTRACT, host=HOST, receiver=self.receiver.port,
                                     broker=self.tls_port.getsockname()[1])
@@ -90,7 +90,7 @@ class Town:
 
     def bridge_with(self, name, *change):
         return Process(self.folder / f"{name}.log", *self.command(name, *change), "--verbose",
-                       "--deadline=2", PYTHONPATH=self.wheel)
+                       "--deadline=2", PYTHONPATH=self.library)
 
     def messages(self, place, numbers=range(1, 9), late=1800):
         return [(f"town/{place.upper()}/up", json.dumps({
@@ -210,7 +210,7 @@ def mistakes(town):
             ("seq:", "sequ:", ["--check"], 2, "did you mean 'seq'"),
             ("reorder_s: 1", "state: bridge.state", [], 1, "its own writable state")):
         done = subprocess.run(town.command("second", old, changed) + options, text=True,
-                              capture_output=True, env=os.environ | {"PYTHONPATH": town.wheel},
+                              capture_output=True, env=os.environ | {"PYTHONPATH": town.library},
                               timeout=180)
         check(done.returncode == code and words in done.stdout + done.stderr, words)
     for old, changed, words in (("file: password", "file: wrong", "ot authori"),
@@ -273,7 +273,7 @@ def main(bench, args):
     check(len(attempts) > len(set(attempts)) == len(orders), "retries repeat key and body")
     check({(s["row"]["seq"], s["row"]["lost"]) for s in town.rows("sensor")} == {(8, 0)}
           and len(town.rows("action")) == len(PLACES) + 1, "no reading is lost")
-    sys.path.insert(0, town.wheel)
+    sys.path.insert(0, town.library)
     from concordat import Ledger
     with Ledger(town.folder / GATEWAY / "profile.json") as ledger:
         values = [e.args["value"] for e in ledger.watch(CONTRACT, actions="count", follow=False)]

@@ -20,7 +20,7 @@ parser.add_argument("build")
 parser.add_argument("--seed", type=int, default=1)
 parser.add_argument("--rounds", type=int, default=300)
 ARGS = parser.parse_args()
-sys.path.insert(0, python_package.wheel(ARGS.build))
+sys.path.insert(0, python_package.installed(ARGS.build))
 from concordat import BadArgument, ProfileError  # noqa: E402
 from concordat.bridge_config import read_config  # noqa: E402
 from concordat.bridge_dead_letters import DeadLetters  # noqa: E402

@@ -236,7 +236,7 @@ def large(clients):
 
 def main(bench, args):
     build = os.path.abspath(bench.build)
-    os.environ["PYTHONPATH"] = python_package.wheel(build)
+    os.environ["PYTHONPATH"] = python_package.installed(build)
     sys.path.insert(0, os.environ["PYTHONPATH"])
     modules = os.path.join(typescript_package.installed(build), "node_modules")
     bench.build = os.path.abspath(args.older or build)

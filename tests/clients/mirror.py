@@ -6,7 +6,6 @@ import glob
 import json
 import os
 import random
-import shutil
 import sqlite3
 import subprocess
 import sys
@@ -422,8 +421,7 @@ def pause(bench, ledger, copies):
 
 def main(bench, args):
     bench.build = os.path.abspath(bench.build)
-    site = os.environ["PYTHONPATH"] = os.path.join(bench.folder, "site")
-    shutil.unpack_archive(python_package.wheel(bench.build), site, "zip")
+    site = os.environ["PYTHONPATH"] = python_package.installed(bench.build)
     sys.path.insert(0, site)
     from concordat import Ledger
     harness.note(f"--seed {args.seed}")

@@ -92,7 +92,7 @@ def webhook_events(bench, contract):
 
 
 def main(bench, _args):
-    sys.path.insert(0, python_package.wheel(bench.build))
+    sys.path.insert(0, python_package.installed(bench.build))
     bench.up(3)
     source = Path(harness.ROOT, "contracts", "solar.rules").read_text().partition("\ntest ")[0]
     for contract, text in (PLAIN, source), (REFORMATTED, reformat(source)):

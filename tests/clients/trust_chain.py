@@ -235,7 +235,7 @@ def main(bench, args):
     clients, build = args.clients.split(","), os.path.abspath(bench.build)
     bench.build, bench.cli = build, os.path.abspath(bench.cli)
     if "python" in clients:
-        os.environ["PYTHONPATH"] = python_package.wheel(build)
+        os.environ["PYTHONPATH"] = python_package.installed(build)
     modules = typescript_package.installed(build) if "node" in clients else ""
     bench.up(3, options=["--head-interval-ms", "100"])
     os.chdir(bench.lab.folder)

@@ -1,8 +1,10 @@
-"""The wheel of the Python library, built once for all tests. It can be put on sys.path as it is."""
+"""The Python library, built and installed once for all tests."""
+import compileall
 import fcntl
 import glob
 import hashlib
 import os
+import shutil
 import subprocess
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
@@ -25,3 +27,19 @@ def wheel(build: str) -> str:
             subprocess.run([os.path.join(ROOT, "clients", "python", "build"), folder], check=True,
                            stdout=subprocess.DEVNULL)
         return os.path.join(folder, glob.glob("*.whl", root_dir=folder)[0])
+
+
+def installed(build: str) -> str:
+    """A folder for sys.path, with the wheel's files and their bytecode, as pip leaves them.
+
+    The wheel can be put there too, but Python then compiles all its modules at each start."""
+    archive = wheel(build)
+    folder = os.path.dirname(archive)
+    site, unfinished = os.path.join(folder, "site"), os.path.join(folder, "unfinished")
+    with open(os.path.join(folder, "lock"), "wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not os.path.exists(site):
+            shutil.unpack_archive(archive, unfinished, "zip")
+            compileall.compile_dir(unfinished, quiet=1)
+            os.rename(unfinished, site)
+    return site

@@ -149,7 +149,8 @@ class Scene:
         home = self.roles[OFFICER].home
         subprocess.run([sys.executable, "-B", "-m", "concordat", "mirror", "care.db", "--partial",
                         "--contract", CARE, "--profile", "profile.json"], cwd=home, check=True,
-                       env=os.environ | {"PYTHONPATH": python_package.wheel(self.town.bench.build)})
+                       env=os.environ | {
+                           "PYTHONPATH": python_package.installed(self.town.bench.build)})
         rows = sqlite3.connect(home / "care.db").execute("select id from partial_t_care_budget")
         return sorted(name for name, in rows)
 

@@ -96,7 +96,7 @@ def read_in_mirror(name, target, db):
 
 
 def main():
-    os.environ["PYTHONPATH"] = python_package.wheel(BUILD)
+    os.environ["PYTHONPATH"] = python_package.installed(BUILD)
     sys.path.insert(0, os.environ["PYTHONPATH"])
     from concordat import Ledger
     with Ledger(JOB["profile"], as_=JOB["party"], timeout=120) as ledger:

@@ -14,8 +14,8 @@ from unittest import mock
 
 import python_package
 
-WHEEL = python_package.wheel(os.environ["CONCORDAT_BUILD"])
-sys.path.insert(0, WHEEL)
+LIBRARY = python_package.installed(os.environ["CONCORDAT_BUILD"])
+sys.path.insert(0, LIBRARY)
 from concordat.mail_config import read_config  # noqa: E402
 from concordat.mail_delivery import Delivery  # noqa: E402
 from concordat.mail_message import Letter  # noqa: E402
@@ -55,7 +55,7 @@ class Room:
     def command(self, *options: str) -> subprocess.CompletedProcess[str]:
         return subprocess.run(
             [sys.executable, "-m", "concordat", "mail", str(self.folder / "mail.yaml"), *options],
-            env={"PYTHONPATH": WHEEL}, capture_output=True, text=True, timeout=300)
+            env={"PYTHONPATH": LIBRARY}, capture_output=True, text=True, timeout=300)
 
     def add(self, *parties: str, kind: str = "document", **detail: object) -> None:
         with self.outbox.db:

@@ -63,7 +63,7 @@ def install(bench):
     os.environ.pop("PYTHONPATH", None)
     # Debian's grpcio and cryptography meet what the wheel requires, so no index is needed.
     run(sys.executable, "-m", "venv", "--system-site-packages", "--without-pip", "venv")
-    run(PYTHON, "-m", "pip", "install", "--no-index", "--no-compile", wheel)
+    run(PYTHON, "-m", "pip", "install", "--no-index", wheel)
     places = [run(PYTHON, "-c", "import concordat; print(concordat.__file__)"),
               os.path.realpath("node_modules/concordat")]
     check(all(p.startswith(os.getcwd()) for p in places), "pip and npm have installed the packages")

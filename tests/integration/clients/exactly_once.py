@@ -87,9 +87,9 @@ class Program:
 class Town:
     """The programs."""
 
-    def __init__(self, bench, net, wheel):
+    def __init__(self, bench, net, library):
         self.bench, self.net = bench, net
-        self.environment = dict(os.environ, PYTHONPATH=wheel)
+        self.environment = dict(os.environ, PYTHONPATH=library)
         self.payers, self.watchers = [], []
         self.profile = bench.lab.path("programs.json")
         with open(bench.lab.profile, encoding="utf-8") as f:
@@ -286,14 +286,15 @@ def main(bench, args):
     """Payments by both libraries under faults of nodes and of the programs; see the file's head."""
     if args.payers < 4 or args.payments < args.payers * (args.rounds + 8):
         raise ValueError("at least 4 payers, each with 8 bills more than there are rounds")
-    wheel, installed = python_package.wheel(args.build), typescript_package.installed(args.build)
+    library = python_package.installed(args.build)
+    installed = typescript_package.installed(args.build)
     os.rmdir(bench.folder)  # enter() begins the test again, without a way to any registry
     why = isolate.enter()
     programs = shutil.copytree(os.path.join(CLIENTS, "libraries"), bench.folder + "/programs")
     os.symlink(os.path.join(installed, "node_modules"), os.path.join(programs, "node_modules"))
     net = set_up(bench, args, why)
     nemesis = Nemesis(bench, Access(bench.lab.folder, bench.folder), net, {})
-    town = Town(bench, net, wheel)
+    town = Town(bench, net, library)
     try:
         town.found(args.payers, len(bench.lines("ledger", "watch")))
         for number in range(args.rounds):

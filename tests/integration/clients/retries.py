@@ -77,7 +77,7 @@ def command(bench):
 
 def main(bench, _args):
     global c
-    sys.path.insert(0, python_package.wheel(bench.build))
+    sys.path.insert(0, python_package.installed(bench.build))
     import concordat as c
     bench.up(3, options=["--head-interval-ms", "600000"])
     bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", "transfer.rules"))

@@ -97,7 +97,7 @@ def one_vote_erases_a_list(bench, positions):
 
 
 def test(bench, _args):
-    sys.path.insert(0, python_package.wheel(bench.build))
+    sys.path.insert(0, python_package.installed(bench.build))
     api = importlib.import_module("concordat")
     clock = wall_clock.Clock(bench.build, bench.folder)
     bench.up(3, options=["--metrics"])

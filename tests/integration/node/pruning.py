@@ -65,7 +65,7 @@ class Town:
     def __init__(self, bench):
         self.bench, self.folder = bench, pathlib.Path(bench.folder)
         self.clock = wall_clock.Clock(bench.build, bench.folder)
-        self.day, self.library = 0, python_package.wheel(bench.build)
+        self.day, self.library = 0, python_package.installed(bench.build)
 
     def wait_days(self, days):
         self.day += days

@@ -26,7 +26,7 @@ class TwoHosts:
     def __init__(self, bench: harness.Bench) -> None:
         self.ledger = Consortium(bench.build, Path(bench.folder, "ledger"))
         self.verifier = os.path.join(bench.build, "verify", "concordat-verify")
-        sys.path.insert(0, python_package.wheel(bench.build))
+        sys.path.insert(0, python_package.installed(bench.build))
         self.library = importlib.import_module("concordat")
         self.methods = importlib.import_module("concordat.wire").METHODS
         self.folder = self.ledger.folder

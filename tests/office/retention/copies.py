@@ -18,7 +18,7 @@ from town import BUILD
 def run_library(*words):
     done = subprocess.run([sys.executable, "-B", "-m", "concordat", *words], text=True,
                           capture_output=True,
-                          env={**os.environ, "PYTHONPATH": python_package.wheel(BUILD)})
+                          env={**os.environ, "PYTHONPATH": python_package.installed(BUILD)})
     if done.returncode:
         raise Failure(f"`{words[0]}` exits with {done.returncode}", done.stdout + done.stderr)
 

@@ -55,7 +55,7 @@ class Outside:
             port = free.getsockname()[1]
         Controller(self, hostname="127.0.0.1", port=port, server_hostname="relay",
                    ready_timeout=60).start()
-        return {"port": port, "wheel": python_package.wheel(os.environ["CONCORDAT_BUILD"])}
+        return {"port": port, "library": python_package.installed(os.environ["CONCORDAT_BUILD"])}
 
     async def handle_DATA(self, _server: Any, _session: Any, envelope: Any) -> str:
         message: Any = email.message_from_bytes(envelope.content, policy=email.policy.default)

@@ -125,7 +125,7 @@ export class Town {
   /** It sends nothing that precedes its first round. */
   async #startMail(offices) {
     const { stage } = this;
-    const { port, wheel } = await this.outside("start_relay");
+    const { port, library } = await this.outside("start_relay");
     const owners = offices.map(({ clerk }) => `--party=${clerk}`);
     await stage.run(
       "certificate",
@@ -152,7 +152,7 @@ export class Town {
       interval_s: 1,
     };
     writeFileSync(stage.path("mail.yaml"), JSON.stringify(settings));
-    const env = { ...process.env, PYTHONPATH: wheel, PATH: join(BUILD, "cli") + delimiter + process.env.PATH };
+    const env = { ...process.env, PYTHONPATH: library, PATH: join(BUILD, "cli") + delimiter + process.env.PATH };
     const { stderr } = this.#python(["-m", "concordat", "mail", stage.path("mail.yaml")], { env });
     this.mailLog = "";
     stderr.on("data", (text) => (this.mailLog += text));

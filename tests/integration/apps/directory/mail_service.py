@@ -35,7 +35,7 @@ class Mail:
     def __init__(self, story: Story) -> None:
         self.story, self.relay = story, Relay(story.folder)
         self.log = story.folder / "mail.log"
-        self.environment = {**os.environ, "PYTHONPATH": python_package.wheel(str(story.build)),
+        self.environment = {**os.environ, "PYTHONPATH": python_package.installed(str(story.build)),
                             "PATH": f"{story.cli.parent}:{os.environ['PATH']}"}
         story.write("password", "secret\n").chmod(0o600)
         self.settings: dict[str, Any] = {

@@ -127,7 +127,7 @@ def unsent(c: Office, *more: str) -> list[str]:
 
 
 def is_mailed_as_outdated(c: Office, record: dict[str, Any]) -> bool:
-    sys.path.insert(0, python_package.wheel(c.bench.build))
+    sys.path.insert(0, python_package.installed(c.bench.build))
     is_outdated = importlib.import_module("concordat.mail_letters").is_outdated
     os.environ["PATH"] = f"{Path(c.bench.cli).resolve().parent}:{os.environ['PATH']}"
     config = SimpleNamespace(profile=c.home / "profile.json", directory=c.directory)
