@@ -1,8 +1,8 @@
-"""Remembers the C files in which lint found nothing, so that a later run can skip them.
+"""Remembers the files in which lint found nothing, so that a later run can skip them.
 
-A file is known by a hash of all that decides its findings: its text, the project's headers that it
-includes, its compile command, the checks, and the installed packages, which hold the tools and the
-system headers. A finding is never stored.
+A file is known by a hash of all that decides its findings: its text, the checks, and the installed
+packages, which hold the tools and the system headers. For clang-tidy, its compile command and the
+project's headers that it includes count too. A finding is never stored.
 """
 import hashlib
 import os
@@ -10,7 +10,8 @@ import re
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-COMMON_INPUTS = [HERE / "../../.clang-tidy", HERE / "lint.py", Path("/var/lib/dpkg/status")]
+COMMON_INPUTS = [HERE / "../../.clang-format", HERE / "../../.clang-tidy", HERE / "lint.py",
+                 Path("/var/lib/dpkg/status")]
 INCLUDE = re.compile(rb'^\s*#\s*include\s*["<](.+?)[">]', re.M)
 
 Entry = dict[str, str]  # of compile_commands.json
@@ -24,18 +25,16 @@ class CleanFiles:
         self.common = hashlib.sha256(b"".join(path.read_bytes() for path in COMMON_INPUTS)).digest()
         self.scanned: dict[str, tuple[bytes, list[str]]] = {}
 
-    def __contains__(self, entry: Entry) -> bool:
-        return self.marker(entry).exists()
-
-    def add(self, entry: Entry) -> None:
+    def add(self, marker: Path) -> None:
         self.folder.mkdir(parents=True, exist_ok=True)
-        self.marker(entry).touch()
+        marker.touch()
 
-    def marker(self, entry: Entry) -> Path:
-        command = entry["command"].replace(self.root, "")  # so that all clones share the cache
+    def marker(self, command: str, paths: list[str]) -> Path:
+        """The file that exists once the command has found nothing in these files."""
+        command = command.replace(self.root, "")  # so that all clones share the cache
         digest = hashlib.sha256(self.common + command.encode())
-        for path in self.inputs(entry):
-            digest.update(self.scan(path)[0])
+        for path in paths:
+            digest.update(self.scan(os.path.join(self.root, path))[0])
         return self.folder / digest.hexdigest()
 
     def inputs(self, entry: Entry) -> list[str]:

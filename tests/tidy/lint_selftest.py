@@ -65,16 +65,20 @@ def check_cache(root, fail):
     faulty += "    return a;\n}\n"
     files = {"outer.h": '#include "inner.h"\n', "inner.h": "#define FAULTY 0\n",
              "y.c": f'#include "outer.h"\n#if FAULTY\n{faulty}#endif\n'}
+    scripts = {"y.js": "const a = 1;\n", "bench/y.py": "A = 1\n"}
     steps = [("a new file", files, 0, "1 of 1 C files"),
              ("an unchanged file", {}, 0, "0 of 1 C files"),
              ("a changed header", {"inner.h": "#define FAULTY 1\n"}, 1, "suspicious-semicolon"),
-             ("the same finding", {}, 1, "suspicious-semicolon")]
+             ("the same finding", {}, 1, "suspicious-semicolon"),
+             ("clean scripts", {"inner.h": files["inner.h"], **scripts}, 0, "0 findings"),
+             ("a changed script", {"y.js": "const a;\n"}, 1, "SyntaxError"),
+             ("a changed program", {"bench/y.py": UNTYPED}, 1, "[no-untyped-def]")]
     for name, changes, code, words in steps:
         write(root, changes)
         run = lint(root, options=())
         if run.returncode != code or words not in run.stdout:
             fail(f"the cache and {name}", run)
-    for name in files:
+    for name in files | scripts:
         os.remove(os.path.join(root, name))
     return len(steps)
 
