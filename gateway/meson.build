@@ -50,7 +50,7 @@ gateway_lib = static_library(
     'http/gzip.c',
     'http/http1_parser.c', 'http/proxies.c', 'http/web.c', 'http/web_http1.c', 'http/web_http2.c',
     'ballot_jobs.c', 'branding.c', 'jobs/arguments.c', 'jobs/directory.c', 'jobs/messages.c',
-    'jobs/process.c', 'jobs/sandbox.c', 'jobs/signature.c', 'jobs/table.c',
+    'jobs/process.c', 'jobs/rights.c', 'jobs/sandbox.c', 'jobs/signature.c', 'jobs/table.c',
   ),
   c_args: [
     '-DINSTALLED_COMMAND="@0@"'.format(get_option('prefix') / get_option('bindir') / 'concordat'),

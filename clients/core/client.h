@@ -42,7 +42,7 @@ struct client_setback {
     const char *text;
 };
 
-/* For whoever has to say more of a failure than its last words. Both are there, or none. */
+/* For whoever has to say more of a failure than its last words. Either may be NULL. */
 struct client_observer {
     bool (*on_setback)(void *ctx, const struct client_setback *setback); /* false: give up */
     void (*on_result)(void *ctx, const struct client_result *result);

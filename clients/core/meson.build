@@ -7,7 +7,7 @@ client_lib = static_library(
     'contract_fetch.c', 'cosigners.c', 'diagnosis.c',
     'home_node.c', 'json_bytes.c', 'login.c', 'node_table.c', 'profile.c', 'request.c',
     'session_ask.c', 'state_cache.c', 'trust.c', 'trust_refresh.c', 'changes.c', 'recovery_link.c',
-    'mail_state.c', 'row_fields.c', 'rows.c',
+    'list_rights.c', 'mail_state.c', 'row_fields.c', 'rows.c',
   ),
   include_directories: root_inc,
   dependencies: client_deps,

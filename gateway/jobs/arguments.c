@@ -318,13 +318,13 @@ static bool takes_stored_list(const struct reading *r)
 }
 
 /* Returns the caller's rights in the contract of the input "contract". */
-static err attach_folders(struct reading *r, struct directory_rights *ret)
+static err attach_folders(struct reading *r, struct list_rights *ret)
 {
     const struct job_arguments *o = r->order;
-    *ret = (struct directory_rights){.manages = false};
+    *ret = (struct list_rights){.manages = false};
     for (const struct value *v = r->values; v < r->values + r->count; v++) {
         const bool is_main = strcmp(v->input->name, "contract") == 0;
-        struct directory_rights other;
+        struct list_rights other;
         if ((v->input->flags & (JOB_READS | JOB_ISSUES | JOB_WRITES)) != 0 ||
             (is_main && takes_stored_list(r))) {
             TRY(directory_attach(o->directory, v->text, v->input->flags,
@@ -350,7 +350,7 @@ static err attach_list(struct reading *r, const struct job_input *in, const char
 }
 
 /* A successor uses her predecessor's list until she stores her own. */
-static const char *list_owner(const struct reading *r, const struct directory_rights *rights)
+static const char *list_owner(const struct reading *r, const struct list_rights *rights)
 {
     for (size_t i = 0; i < rights->owner_count; i++) {
         if (directory_list(r->order->directory, value_of(r, "contract"), rights->owners[i]) !=
@@ -377,7 +377,7 @@ static err attach_all_lists(struct reading *r, const struct job_input *in)
 static err attach_lists(struct reading *r)
 {
     const struct job_arguments *o = r->order;
-    struct directory_rights rights;
+    struct list_rights rights;
     TRY(attach_folders(r, &rights));
     for (const struct job_input *in = o->job->inputs; in->name != NULL; in++) {
         const char *given = value_of(r, in->name);

@@ -111,11 +111,11 @@ static err allow_writing(struct directory_use *d, const char *contract, const ch
 }
 
 err directory_attach(struct directory_use *d, const char *contract, unsigned flags, bool as_manager,
-                     struct directory_rights *ret, struct errtext *reterr)
+                     struct list_rights *ret, struct errtext *reterr)
 {
     const bool writes = (flags & (JOB_ISSUES | JOB_WRITES)) != 0;
     require(as_manager || (flags & JOB_WRITES) == 0);
-    *ret = (struct directory_rights){.manages = false};
+    *ret = (struct list_rights){.manages = false};
     if (d->root == NULL || !is_name(contract)) {
         return err_ok();
     }

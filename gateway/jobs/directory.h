@@ -4,6 +4,7 @@
 #define GATEWAY_JOBS_DIRECTORY_H
 
 #include "base/arena.h"
+#include "clients/core/list_rights.h"
 #include "storage/folder.h"
 
 /* In a job's working directory. No upload can have these names. */
@@ -12,19 +13,12 @@
 
 enum { DIRECTORY_FOLDERS_MAX = 16 }; /* of one job: the contracts that share a bank account */
 
-/* What the ledger says about the caller of a manager's job. */
-struct directory_rights {
-    bool manages;        /* she may use the contract's folder */
-    const char **owners; /* of the lists that she may use: she, then her predecessors */
-    size_t owner_count;
-};
-
 /* One job's use of the directory. */
 struct directory_use {
     const char *root; /* NULL: there is no directory */
     const char *work; /* the job's working directory */
     struct arena *arena;
-    err (*read_rights)(void *ctx, const char *contract, struct directory_rights *ret,
+    err (*read_rights)(void *ctx, const char *contract, struct list_rights *ret,
                        struct errtext *reterr);
     void *ctx;
 
@@ -43,7 +37,7 @@ err directory_open(const char *root, struct errtext *reterr) ERR_MUST_USE;
  * A manager's job takes uploads, so it gets only the folders of her own contracts. LIMIT, IO, and
  * what read_rights returns. */
 err directory_attach(struct directory_use *d, const char *contract, unsigned flags, bool as_manager,
-                     struct directory_rights *ret, struct errtext *reterr) ERR_MUST_USE;
+                     struct list_rights *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* Lets a job without uploads read all folders. IO. */
 err directory_attach_all(struct directory_use *d, struct errtext *reterr) ERR_MUST_USE;

@@ -20,9 +20,11 @@
 
 #include "base/hex.h"
 #include "base/log.h"
+#include "base/require.h"
 #include "crypto/keyfile.h"
 #include "gateway/http/limits.h"
 #include "gateway/jobs/messages.h"
+#include "gateway/jobs/rights.h"
 #include "gateway/jobs/sandbox.h"
 #include "gateway/json/json.h"
 #include "storage/dir.h"
@@ -37,7 +39,8 @@
 #define SANITIZED
 #endif
 
-enum { EXIT_NOT_RUN = 127, ENVIRONMENT_MAX = 16, READABLE_MAX = 128, LOOK_EVERY_NS = 5000000 };
+enum { EXIT_REFUSED = 1, EXIT_USAGE = 2, EXIT_UNKNOWN = 3, EXIT_NOT_RUN = 127 };
+enum { ENVIRONMENT_MAX = 16, READABLE_MAX = 128, LOOK_EVERY_NS = 5000000 };
 
 /* The index of a million people, with their earlier versions. */
 static const rlim_t STAGED_FILE_BYTES_MAX = (rlim_t)4 << 30;
@@ -50,6 +53,7 @@ struct place {
     struct directory_use directory;
     int exit_code; /* of the last command */
     bool as_registrar;
+    bool has_run; /* a command, which may have changed the folder's files */
 };
 
 static const char *temporary(void)
@@ -238,6 +242,7 @@ static err run(const struct job_process *w, struct place *p, char **argv, int *r
     if (confined) {
         list_readable(w, &p->arena, &readable);
     }
+    p->has_run = true;
     const pid_t child = fork();
     if (child == 0) {
         if (prepare_child(p, parent) && (!confined || sandbox_enter(p->path, readable.items))) {
@@ -272,37 +277,33 @@ static err run(const struct job_process *w, struct place *p, char **argv, int *r
                : err_fail(reterr, ERR_IO, "the command cannot be run; see `desk` in the settings");
 }
 
-/* Runs `directory owner`, which opens no upload. DENIED: it failed; its output is the answer. */
-static err read_rights(void *ctx, const char *contract, struct directory_rights *ret,
+/* The caller gets the exit code and the message with which a command reports this failure. */
+static err answer_as_command(struct place *p, err e, const char *why, struct errtext *reterr)
+{
+    const char *message = arena_printf(&p->arena, "concordat: %s\n", why);
+    TRY(job_arguments_write_file(p->folder, "output", bytes_text(""), reterr));
+    TRY(job_arguments_write_file(p->folder, "messages", bytes_text(message), reterr));
+    if (err_is(e, ERR_TIMEOUT)) {
+        p->exit_code = EXIT_UNKNOWN;
+    } else if (err_is(e, ERR_DENIED)) {
+        p->exit_code = EXIT_REFUSED;
+    } else {
+        p->exit_code = EXIT_USAGE;
+    }
+    return (err){ERR_DENIED};
+}
+
+/* DENIED: it failed, and the folder has the answer. */
+static err read_rights(void *ctx, const char *contract, struct list_rights *ret,
                        struct errtext *reterr)
 {
     struct place *p = ctx;
-    struct arena *a = &p->arena;
-    char *argv[] = {arena_printf(a, "%s", p->job->order.program),
-                    "directory",
-                    "owner",
-                    "--json",
-                    "--",
-                    arena_printf(a, "%s", contract),
-                    NULL};
-    TRY(run(p->job, p, argv, &p->exit_code, reterr));
-    if (p->exit_code != 0) {
-        return (err){ERR_DENIED};
-    }
-    json_t *reply = json_load_file(inside(p, "output"), 0, NULL);
-    if (reply == NULL) {
-        return err_fail(reterr, ERR_IO,
-                        "`directory list-owners` printed no JSON; see `desk` in the settings");
-    }
-    const json_t *owners = json_object_get(reply, "owners");
-    ret->manages = json_is_true(json_object_get(reply, "manages"));
-    ret->owners = arena_new(a, json_array_size(owners) + 1, sizeof *ret->owners);
-    for (size_t i = 0; json_is_string(json_array_get(owners, i)); i++) {
-        ret->owners[ret->owner_count++] =
-            arena_printf(a, "%s", json_string_value(json_array_get(owners, i)));
-    }
-    json_decref(reply);
-    return err_ok();
+    struct errtext why;
+    require(!p->has_run); /* only then is the profile still the gateway's own text */
+    const struct job_rights_query query = {
+        .profile = inside(p, "profile.json"), .contract = contract, .unwanted = &p->job->unwanted};
+    const err e = job_rights_read(query, &p->arena, ret, &why);
+    return failed(e) ? answer_as_command(p, e, why.text, reterr) : e;
 }
 
 /* DENIED: it has refused; its output is the answer. */

@@ -29,7 +29,7 @@ static int check_owner(const struct given *g, const char *contract, const char *
     if (code != EXIT_DONE) {
         return code;
     }
-    err e = law_load(&s, contract, &law);
+    err e = law_load_outline(&s, contract, &law);
     if (!failed(e)) {
         e = list_check_owner(&law, owner);
         law_done(&law);

@@ -7,6 +7,7 @@ import json
 import os
 import re
 import signal
+import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -387,6 +388,36 @@ def signers(town: Town, stand_in: StandIn) -> None:
                   f"without `managers`, {party} uploads at {node}: {expected}")
 
 
+def list_rights(town: Town, stand_in: StandIn) -> None:
+    """The stand-in could not answer a question about rights, so the gateway must decide them."""
+    lab, directory = town.bench.lab, os.path.join(town.bench.folder, "directory")
+    for contract in PAY, "unknown":
+        os.makedirs(os.path.join(directory, contract))
+    for ending in ".crt", ".key":
+        shutil.copy(lab.path(TOKENS["staff"] + ending), lab.path("ville/client/copy" + ending))
+    with Gateway(town.bench, profile=lab.profile, desk=stand_in.path, pages="none",
+                 tokens={"staff": "ville/client/copy"}, directory=directory,
+                 managers=["pmo.roquefort", "lea"]) as gateway:
+        def answer(headers: Headers, contract: str = PAY) -> Any:
+            order = {"options": {"contract": contract}}
+            return post(gateway, "bank-waiting", headers, order).json()
+
+        def gets_folder(headers: Headers, contract: str = PAY) -> bool:
+            seen = json.loads(answer(headers, contract)["output"])
+            assert seen["argv"][:2] == ["bank", "list-waiting"], seen["argv"]
+            return ".lists" in seen["files"]
+
+        pmo, lea = (Caller(town, gateway).open(p).headers() for p in ("pmo.roquefort", "lea"))
+        staff = gateway.bearer("staff")
+        check(gets_folder(pmo) and gets_folder(staff), "a party of the header gets the folder")
+        check(not gets_folder(lea) and not gets_folder(pmo, "unknown"),
+              "another manager does not, and nobody gets that of a missing contract")
+        os.remove(lab.path("ville/client/copy.key"))
+        failed = answer(staff)
+        check((failed["exit"], failed["output"]) == (2, "") and "copy.key" in failed["messages"],
+              "if the rights cannot be read, the job does not start")
+
+
 def documented(gateway: Gateway) -> None:
     with open(os.path.join(harness.ROOT, "docs", "reference", "job-api.md"), encoding="utf-8") as f:
         named = set(re.findall(r"`([a-z-]+)`", f.read().partition("## Jobs")[2]))
@@ -414,6 +445,7 @@ def main(bench: Any, _: Any) -> None:
         crowd(town, gateway, stand_in)
         documented(gateway)
     signers(town, stand_in)
+    list_rights(town, stand_in)
     endings(town, stand_in)
 
 

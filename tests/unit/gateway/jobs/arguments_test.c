@@ -156,13 +156,13 @@ static void rows_of_the_table(void **state)
 }
 
 /* "office" handed its role to "heir"; "other" is not in the header. */
-static err read_rights(void *ctx, const char *contract, struct directory_rights *ret,
+static err read_rights(void *ctx, const char *contract, struct list_rights *ret,
                        struct errtext *reterr)
 {
-    static const char *owners[] = {"heir", "office"};
     const char *const *party = ctx;
     ret->manages = *party == NULL || strcmp(*party, "other") != 0;
-    ret->owners = owners;
+    ret->owners[0] = "heir";
+    ret->owners[1] = "office";
     ret->owner_count = *party != NULL && strcmp(*party, "heir") == 0 ? 2 : 0;
     return err_ok();
 }
