@@ -1,9 +1,10 @@
 /** Unbooked entries and unsettled rejections, as `bank list-waiting` has them. */
 import { Amount } from "concordat";
 import { filesOf, runJob } from "../jobs/job";
-import { current } from "../shell/cache";
-import { NotManager } from "../shell/desk";
+import { versioned } from "../shell/cache";
+import { NotManager, runCount } from "../shell/desk";
 import * as format from "../shell/format";
+import { ledgerSize } from "../shell/live";
 import { site } from "../shell/site";
 import type { Task } from "../shell/task";
 import { visit } from "../shell/visit";
@@ -48,6 +49,8 @@ interface Waiting {
 }
 
 const JOB = "bank-waiting";
+/** A colleague's import may keep entries without a record, so the next idle refresh asks again. */
+const FRESH_MS = 30_000;
 
 export async function listWaiting(of: Bank, people?: File): Promise<Waiting> {
   const { report, findings } = await runJob<Waiting, object>(
@@ -59,15 +62,19 @@ export async function listWaiting(of: Bank, people?: File): Promise<Waiting> {
   throw new UserError(t("bank.waiting.failed"), { cause });
 }
 
-/** Reads no people list. At a gateway that does not work for the visitor, nothing waits. */
-export function waitingOf(of: Bank): Promise<Waiting> {
+/**
+ * Reads no people list. At a gateway that does not work for the visitor, nothing waits.
+ * Screens refresh several times after each request, but only a record or an import changes this.
+ */
+export async function waitingOf(of: Bank): Promise<Waiting> {
   const nothing = { entries: [], rejections: [], excess_orders: [] };
-  return current(["bank waiting", of.name], async () => {
-    if (!site().desk.includes(JOB)) return nothing;
-    return listWaiting(of).catch((error) =>
+  if (!site().desk.includes(JOB)) return nothing;
+  const key = ["bank waiting", of.name, `${await ledgerSize()}`, runCount("bank-import")];
+  const read = () =>
+    listWaiting(of).catch((error) =>
       error instanceof NotManager ? nothing : Promise.reject(error),
     );
-  });
+  return versioned(key, read, FRESH_MS);
 }
 
 /** Money in and money out both wait, so they do not cancel. */
@@ -78,8 +85,7 @@ function figureOf(amounts: string[]) {
 }
 
 /** What is ordered again needs nobody's action. */
-export async function entryFigures(of: Bank) {
-  const { entries, rejections, excess_orders: excess } = await waitingOf(of);
+export function figuresOf({ entries, rejections, excess_orders: excess }: Waiting) {
   const failed = rejections.filter(({ state }) => state !== "ordered");
   return {
     excess: figureOf(excess.map(({ amount }) => amount)),
@@ -87,6 +93,8 @@ export async function entryFigures(of: Bank) {
     failed: figureOf(failed.map(({ open }) => open)),
   };
 }
+
+export const entryFigures = (of: Bank) => waitingOf(of).then(figuresOf);
 
 export async function entryTasks(of: Bank): Promise<Task[]> {
   const figures = await entryFigures(of);

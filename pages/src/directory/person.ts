@@ -9,7 +9,7 @@ import {
   submitAll,
   type Unsigned,
 } from "../outbox/requests";
-import { noteChange } from "../shell/cache";
+import { noteChange, oncePerScreen } from "../shell/cache";
 import { desk, type Work } from "../shell/desk";
 import { atThisGateway, hasDirectory, reloadNames } from "../shell/names";
 import { rejectionText } from "../shell/problem";
@@ -102,18 +102,23 @@ async function refusal(work: Work): Promise<UserError> {
   return new FieldError(message, column, current);
 }
 
-/** Also somebody who was removed. Undefined unless the visitor owns a list that has had her. */
-export async function findPerson(contract: string, party: string, { meters = false } = {}) {
-  if (!(await ownsList(contract))) return undefined;
+async function readPerson(contract: string, party: string, { meters = false } = {}) {
   const work = await run("directory-show", { contract, who: party, meters: `${meters}` });
   if (!work.output) throw new UserError(t("directory.unavailable"), { cause: work.messages });
   const person: ListedPerson = JSON.parse(work.output);
   return person.versions.length > 0 || person.lost ? person : undefined;
 }
 
-/** `meters` makes the gateway read the whole list. */
+/** Also somebody who was removed. Undefined unless the visitor owns a list that has had her. */
+export async function findPerson(contract: string, party: string) {
+  if (!(await ownsList(contract))) return undefined;
+  return oncePerScreen(["listed person", contract, party], () => readPerson(contract, party));
+}
+
+/** For forms and checks, so never from the cache. `meters` makes the gateway read the whole list. */
 export async function showPerson(contract: string, party: string, wanted = { meters: false }) {
-  const person = await findPerson(contract, party, wanted);
+  if (!(await ownsList(contract))) return undefined;
+  const person = await readPerson(contract, party, wanted);
   if (person?.lost) throw new UserError(t("details.lost"));
   return person?.listed ? person : undefined;
 }

@@ -51,15 +51,29 @@ export function cached<T>(key: Key, read: () => Promise<T>, staleTime = Infinity
   return cache.fetchQuery({ queryKey: key, queryFn: read, staleTime });
 }
 
-/** Reads once for all callers, until the ledger changes or for `staleTime` milliseconds. */
-export async function current<T>(
+/** Reads once for all callers. The key names the state that it reads, so old entries are dropped. */
+export async function versioned<T>(
   key: Key,
   read: () => Promise<T>,
   staleTime = Infinity,
 ): Promise<T> {
-  const queryKey = ["current", changes, ...key];
+  const queryKey = ["current", ...key];
   const queryFn = async () => ({ value: await read() }); // the cache refuses undefined
   return (await cache.fetchQuery({ queryKey, queryFn, staleTime, gcTime: CURRENT_KEPT_MS })).value;
+}
+
+/** Reads once for all callers, until the ledger changes or for `staleTime` milliseconds. */
+export function current<T>(key: Key, read: () => Promise<T>, staleTime = Infinity): Promise<T> {
+  return versioned([changes, ...key], read, staleTime);
+}
+
+let screens = 0;
+
+addEventListener("hashchange", () => screens++);
+
+/** Like `current`, for what can also change without a record: the next screen reads it again. */
+export function oncePerScreen<T>(key: Key, read: () => Promise<T>): Promise<T> {
+  return current([...key, screens], read);
 }
 
 /** Calls `changed` when an entry under this first key gets a value. Returns the way to stop. */

@@ -128,12 +128,20 @@ async function post(route: Route, call: Call, fresh = false) {
   if (reason === "UNSIGNED" && !call.signs) return post(route, { ...call, signs: true });
   if (response.status === 404) throw new JobNotOffered(t("problem.no_desk"), { cause: message });
   if (response.status === 413) throw new Refused("TOO_LARGE", message, "send less");
+  // The command has crashed or cannot be started. Another gateway may do better, but waiting won't.
+  if (answer.code === "internal" && !reason)
+    throw new UserError(t("problem.other"), { cause: message });
   if (isPassing(response) || !reason) throw away(message);
   const remedy = `ask who runs ${gateway}`;
   if (call.isOwnSession && response.status === 403 && reason === "DENIED")
     throw doubt ? away(doubt) : new NotManager(reason, message, remedy);
   throw new Refused(reason, message, remedy);
 }
+
+const answers = new Map<string, number>();
+
+/** How often a gateway has done this job for the page. */
+export const runCount = (job: string): number => answers.get(job) ?? 0;
 
 /**
  * Runs the job at the first of these nodes' gateways that can. A job's files, options and results
@@ -163,6 +171,7 @@ export async function desk(
           job === "invite" ||
           (site().signIn.signed_changes && route.isThisGateway && SIGNED_JOBS.includes(job));
         const work = await post(route, { job, body, managed, isOwnSession, signer, signs });
+        answers.set(job, runCount(job) + 1);
         const made: { name: string; content: string }[] = work.files ?? [];
         const findings = work.findings ?? findingsOfText(work.messages);
         return {

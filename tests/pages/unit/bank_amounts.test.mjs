@@ -8,8 +8,7 @@ import { remainderOf } from "pages/bank/file-list";
 import { fileOf, openSumOf, tallyOf } from "pages/bank/files";
 import { DayWarning, Figures, Preview } from "pages/bank/orders";
 import { bankSteps, isToOrder, isTooEarly } from "pages/bank/tasks";
-import { entryFigures } from "pages/bank/waiting";
-import { current } from "pages/shell/cache";
+import { figuresOf } from "pages/bank/waiting";
 import { loadSite } from "pages/shell/site";
 import { UserError } from "pages/shell/words";
 import { act } from "preact/test-utils";
@@ -54,14 +53,13 @@ test("the open sum of files is unknown if that of one file is", () => {
   assert.equal(openSumOf([TALLIES, { open: undefined }]), undefined);
 });
 
-test("waiting entries do not cancel, and what is ordered again does not wait", async () => {
+test("waiting entries do not cancel, and what is ordered again does not wait", () => {
   const waiting = {
     entries: [{ amount: "10.00 EUR" }, { amount: "-2.50 EUR" }],
     rejections: [{ state: "ordered", open: "100.00 EUR" }, { state: "waiting", open: "-7.00 EUR" }],
     excess_orders: [{ amount: "0.75 EUR" }],
   };
-  await current(["bank waiting", "c"], async () => waiting);
-  assert.deepEqual(await entryFigures({ name: "c" }), {
+  assert.deepEqual(figuresOf(waiting), {
     unbooked: { count: 2, sum: "€12.50" },
     failed: { count: 1, sum: "€7.00" },
     excess: { count: 1, sum: "€0.75" },
