@@ -29,14 +29,26 @@ function pattern(text) {
 
 const exactly = (text) => new RegExp(`^\\s*${pattern(text)}\\s*$`);
 
-/** In the page: the key that brings the focus nearer to an element; null once it is there. */
-function keyTowards(element) {
+/**
+ * In the page: keys that bring the focus nearer to an element; none once it is there. It counts only
+ * what is sure to be a tab stop, so the keys may fall short of the element.
+ */
+function keysTowards(element) {
   const focus = document.activeElement;
-  if (focus === element) return null;
+  if (focus === element) return [];
   const radios = [element, focus].every((one) => one?.type === "radio");
-  if (radios && element.name === focus.name) return "ArrowDown";
-  const before = focus?.compareDocumentPosition(element) === Node.DOCUMENT_POSITION_PRECEDING;
-  return before ? "Shift+Tab" : "Tab";
+  if (radios && element.name === focus.name) return ["ArrowDown"];
+  // Without a focus, Tab continues from a place that no script can read.
+  if (focus === null || focus === document.body) return ["Tab"];
+  const isBack = focus.compareDocumentPosition(element) === Node.DOCUMENT_POSITION_PRECEDING;
+  const [first, last] = isBack ? [element, focus] : [focus, element];
+  const precedes = (one, other) => one.compareDocumentPosition(other) & Node.DOCUMENT_POSITION_FOLLOWING;
+  const controls = "a[href], button, input:not([type=radio]), select, summary, textarea";
+  const stops = [...document.querySelectorAll(controls)]
+    .filter((one) => precedes(first, one) && precedes(one, last))
+    .filter((one) => one.tabIndex === 0 && !one.matches(":disabled"))
+    .filter((one) => one.checkVisibility({ visibilityProperty: true }));
+  return Array(stops.length + 1).fill(isBack ? "Shift+Tab" : "Tab");
 }
 
 /** In the page: an object that records whether the next key goes to another element. */
@@ -96,10 +108,12 @@ const person = {
     await this.unfoldMenuFor(target);
     const control = this.control(target);
     await control.and(this.locator(":not(:disabled, [aria-disabled=true])")).waitFor();
-    for (let count = 0; count < TABS_MAX; count++) {
-      const key = await control.evaluate(keyTowards);
-      if (key === null) return control;
-      await this.keyboard.press(key);
+    // Finding the control costs many times more than a key, so it is not repeated for each.
+    for (let count = 0; count < TABS_MAX; ) {
+      const keys = await control.evaluate(keysTowards);
+      if (keys.length === 0) return control;
+      for (const key of keys) await this.keyboard.press(key);
+      count += keys.length;
     }
     assert.fail(`the keyboard does not reach ${control}`);
   },
