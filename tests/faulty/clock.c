@@ -8,7 +8,7 @@
  * the timers of RocksDB and gRPC would never fire, or spin.
  *
  * A file's times follow $CLOCK_OFFSET, so that a new file is not taken for an old one. They do not
- * follow $CLOCK: when a test moves the time on, its files age. Python's source files keep theirs. */
+ * follow $CLOCK: when a test moves the time on, its files age. Python's sources keep theirs. */
 #include <dlfcn.h>
 #include <fcntl.h>
 #include <linux/futex.h>

@@ -115,7 +115,7 @@ export async function findPerson(contract: string, party: string) {
   return oncePerScreen(["listed person", contract, party], () => readPerson(contract, party));
 }
 
-/** For forms and checks, so never from the cache. `meters` makes the gateway read the whole list. */
+/** For forms and checks, so never cached. `meters` makes the gateway read the whole list. */
 export async function showPerson(contract: string, party: string, wanted = { meters: false }) {
   if (!(await ownsList(contract))) return undefined;
   const person = await readPerson(contract, party, wanted);

@@ -51,7 +51,7 @@ export function cached<T>(key: Key, read: () => Promise<T>, staleTime = Infinity
   return cache.fetchQuery({ queryKey: key, queryFn: read, staleTime });
 }
 
-/** Reads once for all callers. The key names the state that it reads, so old entries are dropped. */
+/** Reads once for all callers. The key names the state that it reads; old entries expire. */
 export async function versioned<T>(
   key: Key,
   read: () => Promise<T>,
