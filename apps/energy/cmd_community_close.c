@@ -151,19 +151,48 @@ static err settle(struct closing *c)
     return seller_check_settled(s);
 }
 
+/* With these arguments the contract bills no other amounts than the report's, however much later
+ * the requests are signed. Earlier versions lack them. */
+static void expect_gross(struct closing *c, json_t *args, const char *name, int64_t cents)
+{
+    struct arena *a = &c->seller.month.arena;
+    if (c->seller.checks_amounts) {
+        const char *digits = locale_digits(a, cents, EUR_DECIMALS, EUR_DECIMALS);
+        json_object_set_new(args, name, json_sprintf("%s EUR", digits));
+    }
+}
+
 static err add_sales(struct closing *c, const struct seller_member *buyer)
 {
     for (const struct seller_document *d = buyer->documents; d != NULL; d = d->next) {
         if (d->producer == NULL) {
-            c->gross[d->invoice.self_billed] += d->invoice.net + d->invoice.tax;
             continue;
         }
         c->sales_gross += d->invoice.net + d->invoice.tax;
         c->sale_count++;
+        json_t *args = seller_arguments(c->seller.period, buyer->party, d->producer);
+        expect_gross(c, args, "invoiced_gross", d->invoice.net + d->invoice.tax);
         TRY(list_import_derive(&c->parts, (struct place){.file = buyer->party}, SELLER_SALE_EVENT,
-                               seller_arguments(c->seller.period, buyer->party, d->producer)));
+                               args));
     }
     return err_ok();
+}
+
+static err add_part(struct closing *c, const struct seller_member *member)
+{
+    const struct seller_period period = c->seller.period;
+    int64_t gross[BILL_SIDES] = {0};
+    for (const struct seller_document *d = member->documents; d != NULL; d = d->next) {
+        if (d->producer == NULL) {
+            gross[d->invoice.self_billed] += d->invoice.net + d->invoice.tax;
+        }
+    }
+    c->gross[BILL_USED] += gross[BILL_USED];
+    c->gross[BILL_MADE] += gross[BILL_MADE];
+    json_t *args = seller_arguments(period, member->party, NULL);
+    expect_gross(c, args, "invoiced_gross", gross[BILL_USED]);
+    expect_gross(c, args, "credited_gross", gross[BILL_MADE]);
+    return list_import_add(&c->parts, member->party, seller_month(period, period.months) - 1, args);
 }
 
 /* All sales come first, so that a member's last document knows what she has bought and sold. */
@@ -177,11 +206,8 @@ static err plan_events(struct closing *c)
         TRY(add_sales(c, s->members[i]));
     }
     for (size_t i = 0; i < s->member_count; i++) {
-        const struct seller_member *one = s->members[i];
-        if (one->needs_closing) {
-            TRY(list_import_add(&c->parts, one->party,
-                                seller_month(s->period, s->period.months) - 1,
-                                seller_arguments(s->period, one->party, NULL)));
+        if (s->members[i]->needs_closing) {
+            TRY(add_part(c, s->members[i]));
         }
     }
     return err_ok();

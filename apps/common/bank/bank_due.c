@@ -5,6 +5,7 @@
 
 #include "apps/common/retention/retention.h"
 #include "apps/formats/text/name_list.h"
+#include "clients/core/rows.h"
 #include "input/figures.h"
 #include "rules/host/lookup.h"
 
@@ -72,6 +73,63 @@ int32_t bank_announced_day(const struct bank_invoices *invoices, const char *par
         c = c->earlier;
     }
     return c == NULL ? NO_DAY : c->due;
+}
+
+static err read_recently_returned(struct bank_tables *b, int32_t today, json_t *bills)
+{
+    const struct rules_program *program = law_today(&b->law);
+    const int64_t days = rules_term_number(program, bytes_text("days_to_repay"), today) +
+                         rules_term_number(program, bytes_text("import_days"), today);
+    const int32_t since = today - (int32_t)days;
+    const struct rows_query query = {
+        .request = bank_tables_where(b, bank_tables_rows_of(b->law.name, "payment"), "returned",
+                                     ROW_AT_LEAST, bank_tables_day(b, since)),
+        .table = bank_schema_table(&b->schema, "payment"),
+        .view = ROWS_OPTIONAL};
+    struct rows rows;
+    rows_open(&rows, &b->session, &query);
+    while (rows_next(&rows)) {
+        struct table_row *row = &rows.row;
+        /* The office orders again what it has withdrawn, and what it had booked by mistake. */
+        if (field_has(row, "returned") && field_day(row, "returned") >= since &&
+            !field_has(row, "withdrawn") && !field_has(row, "replace_by")) {
+            json_object_set_new(bills, field_text(row, "id"), json_integer(INT32_MAX));
+        }
+    }
+    return rows_close(&rows);
+}
+
+/* Lowers the day to that of the bill's first instalment which a direct debit can still meet. */
+static err find_next_instalment(struct bank_tables *b, const char *bill, int32_t today, json_t *day)
+{
+    const struct bytes key = bytes_text(bill);
+    struct rows_query query = {.request = bank_tables_rows_of(b->law.name, "instalment"),
+                               .table = bank_schema_table(&b->schema, "instalment"),
+                               .view = ROWS_OPTIONAL};
+    query.request.keys = &key;
+    query.request.key_count = 1;
+    struct rows rows;
+    rows_open(&rows, &b->session, &query);
+    while (rows_next(&rows)) {
+        const int32_t due = field_day(&rows.row, "due");
+        if (bank_debit_day(due, today) != NO_DAY && due < json_integer_value(day)) {
+            json_integer_set(day, due);
+        }
+    }
+    return rows_close(&rows);
+}
+
+err bank_read_recent_returns(struct bank_tables *b, int32_t today, json_t *ret)
+{
+    if (!bank_schema_has_bills(&b->schema) ||
+        !program_has_field(law_today(&b->law), "payment", "returned")) {
+        return err_ok();
+    }
+    TRY(read_recently_returned(b, today, ret));
+    for (void *at = json_object_iter(ret); at != NULL; at = json_object_iter_next(ret, at)) {
+        TRY(find_next_instalment(b, json_object_iter_key(at), today, json_object_iter_value(at)));
+    }
+    return err_ok();
 }
 
 void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices,

@@ -21,6 +21,11 @@ int64_t bank_smallest_debit(const struct law *law, int32_t day);
  * favour. NO_DAY if she has none. */
 int32_t bank_announced_day(const struct bank_invoices *invoices, const char *party, bool collects);
 
+/* Fills the object with the tax bills whose payment the bank has returned so recently that the
+ * contract still waits for the payer's transfer, or for its statement. Each has the due date of its
+ * next direct debit, or INT32_MAX. TIMEOUT. */
+err bank_read_recent_returns(struct bank_tables *b, int32_t today, json_t *ret) ERR_MUST_USE;
+
 /* Warns of debits before an invoice's due date, on standard error, one line per due date. */
 void bank_warn_early(struct bank_tables *b, const struct bank_invoices *invoices,
                      const struct match_order *debits, size_t count, int32_t day);

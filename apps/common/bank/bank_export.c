@@ -111,14 +111,23 @@ err bank_export_find_owed(struct bank_export *x, const struct bank_tables_batch 
     return err_ok();
 }
 
+/* A taxpayer is asked to transfer what has come back, so debiting it too would have her pay
+ * twice. */
+static bool is_for_later(const struct bank_export *x, const struct match_order *debit)
+{
+    const json_t *after_return = json_object_get(x->returned, debit->who);
+    const int64_t day = after_return != NULL ? json_integer_value(after_return)
+                                             : bank_announced_day(&x->invoices, debit->who, true);
+    return day > x->options->due;
+}
+
 void bank_export_drop_later(struct bank_export *x, bool collects)
 {
     size_t kept = 0;
     x->later_count = 0;
     x->later_cents = 0;
     for (size_t i = 0; i < x->owed_count; i++) {
-        if (collects && x->options->as_announced &&
-            bank_announced_day(&x->invoices, x->owed[i].who, true) > x->options->due) {
+        if (collects && x->options->as_announced && is_for_later(x, &x->owed[i])) {
             x->later_count++;
             x->later_cents += x->owed[i].cents;
         } else {
@@ -186,7 +195,8 @@ static err name_batch(struct bank_export *x, struct bank_tables_batch *batch,
     return err_ok();
 }
 
-/* Returns the number of events. */
+/* Returns the number of events. They name the report's amounts, so that the contract orders no
+ * others, however much later they are signed. */
 static size_t plan_parts(struct bank_export *x, const struct bank_tables_batch *batch,
                          const struct match_order *orders, struct bank_tables_event *ret)
 {
@@ -196,13 +206,19 @@ static size_t plan_parts(struct bank_export *x, const struct bank_tables_batch *
             part == 0 ? batch->name
                       : arena_printf(&x->tables->arena, BANK_PART_FORMAT, batch->name, part);
         json_t *whom = json_array();
+        json_t *amounts = json_array();
         for (; i < batch->count && json_array_size(whom) < x->list_max; i++) {
             bank_export_warn_address(x, &orders[i], batch->collects);
             json_array_append_new(whom, json_string(orders[i].who));
+            json_array_append_new(amounts,
+                                  json_string(bank_tables_amount(x->tables, orders[i].cents)));
         }
-        ret[part] = (struct bank_tables_event){
-            .action = "bank_order",
-            .args = bank_export_order_arguments(x, name, batch->collects, whom)};
+        json_t *args = bank_export_order_arguments(x, name, batch->collects, whom);
+        if (bank_schema_checks_amounts(law_today(&x->tables->law))) {
+            json_object_set(args, "amounts", amounts);
+        }
+        json_decref(amounts);
+        ret[part] = (struct bank_tables_event){.action = "bank_order", .args = args};
     }
     return part;
 }
@@ -250,6 +266,27 @@ static err make_output_folder(struct bank_tables *b, const char *path)
     return err_ok();
 }
 
+/* Takes the references to their arguments. */
+static err send_events(struct bank_export *x, struct bank_tables_event *events, size_t count)
+{
+    json_t *whom = json_array(); /* by event */
+    for (size_t i = 0; i < count; i++) {
+        json_array_append(whom, json_object_get(events[i].args, "whom"));
+    }
+    const err e = bank_tables_send(x->tables, events, count);
+    for (size_t i = 0; i < count && !failed(e); i++) {
+        if (events[i].refusal != NULL) {
+            x->report->code =
+                complain(EXIT_REFUSED, "%s was %s; run the command again",
+                         strcmp(events[i].action, "bank_order") == 0 ? "an order" : "a set-off",
+                         events[i].refusal);
+            bank_set_off_unreport(x, json_array_get(whom, i));
+        }
+    }
+    json_decref(whom);
+    return e;
+}
+
 static err order_all(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
@@ -278,15 +315,7 @@ static err order_all(struct bank_export *x)
         }
         return e;
     }
-    TRY(bank_tables_send(b, events, count));
-    for (size_t i = 0; i < count; i++) {
-        if (events[i].refusal != NULL) {
-            x->report->code =
-                complain(EXIT_REFUSED, "%s was %s; run the command again",
-                         strcmp(events[i].action, "bank_order") == 0 ? "an order" : "a set-off",
-                         events[i].refusal);
-        }
-    }
+    TRY(send_events(x, events, count));
     if (count == 0 || x->options->dry) {
         return err_ok();
     }
@@ -420,6 +449,9 @@ static err export_all(struct bank_export *x)
                         "docs/how-to/use/bank-files.md",
                         b->law.name);
     }
+    if (x->options->as_announced || x->options->proposes) {
+        TRY(bank_read_recent_returns(b, x->options->today, x->returned));
+    }
     if (x->options->without_list) {
         return bank_proposal_without_list(x);
     }
@@ -471,11 +503,13 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
                             .fresh = json_object(),
                             .lost = json_array(),
                             .set_offs = json_object(),
+                            .returned = json_object(),
                             .paid_unbooked = json_object()};
     err e = export_all(&x);
     json_decref(x.fresh);
     json_decref(x.lost);
     json_decref(x.set_offs);
+    json_decref(x.returned);
     json_decref(x.paid_unbooked);
     json_decref(x.former_parties);
     bank_related_free(x.related);

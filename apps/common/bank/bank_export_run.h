@@ -35,6 +35,7 @@ struct bank_export {
     json_t *fresh;          /* names of the batches of this run */
     json_t *lost;           /* names of archived batches that the ledger lost in a recovery */
     json_t *set_offs;       /* cents by party, as the trials have found them */
+    json_t *returned;       /* days by tax bill; see bank_read_recent_returns */
     json_t *paid_unbooked;  /* by holder: the id of her withdrawn transfer in a kept entry */
     json_t *former_parties; /* the keys have handed over a role; NULL until needed */
 };
@@ -83,6 +84,9 @@ void bank_set_off_note(struct bank_export *x, const char *who, int64_t cents);
 /* Reports the set-offs, and appends events for the parties that the first *count, which are
  * bank_order, leave out. There must be room for one in every `list_max` known parties. */
 void bank_set_off_plan(struct bank_export *x, struct bank_tables_event *events, size_t *count);
+
+/* Takes the set-offs of these parties out of the report, because their event was rejected. */
+void bank_set_off_unreport(struct bank_export *x, const json_t *whom);
 
 /* Where `who` is a bill, it is the debt. Adds the payer to the report's set-offs, and no longer
  * reports as withheld what they take of her credit. */

@@ -144,6 +144,22 @@ static err try_order(struct bank_export *x, bool collects, const char *const *wh
     return e;
 }
 
+/* Each trial starts from the ledger's state. So a payer whose bills are in several of them is
+ * refunded her credit in each, whereas the ledger refunds it once. */
+static void drop_repeated_refunds(struct bank_export *x)
+{
+    json_t *refunded = json_object();
+    size_t kept = 0;
+    for (size_t i = 0; i < x->owed_count; i++) {
+        if (json_object_get(refunded, x->owed[i].holder) == NULL) {
+            json_object_set_new(refunded, x->owed[i].holder, json_true());
+            x->owed[kept++] = x->owed[i];
+        }
+    }
+    x->owed_count = kept;
+    json_decref(refunded);
+}
+
 err bank_export_try_all(struct bank_export *x, bool collects)
 {
     struct bank_tables *b = x->tables;
@@ -159,6 +175,9 @@ err bank_export_try_all(struct bank_export *x, bool collects)
         progress_show(&progress, done, "");
     }
     progress_end(&progress, done, "");
+    if (!collects && bank_schema_has_bills(&b->schema)) {
+        drop_repeated_refunds(x);
+    }
     return e;
 }
 

@@ -65,6 +65,11 @@ bool bank_schema_books_former_orders(const struct rules_program *p)
     return argument_type(p, "bank_paid", "former_batch") != NULL;
 }
 
+bool bank_schema_checks_amounts(const struct rules_program *p)
+{
+    return argument_type(p, "bank_order", "amounts") != NULL;
+}
+
 bool bank_schema_has_recoveries(const struct rules_program *p)
 {
     return program_table(p, bytes_text("recovery")) != NULL;

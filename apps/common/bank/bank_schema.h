@@ -34,6 +34,9 @@ bool bank_schema_books_former_orders(const struct rules_program *p);
 /* Whether bank_returned tells a correction from a return. */
 bool bank_schema_records_misbookings(const struct rules_program *p);
 
+/* Whether bank_order takes the amounts that its signer saw. */
+bool bank_schema_checks_amounts(const struct rules_program *p);
+
 bool bank_schema_has_recoveries(const struct rules_program *p);
 
 /* The columns of a table that can name a `who`. */

@@ -65,6 +65,20 @@ void bank_set_off_plan(struct bank_export *x, struct bank_tables_event *events, 
     }
 }
 
+void bank_set_off_unreport(struct bank_export *x, const json_t *whom)
+{
+    for (size_t i = json_array_size(x->report->set_off); i > 0; i--) {
+        const json_t *one = json_array_get(x->report->set_off, i - 1);
+        bool is_named = false;
+        for (size_t k = 0; k < json_array_size(whom); k++) {
+            is_named |= json_equal(json_array_get(whom, k), json_object_get(one, "who"));
+        }
+        if (is_named && json_object_get(one, "contract") == NULL) {
+            json_array_remove(x->report->set_off, i - 1);
+        }
+    }
+}
+
 /* ---- bills: the credit is their payer's ---- */
 
 static const char *place_of(struct bank_tables *b, const char *name, const json_t *key)

@@ -118,6 +118,7 @@ struct seller {
     struct map meter_reasons, bands;
     struct mirror *mirror;
     bool reissuing, has_documents, has_sales;
+    bool checks_amounts; /* the closing events of the last draft take the expected amounts */
 };
 
 /* Whether the contract has this model. */

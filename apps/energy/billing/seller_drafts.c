@@ -5,6 +5,7 @@
 #include "base/limits.h"
 #include "cli/common/submission.h"
 #include "clients/core/state_cache.h"
+#include "rules/host/event_shape.h"
 #include "rules/tools/retention.h"
 
 enum { ROW_JSON_MAX = 1 << 16, DAY_S = 86400 };
@@ -96,12 +97,25 @@ static err pass_floor(struct seller *s, const struct law_event *typed)
     return err_ok();
 }
 
+static bool checks_amounts(const struct law_event *typed, struct arena *a)
+{
+    const struct intake_other *arguments = NULL;
+    const size_t count = intake_arguments(typed->program, typed->action, a, &arguments);
+    for (size_t i = 0; i < count; i++) {
+        if (bytes_equal(arguments[i].name, bytes_text("invoiced_gross"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static err evaluate_closing(struct seller *s, const struct trial *t, struct law_event *typed,
                             struct arena *a)
 {
     struct rules_store store = *mirror_store(s->mirror);
     struct rules_out out;
     TRY(law_type_event(s->law, typed, a));
+    s->checks_amounts = checks_amounts(typed, a);
     TRY(s->period.first < s->floors.earliest ? pass_floor(s, typed) : err_ok());
     struct rules_event event = {.name = typed->action,
                                 .signers = typed->facts->signers,

@@ -71,7 +71,8 @@ def unsigned(desk: Desk) -> None:
           "--unsigned shows the preview, and orders nothing")
     check(request["as"] == OWN and [event["args"] for event in request["events"]] == [
         {"batch": b["batch"], "way": b["way"], "due": b["due"],
-         "whom": [order["who"] for order in b["orders"]]} for b in shown["batches"]],
+         "whom": [order["who"] for order in b["orders"]],
+         "amounts": [order["amount"] for order in b["orders"]]} for b in shown["batches"]],
         "its request has the orders of the preview")
 
 

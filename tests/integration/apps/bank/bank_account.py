@@ -129,9 +129,11 @@ def own_money(care: Desk, _recovery: Desk) -> None:
     check(upgrade in care.run("import", statement, "--fees", "@fees", code=2).stderr
           and upgrade in care.run("import", statement, "--dry-run", code=1).stdout,
           "with a released contract, the messages name the upgrade")
-    for folder in (CONTRACTS / "released/0.4", CONTRACTS):
+    for folder in (CONTRACTS / "released/0.4", CONTRACTS / "released/0.5"):
         for name in ("mandates", "care-office", "care", "care-recovery"):
             care.bench.run("contract", "deploy", str(folder / f"{name}.rules"))
+    for name in ("care", "care-recovery"):
+        care.bench.run("contract", "deploy", str(CONTRACTS / f"{name}.rules"))
     check("omit --reprint" in care.run("export", "--batch=1", "--reprint", code=2).stderr,
           "an option that does not go with --batch is named")
     report = care.book(statement, *BOTH, "--fees", PAYER, code=1)

@@ -44,6 +44,17 @@ def changed_before_file(desk: Desk) -> None:
     withdraw_all(desk)
 
 
+def changed_before_signature(desk: Desk) -> None:
+    desk.export("--only", "collect", "--unsigned", desk.path("stale"))
+    desk.submit(OWN, ("bank_received", {"ref": "cash", "who": "home", "amount": "0.50 EUR",
+                                        "booked": "2026-08-03"}))
+    desk.bench.run("request", "sign", desk.path("stale"), "--as", OWN)
+    said = desk.bench.run("submit", desk.path("stale"), code=1).stdout
+    check("an amount has changed since the preview" in said, "a stale preview is rejected")
+    equal(desk.export("--dry-run")["open"], [], "and orders nothing")
+    desk.submit(OWN, ("bank_returned", {"ref": "no cash", "of": "cash", "booked": "2026-08-03"}))
+
+
 def issued_once(desk: Desk) -> None:
     first = desk.export(out="first")
     elsewhere = desk.export("--directory", desk.path("other-machine"))
@@ -418,6 +429,7 @@ def mandates(bench: Any) -> None:
 def main(bench: Any, _args: object) -> None:
     bench.up(3)
     desk = open_desk(bench)
+    changed_before_signature(desk)
     changed_before_file(desk)
     issued_once(desk)
     killed(desk)
