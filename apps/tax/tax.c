@@ -164,10 +164,15 @@ static size_t next_payment(const struct dues_case *dues)
     return i;
 }
 
-/* The schedule has the later instalments. */
+/* The schedule has the later instalments. It has no methods, so a transfer in place of a direct
+ * debit is followed by the next debit. */
 static void put_payments(struct document *d, const struct tax_bill *b, const struct dues_case *dues)
 {
-    const size_t next = next_payment(dues);
+    size_t next = next_payment(dues);
+    while (next + 1 < dues->count && dues->payments[next].debited_if_unpaid &&
+           dues->payments[next + 1].cents > 0) {
+        next++;
+    }
     const bool has_schedule = b->debt.instalments != NULL && b->debt.instalments->next != NULL &&
                               next < dues->count && dues->payments[next].cents > 0;
     payment_put(d, dues->payments, has_schedule ? next + 1 : dues->count);

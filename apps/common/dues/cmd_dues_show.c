@@ -154,6 +154,9 @@ static json_t *case_json(struct showing *s, const struct dues_case *c)
                                         day_or_null(s, p->due), "method", METHODS[p->method],
                                         "ordered", p->ordered, "overdue", p->overdue, "reason",
                                         REASONS[p->reason].key, "return_code", p->return_code));
+        if (p->debited_if_unpaid) {
+            json_object_set_new(json_array_get(payments, i), "debited_if_unpaid", json_true());
+        }
     }
     return json_pack("{s:o,s:I,s:I,s:o,s:o*,s:o*}", "id", show_text(bytes_text(c->id)),
                      "open_cents", (json_int_t)c->open, "overdue_cents", (json_int_t)c->overdue,
@@ -188,6 +191,9 @@ static void print_payment(struct showing *s, const struct payment *p)
                                                          [PAYMENT_CARRIED] = "later"};
     const char *undated = p->ordered ? "-" : UNDATED[p->method];
     const char *reason = REASONS[p->reason].text;
+    if (reason == NULL && p->debited_if_unpaid) {
+        reason = "a direct debit would come too late";
+    }
     printf("  %-10s %16s  %s%s%s%s%s\n", p->day == NO_DAY ? undated : day_or_null(s, p->day),
            bank_tables_amount(&s->tables, p->cents), WORDS[p->method],
            p->ordered ? ", ordered" : "", p->overdue ? ", overdue" : "", reason == NULL ? "" : ": ",

@@ -112,3 +112,9 @@ err dues_of_orders(struct dues *d, const char *party, const char *id, struct are
     enter(d, party);
     return leave(d, dues_add_orders(d, party, a, ret));
 }
+
+err dues_last_debit(struct dues *d, const char *party, const char *id, int32_t *ret)
+{
+    enter(d, party);
+    return leave(d, dues_find_last_debit(d, party, id, ret));
+}

@@ -29,6 +29,9 @@ struct dues_cases {
     size_t count;
 };
 
+/* Whether she must transfer some of it because a direct debit would come too late. */
+bool dues_replaces_debit(const struct dues_case *c);
+
 /* What it points to outlives the dues. */
 struct dues_request {
     struct archive *archive; /* also gives the contract, its folder and the issuer */
@@ -54,6 +57,8 @@ bool dues_supports(const struct law *law);
 err dues_of_party(struct dues *d, const char *party, struct arena *a,
                   struct dues_cases *ret) ERR_MUST_USE;
 
+enum { DUES_UNKNOWN_DAY = INT32_MAX }; /* of the end of a wait */
+
 /* What an export would do with an amount of hers. */
 struct dues_means {
     enum payment_method method;
@@ -63,6 +68,9 @@ struct dues_means {
     const char *return_code; /* of that debit, or of the hold; may be NULL */
 };
 
+/* Whether no direct debit that is ordered from now on can meet that due date. */
+bool dues_debit_is_too_late(int32_t due, const struct dues_means *means, int32_t today);
+
 /* For a debt that would be debited on that day. */
 err dues_means_of_debt(struct dues *d, const char *party, int32_t day,
                        struct dues_means *ret) ERR_MUST_USE;
@@ -71,13 +79,18 @@ err dues_means_of_debt(struct dues *d, const char *party, int32_t day,
 err dues_of_orders(struct dues *d, const char *party, const char *id, struct arena *a,
                    struct dues_case *ret) ERR_MUST_USE;
 
+/* The day of the last direct debit for that bill of hers; NO_DAY if it has failed, or there is none.
+ * It needs no reads of her own either. */
+err dues_last_debit(struct dues *d, const char *party, const char *id, int32_t *ret) ERR_MUST_USE;
+
 /* ---- for a caller that reads many tax bills at once ---- */
 
 struct dues_instalment {
     struct dues_instalment *next;
     int64_t no, amount;
     int32_t due;
-    int32_t pay_by; /* the last day without a penalty; NO_DAY unless it was reminded */
+    int32_t pay_by;   /* the last day without a penalty; NO_DAY unless it was reminded */
+    int32_t returned; /* when a payment that was in time for it last came back, or NO_DAY */
 };
 
 struct dues_bill {
@@ -95,7 +108,7 @@ struct dues_bill {
 
 struct table_row;
 
-/* Each takes a row of that table. */
+/* Each takes a row of that table. The instalments come first. */
 struct dues_bill dues_bill_from_row(struct table_row *row, struct arena *a);
 void dues_bill_add_instalment(struct dues_bill *bill, struct table_row *row, struct arena *a);
 void dues_bill_add_dunning(struct dues_bill *bill, struct table_row *row);

@@ -142,6 +142,17 @@ static err note_failed_debit(struct dues *d, const char *party, struct dues_mean
 
 /* ---- orders and means ---- */
 
+err dues_find_last_debit(struct dues *d, const char *holder, const char *id, int32_t *ret)
+{
+    TRY(read_history(d));
+    const struct past_order *p = bank_history_before(&d->history, holder, &NEXT);
+    while (p != NULL && (!p->batch->collects || strcmp(p->order->who, id) != 0)) {
+        p = p->older;
+    }
+    *ret = p == NULL || bank_history_has_failed(&d->history, p->order) ? NO_DAY : p->order->due;
+    return err_ok();
+}
+
 err dues_add_orders(struct dues *d, const char *holder, struct arena *a, struct dues_case *c)
 {
     TRY(read_history(d));
@@ -176,7 +187,7 @@ static void wait_for_account(const struct dues *d, const char *party, struct due
     const struct account_status status = issuer_list_account(d->request.list, party);
     const bool ends = status.state == ACCOUNT_WAITING && status.payable_from > d->request.today;
     if (status.state != ACCOUNT_PAYABLE) {
-        const int32_t first = ends ? bank_first_day(status.payable_from, true) : INT32_MAX;
+        const int32_t first = ends ? bank_first_day(status.payable_from, true) : DUES_UNKNOWN_DAY;
         means->reason = PAYMENT_WAITING;
         means->not_before = first > means->not_before ? first : means->not_before;
     }
@@ -205,7 +216,7 @@ static err check_history(struct dues *d, const struct sepa_holder *account,
     }
     if (d->request.paused) {
         means->reason = PAYMENT_PAUSED;
-        means->not_before = INT32_MAX;
+        means->not_before = DUES_UNKNOWN_DAY;
     }
     return err_ok();
 }

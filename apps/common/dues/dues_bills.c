@@ -34,7 +34,8 @@ void dues_bill_add_instalment(struct dues_bill *bill, struct table_row *row, str
     **end = (struct dues_instalment){.no = field_int(row, "no"),
                                      .amount = field_money(row, "amount"),
                                      .due = field_day(row, "due"),
-                                     .pay_by = NO_DAY};
+                                     .pay_by = NO_DAY,
+                                     .returned = NO_DAY};
 }
 
 void dues_bill_add_dunning(struct dues_bill *bill, struct table_row *row)
@@ -46,12 +47,26 @@ void dues_bill_add_dunning(struct dues_bill *bill, struct table_row *row)
     }
 }
 
+/* As the contract's `repay_by`. */
+static void note_return(struct dues_bill *bill, int32_t paid, int32_t returned)
+{
+    for (struct dues_instalment *i = bill->instalments; i != NULL; i = i->next) {
+        if (paid <= i->due && i->due <= returned && returned > i->returned) {
+            i->returned = returned;
+        }
+    }
+}
+
 void dues_bill_add_payment(struct dues_bill *bill, struct table_row *row)
 {
-    if (!field_has(row, "replace_by")) {
+    if (!field_has(row, "returned")) {
         return;
     }
     const int32_t day = field_day(row, "returned");
+    if (!field_has(row, "replace_by")) {
+        note_return(bill, field_day(row, "day"), day);
+        return;
+    }
     if (bill->moved == 0 || day > bill->moved_on) {
         bill->moved = 0;
         bill->moved_on = day;
@@ -223,12 +238,9 @@ static struct dues_debt debt_of(const struct dues_bill *bill, int32_t today, str
 {
     size_t room = 1;
     int32_t past = NO_DAY;
-    struct dues_debt debt = {.pay_by = NO_DAY};
+    struct dues_debt debt = {.costs_if_late = true, .pay_by = NO_DAY};
     for (const struct dues_instalment *i = bill->instalments; i != NULL; i = i->next, room++) {
         past = i->due < today && i->due > past ? i->due : past;
-        if (debt.pay_by < today && dues_bill_fallen_due(bill, i->due) > 0) {
-            debt.pay_by = i->pay_by;
-        }
     }
     struct dues_part *parts = arena_new(a, room, sizeof *parts);
     int64_t earlier = dues_bill_fallen_due(bill, today - 1);
@@ -244,6 +256,21 @@ static struct dues_debt debt_of(const struct dues_bill *bill, int32_t today, str
     }
     debt.parts = parts;
     return debt;
+}
+
+/* The next day after which an overdue instalment costs more; or NO_DAY. */
+static int32_t next_deadline(const struct dues_bill *bill, int32_t days_to_repay, int32_t today)
+{
+    int32_t next = NO_DAY;
+    for (const struct dues_instalment *i = bill->instalments; i != NULL; i = i->next) {
+        const bool may_repay = i->returned != NO_DAY && i->returned + days_to_repay >= today;
+        const int32_t day = may_repay ? i->returned + days_to_repay : i->pay_by;
+        if (day >= today && (next == NO_DAY || day < next) &&
+            dues_bill_fallen_due(bill, i->due) > 0) {
+            next = day;
+        }
+    }
+    return next;
 }
 
 static const char *reference_of(const char *id, struct arena *a)
@@ -280,8 +307,7 @@ static err add_orders(struct dues *d, struct dues_bill *bill, struct arena *a, s
     return err_ok();
 }
 
-/* The contract's clause 24.4 gives her a new term, unless she was behind in any case. A direct
- * debit does not wait for it. */
+/* The contract's clause 24.4 gives her a new term, unless she was behind in any case. */
 static void allow_for_moved(const struct dues_bill *bill, int32_t today, struct dues_case *c)
 {
     if (bill->moved == 0 || bill->replace_by < today || c->overdue > bill->moved) {
@@ -305,10 +331,14 @@ static err plan_debt(struct dues *d, struct dues_bill bill, struct arena *a, str
                             .open = bill.open - bill.written_off,
                             .last_issued = NO_DAY};
     TRY(add_orders(d, &bill, a, c));
-    struct dues_debt debt = debt_of(&bill, d->request.today, a);
-    debt.smallest_debit = bank_smallest_debit(&d->tables.law, d->request.today);
+    const int32_t today = d->request.today;
+    const int64_t days_to_repay =
+        rules_term_number(law_today(&d->tables.law), bytes_text("days_to_repay"), today);
+    struct dues_debt debt = debt_of(&bill, today, a);
+    debt.smallest_debit = bank_smallest_debit(&d->tables.law, today);
+    debt.pay_by = next_deadline(&bill, (int32_t)days_to_repay, today);
     TRY(dues_add_debt(d, bill.payer, &debt, a, c));
-    allow_for_moved(&bill, d->request.today, c);
+    allow_for_moved(&bill, today, c);
     dues_carry_rest(c, PAYMENT_OVERPAID, a);
     return err_ok();
 }

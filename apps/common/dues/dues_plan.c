@@ -30,6 +30,16 @@ int64_t dues_planned(const struct dues_case *c)
     return cents;
 }
 
+bool dues_replaces_debit(const struct dues_case *c)
+{
+    for (size_t i = 0; i < c->count; i++) {
+        if (c->payments[i].debited_if_unpaid) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void dues_carry_rest(struct dues_case *c, enum payment_reason reason, struct arena *a)
 {
     const struct payment rest = {.cents = c->open - dues_planned(c),
@@ -85,8 +95,8 @@ static int32_t collectable_since(const struct dues_debt *debt, const struct dues
     return debt->in_one_debit && part == debt->parts ? debt->billed : part->due;
 }
 
-void dues_plan(struct dues_case *c, const struct dues_debt *debt, const struct dues_means *means,
-               int32_t today, struct arena *a)
+static void plan_parts(struct dues_case *c, const struct dues_debt *debt,
+                       const struct dues_means *means, int32_t today, struct arena *a)
 {
     const bool is_debit = means->method == PAYMENT_DEBIT;
     const struct dues_part *first = debt->parts;
@@ -120,4 +130,45 @@ void dues_plan(struct dues_case *c, const struct dues_debt *debt, const struct d
         first = part + 1;
         cents = 0;
     }
+}
+
+bool dues_debit_is_too_late(int32_t due, const struct dues_means *means, int32_t today)
+{
+    const int32_t day = bank_debit_day(due, today);
+    return day == NO_DAY || (means->not_before != DUES_UNKNOWN_DAY && day < means->not_before);
+}
+
+/* How many of the first parts she must transfer despite her mandate, or be charged. An amount that
+ * is too small for a direct debit causes no charge either. */
+static size_t count_missed(const struct dues_debt *debt, const struct dues_means *means,
+                           int32_t today)
+{
+    size_t count = 0;
+    int64_t cents = 0;
+    if (means->method != PAYMENT_DEBIT || !debt->costs_if_late) {
+        return 0;
+    }
+    while (count < debt->count && dues_debit_is_too_late(debt->parts[count].due, means, today)) {
+        cents += debt->parts[count++].cents;
+    }
+    return cents >= debt->smallest_debit ? count : 0;
+}
+
+void dues_plan(struct dues_case *c, const struct dues_debt *debt, const struct dues_means *means,
+               int32_t today, struct arena *a)
+{
+    const size_t first = c->count;
+    struct dues_debt missed = *debt;
+    struct dues_means by_transfer = *means;
+    missed.count = count_missed(debt, means, today);
+    by_transfer.method = PAYMENT_TRANSFER;
+    plan_parts(c, &missed, &by_transfer, today, a);
+    for (size_t i = first; i < c->count; i++) {
+        c->payments[i].debited_if_unpaid = true;
+    }
+
+    struct dues_debt rest = *debt;
+    rest.parts += missed.count;
+    rest.count -= missed.count;
+    plan_parts(c, &rest, means, today, a);
 }

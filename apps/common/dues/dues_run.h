@@ -24,6 +24,9 @@ struct dues {
 err dues_add_orders(struct dues *d, const char *holder, struct arena *a,
                     struct dues_case *c) ERR_MUST_USE;
 
+err dues_find_last_debit(struct dues *d, const char *holder, const char *id,
+                         int32_t *ret) ERR_MUST_USE;
+
 err dues_find_means(struct dues *d, const char *party, bool collects, int32_t day,
                     struct dues_means *ret) ERR_MUST_USE;
 

@@ -92,8 +92,24 @@ bool letters_announces_debit(const char *text, const struct payment *order, stru
     return false;
 }
 
+bool letters_announces_missed_debit(const char *text, int32_t last_debit,
+                                    const struct dues_means *means, int32_t today)
+{
+    for (const char *at = strchr(text, ';'); at != NULL; at = strchr(at + 1, ';')) {
+        char *end = NULL;
+        (void)strtoll(at + 1, &end, 10);
+        const int32_t day = (int32_t)strtol(end, &end, 10);
+        const bool is_unordered = day == NO_DAY || day > last_debit;
+        if (strtol(end, NULL, 10) == PAYMENT_DEBIT && is_unordered &&
+            dues_debit_is_too_late(day, means, today)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Each payment of the text ends in its method. */
-static bool has_method(const char *text, enum payment_method method, struct arena *a)
+bool letters_has_method(const char *text, enum payment_method method, struct arena *a)
 {
     return text != NULL &&
            strstr(arena_printf(a, "%s;", text), arena_printf(a, " %d;", (int)method)) != NULL;
@@ -104,8 +120,9 @@ static void save_ended_debit(struct letters *l, const char *archived, const char
 {
     struct arena *a = &l->arena;
     const bool was_marked = json_object_get(l->plan.archived.state, "debit_ended") != NULL;
-    if (has_method(text, PAYMENT_TRANSFER, a) &&
-        (was_marked || (has_method(archived, PAYMENT_DEBIT, a) && strcmp(archived, text) != 0))) {
+    if (letters_has_method(text, PAYMENT_TRANSFER, a) &&
+        (was_marked ||
+         (letters_has_method(archived, PAYMENT_DEBIT, a) && strcmp(archived, text) != 0))) {
         json_object_set_new(l->plan.details.state, "debit_ended", json_true());
     }
 }
@@ -123,7 +140,9 @@ static void save_payments(struct letters *l, const struct dues_case *c)
         text = archived;
     }
     details_text((struct details){plan->details.state, false}, "payments", &text);
-    save_ended_debit(l, archived, text);
+    if (!dues_replaces_debit(c)) { /* its payment says so itself, and her mandate stays in use */
+        save_ended_debit(l, archived, text);
+    }
 }
 
 static const char *without_part(const char *state, const char *name, struct arena *a)

@@ -72,6 +72,13 @@ const char *letters_payments_text(const struct dues_case *c, struct arena *a);
 /* Whether such a text has a debit of this order's amount, and promises no later day for it. */
 bool letters_announces_debit(const char *text, const struct payment *order, struct arena *a);
 
+/* Whether it has a debit after the day `last_debit` whose own day cannot be met now. */
+bool letters_announces_missed_debit(const char *text, int32_t last_debit,
+                                    const struct dues_means *means, int32_t today);
+
+/* Whether it has a payment with that method. The text may be NULL. */
+bool letters_has_method(const char *text, enum payment_method method, struct arena *a);
+
 /* For a letter that would not be issued today, but can still be reprinted. */
 err letters_is_archived(struct letters *l, const struct archive_id *id, bool *ret) ERR_MUST_USE;
 

@@ -25,6 +25,11 @@ static bool is_kind(const json_t *record, const char *kind)
     return strcmp(archive_record_text(record, "kind"), kind) == 0;
 }
 
+static bool is_about_bill(const json_t *record)
+{
+    return is_kind(record, "notice") || is_kind(record, "reminder");
+}
+
 /* A tax reminder's number is BILL-NO. */
 static const char *case_of(const json_t *record, struct arena *a)
 {
@@ -129,14 +134,30 @@ static err find_other_method(struct search *s, const json_t *record, const char 
 {
     const bool was_debit = announced_method(record) == PAYMENT_DEBIT;
     const enum payment_method other = was_debit ? PAYMENT_TRANSFER : PAYMENT_DEBIT;
+    const char *stated = json_string_value(detail(record, "state", "payments"));
     const struct dues_case *c = NULL;
     struct dues_means means;
+    arena_reset(&s->arena);
     TRY(dues_means_of_debt(s->dues, archive_record_text(record, "who"), s->today, &means));
-    TRY(means.method == other ? find_case(s, record, &c) : err_ok());
+    bool may_have_missed = false;
+    if (is_about_bill(record) && means.method == PAYMENT_DEBIT && stated != NULL) {
+        int32_t last_debit = NO_DAY;
+        TRY(dues_last_debit(s->dues, archive_record_text(record, "who"), case_of(record, &s->arena),
+                            &last_debit));
+        may_have_missed = letters_announces_missed_debit(stated, last_debit, &means, s->today);
+    }
+    TRY(means.method == other || may_have_missed ? find_case(s, record, &c) : err_ok());
     /* A current letter may state an order that is still open, and the transfer after it. */
-    if (c != NULL && payment_any(c->payments, c->count, other) &&
-        (is_kind(record, "invoice") || states_other_payments(s, record, c))) {
-        *ret = was_debit ? "transfer" : "debit";
+    if (c == NULL || !(is_kind(record, "invoice") || states_other_payments(s, record, c))) {
+        return err_ok();
+    }
+    if (dues_replaces_debit(c)) {
+        *ret = may_have_missed ? "transfer" : NULL;
+    } else if (was_debit && payment_any(c->payments, c->count, PAYMENT_TRANSFER)) {
+        *ret = "transfer";
+    } else if (!was_debit && payment_any(c->payments, c->count, PAYMENT_DEBIT) &&
+               !letters_has_method(stated, PAYMENT_DEBIT, &s->arena)) {
+        *ret = "debit";
     }
     return err_ok();
 }
@@ -168,7 +189,7 @@ static err add_if_changed(struct search *s, const json_t *record, json_t *found)
     TRY(find_other_method(s, record, &change));
     TRY(change == NULL ? find_other_order(s, record, &change) : err_ok());
     if (change != NULL) {
-        const bool is_bill = is_kind(record, "notice") || is_kind(record, "reminder");
+        const bool is_bill = is_about_bill(record);
         json_t *one =
             json_pack("{ss ss ss ss ss}", "document", archive_record_text(record, "key"), "who",
                       archive_record_text(record, "who"), "case", case_of(record, &s->arena),

@@ -177,10 +177,24 @@ static void put_details(struct document *d, const struct payment *p)
     }
 }
 
+static void put_missed_debit(struct document *d, const struct payment *p)
+{
+    const bool has_failed = p->reason == PAYMENT_RETURNED;
+    const char *cause = payment_return_reason(d, p, 1);
+    DOCUMENT_ROW(d, STYLE_NORMAL,
+                 document_phrase(d, has_failed ? PHRASE_DEBIT_FAILED : PHRASE_DEBIT_TOO_LATE));
+    if (cause[0] != '\0') {
+        DOCUMENT_ROW(d, STYLE_NORMAL, cause);
+    }
+    DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_DEBITED_IF_UNPAID));
+}
+
 /* Why somebody who has given a mandate is asked to transfer. */
 static void put_reason(struct document *d, const struct payment *p)
 {
-    if (p->reason == PAYMENT_RETURNED) {
+    if (p->debited_if_unpaid) {
+        put_missed_debit(d, p);
+    } else if (p->reason == PAYMENT_RETURNED) {
         DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_DEBIT_REFUSED));
     } else if (p->reason == PAYMENT_LAPSED) {
         DOCUMENT_ROW(d, STYLE_NORMAL, document_phrase(d, PHRASE_MANDATE_LAPSED));

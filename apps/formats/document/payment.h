@@ -36,6 +36,7 @@ struct payment {
     enum payment_method method; /* unknown: a debt goes by the recipient's mandate */
     enum payment_reason reason;
     bool ordered, overdue;
+    bool debited_if_unpaid;  /* a transfer in place of a direct debit that would come too late */
     const char *return_code; /* with PAYMENT_RETURNED, the bank's reason; may be NULL */
     const char *reference;   /* free text, or an ISO 11649 creditor reference (RF...) */
 };

@@ -19,6 +19,8 @@ export interface Payment {
   ordered?: boolean;
   overdue?: boolean;
   reason?: string;
+  /** A transfer in place of a direct debit that would come too late. */
+  debited_if_unpaid?: boolean;
   /** Why the bank returned or rejected the last order. */
   return_code?: string;
 }

@@ -23,7 +23,9 @@ function kindOf({ method, cents }: Payment) {
 export const methodText = (payment: Payment) => t(`dues.method.${kindOf(payment)}`);
 
 /** Why it does not go the usual way. It suits both her and staff. */
-export function reasonText({ reason, return_code: code }: Payment): string {
+export function reasonText(payment: Payment): string {
+  const { reason, return_code: code } = payment;
+  if (!reason && payment.debited_if_unpaid) return t("dues.debit_too_late");
   if (reason === "returned" && code) return t("dues.reason.returned.why", { why: reasonOf(code) });
   const word = `dues.reason.${reason}`;
   return isWord(word) ? t(word) : "";
@@ -54,7 +56,12 @@ function plainSentence({ today = "", debit }: Dues, payment: Payment): string {
     return joined(said, when !== "undated" && t("dues.no_action"));
   }
   const said = t(`dues.say.${kind}.${day ? "dated" : "undated"}`, values);
-  return joined(overdue && t("dues.overdue"), said, kind === "unknown" && adviceOf(payment));
+  return joined(
+    overdue && t("dues.overdue"),
+    said,
+    kind === "unknown" && adviceOf(payment),
+    payment.debited_if_unpaid && t("dues.debited_if_unpaid"),
+  );
 }
 
 /** To the party herself. */

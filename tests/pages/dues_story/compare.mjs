@@ -60,19 +60,30 @@ function split(office, account, id) {
   return { ordered, first: payments.slice(0, ordered.length), rest: payments.slice(ordered.length) };
 }
 
+const isDebited = ({ mandate, stopped }) => mandate !== "" && !stopped.has(mandate);
+
+/** A late tax costs a fee, so she transfers what no debit can collect in time. */
+function missesDebit({ name, town }, { waitsUntil }, dueDays) {
+  const first = firstDebitDay(waitsUntil > town.today ? waitsUntil : town.today);
+  return name === "tax" && dueDays.some((day) => businessDayFrom(day) < first);
+}
+
 async function compareModel(office, account) {
   const { town } = office;
   const [all, charges] = [[...account.stated.values()].flat(), await office.chargesOf(account)];
   same(sum(all), account.owed + sum(charges), `the sum of ${account.name}'s payments ${show(all)}, and the model`);
-  const method = account.mandate !== "" && !account.stopped.has(account.mandate) ? "debit" : "transfer";
+  account.returns = (await office.returnsOf?.(account)) ?? [];
   for (const [id, dueDays] of account.cases) {
     const { ordered, first, rest } = split(office, account, id);
     const inFiles = ordered.map(({ cents, day }) => ({ method: cents > 0 ? "debit" : "payout", cents, day }));
     same(sorted(first), sorted(inFiles), `the page of ${id} and the bank's files`);
     count(town, "open orders", ordered);
-    const reminded = charges.filter((charge) => charge.case === id).map(({ day }) => day);
-    const days = method === "debit" ? dueDays.map(businessDayFrom) : [...dueDays, ...reminded];
+    const terms = [...charges, ...account.returns].filter((one) => one.case === id).map(({ day }) => day);
+    const mayMiss = missesDebit(office, account, dueDays) || terms.length > 0;
     for (const payment of rest.filter((one) => one.cents > 0 && one.method !== "carried")) {
+      const isMissed = office.name === "tax" && (payment.day === null || (mayMiss && payment.method === "transfer"));
+      const method = isDebited(account) && !isMissed ? "debit" : "transfer";
+      const days = method === "debit" ? dueDays.map(businessDayFrom) : [...dueDays, ...terms];
       same(payment.method, method, `the method of ${id} and the model`);
       assert.ok(
         payment.day === null || (payment.day >= town.today && days.includes(payment.day)),
@@ -113,11 +124,21 @@ export function dueInNextFile(office) {
       split(office, account, id).rest.map((one) => ({ account, case: id, ...one })),
     ),
   );
-  const debits = all
-    .filter(({ method }) => method === "debit")
-    .map((one) => ({ ...one, day: one.day ?? firstDebitDay(today) }));
+  // A file also takes what she should have transferred in place of a debit. After a return it waits for her first.
+  const missed = all.filter(({ method, account }) => method === "transfer" && isDebited(account));
+  const rests = ({ account, case: id }) => account.returns.some((one) => one.case === id && one.restsUntil >= today);
+  const debits = [
+    ...all.filter(({ method }) => method === "debit"),
+    ...missed.filter((one) => !rests(one)).map((one) => ({ ...one, cents: 0, day: null })),
+  ].map((one) => ({ ...one, day: one.day ?? firstDebitDay(today) }));
   const [first] = debits.map(({ day }) => day).sort();
-  return [...debits.filter(({ day }) => day === first), ...all.filter(({ method }) => method === "payout")];
+  const due = debits.filter(({ day }) => day === first);
+  const byCase = new Map(due.map((one) => [one.case, one]));
+  const orders = [...byCase].map(([id, one]) => ({
+    ...one,
+    cents: sum([...due, ...missed].filter((part) => part.case === id)),
+  }));
+  return [...orders, ...all.filter(({ method }) => method === "payout")];
 }
 
 /** `orders` are a file's. A payout has no day until it is ordered. Returns them with account and case. */
@@ -177,10 +198,12 @@ const waitingLetters = async (office) => (await office.run("letter", "list-waiti
 
 /** The office knew, before it wrote again, of each case whose debit had become a transfer, or the reverse. */
 function compareEndedDebits(account, before, { to_correct: listed }) {
+  const isDebit = ({ method }) => method === "debit";
   for (const [id, payments] of account.stated) {
     const hasEnded = before.get(id)?.[0]?.method === "debit" && payments.some(({ method }) => method === "transfer");
     assert.ok(!hasEnded || listed.some((one) => one.case === id), `nobody is to tell ${account.name} to transfer ${id}`);
-    const hasBegun = before.get(id)?.[0]?.method === "transfer" && payments.some(({ method }) => method === "debit");
+    const wasTransfer = before.get(id)?.[0]?.method === "transfer" && !before.get(id).some(isDebit);
+    const hasBegun = wasTransfer && payments.some(isDebit) && !payments.some(({ method }) => method === "transfer");
     assert.ok(!hasBegun || listed.some((one) => one.case === id), `nobody is to tell ${account.name} not to transfer ${id}`);
   }
 }

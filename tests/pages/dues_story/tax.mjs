@@ -4,6 +4,7 @@ import { centsOf, euros, Office } from "./office.mjs";
 
 const [OFFICE, COUNCIL, CONTROLLER] = ["annecy.fisc", "annecy.conseil", "annecy.controle"];
 const DAYS_TO_PAY = 20;
+const [DAYS_TO_REPAY, IMPORT_DAYS] = [14, 7];
 const SMALLEST_INSTALMENT = 3000;
 const BILLS_MAX = 3; // for each resident, without supplements: each has a page to compare
 const CORRECTIONS_MAX = 3;
@@ -199,6 +200,17 @@ export class Tax extends Office {
       ...accounts.map(({ party }) => `--to=${party}`),
     );
     return new Map(paths.map((path) => [/notice-(.*)\.pdf$/.exec(path)[1], path]));
+  }
+
+  /** Her debits that have come back: her last day to transfer, and the last on which no file repeats them. */
+  async returnsOf({ cases }) {
+    const rows = await this.run("row", "list", `${this.contract}/payment`);
+    const returned = rows.filter(({ key: [id], row }) => cases.has(id) && row.returned && !row.withdrawn);
+    return returned.map(({ key: [id], row }) => ({
+      case: id,
+      day: addDays(row.returned, DAYS_TO_REPAY),
+      restsUntil: addDays(row.returned, DAYS_TO_REPAY + IMPORT_DAYS),
+    }));
   }
 
   /** The model takes fees, penalties and their terms from the ledger; tests/office/tax.py checks them. */

@@ -45,6 +45,12 @@ test("she is not told to rest while her new account waits", () => {
   assert.doesNotMatch(note, /do not need/);
 });
 
+test("a transfer in place of a debit says why, and that her mandate stays", () => {
+  const late = { cents: 42000, day: "2027-02-15", method: "transfer", debited_if_unpaid: true };
+  const { note } = firstFigureOf([bill("A", late)]);
+  assert.match(note, /^We cannot debit this amount in time\. Please transfer .* mandate remains valid/);
+});
+
 test("without a list, a return does not refer her to the invoice's debit", () => {
   const { note } = firstFigureOf([bill("A", { cents: 2341, day: null, method: "unknown", reason: "returned" })]);
   assert.match(note, /ask us how to pay\.$/);

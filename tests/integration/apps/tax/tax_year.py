@@ -343,18 +343,45 @@ def failed_debits(city):
         path = str(max(city.work.glob("failed/*.xml"), key=os.path.getmtime))
         return path, city.bank.read(path)[0]
 
-    def advised(file):
+    def advised(file, is_too_late):
         said = city.run(f"bank import {TAX} {file}")
-        city.run(re.search("debit has failed for .*: concordat (letter write .*)", said)[1])
+        equal(waits_for_letter(city, "TF-9"), is_too_late, "a task, if he must now transfer")
+        city.run(re.search("debit has failed for .*: concordat (letter write .*)", said)[1]
+                 + " --lang fr")
         says(city.pages("letter.pdf")[0], "Omar")
 
     _, batch = order()
     (city.work / "report.xml").write_text(play_bank.status_report(batch, "10", "AM04"))
-    advised("report.xml")
+    advised("report.xml", is_too_late=False)
     path, batch = order()
     city.go(f"{batch.day:%m-%d}")
     city.bank.give_back(city.bank.take(path)[-1], batch.day)
-    advised(city.bank.write(str(city.work / "return.xml"), batch.day, batch.day))
+    advised(city.bank.write(str(city.work / "return.xml"), batch.day, batch.day), is_too_late=True)
+
+    def debited(*options):
+        day = batch.day + datetime.timedelta(7)
+        report = city.run(f"bank export {TAX} --due {day} --dry-run --json {' '.join(options)}")
+        return [order["who"] for one in json.loads(report.splitlines()[0])["batches"]
+                for order in one["orders"]]
+
+    [(_, _, method, *_)] = city.dues(OMAR, OMAR)["TF-9"]
+    equal(method, "transfer", "no debit can be in time any more, so he must transfer")
+    letter = " ".join(city.pages("letter.pdf"))
+    says(letter, "Merci de virer 560,00", "n’a pas exécuté notre prélèvement", "reste valable")
+    check("Ne virez pas" not in letter and "ne sera pas prélevée" not in letter,
+          "the letter does not contradict itself")
+    equal(waits_for_letter(city, "TF-9"), False, "the letter ends the task")
+    equal(("TF-9" in debited("--as-announced"), "TF-9" in debited()), (False, True),
+          "as announced, he is not debited on top of his transfer")
+    city.go("10-08")
+    equal(city.dues(OMAR, OMAR)["TF-9"][0][1], str(batch.day + datetime.timedelta(14)),
+          "he has 14 days from the return")
+
+
+def waits_for_letter(city, bill):
+    city.date_records(f"notice-{bill}*")
+    report = json.loads(city.run(f"letter list-waiting {TAX} --json"))
+    return bill in [one["case"] for one in report["to_correct"] if one["change"] == "transfer"]
 
 
 def interrupted_print(city, command):

@@ -13,8 +13,10 @@
 
 enum { TODAY = 20887, SATURDAY = TODAY + 3 };
 
-static const struct dues_means DEBIT = {PAYMENT_DEBIT, PAYMENT_USUAL, NO_DAY, NO_DAY, NULL};
-static const struct dues_means TRANSFER = {PAYMENT_TRANSFER, PAYMENT_USUAL, NO_DAY, NO_DAY, NULL};
+static const struct dues_means DEBIT = {
+    .method = PAYMENT_DEBIT, .not_before = NO_DAY, .failed_day = NO_DAY};
+static const struct dues_means TRANSFER = {
+    .method = PAYMENT_TRANSFER, .not_before = NO_DAY, .failed_day = NO_DAY};
 
 /* Each payment as cents, method, days from today, "!" if overdue, and the reason's number. */
 static void expect(struct dues_debt debt, struct dues_means means, const char *wanted)
@@ -101,6 +103,29 @@ static void no_day_is_promised_while_an_account_waits(void **state)
     expect((struct dues_debt){DEBT(parts)}, waiting, "500 debit;600 debit +30;");
 }
 
+static void she_transfers_what_a_debit_would_collect_too_late(void **state)
+{
+    const struct dues_part parts[] = {
+        {400, TODAY - 9, true}, {500, TODAY, false}, {600, TODAY + 30, false}};
+    struct dues_debt tax = {DEBT(parts), .costs_if_late = true, .pay_by = TODAY + 5};
+    struct dues_means again = DEBIT;
+    again.failed_day = TODAY - 9;
+    expect(tax, again, "400 transfer +5! returned;500 transfer +0;600 debit +30;");
+    tax.smallest_debit = 901; /* so little is not charged for */
+    expect(tax, DEBIT, "1500 debit +30;");
+}
+
+static void she_transfers_what_falls_due_while_her_account_waits(void **state)
+{
+    const struct dues_part parts[] = {{500, TODAY + 2, false}, {600, TODAY + 30, false}};
+    const struct dues_debt tax = {DEBT(parts), .costs_if_late = true};
+    struct dues_means waiting = DEBIT;
+    waiting.not_before = TODAY + 8;
+    expect(tax, waiting, "500 transfer +2;600 debit +30;");
+    waiting.not_before = DUES_UNKNOWN_DAY; /* a pause may end tomorrow */
+    expect(tax, waiting, "500 debit;600 debit;");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -112,6 +137,8 @@ int main(void)
         cmocka_unit_test(only_the_debt_that_came_back_is_called_returned),
         cmocka_unit_test(a_debit_before_the_due_date_is_called_returned_too),
         cmocka_unit_test(no_day_is_promised_while_an_account_waits),
+        cmocka_unit_test(she_transfers_what_a_debit_would_collect_too_late),
+        cmocka_unit_test(she_transfers_what_falls_due_while_her_account_waits),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
