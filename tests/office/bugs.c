@@ -1,8 +1,9 @@
-/* Planted bugs for `bank import` and `community import`: $OFFICE_BUG names one. The linker
+/* Planted bugs for the bank commands and `community import`: $OFFICE_BUG names one. The linker
  * routes the calls from other files to these wrappers. */
 #include <stdlib.h>
 #include <string.h>
 
+#include "apps/common/bank/bank_schema.h"
 #include "apps/energy/import/settle.h"
 #include "apps/energy/prices/schedule.h"
 #include "apps/formats/bank/kept.h"
@@ -13,6 +14,7 @@
 WRAPPED(match_rejected_cancels);
 WRAPPED(match_rejected_booked_share);
 WRAPPED(kept_statements);
+WRAPPED(bank_schema_checks_amounts);
 WRAPPED(settle_run);
 WRAPPED(local_day_minute);
 
@@ -40,6 +42,12 @@ __wrap_match_rejected_booked_share(struct match *m, const struct match_order *o,
 json_t *__wrap_kept_statements(const struct match *m, const char *const *whys)
 {
     return is_planted("early-entry-forgotten") ? json_array() : __real_kept_statements(m, whys);
+}
+
+/* An order names people, but no amounts. */
+bool __wrap_bank_schema_checks_amounts(const struct rules_program *p)
+{
+    return !is_planted("order-without-amounts") && __real_bank_schema_checks_amounts(p);
 }
 
 /* An import ends without settling the days that it has listed. */

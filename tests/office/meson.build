@@ -30,7 +30,7 @@ concordat_bugs = executable(
   link_args: [
     '-Wl,--wrap=kept_statements', '-Wl,--wrap=match_rejected_booked_share',
     '-Wl,--wrap=match_rejected_cancels', '-Wl,--wrap=settle_run',
-    '-Wl,--wrap=local_day_minute',
+    '-Wl,--wrap=local_day_minute', '-Wl,--wrap=bank_schema_checks_amounts',
   ],
   dependencies: cli_dep,
   build_by_default: false,
@@ -39,6 +39,7 @@ concordat_bugs = executable(
 # Each must be found within these seeds.
 foreach bug, call : {
   'rejected-order-paid': [files('energy_years.py'), '--months', '6'],
+  'order-without-amounts': [files('energy_years.py'), '--months', '6', '--sparse'],
   'days-left-unsettled': [files('energy_years.py'), '--months', '6', '--sparse'],
   'calendar-read-by-end': [files('energy_years.py'), '--months', '6', '--sparse'],
   'early-entry-forgotten': [files('tax.py'), '--nodes', '--brief', '--years', '1'],

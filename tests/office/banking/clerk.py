@@ -1,5 +1,6 @@
 """The office's dealings with its bank, by the commands of the guide "Bank files", and the checks
 that hold for every application."""
+import random
 from collections.abc import Sequence
 from datetime import date
 from decimal import Decimal
@@ -14,9 +15,12 @@ from town import Role, Town
 Json = dict[str, Any]
 AGREE = "bank and ledger agree, or the import reports the difference"
 UNAIDED = "orders and returns are booked unaided"
+SEEN = "every ordered amount is one that the signer saw"
 # Those of bugs.c, and the checks that may find them.
-BUGS = {"rejected-order-paid": [UNAIDED], "early-entry-forgotten": [AGREE]}
-COUNTED = ("imports that left an entry", "orders on hold", "transfers checked for debts")
+BUGS = {"rejected-order-paid": [UNAIDED], "early-entry-forgotten": [AGREE],
+        "order-without-amounts": [SEEN]}
+COUNTED = ("imports that left an entry", "orders on hold", "transfers checked for debts",
+           "previews signed later", "amounts changed before the signature")
 
 
 def cents_of(amount: str) -> int:
@@ -26,6 +30,12 @@ def cents_of(amount: str) -> int:
 def plant(town: Town, bug: str | None) -> None:
     if bug in BUGS:
         town.plant(bug, "bank", "import")
+        town.plant(bug, "bank", "export")
+
+
+def orders_in(batches: list[Json]) -> set[tuple[str, str, str, str]]:
+    return {(batch["batch"], batch["way"], order["who"], order["amount"])
+            for batch in batches for order in batch["orders"]}
 
 
 def check_payee(bank: Bank, payment: Payment, owed: int, today: date) -> None:
@@ -51,6 +61,7 @@ class Clerk:
         self.uploaded: set[Path] = set()
         self.lost: list[tuple[str, str]] = []  # contract and batch
         self.unbooked: list[Json] = []
+        self.draw = random.Random(bank.habits.seed)  # its own, so that the bank's stay the same
         bank.counts.update(dict.fromkeys(COUNTED, 0))
 
     def fail(self, check: str, details: Any) -> None:
@@ -146,13 +157,51 @@ class Clerk:
 
     # ---- export ----
 
+    def mistype(self, contract: str, way: str, who: str) -> str | None:
+        """The booker enters a cent that has never moved. Returns its reference, unless the
+        contract rejects it."""
+        ref = f"typo-{self.bank.counts['previews signed later']}"
+        event = "bank_received" if way == "collect" else "bank_paid"
+        done = self.booker.run("submit", contract, event, "--as", self.booker.name,
+                               f"--arg=ref={ref}", f"--arg=who={who}", "--arg=amount=0.01 EUR",
+                               f"--arg=booked={self.town.today}", codes=(0, 1))
+        return None if done.returncode else ref
+
+    def sign_later(self, contract: str, export: list[Any], codes: tuple[int, ...]) -> None:
+        """She signs a preview, as in the web UI. Meanwhile an amount may have changed."""
+        requests = self.town.folder / "orders.jsonl"
+        [preview] = self.orderer.lines(*export, "--orders-only", "--unsigned", requests,
+                                       codes=codes)
+        shown = orders_in([batch for batch in preview["batches"] if batch["new"]])
+        if not shown:
+            return
+        self.bank.counts["previews signed later"] += 1
+        _, way, who, _ = self.draw.choice(sorted(shown))
+        typo = self.mistype(contract, way, who) if self.draw.random() < 0.7 else None
+        self.orderer.run("request", "sign", requests, "--as", self.orderer.name)
+        self.orderer.run("submit", requests, codes=(0, 1) if typo else (0,))
+
+        [after] = self.orderer.lines(*export, "--dry-run", codes=codes)
+        names = {batch for batch, *_ in shown}
+        ordered = orders_in([batch for batch in after["open"] if batch["batch"] in names])
+        if ordered - shown or not typo and ordered != shown:
+            self.fail(SEEN, f"shown: {sorted(shown)}; ordered: {sorted(ordered)}")
+        if typo:
+            self.bank.counts["amounts changed before the signature"] += 1
+            self.booker.run("submit", contract, "bank_returned", "--as", self.booker.name,
+                            f"--arg=ref={typo}-undone", f"--arg=of={typo}",
+                            f"--arg=booked={self.town.today}")
+
     def export(self, contract: str, due: date, *options: str,
                codes: tuple[int, ...] = (0,)) -> list[Batch]:
         """Orders what is due, and returns the new batches."""
         folder = self.orderer.home / "bank" / contract
         folder.parent.mkdir(exist_ok=True)
-        [report] = self.orderer.do("bank", "export", contract, f"--due={due}", "--out", folder,
-                                   *self.options, *options, codes=codes)
+        export = ["bank", "export", contract, f"--due={due}", "--out", folder, *self.options,
+                  *options]
+        if not self.bank.plain and self.draw.random() < 0.3:
+            self.sign_later(contract, export, codes)
+        [report] = self.orderer.do(*export, codes=codes)
         self.bank.counts["orders on hold"] += sum(one.get("cause") == "held"
                                                   for one in report["left"])
         paths = sorted(set(folder.glob("*.xml")) - self.uploaded)

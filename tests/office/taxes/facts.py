@@ -111,6 +111,14 @@ class ReturnedDebit:
 
 
 @dataclass(frozen=True)
+class LeftOut:
+    """The office leaves her out of the next file that would debit her."""
+
+    payer: str
+    since: date
+
+
+@dataclass(frozen=True)
 class NoStatements:
     until: date
 
@@ -225,6 +233,7 @@ class Author:
             self.wrongly(WrongReference(payer, other, day), day, 14)
         day = self.weeks(january, 8, 20)
         self.tell(ReturnedDebit(self.debited[0], day), day)
+        self.tell(LeftOut(self.debited[1], january), january)
         self.tell(LateChoice(self.draw.choice(self.debited), january), january)
         day = self.weeks(january, 8, 20)
         self.tell(NoStatements(self.weeks(day, 1, 10)), day)

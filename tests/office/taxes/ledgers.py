@@ -4,7 +4,7 @@ import csv
 import json
 import subprocess
 from collections import Counter, defaultdict
-from datetime import timedelta
+from datetime import date, timedelta
 from decimal import Decimal
 
 import town
@@ -126,14 +126,18 @@ class Offline(Ledger):
     def hand_over(self, party):
         """A replay has one version of the contract, so the office stays."""
 
-    def export(self, due):
+    def asked_to_transfer(self, payer, bill):
+        """Without the commands, nobody tells her anything."""
+        return None
+
+    def export(self, due, left_out):
         due += DAY * {5: 2, 6: 1}.get(due.weekday(), 0)
         bills, orders = self.rows["bill"], []
         for way, sign in ("collect", 1), ("pay", -1):
             batch = f"{way}{len(self.rows['bank_batch'])}"
             whom = [key[0] for key, bill in bills.items()
                     if (self.balances["excess", bill["payer"]] if way == "pay"
-                        else bill["payer"] in self.debited)]
+                        else bill["payer"] in self.debited and key[0] not in left_out)]
             self.submit(["collector"], "bank_order", batch=batch, way=way, due=due, whom=whom)
             for who in whom:
                 if item := self.rows["bank_item"].get((batch, who)):
@@ -317,10 +321,22 @@ class Nodes(Ledger):
                               "--effective", self.today + DAY)
         self.parties["office"] = party
 
-    def export(self, due):
+    def asked_to_transfer(self, payer, bill):
+        """The day and cents of each transfer that her notice asks for, as it is written today."""
         self.act()
         self.write_people()
-        return [order for batch in self.clerk.export(CONTRACT, due) for order in batch.payments]
+        [answer] = self.roles[ROLES["collector"]].lines(
+            "dues", "show", CONTRACT, payer, "--people", self.people,
+            "--directory", self.town.folder / "directory")
+        [case] = [case for case in answer["cases"] if case["id"] == bill]
+        return [(date.fromisoformat(one["day"] or answer["today"]), one["cents"])
+                for one in case["payments"] if one["method"] == "transfer"]
+
+    def export(self, due, left_out):
+        self.act()
+        self.write_people()
+        batches = self.clerk.export(CONTRACT, due, *(f"--except={bill}" for bill in left_out))
+        return [order for batch in batches for order in batch.payments]
 
     def rebook(self, ref, day, amount, bill):
         self.act()

@@ -16,7 +16,7 @@ JOINT_ACCOUNT = play_bank.iban("DE", 1)  # on no list, so only the reference ide
 CLOSING_WEEKS = 44  # with the last ones, enough for twelve direct debits of a late bill
 LAST_WEEKS = 16  # in which every remaining debt is paid and all credit refunded
 COUNTED = ("corrections after a supplement", "instalments asked during a debit", "write-offs",
-           "bills whose charges were excused")
+           "bills whose charges were excused", "debits left out", "transfers in place of a debit")
 
 
 @dataclass
@@ -42,6 +42,18 @@ class Transfer:
     quoted: str
     mistake: facts.WrongReference | None
     arrived: bool = False  # on the bill that she meant
+
+
+@dataclass
+class MissedDebit:
+    """It was left out or has come back."""
+
+    payer: str
+    bill: str
+    cents: int
+    day: date
+    last_day: date  # on which a transfer is in time, by the manual
+    is_open: bool = True  # she has not reacted yet
 
 
 class Books:
@@ -256,6 +268,7 @@ class Payments(Books):
     def __init__(self, ledger, city):
         super().__init__(ledger)
         self.city, self.transfers, self.happened = city, [], set()
+        self.missed = []
         self.holders = {iban: payer for payer, iban in ledger.accounts.items()}
 
     def holder(self, payment):
@@ -332,13 +345,57 @@ class Payments(Books):
                 for due, _ in self.instalments(bill) if due <= today + WEEK}
         if any(balances["excess", payer.name] for payer in self.city.payers):
             days.add(today + DAY)
+        self.leave_out(beliefs)
+        resting = {one.bill for one in self.missed if self.rests(one)}
         for day in sorted(days):
-            for order in self.ledger.export(day):
+            for order in self.ledger.export(day, resting):
                 if order.cents < 0:
                     self.check_refund(order)
                 elif order.id not in self.ledger.bank.failed:
                     self.ask_for_instalments(order, beliefs)
                     self.debit(order, day, beliefs)
+
+    def rests(self, missed):
+        """The office waits for her transfer, unless another instalment falls due."""
+        today = self.ledger.today
+        return today <= missed.last_day + WEEK and not any(
+            max(today, missed.day) < due <= today + WEEK
+            for due, _ in self.instalments(missed.bill))
+
+    def leave_out(self, beliefs):
+        today = self.ledger.today
+        for fact in set(of_type(facts.LeftOut, beliefs)) - self.happened:
+            coming = [(due, bill) for bill in self.bills(fact.payer)
+                      for due, _ in self.instalments(bill) if today < due <= today + WEEK
+                      and self.tax_due(bill, due) >= model.SMALLEST_DEBT
+                      and not self.is_ordered(bill)]
+            for due, bill in coming[:1]:
+                self.happened.add(fact)
+                self.counts["debits left out"] += 1
+                self.missed.append(MissedDebit(fact.payer, bill, self.tax_due(bill, due), due, due))
+
+    def follow_notices(self):
+        """In the week of her last day, she does what her notice says, and as late as it allows.
+        The model has no charges for her."""
+        today = self.ledger.today
+        for one in sorted(self.missed, key=lambda one: one.last_day):
+            if not one.is_open or one.last_day >= today + WEEK:
+                continue
+            one.is_open = False
+            self.ledger.go(one.last_day)
+            asked = self.ledger.asked_to_transfer(one.payer, one.bill)
+            if asked is None or self.is_unreported(one):  # her own bank has told her
+                asked = [(one.last_day, one.cents)]
+            else:
+                self.counts["transfers in place of a debit"] += bool(asked)
+            for day, amount in asked[:1]:
+                self.send(one.payer, day, {one.bill: amount}, [])
+
+    def is_unreported(self, missed):
+        """Whether the office lacks a statement, so that her notice cannot know what happened."""
+        return not all(self.ledger.bank.statement_of(entry.day)
+                       for entry in self.ledger.bank.entries if entry.day < self.ledger.today
+                       for payment in entry.payments if self.holder(payment) == missed.payer)
 
     def check_refund(self, order):
         self.ledger.read()
@@ -368,12 +425,13 @@ class Payments(Books):
                     raise Failure("a payer's terms are those of her ordered debit", order, today)
 
     def debit(self, order, day, beliefs):
-        """If it is returned, she transfers the amount herself a few days later."""
         returned = self.happens(fact for fact in of_type(facts.ReturnedDebit, beliefs)
                                 if fact.payer == self.holder(order))
         if returned:
             self.ledger.bank.give_back(order, day + 5 * DAY)
-            self.send(returned.payer, day + 9 * DAY, {self.bill_of(order): order.cents}, [])
+            last_day = day + 5 * DAY + model.DAYS_TO_REPAY
+            self.missed.append(MissedDebit(returned.payer, self.bill_of(order), order.cents,
+                                           day, last_day))
 
     def wronged(self):
         return {self.holder(order) for order in self.ledger.bank.failed.values() if order.cents > 0}
@@ -455,6 +513,7 @@ def play(story, args):
             for episode in story.episodes:
                 if isinstance(episode.fact, facts.NewOffice) and episode.heard == today:
                     ledger.hand_over(episode.fact.party)
+            payments.follow_notices()
         ledger.go(today + WEEK)
         ledger.finish()
         summary = check(story, ledger, payments, office.written_off)
