@@ -36,7 +36,7 @@ def below_level_3(bench):
 
 def vote_for_deployed_contract(bench):
     done = bench.run("proposal", "new", "policy", "care.pgb", f"{CONTRACTS}/care.access", code=1)
-    check("for version 5, but care.pgb is at version 2" in done.stderr, "the version must match")
+    check("for version 6, but care.pgb is at version 2" in done.stderr, "the version must match")
     done = bench.run("proposal", "new", "policy", "care.pgb", f"{RELEASED}/care.access",
                      *key(bench, "ville"))
     check("sensitive data" in done.stderr and "the officers of" in done.stderr,

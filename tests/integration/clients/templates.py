@@ -167,7 +167,8 @@ def delivered_file(bench):
                     r"\S+/contracts/community.rules`", warning), "it is named with its command")
     check("readings_by" in warning and "quarter_hour" in warning, "and the term that would change")
     check("solar.community" not in said("transfer"), "but not for another template")
-    vote(bench, propose(bench, f"{CONTRACTS}/community.rules"))
+    for _ in "0.5", "this release":  # an upgrade cannot skip a version
+        vote(bench, propose(bench, f"{CONTRACTS}/community.rules"))
     check("solar.community" not in said(), "nor once that command has upgraded it")
 
 
