@@ -79,8 +79,8 @@ err dues_means_of_debt(struct dues *d, const char *party, int32_t day,
 err dues_of_orders(struct dues *d, const char *party, const char *id, struct arena *a,
                    struct dues_case *ret) ERR_MUST_USE;
 
-/* The day of the last direct debit for that bill of hers; NO_DAY if it has failed, or there is none.
- * It needs no reads of her own either. */
+/* The day of that bill's last direct debit; NO_DAY if it has failed, or there is none. It needs no
+ * reads of her own either. */
 err dues_last_debit(struct dues *d, const char *party, const char *id, int32_t *ret) ERR_MUST_USE;
 
 /* ---- for a caller that reads many tax bills at once ---- */
