@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Ten kinds of faults that contracts have in real life, each as a property of every delivered text.
+"""Eleven kinds of faults that contracts have in real life, each as a property of every delivered text.
 
 The histories of a text are its own tests, its cases and its life in contracts_events/. At their
 moments the properties try what else might have happened. A text that deviates on purpose says so in
@@ -18,9 +18,9 @@ from itertools import product
 from pathlib import Path
 from typing import Any
 
-from contracts_moments import (AMOUNT, DATE, TIME, Moment, Step, Text, accepted, day_of, days_in,
-                               later, leaves, like, mapped, moved, postings, scaled, with_args,
-                               written)
+from contracts_moments import (AMOUNT, DATE, TIME, Moment, Posting, Step, Text, accepted, day_of,
+                               days_in, later, leaves, like, mapped, moved, postings, scaled,
+                               with_args, written)
 from contracts_play import RELEASED, ROOT, Line, Place, number, read_lines, released_text
 from contracts_streams import HERE, streams
 
@@ -28,10 +28,13 @@ OUTSIDE = {"at_bank", "bank", "bank_in", "outside"}
 COUNTERS = ("no", "revision", "attempt")  # arguments that number the versions of one thing
 COUNTED_KEY = re.compile("date|timestamp|int$|string|bytes")  # a roll has parties and words only
 STRANGER = "stranger"
+MONEY = re.compile(r"\d+(\.\d+)?(?= (EUR|CIG|pct)\b)")  # the number of an amount, price or rate
 
 # The ledger is measured with this text, so it stays as it is and cannot say it itself: it
 # meets no bank, and equal transfers each count.
 EXCUSED = {"transfer": {"A", "D"}}
+# It calculates a penalty again, and posts the difference to the one that is recorded.
+RECALCULATES = {"correct_penalty"}
 
 # What each property must find in the released texts: that shows that it can fail.
 KNOWN = [
@@ -45,6 +48,8 @@ KNOWN = [
     ("H", "care", "object"), ("H", "care-recovery", "recovery"),
     ("J", "solar-shares", "only begun"), ("J", "solar", "odd"), ("J", "trigger", "ahead"),
 ]
+# Release 0.1 has few reversals, so K is shown on a later text.
+KNOWN_REVERSAL = ("0.5", "trigger", "reopen")
 # No released text lets a stranger act by mistake, so that fault is planted.
 PLANTED = ("I", "tax", "spread", "bill[id].payer == who", "(bill[id].payer == who || true)")
 PLANTED_FINAL = '// Final: it is undone; see test "gone".\ntest "another" {}'
@@ -410,8 +415,45 @@ def kind_j(text: Text) -> Iterator[str]:
                     yield f"{name}: a second ahead must count, and ten minutes must not"
 
 
-KINDS = dict(zip("ABCDEFGHIJ", (kind_a, kind_b, kind_c, kind_d, kind_e, kind_f, kind_g, kind_h,
-                                kind_i, kind_j)))
+def with_other_terms(text: Text, folder: str) -> Text:
+    """As after an upgrade that has doubled the terms' amounts and rates, for all days. Minimums
+    stay, since they decide whether something is pursued at all. Kind E changes parameters."""
+    path = Path(folder) / "upgraded.rules"
+    path.write_text("\n".join(MONEY.sub(lambda found: str(2 * Decimal(found[0])), line)
+                              if re.match("term (?!smallest)", line) else line
+                              for line in text.source))
+    return Text(text.probe, path, [], with_tests=False)
+
+
+def reversals(result: Line, earlier: list[Step]) -> list[Posting]:
+    """Its postings that go the opposite way of an earlier one."""
+    ways = {(debit, credit) for step in earlier for before in step.results
+            for debit, credit, _ in postings(before)}
+    return [move for move in postings(result) if (move[1], move[0]) in ways]
+
+
+def kind_k(text: Text) -> Iterator[str]:
+    """A reversal takes back what was posted, whatever the terms have become since."""
+    with tempfile.TemporaryDirectory() as folder:
+        upgraded = with_other_terms(text, folder)
+    for m in events(text):
+        name, earlier = m.line["event"], m.history[:m.index]
+        changes_a_row = written(m.result).keys() & m.books.rows.keys()
+        if (not changes_a_row or not reversals(m.result, earlier) or name in RECALCULATES
+                or text.says(text.events[name], "Recalculates")):
+            continue
+        rows = [{"given": table, "key": list(key), "row": row}
+                for (table, key), row in m.books.rows.items()]
+        balances = [give(text, place, amount) for place, amount in m.books.balances.items()]
+        with upgraded.trial(empty=True):
+            result = upgraded.what_if(*rows, *balances, m.line)
+        if accepted(result) and reversals(result, earlier) != reversals(m.result, earlier):
+            yield f"{name}: takes back another amount once the terms have changed"
+    upgraded.close()
+
+
+KINDS = dict(zip("ABCDEFGHIJK", (kind_a, kind_b, kind_c, kind_d, kind_e, kind_f, kind_g, kind_h,
+                                 kind_i, kind_j, kind_k)))
 
 
 def findings(text: Text, kinds: str) -> list[str]:
@@ -455,6 +497,14 @@ def check_released(options: argparse.Namespace, folder: Path) -> int:
             if not any(what.startswith(kind) and words in what for what in found):
                 failures += 1
                 print(f"    NOT FOUND: {kind} {words}")
+    release, name, event = KNOWN_REVERSAL
+    case = read_lines(HERE / "succession" / release / "reversals-trigger.jsonl")
+    history = [line for _, line in case if "event" in line]
+    found = findings(Text(options.probe, released_text(name, release), [history]), "K")
+    print(f"{name} of {release}:", *found, sep="\n    ")
+    if not any(event in what for what in found):
+        failures += 1
+        print(f"    NOT FOUND: K {event}")
     for source in (released_text("mandates", "0.3").read_text(), PLANTED_FINAL):
         if not any(unfounded_finals(source)):
             failures += 1

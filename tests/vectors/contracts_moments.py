@@ -124,7 +124,9 @@ class Moment:
 class Text:
     """A contract in contracts_probe, with histories: its own tests and the lines given."""
 
-    def __init__(self, probe: str, path: Path, streams: list[list[Line]]) -> None:
+    def __init__(self, probe: str, path: Path, streams: list[list[Line]],
+                 with_tests: bool = True) -> None:
+        self.probe = probe
         self.source = path.read_text().splitlines()
         self.process = subprocess.Popen([probe, path], stdin=subprocess.PIPE,
                                         stdout=subprocess.PIPE, text=True)
@@ -134,7 +136,8 @@ class Text:
         self.events: Line = told["events"]
         self.tables: Line = told["tables"]
         self.families: Line = told["families"]
-        self.histories = [self.record(lines) for lines in told["tests"] + streams]
+        tests = told["tests"] if with_tests else []
+        self.histories = [self.record(lines) for lines in tests + streams]
 
     def close(self) -> None:
         self.input.close()
