@@ -76,6 +76,31 @@ def debt(office, party, day):
     return charged - office.payers.paid(party, min(day, office.today - days(1)))
 
 
+def reclaimed_vat_was_charged(office, party):
+    """Her write-offs reclaim at most the community's VAT in her latest charges, as far as they are
+    unpaid or written off. A corrected period counts with all of its documents."""
+    records = office.records
+    adjustments = [a for a in records.adjustments if a.party == party]
+    write_offs = [a for a in adjustments if a.kind == "write_off"]
+    left = debt(office, party, office.today) - sum(a.owed for a in write_offs)
+    charges = collections.Counter()  # by day
+    for day, who, net, tax in records.postings(kinds=("sale", "purchase")):
+        charges[day] += max(net + tax, 0) * (who == party)
+    since = date.max
+    for day in sorted(charges, reverse=True):
+        if left > 0:
+            since, left = day, left - charges[day]
+    own = [d for d in records.documents.values() if d.party == party and not model.is_sale(d.side)]
+    periods = {d.period for d in own if d.issued >= since}
+    taxes = [d.tax if d.side == "used" else -d.tax for d in own if d.period in periods]
+    taxes += [a.tax for a in adjustments if a.kind in ("sale", "purchase")]
+    taxes.append(left // 6)  # 20 % of what she owed without a charge
+    most = sum(max(tax, 0) + 1 for tax in taxes) + len(write_offs)  # each is rounded
+    reclaimed = -sum(a.tax for a in write_offs)
+    expect(office, "a write-off reclaims only the community's VAT", reclaimed,
+           min(reclaimed, most), party)
+
+
 def books(office, first, last):
     """Returns the treasurer's books for that range, once they are found right."""
     [report] = office.manager.lines("community", "report", CONTRACT, f"--from={first}",

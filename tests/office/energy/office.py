@@ -61,6 +61,7 @@ class Office:
         self.shared = {}  # by month: the beliefs and the energy that the ledger must have
         self.months = {}  # the last model.Month of each, and its flows
         self.written_off = collections.Counter()
+        self.taxed_losses = collections.Counter()  # the part that was written off at 20 %
         self.declared = self.setting.start  # the first quarter without a VAT return
         self.has_adjusted = False  # since the adjustments were last read
 
@@ -338,6 +339,29 @@ class Office:
         mistaken = self.payers.incident("wrong payer", self.today)
         self.clerk.import_files(self.bank.deliver(self.today), ledger_name(2) if mistaken else None)
 
+    def write_off(self, party, cents):
+        """She tries 20 % on the whole debt. If that is refused, she reclaims no VAT."""
+        args = {"who": ledger_name(party), "day": self.today, "kind": "write_off",
+                "amount": f"{euros(cents)} EUR", "reason": "Deceased", "vat_rate": "20 pct"}
+        tried = self.manager.run("submit", CONTRACT, "adjust", "--as", MANAGER, codes=(0, 1),
+                                 *(f"--arg={name}={value}" for name, value in args.items()))
+        if tried.returncode == 0:
+            self.taxed_losses[party] += cents
+            self.records.read_adjustments()
+            checks.reclaimed_vat_was_charged(self, party)
+        else:
+            checks.expect(self, "only its VAT stops a write-off",
+                          "the producers' part" in tried.stdout + tried.stderr, True, tried)
+            self.adjust(party, "write_off", cents, "Deceased", vat_rate="0 pct")
+            self.counts["write-offs refused for their VAT"] += 1
+
+    def take_back(self, party, cents):
+        taxed = min(cents, self.taxed_losses[party])
+        self.taxed_losses[party] -= taxed
+        for rate, part in (20, taxed), (0, cents - taxed):
+            if part:
+                self.adjust(party, "write_off", -part, f"Paid, {rate} %", vat_rate=f"{rate} pct")
+
     def chase_debts(self, books):
         """The debts of the dead are written off, less later credit; others get a reminder."""
         reminded = []
@@ -346,8 +370,10 @@ class Office:
             if payers.has_died(self.world, party, self.today):
                 debt = account["closing_cents"] - account["being_collected_cents"]
                 if cents := max(debt, -self.written_off[party]):
-                    # Her invoices may have several rates, and then one has to be given.
-                    self.adjust(party, "write_off", cents, "Deceased", vat_rate="20 pct")
+                    if cents > 0:
+                        self.write_off(party, cents)
+                    else:
+                        self.take_back(party, -cents)
                     self.written_off[party] += cents
                     self.counts["write-offs"] += 1
             elif account["overdue_cents"] > 0 and party in (model.SUPPLIER, *facts.PAY_BY_TRANSFER):

@@ -119,8 +119,9 @@ class Records:
             nets[a.party, side][a.rate] += sign * (a.owed - a.tax)
         return dict(nets)
 
-    def postings(self):
-        """Yields the day, party, net and VAT of all that changes a debt, apart from payments."""
+    def postings(self, kinds=None):
+        """Yields the day, party, net and VAT of all that changes a debt, apart from payments.
+        `kinds` selects among the adjustments."""
         for d in self.documents.values():
             if is_sale(d.side):  # its VAT is not the community's
                 yield d.issued, d.party, d.net + d.tax, 0
@@ -129,4 +130,5 @@ class Records:
                 sign = 1 if d.side == "used" else -1
                 yield d.issued, d.party, sign * d.net, sign * d.tax
         for a in self.adjustments:
-            yield a.day, a.party, a.owed - a.tax, a.tax
+            if kinds is None or a.kind in kinds:
+                yield a.day, a.party, a.owed - a.tax, a.tax
