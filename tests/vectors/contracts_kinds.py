@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Eleven kinds of faults that contracts have in real life, each as a property of every delivered text.
+"""Eleven kinds of faults that contracts have in real life, each a property of every delivered text.
 
 The histories of a text are its own tests, its cases and its life in contracts_events/. At their
 moments the properties try what else might have happened. A text that deviates on purpose says so in
