@@ -25,12 +25,14 @@ SIGNERS = {"assess": TWO[:1], "grant_instalments": TWO[:1], "reject_objection": 
 EVENTS = [*SIGNERS, "relieve", "correct_bill", "supplement", "waive", "correct_waiver"]
 TABLES = {"instalment", "dunning", "deferred", "payment", "share", "bank_item", "bank_entry",
           "objection", "correction", "billed"}
+NEW_FIELDS = {"full_fee", "penalty_rate"}  # of `dunning`; they matter only after an upgrade
 
 
 class TaxRun(Run):
     def state(self) -> dict[Any, Any]:
         return {**{place: amount for place, amount in self.books.balances.items() if amount},
-                **{place: row for place, row in self.books.rows.items() if place[0] in TABLES},
+                **{place: {name: value for name, value in row.items() if name not in NEW_FIELDS}
+                   for place, row in self.books.rows.items() if place[0] in TABLES},
                 **{key: row["status"] == "paid" for key, row in self.rows("bill").items()},
                 "notices": [note for note in self.books.emitted if note[0] not in ANNOUNCEMENTS]}
 
