@@ -5,7 +5,8 @@ those in data/equivalent_conditions.tsv.
 
 A policy is deployed with its tests, and `proposal show` calls it custom unless it is the delivered
 one byte for byte. So further tests of a released policy are in data/policy_tests/NAME.access.test
-or NAME.exact.test. Move them into the policy with the contract's next version.
+or NAME.exact.test. Move them into the policy with the contract's next version, if it then still
+fits into one deployment with its contract; that of `care` does not.
 
 usage: contracts_policies.py CONCORDAT"""
 import re
@@ -18,6 +19,8 @@ ROOT = Path(__file__).resolve().parents[2]
 CONTRACTS = ROOT / "contracts"
 FURTHER_TESTS = ROOT / "tests/vectors/data/policy_tests"
 EQUIVALENT_CONDITIONS = ROOT / "tests/vectors/data/equivalent_conditions.tsv"
+DEPLOYMENT_BYTES_MAX = 256 << 10  # ARGS_BYTES_MAX
+SETTINGS_BYTES = 2 << 10  # left for the request's frame, and for a scheme's names and settings
 OPTIONAL = r"(?://\+\w* )"
 # A line that names readers, and its continuation lines, which are indented further.
 CONDITION = re.compile(rf"^{OPTIONAL}?  (?:to|from) (?:.|\n{OPTIONAL}?   )*?\bif "
@@ -136,7 +139,12 @@ def mandate_definitions(name):
 def main():
     paths = [*sorted(CONTRACTS.glob("*.rules")), CONTRACTS / "released/0.2/care.rules"]
     for path in paths:
-        check_policy(path, read(path), read(path.with_suffix(".access")))
+        policy = path.with_suffix(".access")
+        further = further_tests(policy) if path.parent == CONTRACTS else ""
+        check_policy(path, read(path), read(policy) + further)
+        size = path.stat().st_size + policy.stat().st_size + SETTINGS_BYTES
+        assert size <= DEPLOYMENT_BYTES_MAX, \
+            f"{path.name} with its policy is {size - DEPLOYMENT_BYTES_MAX} bytes too large"
     check_conditions()
     guide = read(ROOT / "docs/how-to/govern/write-a-read-policy.md")
     check_policy("the guide", read("tax.rules"), re.search(r"```access\n(.*?)```", guide, re.S)[1])
