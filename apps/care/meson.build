@@ -29,6 +29,7 @@ care_app_dep = declare_dependency(
       'corrections/entry.c',
       'corrections/listing.c',
       'corrections/recalculation.c',
+      'corrections/shared_days.c',
       'corrections/tasks.c',
       'corrections/timesheets.c',
       'apply/change.c', 'apply/cmd_care_apply.c', 'apply/cmd_care_new.c', 'apply/deployment.c',

@@ -105,6 +105,16 @@ bool casebook_handles(const struct casebook *book, const char *budget)
     return json_object_get(book->budgets, budget) != NULL;
 }
 
+err casebook_ask_version(struct casebook *book, struct entry *entry)
+{
+    const struct rules_program *version = law_today(book->law);
+    if (entry_is_review(entry)) {
+        TRY(law_in_force(book->law, entry->claim->from, &version));
+    }
+    entry->is_checked_by_contract = program_definition(version, bytes_text("day_stands")) != NULL;
+    return err_ok();
+}
+
 static void take_budget(void *ctx, struct table_row *row)
 {
     struct casebook *book = ctx;
@@ -304,6 +314,20 @@ static err select_claims(struct casebook *book)
     return err_ok();
 }
 
+static void link_by_client(const struct casebook *book)
+{
+    struct care_claim *previous = NULL;
+    for (size_t i = 0; i < book->count; i++) {
+        struct care_claim *c = book->claims[i];
+        c->first_of_client = c;
+        if (previous != NULL && strcmp(previous->client, c->client) == 0) {
+            c->first_of_client = previous->first_of_client;
+            previous->next_of_client = c;
+        }
+        previous = c;
+    }
+}
+
 err casebook_read(struct casebook *book)
 {
     struct reading reading = {.book = book};
@@ -317,6 +341,7 @@ err casebook_read(struct casebook *book)
         TRY(casebook_scan(book, "draft", NULL, take_draft, book));
         TRY(casebook_scan(book, "split", NULL, take_split, book));
         qsort(book->claims, book->count, sizeof(struct care_claim *), compare_cases);
+        link_by_client(book);
     }
     return select_claims(book);
 }

@@ -304,7 +304,7 @@ const struct command CARE_CONFIRM = {
     "terminal it then asks. Otherwise --total and --checksum name the list, as an\n"
     "earlier run or the first officer's command has printed them. If the list differs,\n"
     "nothing is recorded and the exit code is 1.\n\n"
-    "A correction whose facts have changed since its proposal is left out. The command\n"
+    "A proposal whose facts have changed since it was made is left out. The command\n"
     "reports what has become overpaid, and is safe to repeat.",
     OPTIONS,
     "  concordat care confirm rijnstad.pgb\n"

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "apps/care/corrections/shared_days.h"
 #include "apps/care/corrections/tasks.h"
 #include "apps/care/corrections/timesheets.h"
 #include "cli/common/show.h"
@@ -125,9 +126,32 @@ static void list_claim(struct confirmation *c, const struct care_claim *claim)
     }
 }
 
-/* ---- stale drafts ----
+/* ---- stale proposals under version 5 ----
  *
- * The contract confirms a draft at the rates and days of its proposal, so they are checked here. */
+ * That version confirms most proposals whatever has changed since, so they are compared here with a
+ * recalculation. It still decides the reviews of months that an upgrade has not reached. */
+
+static enum obstacle stale_obstacle(const struct entry *e)
+{
+    if (entry_is_review(e)) {
+        return OBSTACLE_STALE_REVIEW;
+    }
+    return e->kind == KIND_CORRECTION ? OBSTACLE_STALE_CORRECTION : OBSTACLE_STALE;
+}
+
+/* `next`: the recalculation that follows its confirmation. A review cannot change what was paid
+ * before it, nor pay more than is claimed. */
+static bool is_stale(const struct casebook *book, const struct entry *e, const struct entry *next)
+{
+    if (e->is_checked_by_contract) {
+        return false;
+    }
+    if (entry_is_review(e)) {
+        return e->claim->is_held && e->before == 0 && next->after < next->before;
+    }
+    const bool is_compared = is_recalculated(e) && casebook_handles(book, e->claim->budget);
+    return !is_compared && next->after != next->before;
+}
 
 static void take_fresh_result(void *ctx, const struct task *task)
 {
@@ -144,8 +168,11 @@ static err check_drafts(struct confirmation *c)
 {
     struct tasks tasks = {.book = c->book};
     for (size_t i = 0; i < c->ready.count; i++) {
+        TRY(casebook_ask_version(c->book, c->ready.items[i]));
+    }
+    for (size_t i = 0; i < c->ready.count; i++) {
         struct entry *e = c->ready.items[i];
-        if (e->obstacle == OBSTACLE_NONE && is_recalculated(e) &&
+        if (e->obstacle == OBSTACLE_NONE && !e->is_checked_by_contract && is_recalculated(e) &&
             casebook_handles(c->book, e->claim->budget)) {
             task_add_recalculation(&tasks, tasks_add(&tasks, e), TRIAL_REASON);
         }
@@ -213,9 +240,8 @@ static void take_trial(void *ctx, const struct task *task)
         return;
     }
     const struct entry *next = task_recalculated(c->book, task, &task->steps[1]);
-    const bool is_checked = is_recalculated(e) && casebook_handles(c->book, e->claim->budget);
-    if (next->after != next->before && !entry_is_review(e) && !is_checked) {
-        e->obstacle = e->kind == KIND_CORRECTION ? OBSTACLE_STALE_CORRECTION : OBSTACLE_STALE;
+    if (is_stale(c->book, e, next)) {
+        e->obstacle = stale_obstacle(e);
         e->detail =
             arena_printf(&c->book->arena, "(%s)", entry_money(&c->book->arena, next->after));
         t->must_repeat = true;
@@ -295,6 +321,7 @@ err confirmation_find(struct confirmation *c)
     confirmation_done(c);
     TRY(casebook_read(c->book));
     TRY(timesheets_compare(c->book));
+    TRY(shared_days_find(c->book));
     for (size_t i = 0; i < c->book->count; i++) {
         list_claim(c, c->book->claims[i]);
     }

@@ -52,6 +52,9 @@ static const struct {
     [OBSTACLE_STALE_CORRECTION] =
         {"stale_correction", "today's facts give another amount",
          "the first officer enters it again, with `allow` for days that count all the same"},
+    [OBSTACLE_STALE_REVIEW] = {"stale_review", "its facts have changed since it was entered",
+                               "withdraw a paper claim with --drop and import the days that still "
+                               "count, or send `propose` again with only those"},
     [OBSTACLE_NO_PROPOSAL] = {"no_proposal", "it is held for a review that nobody has proposed",
                               "an officer sends `propose`, or allows all its hours with `concordat "
                               "care confirm --propose`"},
@@ -77,6 +80,7 @@ static const struct {
     {"that budget is short", OBSTACLE_BUDGET_SHORT},
     {"name the caregiver first", OBSTACLE_UNKNOWN_CAREGIVER},
     {"has changed: enter the", OBSTACLE_STALE},
+    {"has changed: propose again", OBSTACLE_STALE_REVIEW},
     {"a claim has this number", OBSTACLE_STALE},
 };
 

@@ -14,6 +14,11 @@ struct sheet_difference {
     int64_t claimed, handed_over;
 };
 
+/* The first day that a claim of another agreement also has, for the same client and caregiver. */
+struct shared_day {
+    const char *claim, *day; /* NULL: there is none */
+};
+
 /* The rows of `claim`, `filing` and `paper`, with the proposals that wait. */
 struct care_claim {
     const char *id, *agreement, *budget;
@@ -25,7 +30,10 @@ struct care_claim {
     bool is_held, is_paper, is_estate;
     int64_t paper_minutes; /* as entered, of a held paper claim that was compared; otherwise 0 */
     struct sheet_difference sheet_difference;
+    struct shared_day shared_day;
     struct entry *review, *draft, *split; /* or NULL */
+    const struct care_claim *first_of_client,
+        *next_of_client; /* also those that are not selected */
 };
 
 /* A recalculation proposes KIND_RECALCULATION or KIND_MOVE. What is entered by hand is a
@@ -58,6 +66,7 @@ enum obstacle {
     OBSTACLE_OTHER_FUNDER,
     OBSTACLE_STALE,
     OBSTACLE_STALE_CORRECTION,
+    OBSTACLE_STALE_REVIEW,
     OBSTACLE_NO_PROPOSAL,
     OBSTACLE_NOT_DROPPABLE,
     OBSTACLE_REJECTED, /* for another reason, which `detail` has */
@@ -79,6 +88,7 @@ struct entry {
     int64_t more_minutes;             /* that may now be due */
     const char *alternative_to;       /* an attempt for the same days that may deserve them too */
     int64_t overpaid;
+    bool is_checked_by_contract; /* whose version rejects the proposal once it is stale */
     enum obstacle obstacle;
     const char *detail; /* the contract's reason, or the claim that comes first; or NULL */
 };

@@ -110,6 +110,11 @@ static json_t *entry_json(const struct listing *l, const struct entry *e)
                                       (json_int_t)d->claimed, "handed_over",
                                       (json_int_t)d->handed_over));
     }
+    if (c->shared_day.claim != NULL) {
+        json_object_set_new(
+            json, "also_claimed",
+            json_pack("{ss ss}", "claim", c->shared_day.claim, "first_day", c->shared_day.day));
+    }
     if (e->obstacle != OBSTACLE_NONE) {
         json_object_update_new(json,
                                json_pack("{ss ss* ss ss}", "obstacle", obstacle_code(e->obstacle),
@@ -397,6 +402,19 @@ static void print_minutes(const struct listing *l, const struct entries *list)
     }
 }
 
+static void print_shared_days(const struct listing *l, const struct entries *list)
+{
+    struct arena *a = &l->book->arena;
+    for (size_t i = 0; i < list->count; i++) {
+        const struct shared_day *d = &list->items[i]->claim->shared_day;
+        if (d->claim != NULL) {
+            print_claim(l, list->items[i],
+                        arena_printf(a, "ALSO CLAIMED for this caregiver in %s, first on %s",
+                                     entry_one_line(a, d->claim), d->day));
+        }
+    }
+}
+
 static void print_sheet_differences(const struct listing *l, const struct entries *list)
 {
     for (size_t i = 0; i < list->count; i++) {
@@ -432,6 +450,7 @@ void listing_print(const struct listing *l)
             break;
         }
         print_sheet_differences(l, s->list);
+        print_shared_days(l, s->list);
         putchar('\n');
     }
 }

@@ -268,6 +268,47 @@ static void compare_with_sheet(const struct planner *pl, const struct period *p,
     }
 }
 
+/* The other agreement's live claim that has the day for the same caregiver, or NULL. */
+static err find_sharing_claim(struct cases *c, const struct care_day *d,
+                              const struct case_agreement *other, const struct case_claim **ret)
+{
+    *ret = NULL;
+    if (other == d->agreement || strcmp(case_wording_on(other, d->day)->caregiver,
+                                        case_wording_on(d->agreement, d->day)->caregiver) != 0) {
+        return err_ok();
+    }
+    for (struct case_claim *claim = other->claims; claim != NULL; claim = claim->next) {
+        if (case_claim_is_alive(claim) && claim->from <= d->day && d->day < claim->before) {
+            TRY(cases_load_days(c, claim));
+            const struct case_day *line = case_day_find(&claim->days, d->day);
+            *ret = line != NULL && line->minutes > 0 ? claim : *ret;
+        }
+    }
+    return err_ok();
+}
+
+/* An agreement whose number is corrected is a new one, so the contract would pay its days again. */
+static err compare_with_other_agreements(const struct planner *pl, const struct period *p)
+{
+    for (size_t i = 0; i < p->day_count; i++) {
+        for (const struct case_agreement *other = p->agreement->holder->agreements; other != NULL;
+             other = other->next) {
+            const struct case_claim *claim = NULL;
+            TRY(find_sharing_claim(pl->cases, p->days[i], other, &claim));
+            if (claim != NULL) {
+                char date[CIVIL_DATE_TEXT_MAX];
+                civil_day_print(p->days[i]->day, date);
+                find_notice(pl->findings, &p->days[i]->at, bytes_text(p->agreement->id),
+                            "this caregiver's hours are ALSO CLAIMED in %s, first on %s; if they "
+                            "are the same hours, remove them from the file",
+                            claim->id, date);
+                return err_ok();
+            }
+        }
+    }
+    return err_ok();
+}
+
 static void note_decided(const struct planner *pl, const struct period *p, const char *id)
 {
     if (p->role == ROLE_OFFICER) {
@@ -495,6 +536,7 @@ err hours_plan_make(struct cases *c, struct care_days days, const struct plan_op
              s = s->next) {
             compare_with_sheet(&p, one, s);
         }
+        TRY(claims ? compare_with_other_agreements(&p, one) : err_ok());
     }
     return err_ok();
 }

@@ -219,6 +219,24 @@ def estate(o):
           [("R19 R21",)], "an option leaves it to a review")
     check(", estate" in o.run(OFFICER, rows[:2]).stdout, "an estate's claim is marked")
     check(o.rows(OFFICER, "paper")["a4/1/1",]["estate"], "the last month is the estate's")
+    o.send(CITY_OFFICER, CARE, ("confirm", dict(id="a4/1/1", pay="20 EUR")))
+    equal(o.periods(OFFICER, rows, "--correct", "--reason=Misread", "--dry-run",
+                    fields=("corrected_to",)),
+          [("20.00 EUR",)], "a correction does not pay the day after the death either")
+
+
+def renumbered_agreement(o):
+    """Client 3's agreement is entered again under another number, and so are its hours."""
+    o.send(OFFICE, DOCUMENTS, o.agreement(3, id="a3b"))
+    rows = [("Agreement", "Date", "Hours"), ("a3b", o.day(5), 1), ("a3b", o.day(6), 3)]
+    check(f"ALSO CLAIMED in a3/1/1, first on {o.day(6)}" in
+          o.run(OFFICER, rows, f"--received={o.second}").stderr,
+          "the import names the day that her caregiver was paid for")
+    confirm = "care", "confirm", CARE, "--agreement=a3b", "--dry-run"
+    equal(o.story.query(*confirm, party=CITY_OFFICER)["entries"][0]["also_claimed"],
+          {"claim": "a3/1/1", "first_day": str(o.day(6))}, "so does the second officer's list")
+    check("ALSO CLAIMED" in o.story.run(*confirm, party=CITY_OFFICER), "also in its text")
+    o.send(OFFICER, CARE, ("withdraw", dict(id="a3b/1/1")))
 
 
 def move(o):
@@ -331,7 +349,7 @@ def main(bench, _args):
     o = set_up(Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
                      Path(bench.build).resolve(), ["--no-pages"]))
     for scenario in (agency_and_holder, general_import, paper_claims, correction, estate, move,
-                     handed_over, typed_otherwise, late_claims):
+                     handed_over, typed_otherwise, late_claims, renumbered_agreement):
         scenario(o)
 
 

@@ -30,8 +30,8 @@ DAYS = (4, 19)  # of each month, counted from 0; ten hours each
 class Office:
     """Each client has the budget and the agreement of her own name, at 20 EUR an hour."""
 
-    def __init__(self, story):
-        self.story = story
+    def __init__(self, story, care=CARE):
+        self.story, self.care = story, care
         self.months = [month(story, offset) for offset in (-2, -1, 0)]
         self.middle = self.months[0] + timedelta(15)
 
@@ -67,8 +67,9 @@ class Office:
                           rate=f"{rate} EUR/h", since=self.months[0])
 
     def command(self, officer, verb, *options):
-        return [str(word) for word in (self.story.cli, "care", verb, CARE, *options, "--profile",
-                                       self.story.folder / f"as-{officer}/profile.json")]
+        profile = self.story.folder / f"as-{officer}/profile.json"
+        return [str(word) for word in (self.story.cli, "care", verb, self.care, *options,
+                                       "--profile", profile)]
 
     def run(self, officer, verb, *options, code=0):
         done = subprocess.run(self.command(officer, verb, *options), capture_output=True, text=True,
@@ -303,6 +304,35 @@ def manual_correction(o):
     o.confirm_seen("--drop")
 
 
+def stale_proposals(o, name):
+    def blocked():
+        return column(o.confirm("--client", name, "--dry-run")["blocked"], "obstacle")
+
+    o.send(OFFICE, o.care, o.grant(name, name))
+    o.send(OFFICE, DOCUMENTS, o.agreement(name, name, caregiver=f"{name}.carer"))
+    o.send(OFFICER, o.care, o.claim(name, 0))
+    o.story.submit(COURT, MANDATES, "note_death", holder=name, died=o.middle)
+    equal(blocked(), {f"{name}/1/1": "stale_review"},
+          "a paper claim is left out after a death in its period")
+    o.confirm_seen("--client", name, "--drop")
+    o.send(OFFICER, o.care, o.claim(name, 0, days=DAYS[:1], attempt=2))
+    equal(len(o.confirm("--client", name, "--total=200 EUR")["entries"]), 1,
+          "and is entered again with the day before it")
+    o.story.submit(OFFICER, o.care, "correct_claim", id=f"{name}/1/2", no=1, grounds="A day more",
+                   lines=o.claim(name, 0, days=(4, 9))[1]["lines"])
+    o.story.submit(OFFICE, DOCUMENTS, "end_agreement", id=name, until=o.months[0] + timedelta(6))
+    equal(blocked(), {f"{name}/1/2": "stale_correction"}, "so is a correction after its agreement")
+    o.confirm_seen("--client", name, "--drop")
+
+
+def version_5(o):
+    """That contract would confirm these, so the command checks them."""
+    old = Office(o.story, "rijnstad.old")
+    settings = contract_settings("care").read_text(encoding="utf-8").replace(CARE, old.care)
+    o.story.deploy("released/0.5/care", o.story.write("old.yaml", settings))
+    stale_proposals(old, "old")
+
+
 def own_money(o):
     o.send(OFFICE, CARE, o.grant("rich", "rich", "Zvw", 100))
     o.send(OFFICE, DOCUMENTS, o.agreement("rich", "rich", caregiver="rich.carer", top_up=True))
@@ -426,6 +456,7 @@ def main(bench, _args):
     for scenario in paper_claims, lowered_rate, move, agreement_and_death, competing_claims:
         scenario(o)
     manual_correction(o)
+    stale_proposals(o, "stale")
     own_money(o)
     disowned_entry(o)
     with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
@@ -434,6 +465,7 @@ def main(bench, _args):
         uploads(o, gateway)
     advice(o)
     rejected_attempts(o)
+    version_5(o)
 
 
 if __name__ == "__main__":
