@@ -37,7 +37,7 @@ office_dep = declare_dependency(
       'archive/sent.c', 'letters/cmd_letter_post.c', 'letters/overtaken.c',
       'letters/doc_letters.c', 'letters/doc_tables.c', 'letters/labels.c',
       'letters/invitation_key.c', 'letters/letters.c', 'lists/list_history.c',
-      'lists/list_doubts.c',
+      'lists/list_corrected.c', 'lists/list_doubts.c',
       'lists/list_import.c', 'lists/list_import_options.c',
       'letters/cmd_party_register.c', 'letters/invitation_scope.c',
       'directory/cmd_directory_listed.c', 'directory/cmd_directory_propose.c',

@@ -240,7 +240,7 @@ static err import(const struct given *g, struct list_command *c, json_t *names,
         return err_ok();
     }
     TRY(list_command_send(c));
-    if (json_array_size(m->taken) > 0) {
+    if (c->code == EXIT_USAGE || json_array_size(m->taken) > 0) {
         return err_ok();
     }
     if (storing->wanted) {

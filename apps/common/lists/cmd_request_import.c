@@ -32,17 +32,19 @@ static bool has_several_records(const struct import_row *row)
     return false;
 }
 
-/* Elsewhere the unchanged rows of a corrected file are skipped, and users rely on that. */
+/* Without a label, a corrected list cannot be told from the next period's. */
 static void warn_of_groups(const struct list_import *m)
 {
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
         if (row->rejected || !has_several_records(row) || (row->there && m->rejected == 0)) {
             continue;
         }
-        complain(EXIT_DONE,
-                 "%s:%llu: this row and others form one event. Once it is recorded, an import "
-                 "sends them all again if one is changed, added or deleted",
-                 m->path, (unsigned long long)row->at.line);
+        if (m->options.batch == NULL) {
+            complain(EXIT_DONE,
+                     "%s:%llu: this row and others form one event. Without --batch LABEL, a later "
+                     "import sends them all again if one is changed, added or deleted",
+                     m->path, (unsigned long long)row->at.line);
+        }
         if (m->options.split && m->rejected > 0) {
             complain(EXIT_DONE, "only some parts are rejected. Correct their rows in place: to "
                                 "add, delete or move a row changes the other parts too");
@@ -149,8 +151,8 @@ const struct command REQUEST_IMPORT = {
     "are its items, grouped by the other arguments.\n\n"
     "All values are checked first (exit code 2), then events are submitted in order.\n"
     "Run it again after a rejection (exit code 1) or an interruption: accepted events\n"
-    "are skipped and listed. A changed row or group is a new event. Give each\n"
-    "period's list and each correction, its own --batch, so equal rows count again.\n"
+    "are skipped and listed. Give each list its own --batch: equal rows then count\n"
+    "again, and a corrected file under the same label is refused (exit code 2).\n"
     "Request IDs hash the row and survive erasure; a random, secret --batch prevents\n"
     "guessing.\n\n"
     "A unit or scale in the file, as in 'Heat in kWh', is applied or refused. Without\n"

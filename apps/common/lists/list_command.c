@@ -36,6 +36,10 @@ err list_command_send(struct list_command *c)
     require(m->findings.fault_count == 0);
     if (!m->by_state) {
         TRY(list_import_find_recorded(m));
+        TRY(list_import_refuse_corrected(m));
+        if (m->findings.fault_count > 0) {
+            return err_ok();
+        }
         list_import_report_replaced(m);
     }
     if (m->admits) {
@@ -80,6 +84,11 @@ static void print_skipped(const struct list_import *m)
                  "skipped rows are on the ledger, and need nothing more. A new --batch LABEL would "
                  "record every row of the file a second time: use it only for a file with just "
                  "those rows that are new payments, or that restore an earlier value");
+    }
+    if (m->there > 0 && m->there < m->row_count && !m->by_state && m->options.batch == NULL) {
+        complain(EXIT_DONE, "warning: a row that was changed since its import is a new event, and "
+                            "does not undo the first. With --batch LABEL on every import, a "
+                            "corrected file is refused");
     }
 }
 

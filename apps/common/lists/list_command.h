@@ -17,7 +17,7 @@
     {"dates", "dmy|mdy", "order of day and month in dates such as 04/11/2025", false},             \
     {"decimal", "point|comma", "decimal separator, for ambiguous numbers such as 1.250", false},   \
     {"split", NULL, "send several events if the rows exceed a list argument's size", false},       \
-    {"batch", "LABEL", "record rows again that were imported under another label", false},         \
+    {"batch", "LABEL", "name of this list; under another label its rows count again", false},      \
     {"dry-run", NULL, "show what would be done without submitting", false},                        \
     {"same-person", "NAME",                                                                        \
      "confirm that a name in use elsewhere in the ledger is the same\n"                            \
@@ -40,7 +40,7 @@ struct list_command {
 int list_command_open(const struct given *g, struct list_command *ret);
 
 /* Submits, simulates or writes the new rows of a list without errors. Sends nothing if that leaves
- * a name in import.taken. DENIED, TIMEOUT. */
+ * a name in import.taken, or finds an error; then `code` stays EXIT_USAGE. DENIED, TIMEOUT. */
 err list_command_send(struct list_command *c) ERR_MUST_USE;
 
 /* Prints the findings and the skipped rows. `e` is the result of the steps so far. Returns whether

@@ -40,6 +40,7 @@ struct list_import {
     struct findings findings; /* with any error, nothing may be sent */
     const char *path;         /* NULL after list_import_begin */
     struct bytes event;
+    const char *id_prefix; /* contract, event and label; set by list_import_find_recorded */
     const struct rules_event_facts *facts;
     const struct intake_other *arguments;
     size_t argument_count;
@@ -101,8 +102,16 @@ err list_import_owner(const struct list_import *m, struct bytes *ret) ERR_MUST_U
 /* Of the row's next attempt. After list_import_find_recorded. */
 void list_import_request_id(const struct import_row *row, uint8_t ret[REQUEST_ID_SIZE]);
 
+/* Sets the row's content: by its arguments, or by the previous row that equals it. */
+void list_import_identify(const struct list_import *m, const struct import_row *equal,
+                          struct import_row *row);
+
 /* Marks the rows that an earlier import has recorded. */
 err list_import_find_recorded(struct list_import *m) ERR_MUST_USE;
+
+/* Adds a fault if another version of the list is recorded under its label, and would still count.
+ * DENIED, TIMEOUT. After list_import_find_recorded. */
+err list_import_refuse_corrected(struct list_import *m) ERR_MUST_USE;
 
 /* Reports the parties that are in use outside the contract and that --same-person does not confirm,
  * and lists them in m->taken; with any, nothing may be sent. DENIED, TIMEOUT. */

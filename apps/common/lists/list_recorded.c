@@ -20,7 +20,7 @@ err list_import_owner(const struct list_import *m, struct bytes *ret)
     return err_ok();
 }
 
-/* Stored requests depend on this and on identify_rows: a change would repeat earlier imports. */
+/* Stored requests depend on this and on the next two: a change would repeat earlier imports. */
 void list_import_request_id(const struct import_row *row, uint8_t ret[REQUEST_ID_SIZE])
 {
     struct buf text;
@@ -34,25 +34,31 @@ void list_import_request_id(const struct import_row *row, uint8_t ret[REQUEST_ID
 /* Equal rows are separate events: each is identified by the hash of the previous one. The only
  * secret is --batch: with one derived from the signer's key, a rotated or second key would record
  * every row again, and --unsigned has no key. */
+void list_import_identify(const struct list_import *m, const struct import_row *equal,
+                          struct import_row *row)
+{
+    struct sha256 hash;
+    sha256_init(&hash);
+    if (equal != NULL) {
+        sha256_add(&hash, equal->content, sizeof equal->content);
+    } else {
+        sha256_add(&hash, m->id_prefix, strlen(m->id_prefix) + 1);
+        sha256_add_bytes(&hash, row->typed.args);
+    }
+    sha256_end(&hash, row->content);
+}
+
 static void identify_rows(struct list_import *m)
 {
     const char *batch = m->options.batch;
-    const char *prefix = arena_printf(&m->arena, "concordat/list/v1\n%s\n%s\n%s", m->law->name,
-                                      arena_text(&m->arena, m->event), batch == NULL ? "" : batch);
     struct map seen;
+    m->id_prefix = arena_printf(&m->arena, "concordat/list/v1\n%s\n%s\n%s", m->law->name,
+                                arena_text(&m->arena, m->event), batch == NULL ? "" : batch);
     map_init(&seen, 0, 0);
     for (struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
         const struct import_row *equal = map_put(&seen, row->typed.args, row);
-        struct sha256 hash;
-        sha256_init(&hash);
-        if (equal != NULL) {
-            row->repeats = true;
-            sha256_add(&hash, equal->content, sizeof equal->content);
-        } else {
-            sha256_add(&hash, prefix, strlen(prefix) + 1);
-            sha256_add_bytes(&hash, row->typed.args);
-        }
-        sha256_end(&hash, row->content);
+        row->repeats = equal != NULL;
+        list_import_identify(m, equal, row);
     }
     map_done(&seen);
 }

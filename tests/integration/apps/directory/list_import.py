@@ -9,6 +9,7 @@ from harness import check, equal
 from template_files import new, write
 
 OFFICE = "pmo.roquefort"
+CORRECTED = "another version of this list is recorded under the same label"
 CLUB = f'''rules 1
 contract club version 1 effective 2026-01-01
 "A club"
@@ -38,6 +39,11 @@ on charge(who: party, text: string(20), amount: EUR) signed by office dated day(
   require who == ann else "not a member"
   let free = [1, 2, 3].filter(n, !has(extra[who, n]) || extra[who, n].text == text)
   set extra[who, free[0]] = {{ text: text, amount: amount }}
+}}
+on gift(who: party, text: string(20), amount: EUR) signed by office dated day(now, "UTC") {{
+  clause 7 "Each gift counts"
+  require amount > 0 EUR else "no amount"
+  issue amount into cash
 }}
 on pledge(amount: EUR) signed by office dated day(now, "UTC") {{
   clause 6 "Amounts add up in one row"
@@ -140,6 +146,40 @@ def replaced_rows(bench):
           "a member number gets a hint")
 
 
+def corrected_files(bench):
+    def under(label, event, heading):
+        run = importer(bench, "club", event)
+        return lambda rows, code=0: run("\n".join([heading, *rows.split()]), f"--batch={label}",
+                                        code=code)
+
+    gift = under("gifts", "gift", "who;text;amount")
+    equal(counts(gift("ann;a;5 ann;a;5 bob;b;0 eve;c;7", code=1)), (3, 1, 0), "a row is rejected")
+    equal(counts(gift("ann;a;5 ann;a;5 bob;b;6 eve;c;7 ida;d;8")), (2, 0, 3),
+          "it can be corrected under the same label, and a row can be added")
+    for rows, what in (("ann;a;5 ann;a;5 bob;b;6 eve;c;70 ida;d;8", "a changed cell"),
+                       ("ann;a;5 zoe;x;9 bob;b;6 eve;c;7 ida;d;8", "the second of equal rows"),
+                       ("ann;a;5 ann;a;5 bob;b;6 eve;c;7 zoe;x;9", "a row that is changed wholly"),
+                       ("eve;c;70", "a file of the changed row alone")):
+        check(CORRECTED in gift(rows, code=2)["stderr"], f"an accepted row cannot: {what}")
+    check('"7.00 EUR"' in gift("ann;a;5 ann;a;5 bob;b;6 eve;c;70 ida;d;8", code=2)["stderr"],
+          "the recorded row is named")
+    equal(counts(gift("kim;e;11 lou;f;0", code=1)), (1, 1, 0), "another list may share the label")
+    equal(counts(gift("kim;e;11 lou;f;12")), (1, 0, 1), "and is continued")
+
+    charge = under("charges", "charge", "who;text;amount")
+    equal(counts(charge("club.m1;Key;21 club.m1;Repair;22")), (2, 0, 0), "charges are set")
+    equal(counts(charge("club.m1;Key;21 club.m1;Repair;23")), (1, 0, 1),
+          "a corrected row is sent if it replaces the first")
+    check(CORRECTED in charge("club.m1;Keys;21 club.m1;Repair;23", code=2)["stderr"],
+          "but not if it would stand beside it")
+    enrol = under("voters", "enrol", "id;who")
+    equal([counts(enrol(rows)) for rows in ("v;ann", "v;ann v;bob")], [(1, 0, 0)] * 2,
+          "a list that only sets rows can grow")
+    said = bench.run("request", "import", "club", write(bench, "list.csv", "amount\n120\n81\n"),
+                     "--event=donate", profile=bench.role(OFFICE)).stderr
+    check("does not undo the first" in said, "without a label, there is a warning")
+
+
 def workbooks(bench):
     path = f"{bench.folder}/list.xlsx"
 
@@ -198,14 +238,22 @@ def lists_of_transfers(bench):
     first, again = (bench.run("request", "import", "transfer.lists", wages, "--event", "pay_all",
                               "--batch", "2027-01", "--split", profile=bench.role(OFFICE))
                     for _ in range(2))
-    check("wages.csv:2: this row and others form one event" in first.stderr,
-          "the import says that a corrected file would pay everybody again")
-    check("1 already recorded" in again.stdout and "one event" not in again.stderr,
-          "the same file pays nobody again")
+    check("1 accepted" in first.stdout and "one event" not in first.stderr,
+          "a list with a label needs no warning")
+    check("1 already recorded" in again.stdout, "the same file pays nobody again")
+    pay = importer(bench, "transfer.lists", "pay_all")
+    for rows in "mill,lea,12.50\nmill,ines,7.52", "mill,ines,7.25", "mill,ines,7.25\nmill,lea,12.5":
+        for options in [], ["--dry-run"], ["--out", f"{bench.folder}/refused.jsonl"]:
+            said = pay(f"debtor,creditor,amount\n{rows}\n", "--batch=2027-01", *options, code=2)
+            check(CORRECTED in said["stderr"], "nor does a changed, shorter or reordered one")
+    check("7.25 EUR" in bench.run("account", "show", "transfer.lists/wallet[ines]",
+                                  profile=bench.role(OFFICE)).stdout, "she is paid once")
+    check(not Path(bench.folder, "refused.jsonl").exists(), "and no request is left to sign")
     rows = "".join(f"mill,p{n},{n}.00\n" for n in range(1002))  # the first part has a zero
     large = write(bench, "large.csv", f"debtor,creditor,amount\n{rows}")
     done = bench.run("request", "import", "transfer.lists", large, "--event", "pay_all", "--split",
                      code=1, profile=bench.role(OFFICE))
+    check("Without --batch LABEL" in done.stderr, "a list without a label comes with a warning")
     check("1 accepted, 1 rejected" in done.stdout and "rows in place" in done.stderr,
           "it says how to correct a file of which a part was booked")
     check('args.items[0]: {"debtor": "mill", "creditor": "p0"' in done.stderr,
@@ -231,8 +279,8 @@ def rejected_list(bench):
 def main(bench, _args):
     bench.up(3, election_ms=3000, options=["--strict-reads"])
     bench.run("contract", "deploy", write(bench, "club.rules", CLUB))
-    for part in (repetitions, skipped_rows, replaced_rows, other_events, tax_roll, workbooks,
-                 lists_of_transfers, rejected_list):
+    for part in (repetitions, skipped_rows, replaced_rows, other_events, corrected_files, tax_roll,
+                 workbooks, lists_of_transfers, rejected_list):
         part(bench)
 
 
