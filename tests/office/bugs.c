@@ -1,9 +1,10 @@
-/* Planted bugs for the bank commands and `community import`: $OFFICE_BUG names one. The linker
+/* Planted bugs for the commands that order and import: $OFFICE_BUG names one. The linker
  * routes the calls from other files to these wrappers. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "apps/common/bank/bank_schema.h"
+#include "apps/common/lists/list_import.h"
 #include "apps/energy/import/settle.h"
 #include "apps/energy/prices/schedule.h"
 #include "apps/formats/bank/kept.h"
@@ -15,6 +16,7 @@ WRAPPED(match_rejected_cancels);
 WRAPPED(match_rejected_booked_share);
 WRAPPED(kept_statements);
 WRAPPED(bank_schema_checks_amounts);
+WRAPPED(list_import_refuse_corrected);
 WRAPPED(settle_run);
 WRAPPED(local_day_minute);
 
@@ -48,6 +50,12 @@ json_t *__wrap_kept_statements(const struct match *m, const char *const *whys)
 bool __wrap_bank_schema_checks_amounts(const struct rules_program *p)
 {
     return !is_planted("order-without-amounts") && __real_bank_schema_checks_amounts(p);
+}
+
+/* A corrected list is recorded beside its first version. */
+err __wrap_list_import_refuse_corrected(struct list_import *m)
+{
+    return is_planted("corrected-list-paid") ? err_ok() : __real_list_import_refuse_corrected(m);
 }
 
 /* An import ends without settling the days that it has listed. */

@@ -18,7 +18,8 @@ from care_office.nodes import Nodes
 from care_office.office import Office
 from care_office.offline import Offline
 
-BUGS = clerk.BUGS | {name: [bug.check] for name, bug in planted.BUGS.items()}
+IMPORT_BUGS = {"corrected-list-paid": [commands.PAID_ONCE]}
+BUGS = clerk.BUGS | IMPORT_BUGS | {name: [bug.check] for name, bug in planted.BUGS.items()}
 FAMILIES_LEVEL, CASELOAD_LEVEL = 3, 4  # without nodes
 
 
@@ -87,6 +88,8 @@ def play_caseload(told, args):
         return play_imported(told, args)
     if args.nodes:
         with town.founded(START, args) as place:
+            if args.bug in IMPORT_BUGS:
+                place.plant(args.bug, "request", "import")
             at_desk = commands.Commands(Nodes(place, args.contracts), told.setting)
             summary, counts = live_caseload(at_desk, told)
             return f"{summary}, {place.cost()}", counts
@@ -125,7 +128,8 @@ def main():
     args = options.parse_args()
     args.caseload |= args.imported
     if args.caseload and (args.nodes or args.imported) and (
-            args.bug or args.contracts != options.get_default("contracts")):
+            args.bug not in (None, *IMPORT_BUGS)
+            or args.contracts != options.get_default("contracts")):
         options.error("`care apply` uses the built-in templates; leave out --bug and --contracts")
     if not args.caseload and args.months and args.months < 6:
         options.error("two families need at least 6 months")

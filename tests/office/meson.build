@@ -31,6 +31,7 @@ concordat_bugs = executable(
     '-Wl,--wrap=kept_statements', '-Wl,--wrap=match_rejected_booked_share',
     '-Wl,--wrap=match_rejected_cancels', '-Wl,--wrap=settle_run',
     '-Wl,--wrap=local_day_minute', '-Wl,--wrap=bank_schema_checks_amounts',
+    '-Wl,--wrap=list_import_refuse_corrected',
   ],
   dependencies: cli_dep,
   build_by_default: false,
@@ -47,6 +48,8 @@ foreach bug, call : {
   'raised-rate-unlisted': [files('care_years.py'), '--caseload', '--months', '6'],
   'former-funder-charged': [files('care_years.py'), '--caseload', '--months', '6'],
   'stranger-confirms': [files('care_years.py'), '--caseload', '--months', '6', '--funders', 'two'],
+  'stale-claim-paid': [files('care_years.py'), '--caseload', '--months', '6'],
+  'corrected-list-paid': [files('care_years.py'), '--caseload', '--nodes', '--months', '4'],
 }
   test(
     'office_bug_' + bug,

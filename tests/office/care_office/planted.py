@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from care_office import money
-from care_office.caseload import checks, office
+from care_office.caseload import checks, meddler, office
 
 BODY = r".*(\n +.*)*"  # the rest of a definition
 
@@ -31,6 +31,9 @@ BUGS = {
     "stranger-confirms": Bug("care", {
         r"(require id in draft) && handles\(who, draft\[id\].budget\)": r"\1",
     }, office.STRANGER_REFUSED),
+    "stale-claim-paid": Bug("care", {
+        r"require !is_checked \|\|": "require true || !is_checked ||",
+    }, meddler.STALE_REFUSED),
 }
 
 

@@ -1,6 +1,8 @@
 """The officers' routine work with the commands of `concordat care`, each role with its own key."""
+import collections
 import csv
 import json
+import random
 from datetime import date
 from pathlib import Path
 
@@ -14,9 +16,12 @@ from care_office.facts import START, days
 from care_office.ledger import CARE, DOCUMENTS, PAYER, Ledger, Row, cents_of, euros
 from care_office.nodes import Nodes
 from care_office.registers import CARE_KIND
-from town import Role
+from town import Role, harness
 
 READS_OWN = "each funder reads its own clients, and no others"
+PAID_ONCE = "a file that is imported again with a changed cell pays nothing twice"
+IMPORTED_AGAIN = "files imported again with a changed cell"
+WAGES = "transfer.lists"
 CONTRACTS = {template: settings["name"] for template, settings in ledger.SETTINGS.items()}
 
 
@@ -51,6 +56,16 @@ class Commands(Desk):
         super().__init__(nodes, setting)
         self.nodes, self.file = nodes, nodes.town.folder / "scheme" / "scheme.yaml"
         self.caps = {law: {START: facts.FIRST_CAP} for law in facts.LAWS}
+        self.draw = random.Random(str(setting))
+        self.wages: collections.Counter[str] = collections.Counter()
+
+    def changed(self, rows: list[Row], heading: str, cell: object) -> list[list[Row]]:
+        """Every other time, the rows with that cell in one of them."""
+        if self.draw.random() < 0.5:
+            return []
+        self.counts[IMPORTED_AGAIN] += 1
+        at = self.draw.randrange(len(rows))
+        return [[row | {heading: cell} if n == at else row for n, row in enumerate(rows)]]
 
     # ---- the start ----
 
@@ -108,6 +123,8 @@ class Commands(Desk):
                     if client.funder == funder]
             sheet = write_sheet(role.home / "caseload.csv", rows)
             role.run("care", "import", "caseload", CARE, sheet)
+            for again in self.changed(rows, "Budget amount", "99999 EUR"):  # it lacks --reason
+                role.run("care", "import", "caseload", CARE, write_sheet(sheet, again), codes=(1,))
 
     def record_start(self, folder: Path) -> list[Row]:
         """Founds and imports. Leaves the contracts in that folder, and returns their records."""
@@ -130,12 +147,23 @@ class Commands(Desk):
         rows = [{"Agreement": entry.client.agreement, "Date": day, "Minutes": minutes}
                 for entry in entries for day, minutes, _ in entry.lines]
         role.run("care", "import", "hours", CARE, write_sheet(role.home / "papers.csv", rows))
+        for again in self.changed(rows, "Minutes", 7):
+            claims = self.claims(team)
+            role.run("care", "import", "hours", CARE, write_sheet(role.home / "papers.csv", again),
+                     codes=(1,))
+            self.ledger.expect(PAID_ONCE, self.claims(team), claims, again)
 
-    def confirm(self, team: Team) -> None:
+    def is_confirmable(self, team: Team, event: str, arguments: Row) -> bool:
+        [shown] = self.nodes.role(team.officers[1]).lines("care", "confirm", CARE, "--dry-run",
+                                                          f"--claim={arguments['id']}")
+        return bool(shown["entries"]) or super().is_confirmable(team, event, arguments)
+
+    def confirm(self, team: Team) -> dict[str, int]:
         role = self.nodes.role(team.officers[1])
         [shown] = role.lines("care", "confirm", CARE, "--dry-run")
         role.run("care", "confirm", CARE, *(f"--{name}={shown[name]}"
                                             for name in ("total", "checksum")))
+        return {entry["id"]: cents_of(entry["difference"]) for entry in shown["entries"]}
 
     def recalculate(self, team: Team, clients: list[Client]) -> dict[str, Listed]:
         """Of all the team's claims."""
@@ -145,6 +173,25 @@ class Commands(Desk):
         return {one["id"]: Listed(cents_of(one["after"]), tuple(one["causes"]), "to_budget" in one,
                                   one["more_minutes"])
                 for one in [*report["more_minutes"], *report["changes"]]}
+
+    def keep_wage_book(self, wages: dict[str, int]) -> None:
+        """The payer copies each month's transfers into a contract that knows no references."""
+        payer = self.nodes.role(PAYER)
+        if not self.wages:
+            text = Path(harness.ROOT, "docs/examples/transfer-lists.rules").read_text("utf-8")
+            path = self.file.with_name("wages.rules")
+            path.write_text(text.replace("pmo.roquefort", PAYER), "utf-8")
+            self.nodes.town.council.run("proposal", "new", "contract", path)
+        self.wages.update(wages)
+        rows = [{"debtor": PAYER, "creditor": who, "amount": euros(cents)}
+                for who, cents in wages.items()]
+        for version in rows, *self.changed(rows, "amount", "0.07 EUR"):
+            payer.run("request", "import", WAGES, write_sheet(payer.home / "wages.csv", version),
+                      "--event=pay_all", f"--batch={self.ledger.today}",
+                      codes=(0,) if version is rows else (0, 2))
+        found = self.ledger.balances(PAYER, WAGES, [f"wallet[{who}]" for who in self.wages])
+        self.ledger.expect(PAID_ONCE, dict(zip(self.wages, found, strict=True)), dict(self.wages),
+                           "wages")
 
     # ---- reports ----
 

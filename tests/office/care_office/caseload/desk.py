@@ -86,6 +86,7 @@ def grant_arguments(client: Client, budget: Budget) -> Row:
 class Desk:
     def __init__(self, place: Ledger, setting: Setting) -> None:
         self.ledger, self.setting, self.teams = place, setting, teams_of(setting)
+        self.counts: collections.Counter[str] = collections.Counter()  # of mishaps
 
     def holders(self, *names: str) -> list[str]:
         """Of these roles, each once."""
@@ -173,9 +174,21 @@ class Desk:
                 *(("confirm_split", {"id": claim, "amount": row["amount"]})
                   for claim, row in rows("split"))]
 
-    def confirm(self, team: Team) -> None:
+    def is_confirmable(self, team: Team, event: str, arguments: Row) -> bool:
+        return not self.ledger.attempt(team.officers[1], CARE, event, **arguments)
+
+    def confirm(self, team: Team) -> dict[str, int]:
+        """Returns the difference that the second officer has seen for each claim."""
+        seen = {}
         for event, arguments in self.waiting(team):
+            claim = arguments["id"]
+            if event == "confirm":
+                seen[claim] = cents_of(arguments["pay"])
+            elif event == "confirm_correction":
+                before = self.table(team, "draft")[claim, ]["before"]
+                seen[claim] = cents_of(arguments["after"]) - cents_of(before)
             self.ledger.tell(team.officers[1], CARE, event, **arguments)
+        return seen
 
     def recalculate(self, team: Team, clients: list[Client]) -> dict[str, Listed]:
         """Asks at least about every claim of these clients, and proposes the differences."""
@@ -188,6 +201,9 @@ class Desk:
                     listed[claim] = Listed(cents_of(found["after"]), tuple(found["causes"]),
                                            found["budget"] != row["budget"], found["more_minutes"])
         return listed
+
+    def keep_wage_book(self, wages: dict[str, int]) -> None:
+        """Only commands read files."""
 
     # ---- reports ----
 

@@ -1,4 +1,5 @@
 """The payer pays the caregivers, and the funders ask back what was paid too much."""
+import collections
 from datetime import date
 
 import play_bank
@@ -7,6 +8,8 @@ from care_office.caseload.desk import Desk
 from care_office.caseload.model import World
 from care_office.facts import START, days
 from care_office.ledger import CARE, PAYER, RECOVERY, cents_of, euros
+
+ORDERS_SEEN = "every ordered amount is one that a signer saw"
 
 
 class Money:
@@ -18,13 +21,26 @@ class Money:
         self.bank = Bank(self.accounts[PAYER], desk.setting.bank, START, [])
         self.senders: dict[tuple[date, int], str] = {}
         self.ledger.use_bank(self.bank, self.senders)
+        self.ordered: collections.Counter[str] = collections.Counter()
 
     def import_files(self, last: bool = False) -> None:
         self.ledger.import_files(self.accounts, last)
 
-    def pay(self) -> None:
-        if any(self.ledger.balances(PAYER, CARE, [f"payable[{who}]" for who in self.caregivers])):
-            self.ledger.export_orders(CARE, self.ledger.today + days(3), self.accounts)
+    def pay(self, signed: collections.Counter[str]) -> None:
+        """`signed`: what signers have seen for each caregiver so far. What they have lowered after
+        its order is overpaid."""
+        if not any(self.ledger.balances(PAYER, CARE,
+                                        [f"payable[{who}]" for who in self.caregivers])):
+            return
+        payees = {iban: party for party, iban in self.accounts.items()}
+        wages = {payees[payment.iban]: -payment.cents for payment in
+                 self.ledger.export_orders(CARE, self.ledger.today + days(3), self.accounts)}
+        self.ordered.update(wages)
+        due = signed.copy()
+        for row in self.ledger.table(PAYER, CARE, "overpaid").values():
+            due[row["caregiver"]] += cents_of(row["amount"])
+        self.ledger.expect(ORDERS_SEEN, dict(self.ordered), dict(+due), "caregivers")
+        self.desk.keep_wage_book(wages)
 
     def recover(self) -> int:
         """Each debtor repays at once. Returns the number of recoveries."""

@@ -4,7 +4,7 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any
 
-from care_office.caseload import checks, facts
+from care_office.caseload import checks, facts, meddler
 from care_office.caseload.checks import Claim
 from care_office.caseload.desk import Desk, Entry, Listed, Team, grant_arguments, wording, written
 from care_office.caseload.facts import IMPORT_DAY, Client, Hours
@@ -28,7 +28,7 @@ COUNTED = (*(f"stories with funders: {name}" for name in facts.ARRANGEMENTS),
            "claims corrected by hand", "refused: an officer of another funder",
            "refused: days paid before the import", "refused: days paid by the former funder",
            "refused: days paid before the import and a move", "refused: a grant without a referral",
-           "objections by letter", "recoveries")
+           "objections by letter", "recoveries", *meddler.COUNTED)
 
 
 class Office:
@@ -38,7 +38,10 @@ class Office:
         self.told: list[Any] = [None] * len(story.episodes)
         self.world = World(self.setting, [])  # as far as it is entered
         self.amendments: collections.Counter[Client] = collections.Counter()
-        self.counts = collections.Counter(dict.fromkeys(COUNTED, 0))
+        self.counts = desk.counts
+        self.counts.update(dict.fromkeys(COUNTED, 0))
+        self.meddler = meddler.Meddler(desk, self.amend_agreement, self.counts)
+        self.signed: collections.Counter[str] = collections.Counter()  # cents, by caregiver
 
     def believe(self, news: dict[int, Any]) -> World:
         """Returns the former world."""
@@ -86,7 +89,10 @@ class Office:
             self.try_as_stranger(team, event, arguments)
         self.counts["claims split"] += sum(event == "confirm_split" for event, _ in waiting)
         if waiting:
-            self.desk.confirm(team)
+            self.meddler.before_confirmation(team, waiting, self.world)
+            claims = self.desk.table(team, "claim")
+            for claim, cents in self.desk.confirm(team).items():
+                self.signed[self.clients[claims[claim, ]["holder"]].caregiver] += cents
 
     # ---- claims ----
 
@@ -123,7 +129,7 @@ class Office:
             for day, line in claim.lines.items() if line["state"] == "held"])
 
     def file(self, team: Team, filed: list[tuple[Hours, Entry]]) -> None:
-        papers = []
+        papers, known = [], self.desk.claims(team)
         for sheet, entry in filed:
             if sheet.withdrawn:
                 self.enter_and_withdraw(team, entry)
@@ -140,6 +146,8 @@ class Office:
             self.desk.enter(team, papers)
         for claim in checks.read_claims(self.desk, [team], [entry.client for _, entry in filed]):
             is_new = claim.row["decided"] == str(self.ledger.today) and not claim.row["by"]
+            if is_new and claim.id not in known:  # its signer is shown the decision
+                self.signed[claim.client.caregiver] += cents_of(claim.row["paid"])
             if is_new and claim.row["actor"] in team.officers:
                 self.ledger.expect("one officer pays nothing", cents_of(claim.row["paid"]), 0,
                                    claim)
@@ -192,19 +200,20 @@ class Office:
         self.review(claim, third)
         pay = self.desk.claims(claim.team)[claim.id]["pay"]
         self.ledger.tell(fourth, CARE, "confirm", id=claim.id, pay=pay)
+        self.signed[claim.client.caregiver] += max(cents_of(pay), 0)  # less needs a recalculation
         self.counts[f"objections to an entry, {'won' if cents_of(pay) < 0 else 'lost'}"] += 1
         return True
 
     # ---- late facts ----
 
-    def amend_agreement(self, client: Client) -> None:
+    def amend_agreement(self, client: Client, world: World) -> None:
         """The funder that pays last does it. A wording cannot begin after its last day, so all are
         opened, and then closed."""
-        funder, last = self.world.budgets(client)[-1].funder, self.world.last_day(client)
-        for since, rate in sorted(self.world.rates(client).items()):
+        funder, last = world.budgets(client)[-1].funder, world.last_day(client)
+        for since, rate in sorted(world.rates(client).items()):
             self.amendments[client] += 1
             self.ledger.tell(funder, DOCUMENTS, "amend_agreement", no=self.amendments[client],
-                             document_no=1, minutes=self.world.limit(client) or 0, until=date.max,
+                             document_no=1, minutes=world.limit(client) or 0, until=date.max,
                              reason="As signed", **wording(client, since, rate))
         if last < date.max:
             self.ledger.tell(funder, DOCUMENTS, "close_agreement", id=client.agreement, until=last)
@@ -257,7 +266,7 @@ class Office:
                 self.correct(claim)
                 return False
         else:
-            self.amend_agreement(client)
+            self.amend_agreement(client, self.world)
         return True
 
     def run(self, clients: list[Client]) -> dict[str, Listed]:
@@ -341,7 +350,8 @@ class Office:
             self.ledger.go(months_after(IMPORT_DAY, n).replace(day=IMPORT_DAY.day))
             money.import_files()
             self.visit()
-            money.pay()
+            with self.meddler.during_export(self.world):
+                money.pay(self.signed)
         self.ledger.expect("a further run lists nothing", self.run(list(self.setting.clients)), {},
                            "listed")
         self.counts["recoveries"] += money.recover()
