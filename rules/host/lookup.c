@@ -116,7 +116,8 @@ int64_t rules_term_number(const struct rules_program *program, struct bytes name
     for (size_t i = 0; i < program->term_count; i++) {
         const struct term *t = program->terms[i];
         const bool wanted = bytes_equal(t->name, name) &&
-                            (t->type->kind == TYPE_INT || t->type->kind == TYPE_AMOUNT);
+                            (t->type->kind == TYPE_INT || t->type->kind == TYPE_AMOUNT ||
+                             t->type->kind == TYPE_DURATION);
         for (size_t k = 0; wanted && k < t->count && t->values[k].from <= day; k++) {
             number = (int64_t)t->values[k].value.as.number;
         }

@@ -1,5 +1,5 @@
-// A manager changes her producers' accounts. Each is paid only after a confirmation or seven
-// undisputed days. A household's invoice stays as issued until the manager reissues it.
+// A manager changes her producers' accounts. Each is paid only after the checker's confirmation or
+// seven undisputed days. A household's invoice stays as issued until the manager reissues it.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -115,14 +115,15 @@ async function openAlert(stage, who, lang, alert) {
   return page;
 }
 
-async function answer(stage, member, lang, button, state) {
+async function dispute(stage, member, lang) {
   const page = await openAlert(stage, party(member), lang, "accounts.alert.changed");
   for (const iban of [newIban(member), oldIban(member)]) await page.sees(grouped(iban));
   await page.sees("accounts.state.waiting");
   await stage.audit(page, "account-waiting");
-  await page.press(button);
-  await page.sees(state);
-  await page.context().close();
+  await expect(page.control("accounts.confirm")).toHaveCount(0);
+  await page.press("accounts.dispute");
+  await page.sees("accounts.state.disputed");
+  return page;
 }
 
 /** `left` has the cause for each member who must not be paid. */
@@ -207,16 +208,21 @@ async function failedReads(stage, manager) {
 }
 
 async function confirmAndDispute(stage, manager) {
-  await answer(stage, CONFIRMS, "fr", "accounts.confirm", "accounts.state.payable");
-  await answer(stage, DISPUTES, "de", "accounts.dispute", "accounts.state.disputed");
+  const payee = await dispute(stage, CONFIRMS, "fr");
+  await payee.press("accounts.confirm");
+  await payee.sees("accounts.state.waiting");
+  await payee.context().close();
+  await (await dispute(stage, DISPUTES, "de")).context().close();
   const checker = await openAlert(stage, CHECKER, "en", "accounts.alert.checker");
-  const card = checker.locator(".card").filter({ hasText: grouped(newIban(CHECKED)) });
-  await checker.press(card.getByRole("button", { name: checker.t("accounts.confirm") }));
-  await checker.sees("accounts.state.payable");
+  for (const member of [CONFIRMS, CHECKED]) {
+    const card = checker.locator(".card").filter({ hasText: grouped(newIban(member)) });
+    await checker.press(card.getByRole("button", { name: checker.t("accounts.confirm") }));
+    await expect(card).toContainText(checker.t("accounts.state.payable"));
+  }
   await checker.context().close();
   await preview(manager, { [SILENT]: "waiting", [DISPUTES]: "disputed" });
   await pay(manager, [newIban(CONFIRMS), newIban(CHECKED)]);
-  stage.ok("a payee's or the checker's confirmation releases the payment");
+  stage.ok("the checker's confirmation releases the payment, and a payee's only ends her dispute");
 }
 
 async function guardian(stage) {
@@ -238,7 +244,7 @@ async function guardian(stage) {
   await page.press("accounts.dispute");
   await page.sees("accounts.state.disputed");
   await page.press("accounts.confirm");
-  await page.sees("accounts.state.payable");
+  await page.sees("accounts.state.waiting");
   await page.context().close();
   stage.ok("a curator is warned of her ward's changed account, and disputes and confirms it");
 }

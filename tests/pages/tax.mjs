@@ -357,11 +357,10 @@ async function correctList(stage, office) {
   const page = await stage.signIn("annecy.c1003", FRENCH);
   await page.press("accounts.review");
   await page.sees("RUM-2003");
-  await page.press("accounts.confirm");
-  await page.sees("accounts.state.payable");
+  await page.sees("accounts.state.waiting");
   await page.context().close();
   await office.press("shell.back");
-  stage.ok("it reissues a notice to a corrected address; a taxpayer confirms her new mandate");
+  stage.ok("it reissues a notice to a corrected address; a taxpayer sees her new mandate");
 }
 
 async function addTaxpayer(stage, office) {

@@ -336,6 +336,18 @@ static err respond_with(struct directory_command *c, json_t *accounts, json_t *i
     return find_account(c, accounts, NULL);
 }
 
+/* After a confirmation. */
+static void explain_state(const char *state)
+{
+    if (strcmp(state, "disputed") == 0) {
+        complain(EXIT_DONE, "note: the account stays disputed until whoever has disputed it "
+                            "confirms or withdraws: the payee or her guardian, or the checker");
+    } else if (strcmp(state, "waiting") == 0) {
+        complain(EXIT_DONE, "note: the account still waits; only the confirmation of the list's "
+                            "checker can shorten that");
+    }
+}
+
 static err respond(struct directory_command *c)
 {
     struct registry_writer writer = {0};
@@ -348,10 +360,8 @@ static err respond(struct directory_command *c)
         show_plain_output();
         print_account(json_array_get(accounts, 0));
     }
-    if (!failed(e) && c->given->command == &DIRECTORY_CONFIRM &&
-        strcmp(text_of(json_array_get(accounts, 0), "state"), "disputed") == 0) {
-        complain(EXIT_DONE, "note: the account stays disputed until whoever has disputed it "
-                            "confirms or withdraws: the payee or her guardian, or the checker");
+    if (!failed(e) && c->given->command == &DIRECTORY_CONFIRM) {
+        explain_state(text_of(json_array_get(accounts, 0), "state"));
     }
     registry_writer_done(&writer);
     json_decref(interim);
@@ -398,7 +408,7 @@ const struct command DIRECTORY_CONFIRM = {
     2,
     "Confirm an account, as payee, guardian or checker\n\n"
     "Fails unless --iban is the signed account. That needs the list's folder or --proof.\n"
-    "It also ends your own dispute.",
+    "It ends your own dispute. Only the checker's confirmation also ends the wait.",
     CONFIRM_OPTIONS,
     "  concordat directory confirm city.care els --iban 'NL91 ABNA 0417 1643 00'\n",
     run_response};

@@ -98,7 +98,7 @@ const struct command DIRECTORY_STORE = {
     "Store a people list and show what it changes\n\n"
     "FILE replaces the owner's whole list; earlier rows are kept as versions. Once a list\n"
     "is registered, each change is signed, and a new or changed account is paid only after\n"
-    "its confirmation or seven undisputed days. The first load does not wait.\n\n"
+    "the checker's confirmation or seven undisputed days. The first load does not wait.\n\n"
     "With --merge, people whom FILE lacks stay, and an empty cell keeps the stored value.\n"
     "So a payer can take the lists of several funders, one at a time.\n\n"
     "What `directory edit` has changed stays if FILE still has the earlier value, and so do\n"

@@ -654,8 +654,9 @@ void list_store_print(const struct list_store *store)
            c->changed, c->removed, outcome_text(store));
     if (store->signs && !store->list.registration.registered && store->request.checker == NULL) {
         complain(EXIT_DONE,
-                 "without --checker, only payees confirm accounts. Later, only the trustee "
-                 "of " REGISTRY_CONTRACT " can name one: `concordat submit " REGISTRY_CONTRACT
+                 "without --checker, every changed account waits its full time. Later, only the "
+                 "trustee of " REGISTRY_CONTRACT
+                 " can name one: `concordat submit " REGISTRY_CONTRACT
                  " appoint --as TRUSTEE --arg owner=%s --arg list_of=%s --arg checker=PARTY`",
                  store->request.owner, store->request.law->name);
     }

@@ -10,9 +10,15 @@
 #include "clients/core/rows.h"
 #include "crypto/random.h"
 #include "proto/service.h"
+#include "rules/host/lookup.h"
 #include "rules/tools/contract_zone.h"
 
-enum { LIST_KEYS = 2, IRREGULAR_WAIT_S = 7 * 86400 };
+enum {
+    LIST_KEYS = 2,
+    IRREGULAR_WAIT_S = 7 * 86400,
+    WAIT_MIN_S = 86400, /* of the term waiting_time; see directory.conditions */
+    WAIT_MAX_S = 90 * 86400,
+};
 
 err succession_find(struct law *law, const char *party, struct succession *ret)
 {
@@ -166,21 +172,63 @@ err registration_code(const struct law *law, const struct registration *r,
 
 /* ---- entries ---- */
 
+static void wait_until(const struct law *law, int64_t payable_s, uint64_t now_ns,
+                       struct account_status *status)
+{
+    status->payable_s = payable_s;
+    if (status->state == ACCOUNT_PAYABLE && payable_s > (int64_t)(now_ns / NS_PER_S)) {
+        status->state = ACCOUNT_WAITING;
+        status->payable_from = registry_day(law, payable_s);
+    }
+}
+
 static struct account_status read_status(const struct law *law, const struct registration *r,
                                          struct rows *rows, uint64_t now_ns)
 {
-    struct account_status status = {.changed_s = field_seconds(&rows->row, "changed")};
-    const int64_t payable_s =
+    struct account_status status = {.state = field_true(&rows->row, "disputed") ? ACCOUNT_DISPUTED
+                                                                                : ACCOUNT_PAYABLE,
+                                    .changed_s = field_seconds(&rows->row, "changed")};
+    status.payable_s =
         r->irregular ? status.changed_s + IRREGULAR_WAIT_S : field_seconds(&rows->row, "payable");
-    status.payable_s = payable_s;
-    if (field_true(&rows->row, "disputed")) {
-        status.state = ACCOUNT_DISPUTED;
-    } else if (field_text(&rows->row, "iban")[0] != '\0' &&
-               payable_s > (int64_t)(now_ns / NS_PER_S)) {
-        status.state = ACCOUNT_WAITING;
-        status.payable_from = registry_day(law, payable_s);
+    if (field_text(&rows->row, "iban")[0] != '\0') {
+        wait_until(law, status.payable_s, now_ns, &status);
     }
     return status;
+}
+
+static err read_waiting_time(const struct law *law, int64_t *ret_s)
+{
+    struct law registry;
+    int32_t today = 0;
+    TRY(law_ledger_day(law->session, &today));
+    TRY(law_load(law->session, REGISTRY_CONTRACT, &registry));
+    const int64_t ns = rules_term_number(law_today(&registry), bytes_text("waiting_time"), today);
+    *ret_s = ns / (int64_t)NS_PER_S;
+    law_done(&registry);
+    return err_ok();
+}
+
+/* Up to version 2, the contract ends the wait for a payee's confirmation too, and does not record
+ * who has confirmed. In a list without a checker it was not the checker, so the wait goes on. Only
+ * in the list's first waiting time can such an account not be told from one of the first load. */
+static err restore_waits(const struct law *law, const struct registration *r, uint64_t now_ns,
+                         struct registry_entries *entries)
+{
+    int64_t wait_s = 0;
+    for (size_t i = 0; i < entries->count && r->checker[0] == '\0'; i++) {
+        struct account_status *status = &entries->list[i]->status;
+        const int64_t since_opened_s = status->changed_s - r->opened_s;
+        if (status->payable_s != 0 || entries->list[i]->commitment.account[0] == '\0' ||
+            since_opened_s < WAIT_MIN_S ||
+            status->changed_s + WAIT_MAX_S <= (int64_t)(now_ns / NS_PER_S)) {
+            continue;
+        }
+        TRY(wait_s == 0 ? read_waiting_time(law, &wait_s) : err_ok());
+        if (since_opened_s >= wait_s && status->changed_s + wait_s > (int64_t)(now_ns / NS_PER_S)) {
+            wait_until(law, status->changed_s + wait_s, now_ns, status);
+        }
+    }
+    return err_ok();
 }
 
 static void add_entry(struct registry_entries *entries, struct table_row *row,
@@ -267,6 +315,7 @@ err registry_entries_read(struct law *law, const struct registration *r, const c
     }
     entries->partial |= rows.partial || rows.time_ns == 0;
     TRY(rows_close(&rows));
+    TRY(restore_waits(law, r, now_ns, entries));
     return add_interim_disputes(law, r, who, entries);
 }
 

@@ -57,6 +57,9 @@ function factsOf({ list, entry, details }: Account) {
 function Status({ isAnswered, ...props }: Props & { isAnswered: boolean }) {
   const { list, entry, state, details, disputedWith } = props.account;
   const mayAnswer = list.owner !== visit().party;
+  // Only the checker ends the wait. Others confirm an account that is in use, or end their dispute.
+  const confirmsChange =
+    entry.payable && (list.checker === visit().party || state === "unconfirmed");
   return (
     <>
       <Notice tone={TONES[state]} focus={isAnswered}>
@@ -64,7 +67,7 @@ function Status({ isAnswered, ...props }: Props & { isAnswered: boolean }) {
       </Notice>
       <Facts items={factsOf(props.account)} />
       {!details && <Notice tone="warn">{t("accounts.unverified")}</Notice>}
-      {mayAnswer && details && (entry.payable || disputedWith === list.owner) && (
+      {mayAnswer && details && (confirmsChange || disputedWith === list.owner) && (
         <Answer {...props} event="confirm" />
       )}
       {mayAnswer && <Answer {...props} event={disputedWith ? "withdraw" : "dispute"} />}

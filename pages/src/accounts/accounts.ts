@@ -14,7 +14,7 @@ const COMMITMENT_TAG = "concordat directory account 1";
 
 export type List = Registration & { title(): string };
 
-/** The ledger's row. `payable` is absent once the account is confirmed. */
+/** The ledger's row. `payable` is absent once the checker confirms, or anybody after the wait. */
 export interface Entry {
   who: string;
   iban: Uint8Array;
@@ -32,6 +32,7 @@ interface Objection {
 export interface Details {
   name: string;
   old_iban?: string;
+  payable_at?: string;
   proof?: { salt: string; values: string[] };
   /** Only after an owner's return to office: those in her list and in her successor's. */
   disputes?: Objection[];
@@ -148,6 +149,8 @@ export async function ownDetails(list: List, who: string): Promise<Details | und
 export async function accountOf(list: List, who: string, details: Details | undefined) {
   const entry = await entryOf(list, who);
   if (entry === undefined) return undefined;
+  // An older contract forgets the wait when a payee confirms; see restore_waits in registry.c.
+  if (!list.checker && details?.payable_at) entry.payable ??= new Date(details.payable_at);
   const { party } = visit();
   const role = who !== party && list.checker === party ? "checker" : "payee";
   const owners = new Set(details?.disputes?.map(({ owner }) => owner));

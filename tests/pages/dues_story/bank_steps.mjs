@@ -111,7 +111,7 @@ const mandate = (adds) => (office, dice) => {
     Object.assign(account, values, { waitsUntil: addDays(town.today, WAITING_DAYS) });
     const confirms = dice.chance(0.6);
     if (confirms) {
-      await town.run(account.party, ["directory", "confirm", contract, account.party, `--iban=${account.iban}`]);
+      await town.run(office.checker, ["directory", "confirm", contract, account.party, `--iban=${account.iban}`]);
       account.waitsUntil = "";
     }
     return { text: `${account.name}, ${confirms ? "confirmed" : "not confirmed"}`, accounts: [account] };

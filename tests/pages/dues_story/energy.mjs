@@ -45,7 +45,8 @@ export class Energy extends Office {
   name = "energy";
   contract = "solar.roq";
   clerk = "roq.office";
-  staff = [this.clerk];
+  checker = "roq.treasurer";
+  staff = [this.clerk, this.checker];
   steps = { closing, "correction up": correction(1), "correction down": correction(-1), reminder };
   /** By its first day, the kWh that each buyer was billed for. */
   months = new Map();
@@ -75,7 +76,7 @@ export class Energy extends Office {
     }));
     Object.assign(rows.at(-1), business(2), { price: "0.10", note: "Exempt from VAT" });
     this.list = this.csv([{ "member number": "organiser", ...own, ...business(1) }, ...rows]);
-    await this.run("community", "import", "members", this.list, "--contract", contract, "--register");
+    await this.run("community", "import", "members", this.list, "--contract", contract, "--register", `--checker=${this.checker}`);
   }
 
   noteTerm(account) {

@@ -14,7 +14,7 @@ export function iban(number) {
 }
 
 /**
- * A subclass adds `name`, `contract`, `clerk`, `staff`, `steps`, and the methods `found`,
+ * A subclass adds `name`, `contract`, `clerk`, `checker`, `staff`, `steps`, and the methods `found`,
  * `pageOf`, `currentDocuments` and `chargesOf`.
  */
 export class Office {

@@ -21,12 +21,16 @@ class Terms:
     """Hands the organiser's role over every other day, from a month ago on."""
 
     def __init__(self, office: Office, clock: Clock) -> None:
-        self.office, self.clock, self.count = office, clock, 0
+        self.office, self.clock, self.count, self.idle_days = office, clock, 0, 0
+
+    def wait(self, days: int) -> None:
+        self.idle_days += days
+        self.hand_over(self.office.owner)
 
     def hand_over(self, party: str) -> None:
         office = self.office
         self.count += 1
-        days = 2 * self.count - DAYS_AGO
+        days = 2 * self.count + self.idle_days - DAYS_AGO
         now = datetime.datetime.now(datetime.timezone.utc) + datetime.timedelta(days)
         text = Path(harness.ROOT, "contracts", "solar.rules").read_text("utf-8")
         text = re.sub(r"version (\d+) effective \S+ replaces \d+", lambda m:
@@ -40,10 +44,11 @@ class Terms:
         office.bench.wait_for_time(f"{now:%Y-%m-%dT%H:%M}", SOLAR, party, office.profiles[party])
 
 
-def deploy(bench: Any, template: str, settings: str) -> None:
+def deploy(bench: Any, template: str, settings: str, folder: str = "") -> None:
     path = Path(bench.folder, template)
     path.with_suffix(".yaml").write_text(f"name: registry.{template}\n{settings}\n")
-    bench.run("contract", "new", template, "--settings", f"{path}.yaml", "--out", f"{path}.rules")
+    source = str(Path(harness.ROOT, "contracts", folder, f"{template}.rules"))
+    bench.run("contract", "new", source, "--settings", f"{path}.yaml", "--out", f"{path}.rules")
     bench.run("contract", "deploy", f"{path}.rules")
 
 
@@ -91,10 +96,24 @@ def unregistered_list(office: Office, terms: Terms) -> None:
     check(int(office.stored.stat().st_mtime) != before, "rsync notices an edit of the same size")
 
 
+def earlier_contract(office: Office, terms: Terms) -> None:
+    """That of release 0.5 ends the wait for a payee's key. The list has no checker."""
+    office.store("--register")
+    terms.wait(6)
+    _, new = office.move_account("roof", 11)
+    office.store()
+    office.run("directory", "confirm", SOLAR, "roof", "--iban", new, by="roof")
+    entry, = office.bench.lines("row", "list", "registry.directory",
+                                f'entry["{OWN}","{SOLAR}","roof"]')
+    equal(("payable" in entry["row"], sorted(office.paid())), (False, ["bakery", "home"]),
+          "her account waits, although the contract has ended the wait")
+    office.bench.run("proposal", "new", "upgrades", "directory", "--effective=2020-01-01",
+                     "--repair")
+
+
 def guardian(office: Office) -> None:
     bench, today = office.bench, datetime.date.today()
     until = today + datetime.timedelta(30)
-    office.store("--register")
     _, new = office.move_account("bakery", 2)
     office.store()
 
@@ -116,10 +135,13 @@ def guardian(office: Office) -> None:
           "a guardian sees her ward's account, and no other whose entry she may read")
     equal(office.json("directory", "dispute", SOLAR, "bakery", by=GUARDIAN)["state"], "disputed",
           "she disputes it")
-    office.run("directory", "confirm", SOLAR, "bakery", "--iban", new, by=GUARDIAN)
-    equal(office.paid()["bakery"], new, "and her confirmation releases it")
+    said = office.run("directory", "confirm", SOLAR, "bakery", "--iban", new, by=GUARDIAN).stderr
+    check("still waits" in said and "bakery" not in office.paid(),
+          "her confirmation ends her dispute, but not the wait")
 
     appoint(office, OWN, CHECKER)
+    office.run("directory", "confirm", SOLAR, "bakery", "--iban", new, by=CHECKER)
+    equal(office.paid()["bakery"], new, "the checker's releases it")
     office.run("directory", "dispute", SOLAR, "bakery", by=CHECKER)
     said = office.run("directory", "confirm", SOLAR, "bakery", "--iban", new, by=GUARDIAN).stderr
     check("stays disputed" in said, "she is told that it does not end the checker's dispute")
@@ -180,7 +202,8 @@ def main(bench: Any, _args: object) -> None:
     os.makedirs(bench.lab.path("directory"), exist_ok=True)
     deploy(bench, "mandates", f"zone: UTC\nparties: {{council: {COURT}, court: {COURT}}}")
     deploy(bench, "directory",
-           f"parties: {{trustee: {COURT}}}\nuses: {{registry.mandates: registry.mandates}}")
+           f"parties: {{trustee: {COURT}}}\nuses: {{registry.mandates: registry.mandates}}",
+           folder="released/0.5")
     office = Office(bench)
     office.enrol("roof", GUARDIAN, SUCCESSOR, THIRD, CHECKER)
     for number, owner in enumerate((SUCCESSOR, THIRD), 9):
@@ -188,6 +211,7 @@ def main(bench: Any, _args: object) -> None:
                     f"{play_bank.CREDITOR}\r\nbakery,H")
     terms = Terms(office, clock)
     unregistered_list(office, terms)
+    earlier_contract(office, terms)
     guardian(office)
     registered_list(office, terms)
     interim_checker(office, terms)

@@ -19,7 +19,7 @@ from bank_desk import OWN, SOLAR
 from directory_office import Office, sign
 from harness import check, equal
 
-CLUB, NEW = "solar.club", "solar.new"
+CLUB, NEW, CHECKER = "solar.club", "solar.new", "audit"
 RELEASE, NO_HISTORY = "a8992262", 77
 
 
@@ -181,8 +181,8 @@ def accounts(office: Office) -> None:
     due = office.json("bank", "list-due", SOLAR)["pay"]
     equal((due["blocked"], due["blocked_sum"]), (2, due["left_sum"]),
           "and is reported as blocked, like that of bakery, which has a new holder")
-    office.run("directory", "confirm", SOLAR, "roof", "--iban", iban, "--as", "roof", by="roof")
-    equal(office.paid()["roof"], iban, "until she confirms it")
+    office.run("directory", "confirm", SOLAR, "roof", "--iban", iban, by=CHECKER)
+    equal(office.paid()["roof"], iban, "until the checker confirms it")
     edit(office, "home", street="Later 3")
     edit(office, "late", "--new", name="Added Later")
     office.restore(backup)
@@ -291,7 +291,7 @@ def released(office: Office) -> None:
                            capture_output=True, text=True)
     if built.returncode == NO_HISTORY:
         harness.skip_part("a folder of release 0.4.0", built.stderr)
-        office.store("--register")
+        office.store("--register", "--checker", CHECKER)
         return
 
     def old(*words: object) -> Any:
@@ -303,7 +303,8 @@ def released(office: Office) -> None:
         return old("bank", "export", SOLAR, "--due", office.desk.day, "--dry-run",
                    "--out", office.desk.path("out"))
 
-    stored = old("directory", "store", office.file, "--contract", SOLAR, "--register")
+    stored = old("directory", "store", office.file, "--contract", SOLAR, "--register",
+                 "--checker", CHECKER)
     equal(stored.returncode, 0, "release 0.4.0 stores the list")
     as_released = office.files()
     office.store()
@@ -392,7 +393,7 @@ def meters_change_hands(office: Office) -> None:
 def main(bench: Any, _args: object) -> None:
     bench.up(3, 3000, options=["--directory"])
     office = Office(bench)
-    office.enrol("roof")
+    office.enrol("roof", CHECKER)
     office.desk.day += datetime.timedelta(20)
     office.desk.next_day()
     unregistered(office)

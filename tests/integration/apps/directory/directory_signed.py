@@ -112,7 +112,9 @@ def changed_account(office: Office) -> None:
     office.run("directory", "confirm", SOLAR, "roof", "--iban", old, by="roof", code=1)
     check("roof" not in office.paid(), "owner, stranger and another IBAN confirm nothing")
     confirm(office, "roof", "roof")
-    equal(office.paid("--people", office.file)["roof"], new, "her confirmation releases it")
+    check("roof" not in office.paid(), "her own key, which the owner may have, ends no wait")
+    confirm(office, "roof", CHECKER)
+    equal(office.paid("--people", office.file)["roof"], new, "the checker's confirmation does")
 
     records = office.desk.records()
     check("of roof differ" in office.export("--people", outdated, code=1).stderr,
@@ -140,7 +142,8 @@ def corrected_typo(office: Office) -> None:
         file = office.variant(json.dumps(proof).replace(new, iban).encode())
         office.bench.run("directory", "confirm", SOLAR, "home", "--iban", iban, "--proof",
                          str(file), profile=office.profiles["home"], code=code)
-    equal(office.paid()["home"], new, "without the folder, only a true proof lets her confirm")
+    confirm(office, "home", CHECKER)
+    equal(office.paid()["home"], new, "without the folder, only a true proof ends her dispute")
 
 
 def seven_days(office: Office, clock: Clock) -> None:

@@ -304,7 +304,7 @@ def debit_ends(city):
     equal(waiting(), (True, True), "the office learns that he must not transfer after all")
     says(write(), "Nous prélèverons 560,00")
     equal(waiting(), (False, False), "until it has written to him")
-    city.run(f"directory confirm {TAX} {OMAR} --iban {play_bank.iban('FR', 2)}", party=OMAR)
+    city.run(f"directory confirm {TAX} {OMAR} --iban {play_bank.iban('FR', 2)}", party=CONTROLLER)
     later = export("10-11")
     equal(waiting(), (True, False), "a later debit needs no letter")
     write()
