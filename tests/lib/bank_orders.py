@@ -73,6 +73,32 @@ def rejected_files(desk: Desk) -> None:
     equal([note["kind"] for note in unknown["notes"]], ["unknown"], "an unknown file is reported")
 
 
+def sent_again(desk: Desk) -> None:
+    """The bank rejects a file, and accepts it when the office uploads it again."""
+    def reports() -> tuple[str, str, str]:
+        [batch] = collect(desk)["batches"]
+        name = batch["batch"]
+        accepted = pathlib.Path(desk.path("accepted.xml"))
+        accepted.write_text(tag("Document/CstmrPmtStsRpt/OrgnlGrpInfAndSts",
+                                tag("OrgnlMsgId", name), tag("GrpSts", "ACSC")), "utf-8")
+        return name, rejection(desk, name, reason="FF01"), str(accepted)
+
+    name, rejected, accepted = reports()
+    desk.book(accepted)
+    equal(states(desk.book(rejected, code=1)), [], "a later import remembers the acceptance")
+    desk.bench.run("bank", "withdraw", desk.contract, name)
+
+    name, rejected, accepted = reports()
+    desk.book(rejected)
+    equal([note["kind"] for note in desk.book(accepted, code=1)["notes"]], ["unclear"],
+          "the acceptance of a withdrawn file is reported")
+    equal(sorted(left(desk.export("--dry-run"), "accepted")), ["bakery", "home"],
+          "and its amounts are not ordered again")
+    desk.bench.run("bank", "withdraw", desk.contract, name, "--reason", "MS03")
+    desk.book(rejected, accepted)
+    equal(left(desk.export("--dry-run"), "accepted"), {}, "until the office has asked the bank")
+
+
 def refused_for_one_order(desk: Desk) -> None:
     """The bank refuses the whole file on screen, and the office withdraws only the bad order."""
     [first] = collect(desk)["batches"]
@@ -151,6 +177,7 @@ def life_cycle(desk: Desk) -> None:
     desk.bank.style = play_bank.STYLES["fr"]
     bill_august(desk)
     rejected_files(desk)
+    sent_again(desk)
     refused_for_one_order(desk)
     payee_report(desk)
     booked_gross(desk)

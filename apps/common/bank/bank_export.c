@@ -504,13 +504,15 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
                             .lost = json_array(),
                             .set_offs = json_object(),
                             .returned = json_object(),
-                            .paid_unbooked = json_object()};
+                            .paid_unbooked = json_object(),
+                            .revived = json_object()};
     err e = export_all(&x);
     json_decref(x.fresh);
     json_decref(x.lost);
     json_decref(x.set_offs);
     json_decref(x.returned);
     json_decref(x.paid_unbooked);
+    json_decref(x.revived);
     json_decref(x.former_parties);
     bank_related_free(x.related);
     bank_recoveries_free(x.recoveries);

@@ -1,6 +1,7 @@
 /* Decides who gets no order although an amount is due. */
 #include "apps/common/bank/bank_export_run.h"
 #include "apps/common/bank/bank_kept.h"
+#include "apps/common/bank/bank_rejections.h"
 #include "input/figures.h"
 
 static struct bank_obstacle on_hold(struct bank_tables *b, const struct match_order *hold,
@@ -102,6 +103,7 @@ void bank_export_find_paid_unbooked(struct bank_export *x)
         }
     }
     json_decref(ids);
+    bank_rejections_find_revived(b, x->revived);
     for (const struct match_order *o = b->orders; o < end; o++) {
         if (o->state == MATCH_OPEN && o->cents < 0 && paid_unbooked(x, o) != NULL) {
             complain(EXIT_DONE,
@@ -133,6 +135,16 @@ err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_ba
                                 "on hold, because a statement shows the withdrawn order %s, which "
                                 "is not booked. Book it with `bank import`, or add --release %s",
                                 paid_unbooked(x, o), o->holder)};
+        return err_ok();
+    }
+    const char *revived = json_string_value(json_object_get(x->revived, o->who));
+    if (revived != NULL) {
+        *ret = (struct bank_obstacle){
+            .cause = "accepted",
+            .why = arena_printf(&x->tables->arena,
+                                "on hold, because the bank reports that it may execute the "
+                                "withdrawn order %s. Import its statement, or add --release %s",
+                                revived, o->holder)};
         return err_ok();
     }
     return check_history(x, batch, o, ret);

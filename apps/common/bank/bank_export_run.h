@@ -37,6 +37,7 @@ struct bank_export {
     json_t *set_offs;       /* cents by party, as the trials have found them */
     json_t *returned;       /* days by tax bill; see bank_read_recent_returns */
     json_t *paid_unbooked;  /* by holder: the id of her withdrawn transfer in a kept entry */
+    json_t *revived;        /* by `who`: the id of a withdrawn order that the bank may execute */
     json_t *former_parties; /* the keys have handed over a role; NULL until needed */
 };
 

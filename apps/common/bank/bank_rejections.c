@@ -9,6 +9,12 @@
 
 enum { FILE_VERSION = 1 };
 
+struct change {
+    const struct match_order *orders;
+    const bool *contradicted; /* for each order; NULL: no report was read */
+    size_t count;
+};
+
 /* The caller frees *ret, also on failure. */
 static err load(struct bank_tables *b, json_t **ret)
 {
@@ -49,6 +55,38 @@ static err take_row(struct bank_tables *b, void *recorded, const json_t *key, co
     return err_ok();
 }
 
+static int64_t time_in(const json_t *object, const char *key)
+{
+    return json_integer_value(json_object_get(object, key));
+}
+
+/* `line` may be NULL. */
+static struct match_reports reports_of(const json_t *batch, const json_t *line)
+{
+    return (struct match_reports){.file_accepted = time_in(batch, "accepted"),
+                                  .line_accepted = time_in(line, "accepted"),
+                                  .file_rejected = time_in(line, "file_rejected"),
+                                  .line_rejected = time_in(line, "rejected"),
+                                  .duplicate = time_in(line, "duplicate"),
+                                  .revived = json_is_true(json_object_get(line, "revived"))};
+}
+
+/* `recorded` is the code on the ledger, or NULL. */
+static err read_order(struct bank_tables *b, const json_t *file, const char *recorded,
+                      struct match_order *o)
+{
+    const json_t *noted = json_object_get(json_object_get(file, "orders"), o->id);
+    const json_t *line = json_object_get(json_object_get(file, "lines"), o->id);
+    const json_t *batch = json_object_get(json_object_get(file, "files"), o->batch);
+    bool is_hers = false;
+    TRY(noted == NULL && line == NULL ? err_ok() : bank_old_ids_is_true(b, o, &is_hers));
+    o->reports = reports_of(batch, is_hers ? line : NULL);
+    const char *code = return_code_prefer(is_hers ? json_string_value(noted) : NULL, recorded);
+    o->rejection =
+        code == NULL || o->reports.revived ? NULL : arena_text(&b->arena, bytes_text(code));
+    return err_ok();
+}
+
 err bank_rejections_read(struct bank_tables *b)
 {
     json_t *file = NULL;
@@ -62,45 +100,89 @@ err bank_rejections_read(struct bank_tables *b)
     if (!failed(e) || err_is(e, ERR_DENIED)) { /* it may be closed to the party that only books */
         e = load(b, &file);
     }
-    const json_t *stored = json_object_get(file, "orders");
     for (size_t i = 0; i < b->order_count && !failed(e); i++) {
         struct match_order *o = &b->orders[i];
         const json_t *row = o->state == MATCH_WITHDRAWN
                                 ? json_object_get(recorded, row_key(b, o->part, o->who))
                                 : NULL;
-        bool is_hers = false;
-        e = json_object_get(stored, o->id) == NULL ? e : bank_old_ids_is_true(b, o, &is_hers);
-        const json_t *noted = is_hers ? json_object_get(stored, o->id) : NULL;
-        const char *code = return_code_prefer(json_string_value(noted), json_string_value(row));
-        o->rejection = code == NULL ? NULL : arena_text(&b->arena, bytes_text(code));
+        e = read_order(b, file, json_string_value(row), o);
     }
     json_decref(recorded);
     json_decref(file);
     return e;
 }
 
-/* Returns whether that is a change. */
-static bool add_orders(json_t *file, const struct match_order *orders, size_t count)
+static void add_rejection(json_t *stored, const struct match_order *o)
 {
+    const char *known = json_string_value(json_object_get(stored, o->id));
+    if (o->rejection != NULL && return_code_prefer(o->rejection, known) == o->rejection) {
+        require(strlen(o->rejection) == RETURN_CODE_LENGTH);
+        json_object_set_new(stored, o->id, json_string(o->rejection));
+    }
+}
+
+/* Adds the object if the parent lacks it. */
+static json_t *member(json_t *parent, const char *key)
+{
+    if (!json_is_object(json_object_get(parent, key))) {
+        json_object_set_new(parent, key, json_object());
+    }
+    return json_object_get(parent, key);
+}
+
+static void set_time(json_t *file, const char *section, const char *id, const char *key,
+                     int64_t time)
+{
+    if (time != 0) {
+        json_object_set_new(member(member(file, section), id), key, json_integer(time));
+    }
+}
+
+static void add_reports(json_t *file, const struct match_order *o)
+{
+    const struct match_reports *r = &o->reports;
+    set_time(file, "files", o->batch, "accepted", r->file_accepted);
+    /* Some banks accept each line, and the file should not grow with every order. */
+    if (o->state == MATCH_BOOKED && r->file_rejected == 0 && r->line_rejected == 0) {
+        json_object_del(json_object_get(file, "lines"), o->id);
+        return;
+    }
+    set_time(file, "lines", o->id, "accepted", r->line_accepted);
+    set_time(file, "lines", o->id, "rejected", r->line_rejected);
+    set_time(file, "lines", o->id, "file_rejected", r->file_rejected);
+    set_time(file, "lines", o->id, "duplicate", r->duplicate);
+    if (r->revived) {
+        json_object_set_new(member(member(file, "lines"), o->id), "revived", json_true());
+    }
+}
+
+/* Returns whether the file is different afterwards. */
+static bool apply(json_t *file, const struct change *change)
+{
+    json_t *before = json_deep_copy(file);
     json_t *stored = json_object_get(file, "orders");
-    bool changed = false;
-    for (const struct match_order *o = orders; o < orders + count; o++) {
-        const char *known = json_string_value(json_object_get(stored, o->id));
-        if (o->rejection != NULL && (known == NULL || strcmp(known, o->rejection) != 0) &&
-            return_code_prefer(o->rejection, known) == o->rejection) {
-            require(strlen(o->rejection) == RETURN_CODE_LENGTH);
-            json_object_set_new(stored, o->id, json_string(o->rejection));
-            changed = true;
+    for (size_t i = 0; i < change->count; i++) {
+        const struct match_order *o = &change->orders[i];
+        add_rejection(stored, o);
+        if (change->contradicted != NULL) {
+            add_reports(file, o);
+        }
+        if (o->rejection != NULL) { /* also a person's word, after she has asked the bank */
+            json_object_del(json_object_get(json_object_get(file, "lines"), o->id), "revived");
+        } else if (change->contradicted != NULL && change->contradicted[i]) {
+            json_object_del(stored, o->id);
         }
     }
+    const bool changed = !json_equal(before, file);
+    json_decref(before);
     return changed;
 }
 
-static err store_locked(struct bank_tables *b, const struct match_order *orders, size_t count)
+static err store_locked(struct bank_tables *b, const struct change *change)
 {
     json_t *file = NULL;
     err e = load(b, &file);
-    if (!failed(e) && add_orders(file, orders, count)) {
+    if (!failed(e) && apply(file, change)) {
         char *text = json_dumps(file, JSON_COMPACT);
         require(text != NULL);
         e = folder_put(&b->folder, REJECTIONS_FILE, bytes_text(text), &b->session.why);
@@ -110,28 +192,80 @@ static err store_locked(struct bank_tables *b, const struct match_order *orders,
     return e;
 }
 
-static err store(struct bank_tables *b, const struct match_order *orders, size_t count)
+static err store(struct bank_tables *b, const struct change *change)
 {
     json_t *file = NULL;
     const err e = load(b, &file);
-    const bool changed = !failed(e) && add_orders(file, orders, count);
+    const bool changed = !failed(e) && apply(file, change);
     json_decref(file);
     if (!changed) {
         return e;
     }
     TRY(folder_lock(&b->folder, &b->session.why));
-    return store_locked(b, orders, count);
+    return store_locked(b, change);
 }
 
-void bank_rejections_store(struct bank_tables *b, const struct match_order *orders, size_t count)
+void bank_rejections_store_reports(struct bank_tables *b, const struct match_order *orders,
+                                   const bool *contradicted, size_t count)
 {
-    if (failed(store(b, orders, count))) {
+    if (failed(store(b, &(struct change){orders, contradicted, count}))) {
         complain(EXIT_DONE,
                  "warning: the rejections of %s are not kept in the directory, so later commands "
                  "know only those that the contract records: %s",
                  b->law.name, b->session.why.text);
     }
 }
+
+void bank_rejections_store(struct bank_tables *b, const struct match_order *orders, size_t count)
+{
+    bank_rejections_store_reports(b, orders, NULL, count);
+}
+
+/* ---- withdrawn orders that the bank may execute ---- */
+
+/* The ledger does not link a booking to a withdrawn order. */
+static bool is_booked(const struct bank_tables *b, const struct match_order *o)
+{
+    for (const struct match_booking *k = b->bookings; k < b->bookings + b->booking_count; k++) {
+        if (k->cents == o->cents && k->day >= o->due && strcmp(k->who, o->who) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_ordered_again(const struct bank_tables *b, const struct bank_tables_batch *batch,
+                             const struct match_order *o)
+{
+    for (const struct bank_tables_batch *next = b->batches; next < b->batches + b->batch_count;
+         next++) {
+        if (next == batch || next->collects != batch->collects || next->made_s < batch->made_s) {
+            continue;
+        }
+        for (size_t i = next->first; i < next->first + next->count; i++) {
+            if (b->orders[i].state != MATCH_WITHDRAWN && strcmp(b->orders[i].who, o->who) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+void bank_rejections_find_revived(const struct bank_tables *b, json_t *ids)
+{
+    for (const struct bank_tables_batch *batch = b->batches; batch < b->batches + b->batch_count;
+         batch++) {
+        for (size_t i = batch->first; i < batch->first + batch->count; i++) {
+            const struct match_order *o = &b->orders[i];
+            if (o->reports.revived && o->return_code == NULL && !is_booked(b, o) &&
+                !is_ordered_again(b, batch, o)) {
+                json_object_set_new(ids, o->who, json_string(o->id));
+            }
+        }
+    }
+}
+
+/* ---- withdrawals ---- */
 
 void bank_rejections_warn_open(struct bank_tables *b)
 {

@@ -4,18 +4,29 @@
  * that are booked already, orders that another party must withdraw, and older contracts. So every
  * rejection is also kept in the directory, in bank-rejections.json:
  *
- *   {"version": 1, "orders": {"DD260817-1-3FA9C1-2": "AC04"}} */
+ *   {"version": 1, "orders": {"DD260817-1-3FA9C1-2": "AC04"}}
+ *
+ * The file also has each order's struct match_reports: what holds for a whole batch in "files", and
+ * the rest in "lines". Earlier releases ignore and preserve both. */
 #ifndef APPS_COMMON_BANK_BANK_REJECTIONS_H
 #define APPS_COMMON_BANK_BANK_REJECTIONS_H
 
 #include "apps/common/bank/bank_tables.h"
 
-/* Sets `rejection` of the orders that were read. CORRUPT. */
+/* Sets `rejection` and `reports` of the orders that were read. CORRUPT. */
 err bank_rejections_read(struct bank_tables *b) ERR_MUST_USE;
 
 /* Adds the `rejection` of these orders to the directory, and leaves it locked if that is a change.
  * Call it before they are withdrawn. Warns if it cannot. */
 void bank_rejections_store(struct bank_tables *b, const struct match_order *orders, size_t count);
+
+/* The same after status reports: also stores `reports`, and removes the contradicted rejections. */
+void bank_rejections_store_reports(struct bank_tables *b, const struct match_order *orders,
+                                   const bool *contradicted, size_t count);
+
+/* Adds {who: order} for each withdrawn order that the bank may execute, unless its amount is booked,
+ * returned or ordered again. The bookings, orders and returns are read. */
+void bank_rejections_find_revived(const struct bank_tables *b, json_t *ids);
 
 /* Names the command for each rejected order that the party which books could not withdraw. */
 void bank_rejections_warn_open(struct bank_tables *b);

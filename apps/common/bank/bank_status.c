@@ -38,11 +38,12 @@ void bank_status_apply(struct bank_account *a, struct match *m, struct bank_stat
 
 void bank_status_store(const struct bank_status *s)
 {
-    const struct match_order *orders = s->match->orders;
+    size_t first = 0;
     for (size_t i = 0; i < s->account->count && s->reports.report_count > 0; i++) {
         struct bank_tables *b = &s->account->tables[i];
-        bank_rejections_store(b, orders, b->order_count);
-        orders += b->order_count;
+        bank_rejections_store_reports(b, s->match->orders + first, s->reports.contradicted + first,
+                                      b->order_count);
+        first += b->order_count;
     }
 }
 

@@ -20,7 +20,7 @@ struct bank_status {
  * counts as withdrawn from then on, even if another party must withdraw it. */
 void bank_status_apply(struct bank_account *a, struct match *m, struct bank_status *ret);
 
-/* Keeps the rejections in the directory; warns if it cannot. */
+/* Keeps the rejections and acceptances in the directory; warns if it cannot. */
 void bank_status_store(const struct bank_status *s);
 
 /* Fills `ret` with the `event_count` withdrawals. It must outlive s. */

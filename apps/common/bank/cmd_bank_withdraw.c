@@ -76,7 +76,7 @@ static err choose_all(struct withdrawal *w)
 {
     size_t count = 0;
     for (size_t k = 0; k < w->batch->count; k++) {
-        w->chosen[k] = w->orders[k].state == MATCH_OPEN;
+        w->chosen[k] = w->orders[k].state == MATCH_OPEN || w->orders[k].reports.revived;
         count += w->chosen[k];
     }
     if (count > 1 && w->reason != NULL && sepa_final_return(w->reason) != NULL) {

@@ -191,6 +191,27 @@ static bool has_expired(const char *order, const void *batches)
     return number != NULL && json_object_getn(batches, order, (size_t)(number - order)) == NULL;
 }
 
+static bool is_gone(const char *batch, const void *batches)
+{
+    return json_object_get(batches, batch) == NULL;
+}
+
+typedef bool expiry_test(const char *name, const void *context);
+
+/* Returns how many it has deleted. The object may be NULL. */
+static size_t delete_keys(json_t *object, expiry_test *is_expired, const void *context)
+{
+    const size_t count = json_object_size(object);
+    for (void *at = json_object_iter(object); at != NULL;) {
+        const char *key = json_object_iter_key(at);
+        at = json_object_iter_next(object, at);
+        if (is_expired(key, context)) {
+            json_object_del(object, key);
+        }
+    }
+    return count - json_object_size(object);
+}
+
 static err delete_rejections(struct folder *folder, const json_t *batches, struct errtext *reterr)
 {
     char path[PATH_MAX];
@@ -199,18 +220,13 @@ static err delete_rejections(struct folder *folder, const json_t *batches, struc
     }
     json_t *file = json_load_file(path, 0, NULL);
     json_t *orders = json_object_get(file, "orders");
-    const size_t count = json_object_size(orders);
     err e = json_is_object(orders) && json_integer_value(json_object_get(file, "version")) == 1
                 ? err_ok()
                 : err_fail(reterr, ERR_CORRUPT, "%s is damaged or of a later release", path);
-    for (void *at = json_object_iter(orders); at != NULL && !failed(e);) {
-        const char *order = json_object_iter_key(at);
-        at = json_object_iter_next(orders, at);
-        if (has_expired(order, batches)) {
-            json_object_del(orders, order);
-        }
-    }
-    if (json_object_size(orders) < count) {
+    size_t count = delete_keys(orders, has_expired, batches);
+    count += delete_keys(json_object_get(file, "lines"), has_expired, batches);
+    count += delete_keys(json_object_get(file, "files"), is_gone, batches);
+    if (!failed(e) && count > 0) {
         char *text = json_dumps(file, JSON_COMPACT);
         require(text != NULL);
         e = folder_put(folder, REJECTIONS_FILE, bytes_text(text), reterr);
@@ -219,8 +235,6 @@ static err delete_rejections(struct folder *folder, const json_t *batches, struc
     json_decref(file);
     return e;
 }
-
-typedef bool expiry_test(const char *name, const void *context);
 
 static err delete_files(struct folder *folder, const char *subfolder, expiry_test *is_expired,
                         const void *context, struct errtext *reterr)

@@ -53,7 +53,8 @@ static void shorten(const char *bank_ref, char ret[CAMT_REF_SIZE])
 }
 
 /* Four hex digits that distinguish equal amounts of one day in whatever order a file lists them.
- * Entries of camt.053 have none, because releases have recorded their references without. */
+ * Entries of camt.053 have none, and further text columns do not count, because releases have
+ * recorded their references without. */
 static void fingerprint(const struct camt_statement *s, const struct camt_payment *p, char ret[5])
 {
     char text[SEPA_NAME_SIZE + CAMT_TEXT_SIZE + 3 * CAMT_BANK_REF_SIZE];
@@ -62,7 +63,7 @@ static void fingerprint(const struct camt_statement *s, const struct camt_paymen
     if (s->partial) { /* an equal entry of another notification may be another payment */
         snprintf(text, sizeof text, "%s%s in %s%s", p->name, p->text, s->id, s->message);
     } else {
-        snprintf(text, sizeof text, "%s%s", p->name, p->text);
+        snprintf(text, sizeof text, "%s%.*s", p->name, (int)camt_main_text_size(p), p->text);
     }
     for (const char *at = text; *at != '\0'; at++) {
         /* Accented letters are omitted, also if the accent is a combining character. */
@@ -284,6 +285,13 @@ static int by_time(const void *left, const void *right)
     return follows != 0 ? follows : (a->first > b->first) - (a->first < b->first);
 }
 
+static int by_day_and_ref(const void *left, const void *right)
+{
+    const struct camt_entry *a = left;
+    const struct camt_entry *b = right;
+    return a->day != b->day ? (a->day > b->day) - (a->day < b->day) : strcmp(a->ref, b->ref);
+}
+
 /* If the day's entries cancel out, equal balances do not show that s comes after them. */
 static bool continues(const struct camt *c, const struct camt_statement *s,
                       const struct camt_statement *before)
@@ -320,6 +328,10 @@ void camt_finish(struct camt *c)
             s->previous = continues(c, s, s - back) ? s - back : NULL;
         }
         name_entries(c, s, &stems);
+        /* Only now, since equal rows are numbered in the order of the file. */
+        if (s->format == CAMT_TABLE && s->count > 1) {
+            qsort(c->entries + s->first, s->count, sizeof *c->entries, by_day_and_ref);
+        }
         if (s->has_balances && last != NULL && s->opening_day > last->closing_day &&
             s->opening != last->closing) {
             find_notice(c->findings, &s->at, bytes_text(s->id),

@@ -38,6 +38,7 @@ struct camt_payment {
     bool ordered; /* the bank says that it is a batch, or that the account's holder ordered it */
     bool untyped; /* the file does not distinguish transfers from direct debits */
     uint32_t no;  /* in a kept entry, which lacks the settled payments: its place, from 1 */
+    int64_t appended; /* bytes at the end of `text` that come from a table's further columns */
 };
 
 struct camt_entry {
@@ -90,14 +91,21 @@ void camt_init(struct camt *c, const char *iban, struct findings *f);
 /* Adds the account's statements in a file, and its reports. A file without any is a fault. */
 void camt_read(struct camt *c, const char *path);
 
-/* After the last file: puts statements in order of time, gives the entries their references, and
- * remarks where a statement is missing. */
+/* After the last file: puts statements in order of time, gives the entries their references, sorts
+ * the rows of tables by day and reference, and remarks where a statement is missing. */
 void camt_finish(struct camt *c);
 
 /* The number of statements that were read from files. */
 static inline size_t camt_read_count(const struct camt *c)
 {
     return c->statement_count - c->kept_count;
+}
+
+/* The size of the text without what further columns have added. */
+static inline size_t camt_main_text_size(const struct camt_payment *p)
+{
+    const size_t size = strlen(p->text);
+    return p->appended > 0 && (size_t)p->appended <= size ? size - (size_t)p->appended : size;
 }
 
 /* The name of its file, without folders. NULL if it was kept without one. */

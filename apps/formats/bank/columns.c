@@ -56,6 +56,13 @@ static const struct {
                       "ruecklastschrift|charges|fees|fee|gebuhren|gebuehren|spesen|frais|kosten|"},
 };
 
+/* Some banks have a short label, and the payer's own words in another column. */
+static const char FURTHER_TEXTS[] =
+    "|remittance information|payment reference|description|details|memo|verwendungszweck|buchungs "
+    "details|umsatztext|zahlungsreferenz|communication|libelle|libelle operation|libelle complet|"
+    "detail|detail de l ecriture|informations complementaires|information complementaire|motif|"
+    "mededelingen|mededeling|omschrijving|omschrijving 1|omschrijving 2|omschrijving 3|";
+
 const char *columns_field_name(enum bank_field field)
 {
     return FIELDS[field].name;
@@ -130,6 +137,11 @@ bool columns_find(struct columns *c, const struct cell *cells, size_t count)
         if (c->given[f] == NULL && !replaced) {
             find_field(c, f, FIELDS[f].headings);
         }
+    }
+    const bool reads_text = c->given[BANK_TEXT] == NULL || c->at[BANK_TEXT] > 0;
+    for (size_t i = 0; i < c->heading_count; i++) {
+        key_of(bytes_text(c->headings[i]), key);
+        c->has_text[i] = reads_text && !is_used(c, i + 1) && strstr(FURTHER_TEXTS, key) != NULL;
     }
     return c->at[BANK_DATE] > 0 && c->at[BANK_AMOUNT] + c->at[BANK_CREDIT] + c->at[BANK_DEBIT] > 0;
 }

@@ -37,6 +37,7 @@ struct columns {
     size_t heading_count;         /* 0: there was no table */
     size_t at[BANK_FIELDS];       /* from 1; 0: none */
     bool ambiguous[BANK_FIELDS];  /* several columns have its heading */
+    bool has_text[COLUMNS_MAX];   /* from 0: it is no field's column, and continues the text */
     enum meter_dates dates_found; /* the order of its dates with slashes */
 };
 

@@ -350,6 +350,19 @@ static void read_reason(struct camt_payment *p)
     }
 }
 
+/* Tags in these columns stay text, because a name or IBAN would change the row's reference. */
+static void read_further_texts(const struct reader *r, const struct row *row,
+                               struct camt_payment *p)
+{
+    const size_t size = strlen(p->text);
+    for (size_t i = 0; i < row->count && i < r->columns->heading_count; i++) {
+        if (r->columns->has_text[i]) {
+            statement_append(p->text, sizeof p->text, statement_trim(row->cells[i].text));
+        }
+    }
+    p->appended = (int64_t)(strlen(p->text) - size);
+}
+
 /* Only the bank writes the type, so a payer's text cannot make a payment a fee or a return. */
 static void read_payment(const struct reader *r, const struct row *row, struct camt_payment *p)
 {
@@ -364,6 +377,7 @@ static void read_payment(const struct reader *r, const struct row *row, struct c
     KEEP(p->mandate, cell_of(r, row, BANK_MANDATE).text);
     KEEP(p->batch, cell_of(r, row, BANK_BATCH).text);
     statement_remittance(p, cell_of(r, row, BANK_TEXT).text);
+    read_further_texts(r, row, p);
     p->fee = has_one_of(
         type, "fee fees entgelt entgelte entgeltabschluss abschluss gebuhren frais kosten");
     p->returned = has_one_of(type, "return returned rucklastschrift ruecklastschrift "

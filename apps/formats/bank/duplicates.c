@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "apps/formats/bank/equal_rows.h"
 #include "apps/formats/bank/match_payer.h"
 #include "apps/formats/bank/match_steps.h"
 #include "apps/formats/bank/namesakes.h"
@@ -321,6 +322,9 @@ static void add_statement(struct search *s, const struct camt_statement *stateme
         s->first = s->first->previous;
     }
     s->start = find_start(s->match, s->first);
+    if (statement->format == CAMT_TABLE && !statement->kept) {
+        equal_rows_align(s->match, statement);
+    }
     const bool final = statement->format == CAMT_053 || statement->format == CAMT_MT940;
     for (size_t i = statement->first; i < statement->first + statement->count; i++) {
         const struct camt_entry *e = &s->match->camt->entries[i];

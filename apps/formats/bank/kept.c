@@ -30,7 +30,7 @@ static const struct member {
     MEMBER(message, TEXT),    MEMBER(iban, TEXT),           MEMBER(name, TEXT),
     MEMBER(text, TEXT),       MEMBER(reason, TEXT),         MEMBER(returned, FLAG),
     MEMBER(fee, FLAG),        MEMBER(return_in_text, FLAG), MEMBER(ordered, FLAG),
-    MEMBER(untyped, FLAG),
+    MEMBER(untyped, FLAG),    MEMBER(appended, CENTS),
 };
 #define MEMBERS_END (MEMBERS + sizeof MEMBERS / sizeof *MEMBERS)
 

@@ -35,24 +35,12 @@ static void index_books(struct match *m)
     match_payer_index(m);
 }
 
-/* The id in its own field, or as a word of the text. */
-static struct match_order *find_named(const struct map *in, const char *id, const char *text)
-{
-    struct match_order *o = match_find_id(in, bytes_text(id));
-    for (const char *at = text; o == NULL && *at != '\0'; at += *at != '\0') {
-        struct bytes word = bytes_of(at, strcspn(at, " /+:,;"));
-        o = match_find_id(in, word);
-        at += word.size;
-    }
-    return o;
-}
-
 /* A payer may quote an order in her own transfer: search only returns and orders. */
 static struct match_order *order_named(const struct match *m, const struct line *l)
 {
     const struct camt_payment *p = l->payment;
-    struct match_order *o =
-        find_named(&m->by_id, p->end_to_end, return_is_claimed(p) || p->ordered ? p->text : "");
+    struct match_order *o = match_find_named(&m->by_id, p->end_to_end,
+                                             return_is_claimed(p) || p->ordered ? p->text : "");
     /* An id is a place in a batch, which moves when retention deletes others of its orders. */
     return o != NULL && o->due >= m->latest_floor ? o : match_rejected_order_of(m, l);
 }
@@ -300,6 +288,15 @@ static void take_receipt(struct match *m, const struct line *l)
     }
 }
 
+static void take_unordered(struct match *m, const struct line *l, bool seems_ordered)
+{
+    if (l->cents > 0 && !seems_ordered) {
+        take_receipt(m, l);
+    } else if (l->payment->end_to_end[0] != '\0' || !match_candidates_ask(m, l)) {
+        match_ask(m, l, "no open order of this contract fits it", m->own_hint);
+    }
+}
+
 /* A payment that names no order. A member's own transfer is not her direct debit, though the
  * amount is the same. */
 static void take_unnamed(struct match *m, const struct line *l)
@@ -307,7 +304,7 @@ static void take_unnamed(struct match *m, const struct line *l)
     const struct camt_payment *p = l->payment;
     bool ordered = p->ordered || p->mandate[0] != '\0';
     struct match_order *batch =
-        find_named(&m->by_batch, p->batch, p->ordered || p->iban[0] == '\0' ? p->text : "");
+        match_find_named(&m->by_batch, p->batch, p->ordered || p->iban[0] == '\0' ? p->text : "");
     batch = batch != NULL ? batch : match_find_id(&m->by_batch, bytes_text(p->message));
     bool named = p->end_to_end[0] != '\0';
     struct match_order *o = !named && (ordered || l->cents < 0) ? find_open(m, l, NULL) : NULL;
@@ -330,17 +327,15 @@ static void take_unnamed(struct match *m, const struct line *l)
                     arena_printf(&m->arena,
                                  "it has the sum of the batch %s; if it is that: --assign '%s=%s'",
                                  like->batch, l->ref, like->batch));
-    } else if (l->cents > 0 && !ordered) {
-        take_receipt(m, l);
-    } else if (named || !match_candidates_ask(m, l)) {
-        match_ask(m, l, "no open order of this contract fits it", m->own_hint);
+    } else if (!match_candidates_ask_return(m, l)) {
+        take_unordered(m, l, ordered);
     }
 }
 
 /* A return that names no order. */
 static void take_unnamed_return(struct match *m, const struct line *l)
 {
-    struct match_order *batch = find_named(&m->by_batch, l->payment->batch, l->payment->text);
+    struct match_order *batch = match_find_named(&m->by_batch, l->payment->batch, l->payment->text);
     if (batch != NULL && (batch->cents > 0) != (l->cents > 0)) {
         match_batch_take(m, l, batch, false);
     } else {
@@ -553,7 +548,10 @@ static size_t add_lines(struct match *m, const struct movement *v, struct line *
 
 static bool is_return(const struct match *m, const struct line *l)
 {
-    const struct match_order *o = match_find_id(&m->by_id, bytes_text(l->payment->end_to_end));
+    const struct match_word *w = match_word_on(m, l);
+    const char *id = w != NULL && w->to != NULL ? w->to : "";
+    const struct match_order *o = match_find_named(&m->by_id, id, l->payment->end_to_end);
+    o = o != NULL ? o : match_find_named(&m->by_batch, id, l->payment->batch);
     return return_is_claimed(l->payment) || (o != NULL && (o->cents > 0) != (l->cents > 0));
 }
 

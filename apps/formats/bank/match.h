@@ -22,6 +22,15 @@ enum { MATCH_CONTRACTS_MAX = 16 }; /* one hex digit */
 
 enum match_state { MATCH_OPEN, MATCH_BOOKED, MATCH_WITHDRAWN };
 
+/* What status reports have said of an order, by the bank's clock: Unix times in milliseconds, or 0
+ * for never. status_verdict.h compares them. */
+struct match_reports {
+    int64_t file_accepted, line_accepted; /* the latest */
+    int64_t file_rejected, line_rejected; /* the latest */
+    int64_t duplicate;                    /* the earliest */
+    bool revived;                         /* it is withdrawn, but the bank may execute it */
+};
+
 /* One payment of a batch. Those of a batch stand together. */
 struct match_order {
     const char *batch, *id; /* id: end to end */
@@ -35,7 +44,14 @@ struct match_order {
     const char *part;        /* the contract's name for its part of the batch; NULL: as `batch` */
     const char *return_code; /* why it was returned, such as "MD07"; NULL: it was not, or unknown */
     const char *rejection;   /* the code with which the bank has rejected it; NULL: it has not */
+    struct match_reports reports;
 };
+
+/* Whether the bank has executed it or still may, as far as its state shows. */
+static inline bool match_order_stands(const struct match_order *o)
+{
+    return o->state != MATCH_WITHDRAWN || o->reports.revived;
+}
 
 /* The bank account of a booking, compared with that of the statements. */
 enum match_account { MATCH_UNKNOWN_ACCOUNT, MATCH_THIS_ACCOUNT, MATCH_OTHER_ACCOUNT };

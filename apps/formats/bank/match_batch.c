@@ -10,8 +10,8 @@ enum { SEARCHED_MAX = 16 }; /* withdrawn orders, of which every subset is tried 
 
 struct batch {
     struct match_order *first, *end;
-    int64_t all, standing; /* cents; standing: not withdrawn */
-    bool open;             /* some order is */
+    int64_t all, standing; /* cents; standing: not withdrawn, or revived */
+    bool open;             /* some order is open or revived */
     bool rejected;         /* some withdrawn order is, and its share is not known yet */
 };
 
@@ -20,8 +20,8 @@ static struct batch batch_at(const struct match *m, struct match_order *first)
     struct batch b = {.first = first, .end = first};
     for (; b.end < m->orders + m->order_count && strcmp(b.end->batch, first->batch) == 0; b.end++) {
         b.all += b.end->cents;
-        b.standing += b.end->state == MATCH_WITHDRAWN ? 0 : b.end->cents;
-        b.open |= b.end->state == MATCH_OPEN;
+        b.standing += match_order_stands(b.end) ? b.end->cents : 0;
+        b.open |= b.end->state == MATCH_OPEN || b.end->reports.revived;
         b.rejected |=
             match_rejected_cancels(m, b.end) && !match_rejected_has(m, b.end, b.end->cents);
     }
@@ -144,7 +144,7 @@ static const bool *find_included(struct match *m, const struct line *l, const st
     for (struct match_order *o = b->first; o < b->end; o++) {
         bool *in = &included[o - b->first];
         *in =
-            o->state != MATCH_WITHDRAWN || l->cents == b->all ||
+            match_order_stands(o) || l->cents == b->all ||
             (l->cents != b->standing && (match_rejected_is_gross(m, o) ||
                                          match_booked(m, match_batch_share(m, l, o).ref) != NULL));
         rest -= *in ? o->cents : 0;

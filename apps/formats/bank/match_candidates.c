@@ -145,6 +145,22 @@ bool match_candidates_ask(struct match *m, const struct line *l)
     return true;
 }
 
+bool match_candidates_ask_return(struct match *m, const struct line *l)
+{
+    const struct match_order *o = match_find_named(&m->by_id, "", l->payment->text);
+    if (o == NULL || o->due < m->latest_floor || (o->cents > 0) == (l->cents > 0) ||
+        (l->cents > 0 && match_payer_now(m, l->payment).who != NULL)) {
+        return false;
+    }
+    const char *why = arena_printf(&m->arena,
+                                   "its text quotes the order %s of %s; if the bank has returned "
+                                   "that, give --assign '%s=%s'; otherwise --assign '%s=WHO' books "
+                                   "it, --skip '%s' does not",
+                                   o->id, o->who, l->ref, o->id, l->ref, l->ref);
+    match_leave(m, l, why)->return_of = o->id;
+    return true;
+}
+
 static const struct match_order *find_open_transfer(const struct match *m, const char *who)
 {
     const struct match_order *found = NULL;

@@ -7,6 +7,10 @@
 /* Leaves the payment, and names the likeliest orders that have its amount. False if none has. */
 bool match_candidates_ask(struct match *m, const struct line *l);
 
+/* Leaves a payment whose text quotes an order of the opposite direction, and names that order. The
+ * bank has not called it a return. False if it quotes none, or is a receipt from a known payer. */
+bool match_candidates_ask_return(struct match *m, const struct line *l);
+
 /* As match_ask_duplicate, but advises --assign where the payment fits a withdrawn transfer, which
  * --distinct alone would not book. */
 void match_candidates_ask_duplicate(struct match *m, const struct line *l, const char *of,

@@ -189,6 +189,16 @@ static const struct named *next_name(const struct match_contract *c, const char 
                : n;
 }
 
+/* Whether the word from `start` to `end` is all of the text, or all of one of its two parts. */
+static bool stands_alone(const struct camt_payment *p, const char *start, const char *end)
+{
+    const char *main_end = p->text + camt_main_text_size(p);
+    if (start == p->text) {
+        return *end == '\0' || end == main_end;
+    }
+    return start == main_end + 1 && *end == '\0';
+}
+
 static struct named named_in_text(const struct match_contract *c, const struct camt_payment *p)
 {
     struct named found = {0};
@@ -198,7 +208,7 @@ static struct named named_in_text(const struct match_contract *c, const struct c
         if (n == NULL && starts_reference((const char *)word.data) && !c->holders_pay) {
             break; /* it is mistyped, and its groups may be the number of another bill */
         }
-        bool alone = word.data == (const uint8_t *)p->text && *at == '\0';
+        const bool alone = stands_alone(p, (const char *)word.data, at);
         if (n != NULL && (alone || is_telling(word) || has_account(c, n->who, p->iban))) {
             found.several |= n->several || (found.who != NULL && strcmp(found.who, n->who) != 0);
             found.who = n->who;

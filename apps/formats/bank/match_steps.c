@@ -78,6 +78,17 @@ struct match_order *match_find_id(const struct map *in, struct bytes id)
     return o != NULL || id.size >= sizeof capitals ? o : map_get(in, bytes_of(capitals, id.size));
 }
 
+struct match_order *match_find_named(const struct map *in, const char *id, const char *text)
+{
+    struct match_order *o = match_find_id(in, bytes_text(id));
+    for (const char *at = text; o == NULL && *at != '\0'; at += *at != '\0') {
+        struct bytes word = bytes_of(at, strcspn(at, " /+:,;"));
+        o = match_find_id(in, word);
+        at += word.size;
+    }
+    return o;
+}
+
 struct match_booking *match_booked(const struct match *m, const char *ref)
 {
     return ref == NULL ? NULL : map_get(&m->by_ref, bytes_text(ref));

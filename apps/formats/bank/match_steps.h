@@ -38,6 +38,9 @@ struct match_order *match_next_order(const struct match *m, const char *who,
 /* Looks in m->by_id or m->by_batch. Banks may give an id back in another letter case. */
 struct match_order *match_find_id(const struct map *in, struct bytes id);
 
+/* The same for the id in its own field, or else for each word of the text. */
+struct match_order *match_find_named(const struct map *in, const char *id, const char *text);
+
 /* A booking of the ledger or of an earlier step, or NULL. */
 struct match_booking *match_booked(const struct match *m, const char *ref);
 void match_remember(struct match *m, const struct match_booking *b);

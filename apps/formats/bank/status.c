@@ -1,10 +1,12 @@
 #include "apps/formats/bank/status.h"
 
 #include <ctype.h>
+#include <stdio.h>
 
 #include "apps/formats/bank/statement.h"
 #include "apps/formats/table/words.h"
 #include "base/require.h"
+#include "rules/model/civil.h"
 
 #define GROUP "/OrgnlGrpInfAndSts"
 #define BATCH "/OrgnlPmtInfAndSts"
@@ -33,6 +35,11 @@ enum status_meaning status_meaning(const char *status)
 static bool is(const char *path, const char *one)
 {
     return strcmp(path, one) == 0;
+}
+
+bool status_is_settled(const char *status)
+{
+    return is(status, "ACSC") || is(status, "ACCC");
 }
 
 /* Removes the element from the start of the path, if the path lies below it. */
@@ -114,16 +121,61 @@ static void take_reason(struct status_item *item, struct bytes text)
     }
 }
 
+/* Banks also put these codes after another reason, or among their own codes and words. */
+static void find_duplicate_code(struct status_item *item, struct bytes text)
+{
+    static const char *const CODES[] = {"AM05", "DU01", "DU02", "DU03", "DU04", "DU05", "DUPL"};
+    for (size_t start = 0, end = 0; start < text.size; start = ++end) {
+        char word[SEPA_ID_SIZE];
+        while (end < text.size && isalnum(text.data[end])) {
+            end++;
+        }
+        keep_code(word, bytes_of(text.data + start, end - start));
+        for (size_t i = 0; i < sizeof CODES / sizeof *CODES; i++) {
+            if (is(word, CODES[i])) {
+                item->duplicate = CODES[i];
+            }
+        }
+    }
+}
+
+/* The schema allows one status. Two different ones are kept together, which is no known code. */
+static void take_status(struct status_item *item, struct bytes text)
+{
+    char code[SEPA_ID_SIZE];
+    keep_code(code, text);
+    if (!is(item->status, code)) {
+        statement_append(item->status, sizeof item->status, bytes_text(code));
+    }
+}
+
+/* A time without an offset counts as UTC, since it is compared only with others of that bank. */
+static int64_t milliseconds_of(struct bytes text)
+{
+    char given[SEPA_ID_SIZE];
+    char zoned[SEPA_ID_SIZE + 1];
+    struct civil_time time;
+    KEEP(given, text);
+    (void)snprintf(zoned, sizeof zoned, "%sZ", given);
+    if (civil_time_parse(bytes_text(given), &time) != NUM_OK &&
+        civil_time_parse(bytes_text(zoned), &time) != NUM_OK) {
+        return 0;
+    }
+    return time.seconds > 0 ? time.seconds * 1000 + time.nanos / 1000000 : 0;
+}
+
 static void take_field(struct status_item *item, const char *path, struct bytes text, bool euros)
 {
     if (is(path, "/OrgnlMsgId") || is(path, "/OrgnlPmtInfId") || is(path, "/OrgnlEndToEndId")) {
         KEEP(item->id, text);
     } else if (is(path, "/GrpSts") || is(path, "/PmtInfSts") || is(path, "/TxSts")) {
-        keep_code(item->status, text);
+        take_status(item, text);
     } else if (is(path, "/StsRsnInf/Rsn/Cd")) {
         take_reason(item, text);
+        find_duplicate_code(item, text);
     } else if (is(path, "/StsRsnInf/Rsn/Prtry") || is(path, "/StsRsnInf/AddtlInf")) {
         statement_append(item->text, sizeof item->text, text);
+        find_duplicate_code(item, text);
     } else if (is(path, "/OrgnlNbOfTxs")) {
         item->count = count_of(text);
     } else if (is(path, "/OrgnlCtrlSum") || is(path, "/OrgnlTxRef/Amt/InstdAmt") ||
@@ -138,6 +190,10 @@ void status_end(struct camt *c, struct status_reader *r, const char *path, struc
                 bool euros)
 {
     require(r->group < c->status_count);
+    if (is(path, "/GrpHdr/CreDtTm")) {
+        c->statuses[r->group].created_ms = milliseconds_of(text);
+        return;
+    }
     const bool in_batch = enter(&path, BATCH);
     size_t at = r->batch;
     if (enter(&path, LINE)) {

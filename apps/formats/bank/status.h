@@ -26,6 +26,8 @@ struct status_item {
     char reason[SEPA_ID_SIZE]; /* an ISO code such as "AC04" */
     char text[SEPA_TEXT_SIZE]; /* the bank's explanation, or its own code */
     char name[SEPA_NAME_SIZE]; /* of a line's payee */
+    const char *duplicate;     /* a code such as "DU01" in any of its reasons or texts, or NULL */
+    int64_t created_ms;        /* of a group: the report's Unix time; 0 if it has none */
     int64_t cents;             /* a line's amount, or the control sum */
     int64_t count;             /* of orders */
     int64_t rejected_count;    /* of orders, by the bank's own count; 0 if it gives none */
@@ -42,6 +44,9 @@ enum status_meaning {
 };
 
 enum status_meaning status_meaning(const char *status);
+
+/* Whether the status says that the money has moved. */
+bool status_is_settled(const char *status);
 
 /* The state of the reader within a report; all zero at first. */
 struct status_reader {

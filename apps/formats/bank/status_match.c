@@ -5,21 +5,24 @@
 #include <strings.h>
 
 #include "apps/formats/bank/match_steps.h"
-#include "apps/formats/bank/returns.h"
-#include "apps/formats/table/words.h"
+#include "apps/formats/bank/status_verdict.h"
 #include "base/mem.h"
 #include "base/require.h"
 #include "rules/model/civil.h"
 
 #define STATUS_ARENA ((size_t)1 << 30)
-enum { GROWTH = 64 };
+enum { GROWTH = 1024 };
 
 struct matching {
     struct status_match *result;
     struct match_order *orders, *end;
     struct map by_id, by_batch;
     int32_t floor;
-    int64_t rejected_count; /* of orders that the current report has named or covered */
+    struct status_claim *claims; /* owned */
+    size_t claim_count;
+    /* Of the current report. */
+    int64_t rejected_count; /* of orders that it has named or covered */
+    const char *duplicate;  /* a code for a duplicate at any of its levels, or NULL */
 };
 
 /* What a report says about one batch. */
@@ -29,6 +32,7 @@ struct block {
     const struct status_item *verdict; /* the one of the two whose status applies */
     const struct status_item *lines, *lines_end;
     struct match_order *first, *end; /* of the batch; NULL if it is not known */
+    size_t first_claim;              /* the index of those that it makes */
 };
 
 struct totals {
@@ -40,11 +44,16 @@ struct totals {
 static void note(struct matching *s, enum status_note_kind kind, const struct status_item *item,
                  const struct match_order *o, const char *why)
 {
-    struct status_match *r = s->result;
-    if (r->note_count % GROWTH == 0) {
-        r->notes = mem_resize(r->notes, r->note_count + GROWTH, sizeof *r->notes);
-    }
-    r->notes[r->note_count++] = (struct status_note){kind, item->file, o, why};
+    status_add_note(s->result,
+                    (struct status_note){.kind = kind, .file = item->file, .order = o, .why = why});
+}
+
+static void note_batch(struct matching *s, enum status_note_kind kind, const struct block *b,
+                       const char *why)
+{
+    status_add_note(s->result,
+                    (struct status_note){
+                        .kind = kind, .file = b->head->file, .batch = b->first->batch, .why = why});
 }
 
 /* " (AC04: closed)", or "" if the bank gives no reason. */
@@ -60,32 +69,36 @@ static const char *reason_text(struct matching *s, const struct status_item *ite
 static void ask(struct matching *s, const struct status_item *item, const struct match_order *o,
                 const char *cause)
 {
-    note(s, STATUS_NOTE_UNCLEAR, item, o,
-         arena_printf(&s->result->arena,
-                      "%s; ask the bank, and withdraw what it will not execute (bank withdraw)",
-                      cause));
+    note(s, STATUS_NOTE_UNCLEAR, item, o, status_question(s->result, cause));
 }
 
-static void reject(struct matching *s, struct match_order *o, const struct status_item *by,
-                   const char *code)
+static void claim(struct matching *s, const struct block *b, struct status_claim c)
 {
-    const struct status_item **rejected_by = &s->result->rejected_by[o - s->orders];
-    const bool is_specific =
-        return_code_is_valid(code) && strcmp(code, STATUS_UNSPECIFIED_REASON) != 0;
-    const bool is_first_reason =
-        o->rejection == NULL || strcmp(o->rejection, STATUS_UNSPECIFIED_REASON) == 0;
-    if (is_first_reason) {
-        o->rejection = is_specific ? code : STATUS_UNSPECIFIED_REASON;
-    } else if (is_specific) {
-        o->rejection = return_code_prefer(o->rejection, code);
+    if (s->claim_count % GROWTH == 0) {
+        s->claims = mem_resize(s->claims, s->claim_count + GROWTH, sizeof c);
     }
-    *rejected_by = *rejected_by == NULL ? by : *rejected_by;
+    c.created_ms = b->group->created_ms;
+    c.of_file = c.item->level != STATUS_LINE;
+    s->claims[s->claim_count++] = c;
 }
 
-/* A bank rejects the second upload of a file, and executes the first. */
-static bool is_duplicate(const char *code)
+static void accept_order(struct matching *s, const struct block *b, struct match_order *o,
+                         const struct status_item *by)
 {
-    return code[0] != '\0' && words_have("AM05 DU01 DU02 DU03 DU04 DU05 DUPL", code);
+    claim(s, b, (struct status_claim){.kind = CLAIM_ACCEPTED, .order = o, .item = by, .code = ""});
+}
+
+/* A bank rejects the second upload of a file, and executes the first. It may then give the other
+ * levels of its report any reason. */
+static void reject(struct matching *s, const struct block *b, struct match_order *o,
+                   const struct status_item *by, const char *code)
+{
+    struct status_claim c = {.kind = CLAIM_REJECTED, .order = o, .item = by, .code = code};
+    if (s->duplicate != NULL) {
+        c.kind = CLAIM_DUPLICATE;
+        c.code = s->duplicate;
+    }
+    claim(s, b, c);
 }
 
 /* ---- lines ---- */
@@ -136,16 +149,8 @@ static void take_rejected_line(struct matching *s, const struct block *b,
                                const struct status_item *line, struct match_order *o)
 {
     const char *reason = line->reason[0] != '\0' ? line->reason : b->verdict->reason;
-    if (!is_duplicate(reason)) {
-        const bool may_inherit = sepa_final_return(reason) == NULL; /* see reject_batch */
-        reject(s, o, line, may_inherit ? reason : line->reason);
-    } else if (o->state == MATCH_OPEN && o->rejection == NULL) {
-        ask(s, line, o,
-            arena_printf(&s->result->arena,
-                         "the order %s is rejected as a duplicate (%s), so the bank may execute an "
-                         "earlier upload",
-                         o->id, reason));
-    }
+    const bool may_inherit = sepa_final_return(reason) == NULL; /* see reject_batch */
+    reject(s, b, o, line, may_inherit ? reason : line->reason);
 }
 
 /* Returns its order, or NULL. */
@@ -173,6 +178,8 @@ static const struct match_order *take_line(struct matching *s, const struct bloc
         }
     } else if (meaning == STATUS_REJECTED) {
         take_rejected_line(s, b, line, o);
+    } else if (meaning == STATUS_ACCEPTED || meaning == STATUS_PENDING) {
+        accept_order(s, b, o, line);
     } else if (meaning == STATUS_UNKNOWN || meaning == STATUS_PARTIAL ||
                (meaning == STATUS_NONE && line->reason[0] != '\0')) {
         ask(s, line, o,
@@ -214,13 +221,15 @@ static void reject_batch(struct matching *s, const struct block *b, bool also_wi
 {
     const char *reason = b->verdict->reason;
     for (struct match_order *o = b->first; o < b->end; o++) {
-        if (also_withdrawn || o->state != MATCH_WITHDRAWN || o->rejection != NULL) {
-            reject(s, o, b->verdict, sepa_final_return(reason) == NULL ? reason : "");
+        if (also_withdrawn || match_order_stands(o) || o->rejection != NULL) {
+            reject(s, b, o, b->verdict, sepa_final_return(reason) == NULL ? reason : "");
         }
     }
-    note(s, STATUS_NOTE_REJECTED, b->verdict, NULL,
-         arena_printf(&s->result->arena, "the bank has rejected all of %s%s", b->first->batch,
-                      reason_text(s, b->verdict)));
+    if (s->duplicate == NULL) {
+        note_batch(s, STATUS_NOTE_REJECTED, b,
+                   arena_printf(&s->result->arena, "the bank has rejected all of %s%s",
+                                b->first->batch, reason_text(s, b->verdict)));
+    }
 }
 
 /* After an order is withdrawn, the file is issued again without it, under the same id. */
@@ -231,25 +240,16 @@ static void take_rejected_batch(struct matching *s, const struct block *b, struc
     struct totals all = {0, 0};
     struct totals remaining = {0, 0};
     bool reissued = false;
-    bool open = false;
     for (const struct match_order *o = b->first; o < b->end; o++) {
         add_order(&all, o);
-        if (o->state != MATCH_WITHDRAWN) {
+        if (match_order_stands(o)) {
             add_order(&remaining, o);
         }
-        reissued |= o->state == MATCH_WITHDRAWN && o->rejection == NULL;
-        open |= o->state == MATCH_OPEN && o->rejection == NULL;
+        reissued |= !match_order_stands(o) && o->rejection == NULL;
     }
     const bool is_remainder = states_totals(b) && states(b, remaining);
-    if (is_duplicate(b->verdict->reason)) {
-        const char *cause = arena_printf(
-            a, "%s is rejected as a duplicate (%s), so the bank may execute an earlier upload",
-            name, b->verdict->reason);
-        if (open) {
-            ask(s, b->verdict, NULL, cause);
-        } else {
-            note(s, STATUS_NOTE_PROGRESS, b->verdict, NULL, cause);
-        }
+    if (s->duplicate != NULL) {
+        reject_batch(s, b, true);
     } else if (is_remainder || remaining.count == 0 || (states(b, all) && !reissued)) {
         reject_batch(s, b, states(b, all));
     } else if (states(b, all)) {
@@ -300,13 +300,44 @@ static void take_known_batch(struct matching *s, const struct block *b, struct t
         note(s, STATUS_NOTE_PROGRESS, b->head, NULL,
              arena_printf(a, "the payees' names in %s match", name));
     } else if (meaning == STATUS_ACCEPTED) {
-        note(s, STATUS_NOTE_PROGRESS, b->head, NULL,
-             arena_printf(a, "%s is accepted (%s); a statement will book it", name,
-                          b->verdict->status));
+        note_batch(s, STATUS_NOTE_PROGRESS, b,
+                   arena_printf(a, "%s is accepted (%s); a statement will book it", name,
+                                b->verdict->status));
     } else if (meaning == STATUS_PENDING) {
-        note(s, STATUS_NOTE_PROGRESS, b->head, NULL,
-             arena_printf(a, "%s is pending (%s); a statement will book it", name,
-                          b->verdict->status));
+        note_batch(s, STATUS_NOTE_PROGRESS, b,
+                   arena_printf(a, "%s is pending (%s); a statement will book it", name,
+                                b->verdict->status));
+    }
+}
+
+/* Lines count as a rejection of the file if the block rejects the file too, or all its orders.
+ * Returns whether it does. */
+static bool widen_rejections(struct matching *s, const struct block *b)
+{
+    ptrdiff_t line_count = 0;
+    bool is_whole = false;
+    for (size_t i = b->first_claim; i < s->claim_count; i++) {
+        if (s->claims[i].kind != CLAIM_ACCEPTED) {
+            is_whole = is_whole || s->claims[i].of_file || ++line_count == b->end - b->first;
+        }
+    }
+    for (size_t i = b->first_claim; i < s->claim_count && is_whole; i++) {
+        s->claims[i].of_file |= s->claims[i].kind != CLAIM_ACCEPTED;
+    }
+    return is_whole;
+}
+
+/* A file may pass as a whole and fail as a batch, but not if it is settled. */
+static void take_acceptance(struct matching *s, const struct block *b, bool rejects_all)
+{
+    const enum status_meaning meaning = status_meaning(b->verdict->status);
+    const bool is_taken =
+        meaning == STATUS_ACCEPTED || meaning == STATUS_PENDING || meaning == STATUS_PARTIAL;
+    const struct status_item *by = status_is_settled(b->group->status) ? b->group : b->verdict;
+    if (status_is_settled(by->status) || (is_taken && !rejects_all)) {
+        for (struct match_order *o = b->first; o < b->end; o++) {
+            accept_order(s, b, o, by);
+        }
     }
 }
 
@@ -395,6 +426,7 @@ static void take_block(struct matching *s, struct block *b)
     }
     if (b->first != NULL) {
         take_known_batch(s, b, listed);
+        take_acceptance(s, b, widen_rejections(s, b));
     } else if (listed.count == 0 || listed.count < b->lines_end - b->lines) {
         note(s, STATUS_NOTE_FOREIGN, b->head, NULL,
              arena_printf(a,
@@ -408,6 +440,16 @@ static void take_block(struct matching *s, struct block *b)
     }
 }
 
+static const char *find_duplicate(const struct status_item *group, const struct status_item *end)
+{
+    const char *code = group->duplicate;
+    for (const struct status_item *at = group + 1;
+         code == NULL && at < end && at->level != STATUS_GROUP; at++) {
+        code = at->duplicate;
+    }
+    return code;
+}
+
 /* Returns the end of the report. */
 static const struct status_item *take_report(struct matching *s, const struct status_item *group,
                                              const struct status_item *end)
@@ -417,8 +459,9 @@ static const struct status_item *take_report(struct matching *s, const struct st
     bool known = false;
     require(group->level == STATUS_GROUP);
     s->rejected_count = 0;
+    s->duplicate = find_duplicate(group, end);
     do {
-        struct block b = {.group = group, .head = group};
+        struct block b = {.group = group, .head = group, .first_claim = s->claim_count};
         if (at < end && at->level == STATUS_BATCH) {
             b.head = at++;
             counted +=
@@ -449,6 +492,7 @@ void status_match_run(const struct camt *c, struct match_order *orders, size_t c
     *ret = (struct status_match){0};
     arena_init(&ret->arena, STATUS_ARENA);
     ret->rejected_by = arena_new(&ret->arena, count + 1, sizeof(struct status_item *));
+    ret->contradicted = arena_new(&ret->arena, count + 1, sizeof(bool));
     if (c->status_count == 0) {
         return;
     }
@@ -459,6 +503,8 @@ void status_match_run(const struct camt *c, struct match_order *orders, size_t c
     for (const struct status_item *at = c->statuses; at < end; ret->report_count++) {
         at = take_report(&s, at, end);
     }
+    status_verdict(s.claims, s.claim_count, orders, count, ret);
+    free(s.claims);
     map_done(&s.by_id);
     map_done(&s.by_batch);
 }

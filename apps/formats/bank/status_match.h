@@ -2,7 +2,8 @@
  *
  * A rejected order becomes due again, so a wrong rejection collects or pays an amount twice. An
  * order is therefore rejected only if the report identifies it, and agrees with its amount and with
- * itself. Everything else becomes a note. */
+ * itself, and if no other report contradicts it (status_verdict.h). Everything else becomes a
+ * note. */
 #ifndef APPS_FORMATS_BANK_STATUS_MATCH_H
 #define APPS_FORMATS_BANK_STATUS_MATCH_H
 
@@ -24,6 +25,7 @@ struct status_note {
     enum status_note_kind kind;
     const char *file;
     const struct match_order *order; /* NULL: it is about a whole file, or an unknown order */
+    const char *batch;               /* if it only repeats the status of that batch; else NULL */
     const char *why;
 };
 
@@ -32,12 +34,14 @@ struct status_match {
     size_t note_count;
     size_t report_count;
     const struct status_item **rejected_by; /* for each order; NULL: no report rejects it */
+    bool *contradicted; /* for each order: its rejection or withdrawal does not stand */
     struct arena arena;
 };
 
-/* Sets `rejection` in the orders that the reports of c reject. Their state stays. Nothing is
- * applied to a batch that was due before `floor`: an order's id is its place in the batch, which
- * changes when others are deleted. */
+/* Adds the reports of c to the orders' `reports`. Sets `rejection` in the orders that they reject,
+ * and clears it where they contradict it. The state of an order stays. Nothing is applied to a
+ * batch that was due before `floor`: an order's id is its place in the batch, which changes when
+ * others are deleted. */
 void status_match_run(const struct camt *c, struct match_order *orders, size_t count, int32_t floor,
                       struct status_match *ret);
 

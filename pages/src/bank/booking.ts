@@ -68,6 +68,8 @@ export interface Rejection {
 export interface Report {
   account: string;
   statements: number;
+  /** The number of status reports. */
+  reports: number;
   there: number;
   booked: Booked[];
   left: Unmatched[];

@@ -68,7 +68,7 @@ function Left({ of, left, onRelease }: { of: Bank; left: Report["left"]; onRelea
   const reason = (one: Report["left"][number]) => (
     <div class="bank-reason">
       <Reason {...one} />{" "}
-      {onRelease && ["held", "lapsed", "unbooked"].includes(one.cause ?? "") && (
+      {onRelease && ["held", "lapsed", "unbooked", "accepted"].includes(one.cause ?? "") && (
         <Action label={t("bank.release")} run={async () => onRelease(one.who)} />
       )}
     </div>

@@ -145,7 +145,9 @@ function Preview(props: PreviewProps) {
   const isLeft = ({ ref }: Unmatched) => report.left.some((one) => one.ref === ref);
   const decided = decisions.map(({ entry }) => entry).filter((entry) => !isLeft(entry));
   const waiting = report.left.length + report.kept.length;
-  const hasNews = report.left.length + report.rejections.length + decisions.length > 0;
+  // An acceptance books nothing, but a later import must know it.
+  const hasNews =
+    report.left.length + report.rejections.length + report.reports + decisions.length > 0;
   function done(): void {
     setDone(true);
     props.onDone();

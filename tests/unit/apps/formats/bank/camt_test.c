@@ -274,6 +274,9 @@ static void accents_do_not_change_a_reference(void **state)
     static const struct example EXAMPLES[] = {
         {CSV("17.08.26;5;;\u00e9a\u0219"), "260817C500-00ca97-1"},
         {CSV("17.08.26;5;;e\u0301as\u0326"), "260817C500-00ca97-1"},
+        /* Release 0.5 read only the label, and has booked under its reference. */
+        {"Date;Libelle;Detail de l'ecriture;Montant\n17.08.26;a;IBAN+" ANN " c01;5",
+         "260817C500-00ca97-1 500 a IBAN+" ANN " c01;"},
     };
     run(EXAMPLES, sizeof EXAMPLES / sizeof *EXAMPLES, false, false);
 }

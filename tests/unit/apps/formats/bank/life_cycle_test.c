@@ -437,6 +437,176 @@ static void a_skip_is_remembered_until_the_entry_is_assigned(void **state)
     assert_int_equal(total("office"), 500);
 }
 
+/* ---- reports that contradict each other ---- */
+
+static void shuffle(struct bank *b, const char **items, size_t count)
+{
+    for (size_t i = count; i > 1; i--) {
+        const size_t other = draw(b, (uint32_t)i);
+        const char *item = items[other];
+        items[other] = items[i - 1];
+        items[i - 1] = item;
+    }
+}
+
+static const char *joined(struct bank *b, const char **items, size_t count)
+{
+    const char *text = "";
+    shuffle(b, items, count);
+    for (size_t i = 0; i < count; i++) {
+        text = arena_printf(&b->arena, "%s%s", text, items[i]);
+    }
+    return text;
+}
+
+struct report {
+    uint32_t minute;
+    const char *status;
+    const char *reasons[2], *lines[ORDERS];
+};
+
+static struct report draw_report(struct bank *b)
+{
+    static const char *const STATUSES[] = {"RJCT", "RJCT", "ACTC", "ACSC", "PDNG", "PART"};
+    static const char *const REASONS[] = {
+        "", "", "", REASON("FF01"), REASON("NARR"), REASON("DU01")};
+    struct report r = {.minute = draw(b, 6)};
+    r.status = STATUSES[draw(b, 6)];
+    for (size_t i = 0; i < 2; i++) {
+        r.reasons[i] = REASONS[draw(b, 6)];
+    }
+    for (size_t i = 0; i < ORDERS; i++) {
+        const char *status = draw(b, 3) == 0 ? "ACCP" : "RJCT";
+        r.lines[i] = draw(b, 4) != 0
+                         ? ""
+                         : arena_printf(&b->arena, ORDER_LINE("B1-%zu", "%s", REASON("AC04")),
+                                        i + 1, status);
+    }
+    return r;
+}
+
+/* For each order, whether the next export would order it again. */
+static unsigned due_again_after(struct bank *b, struct report *reports, size_t count)
+{
+    const char *files[FILES_MAX];
+    unsigned due = 0;
+    for (size_t i = 0; i < count; i++) {
+        struct report *r = &reports[i];
+        const char *reasons = joined(b, r->reasons, 2);
+        files[i] = arena_printf(
+            &b->arena, REPORT_AT("08:0%u:00", "B1", TAG(GrpSts, "%s") "%s", BLOCK("B1", "%s")),
+            r->minute, r->status, reasons, joined(b, r->lines, ORDERS));
+    }
+    shuffle(b, files, count);
+    begin(DEBITS);
+    for (size_t i = 0; i < count; i++) {
+        import(files[i]);
+        import(files[draw(b, (uint32_t)i + 1)]);
+    }
+    for (size_t i = 0; i < ORDERS; i++) {
+        const struct match_order *o = &office.orders[i];
+        due |= (unsigned)(o->state == MATCH_WITHDRAWN && !o->reports.revived) << i;
+    }
+    return due;
+}
+
+static void any_order_of_reports_and_statuses_makes_the_same_orders_due(void **state)
+{
+    size_t seeds_with_due = 0;
+    const uint64_t seeds = exhaustive_seeds > 0 ? exhaustive_seeds : 4 * SEEDS;
+    for (uint64_t seed = 1; seed <= seeds; seed++) {
+        struct bank b = {.random = seed};
+        struct report reports[FILES_MAX];
+        const size_t count = 2 + draw(&b, FILES_MAX - 2);
+        arena_init(&b.arena, 1 << 20);
+        for (size_t i = 0; i < count; i++) {
+            reports[i] = draw_report(&b);
+        }
+        const unsigned due = due_again_after(&b, reports, count);
+        for (size_t turn = 0; turn < SAMPLES; turn++) {
+            if (due_again_after(&b, reports, count) != due) {
+                fail_msg("seed %llu: other orders are due", (unsigned long long)seed);
+            }
+        }
+        seeds_with_due += due != 0;
+        arena_done(&b.arena);
+    }
+    assert_in_range(seeds_with_due, 1, seeds - 1);
+}
+
+static void a_rejected_file_that_is_sent_again_is_booked_by_its_statement(void **state)
+{
+    const char *const reports[] = {REPORT_AT("08:00:00", "B1", TAG(GrpSts, "RJCT"), ""),
+                                   REPORT_AT("09:00:00", "B1", TAG(GrpSts, "ACCP"), "")};
+    for (size_t first = 0; first < 2; first++) {
+        begin(DEBITS);
+        import(reports[first]);
+        import(reports[1 - first]);
+        import(ALONE(IN("120"), "17", "BATCH001", DETAILS(TAG(Btch, ""))));
+        assert_int_equal(office.left, 0);
+        assert_int_equal(total("dan"), 4800);
+    }
+}
+
+/* ---- tables ---- */
+
+#define HEADER "Date;Libelle;Detail de l'ecriture;Montant\n"
+#define BATCH_ROW "17/08/2026;REMISE PRLV B1;;120,00\n"
+#define RETURN_ROW "20/08/2026;IMPAYE B1-2;;-24,00\n"
+#define TRANSFER_ROW(detail) "18/08/2026;VIR RECU;" detail ";5,00\n"
+#define RETURN_REF "260820D2400-006f28-1@"
+
+static void import_rows(struct bank *b, const char **rows, size_t count)
+{
+    import(arena_printf(&b->arena, HEADER "%s", joined(b, rows, count)));
+}
+
+static void any_order_of_rows_books_the_same_once(void **state)
+{
+    const char *rows[] = {BATCH_ROW,
+                          RETURN_ROW,
+                          TRANSFER_ROW("ann"),
+                          TRANSFER_ROW("cat"),
+                          TRANSFER_ROW("thanks"),
+                          "17/08/2026;dan;for the roof;7,00\n"};
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct bank b = {.random = seed};
+        arena_init(&b.arena, 1 << 20);
+        begin(DEBITS);
+        office.word = (struct match_word){.ref = RETURN_REF, .to = "B1-2"};
+        for (int twice = 0; twice < 2; twice++) {
+            import_rows(&b, rows, sizeof rows / sizeof *rows);
+            assert_int_equal(total("ann"), 1200 + 500);
+            assert_int_equal(total("bob"), 0);
+            assert_int_equal(total("cat"), 3600 + 500);
+            assert_int_equal(total("dan"), 4800 + 700);
+            assert_int_equal(office.left, 1);
+        }
+        arena_done(&b.arena);
+    }
+}
+
+static void rows_that_release_0_5_has_booked_are_not_booked_again(void **state)
+{
+    begin(DEBITS);
+    office.bookings[office.booking_count++] = (struct match_booking){
+        .ref = "260818C500-00c93b-2@", .who = "cat", .cents = 500, .day = AUGUST_17 + 1};
+    import(HEADER TRANSFER_ROW("ann") TRANSFER_ROW("cat"));
+    assert_int_equal(total("ann"), 500);
+    assert_int_equal(total("cat"), 500);
+    assert_string_equal(office.bookings[1].ref, "260818C500-00c93b-1@");
+}
+
+static void a_row_that_quotes_an_order_is_offered_as_its_return(void **state)
+{
+    begin(DEBITS);
+    import(HEADER RETURN_ROW BATCH_ROW);
+    char *kept = json_dumps(office.kept, 0);
+    const bool names_order = strstr(kept, "--assign '" RETURN_REF "=B1-2'") != NULL;
+    free(kept);
+    assert_true(names_order);
+}
+
 int main(int argc, char **argv)
 {
     exhaustive_seeds = argc > 1 ? strtoull(argv[1], NULL, 10) : 0;
@@ -450,6 +620,11 @@ int main(int argc, char **argv)
         cmocka_unit_test(a_kept_entry_counts_once_in_another_format),
         cmocka_unit_test(a_kept_payment_keeps_its_place_in_its_entry),
         cmocka_unit_test(a_skip_is_remembered_until_the_entry_is_assigned),
+        cmocka_unit_test(any_order_of_reports_and_statuses_makes_the_same_orders_due),
+        cmocka_unit_test(a_rejected_file_that_is_sent_again_is_booked_by_its_statement),
+        cmocka_unit_test(any_order_of_rows_books_the_same_once),
+        cmocka_unit_test(rows_that_release_0_5_has_booked_are_not_booked_again),
+        cmocka_unit_test(a_row_that_quotes_an_order_is_offered_as_its_return),
     };
     return cmocka_run_group_tests(tests, NULL, finish);
 }

@@ -549,7 +549,7 @@ static void undecidable_entries_are_not_booked(void **state)
     say("CREDIT01", "c03");
     import(ALONE(IN("5"), "17", "CREDIT01", ""), "CREDIT01 c03 500;");
     import(CSV("17.08.26;5;;a"), "");
-    import(CSV("17.08.26;5;;a\n17.08.26;5;;b"), "left 260817C500-00ca97-1: CREDIT01 has the same");
+    import(CSV("17.08.26;5;;a\n17.08.26;5;;b"), "left 260817C500-003e23-1: CREDIT01 has the same");
     import(CSV("17.08.26;5;" ANN), "left 260817C500-89e3b0-1: CREDIT01 has the same");
     import(MT940("5,", ":61:260819C5,NTRF//VALUE001\n:86:c03\n"),
            "left VALUE001@: the same amount");

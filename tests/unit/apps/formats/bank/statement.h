@@ -52,6 +52,10 @@
     TAG(Document,                                                                                  \
         TAG(CstmrPmtStsRpt, TAG(GrpHdr, TAG(MsgId, "R1"))                                          \
                                 TAG(OrgnlGrpInfAndSts, TAG(OrgnlMsgId, file) group) batches))
+#define REPORT_AT(time, file, group, batches)                                                      \
+    TAG(Document,                                                                                  \
+        TAG(CstmrPmtStsRpt, TAG(GrpHdr, TAG(CreDtTm, "2026-08-14T" time))                          \
+                                TAG(OrgnlGrpInfAndSts, TAG(OrgnlMsgId, file) group) batches))
 #define BLOCK(batch, content) TAG(OrgnlPmtInfAndSts, TAG(OrgnlPmtInfId, batch) content)
 #define ORDER_LINE(id, status, more)                                                               \
     TAG(TxInfAndSts, TAG(OrgnlEndToEndId, id) TAG(TxSts, status) more)

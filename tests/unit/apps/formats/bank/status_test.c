@@ -38,7 +38,10 @@ static const char *apply(const char *xml, enum match_state second)
     text[0] = '\0';
     orders[2].state = second;
     camt_init(&c, OWN, &f);
-    read_bytes(&c, xml, strlen(xml));
+    for (const char *at = xml; *at != '\0'; at += *at != '\0') { /* a form feed separates files */
+        read_bytes(&c, at, strcspn(at, "\f"));
+        at += strcspn(at, "\f");
+    }
     assert_int_equal(f.fault_count, 0);
     status_match_run(&c, orders, ORDERS, floor_day, &s);
     for (const struct match_order *o = orders; o < orders + ORDERS; o++) {
@@ -160,6 +163,63 @@ static void what_is_in_doubt_is_reported_and_rejects_nothing(void **state)
     CHECK_ALL(CASES, MATCH_OPEN);
 }
 
+static void a_duplicate_code_anywhere_stops_the_report(void **state)
+{
+    static const char *const CASES[][2] = {
+        {REPORT("DD1", GROUP("RJCT") REASON("DU01"), BLOCK("DD1", STATUS("RJCT") REASON("NARR"))),
+         "unclear;"},
+        {REPORT("DD1", GROUP("RJCT") REASON("DU01"), BLOCK("DD1", CLOSED)), "unclear;"},
+        {REPORT("DD1", GROUP("RJCT") REASON("FF01") REASON("DU01"), ""), "unclear;"},
+        {REPORT("DD1", GROUP("RJCT") TAG(StsRsnInf, TAG(Rsn, TAG(Prtry, "AM05"))), ""), "unclear;"},
+        {REPORT("DD1", GROUP("RJCT") TAG(StsRsnInf, TAG(AddtlInf, "Fehler: du01.")), ""),
+         "unclear;"},
+        {REPORT("DD1", GROUP("RJCT") REASON("FF01"),
+                BLOCK("DD1", ORDER_LINE("DD1-3", "RJCT", REASON("DU04")))),
+         "unclear;"},
+        {PARTLY(CLOSED ORDER_LINE("DD1-3", "RJCT", REASON("AM05"))), "unclear;"},
+        {REPORT("DD1", GROUP("RJCT") TAG(StsRsnInf, TAG(AddtlInf, "DUPLEX")), ""), ALL("MS03")},
+    };
+    CHECK_ALL(CASES, MATCH_OPEN);
+}
+
+#define FILE_AT(time, status, more) REPORT_AT(time, "DD1", GROUP(status) more, "") "\f"
+#define LINE_AT(time, line) REPORT_AT(time, "DD1", "", BLOCK("DD1", line)) "\f"
+
+static void only_an_older_acceptance_lets_a_rejection_stand(void **state)
+{
+    static const char *const CASES[][2] = {
+        {FILE_AT("09:00:00", "RJCT", "") FILE_AT("08:00:00", "ACTC", ""), ALL("MS03") "progress;"},
+        {FILE_AT("08:00:00Z", "RJCT", "") FILE_AT("09:00:00+02:00", "ACTC", ""),
+         ALL("MS03") "progress;"},
+        {FILE_AT("08:00:00", "RJCT", "") FILE_AT("09:00:00", "ACTC", ""), "unclear;"},
+        {FILE_AT("08:00:00", "RJCT", "") FILE_AT("08:00:00", "PDNG", ""), "unclear;"},
+        {FILE_AT("09:00:00", "RJCT", "") FILE_AT("08:00:00", "ACSC", ""), "unclear;"},
+        {FILE_AT("09:00:00", "RJCT", "") REPORT("DD1", GROUP("ACTC"), ""), "unclear;"},
+        {FILE_AT("08:00:00", "RJCT", "")
+             REPORT_AT("09:00:00", "DD1", GROUP("PART"), BLOCK("DD1", CLOSED)),
+         "DD1-2 AC04;unclear;"},
+        {LINE_AT("08:00:00", CLOSED) FILE_AT("09:00:00", "ACSC", ""), "DD1-2 AC04;progress;"},
+        {LINE_AT("08:00:00", CLOSED) LINE_AT("09:00:00", ORDER_LINE("DD1-2", "ACCP", "")),
+         "unclear;"},
+        {FILE_AT("08:00:00", "RJCT", "") FILE_AT("09:00:00", "RJCT", REASON("DU01")),
+         ALL("MS03") "progress;"},
+        {FILE_AT("09:00:00", "RJCT", "") FILE_AT("08:00:00", "RJCT", REASON("DU01")), "unclear;"},
+        {PARTLY(CLOSED ORDER_LINE("DD1-2", "ACCP", "")), "unclear;"},
+        {REPORT("DD1", GROUP("ACSC"), BLOCK("DD1", STATUS("RJCT"))), "unclear;"},
+        {REPORT("DD1", GROUP("ACCP") GROUP("RJCT"), ""), "unclear;"},
+    };
+    CHECK_ALL(CASES, MATCH_OPEN);
+}
+
+static void a_withdrawn_order_is_accepted_only_by_its_own_line(void **state)
+{
+    static const char *const CASES[][2] = {
+        {FILE_AT("08:00:00", "ACSC", ""), "progress;"}, /* the file went without it */
+        {LINE_AT("08:00:00", ORDER_LINE("DD1-2", "ACSC", "")), "unclear;"},
+    };
+    CHECK_ALL(CASES, MATCH_WITHDRAWN);
+}
+
 static void a_german_return_has_its_reason_in_the_text_key(void **state)
 {
     static const char *const CASES[][2] = {
@@ -205,6 +265,9 @@ int main(void)
         cmocka_unit_test(nothing_is_applied_before_the_retention_floor),
         cmocka_unit_test(other_statuses_reject_nothing),
         cmocka_unit_test(what_is_in_doubt_is_reported_and_rejects_nothing),
+        cmocka_unit_test(a_duplicate_code_anywhere_stops_the_report),
+        cmocka_unit_test(only_an_older_acceptance_lets_a_rejection_stand),
+        cmocka_unit_test(a_withdrawn_order_is_accepted_only_by_its_own_line),
         cmocka_unit_test(a_german_return_has_its_reason_in_the_text_key),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
