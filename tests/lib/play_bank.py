@@ -13,7 +13,7 @@ import csv
 import dataclasses
 import datetime
 import re
-from collections.abc import Container, Iterable
+from collections.abc import Container, Iterable, Mapping, Sequence
 from xml.sax.saxutils import escape
 
 import pain_rules
@@ -116,29 +116,39 @@ def direction(cents: int) -> str:
     return tag("CdtDbtInd", "DBIT" if cents < 0 else "CRDT")
 
 
-def status_report(batch: Batch, version: str, reasons: str | dict[str, str]) -> str:
-    """A pain.002.001.VERSION that rejects the whole file for one reason, or these orders by id."""
-    def rejected(element: str, reason: str) -> str:
-        return tag(element, "RJCT") + tag("StsRsnInf/Rsn/Cd", reason)
+def status(element: str, said: Sequence[str]) -> str:
+    """`said` is a status and then its reasons, or empty."""
+    return tag(element, *said[:1]) + "".join(tag("StsRsnInf/Rsn/Cd", code) for code in said[1:])
 
+
+def report_of(batch: Batch, version: str, created: str, group: Sequence[str],
+              block: Sequence[str] = (), lines: Mapping[str, Sequence[str]] | None = None) -> str:
+    """A pain.002.001.VERSION with a status() for the file, its batch, and these orders by id."""
     total = sum(abs(p.cents) for p in batch.payments)
-    group = (tag("OrgnlMsgId", batch.message) + tag("OrgnlMsgNmId", batch.edition)
-             + tag("OrgnlNbOfTxs", str(len(batch.payments)))
-             + tag("OrgnlCtrlSum", f"{total // 100}.{total % 100:02d}"))
-    if isinstance(reasons, str):
-        body = tag("OrgnlGrpInfAndSts", group, rejected("GrpSts", reasons))
-    else:
-        status = "PART" if len(reasons) < len(batch.payments) else "RJCT"
-        lines = (tag("TxInfAndSts", tag("OrgnlEndToEndId", p.id), rejected("TxSts", reasons[p.id]),
-                     tag("OrgnlTxRef/Amt", amount(p.cents).replace("Amt", "InstdAmt")))
-                 for p in batch.payments if p.id in reasons)
-        body = tag("OrgnlGrpInfAndSts", group, tag("GrpSts", status)) + tag(
-            "OrgnlPmtInfAndSts", tag("OrgnlPmtInfId", batch.name), tag("PmtInfSts", status), *lines)
-    header = tag("GrpHdr", tag("MsgId", f"R-{batch.message}"),
-                 tag("CreDtTm", f"{batch.day}T06:00:00Z"))
+    body = tag("OrgnlGrpInfAndSts", tag("OrgnlMsgId", batch.message),
+               tag("OrgnlMsgNmId", batch.edition), tag("OrgnlNbOfTxs", str(len(batch.payments))),
+               tag("OrgnlCtrlSum", f"{total // 100}.{total % 100:02d}"), status("GrpSts", group))
+    if block or lines:
+        body += tag("OrgnlPmtInfAndSts", tag("OrgnlPmtInfId", batch.name),
+                    status("PmtInfSts", block),
+                    *(tag("TxInfAndSts", tag("OrgnlEndToEndId", p.id), status("TxSts", lines[p.id]),
+                          tag("OrgnlTxRef/Amt", amount(p.cents).replace("Amt", "InstdAmt")))
+                      for p in batch.payments if lines and p.id in lines))
+    header = tag("GrpHdr", tag("MsgId", f"R-{batch.message}"), tag("CreDtTm", created))
     return ('<?xml version="1.0" encoding="UTF-8"?>\n'
             f'<Document xmlns="{pain_rules.NAMESPACE}pain.002.001.{version}">'
             + tag("CstmrPmtStsRpt", header, body) + "</Document>\n")
+
+
+def status_report(batch: Batch, version: str, reasons: str | dict[str, str],
+                  created: str = "") -> str:
+    """A report that rejects the whole file for one reason, or these orders by id."""
+    created = created or f"{batch.day}T06:00:00Z"
+    if isinstance(reasons, str):
+        return report_of(batch, version, created, ["RJCT", reasons])
+    overall = ["PART" if len(reasons) < len(batch.payments) else "RJCT"]
+    return report_of(batch, version, created, overall, overall,
+                     {order: ["RJCT", reason] for order, reason in reasons.items()})
 
 
 class Bank:

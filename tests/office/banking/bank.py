@@ -7,12 +7,13 @@ import collections
 import random
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
-from datetime import date, timedelta
+from datetime import date, datetime, time, timedelta
 from typing import Any
 
 import play_bank
-from banking.facts import MISHAPS, Habits, Mishap
+from banking.facts import DUPLICATE_REPORTS, MISHAPS, SENT_AGAIN, Habits, Mishap
 from play_bank import Batch, Payment
+from story import Failure
 
 DAY = timedelta(1)
 RETURN_FEE = 300  # for a direct debit
@@ -20,7 +21,8 @@ RENEWED = 10**8  # added to the number of an account that its holder replaces
 CLOSED, BLOCKED, OBJECTIONS = ("AC04", "MD07"), "AC06", ("MD06", "MS02", "SL01")
 NET, RETURNED = "booked net", "returned"
 TAKEN_BACK = {"taken back earlier": -1, "taken back the same day": 0, "taken back later": 2}
-COUNTED = (*MISHAPS, NET, *TAKEN_BACK, RETURNED, *OBJECTIONS, "pain.002.001.03", "pain.002.001.10")
+COUNTED = (*MISHAPS, NET, *TAKEN_BACK, RETURNED, *OBJECTIONS, "pain.002.001.03", "pain.002.001.10",
+           *DUPLICATE_REPORTS, "file sent again", "withdrawn file executed", "shuffled reports")
 
 Bar = tuple[str, bool]  # an IBAN or a mandate, and whether it is barred for debits or transfers
 
@@ -58,6 +60,7 @@ class Report:
     batch: str
     text: str
     bars: frozenset[Bar] = frozenset()
+    is_overtaken: bool = False  # it rejects a file that the bank has executed since
 
 
 File = Statement | Report
@@ -71,9 +74,15 @@ class Bank(play_bank.Bank):
         super().__init__(account, habits.style)
         self.habits, self.first_day, self.reason_for = habits, first_day, reason_for
         self.draw = random.Random(habits.seed)
+        self.paperwork = random.Random(f"reports {habits.seed}")  # their form and order
+        self.clock = datetime.combine(first_day, time(6))  # of its last report
         self.coming = sorted((fact for fact in facts if isinstance(fact, Mishap)),
                              key=lambda mishap: mishap.since)
         self.plain = False  # it only returns orders, for an office that reads no status reports
+        # The office may import an overtaken rejection first. That makes a tax debit late, say.
+        self.misleads = False
+        self.sent_again: dict[str, Batch] = {}  # by name
+        self.revived: dict[str, Batch] = {}     # those of them that the office has withdrawn
         self.return_fee = RETURN_FEE
         self.counts = collections.Counter(dict.fromkeys(COUNTED, 0))
         self.barred: dict[Bar, str] = {}       # by mishaps, with the reason
@@ -96,25 +105,73 @@ class Bank(play_bank.Bank):
     # ---- orders ----
 
     def upload(self, batch: Batch, today: date) -> None:
+        self.check_repetition(batch, today)
         if batch.message in self.messages:
-            self.report(batch, "DU01")
+            self.report_duplicate(batch)
         elif self.happens("rejected file", today):
             self.report(batch, "FF01")
             self.note_failed(batch.payments)
+        elif not self.plain and today < self.habits.calm and self.paperwork.random() < SENT_AGAIN:
+            self.execute_second_upload(batch, today)
         else:
             self.execute(batch, today)
         self.messages.add(batch.message)
+
+    def check_repetition(self, batch: Batch, today: date) -> None:
+        """Until a statement shows a withdrawn order, its amount is in any order for that party."""
+        unseen = {bar for earlier in self.revived.values() if not self.statement_of(earlier.day)
+                  for payment in earlier.payments if payment.id not in self.failed
+                  for bar in bars_on(payment)}
+        for payment in batch.payments:
+            if bars_on(payment) & unseen:
+                raise Failure("nothing is paid twice", payment, today)
+
+    def note_withdrawn(self, order: str, batch: str, today: date) -> None:
+        """An import has withdrawn it."""
+        if order in self.failed:
+            return
+        if not self.misleads or batch not in self.sent_again:
+            raise Failure("nothing is paid twice", f"{order} is executed and withdrawn", today)
+        self.counts["withdrawn file executed"] += batch not in self.revived
+        self.revived[batch] = self.sent_again[batch]
+
+    def execute_second_upload(self, batch: Batch, today: date) -> None:
+        self.counts["file sent again"] += 1
+        self.sent_again[batch.name] = batch
+        rejection = play_bank.status_report(batch, "10", "AM04", self.next_time())
+        accepted_at, position = self.next_time(), len(self.waiting)
+        self.execute(batch, today)
+        is_whole = not any(payment.id in self.failed for payment in batch.payments)
+        status = self.paperwork.choice(["ACTC", "ACCP", "ACSC" if is_whole else "ACSP"])
+        self.waiting[position:position] = [
+            Report(batch.name, rejection, is_overtaken=True),
+            Report(batch.name, play_bank.report_of(batch, "10", accepted_at, [status]))]
+
+    def next_time(self) -> str:
+        self.clock += timedelta(minutes=1)
+        return self.clock.isoformat()
+
+    def report_duplicate(self, batch: Batch) -> None:
+        kind = self.paperwork.choice(sorted(DUPLICATE_REPORTS))
+        self.counts[kind] += 1
+        group, block, line = DUPLICATE_REPORTS[kind]
+        lines = {payment.id: line for payment in batch.payments if line}
+        self.waiting.append(Report(batch.name, play_bank.report_of(
+            batch, self.next_version(), self.next_time(), group, block, lines)))
+
+    def next_version(self) -> str:
+        version = self.draw.choice(["03", "10"])
+        self.counts[f"pain.002.001.{version}"] += 1
+        return version
 
     def note_failed(self, payments: Iterable[Payment]) -> None:
         self.failed |= {payment.id: payment for payment in payments}
 
     def report(self, batch: Batch, reasons: str | dict[str, str]) -> None:
-        version = self.draw.choice(["03", "10"])
-        self.counts[f"pain.002.001.{version}"] += 1
+        text = play_bank.status_report(batch, self.next_version(), reasons, self.next_time())
         bars = (bar for payment in batch.payments if isinstance(reasons, dict)
                 for bar in bars_after(payment, reasons.get(payment.id, "")))
-        self.waiting.append(Report(batch.name, play_bank.status_report(batch, version, reasons),
-                                   frozenset(bars)))
+        self.waiting.append(Report(batch.name, text, frozenset(bars)))
 
     def bar(self, payment: Payment, reason: str) -> str:
         """Its holder gets a new account, or will sign a new mandate when she is asked."""
@@ -192,15 +249,26 @@ class Bank(play_bank.Bank):
         return [Statement(begin, end)
                 for begin, end in zip([first, *(end + DAY for end in ends)], ends)]
 
+    def shuffle_reports(self, files: list[File]) -> None:
+        reports = [file for file in files if isinstance(file, Report)]
+        self.counts["shuffled reports"] += len(reports) > 1
+        self.paperwork.shuffle(reports)
+        if not self.misleads:
+            reports.sort(key=lambda report: report.is_overtaken)
+        files[:] = [reports.pop(0) if isinstance(file, Report) else file for file in files]
+
     def deliver(self, today: date) -> list[File]:
         """The files that reach the office today, in their order."""
         files, self.waiting = self.waiting + self.close_statements(today), []
         if len(files) > 1 and self.happens("reversed files", today):
             files.reverse()
         for kind, form in ("late statement", Statement), ("late report", Report):
-            candidates = [file for file in files if isinstance(file, form)]
+            # An office that has only the overtaken rejection cannot help ordering twice.
+            candidates = [file for file in files if isinstance(file, form)
+                          and not (isinstance(file, Report) and file.batch in self.sent_again)]
             if candidates and self.happens(kind, today):
                 self.waiting.append(files.pop(files.index(self.draw.choice(candidates))))
+        self.shuffle_reports(files)
         self.delivered += files
         if files and self.happens("repeated file", today):
             files.append(self.draw.choice(self.delivered[-6:]))

@@ -99,7 +99,13 @@ class Clerk:
         if not report["left"] and not report["equal"]:
             self.fail("the import finds the bank's sums", report)
         self.unbooked = report["left"] + report.get("kept", [])
+        self.check_withdrawals(report)
         return dict(report)
+
+    def check_withdrawals(self, report: Json) -> None:
+        for one in report["rejections"]:
+            if one["state"] == "withdrawn":
+                self.bank.note_withdrawn(one["order"], one["batch"], self.town.today)
 
     def book(self, files: Sequence[File], wrong_party: str | None) -> None:
         report = self.run_import(files, {})
@@ -119,7 +125,7 @@ class Clerk:
         for some in [files] if together and files else [[file] for file in files]:
             reports = [file for file in some if isinstance(file, Report)]
             if reports and self.orderer is not self.booker:
-                self.orderer.do(*self.command(reports), codes=(0, 1))
+                self.check_withdrawals(*self.orderer.do(*self.command(reports), codes=(0, 1)))
                 some = [file for file in some if file not in reports]
             if some or files[-1] in reports:  # the rejections may settle what is kept
                 self.book(some, wrong_party)

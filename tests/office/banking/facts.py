@@ -37,6 +37,18 @@ MISHAPS = {
     "overlapping statements": 0.5,
 }
 
+# The share of files that the bank rejects, and executes when somebody uploads them again.
+SENT_AGAIN = 0.1
+
+# How it rejects a second upload: the status and reasons of the file, the batch, and each order.
+DUPLICATE_REPORTS = {
+    "duplicate code for the file": (("RJCT", "DU01"), (), ()),
+    "duplicate code after another": (("RJCT", "FF01", "DU01"), (), ()),
+    "duplicate code above the batch": (("RJCT", "DU01"), ("RJCT", "NARR"), ()),
+    "duplicate code above the orders": (("RJCT",), ("RJCT", "DU02"), ("RJCT", "NARR")),
+    "duplicate code for the orders": (("RJCT", "NARR"), ("RJCT",), ("RJCT", "AM05")),
+}
+
 
 def mishaps(draw: random.Random, first: date, last: date, scale: float) -> list[Episode]:
     """Only the bank knows them, so the day on which they are heard does not matter."""

@@ -44,6 +44,7 @@ class Office:
         self.prices = PriceFiles(self)
         self.records = Records(self.manager)
         self.bank = self.payers.bank
+        self.bank.misleads = True
         self.counts = self.bank.counts
         self.counts.update(dict.fromkeys(coverage.COUNTED, 0))
         self.clerk = Clerk(self.bank, self.manager, self.manager, [f"{CONTRACT}/at_bank"],
