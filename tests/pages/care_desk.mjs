@@ -268,8 +268,7 @@ async function recalculation(first, second) {
   await second.control("care.list.confirm").waitFor();
   await submit([OFFICE, CITY, AUDITOR], REGISTERS, "correct_cap", { law: "Wmo", kind: "informal", since: dayOf(-12), rate: "17.00 EUR/h" });
   await second.press("confirm");
-  await second.sees("care.list.changed");
-  await second.press("care.list.reload");
+  await second.sees("outbox.changed");
   await second.sees("care.obstacle.stale");
   await look(second, "15-stale");
   assert.equal(await owed(), "180.00 EUR");

@@ -413,12 +413,12 @@ async function setOff({ payer }, linde) {
   await payer.go(`#/bank/${CARE}/pay`);
   const record = payer.control("bank.set_off.record").or(payer.control("community.order"));
   await expect(record).toBeVisible();
-  // A direct debit takes the debt after the preview, so the set-off is rejected.
+  // A direct debit takes the debt after the preview, so the set-off is not signed.
   const order = (event, ...args) =>
     stage.run("submit", RECOVERY, event, "--as", PAYER, "--arg=batch=race", ...args.map((arg) => `--arg=${arg}`), as(PAYER));
   await order("bank_order", "way=collect", booked.replace("booked", "due"), `whom=["${LINDE}"]`);
   await payer.press(record);
-  await payer.sees("community.stopped");
+  await payer.sees("outbox.changed");
   await order("bank_withdraw", `who=${LINDE}`);
   await payer.press("community.orders.look");
   await payer.press(record);

@@ -4,6 +4,7 @@ import { AccountAlert } from "../accounts/alert";
 import { Entry, Join } from "../entry";
 import { SessionWarning } from "../entry/guard";
 import { PasskeyRequired } from "../entry/required";
+import { ChangedNotice } from "../outbox/changed";
 import { Outbox } from "../outbox/outbox";
 import { currentPath } from "../shell/address";
 import { purgeDrafts } from "../shell/drafts";
@@ -134,6 +135,7 @@ export function App({ started }: { started: Promise<void> }) {
             <>
               {visitor && <SessionWarning />}
               {visitor && <Outbox />}
+              {visitor && <ChangedNotice />}
               {visitor?.signer && isAdmitted && <AccountAlert />}
               {isAdmitted && <PausedServices menu={menu.value ?? NO_MENU} />}
               <Screen menu={menu} />

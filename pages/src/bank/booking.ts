@@ -1,6 +1,6 @@
 /** Runs `bank import`, and checks what it asks to sign against what it reports. */
 import { Amount } from "concordat";
-import { filesOf, type Job, runJob } from "../jobs/job";
+import { type Essence, filesOf, type Job, runJob } from "../jobs/job";
 import { isCommunity } from "../my/shapes";
 import { type Event, insist } from "../outbox/requests";
 import { noteChange } from "../shell/cache";
@@ -155,6 +155,9 @@ export function checkBookings(shown: Booked[], all: Event<Args>[], isShared: boo
 export const failureOf = (findings: Finding[]) =>
   new UserError(findings.map(({ text }) => translateText(text)).join(" "));
 
+/** The entries that wait or were booked earlier change with every colleague's decision. */
+const essence: Essence<Report, Args> = ({ report, events }) => [report?.booked, events];
+
 /** A preview, which stores nothing. Without statements, it matches the kept entries again. */
 export async function runImport(
   { of, people, others, organiser }: Account,
@@ -164,7 +167,7 @@ export async function runImport(
   const fees = of.booksOwn ? "@fees" : (organiser ?? "");
   const run = (more: Record<string, string>) =>
     runJob<Report, Args>(
-      { name: "bank-import", actions: ACTIONS, of, others, as: visit() },
+      { name: "bank-import", actions: ACTIONS, of, others, as: visit(), essence },
       {
         options: { ...options, ...more, fees: of.mayBook ? fees : "", with: others.join("\n") },
         files: [...filesOf("statement", statements), ...filesOf("people", [people])],

@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { type Job, runJob } from "../jobs/job";
 import { peopleListOf } from "../jobs/parts";
+import { cache } from "../shell/cache";
 import { Action, save } from "../shell/controls";
 import { Notice } from "../shell/layout";
 import { visit } from "../shell/visit";
@@ -12,6 +13,25 @@ import { Holder, NamedLines, type Obstacle, Reason } from "./payees";
 
 type Written = { source?: string; blocked?: Obstacle[] };
 type Result = Job<{ batches: Written[]; open: Written[] }, never>;
+
+/** What only the page that has ordered a file knows. A gateway may keep no archive. */
+interface Ordered {
+  edition: string;
+  text: string;
+  /** Of its last request. */
+  position: bigint;
+  uploadFrom: string | undefined;
+}
+
+const orderedKey = (of: Bank, batch: string) => ["bank ordered", of.name, batch];
+
+export function noteOrdered(of: Bank, batch: string, ordered: Ordered): void {
+  cache.setQueryData(orderedKey(of, batch), ordered);
+}
+
+/** Undefined unless the file was ordered during this visit. */
+export const orderedHere = (of: Bank, batch: string) =>
+  cache.getQueryData<Ordered>(orderedKey(of, batch));
 
 /** Once the bank has executed an order, the file would repeat it. */
 export const isDownloadable = (of: Bank, { state }: BankFile) =>
@@ -44,25 +64,23 @@ function Outcome({ of, job, isNew }: { of: Bank; job: Result; isNew: boolean }) 
   );
 }
 
-/**
- * `outcome` tells of the last download. A file keeps its own edition and text. `ordered` has those
- * of one that was just ordered, for a gateway that keeps no archive.
- */
-export function useDownload(of: Bank, ordered?: { edition: string; text: string }) {
-  const [job, setJob] = useState<Result>();
-  async function download(batch: string, edition = ordered?.edition ?? ""): Promise<void> {
-    setJob(undefined);
+/** `outcome` tells of the last download. A file keeps its own edition and text. */
+export function useDownload(of: Bank) {
+  const [last, setLast] = useState<{ job: Result; isNew: boolean }>();
+  async function download(batch: string, edition: string | undefined): Promise<void> {
+    setLast(undefined);
+    const ordered = orderedHere(of, batch);
     const people = await peopleListOf(of.name);
     if (people === undefined) throw new UserError(t("community.bank.help"));
     const done: Result = await runJob(
       { name: "bank-file", actions: [], of, as: visit() },
       {
-        options: { batch, edition, text: ordered?.text ?? "" },
+        options: { batch, edition: edition ?? ordered?.edition ?? "", text: ordered?.text ?? "" },
         files: [{ role: "people", file: people }],
       },
     );
     for (const file of done.files) save(file.name, file.content);
-    setJob(done);
+    setLast({ job: done, isNew: ordered !== undefined });
     noteDownload();
   }
   return {
@@ -76,6 +94,6 @@ export function useDownload(of: Bank, ordered?: { edition: string; text: string 
         run={() => download(batch, shown.edition)}
       />
     ),
-    outcome: job && <Outcome of={of} job={job} isNew={ordered !== undefined} />,
+    outcome: last && <Outcome of={of} {...last} />,
   };
 }

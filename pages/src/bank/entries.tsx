@@ -60,7 +60,14 @@ function EntryLink({ of, entry }: { of: Bank; entry: Entry }) {
   );
 }
 
-function Preview(props: Result & { account: Account; decisions: Decision[]; onDone?(): void }) {
+interface PreviewProps extends Result {
+  account: Account;
+  decisions: Decision[];
+  onChanged(): Promise<void> | void;
+  onDone?(): void;
+}
+
+function Preview(props: PreviewProps) {
   const { account, job, report } = props;
   function done(): void {
     tidy(account);
@@ -132,7 +139,7 @@ export function WaitingEntries(props: Props) {
         <>
           {result && result.job.requests.length > 0 && (
             <Card title={t("bank.entry.ready")}>
-              <Preview {...result} account={account} decisions={[]} />
+              <Preview {...result} account={account} decisions={[]} onChanged={load.again} />
             </Card>
           )}
           {result && result.report.kept.length > 0 && (
@@ -169,7 +176,7 @@ async function tryDecision(account: Account, decision: Decision): Promise<Result
 }
 
 function EntryDecision({ account, entry }: { account: Account; entry: Unmatched }) {
-  const [tried, setTried] = useState<Result & { decisions: Decision[] }>();
+  const [tried, setTried] = useState<Result & { decisions: [Decision] }>();
   const [isDone, setDone] = useState(false);
   const back = <BackLink href={bankHref(account.of, ...(isBooked(entry) ? ["bookings"] : []))} />;
   async function run(decision: Decision): Promise<void> {
@@ -193,7 +200,14 @@ function EntryDecision({ account, entry }: { account: Account; entry: Unmatched 
           <p>{t("bank.entry.check")}</p>
         </Notice>
       )}
-      {tried && books && <Preview {...tried} account={account} onDone={() => setDone(true)} />}
+      {tried && books && (
+        <Preview
+          {...tried}
+          account={account}
+          onChanged={() => run(...tried.decisions)}
+          onDone={() => setDone(true)}
+        />
+      )}
       {tried && (
         <div class="buttons">
           {!isDone && (

@@ -115,23 +115,26 @@ export function Signing(props: {
   job: Booking;
   report: Report;
   decisions: Decision[];
+  onChanged(): Promise<void> | void;
   onDone(): void;
 }) {
-  const claim = () => claimed(props.report, props.job.requests, waitingIn(props.decisions));
-  const load = useLoad(claim, []);
-  // Keeping comes first: if the tab closes in between, no booked statement has lost an entry.
-  const prepare = () => claim().then(props.job.keep);
-  if (props.job.requests.length === 0) return null;
+  const { job } = props;
+  const claim = () => claimed(props.report, job.requests, waitingIn(props.decisions));
+  const load = useLoad(async () => ({ ...job, requests: await claim() }), []);
+  if (job.requests.length === 0) return null;
   return (
     <Loaded load={load}>
-      {(requests) => (
+      {(claimedJob) => (
         <>
-          <Unexchanged of={props.account.of} job={props.job} />
+          <Unexchanged of={props.account.of} job={job} />
           <Recording
             as={visit()}
-            requests={requests}
+            job={claimedJob}
             label={t("community.book")}
-            check={prepare}
+            check={claim}
+            // Keeping comes first: if the tab closes in between, no entry is lost.
+            onConfirmed={job.keep}
+            onChanged={props.onChanged}
             onDone={props.onDone}
           />
         </>

@@ -9,10 +9,11 @@ import { Badge, Card, Figure, Notice, Nowhere, Page, Totals } from "../shell/lay
 import { LoadedList } from "../shell/list";
 import { Loaded, useLive, useLoad } from "../shell/load";
 import { knownName, knownPeople, searchPeople, useNames } from "../shell/names";
+import { Receipt } from "../shell/receipt";
 import { t } from "../shell/words";
 import { addDays } from "../values/days";
 import { type Bank, bankHref, bankToday } from "./contract";
-import { isDownloadable, useDownload } from "./download";
+import { isDownloadable, orderedHere, useDownload } from "./download";
 import { FileActions, FileBadge } from "./file-list";
 import {
   type BankFile,
@@ -174,6 +175,16 @@ function Figures({ file }: { file: BankFile }) {
   );
 }
 
+function NextStep({ file, uploadFrom }: { file: BankFile; uploadFrom: string | undefined }) {
+  if (file.state !== "to_download" && file.state !== "ordered") return null;
+  return (
+    <Notice tone="good" live="status">
+      <p>{t("community.upload")}</p>
+      {uploadFrom && <p>{t("bank.upload_from", { day: format.day(uploadFrom) })}</p>}
+    </Notice>
+  );
+}
+
 const titleOf = ({ way, due }: BankFile) => t(`bank.file.${way}`, { day: format.day(due) });
 
 export function FilePage({ of, name }: { of: Bank; name: string }) {
@@ -181,6 +192,7 @@ export function FilePage({ of, name }: { of: Bank; name: string }) {
   const download = useDownload(of);
   const { field } = usePeople(of);
   const file = load.value;
+  const ordered = orderedHere(of, name);
   if (load.state === "ready" && !file) return <Nowhere />;
   return (
     <Page
@@ -192,7 +204,7 @@ export function FilePage({ of, name }: { of: Bank; name: string }) {
         {(file) =>
           file && (
             <>
-              {download.outcome}
+              {download.outcome ?? (ordered && <NextStep file={file} {...ordered} />)}
               {file.state === "to_download" && file.due < bankToday() && (
                 <Notice tone="warn">{t("bank.file.late")}</Notice>
               )}
@@ -208,6 +220,7 @@ export function FilePage({ of, name }: { of: Bank; name: string }) {
                   </div>
                 </Fold>
               )}
+              {ordered && <Receipt position={ordered.position} />}
             </>
           )
         }

@@ -1,5 +1,5 @@
 /** The preview of direct debits or transfers, which are ordered in the ledger before their file. */
-import { Amount } from "concordat";
+import { Amount, type Done } from "concordat";
 import { useState } from "preact/hooks";
 import { Unbilled } from "../community/unbilled";
 import { Fold, money } from "../jobs/parts";
@@ -15,7 +15,7 @@ import { knownName, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { type Bank, bankHref, type Way } from "./contract";
-import { useDownload } from "./download";
+import { noteOrdered } from "./download";
 import { dueOf, type Proposal } from "./due";
 import { type Export, exportOf, type Planned, preparesOrders, type Report } from "./export";
 import { sumOf } from "./files";
@@ -62,13 +62,13 @@ function Orders({ of, orders }: { of: Bank; orders: Planned["orders"] }) {
   );
 }
 
-type Release = ((who: string) => void) | undefined;
+type Release = (who: string) => void;
 
 function Left({ of, left, onRelease }: { of: Bank; left: Report["left"]; onRelease: Release }) {
   const reason = (one: Report["left"][number]) => (
     <div class="bank-reason">
       <Reason {...one} />{" "}
-      {onRelease && ["held", "lapsed", "unbooked", "accepted"].includes(one.cause ?? "") && (
+      {["held", "lapsed", "unbooked", "accepted"].includes(one.cause ?? "") && (
         <Action label={t("bank.release")} run={async () => onRelease(one.who)} />
       )}
     </div>
@@ -109,18 +109,23 @@ interface SigningProps {
   settings: Settings;
   job: Export;
   report: Report;
-  isOrdered: boolean;
-  onOrdered(): void;
+  onChanged(): void;
 }
 
 function Signing(props: SigningProps) {
-  const { of, way, proposal, job, report, isOrdered, onOrdered } = props;
+  const { of, way, proposal, job, report } = props;
   const { batches } = report;
-  const download = useDownload(of, props.settings);
   const nameOf = useNames(of.name);
   const orders = of.isByParty ? batches.flatMap((batch) => batch.orders) : [];
   const names = new Map(orders.map(({ who, name }) => [who, name]));
   const uploadFrom = batches[0]?.upload_from;
+  /** The file's page shows what the ledger has recorded. */
+  function openFile(answers: Done[]): void {
+    const [name, last] = [batches[0]?.batch, answers.at(-1)];
+    if (name === undefined || last === undefined || answers.some((one) => !one.accepted)) return;
+    noteOrdered(of, name, { ...props.settings, position: last.position, uploadFrom });
+    location.hash = bankHref(of, "file", name);
+  }
   return (
     <Card>
       {batches.length === 0 && (
@@ -133,10 +138,8 @@ function Signing(props: SigningProps) {
             t("bank.day.not_due", { day: format.day(proposal.due) })}
         </p>
       )}
-      {batches.length > 0 && !isOrdered && (
-        <DayWarning way={way} proposal={proposal} due={report.due} />
-      )}
-      {job.findings.length > 0 && !isOrdered && (
+      {batches.length > 0 && <DayWarning way={way} proposal={proposal} due={report.due} />}
+      {job.findings.length > 0 && (
         <NamedSaid
           of={of}
           tone="warn"
@@ -151,23 +154,14 @@ function Signing(props: SigningProps) {
         </p>
       ))}
       {uploadFrom && <p>{t("bank.upload_from", { day: format.day(uploadFrom) })}</p>}
-      {job.events.length > 0 && (
-        <Recording
-          as={visit()}
-          requests={job.requests}
-          label={t(batches.length > 0 ? "community.order" : "bank.set_off.record")}
-          isNeeded={preparesOrders}
-          onDone={onOrdered}
-        />
-      )}
-      {isOrdered && batches.length > 0 && (
-        <>
-          {download.outcome ?? <p>{t("community.upload")}</p>}
-          <div class="buttons">
-            {batches.map(({ batch }) => download.button(batch, { isNext: !download.outcome }))}
-          </div>
-        </>
-      )}
+      <Recording
+        as={visit()}
+        job={job}
+        label={t(batches.length > 0 ? "community.order" : "bank.set_off.record")}
+        isNeeded={preparesOrders}
+        onChanged={props.onChanged}
+        onDone={openFile}
+      />
     </Card>
   );
 }
@@ -257,7 +251,6 @@ export function Preview({ of, way, people, proposal, related }: PreviewProps) {
     due: proposal.due,
   });
   const [asked, setAsked] = useState({ settings: typed, released: [] as string[] });
-  const [isOrdered, setOrdered] = useState(false);
   const { settings, released } = asked;
   // Only an earlier day than the proposed one is meant to debit people before theirs.
   const options = { ...settings, only: way, "as-announced": `${settings.due >= proposal.due}` };
@@ -271,10 +264,9 @@ export function Preview({ of, way, people, proposal, related }: PreviewProps) {
   const signing = (job: Export) =>
     job.report ? (
       <Signing
-        key={job}
-        {...{ of, way, proposal, settings, job, isOrdered }}
+        {...{ of, way, proposal, settings, job }}
         report={job.report}
-        onOrdered={() => setOrdered(true)}
+        onChanged={load.again}
       />
     ) : (
       <NamedSaid of={of} tone="bad" title={t("community.faults")} lines={job.findings} />
@@ -293,15 +285,11 @@ export function Preview({ of, way, people, proposal, related }: PreviewProps) {
           )}
         </div>
         <div>
-          {!isOrdered && <SettingsForm value={typed} onValue={setTyped} run={() => ask([])} />}
+          <SettingsForm value={typed} onValue={setTyped} run={() => ask([])} />
         </div>
       </Columns>
       {report && report.left.length > 0 && (
-        <Left
-          of={of}
-          left={report.left}
-          onRelease={isOrdered ? undefined : (who) => ask([...released, who])}
-        />
+        <Left of={of} left={report.left} onRelease={(who) => ask([...released, who])} />
       )}
       {orders.length > 0 && (
         <Orders of={of} orders={orders.toSorted((a, b) => +needsCheck(b) - +needsCheck(a))} />

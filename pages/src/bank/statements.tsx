@@ -131,6 +131,7 @@ interface PreviewProps {
   report: Report;
   decisions: Decision[];
   action: Action;
+  onChanged(): void;
   onDone(): void;
 }
 
@@ -284,6 +285,7 @@ function Check({ account, files, onOffer }: CheckProps) {
               key={job}
               {...{ account, job, decisions, action }}
               report={job.report}
+              onChanged={load.again}
               onDone={() => void columns.saveAnswers(options)}
             />
           ) : (

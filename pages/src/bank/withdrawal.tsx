@@ -93,9 +93,9 @@ function Review(props: Props) {
           return (
             !isTyping && (
               <Recording
-                key={job}
                 as={visit()}
-                requests={job.requests}
+                job={job}
+                onChanged={load.again}
                 label={t("bank.withdraw.sign")}
                 onDone={() => setDone(true)}
               />

@@ -5,7 +5,7 @@ import { scheme } from "../care/contracts";
 import { useNameOf } from "../care/names";
 import type { Screen } from "../care/parts";
 import { sum } from "../care/rows";
-import { filesOf } from "../jobs/job";
+import { type Essence, filesOf } from "../jobs/job";
 import { money } from "../jobs/parts";
 import { Ambiguities } from "../jobs/questions";
 import { Recording } from "../outbox/recording";
@@ -69,9 +69,18 @@ export function checkEvents(events: Event<Args>[], report: Report): void {
   insist(granted.compare(new Amount(report.granted)) <= 0, "more than the total");
 }
 
+/** Each run salts its hashes afresh, and gives a new mandate a random id. */
+export const withoutRandomValues: Essence<Report, Args> = ({ report, events }) => [
+  report,
+  events.map((event) => {
+    const random = { seal: "", evidence: "", ...(event.action === "attest" && { id: "" }) };
+    return { ...event, args: { ...event.args, ...random } };
+  }),
+];
+
 async function importFile(file: File, answers: Answers) {
   const order = { files: filesOf("list", [file]), options: answers };
-  const job = await runCareJob<Report, Args>("import-caseload", EVENTS, order);
+  const job = await runCareJob<Report, Args>("import-caseload", EVENTS, order, withoutRandomValues);
   if (job.report && job.events.length > 0) checkEvents(job.events, job.report);
   return job;
 }
@@ -154,7 +163,13 @@ function Preview({ report }: { report: Report }) {
 }
 
 /** The salts are new in each run, so she must have those of the requests that she signs. */
-function Sign({ job }: { job: Awaited<ReturnType<typeof importFile>> }) {
+function Sign({
+  job,
+  onChanged,
+}: {
+  job: Awaited<ReturnType<typeof importFile>>;
+  onChanged(): void;
+}) {
   const [saved, setSaved] = useState<string[]>([]);
   async function checkSaved(): Promise<void> {
     if (job.files.some(({ name }) => !saved.includes(name))) {
@@ -184,7 +199,8 @@ function Sign({ job }: { job: Awaited<ReturnType<typeof importFile>> }) {
       ) : (
         <Recording
           as={visit()}
-          requests={job.requests}
+          job={job}
+          onChanged={onChanged}
           label={t("care.caseload.sign")}
           check={checkSaved}
           isNeeded={() => true}
@@ -241,7 +257,9 @@ function Import({ file }: { file: File }) {
         isAsked={isTaken}
         findings={findings}
       />
-      {load.value && exit === 0 && <Sign key={load.value} job={load.value} />}
+      {load.value && exit === 0 && (
+        <Sign key={load.value} job={load.value} onChanged={load.again} />
+      )}
     </>
   );
 }

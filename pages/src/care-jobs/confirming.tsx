@@ -7,13 +7,12 @@ import { Choice } from "../shell/controls";
 import { Card, Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
-import { language, t, UserError } from "../shell/words";
+import { language, t } from "../shell/words";
 import { titleOf } from "../values/labels";
 import { Amounts, type Args, checkEvents, type Entry, Remarks } from "./entries";
 import { Findings, JobPage, runCareJob, SaveFiles } from "./job";
 
 type Report = Record<"entries" | "blocked" | "unproposed", Entry[]> & {
-  checksum: string;
   recalculation_due: boolean;
 };
 
@@ -41,15 +40,16 @@ async function listOf({ kinds, action }: Wanted) {
   return job;
 }
 
-function Lists(props: Wanted & { job: Awaited<ReturnType<typeof listOf>>; report: Report }) {
+interface ListsProps extends Wanted {
+  job: Awaited<ReturnType<typeof listOf>>;
+  report: Report;
+  onChanged(): void;
+}
+
+function Lists(props: ListsProps) {
   const { job, report, action } = props;
   const [isDone, setDone] = useState(false);
   const title = t(`care.list.${action}.title`);
-  // The page may have been open for hours, and only the job sees that a proposal's facts changed.
-  async function checkUnchanged(): Promise<void> {
-    const now = await listOf(props);
-    if (now.report?.checksum !== report.checksum) throw new UserError(t("care.list.changed"));
-  }
   return (
     <>
       <Card title={title}>
@@ -61,9 +61,9 @@ function Lists(props: Wanted & { job: Awaited<ReturnType<typeof listOf>>; report
             {action === "drop" && <Notice tone="warn">{t("care.list.drop.effect")}</Notice>}
             <Recording
               as={visit()}
-              requests={job.requests}
+              job={job}
               label={t(`care.list.${action}`)}
-              check={checkUnchanged}
+              onChanged={props.onChanged}
               onDone={() => setDone(true)}
             />
           </>
@@ -117,7 +117,9 @@ function Chosen() {
         {(job) => (
           <>
             <Findings job={job} />
-            {job.report && <Lists {...wanted} job={job} report={job.report} />}
+            {job.report && (
+              <Lists key={job} {...wanted} job={job} report={job.report} onChanged={load.again} />
+            )}
           </>
         )}
       </Loaded>

@@ -137,7 +137,12 @@ function Preview({ report, isOfficer }: { report: Report; isOfficer: boolean }) 
   );
 }
 
-function Result(props: { job: Job<Report, Args>; isOfficer: boolean; maySign: boolean }) {
+function Result(props: {
+  job: Job<Report, Args>;
+  isOfficer: boolean;
+  maySign: boolean;
+  onChanged(): void;
+}) {
   const { job, isOfficer } = props;
   return (
     <>
@@ -148,7 +153,8 @@ function Result(props: { job: Job<Report, Args>; isOfficer: boolean; maySign: bo
           {isOfficer && <p>{t("care.upload.second")}</p>}
           <Recording
             as={visit()}
-            requests={job.requests}
+            job={job}
+            onChanged={props.onChanged}
             label={t(isOfficer ? "care.upload.sign" : "care.sign.hand_over")}
           />
         </>
@@ -171,7 +177,7 @@ function Waiting() {
       <Flag {...asked} option="older-than" yes="0" isAsked label={t("care.waiting_hours.recent")} />
       <Flag {...asked} option="replace" label={t("care.ask.replace")} />
       <Loaded load={load} waiting={t("shell.working")}>
-        {(job) => <Result job={job} isOfficer maySign />}
+        {(job) => <Result job={job} isOfficer maySign onChanged={load.again} />}
       </Loaded>
     </>
   );
@@ -203,7 +209,9 @@ function Import(props: { file: File; received: string; isOfficer: boolean }) {
       <Flag {...asked} option="correct" label={t("care.ask.correct")} />
       {answers.correct && <ReasonForm onReason={(reason) => setAnswers({ ...answers, reason })} />}
       <Loaded load={load} waiting={t("community.reading")}>
-        {(job) => <Result job={job} isOfficer={isOfficer} maySign={!needsReason} />}
+        {(job) => (
+          <Result job={job} isOfficer={isOfficer} maySign={!needsReason} onChanged={load.again} />
+        )}
       </Loaded>
     </>
   );

@@ -2,7 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { scheme } from "../care/contracts";
 import type { Screen } from "../care/parts";
-import { type Job, runJob } from "../jobs/job";
+import { type Essence, type Job, runJob } from "../jobs/job";
 import { Said } from "../jobs/parts";
 import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
@@ -14,11 +14,17 @@ import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 
 /** `actions`: the events that its requests may have, in the scheme's contracts. */
-export async function runCareJob<Report, Args>(name: string, actions: string[], order: Order) {
+export async function runCareJob<Report, Args>(
+  name: string,
+  actions: string[],
+  order: Order,
+  essence?: Essence<Report, Args>,
+) {
   const { care, documents, mandates, recovery } = scheme();
   const others = [documents, mandates, recovery];
   await loadMessages();
-  return runJob<Report, Args>({ name, actions, of: { name: care }, others, as: visit() }, order);
+  const of = { name: care };
+  return runJob<Report, Args>({ name, actions, of, others, as: visit(), essence }, order);
 }
 
 export function JobPage(props: {

@@ -115,7 +115,8 @@ function Months() {
                 <p>{t("care.owed.earlier")}</p>
                 <Recording
                   as={visit()}
-                  requests={job.requests}
+                  job={job}
+                  onChanged={load.again}
                   label={t("care.owed.earlier.sign")}
                   onDone={() => setRange({ ...range })}
                 />

@@ -44,6 +44,7 @@ function Lists(props: {
   report: Report;
   reason: string;
   onReason(reason: string): void;
+  onChanged(): void;
 }) {
   const { job, reason, onReason } = props;
   const { changes, waiting, dropped, more_minutes, not_judged, judged } = props.report;
@@ -66,7 +67,8 @@ function Lists(props: {
               <Grounds label={t("care.grounds.officer")} text={reason} />
               <Recording
                 as={visit()}
-                requests={job.requests}
+                job={job}
+                onChanged={props.onChanged}
                 label={t("care.recalculate.sign")}
                 onDone={() => setProposed(true)}
               />
@@ -105,15 +107,21 @@ function Lists(props: {
 
 function Check({ client }: { client: string }) {
   const [reason, setReason] = useState("");
+  const load = useLoad(() => recalculate(reason, client), [reason]);
   return (
-    <Loaded
-      load={useLoad(() => recalculate(reason, client), [reason])}
-      waiting={t("shell.working")}
-    >
+    <Loaded load={load} waiting={t("shell.working")}>
       {(job) => (
         <>
           <Findings job={job} />
-          {job.report && <Lists {...{ job, reason }} report={job.report} onReason={setReason} />}
+          {job.report && (
+            <Lists
+              key={job}
+              {...{ job, reason }}
+              report={job.report}
+              onReason={setReason}
+              onChanged={load.again}
+            />
+          )}
         </>
       )}
     </Loaded>

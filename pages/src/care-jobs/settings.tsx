@@ -39,7 +39,7 @@ interface Report {
 
 type Args = Record<string, string>;
 
-async function planOf(file: File, answers: Answers) {
+async function readPlan(file: File, answers: Answers) {
   const options = Object.fromEntries(Object.entries(answers).filter(([, value]) => value !== ""));
   const order = { options, files: filesOf("settings", [file]) };
   const [work] = await Promise.all([desk("care-apply", order), loadMessages()]);
@@ -54,6 +54,14 @@ async function planOf(file: File, answers: Answers) {
     insist(isKnown, `${contract} ${action}`);
   }
   return { report, requests, findings: work.findings };
+}
+
+/** She is shown the events themselves, so only these are compared. */
+async function planOf(file: File, answers: Answers) {
+  const plan = await readPlan(file, answers);
+  const textOf = ({ requests }: typeof plan) =>
+    JSON.stringify(requests.map(({ events }) => events));
+  return { ...plan, isCurrent: async () => textOf(await readPlan(file, answers)) === textOf(plan) };
 }
 
 /** From the event itself, and not from the job's description of it. */
@@ -102,8 +110,8 @@ function OtherSteps({ title, steps }: { title: string; steps: Step[] }) {
   );
 }
 
-function Steps(props: Awaited<ReturnType<typeof planOf>> & { onAgain(): void }) {
-  const { report, requests, findings } = props;
+function Steps(props: { plan: Awaited<ReturnType<typeof planOf>>; onAgain(): void }) {
+  const { report, requests, findings } = props.plan;
   if (report === undefined)
     return <Said tone="bad" title={t("community.faults")} lines={findings} />;
   const inState = (...states: string[]) =>
@@ -124,7 +132,8 @@ function Steps(props: Awaited<ReturnType<typeof planOf>> & { onAgain(): void }) 
         ) : (
           <Recording
             as={visit()}
-            requests={requests}
+            job={props.plan}
+            onChanged={props.onAgain}
             label={t("care.settings.sign")}
             isNeeded={() => true}
           />
@@ -146,7 +155,7 @@ function Plan({ file, answers }: { file: File; answers: Answers }) {
   const load = useLoad(() => planOf(file, answers), [answers, round]);
   return (
     <Loaded load={load} waiting={t("community.reading")}>
-      {(plan) => <Steps key={plan} {...plan} onAgain={() => setRound(round + 1)} />}
+      {(plan) => <Steps plan={plan} onAgain={() => setRound(round + 1)} />}
     </Loaded>
   );
 }

@@ -4,7 +4,8 @@ import type { Done, Signer } from "concordat";
 import type { ComponentChildren } from "preact";
 import type { Values } from "../forms/draft";
 import { type Told, toldOf, written } from "../forms/told";
-import { prepare, trial } from "../forms/trial";
+import { prepare, prepareUnsigned, trial } from "../forms/trial";
+import { requireUnchanged } from "../forms/unchanged";
 import { Confirm, useConfirmation } from "../outbox/confirm";
 import { Heading, Onward, Reference, toldAfter } from "../outbox/outcome";
 import { subjectOf } from "../outbox/subject";
@@ -185,7 +186,11 @@ export function Signing(props: Props) {
   const confirmation = useConfirmation({
     subject: subjectOf(act, { since: format.day(`${args.since}`) }),
     draft,
-    sign: (notAfter) => prepare(act, [], notAfter),
+    async sign(notAfter) {
+      const shown = { tried: tried.value, hasOwnWords: true, onChanged: tried.again };
+      await requireUnchanged(await prepareUnsigned(act), shown);
+      return prepare(act, [], notAfter);
+    },
     onDone() {},
   });
   const { result } = confirmation;

@@ -180,7 +180,15 @@ function Meters({
   );
 }
 
-function Output(props: ActionProps & { order: Order; job: Result; lines: Line[]; count: number }) {
+interface OutputProps extends ActionProps {
+  order: Order;
+  job: Result;
+  lines: Line[];
+  count: number;
+  onChanged(): void;
+}
+
+function Output(props: OutputProps) {
   const { job, lines, count } = props;
   const [isRecorded, setRecorded] = useState(false);
   const { contract } = props.scope.source;
@@ -207,14 +215,13 @@ function Output(props: ActionProps & { order: Order; job: Result; lines: Line[];
       <SkippedRows rows={report?.skipped_rows ?? []} />
       <Lines title={t("cases.preview")} lines={lines} />
       {count > lines.length && <p class="hint">{t("cases.job.first", { count: lines.length })}</p>}
-      {requests.length > 0 && (
-        <Recording
-          as={visit()}
-          requests={requests}
-          label={t("forms.sign")}
-          onDone={() => setRecorded(true)}
-        />
-      )}
+      <Recording
+        as={visit()}
+        job={job}
+        onChanged={props.onChanged}
+        label={t("forms.sign")}
+        onDone={() => setRecorded(true)}
+      />
       {people && (
         <ImportedNames
           {...{ contract }}
@@ -256,7 +263,7 @@ export function JobResult(props: ActionProps & { order: Order }) {
             {job.report?.taken?.length ? (
               <Taken names={job.report.taken} onAnswer={onAnswer} />
             ) : (
-              <Output {...props} job={job} {...preview} />
+              <Output key={job} {...props} job={job} {...preview} onChanged={load.again} />
             )}
             {!!job.report?.outdated && (
               <Reissue contract={props.scope.source.contract} onAnswer={onAnswer} />

@@ -145,7 +145,8 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
         />
       )}
       <Loaded load={load} waiting={t("community.reading")}>
-        {({ report, findings, events, requests, dropped, droppedMeters, hasNames }) => {
+        {(plan) => {
+          const { report, findings, events, dropped, droppedMeters, hasNames } = plan;
           if (!report) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
           if (report.taken?.length) {
             return (
@@ -194,7 +195,8 @@ function Admissions({ of, file, onDone }: { of: Community; file: File; onDone():
                 <ConfirmPast of={of} changes={changes}>
                   <Recording
                     as={job.as}
-                    requests={requests}
+                    job={plan}
+                    onChanged={load.again}
                     label={t(changes.length > 0 ? "community.change.sign" : "community.list.admit")}
                     onDone={finish}
                   />

@@ -276,7 +276,7 @@ function Managed({ of, month, state, onChange }: Of & { state: State; onChange()
         <ClosePeriod
           {...{ month, period, isClosed, isSettled, trial }}
           onPeriod={setChosen}
-          onDone={onChange}
+          onChange={onChange}
         />
       )}
       {isBillable && billing && <Closing of={of} month={month} state={state} onDone={onChange} />}

@@ -113,14 +113,14 @@ function Outcome({
   job,
   period,
   isClosed,
-  onDone,
+  onChange,
 }: {
   job: DryRun;
   period: string;
   isClosed: boolean;
-  onDone(): void;
+  onChange(): void;
 }) {
-  const { report, findings, requests } = job;
+  const { report, findings } = job;
   if (!report) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
   // The card of the readings has one month's gaps already.
   const isMonth = monthsOfPeriod(period).length === 1;
@@ -149,11 +149,11 @@ function Outcome({
             ]}
           />
           <Recording
-            key={job}
             as={visit()}
-            requests={requests}
+            job={job}
             label={t("community.period.close", { period: periodText(period) })}
-            onDone={onDone}
+            onChanged={onChange}
+            onDone={onChange}
           />
         </>
       )}
@@ -169,7 +169,8 @@ export function ClosePeriod(props: {
   isSettled: boolean;
   trial: Load<DryRun | undefined>;
   onPeriod(period: string): void;
-  onDone(): void;
+  /** Loads the whole month again, with its draft bills. */
+  onChange(): void;
 }) {
   const { month, period, isClosed } = props;
   const periods = [1, 3, 12].map((months) => periodOf(month, months));

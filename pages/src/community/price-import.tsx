@@ -83,8 +83,9 @@ function NewSchedules(props: { of: Community; months: Schedule[]; report: Report
   );
 }
 
-function Preview({ of, job }: { of: Community; job: PricesJob }) {
-  const { exit, report, findings, events, requests } = job;
+function Preview(props: { of: Community; job: PricesJob; onChanged(): Promise<void> }) {
+  const { of, job } = props;
+  const { exit, report, findings, events } = job;
   const [isDone, setDone] = useState(false);
   if (exit !== 0 || !report) {
     return <Said tone="bad" title={t("community.faults")} lines={findings} />;
@@ -103,7 +104,8 @@ function Preview({ of, job }: { of: Community; job: PricesJob }) {
       ) : (
         <Recording
           as={visit()}
-          requests={requests}
+          job={job}
+          onChanged={props.onChanged}
           label={t("community.prices.record")}
           onDone={() => setDone(true)}
         />
@@ -184,7 +186,7 @@ export function PriceImport({ of }: { of: Community }) {
       </Card>
       {last?.files === files && last.options === options && (
         <Card title={t("community.preview")}>
-          <Preview key={last} of={of} job={last.job} />
+          <Preview key={last} of={of} job={last.job} onChanged={run} />
         </Card>
       )}
     </>

@@ -91,7 +91,13 @@ function askedIn(job: ReadingsJob): Question[] {
     : [];
 }
 
-function ToRecord(props: { of: Community; as: Actor; job: ReadingsJob; onDone(): void }) {
+function ToRecord(props: {
+  of: Community;
+  as: Actor;
+  job: ReadingsJob;
+  onChanged(): void;
+  onDone(): void;
+}) {
   const { of, as, job } = props;
   const [done, setDone] = useState(false);
   const { fresh, corrections } = quarterHoursOf(job);
@@ -120,7 +126,8 @@ function ToRecord(props: { of: Community; as: Actor; job: ReadingsJob; onDone():
       )}
       <Recording
         as={as}
-        requests={job.requests}
+        job={job}
+        onChanged={props.onChanged}
         label={t(onlyCorrects ? "community.record.corrections" : "community.record")}
         onDone={() => {
           setDone(true);
@@ -185,6 +192,7 @@ function Check(props: {
           of={of}
           as={as}
           job={load.value}
+          onChanged={load.again}
           onDone={() => columns.saveAnswers(options)}
         />
       )}

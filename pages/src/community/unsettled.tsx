@@ -73,7 +73,7 @@ type Props = { of: Community; onDone?(): void };
 
 function Settling({ of, onDone }: Props) {
   const causes = useLive(() => causesOf(of), [of.name]);
-  const job = useLoad(
+  const load = useLoad(
     () =>
       runJob<object, object>(
         { name: "community-settle", actions: ["settle_day"], of, as: visit() },
@@ -84,19 +84,18 @@ function Settling({ of, onDone }: Props) {
   return (
     <>
       <Loaded load={causes}>{(rows) => <Causes rows={rows} />}</Loaded>
-      <Loaded load={job}>
-        {({ exit, findings, requests }) =>
-          exit !== 0 ? (
-            <Said tone="bad" title={t("community.faults")} lines={findings} />
+      <Loaded load={load}>
+        {(job) =>
+          job.exit !== 0 ? (
+            <Said tone="bad" title={t("community.faults")} lines={job.findings} />
           ) : (
-            requests.length > 0 && (
-              <Recording
-                as={visit()}
-                requests={requests}
-                label={t("community.unsettled.settle")}
-                onDone={onDone}
-              />
-            )
+            <Recording
+              as={visit()}
+              job={job}
+              label={t("community.unsettled.settle")}
+              onChanged={load.again}
+              onDone={onDone}
+            />
           )
         }
       </Loaded>

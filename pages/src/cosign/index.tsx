@@ -1,9 +1,10 @@
 /** #/sign: review a request that another party prepared, and sign it with one's own key. */
 
 import { type Outcome as Decision, Refused, type Signer } from "concordat";
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { Forecast } from "../forms/forecast";
 import { trialOf } from "../forms/trial";
+import { requireUnchanged } from "../forms/unchanged";
 import { hasPassed } from "../outbox/clock";
 import { Confirm, useConfirmation } from "../outbox/confirm";
 import { Verdict } from "../outbox/outbox";
@@ -90,10 +91,11 @@ async function inspect(partly: PartlySigned, waiting?: Waiting) {
   return { ...partly, hasSigned, isExpired, done, tried, declared, title, waiting };
 }
 
-type Inspected = Awaited<ReturnType<typeof inspect>>;
+type Inspected = Awaited<ReturnType<typeof inspect>> & { onChanged(): void };
 
-async function signCopy({ request, waiting }: Inspected) {
+async function signCopy({ request, waiting, tried, onChanged }: Inspected) {
   if (waiting && !(await isStillWaiting(waiting))) throw new UserError(t("cosign.gone"));
+  await requireUnchanged(request, { tried, hasOwnWords: false, onChanged });
   return visit()
     .ledger.restore(request.bytes)
     .sign(visit().signer as Signer);
@@ -186,7 +188,7 @@ function Cosigning({ of }: { of: Inspected }) {
     <>
       <p>{t("cosign.signers", { parties: format.list(of.body.signers.map(nameOf)) })}</p>
       <Columns>
-        <div>{first && !second && <Case event={first} />}</div>
+        <div>{first && !second && <Case key={of.tried} event={first} />}</div>
         <div>
           <Events events={of.events} />
           <NextStep of={of} />
@@ -196,12 +198,14 @@ function Cosigning({ of }: { of: Inspected }) {
   );
 }
 
-function Batch({ requests }: { requests: Unsigned[] }) {
+/** She sees only the arguments in the file, which cannot change. */
+function Batch({ requests, onAgain }: { requests: Unsigned[]; onAgain(): void }) {
+  const job = useMemo(() => ({ requests, isCurrent: async () => true }), [requests]);
   return (
     <>
       <Notice tone="warn">{t("cosign.unsigned")}</Notice>
       <Events events={requests.flatMap(({ events }) => events)} />
-      <Recording as={visit()} requests={requests} label={t("forms.sign")} />
+      <Recording as={visit()} job={job} onChanged={onAgain} label={t("forms.sign")} />
     </>
   );
 }
@@ -223,7 +227,11 @@ async function open(source: File | string): Promise<Read> {
 
 function One({ partly, waiting }: { partly: PartlySigned; waiting: Waiting | undefined }) {
   const load = useLoad(() => inspect(partly, waiting), [partly]);
-  return <Loaded load={load}>{(inspected) => <Cosigning of={inspected} />}</Loaded>;
+  return (
+    <Loaded load={load}>
+      {(inspected) => <Cosigning of={{ ...inspected, onChanged: load.again }} />}
+    </Loaded>
+  );
 }
 
 /** The requests of a file are reviewed and signed one by one, in their order. */
@@ -253,7 +261,7 @@ function Opened({ source }: { source: File | string }) {
     <Loaded load={load}>
       {(read) =>
         "unsigned" in read ? (
-          <Batch requests={read.unsigned} />
+          <Batch requests={read.unsigned} onAgain={load.again} />
         ) : (
           <InTurn key={source} all={read.signed} waiting={read.waiting} />
         )

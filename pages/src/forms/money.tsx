@@ -11,7 +11,7 @@ import type { Told } from "./told";
 type Change = { contract: string; family: string; isOwn: boolean; amount: Amount };
 
 /** Net, by account: money that passes through one counts once. */
-function changesOf(all: Told[]): Change[] {
+export function changesOf(all: Told[]): Change[] {
   const changes = new Map<string, Change>();
   function add(contract: string, family: string, keys: Json[], amount: Amount): void {
     const key = JSON.stringify([contract, family, keys.map(String)]);

@@ -1,6 +1,6 @@
 /** The last two steps of a form: reading over and signing, and what came of it. */
 
-import type { Done } from "concordat";
+import type { Done, Time } from "concordat";
 import { SchemaType_Kind as Kind, type SchemaEvent } from "concordat/proto/contracts";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Confirm, useConfirmation } from "../outbox/confirm";
@@ -11,7 +11,7 @@ import { useBackToForm } from "../shell/back";
 import { type DraftVersion, discardVersion } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Facts, Notice, type Tone } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { type Load, Loaded, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
 import { firstFailure } from "../shell/problem";
 import { visit } from "../shell/visit";
@@ -31,7 +31,8 @@ import type { Shape } from "./draft";
 import { Summary } from "./fields";
 import { Forecast, type Wording, Words } from "./forecast";
 import { toldOf } from "./told";
-import { type Act, prepare, prepareUnsigned, trial } from "./trial";
+import { type Act, prepare, prepareUnsigned, type Tried, trial } from "./trial";
+import { requireUnchanged } from "./unchanged";
 
 export interface Telling extends Pick<Wording, "tell"> {
   /** The text of the button that signs. Default: the act's title. */
@@ -94,6 +95,13 @@ function intentOf({ act, fields, name, draft }: ReviewProps) {
   };
 }
 
+async function signAsShown({ act, tell }: Common, load: Load<Tried>, notAfter: Time) {
+  const { value: tried, again: onChanged } = load;
+  const hasOwnWords = Boolean(tried?.told && tell?.(tried.told));
+  await requireUnchanged(await prepareUnsigned(act), { tried, hasOwnWords, onChanged });
+  return prepare(act, [], notAfter);
+}
+
 export function Review(props: ReviewProps) {
   const { act, onBack, onDone } = props;
   const top = useRef<HTMLParagraphElement>(null);
@@ -102,11 +110,8 @@ export function Review(props: ReviewProps) {
     const [result, twin] = await Promise.all([trial(act), others[0] ? twinOf(act) : undefined]);
     return { ...result, twin };
   }, [act]);
-  const confirmation = useConfirmation({
-    ...intentOf(props),
-    sign: (notAfter) => prepare(act, [], notAfter),
-    onDone,
-  });
+  const sign = (notAfter: Time) => signAsShown(props, tried, notAfter);
+  const confirmation = useConfirmation({ ...intentOf(props), sign, onDone });
   const [isPassedOn, setPassedOn] = useState(false);
   function passedOn(): void {
     discardVersion(props.draft);
@@ -138,7 +143,7 @@ export function Review(props: ReviewProps) {
             {legalDate !== props.today && (
               <Facts items={[[t("forms.legal"), format.day(legalDate)]]} />
             )}
-            <Forecast {...result} declared={props.declared} tell={props.tell} />
+            <Forecast key={result.each} {...result} declared={props.declared} tell={props.tell} />
             {twin?.same && <Twin twin={twin.same} />}
             {twin?.related && (
               <Notice tone="warn">
@@ -157,7 +162,7 @@ export function Review(props: ReviewProps) {
             ) : twin?.same || wouldFail ? (
               <div class="buttons">{back}</div>
             ) : (
-              <SignAndPassOn sign={(notAfter) => prepare(act, [], notAfter)} onSigned={passedOn}>
+              <SignAndPassOn sign={sign} onSigned={passedOn}>
                 {back}
               </SignAndPassOn>
             )}

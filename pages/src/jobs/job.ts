@@ -9,6 +9,7 @@ import {
   type Actor,
   type Event,
   insist,
+  type Previewed,
   REQUESTS,
   requestsOf,
   submitAll,
@@ -21,7 +22,7 @@ import { atThisGateway } from "../shell/names";
 import { visit } from "../shell/visit";
 import type { Mapping } from "./mapping";
 
-export interface Job<Report, Args> {
+interface Result<Report, Args> {
   exit: number;
   /** The command's --json; none if it could not read the files. */
   report: Report | undefined;
@@ -31,6 +32,22 @@ export interface Job<Report, Args> {
   files: Work["files"];
   requests: Unsigned<Args>[];
   events: Event<Args>[];
+}
+
+export interface Job<Report, Args> extends Result<Report, Args>, Previewed<Args> {}
+
+/** The part of a result that must not change between its preview and her signature. */
+export type Essence<Report, Args> = (result: Result<Report, Args>) => unknown;
+
+interface Definition<Report, Args> {
+  name: string;
+  actions: string[];
+  of: { name: string };
+  /** Contracts that it may also change. A function finds them in what the page shows. */
+  others?: string[] | ((report: Report) => string[]);
+  as: Actor;
+  /** For a job whose runs differ although no fact has changed. Default: report and events. */
+  essence?: Essence<Report, Args> | undefined;
 }
 
 export function filesOf(role: string, files: (File | undefined)[]) {
@@ -71,18 +88,10 @@ export async function runAndSeal<Args>(name: string, order: Order, as: Actor = v
   };
 }
 
-/** Options without a value are left out. */
-export async function runJob<Report, Args>(
-  job: {
-    name: string;
-    actions: string[];
-    of: { name: string };
-    /** Contracts that it may also change. A function finds them in what the page shows. */
-    others?: string[] | ((report: Report) => string[]);
-    as: Actor;
-  },
+async function runOnce<Report, Args>(
+  job: Definition<Report, Args>,
   order: Order,
-): Promise<Job<Report, Args>> {
+): Promise<Result<Report, Args>> {
   const given = Object.entries(order.options ?? {}).filter(([, value]) => value !== "");
   const options = { ...Object.fromEntries(given), contract: job.of.name };
   const { requests, ...work } = await runAndSeal<Args>(job.name, { ...order, options }, job.as);
@@ -105,4 +114,21 @@ export async function runJob<Report, Args>(
     requests,
     events,
   };
+}
+
+/** An import of readings also reports how long it took, and how often it repeated a call. */
+function reportAndEvents({ report, events }: Result<unknown, unknown>) {
+  return [{ ...(report as object), seconds: undefined, sent_again: undefined }, events];
+}
+
+/** Options without a value are left out. */
+export async function runJob<Report, Args>(
+  job: Definition<Report, Args>,
+  order: Order,
+): Promise<Job<Report, Args>> {
+  const { essence = reportAndEvents } = job;
+  const textOf = (result: Result<Report, Args>) => JSON.stringify([result.exit, essence(result)]);
+  const first = await runOnce(job, order);
+  const shown = textOf(first);
+  return { ...first, isCurrent: async () => textOf(await runOnce(job, order)) === shown };
 }

@@ -71,6 +71,19 @@ function read(way: Way, typed: Typed) {
 
 type Values = NonNullable<ReturnType<typeof read>["values"]>;
 
+function paidOutOf(way: Way, payer: string, effects: unknown): string | undefined {
+  const credit = ((effects ?? []) as unknown[][]).find(
+    (effect) => way.event === "redeem" && effect[0] === "transfer" && `${effect[6]}` === payer,
+  );
+  return credit && format.amount(new Amount(`${credit[7]}`));
+}
+
+/** The fee may have changed since the review. Undefined if the redemption would be rejected. */
+async function paidOutNow(way: Way, { act, payer }: Checked): Promise<string | undefined> {
+  const { events } = await (await prepareUnsigned(act)).simulate();
+  return paidOutOf(way, payer, events.find(({ timer }) => !timer)?.effects);
+}
+
 /** Tries it first, so that what would be refused is not recorded. */
 async function check(way: Way, values: Values, earmark: string, source: Account): Promise<Checked> {
   const { payer, payee, amount, memo } = values;
@@ -94,10 +107,7 @@ async function check(way: Way, values: Values, earmark: string, source: Account)
       .filter((one) => one.amount.equals(amount.negate()) && (counterOf(one).who ?? "") === payee)
       .map((one) => ({ id: `${one.position}`, time: one.time }));
   }
-  const credit = ((tried?.effects ?? []) as unknown[][]).find(
-    (effect) => way.event === "redeem" && effect[0] === "transfer" && `${effect[6]}` === payer,
-  );
-  const paidOut = credit && format.amount(new Amount(`${credit[7]}`));
+  const paidOut = paidOutOf(way, payer, tried?.effects);
   return { ...values, act, source, paidOut, findDuplicates, duplicates: await findDuplicates() };
 }
 
@@ -110,7 +120,8 @@ function Review(props: {
 }) {
   const { way, checked, draft, preset, onBack } = props;
   const shown = useNames(nameOf(way.schema));
-  const { act, payer, payee, amount, memo, source, paidOut, duplicates, findDuplicates } = checked;
+  const { act, payer, payee, amount, memo, source, duplicates, findDuplicates } = checked;
+  const [paidOut, setPaidOut] = useState(checked.paidOut);
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => heading.current?.focus(), []);
   useBackToForm(onBack);
@@ -126,6 +137,11 @@ function Review(props: {
     identity: [act.contract, act.event, source.keys, payee, `${amount}`],
     async sign(notAfter) {
       await preset?.validate?.(amount);
+      const now = paidOut && (await paidOutNow(way, checked));
+      if (now && now !== paidOut) {
+        setPaidOut(now);
+        throw new UserError(t("outbox.changed"));
+      }
       return prepare(act, [], notAfter);
     },
   });

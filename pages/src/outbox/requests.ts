@@ -26,6 +26,13 @@ export interface Unsigned<Args = object> {
   events: Event<Args>[];
 }
 
+/** Requests whose effects a screen shows before they are signed. */
+export interface Previewed<Args = object> {
+  requests: Unsigned<Args>[];
+  /** Computes the preview again, and tells whether it is still the same. */
+  isCurrent(): Promise<boolean>;
+}
+
 export const REQUESTS = "requests.jsonl";
 
 export function linesOf(text: string): string[] {
@@ -46,13 +53,19 @@ export function requestsOf<Args>({ files }: Work, signer = visit().party): Unsig
   return requests;
 }
 
+const bytesOf = (id: string) =>
+  Uint8Array.from(id.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
+
+export async function isRecorded({ ledger }: Actor, { id }: Unsigned): Promise<boolean> {
+  return Boolean(await ledger.outcome(bytesOf(id)));
+}
+
 export async function prepare(
   { ledger }: Actor,
   { id, atomic, events }: Unsigned,
 ): Promise<Request> {
-  const bytes = Uint8Array.from(id.match(/../g) ?? [], (pair) => Number.parseInt(pair, 16));
   const named = events.map(({ contract, action, args }) => ({ contract, event: action, args }));
-  return ledger.prepareMany(named, { id: bytes, atomic, notAfter: await nextExpiry(ledger) });
+  return ledger.prepareMany(named, { id: bytesOf(id), atomic, notAfter: await nextExpiry(ledger) });
 }
 
 /** A used id is of the same events, signed earlier or in another window. */
