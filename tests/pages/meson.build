@@ -62,7 +62,7 @@ test(
 )
 short_story = [
   'tax: bill', 'tax: instalments chosen', 'tax: order', 'tax: retryable return',
-  'energy: closing', 'energy: correction up', 'energy: order', 'energy: final return',
+  'energy: closing', 'energy: correction during an order', 'energy: final return',
 ]
 foreach name, options : {
   'dues_story': ['--seed', '7', '--kinds', ','.join(short_story)],

@@ -10,17 +10,20 @@ const describe = ({ account, cents, day }) => `${account.name} ${euros(cents)} o
 /** Those that the bank has not executed yet. */
 const stoppable = (office) => office.openOrders().filter(({ day }) => day > office.town.today);
 
+/** Runs the export, and gives its files to the bank. */
+export async function placeOrders(office, command) {
+  const orders = [];
+  for (const path of await office.written(...command)) {
+    orders.push(...(await office.town.outside("upload", office.iban, path)));
+  }
+  const placed = compareFile(office, orders);
+  office.orders.push(...placed.map((one) => ({ ...one, state: "open" })));
+  return { placed, text: placed.map(describe).join(", "), accounts: placed.map(({ account }) => account) };
+}
+
 function order(office) {
   if (dueInNextFile(office).length === 0) return undefined;
-  return async () => {
-    const orders = [];
-    for (const path of await office.written(...(await office.nextExport()))) {
-      orders.push(...(await office.town.outside("upload", office.iban, path)));
-    }
-    const placed = compareFile(office, orders);
-    office.orders.push(...placed.map((one) => ({ ...one, state: "open" })));
-    return { text: placed.map(describe).join(", "), accounts: placed.map(({ account }) => account) };
-  };
+  return async () => placeOrders(office, await office.nextExport());
 }
 
 function withdrawal(office, dice) {

@@ -1,6 +1,7 @@
 // An energy community: Lea and Omar buy what the roof of Ines makes.
 import { addDays, addMonths, weekdayFrom } from "./calendar.mjs";
 import { euros, Office } from "./office.mjs";
+import { orderAfter } from "./stale_preview.mjs";
 
 const BUYS_CENTS = 18; // for a kWh, with VAT
 const SELLS_CENTS = 10;
@@ -47,7 +48,13 @@ export class Energy extends Office {
   clerk = "roq.office";
   checker = "roq.treasurer";
   staff = [this.clerk, this.checker];
-  steps = { closing, "correction up": correction(1), "correction down": correction(-1), reminder };
+  steps = {
+    closing,
+    "correction up": correction(1),
+    "correction down": correction(-1),
+    "correction during an order": orderAfter(correction(1)),
+    reminder,
+  };
   /** By its first day, the kWh that each buyer was billed for. */
   months = new Map();
 
