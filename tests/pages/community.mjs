@@ -222,13 +222,19 @@ async function importReadings(stage, page, data) {
   }
 
   await stage.run(...command(file, PAGE, "--unsigned", stage.scratch("requests")));
-  await stage.withoutLeader(async () => {
-    const [sent] = await Promise.all([page.waitForRequest("**/Submit"), page.press("community.record")]);
-    const { body } = fromBinary(EnvelopeSchema, Buffer.from(sent.postDataJSON().envelope, "base64"));
-    assert.notEqual(fromBinary(BodySchema, body).notAfterNs, 0n);
-    await page.locator("[data-receipt]").waitFor({ timeout: 1_000_000 });
-    await page.sees("community.recorded");
-  });
+  // The leader dies only after the job's second run, which needs the gateway's own node.
+  let killed;
+  const killLeader = (route) => {
+    killed = stage.killLeader();
+    return killed.then(() => route.continue());
+  };
+  await page.route("**/Submit", killLeader, { times: 1 });
+  const [sent] = await Promise.all([page.waitForRequest("**/Submit"), page.press("community.record")]);
+  const { body } = fromBinary(EnvelopeSchema, Buffer.from(sent.postDataJSON().envelope, "base64"));
+  assert.notEqual(fromBinary(BodySchema, body).notAfterNs, 0n);
+  await page.locator("[data-receipt]").waitFor({ timeout: 1_000_000 });
+  await page.sees("community.recorded");
+  await stage.start(await killed);
   await receiptOf(stage, page, "metering");
   const { id } = JSON.parse(read(stage.scratch("requests")).split("\n")[0]);
   assert.ok((await stage.grid.outcome(Buffer.from(id, "hex"), { as: GRID })).accepted);
