@@ -165,7 +165,7 @@ async function correction(stage, page, send) {
   const title = page.t("my.news.used.corrected", { month: "October 2025" });
   await expect(page.getByRole("listitem").filter({ hasText: title })).toHaveText([/€5\.84/]);
   await page.go("#/my/account");
-  const dues = [["debit", 737, "asked your bank to debit €7.37"], ["carried", -153, "you will be €1.53 in credit"]];
+  const dues = [["debit", 737, "ordered a direct debit of €7.37"], ["carried", -153, "you will be €1.53 in credit"]];
   await showsDues(page, "school", ...dues);
   await page.press(page.getByRole("link", { name: /^Credit note \S+-\d{4} for October 2025$/ }));
   await page.press("my.bill.see");

@@ -14,9 +14,9 @@ const matchesOf = (text, source) => [...plain(text).matchAll(patternOf(source))]
 
 /** Sentences, each with its method and sign. */
 const ON_PAGES = [
-  ["(?:We will|asked your bank to) debit AMOUNT(?: on DAY)?", "debit", 1],
+  ["(?:We will debit|ordered a direct debit of) AMOUNT(?: (?:on|for) DAY)?", "debit", 1],
   ["Please transfer AMOUNT (?:by DAY|now)", "transfer", 1],
-  ["(?:We will|asked our bank to) pay you AMOUNT(?: on DAY)?", "payout", -1],
+  ["(?:We will pay you|ordered a payout of) AMOUNT(?: (?:on|to you for) DAY)?", "payout", -1],
   ["AMOUNT is carried forward", "carried", 1],
   ["(?:You are|you will be) AMOUNT in credit", "carried", -1],
 ];

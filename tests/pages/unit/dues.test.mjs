@@ -65,5 +65,5 @@ test("only payments of one day and one method are added up", () => {
 
 test("a debit is still announced on its day", () => {
   assert.match(firstFigureOf([bill("A", debit(1518, "2027-01-01"))]).note, /^We will debit/);
-  assert.match(firstFigureOf([bill("A", debit(1518, "2026-12-31"))]).note, /^We asked your bank/);
+  assert.match(firstFigureOf([bill("A", debit(1518, "2026-12-31"))]).note, /^We ordered a direct debit/);
 });
