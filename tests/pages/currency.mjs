@@ -241,6 +241,35 @@ async function newcomer(stage, page) {
   stage.ok("a member is admitted from a list, and her transfer is found by its reference");
 }
 
+async function wrongTopUp(stage, page, party) {
+  async function confirm() {
+    await page.press("confirm");
+    await page.locator("[data-receipt]").waitFor();
+    await page.go(`#/person/${party}`);
+  }
+  await page.go(`#/person/${party}`);
+  for (const [ref, amount] of Object.entries({ "cash-1": "500", "cash-2": "50" })) {
+    await page.press("local:event.buy");
+    await page.enter("local:arg.ref", ref);
+    await page.enter("local:arg.paid", amount);
+    await page.press("forms.check");
+    await confirm();
+  }
+  await page.sees("550,00 GAL");
+  const wrong = page.getByRole("table", { name: page.t("local:view.top_ups") }).getByRole("row", { name: /cash-1/ });
+  const reverse = wrong.getByRole("link", { name: page.t("local:event.reverse_top_up") });
+  await step(stage, page, "currency-top-ups");
+  await page.press(reverse);
+  await page.locator(".review").getByText("500,00").first().waitFor();
+  await step(stage, page, "currency-reversal");
+  await confirm();
+  await page.locator(".figure").getByText(/^50,00\sGAL$/).waitFor();
+  await expect(wrong).toBeVisible();
+  await expect(reverse).toHaveCount(0);
+  await step(stage, page, "currency-reversed");
+  stage.ok("a top-up of 500 instead of 50 is corrected on her page, and reversed only once");
+}
+
 await play(
   async (stage) => {
     await statistics(stage);
@@ -252,6 +281,7 @@ await play(
     const office = await board(stage);
     await newcomer(stage, office);
     await boardAdmits(stage, office, CONTRACT, "galet.m18");
+    await wrongTopUp(stage, office, "galet.m18");
     await boardAdmitsResident(stage, office, CONTRACT);
   },
   { story: "currency", zone: zoneFarFromMidnight() }, // it checks one day's totals
