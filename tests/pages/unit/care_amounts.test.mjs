@@ -96,7 +96,7 @@ test("a correction states its difference and its direction", () => {
   }
   assert.equal(text("450.00"), "The amount stays the same.");
   assert.match(text("360.00"), /^The caregiver is due €90\.00 less\.This amount is withheld/);
-  assert.match(text("360.00", "40.00"), /€90\.00 less\.Of this, €40\.00 had already gone/);
+  assert.match(text("360.00", "40.00"), /€90\.00 less\.Of this, €40\.00 had already been ordered/);
   assert.match(text("475.00", "-10.00"), /due €25\.00 more\.Of this, €10\.00 is deducted/);
 });
 
@@ -135,7 +135,7 @@ test("a caregiver is still to be paid what is payable, and her own open orders",
   await signInAs("bob", { tables: { agreement: [{}], bank_item }, balances: { "payable bob": "100.00" } });
   const { value, note } = await careFigure(OWN_SCHEME);
   assert.equal(value, "€112.50");
-  assert.match(note, /^€12\.50 of this/);
+  assert.match(note, /^A transfer of €12\.50 of this has been ordered/);
 });
 
 test("her income has the transfers to her that stand, and payouts that were set off whole", async () => {
