@@ -304,19 +304,45 @@ static void cancelled_rows_are_not_payments(void **state)
         1, false, true);
 }
 
+static bool covers(const char *xml, int32_t day_of_august)
+{
+    struct findings f = {0};
+    struct camt c;
+    camt_init(&c, OWN, &f);
+    read_bytes(&c, xml, strlen(xml));
+    camt_finish(&c);
+    assert_int_equal(c.statement_count, 1);
+    const bool covered = camt_covers(&c, &c.statements[0], AUGUST_17 - 17 + day_of_august);
+    findings_done(&f);
+    camt_done(&c);
+    return covered;
+}
+
+/* Some banks date the opening balance on the last day of the previous statement. */
+static void the_opening_day_is_covered_only_if_it_has_an_entry(void **state)
+{
+    assert_false(covers(FIVE(""), 1));
+    assert_true(covers(FILE_OF(IN("5"), ENTRY(IN("5.00"), "01", "REF00001", "")), 1));
+    assert_true(covers(FIVE(""), 2));
+    assert_true(covers(FIVE(""), 31));
+    assert_false(covers(FIVE(""), 32));
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(files_are_read_however_they_are_saved),
-                                       cmocka_unit_test(payments_add_up_to_their_entry),
-                                       cmocka_unit_test(a_reversal_is_read_in_both_spellings),
-                                       cmocka_unit_test(references_tell_entries_apart),
-                                       cmocka_unit_test(what_cannot_be_trusted_is_refused),
-                                       cmocka_unit_test(mt940_dialects_are_read),
-                                       cmocka_unit_test(accents_do_not_change_a_reference),
-                                       cmocka_unit_test(debits_of_both_signs_are_refused),
-                                       cmocka_unit_test(an_unknown_debit_column_is_not_dropped),
-                                       cmocka_unit_test(cancelled_rows_are_not_payments),
-                                       cmocka_unit_test(tables_are_read_or_the_ambiguity_is_named),
-                                       cmocka_unit_test(several_statements_are_remarked)};
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(files_are_read_however_they_are_saved),
+        cmocka_unit_test(payments_add_up_to_their_entry),
+        cmocka_unit_test(a_reversal_is_read_in_both_spellings),
+        cmocka_unit_test(references_tell_entries_apart),
+        cmocka_unit_test(what_cannot_be_trusted_is_refused),
+        cmocka_unit_test(mt940_dialects_are_read),
+        cmocka_unit_test(accents_do_not_change_a_reference),
+        cmocka_unit_test(debits_of_both_signs_are_refused),
+        cmocka_unit_test(an_unknown_debit_column_is_not_dropped),
+        cmocka_unit_test(cancelled_rows_are_not_payments),
+        cmocka_unit_test(tables_are_read_or_the_ambiguity_is_named),
+        cmocka_unit_test(the_opening_day_is_covered_only_if_it_has_an_entry),
+        cmocka_unit_test(several_statements_are_remarked)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
