@@ -24,8 +24,8 @@ void bank_rejections_store(struct bank_tables *b, const struct match_order *orde
 void bank_rejections_store_reports(struct bank_tables *b, const struct match_order *orders,
                                    const bool *contradicted, size_t count);
 
-/* Adds {who: order} for each withdrawn order that the bank may execute, unless its amount is booked,
- * returned or ordered again. The bookings, orders and returns are read. */
+/* Adds {who: order} for each withdrawn order that the bank may execute, unless its amount is
+ * booked, returned or ordered again. The bookings, orders and returns are read. */
 void bank_rejections_find_revived(const struct bank_tables *b, json_t *ids);
 
 /* Names the command for each rejected order that the party which books could not withdraw. */

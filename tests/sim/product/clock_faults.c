@@ -512,7 +512,7 @@ static void run_cold_start(struct world *w)
         w->counts.disputes++;
     }
     liveness_expect_commits(w, voters, NS_PER_S, "all nodes run, and the time is known");
-    /* A clock that is too little behind to be disputed has set ledger time, which must follow it. */
+    /* A clock that is too little behind to be disputed has set the ledger's time. */
     const bool was_followed = slow->wall_ns > -(int64_t)(2 * CLOCK_DISPUTE_NS);
     set_right(w);
     if (was_followed) {
