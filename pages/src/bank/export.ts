@@ -39,7 +39,7 @@ export interface Report {
 }
 
 type Arguments = Record<"batch" | "way" | "due" | "no" | "who" | "at_most", string>;
-export type Export = Job<Report, Arguments & { whom: string[] }>;
+export type Export = Job<Report, Arguments & { whom: string[]; amounts?: string[] }>;
 type Asked = {
   options: Record<string, string>;
   people: File;
@@ -65,6 +65,14 @@ function checkSetOffsAcross(of: Bank, job: Export): void {
     .filter(({ contract, action }) => contract !== of.name || action.match(/^(send|take)_/))
     .map(({ contract, action, args }) => [contract, action, `${args.no}`, args.who, args.at_most]);
   insist(JSON.stringify(shown) === JSON.stringify(signed), "other set-offs than those shown");
+}
+
+/** The contracts of release 0.5 take no amounts. */
+function checkAmounts({ report, events }: Export): void {
+  const signed = events.flatMap(({ args }) => args.amounts ?? []);
+  if (signed.length === 0) return;
+  const shown = (report?.batches ?? []).flatMap(({ orders }) => orders.map(({ amount }) => amount));
+  insist(JSON.stringify(shown) === JSON.stringify(signed), "other amounts than those shown");
 }
 
 /** It writes no file: the archive is to have only those that were downloaded. */
@@ -94,6 +102,7 @@ export async function exportOf(of: Bank, asked: Asked): Promise<Export> {
     return whom.map((who) => [batch, args.way, args.due, who]);
   });
   insist(JSON.stringify(shown) === JSON.stringify(signed), "other orders than those shown");
+  checkAmounts(job);
   const setOff = (job.report?.set_off ?? [])
     .filter((one) => !one.with_order && !one.contract)
     .map(({ who }) => who);
