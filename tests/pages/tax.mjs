@@ -359,8 +359,13 @@ async function correctList(stage, office) {
   await page.sees("RUM-2003");
   await page.sees("accounts.state.waiting");
   await page.context().close();
+  const checker = await stage.signIn("annecy.controle", FRENCH);
+  await checker.press("accounts.review");
+  await checker.press("accounts.confirm");
+  await checker.sees("accounts.state.payable");
+  await checker.context().close();
   await office.press("shell.back");
-  stage.ok("it reissues a notice to a corrected address; a taxpayer sees her new mandate");
+  stage.ok("it reissues a notice to a corrected address; the checker confirms a new mandate");
 }
 
 async function addTaxpayer(stage, office) {

@@ -280,14 +280,14 @@ def closed_account(desk: Desk, clock: Any) -> None:
         listed = json.loads(desk.run("list-waiting", "--json").stdout)["rejections"]
         return [(one["holder"], one["open"], one["held"]) for one in listed if one["who"] == "X-2"]
 
-    def without_archive() -> tuple[list[str], bool]:
+    def without_archive() -> tuple[list[tuple[str, bool]], bool]:
         """How he is told to pay, and whether he is debited, where the rejected file is missing."""
         where = ("--directory", desk.path("no-archive"))
         desk.bench.run("directory", "store", desk.people, "--contract", desk.contract, "--owner",
                        desk.own, *where)
         cases = desk.bench.json("dues", "show", desk.contract, "bob", *where)["cases"]
         [payments] = (case["payments"] for case in cases if case["id"] == "X-2")
-        return ([one["method"] for one in payments],
+        return ([(one["method"], "debited_if_unpaid" in one) for one in payments],
                 "X-2" in ordered(desk.export("--only", "collect", "--dry-run", *where)))
 
     desk.day += datetime.timedelta(30)
@@ -296,10 +296,11 @@ def closed_account(desk: Desk, clock: Any) -> None:
     owed = next(one["amount"] for one in batch["orders"] if one["who"] == "X-2")
     desk.bench.run("bank", "withdraw", desk.contract, batch["batch"], "X-2", "--reason", "AC04")
     equal(unsettled(), [("bob", owed, True)], "a closed account is on hold")
-    equal(without_archive(), (["transfer"], False), "so he is asked to transfer")
+    equal(without_archive(), ([("transfer", False)], False), "so he is asked to transfer")
     clock.advance(2)
     bank_files.move_account(desk, "bob", 31)
-    equal(without_archive(), (["debit"], True), "but not once he is debited again")
+    equal(without_archive(), ([("transfer", True)], True),
+          "the bill is overdue, so he still is, and is told that a debit takes what is left")
     equal(unsettled(), [("bob", owed, False)], "a new account ends the hold")
     desk.submit("bank.gateway", ("bank_received", {"ref": "counter", "who": "X-2", "amount": owed,
                                                    "booked": str(desk.day)}))
