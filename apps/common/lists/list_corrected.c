@@ -182,18 +182,18 @@ struct overlap {
     json_t *first_other;   /* borrowed: the first line that is not equal, or NULL */
 };
 
-/* How many of `lines` are among `others`. */
-static struct overlap overlap_of(json_t *lines, json_t *others)
+/* How many of the `sought` lines are `among` the others. */
+static struct overlap overlap_of(json_t *sought, json_t *among)
 {
     struct overlap o = {0};
     json_t *equal = json_object();
     json_t *similar = json_object();
-    for (size_t i = 0; i < json_array_size(others); i++) {
-        (void)look_up(equal, json_array_get(others, i), NULL, true);
-        (void)look_up_similar(similar, json_array_get(others, i), true);
+    for (size_t i = 0; i < json_array_size(among); i++) {
+        (void)look_up(equal, json_array_get(among, i), NULL, true);
+        (void)look_up_similar(similar, json_array_get(among, i), true);
     }
-    for (size_t i = 0; i < json_array_size(lines); i++) {
-        json_t *line = json_array_get(lines, i);
+    for (size_t i = 0; i < json_array_size(sought); i++) {
+        json_t *line = json_array_get(sought, i);
         const bool is_equal = look_up(equal, line, NULL, false);
         o.equal += is_equal;
         o.similar += look_up_similar(similar, line, false);
