@@ -131,6 +131,14 @@ test(
   suite: 'sim',
 )
 
+# Four leaders in a row commit one block each, and each gives it to governance.
+test(
+  'product_short_terms',
+  sim_product,
+  args: ['--level', '5', '--small-disks', '--index', '--seed', '1799044585127'],
+  suite: 'sim',
+)
+
 test(
   'product_index',
   sim_product,

@@ -11,7 +11,7 @@
 
 enum {
     COSTLY_TIMERS_MAX = 3, /* in a timer block: each costs over a third of its budget */
-    PASSED_OVER_MAX = 3,   /* timer blocks in a row; a change of the leader may cost a turn */
+    PASSED_OVER_MAX = 3,   /* timer blocks in a row, within one term */
 };
 
 #define SOON_NS (60 * NS_PER_S)
@@ -44,6 +44,7 @@ struct swarm_book {
     struct decision *decisions;
     size_t decision_count;
     struct ledger_head head; /* of the block that is being written */
+    uint64_t term;           /* of that block */
     uint32_t passed_over;
 };
 
@@ -286,6 +287,13 @@ static void check_timer_block(struct swarm_book *b, const struct machine *m,
 void swarm_book_block(struct swarm_book *b, const struct machine *m, const struct ledger_result *r,
                       const struct ledger_records *records)
 {
+    /* A new leader does not know whose turn it is, and begins with governance. */
+    const uint64_t term =
+        m->consensus == NULL ? 0 : consensus_term_at(m->consensus, ledger_applied_index(m->ledger));
+    if (term != b->term) {
+        swarm_book_excuse_wait(b);
+    }
+    b->term = term;
     b->head = r->head;
     for (size_t i = 0; i < records->count; i++) {
         if (bytes_equal(records->records[i].record.contract, bytes_text(SWARM_CONTRACT))) {
