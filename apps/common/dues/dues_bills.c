@@ -270,6 +270,12 @@ static int32_t next_deadline(const struct dues_bill *bill, int32_t days_to_repay
             next = day;
         }
     }
+    /* Payments cover the oldest debt first, so arrears would make the next instalment late. */
+    for (const struct dues_instalment *i = bill->instalments; i != NULL; i = i->next) {
+        if (next != NO_DAY && i->due >= today && i->due < next) {
+            next = i->due;
+        }
+    }
     return next;
 }
 
