@@ -94,6 +94,10 @@ def fix_of(old: TaxRun, new: TaxRun, results: list[Line]) -> str | None:
     for effect in effects:
         if effect[0] == "emit" and effect[3] in ANNOUNCEMENTS:
             return str(effect[4].get("why", effect[3]))
+    earlier = old.rows("payment")
+    if any(key in earlier and row["day"] < earlier[key]["day"]
+           for key, row in new.rows("payment").items()):
+        return "debit for a later day"
     frees = any(e[0] == "transfer" and e[3] in ("costs", "penalties") and e[5] == "excess"
                 for e in effects)
     return "charges first" if frees and old.totals() == new.totals() else None
