@@ -216,7 +216,7 @@ static bool is_awaited(const struct match *m, const struct line *l, const struct
 }
 
 /* Of several with the same party and amount, the one that it names, or else the earliest. Between
- * a rejected order and its repetition, the day decides. */
+ * a rejected order and its repetition, the day decides, and on the same day a take-back. */
 static struct match_order *find_open(const struct match *m, const struct line *l, const char *who)
 {
     struct match_order *found = NULL;
@@ -234,7 +234,13 @@ static struct match_order *find_open(const struct match *m, const struct line *l
             found = found == NULL || o->due < found->due ? o : found;
         } else {
             const int nearer = abs(l->day - found->due) - abs(l->day - o->due);
-            found = nearer > 0 || (nearer == 0 && o->state == MATCH_OPEN) ? o : found;
+            struct match_order *open = o->state == MATCH_OPEN ? o : found;
+            struct match_order *rejected = o->state == MATCH_OPEN ? found : o;
+            if (nearer == 0) {
+                found = match_rejected_is_gross(m, rejected) ? rejected : open;
+            } else if (nearer > 0) {
+                found = o;
+            }
         }
     }
     return found;
@@ -555,17 +561,6 @@ static bool is_return(const struct match *m, const struct line *l)
     return return_is_claimed(l->payment) || (o != NULL && (o->cents > 0) != (l->cents > 0));
 }
 
-/* A share can be cancelled only if its take-back is known, which is matched after it. */
-static void expect_take_back(struct match *m, const struct line *l)
-{
-    const struct match_order *o = order_named(m, l);
-    if (o != NULL && o->state == MATCH_WITHDRAWN && (o->cents > 0) != (l->cents > 0) &&
-        l->day >= m->floor && return_is_proven(l->payment, o->cents) &&
-        match_booked(m, l->ref) == NULL) {
-        match_rejected_expect(m, o);
-    }
-}
-
 /* The totals are compared with those of the files, from the floor on. */
 static void take_uncounted_line(struct match *m, struct line *l)
 {
@@ -607,7 +602,7 @@ static void take_any_line(struct match *m, struct line *l)
 static void take_lines(struct match *m, struct line *lines, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        expect_take_back(m, &lines[i]);
+        match_rejected_expect(m, &lines[i], order_named(m, &lines[i]));
     }
     /* Returns come last: a bank may show one before the batch that it is of. */
     for (int returns = 0; returns < 2; returns++) {

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/formats/bank/match_payer.h"
 #include "apps/formats/bank/match_twins.h"
 #include "apps/formats/bank/returns.h"
 #include "base/require.h"
@@ -38,9 +39,27 @@ void match_rejected_index(struct match *m)
     }
 }
 
-void match_rejected_expect(struct match *m, const struct match_order *o)
+static void expect_unnamed(struct match *m, const struct line *l)
 {
-    money_of(m, o)->expects_take_back = true;
+    for (const struct match_order *o = m->orders; o < m->orders + m->order_count; o++) {
+        if (o->state == MATCH_WITHDRAWN && o->rejection != NULL && o->cents == -l->cents &&
+            abs(l->day - o->due) <= LATE_DAYS && match_payer_holds(m, l->payment, o)) {
+            money_of(m, o)->expects_take_back = true;
+        }
+    }
+}
+
+void match_rejected_expect(struct match *m, const struct line *l, const struct match_order *named)
+{
+    if (l->day < m->floor || match_booked(m, l->ref) != NULL) {
+        return;
+    }
+    if (named == NULL && return_is_claimed(l->payment)) {
+        expect_unnamed(m, l);
+    } else if (named != NULL && named->state == MATCH_WITHDRAWN &&
+               (named->cents > 0) != (l->cents > 0) && return_is_proven(l->payment, named->cents)) {
+        money_of(m, named)->expects_take_back = true;
+    }
 }
 
 bool match_rejected_has(const struct match *m, const struct match_order *o, int64_t cents)

@@ -18,8 +18,9 @@
 /* After the orders and `decided` are indexed. */
 void match_rejected_index(struct match *m);
 
-/* Says that a payment of this import takes the withdrawn order back. */
-void match_rejected_expect(struct match *m, const struct match_order *o);
+/* Notes the withdrawn orders that this payment may take back. A share can be cancelled only if its
+ * take-back is known, which is matched after it. `named` is the order that it names, or NULL. */
+void match_rejected_expect(struct match *m, const struct line *l, const struct match_order *named);
 
 /* Whether the order's share and take-back are to cancel each other. */
 bool match_rejected_cancels(const struct match *m, const struct match_order *o);

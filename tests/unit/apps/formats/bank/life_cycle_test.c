@@ -338,6 +338,9 @@ static const int64_t DEBITS[ORDERS] = {1200, 2400, 3600, 4800};
 #define WHOLE_BATCH ALONE(IN("120"), "17", "BATCH001", DETAILS(BATCH("B1")))
 #define TAKE_BACK ALONE(OUT("24"), "18", "RETURN01", ONE(ID("B1-2") RETURNED))
 #define REJECTION REPORT("B1", "", BLOCK("B1", ORDER_LINE("B1-2", "RJCT", REASON("AC04"))))
+#define TABLE_OF(rows) "date;amount;iban;text;type\n" rows
+#define PAID_TO_BOB "2026-08-17;-24,00;" BOB ";care;overboeking\n"
+#define BACK_FROM_BOB "2026-08-17;24,00;" BOB ";care;retour\n"
 #define STRANGER(ref) ENTRY(IN("5"), "10", ref, ONE(TEXT("thanks")))
 
 static void an_order_withdrawn_without_a_reason_is_taken_back(void **state)
@@ -362,6 +365,26 @@ static void a_whole_rejected_file_is_taken_back_in_one_entry(void **state)
     import(ALONE(OUT("120"), "18", "RETURN01", DETAILS(BATCH("B1"))));
     assert_int_equal(office.left, 0);
     assert_int_equal(office.booking_count, 0);
+}
+
+/* Booked against the replacement, the pair would make the amount due a third time. */
+static void a_pair_without_ids_is_of_the_rejected_order_not_of_its_replacement(void **state)
+{
+    static const char *const TABLES[] = {TABLE_OF(PAID_TO_BOB BACK_FROM_BOB),
+                                         TABLE_OF(BACK_FROM_BOB PAID_TO_BOB)};
+    static const int64_t TRANSFERS[ORDERS] = {-1200, -2400, -3600, -2400};
+    for (size_t i = 0; i < sizeof TABLES / sizeof *TABLES; i++) {
+        begin(TRANSFERS);
+        struct match_order *replacement = &office.orders[3];
+        replacement->batch = "B2";
+        replacement->id = "B2-1";
+        replacement->who = replacement->holder = "bob";
+        import(REJECTION);
+        import(TABLES[i]);
+        assert_int_equal(office.booking_count, 0);
+        assert_int_equal(office.left, 0);
+        assert_int_equal(replacement->state, MATCH_OPEN);
+    }
 }
 
 static void a_share_that_is_never_taken_back_can_be_assigned(void **state)
@@ -614,6 +637,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(the_order_of_arrival_does_not_matter),
         cmocka_unit_test(an_order_withdrawn_without_a_reason_is_taken_back),
         cmocka_unit_test(a_whole_rejected_file_is_taken_back_in_one_entry),
+        cmocka_unit_test(a_pair_without_ids_is_of_the_rejected_order_not_of_its_replacement),
         cmocka_unit_test(a_share_that_is_never_taken_back_can_be_assigned),
         cmocka_unit_test(her_own_payment_is_not_taken_for_the_share),
         cmocka_unit_test(a_kept_entry_is_no_duplicate_of_its_equal_neighbour),
