@@ -266,8 +266,8 @@ static void refuse(struct list_import *m, const json_t *lacking)
     char *text = lacking != NULL ? json_dumps(lacking, 0) : NULL;
     find_fault(&m->findings, &row->at, session_text(text),
                "another version of this list is recorded under the same label, and both would "
-               "count. To correct it, import only the differences under a new --batch label; a "
-               "different list needs its own label too");
+               "count. Correct a recorded row with the contract's own correction. Rows that were "
+               "missing, and a different list, need a new --batch label");
     free(text);
 }
 
