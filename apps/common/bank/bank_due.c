@@ -75,12 +75,33 @@ int32_t bank_announced_day(const struct bank_invoices *invoices, const char *par
     return c == NULL ? NO_DAY : c->due;
 }
 
-static err read_recently_returned(struct bank_tables *b, int32_t today, json_t *bills)
+/* A debit that the bank rejects for lack of funds is the payer's to make up for, like a return. */
+static err read_rejected_for_funds(struct bank_tables *b, int32_t since, json_t *orders)
 {
-    const struct rules_program *program = law_today(&b->law);
-    const int64_t days = rules_term_number(program, bytes_text("days_to_repay"), today) +
-                         rules_term_number(program, bytes_text("import_days"), today);
-    const int32_t since = today - (int32_t)days;
+    const struct rows_query query = {
+        .request = bank_tables_where(b, bank_tables_rows_of(b->law.name, "bank_rejection"), "day",
+                                     ROW_AT_LEAST, bank_tables_day(b, since)),
+        .table = bank_schema_table(&b->schema, "bank_rejection"),
+        .view = ROWS_OPTIONAL};
+    if (query.table == NULL) {
+        return err_ok();
+    }
+    struct rows rows;
+    rows_open(&rows, &b->session, &query);
+    while (rows_next(&rows)) {
+        struct table_row *row = &rows.row;
+        if (strcmp(field_text(row, "return_code"), "AM04") == 0) {
+            const char *order =
+                arena_printf(&b->arena, "%s %s", field_text(row, "batch"), field_text(row, "who"));
+            json_object_set_new(orders, order, json_true());
+        }
+    }
+    return rows_close(&rows);
+}
+
+static err read_returned_since(struct bank_tables *b, int32_t since, const json_t *without_funds,
+                               json_t *bills)
+{
     const struct rows_query query = {
         .request = bank_tables_where(b, bank_tables_rows_of(b->law.name, "payment"), "returned",
                                      ROW_AT_LEAST, bank_tables_day(b, since)),
@@ -90,13 +111,34 @@ static err read_recently_returned(struct bank_tables *b, int32_t today, json_t *
     rows_open(&rows, &b->session, &query);
     while (rows_next(&rows)) {
         struct table_row *row = &rows.row;
+        if (!field_has(row, "returned") || field_day(row, "returned") < since) {
+            continue;
+        }
+        const char *bill = field_text(row, "id");
+        const char *order = arena_printf(&b->arena, "%s %s", field_text(row, "ref"), bill);
         /* The office orders again what it has withdrawn, and what it had booked by mistake. */
-        if (field_has(row, "returned") && field_day(row, "returned") >= since &&
-            !field_has(row, "withdrawn") && !field_has(row, "replace_by")) {
-            json_object_set_new(bills, field_text(row, "id"), json_integer(INT32_MAX));
+        const bool is_withdrawn =
+            field_has(row, "withdrawn") && json_object_get(without_funds, order) == NULL;
+        if (!is_withdrawn && !field_has(row, "replace_by")) {
+            json_object_set_new(bills, bill, json_integer(INT32_MAX));
         }
     }
     return rows_close(&rows);
+}
+
+static err read_recently_returned(struct bank_tables *b, int32_t today, json_t *bills)
+{
+    const struct rules_program *program = law_today(&b->law);
+    const int64_t days = rules_term_number(program, bytes_text("days_to_repay"), today) +
+                         rules_term_number(program, bytes_text("import_days"), today);
+    const int32_t since = today - (int32_t)days;
+    json_t *without_funds = json_object();
+    err e = read_rejected_for_funds(b, since, without_funds);
+    if (!failed(e)) {
+        e = read_returned_since(b, since, without_funds, bills);
+    }
+    json_decref(without_funds);
+    return e;
 }
 
 /* Lowers the day to that of the bill's first instalment which a direct debit can still meet. */

@@ -234,8 +234,10 @@ static bool is_booked(const struct bank_tables *b, const struct match_order *o)
     return false;
 }
 
-static bool is_ordered_again(const struct bank_tables *b, const struct bank_tables_batch *batch,
-                             const struct match_order *o)
+/* An order for the same party and way that was made since and is not withdrawn; or NULL. */
+static const struct match_order *find_replacement(const struct bank_tables *b,
+                                                  const struct bank_tables_batch *batch,
+                                                  const struct match_order *o)
 {
     for (const struct bank_tables_batch *next = b->batches; next < b->batches + b->batch_count;
          next++) {
@@ -244,11 +246,11 @@ static bool is_ordered_again(const struct bank_tables *b, const struct bank_tabl
         }
         for (size_t i = next->first; i < next->first + next->count; i++) {
             if (b->orders[i].state != MATCH_WITHDRAWN && strcmp(b->orders[i].who, o->who) == 0) {
-                return true;
+                return &b->orders[i];
             }
         }
     }
-    return false;
+    return NULL;
 }
 
 void bank_rejections_find_revived(const struct bank_tables *b, json_t *ids)
@@ -257,9 +259,18 @@ void bank_rejections_find_revived(const struct bank_tables *b, json_t *ids)
          batch++) {
         for (size_t i = batch->first; i < batch->first + batch->count; i++) {
             const struct match_order *o = &b->orders[i];
-            if (o->reports.revived && o->return_code == NULL && !is_booked(b, o) &&
-                !is_ordered_again(b, batch, o)) {
+            if (!o->reports.revived || o->return_code != NULL || is_booked(b, o)) {
+                continue;
+            }
+            const struct match_order *again = find_replacement(b, batch, o);
+            if (again == NULL) {
                 json_object_set_new(ids, o->who, json_string(o->id));
+            } else if (again->state == MATCH_OPEN) {
+                complain(EXIT_DONE,
+                         "warning: %s repeats the withdrawn order %s of %s, which the bank may "
+                         "execute; ask the bank before you upload it. To take it back, run: "
+                         "concordat bank withdraw %s %s %s",
+                         again->batch, o->id, o->who, b->law.name, again->batch, o->who);
             }
         }
     }

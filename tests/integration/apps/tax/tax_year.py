@@ -202,8 +202,8 @@ def summer(city, reference):
     [reminder] = city.pages("reminders.pdf")
     says(reminder, "Léa Martin", "Frais de relance 7,50", "Déjà payé -100,00",
          "Échéances suivantes -413,33", "À payer 94,17")
-    equal(city.dues(LEA, LEA)["TF-1001"][0], (9417, f"{YEAR}-07-05", "transfer", "overdue"),
-          "what is overdue has the reminder's deadline")
+    equal(city.dues(LEA, LEA)["TF-1001"][0], (9417, f"{YEAR}-06-29", "transfer", "overdue"),
+          "arrears that she paid only on 5 July would make her next instalment late")
     city.run(f"letters tax-reminder {TAX} --original --out sent")
     equal(city.pages("sent/reminder-TF-1001-1.pdf"), [reminder], "the archive has the reminder")
     check(not city.letters("tax-reminder", f"{YEAR}-06-07"), "a later run does not repeat it")
@@ -338,8 +338,8 @@ def strangers_payment(city):
 
 def failed_debits(city):
     """The import says how to tell Omar, after a rejection and after a return."""
-    def order():
-        city.run(f"bank export {TAX} --due {debit_day('10-04')} --only collect --out failed")
+    def order(day="10-04"):
+        city.run(f"bank export {TAX} --due {debit_day(day)} --only collect --out failed")
         path = str(max(city.work.glob("failed/*.xml"), key=os.path.getmtime))
         return path, city.bank.read(path)[0]
 
@@ -376,6 +376,20 @@ def failed_debits(city):
     city.go("10-08")
     equal(city.dues(OMAR, OMAR)["TF-9"][0][1], str(batch.day + datetime.timedelta(14)),
           "he has 14 days from the return")
+
+    _, batch = order("11-03")
+    city.go(f"{batch.day:%m-%d}")
+    (city.work / "report.xml").write_text(play_bank.status_report(batch, "10", "AM04"))
+    city.run(f"bank import {TAX} report.xml")
+    equal(("TF-9" in debited("--as-announced"), "TF-9" in debited()), (False, True),
+          "nor is he debited on top after a rejection for lack of funds on the due date")
+
+    _, replacement = order("11-10")
+    (city.work / "report.xml").write_text(
+        play_bank.report_of(batch, "10", f"{batch.day}T09:00:00Z", ["ACSC"]))
+    city.run(f"bank import {TAX} report.xml", 1)
+    says(city.run(f"bank export {TAX} --due {replacement.day} --only collect --out failed"),
+         "repeats the withdrawn order", "ask the bank before you upload it")
 
 
 def waits_for_letter(city, bill):
