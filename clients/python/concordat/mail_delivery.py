@@ -79,7 +79,7 @@ class Delivery:
             self._tried.update(letter.covers)
             self.outbox.note_try(item, str(error))
             if self._suspect:
-                raise RelayDown(f"{error}, which is a limit; sending goes on by itself", True)
+                raise RelayDown(f"{error}, probably for a limit; sending goes on by itself", True)
             self._suspect = item, error
 
     def _await_confirmation(self, item: Item, error: NotAccepted) -> None:

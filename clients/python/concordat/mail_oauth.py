@@ -51,6 +51,9 @@ class Tokens:
             token, seconds = answer.get("access_token"), str(answer.get("expires_in"))
             if not isinstance(token, str) or not re.fullmatch("[!-~]+", token):
                 raise NoToken(f"{self._url} answered without an access token")
+            renewed = answer.get("refresh_token")  # section 6: it replaces the old one
+            if "refresh_token" in self._form and isinstance(renewed, str) and renewed:
+                self._form = self._form | {"refresh_token": renewed}
             lifetime = int(seconds) if re.fullmatch("[0-9]{1,9}", seconds) else 0
             self._token, self._expires = token, time.time() + lifetime - EARLY_S
         return self._token

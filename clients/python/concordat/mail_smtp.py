@@ -65,7 +65,7 @@ def is_limit(error: OSError) -> bool:
 
 def remedy(error: OSError, relay: Relay) -> str:
     if isinstance(error, NoToken):
-        return "check relay.oauth, and whether its secret has expired"
+        return "check relay.oauth, and whether its secret has expired or been replaced"
     if isinstance(error, ssl.SSLCertVerificationError):
         return "give the name in its certificate as relay.host, and its CA as relay.ca_file"
     if is_limit(error):
@@ -75,7 +75,7 @@ def remedy(error: OSError, relay: Relay) -> str:
         return ("check relay.username, and that relay.oauth may send as that user" if relay.tokens
                 else "check relay.username, relay.password_file and relay.tls")
     if isinstance(error, smtplib.SMTPSenderRefused):
-        return "set `from` to an address that the relay accepts"
+        return "set `from` to an address that the relay accepts, and check relay.username"
     if isinstance(error, (ssl.SSLError, smtplib.SMTPNotSupportedError)):
         return "check that relay.tls and relay.username suit relay.port"
     return "check relay.host, relay.port and relay.tls, and that the relay is running"

@@ -16,7 +16,13 @@ from concordat.mail_status import post_summary
 REPLIES = [
     ("RCPT", "550 5.1.1 <rate.limit@members.example> is unknown", "RECIPIENT"),
     ("RCPT", "550 5.1.10 RESOLVER.ADR.RecipientNotFound", "RECIPIENT"),
-    ("RCPT", "550 Unrouteable address", "RECIPIENT"),
+    ("RCPT", "550 Unrouteable address", "MESSAGE"),
+    ("RCPT", "550 Administrative prohibition", "MESSAGE"),
+    ("RCPT", "550 SMTP AUTH is required for message submission on port 587", "MESSAGE"),
+    ("RCPT", "550 Host 10.5.1.2 is not allowed here", "MESSAGE"),
+    ("RCPT", "550 5.1.2.3 is not allowed here", "MESSAGE"),
+    ("RCPT", "550 Verification failed\nResponse: 550 5.1.1 unknown", "MESSAGE"),
+    ("RCPT", "550 5.1.0 Address rejected", "MESSAGE"),
     ("RCPT", "552 5.2.2 mailbox is over quota", "RECIPIENT"),
     ("RCPT", "452 4.2.2 mailbox is over quota", "MESSAGE"),
     ("RCPT", "550 relay not permitted", "MESSAGE"),
@@ -56,6 +62,7 @@ def failing(step: str, reply: str, prefix: str = "bad") -> Callable[[str, str], 
 def one_fails_alone(room: Room, relay: Relay) -> None:
     for n, (step, reply) in enumerate([
             ("RCPT", "421 4.3.0 closing"), ("RCPT", DROP), ("RCPT", "530 5.7.0 sign in"),
+            ("RCPT", "550 Administrative prohibition"),
             ("DATA", DROP), ("DATA", "554 no"), ("END", "421 4.7.0 later"), ("END", "nonsense"),
             ("END", "550 5.4.5 limit"), ("END", DROP)]):
         relay.script = failing(step, reply, f"bad{n}")

@@ -36,8 +36,8 @@ class Grant(http.server.BaseHTTPRequestHandler):
         token = f"token{len(self.server.forms)}"
         self.server.relay.xoauth2 = f"user={self.server.user}\1auth=Bearer {token}\1\1"
         is_known = form["client_secret"] == SECRET
-        answer = json.dumps({"access_token": token, "expires_in": 3599} if is_known
-                            else {"error": "invalid_client"}).encode()
+        answer = json.dumps({"access_token": token, "expires_in": 3599, "refresh_token": "next"}
+                            if is_known else {"error": "invalid_client"}).encode()
         self.send_response(200 if is_known else 401)
         self.send_header("Content-Length", str(len(answer)))
         self.end_headers()
@@ -62,6 +62,8 @@ def follow(room: Room, relay: Relay, settings: dict[str, Any], grant: dict[str, 
         room.add("m3")
         room.round(HOUR)
         equal((len(endpoint.forms), room.problems), (2, []), "it is renewed before it expires")
+        equal(endpoint.forms[1].get("refresh_token"), "next" if "refresh_token" in grant else None,
+              "a new refresh token replaces the old one")
         relay.xoauth2 = "revoked"
         room.add("m4")
         room.round(MINUTE)
