@@ -7,6 +7,7 @@ document_catalog = custom_target(
 pdf_deps = [base_dep, text_dep.partial_dependency(sources: true)]
 foreach name : [
   'pangocairo', 'cairo-pdf', 'libqpdf', 'lcms2', 'librsvg-2.0', 'gdk-pixbuf-2.0', 'libwebp',
+  'expat', 'gio-2.0',
 ]
   pdf_deps += dependency(name, include_type: 'system')
 endforeach
@@ -14,6 +15,7 @@ pdf_module = shared_module(
   'concordat-pdf',
   files(
     'pdf_archive.c', 'pdf_canvas.c', 'pdf_join.c', 'pdf_layout.c', 'pdf_logo.c', 'pdf_module.c',
+    'pdf_svg.c',
   ),
   document_catalog,
   name_prefix: '',

@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include <webp/decode.h>
 
+#include "apps/formats/document/pdf_svg.h"
 #include "base/require.h"
 
 enum {
@@ -28,9 +29,9 @@ struct conversion {
     uint8_t png[PNG_BYTES_MAX];
 };
 
-/* ---- decoding: each function returns a new image with alpha, or NULL and the reason ---- */
+/* ---- decoding: a function that fails returns NULL, and gives the reason ---- */
 
-static cairo_surface_t *refuse(struct errtext *why, const char *reason)
+static void *refuse(struct errtext *why, const char *reason)
 {
     (void)err_fail(why, ERR_INVALID, "%.*s", (int)strcspn(reason, "\n"), reason);
     return NULL;
@@ -42,31 +43,6 @@ static cairo_surface_t *new_fitted(double width, double height)
     const double scale = PIXELS_PER_MM * MIN(LOGO_WIDTH_MM / width, LOGO_HEIGHT_MM / height);
     return cairo_image_surface_create(CAIRO_FORMAT_ARGB32, MAX(1, (int)(width * scale + 0.5)),
                                       MAX(1, (int)(height * scale + 0.5)));
-}
-
-/* Without a base URL, librsvg loads no other file and nothing from the network. */
-static cairo_surface_t *decode_svg(struct bytes file, struct errtext *why)
-{
-    GError *error = NULL;
-    RsvgRectangle box = {0};
-    RsvgHandle *svg = rsvg_handle_new_from_data(file.data, file.size, &error);
-    if (svg == NULL) {
-        return refuse(why, "it is not a valid SVG, PNG, JPEG or WebP image");
-    }
-    rsvg_handle_set_dpi(svg, 96);
-    if (!rsvg_handle_get_intrinsic_size_in_pixels(svg, &box.width, &box.height)) {
-        rsvg_handle_get_intrinsic_dimensions(svg, NULL, NULL, NULL, NULL, NULL, &box);
-    }
-    if (!(box.width > 0 && box.height > 0)) {
-        return refuse(why, "it has no size; give its svg element a viewBox");
-    }
-    cairo_surface_t *image = new_fitted(box.width, box.height);
-    cairo_t *cairo = cairo_create(image);
-    cairo_scale(cairo, cairo_image_surface_get_width(image) / box.width,
-                cairo_image_surface_get_height(image) / box.height);
-    const RsvgRectangle viewport = {0, 0, box.width, box.height};
-    return rsvg_handle_render_document(svg, cairo, &viewport, &error) ? image
-                                                                      : refuse(why, error->message);
 }
 
 static void paint_stretched(cairo_surface_t *source, cairo_surface_t *target)
@@ -132,8 +108,54 @@ static void on_size(GdkPixbufLoader *loader, int width, int height, void *why)
     }
 }
 
-static cairo_surface_t *decode_bitmap(struct bytes file, const char *type, struct errtext *why)
+/* The end marker counts only after the headers, because a thumbnail in them has its own. */
+static bool jpeg_has_end(struct bytes file)
 {
+    enum { MARKER = 0xff, START_OF_SCAN = 0xda };
+    size_t at = 2;
+    while (at + 4 <= file.size && file.data[at] == MARKER && file.data[at + 1] != START_OF_SCAN) {
+        const bool is_padding = file.data[at + 1] == MARKER;
+        at += is_padding ? 1 : 2 + ((size_t)file.data[at + 2] << 8 | file.data[at + 3]);
+    }
+    return at < file.size && memmem(file.data + at, file.size - at, "\xff\xd9", 2) != NULL;
+}
+
+/* The loader would take half a file for a half-empty image. */
+static bool is_cut_off(struct bytes file, const char *type)
+{
+    if (strcmp(type, "png") == 0) {
+        return memmem(file.data, file.size, "IEND", 4) == NULL;
+    }
+    return strcmp(type, "jpeg") == 0 && !jpeg_has_end(file);
+}
+
+static void free_pixels(uint8_t *pixels, void *unused)
+{
+    (void)unused;
+    WebPFree(pixels);
+}
+
+static GdkPixbuf *load_webp(struct bytes file, struct errtext *why)
+{
+    int width = 0;
+    int height = 0;
+    if (WebPGetInfo(file.data, file.size, &width, &height) && is_too_large(width, height, why)) {
+        return NULL;
+    }
+    const uint8_t *rgba = WebPDecodeRGBA(file.data, file.size, &width, &height);
+    return rgba == NULL ? refuse(why, "it is damaged or animated")
+                        : gdk_pixbuf_new_from_data(rgba, GDK_COLORSPACE_RGB, TRUE, 8, width, height,
+                                                   4 * width, free_pixels, NULL);
+}
+
+static GdkPixbuf *load_bitmap(struct bytes file, const char *type, struct errtext *why)
+{
+    if (strcmp(type, "webp") == 0) {
+        return load_webp(file, why);
+    }
+    if (is_cut_off(file, type)) {
+        return refuse(why, "it is damaged: its end is missing");
+    }
     GError *error = NULL;
     GdkPixbufLoader *loader = gdk_pixbuf_loader_new_with_type(type, &error);
     if (loader == NULL) {
@@ -146,36 +168,134 @@ static cairo_surface_t *decode_bitmap(struct bytes file, const char *type, struc
     if (why->text[0] != '\0') {
         return NULL;
     }
-    return bitmap == NULL ? refuse(why, "it is damaged")
-                          : fit_bitmap(gdk_pixbuf_apply_embedded_orientation(bitmap));
+    if (bitmap == NULL) {
+        return refuse(why, "it is damaged");
+    }
+    g_object_ref(bitmap);
+    g_object_unref(loader);
+    return bitmap;
 }
 
-static cairo_surface_t *decode_webp(struct bytes file, struct errtext *why)
+/* The name of the format whose signature the file has, or NULL. */
+static const char *bitmap_type(struct bytes file, bool is_embedded)
 {
-    int width = 0;
-    int height = 0;
-    if (WebPGetInfo(file.data, file.size, &width, &height) && is_too_large(width, height, why)) {
+    static const struct {
+        const char *signature, *type;
+        bool only_embedded;
+    } FORMATS[] = {{"\x89PNG", "png", false},
+                   {"\xff\xd8", "jpeg", false},
+                   {"RIFF", "webp", false},
+                   {"GIF8", "gif", true},
+                   {"BM", "bmp", true}};
+    for (size_t i = 0; i < sizeof FORMATS / sizeof *FORMATS; i++) {
+        if (bytes_has_prefix(file, bytes_text(FORMATS[i].signature)) &&
+            (is_embedded || !FORMATS[i].only_embedded)) {
+            return FORMATS[i].type;
+        }
+    }
+    return NULL;
+}
+
+/* See `check_bitmap` in pdf_svg.h. librsvg keeps all images in memory, and cannot read WebP. */
+static const char *check_embedded(struct bytes *file, int64_t *pixels, struct errtext *why)
+{
+    const char *type = bitmap_type(*file, true);
+    GdkPixbuf *bitmap = type == NULL ? NULL : load_bitmap(*file, type, why);
+    if (bitmap == NULL) {
         return NULL;
     }
-    const uint8_t *rgba = WebPDecodeRGBA(file.data, file.size, &width, &height);
-    return rgba == NULL
-               ? refuse(why, "it is damaged or animated")
-               : fit_bitmap(gdk_pixbuf_new_from_data(rgba, GDK_COLORSPACE_RGB, TRUE, 8, width,
-                                                     height, 4 * width, NULL, NULL));
+    *pixels += (int64_t)gdk_pixbuf_get_width(bitmap) * gdk_pixbuf_get_height(bitmap);
+    if (*pixels > SOURCE_PIXELS_MAX) {
+        (void)err_fail(why, ERR_LIMIT, "all images together have more than %d million pixels",
+                       SOURCE_PIXELS_MAX / 1000000);
+    } else if (strcmp(type, "webp") == 0) {
+        char *png = NULL;
+        size_t size = 0;
+        type = "png";
+        const bool saved = gdk_pixbuf_save_to_buffer(bitmap, &png, &size, type, NULL, NULL);
+        require(saved);
+        *file = bytes_of(png, size);
+    }
+    g_object_unref(bitmap);
+    return why->text[0] == '\0' ? g_strconcat("image/", type, NULL) : NULL;
+}
+
+/* Without a base URL, librsvg loads no other file and nothing from the network. */
+static cairo_surface_t *draw_svg(const GString *text, struct errtext *why)
+{
+    GError *error = NULL;
+    RsvgRectangle box = {0};
+    RsvgHandle *svg = NULL;
+    if (text != NULL) {
+        /* An embedded image may exceed the XML parser's limit for one attribute. */
+        svg = rsvg_handle_new_from_stream_sync(
+            g_memory_input_stream_new_from_data(text->str, (gssize)text->len, NULL), NULL,
+            RSVG_HANDLE_FLAG_UNLIMITED, NULL, &error);
+    }
+    if (svg == NULL) {
+        return refuse(why, "it is not a valid SVG, PNG, JPEG or WebP image");
+    }
+    rsvg_handle_set_dpi(svg, 96);
+    if (!rsvg_handle_get_intrinsic_size_in_pixels(svg, &box.width, &box.height)) {
+        rsvg_handle_get_intrinsic_dimensions(svg, NULL, NULL, NULL, NULL, NULL, &box);
+    }
+    if (!(box.width > 0 && box.height > 0)) {
+        return refuse(why, "it has no size; give its svg element a viewBox");
+    }
+    cairo_surface_t *image = new_fitted(box.width, box.height);
+    cairo_t *cairo = cairo_create(image);
+    cairo_scale(cairo, cairo_image_surface_get_width(image) / box.width,
+                cairo_image_surface_get_height(image) / box.height);
+    const RsvgRectangle viewport = {0, 0, box.width, box.height};
+    const bool drawn = rsvg_handle_render_document(svg, cairo, &viewport, &error);
+    g_object_unref(svg); /* with its images, since a logo may be drawn several times */
+    return drawn ? image : refuse(why, error->message);
+}
+
+static struct bytes bytes_of_image(cairo_surface_t *image)
+{
+    return bytes_of(pixels_of(image), (size_t)cairo_image_surface_get_stride(image) *
+                                          (size_t)cairo_image_surface_get_height(image));
+}
+
+/* Whether stand-ins for the omissions with this cause change the image. */
+static bool omission_shows(struct bytes file, const char *cause, cairo_surface_t *image)
+{
+    for (int stand_in = 0; stand_in < SVG_STAND_IN_COUNT; stand_in++) {
+        struct svg_rewrite rewrite = {.check_bitmap = check_embedded,
+                                      .shown = cause,
+                                      .stand_in = (enum svg_stand_in)stand_in,
+                                      .causes = g_ptr_array_new()};
+        struct errtext ignored;
+        cairo_surface_t *other = draw_svg(svg_rewrite(file, &rewrite), &ignored);
+        if (other == NULL || !bytes_equal(bytes_of_image(image), bytes_of_image(other))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static cairo_surface_t *decode_svg(struct bytes file, struct errtext *why)
+{
+    struct svg_rewrite rewrite = {.check_bitmap = check_embedded, .causes = g_ptr_array_new()};
+    cairo_surface_t *image = draw_svg(svg_rewrite(file, &rewrite), why);
+    for (unsigned i = 0; image != NULL && i < rewrite.causes->len; i++) {
+        const char *cause = g_ptr_array_index(rewrite.causes, i);
+        if (omission_shows(file, cause, image)) {
+            return refuse(why, cause);
+        }
+    }
+    return image;
 }
 
 static cairo_surface_t *decode(struct bytes file, struct errtext *why)
 {
-    if (bytes_has_prefix(file, bytes_text("\x89PNG"))) {
-        /* The loader would take half a file for a half-empty image. */
-        return memmem(file.data, file.size, "IEND", 4) == NULL ? refuse(why, "it is damaged")
-                                                               : decode_bitmap(file, "png", why);
+    const char *type = bitmap_type(file, false);
+    if (type == NULL) {
+        return decode_svg(file, why);
     }
-    if (bytes_has_prefix(file, bytes_text("\xff\xd8"))) {
-        return decode_bitmap(file, "jpeg", why);
-    }
-    return bytes_has_prefix(file, bytes_text("RIFF")) ? decode_webp(file, why)
-                                                      : decode_svg(file, why);
+    GdkPixbuf *bitmap = load_bitmap(file, type, why);
+    return bitmap == NULL ? NULL : fit_bitmap(gdk_pixbuf_apply_embedded_orientation(bitmap));
 }
 
 /* ---- encoding ---- */
@@ -233,7 +353,7 @@ static void convert(struct bytes file, uint32_t backdrop, struct conversion *c)
     if (shows_on(image, WHITE)) {
         backdrop = WHITE;
     } else if (!shows_on(image, backdrop)) {
-        (void)refuse(&c->why, "it is blank; an SVG must contain its images, not link to them");
+        (void)refuse(&c->why, "it is blank when it is drawn");
         return;
     }
     double scale = 1;

@@ -1,12 +1,14 @@
 #!/usr/bin/python3
 """documents_test.py CONCORDAT INVOICE_DRIVER MODULE [DIR]: invoices and letters, read back with
 Poppler, ZBar and Python's parsers. DIR keeps the files, for the official validators."""
+import base64
 import csv
 import ctypes
 import ctypes.util
 import email
 import email.header
 import email.policy
+import gzip
 import html
 import json
 import os
@@ -506,6 +508,11 @@ def svg(content: str) -> bytes:
             f'viewBox="0 0 20 10">{content}</svg>').encode()
 
 
+def embedded(media_type: str, file: bytes) -> str:
+    return ('<image width="20" height="10" preserveAspectRatio="none" '
+            f'xlink:href="data:{media_type};base64,{base64.encodebytes(file).decode()}"/>')
+
+
 def png(width: int, height: int, rows: bytes) -> bytes:
     """With alpha."""
     chunks = (b"IHDR" + struct.pack(">IIBBBBB", width, height, 8, 6, 0, 0, 0),
@@ -542,17 +549,63 @@ class Letterheads(Documents):
             "pdftoppm -r 25.4 -x 28 -y 24 -W 1 -H 1 -singlefile head.pdf".split())[-3:]
         self.assertLess(max(abs(a - b) for a, b in zip(pixel, colour)), 8, tuple(pixel))
 
-    def test_formats(self) -> None:
+    def red_jpeg(self) -> bytes:
         self.write(self.RED)
         run("pdftoppm", *"-jpeg -x 170 -y 120 -W 16 -H 16 -singlefile head.pdf red".split())
+        return Path("red.jpg").read_bytes()
+
+    def test_formats(self) -> None:
         for logo, colour in (
-                (self.RED, (255, 0, 0)), (Path("red.jpg").read_bytes(), (255, 0, 0)),
+                (self.RED, (255, 0, 0)), (self.red_jpeg() + b"trailer", (255, 0, 0)),
                 (webp(b"\0\x80\0"), (0, 128, 0)),
                 (svg('<rect width="20" height="10" fill="blue" opacity=".5"/>'), (127, 127, 255)),
                 (svg('<rect x="10" width="5" height="10" fill="white"/>'), (0, 0x55, 0xa4))):
             self.assertEqual(self.write(logo), "")
             self.assert_logo(*colour)
             self.assertNotRegex(Path("head.pdf").read_bytes(), b"/SMask|/Interpolate true|CMYK")
+
+    def test_an_svg_is_drawn_whole(self) -> None:
+        red = '<rect width="20" height="10" fill="red"/>'
+        shadow = ('<filter id="s" x="-2" width="4"><feDropShadow dx="-10" dy="0" stdDeviation=".1" '
+                  'flood-color="red"/></filter>'
+                  '<rect x="10" width="10" height="10" filter="url(#s)"/>')
+        unseen = ('<style>.unused{fill:var(--a)} .old{display:none}</style>'
+                  '<image class="old" width="20" height="10" xlink:href="draft.png"/>'
+                  '<switch><foreignObject requiredExtensions="x" width="20" height="10"/>'
+                  '<g/></switch>')
+        for logo in (svg(embedded("img/png", self.RED)),
+                     svg(embedded("image/jpg", self.red_jpeg())),
+                     svg(embedded("image/webp", webp(b"\xff\0\0"))),
+                     svg(embedded("image/svg+xml", svg(red))), svg(shadow),
+                     svg(shadow.replace('x="10"', 'fill="red"')), svg(red + unseen),
+                     gzip.compress(svg(red)),
+                     b'<!DOCTYPE svg [<!ENTITY c "red">]>' + svg(red.replace("red", "&c;")),
+                     b'<?xml version="1.0" encoding="windows-1252"?><!-- \x80 -->' + svg(red)):
+            with self.subTest(logo=logo):
+                self.assertEqual(self.write(logo), "")
+                self.assert_logo(255, 0, 0)
+
+    def test_a_logo_that_would_lack_a_part_is_left_out(self) -> None:
+        jpeg, box = self.red_jpeg(), '<rect width="9" height="9" {}/>'.format
+        thumbnail = b"\xff\xe1" + struct.pack(">H", len(jpeg) + 2) + jpeg
+        large = embedded("image/png", png(4000, 4000, bytes(4000 * 16001)))
+        for part, cause in (
+                ("<style>:root{--a:red} rect{fill:var(--a)}</style>" + box(""), "CSS variable"),
+                (box('fill="rgb(var(--a))"'), "CSS variable"),
+                (box('style="opacity:var(--a, calc(1/2))"'), "CSS variable"),
+                (box('fill="oklch(60% .2 30)"'), "color function"),
+                ('<image width="9" height="9" href="arms.png"/>', "links to an image"),
+                ('<use xlink:href="arms.svg#a"/>', "links to an image"),
+                ('<foreignObject width="9" height="9"><p>A</p></foreignObject>', "HTML"),
+                (embedded("image/svg+xml", svg(box('fill="var(--a)"'))), "CSS variable"),
+                (embedded("image/png", b"text"), "an image in it is not a valid"),
+                (embedded("image/jpeg", jpeg[:-4]), "its end is missing"),
+                (embedded("image/png", png(10000, 7500, b"\0")), "10000 x 7500 pixels"),
+                (large * 2, "more than 25 million pixels")):
+            with self.subTest(part=part[:80]):
+                self.has(self.write(svg(part + '<circle cx="15" cy="5" r="3"/>')), cause)
+        for cut in jpeg[:-4], jpeg[:2] + thumbnail + jpeg[2:-4]:
+            self.has(self.write(cut), "is left out", "its end is missing")
 
     def test_once_in_a_file_and_reproducible(self) -> None:
         noise = b"".join(b"\0" + os.urandom(4 * 600) for _ in range(200))
@@ -576,7 +629,8 @@ class Letterheads(Documents):
                         for url in ("../red.png", Path("red.png").resolve().as_uri()))
         for logo, cause in ((b"", "it is empty"), (b"GIF89a", "not a valid SVG, PNG"),
                             (self.RED[:-20], "damaged"), (b"RIFF0000WEBP", "damaged"),
-                            (b"\xff\xd8\xff", "damaged"), (svg(links), "it is blank"),
+                            (b"\xff\xd8\xff", "damaged"), (svg(links), "links to an image"),
+                            (svg(""), "it is blank"),
                             (png(30000, 30000, b"\0"), "30000 x 30000 pixels"),
                             (bytes(9 << 20), "larger than 8 MiB")):
             self.has(self.write(logo), "the logo head/logo is left out", cause)
