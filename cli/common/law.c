@@ -258,15 +258,24 @@ void law_warn_thousands(const struct law_event *e, const char *file, uint64_t li
     buf_done(&lines);
 }
 
-/* The contract's delivered template, if its current version has the event; otherwise NULL. */
-static const char *template_with_event(const struct law *law, struct bytes action, struct arena *a)
+/* The current version of the delivered template that a text was made from, or NULL. */
+static const struct template_source *template_of(struct bytes text, struct arena *a)
 {
     struct template_header header;
-    if (!template_header_read(rules_program_facts(law->programs[0])->text, a, &header) ||
-        !header.delivered) {
+    if (template_header_read(text, a, &header)) {
+        return header.delivered ? template_by_name(header.name) : NULL;
+    }
+    const struct template_source *unchanged = template_by_hash(template_hash(text, a));
+    return unchanged == NULL ? NULL : template_by_name(unchanged->name);
+}
+
+const char *law_template_with_event(const struct law *law, struct bytes action, struct arena *a)
+{
+    if (rules_program_event_find(law->programs[0], action) != NULL) {
         return NULL;
     }
-    const struct template_source *current = template_by_name(header.name);
+    const struct template_source *current =
+        template_of(rules_program_facts(law->programs[0])->text, a);
     const char *declaration = arena_printf(a, "\non %s(", arena_text(a, action));
     return current != NULL && memmem(current->text.data, current->text.size, declaration,
                                      strlen(declaration)) != NULL
@@ -286,7 +295,7 @@ err law_args_json(struct law *law, struct bytes action, const struct given *g, s
         const struct errtext cause = law->session->why;
         return err_fail(&law->session->why, ERR_INVALID, "--arg %s", cause.text);
     }
-    const char *newer = err_is(e, ERR_INVALID) ? template_with_event(law, action, a) : NULL;
+    const char *newer = err_is(e, ERR_INVALID) ? law_template_with_event(law, action, a) : NULL;
     if (newer != NULL) {
         return err_fail(&law->session->why, ERR_INVALID,
                         "%s has no event '%s', but this release's template has: run `concordat "

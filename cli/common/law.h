@@ -26,6 +26,9 @@
 err law_registry(const struct given *g, struct rules_registry **ret,
                  struct errtext *reterr) ERR_MUST_USE;
 
+/* The name of the contract's delivered template, if an upgrade to it adds this event; or NULL. */
+const char *law_template_with_event(const struct law *law, struct bytes action, struct arena *a);
+
 /* A contract's text in a file, for commands that need no ledger. */
 struct law_file {
     struct rules_env env;

@@ -16,10 +16,6 @@
 #include "clients/core/rows.h"
 #include "proto/service.h"
 
-#define UPGRADE_HINT                                                                               \
-    "`concordat proposal new upgrades TEMPLATE --contract %s --effective DATE`, or add bank_own "  \
-    "to a contract of your own"
-
 /* ---- reading ---- */
 
 static const char *qualified(struct bank_account *a, size_t contract, const char *who)
@@ -273,6 +269,20 @@ static size_t own_money_contract(const struct bank_account *a)
     return i;
 }
 
+/* NULL unless an upgrade lets the contract book the office's own money. */
+static const char *upgrade_hint(struct bank_tables *b)
+{
+    const char *template = law_template_with_event(&b->law, bytes_text("bank_own"), &b->arena);
+    if (template == NULL) {
+        return NULL;
+    }
+    return arena_printf(
+        &b->arena,
+        "to book funding, transfers to the treasury and fees, upgrade the contract: "
+        "`concordat proposal new upgrades %s --contract %s --effective DATE`",
+        template, b->law.name);
+}
+
 static void set_hints(struct bank_account *a, struct match *m)
 {
     struct bank_tables *b = a->tables;
@@ -283,11 +293,8 @@ static void set_hints(struct bank_account *a, struct match *m)
                 arena_printf(&b->arena, "%s; for a funder's advance, @funding:FUNDER", m->own_hint);
         }
         m->fee_hint = "--fees @fees books them as the office's cost";
-    } else if (b->schema.is_funded || !b->schema.who_is_party) {
-        m->own_hint = m->fee_hint = arena_printf(&b->arena,
-                                                 "to book funding, transfers to the treasury and "
-                                                 "fees, upgrade the contract: " UPGRADE_HINT,
-                                                 b->law.name);
+    } else {
+        m->own_hint = m->fee_hint = upgrade_hint(b);
     }
 }
 
@@ -396,11 +403,11 @@ static err resolve(struct bank_account *a, const char **who, bool takes_first)
         }
     }
     if (found == NULL && is_purpose(name)) {
-        const char *contract = a->tables[named < a->count ? named : 0].law.name;
+        struct bank_tables *b = &a->tables[named < a->count ? named : 0];
+        const char *hint = upgrade_hint(b);
         return err_fail(why, ERR_INVALID,
-                        "%s cannot book %s: its version in force lacks the event bank_own; name a "
-                        "party, or upgrade it: " UPGRADE_HINT,
-                        contract, name, contract);
+                        "%s cannot book %s: its version in force lacks the event bank_own; %s",
+                        b->law.name, name, hint == NULL ? "name a party instead" : hint);
     }
     if (found == NULL) {
         return err_fail(why, ERR_INVALID,

@@ -125,7 +125,7 @@ def own_money(care: Desk, _recovery: Desk) -> None:
     surplus = care.bank.pay(day, 100000, STRANGER).ref
     care.bank.charge(day, 791)
     statement = care.statement()
-    upgrade = f"proposal new upgrades TEMPLATE --contract {CARE} --effective"
+    upgrade = f"proposal new upgrades care --contract {CARE} --effective"
     check(upgrade in care.run("import", statement, "--fees", "@fees", code=2).stderr
           and upgrade in care.run("import", statement, "--dry-run", code=1).stdout,
           "with a released contract, the messages name the upgrade")

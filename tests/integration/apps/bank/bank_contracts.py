@@ -113,6 +113,12 @@ def local(bench: Any) -> None:
     stored = glob.glob(f"{bench.folder}/**/returns/{payout.id}", recursive=True)
     equal([read(path) for path in stored], [b"AC04"],
           "the directory has the reason of a return, for a board that may not read the bookings")
+    gift = desk.bank.receive(desk.next_day(), 5000, play_bank.iban("FR", 77), "don").ref
+    statement = desk.statement()
+    said = desk.run("import", statement, "--dry-run", code=1).stdout
+    said += desk.run("import", statement, "--dry-run", f"--assign={gift}=@funding", code=2).stderr
+    check("--assign" in said and "upgrade" not in said, f"no upgrade books a donation: {said}")
+    desk.book(statement, f"--assign={gift}={BOARD}")
 
 
 def solar_bill(bench: Any) -> None:
