@@ -221,7 +221,8 @@ static const char *why_no_correction(const struct recorded_day *day)
         return "this day was not settled yet; import it again";
     }
     return day->has_curves ? "this day is recorded as curves, which only " DAY_EVENT " corrects"
-                           : "the contract has no event that corrects a settled slot";
+                           : "an import cannot correct this slot; if the contract has an event for "
+                             "corrections, submit that";
 }
 
 /* Finds the event and the number that correct a slot; else it is kept, with the contract's

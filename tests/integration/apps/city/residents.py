@@ -93,6 +93,23 @@ def payments(market):
     check("20.00" in market.balance("bob", "wallet"), "pay_in needs no reference")
 
 
+def corrected_feed_in(market):
+    def slot(hours_ahead):
+        return time.strftime("%FT%H:00:00Z", time.gmtime(time.time() + hours_ahead * 3600))
+
+    offered = slot(3)
+    market.submit(MARKET, "open", start=offered)
+    market.submit("bob", "sell", start=offered, energy="1000 Wh", limit="0.10 EUR/kWh")
+    path, start = market.bench.lab.path("feed-in.csv"), slot(-3)
+    for energy, code in (500, 0), (600, 1):
+        with open(path, "w", encoding="utf-8") as f:
+            f.write(f"meter,start,production (Wh)\nbob,{start},{energy}\n")
+        done = market.bench.run("community", "import", "readings", market.name, path, "--step=15",
+                                "--as", MARKET, code=code, profile=market.profile(MARKET))
+    check("an import cannot correct this slot" in done.stdout + done.stderr,
+          "an import does not deny that the market has an event for corrections")
+
+
 def main(bench, args):
     """Each party signs and reads with its own key."""
     bench.up(apart=True)
@@ -104,7 +121,9 @@ def main(bench, args):
     Contract(bench, "mandates", "registry.mandates")
     documents(Contract(bench, "documents", "documents.care"))
     sensors(Contract(bench, "trigger", "city.trigger"))
-    payments(Contract(bench, "market", MARKET))
+    market = Contract(bench, "market", MARKET)
+    payments(market)
+    corrected_feed_in(market)
 
 
 if __name__ == "__main__":
