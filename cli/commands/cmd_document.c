@@ -202,6 +202,16 @@ static err resume(struct certifying *c)
 /* The clause of contracts/documents.rules on the ids and order of versions. */
 static const char VERSIONS_CLAUSE[] = "3";
 
+/* The contract gives the same reason whoever has the id, so the advice must fit both cases. */
+static const char *versions_advice(const struct certificate_entry *e)
+{
+    if (e->version > 1) {
+        return "; only its issuer replaces a document, with its latest certificate and a later day";
+    }
+    return "; use another --id, since all issuers of a register share its ids, and another issuer "
+           "may have this one. To amend a document of your own, use --replaces";
+}
+
 static err record(struct certifying *c)
 {
     struct session *s = c->s;
@@ -216,13 +226,10 @@ static err record(struct certifying *c)
     if (reply->outcome_count == 1 && !request_accepted(reply)) {
         (void)unlink(c->pending);
         const bool conflicts = bytes_equal(reply->outcomes[0].clause, bytes_text(VERSIONS_CLAUSE));
-        return err_fail(
-            &s->why, ERR_DENIED, "%s: rejected by clause %s of %s: %s%s", c->file,
-            arena_text(&c->arena, reply->outcomes[0].clause), c->contract,
-            arena_text(&c->arena, reply->outcomes[0].text),
-            conflicts
-                ? "; use another --id, or --replaces with the latest certificate and a later day"
-                : "");
+        return err_fail(&s->why, ERR_DENIED, "%s: rejected by clause %s of %s: %s%s", c->file,
+                        arena_text(&c->arena, reply->outcomes[0].clause), c->contract,
+                        arena_text(&c->arena, reply->outcomes[0].text),
+                        conflicts ? versions_advice(&c->entry) : "");
     }
     if (reply->outcome_count != 1 || reply->receipt.size == 0) {
         return err_fail(&s->why, ERR_TIMEOUT, "there is no receipt yet; repeat the command");

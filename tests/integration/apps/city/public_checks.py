@@ -97,7 +97,7 @@ def unentitled(story):
 def interrupted(story):
     assert "not overwritten" in certify(story, "valid.txt", f"--type={TYPE}", code=2)
     taken = certify(story, "valid.txt", f"--type={TYPE}", "--id=PC-101", "--out=taken", code=1)
-    assert "use another --id" in taken, taken
+    assert "use another --id" in taken and "another issuer" in taken, taken
     good = parts_of(story, "valid.txt")
     pending = write(story, "again.pending", {key: good[key] for key in ("salt", "request")})
     assert "incomplete" in verify(story, "valid.txt", pending, code=1)
