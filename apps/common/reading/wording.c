@@ -68,7 +68,10 @@ const char *reading_label(const struct reading_subject *c, const char *group, st
 const char *reading_count(const struct locale *locale, int64_t count, const char *unit)
 {
     const char *number = locale_number(locale, count, 0, 0);
-    const char *words = arena_printf(locale->arena, "_%s_", unit);
+    /* In `hours_per_4_weeks` and `visits_in_30_days`, the period is not what is counted. */
+    const char *per = strstr(unit, "_per_");
+    const size_t size = per == NULL ? strcspn(unit, "0123456789") : (size_t)(per - unit);
+    const char *words = arena_printf(locale->arena, "_%.*s_", (int)size, unit);
     for (const struct time_unit *u = TIME_UNITS; u < TIME_UNITS + TIME_UNIT_COUNT; u++) {
         if (strstr(words, arena_printf(locale->arena, "_%s_", u->name)) != NULL) {
             return SAID(locale, count == 1 ? u->one : u->several, number);

@@ -81,6 +81,14 @@ def test_objection_weeks(folder: Path) -> None:
     assert "Within 4 weeks" in column(reading(released)["clauses"], "number", "title")["18"]
 
 
+def test_a_period_in_a_name_is_no_unit(folder: Path) -> None:
+    path = folder / "periods.rules"
+    path.write_text(CLUB.replace("parameter rate", "term hours_per_4_weeks: int = 17\n"
+                                 "term visits_in_30_days: int = 19\nparameter rate"))
+    text = run("show", path, "--text", "--lang", "en")
+    assert "17 hours" in text and "19" in text and "19 days" not in text, text
+
+
 def test_upgrade_scope(folder: Path) -> None:
     first, second = CONTRACTS / "care.rules", folder / "care-next.rules"
     text = re.sub(r"version (\d+) effective .*", r"version 99 effective 2040-01-01 replaces \1",
@@ -161,7 +169,8 @@ def test_own_contract(folder: Path) -> None:
 
 
 with tempfile.TemporaryDirectory() as scratch:
-    for test in (test_own_contract, test_example, test_objection_weeks, test_upgrade_scope):
+    for test in (test_own_contract, test_example, test_objection_weeks, test_upgrade_scope,
+                 test_a_period_in_a_name_is_no_unit):
         test(Path(scratch))
 with tempfile.TemporaryDirectory() as scratch:
     test_merged_signers(Path(scratch))
