@@ -27,6 +27,7 @@ rules_lib = static_library(
     'syntax/parse_type.c',
     'tools/advice.c', 'tools/format.c', 'tools/implication.c', 'tools/interactive.c',
     'tools/grace_risk.c', 'tools/retention.c', 'tools/table_end.c', 'tools/timer_chains.c',
+    'tools/quotients.c',
     'tools/lint.c', 'tools/memory.c', 'tools/mutate.c', 'tools/normalize.c', 'tools/reach.c',
     'tools/run.c',
     'tools/policy_tests.c', 'tools/test_file.c', 'tools/test_run.c',

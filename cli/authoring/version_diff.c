@@ -12,7 +12,7 @@
 /* ---- what a ledger refuses: the order and the words of ledger/state/contracts.c ---- */
 
 static err ledger_takes(const struct rules_program *last, const struct rules_program *next,
-                        struct errtext *reterr)
+                        const struct source_map *map, struct errtext *reterr)
 {
     if (bytes_equal(last->facts.contract, next->facts.contract) &&
         next->facts.version <= last->facts.version) {
@@ -25,9 +25,12 @@ static err ledger_takes(const struct rules_program *last, const struct rules_pro
         struct rules_test_result r;
         rules_test_run(next, i, &steps, &r);
         if (!r.passed) {
-            return err_fail(reterr, ERR_INVALID, "test \"%.*s\", line %u: %.300s",
+            const struct source_place place = source_map_locate(map, r.line, 0);
+            const bool is_own = strcmp(place.file->path, map->loaded.path) == 0;
+            return err_fail(reterr, ERR_INVALID, "test \"%.*s\", line %u%s%s: %.300s",
                             (int)(r.name.size < 100 ? r.name.size : 100), (const char *)r.name.data,
-                            r.line, r.message);
+                            place.line, is_own ? "" : " of ", is_own ? "" : place.file->path,
+                            r.message);
         }
     }
     return err_ok();
@@ -119,12 +122,13 @@ static json_t *warnings_of(const struct rules_program *last, const struct rules_
 
 /* ---- both ---- */
 
-json_t *version_diff_check(struct compared_version old, struct compared_version new)
+json_t *version_diff_check(struct compared_version old, struct compared_version new,
+                           const struct source_map *map)
 {
     const struct rules_program *last = old.program;
     const struct rules_program *next = new.program;
     struct errtext why;
-    const bool refused = failed(ledger_takes(last, next, &why));
+    const bool refused = failed(ledger_takes(last, next, map, &why));
     return json_pack("{s:I,s:o,s:o,s:o}", "against", (json_int_t)last->facts.version, "parts",
                      proposal_diff_of_texts(old.text, new.text), "warnings",
                      warnings_of(last, next), "refused",

@@ -15,6 +15,7 @@
 #include "cli/governance/proposal_diff.h"
 #include "rules/model/compile.h"
 #include "rules/tools/lint.h"
+#include "rules/tools/quotients.h"
 #include "rules/tools/retention.h"
 #include "rules/tools/table_end.h"
 #include "rules/tools/timer_chains.h"
@@ -108,6 +109,35 @@ static void warn_of_timers(const struct rules_program *p, struct source_map *map
             warn_of_stale_term(&stale, map);
         }
     }
+}
+
+struct quotient_warnings {
+    struct source_map *map;
+    json_t *given; /* a definition or procedure has a copy for each use */
+};
+
+static void warn_of_quotient(void *to, uint32_t line)
+{
+    const struct quotient_warnings *w = to;
+    const struct source_place place = source_map_locate(w->map, line, 0);
+    const char *where = arena_printf(&w->map->arena, "%s:%u", place.file->path, place.line);
+    if (json_object_get(w->given, where) == NULL) {
+        json_object_set_new_nocheck(w->given, where, json_true());
+        complain(EXIT_DONE,
+                 "%s: warning: this division of whole numbers loses its remainder, and an amount "
+                 "is computed from it; multiply first and round(…) once, or count whole units with "
+                 "round(a * 100 pct / b, int, down)",
+                 where);
+    }
+}
+
+static void warn_of_quotients(const struct rules_program *p, struct source_map *map)
+{
+    struct quotient_warnings warnings = {map, json_object()};
+    for (size_t i = 0; i < rules_program_facts(p)->event_count; i++) {
+        rules_truncated_quotients(p, i, &warnings, warn_of_quotient);
+    }
+    json_decref(warnings.given);
 }
 
 static json_t *event_json(const struct rules_program *p, size_t index, struct source_map *map)
@@ -254,14 +284,15 @@ static err with_tests(const struct law_file *file, struct arena *a, struct compa
     return err_ok();
 }
 
-static err compare(const struct law_file *old, const struct law_file *new, struct arena *a,
+static err compare(const struct law_file *old, const struct law_file *new, struct source_map *map,
                    json_t **ret, struct errtext *reterr)
 {
+    struct arena *a = &map->arena;
     struct compared_version last;
     struct compared_version next;
     TRY(with_tests(old, a, &last, reterr));
     TRY(with_tests(new, a, &next, reterr));
-    *ret = version_diff_check(last, next);
+    *ret = version_diff_check(last, next, map);
     if (test_folder_find(old->path, a) == NULL) {
         drop_parts_of_folder(json_object_get(*ret, "parts"), last.text, law_file_loaded(new).text);
     }
@@ -288,7 +319,7 @@ static int check_against(const struct given *g, const struct law_file *new, stru
     }
     json_t *judged = NULL;
     struct errtext why;
-    const err e = compare(&old, new, &map->arena, &judged, &why);
+    const err e = compare(&old, new, map, &judged, &why);
     if (failed(e)) {
         return law_file_close(&old, source_complain(e, &why));
     }
@@ -323,6 +354,7 @@ static int run_check(const struct given *g)
     source_map_open(&map, law_file_loaded(&t), SOURCE_CONTRACT);
     generated_warn(map.loaded, SOURCE_CONTRACT);
     warn_of_timers(t.program, &map);
+    warn_of_quotients(t.program, &map);
     variants_warn_of_labels(&t, NULL);
     policy_file_warn_retention_beside(&t, &map.arena);
     if (given_has(g, "against")) {

@@ -392,6 +392,15 @@ def test_a_rendered_contract_has_no_source_to_edit():
     has(run("check", "o.rules").stderr, "another version of the module 'bank'")
 
 
+def test_a_failing_test_of_an_upgrade_has_its_source_line():
+    write_source()
+    write("old.rules", run("expand", "src/a.rules").stdout)
+    source = SOURCE.replace("1 effective 2026-07-01", "2 effective 2026-08-01 replaces 1")
+    write("src/a.rules", source + paying("wrong", "3 EUR"))
+    has(run("test", "src/a.rules", code=1).stderr, "src/a.rules:14: ")
+    has(run("check", "src/a.rules", "--against", "old.rules", code=1).stderr, '"wrong", line 14: ')
+
+
 def test_moved_tests_are_no_change():
     write("old.rules", PLAIN + "\n" + paying("pays"))
     write("a.rules", PLAIN.replace("1 effective 2026-07-01", "2 effective 2026-08-01 replaces 1"))

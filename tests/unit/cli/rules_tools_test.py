@@ -148,6 +148,32 @@ def test_timer_warnings(path):
         check(f"warnings about {contract.name}", run("check", str(contract))[2], "")
 
 
+def test_quotient_warnings(path):
+    header = ("term fee: EUR = 120 EUR\naccount owed: EUR overdraft unlimited\n"
+              'account income: EUR\nparty office = "x"\n'
+              "define part(n: int): int = n / 12\ndefine times(n: int): EUR = fee * n\n"
+              "procedure charge(n) { transfer fee * n from owed to income }\n"
+              'on bill(months: int) signed by office dated day(now, "UTC") {\n')
+    pay = "transfer {} from owed to income\n".format
+    for body, division in (
+            ("let q = months / 12\n" + pay("fee * q") + pay("q * fee"), "let q"),
+            ("let q = months / 12\nlet r = months > 0 ? q + 1 : 0\n" + pay("fee * r"), "let q"),
+            (pay("fee * (months / 12 * 2)"), "transfer fee * (months"),
+            (pay("fee * part(months)") + pay("fee * part(1)"), "define part"),
+            (pay("times(months / 12)"), "transfer times"),
+            ("do charge(months / 12)\n", "do charge(months"),
+            ("let q = months / 12\n" + pay("(q > 0 ? fee : 0 EUR)"), None),
+            ("let q = round(months * 100 pct / 12, int, down)\n" + pay("fee * q"), None),
+            (pay("round(fee * months / 12, EUR, half_up)"), None)):
+        text = f"{HEAD}{header}{body}do charge(1)\n}}\n"
+        Path(path).write_text(text, encoding="utf-8")
+        code, _, err = run("check", path)
+        lines = [n for n, line in enumerate(text.splitlines(), 1)
+                 if division and line.startswith(division)]
+        check(body, (code, [line.partition(" of whole")[0] for line in err.splitlines()]),
+              (0, [f"concordat: {path}:{n}: warning: this division" for n in lines]))
+
+
 def main():
     for name in ("fmt", "mutate", "explain"):
         code, out, _ = run(name, "--help")
@@ -162,6 +188,7 @@ def main():
         test_mutate(path)
         test_explain(path)
         test_timer_warnings(path)
+        test_quotient_warnings(path)
     print("fmt, mutate, explain, help: as stated")
 
 
