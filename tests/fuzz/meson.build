@@ -13,7 +13,9 @@ foreach folder, parts : {
   'crypto': [
     ['cert', 'identity', 'proof', 'receipt', 'tilepath', 'snapshot', 'statement'], [crypto_dep], [],
   ],
-  'document': [['letter'], [document_dep], []],
+  'document': [
+    ['letter', 'svg'], [document_dep, pdf_deps], files('../../apps/formats/document/pdf_svg.c'),
+  ],
   'gateway': [['json', 'http1', 'credential'], [gateway_dep], []],
   'ledger': [
     ['apply', 'attestations', 'erase_list', 'folded', 'inputs', 'recovery'], [ledger_world_dep], [],

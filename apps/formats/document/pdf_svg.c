@@ -260,7 +260,10 @@ static bool parse(struct writer *w, struct bytes file, const char *encoding)
     XML_SetCharacterDataHandler(parser, on_text);
     XML_SetProcessingInstructionHandler(parser, on_instruction);
     XML_SetUnknownEncodingHandler(parser, on_unknown_encoding, w);
-    return XML_Parse(parser, (const char *)file.data, (int)file.size, XML_TRUE) == XML_STATUS_OK;
+    const bool parsed =
+        XML_Parse(parser, (const char *)file.data, (int)file.size, XML_TRUE) == XML_STATUS_OK;
+    XML_ParserFree(parser);
+    return parsed;
 }
 
 /* A damaged file gives a part of its text, which is not XML. */
@@ -272,7 +275,23 @@ static struct bytes unzipped(struct bytes file)
         g_memory_input_stream_new_from_data(file.data, (gssize)file.size, NULL),
         (GConverter *)g_zlib_decompressor_new(G_ZLIB_COMPRESSOR_FORMAT_GZIP));
     (void)g_input_stream_read_all(stream, text, UNZIPPED_BYTES_MAX, &size, NULL, NULL);
-    return bytes_of(text, size);
+    g_object_unref(stream);
+    return bytes_of(g_realloc(text, size), size);
+}
+
+/* Expat knows only a few encodings, so a file in another one is converted first. */
+static bool parse_any_encoding(struct writer *w, struct bytes file)
+{
+    if (parse(w, file, NULL)) {
+        return true;
+    }
+    if (w->unknown_encoding == NULL) {
+        return false;
+    }
+    size_t size = 0;
+    const char *text = g_convert((const char *)file.data, (gssize)file.size, "UTF-8",
+                                 w->unknown_encoding, NULL, &size, NULL);
+    return text != NULL && parse(w, bytes_of(text, size), "UTF-8");
 }
 
 GString *svg_rewrite(struct bytes file, struct svg_rewrite *rewrite)
@@ -284,14 +303,8 @@ GString *svg_rewrite(struct bytes file, struct svg_rewrite *rewrite)
     if (bytes_has_prefix(file, bytes_text("\x1f\x8b"))) {
         file = unzipped(file);
     }
-    if (parse(&w, file, NULL)) {
-        return w.out;
-    }
-    if (w.unknown_encoding == NULL) {
-        return NULL;
-    }
-    size_t size = 0;
-    const char *text = g_convert((const char *)file.data, (gssize)file.size, "UTF-8",
-                                 w.unknown_encoding, NULL, &size, NULL);
-    return text != NULL && parse(&w, bytes_of(text, size), "UTF-8") ? w.out : NULL;
+    const bool parsed = parse_any_encoding(&w, file);
+    g_regex_unref(w.unknown_function);
+    g_string_free(w.text, TRUE);
+    return parsed ? w.out : NULL;
 }

@@ -4,7 +4,7 @@
  * *omission*. Logos often have those in hidden layers and unused styles, so the caller draws the
  * logo again with stand-ins, and refuses it only if that changes the picture.
  *
- * It runs in the process that decodes the logo, so nothing is freed. */
+ * It runs in the process that decodes the logo, so the texts that it makes are not freed. */
 #ifndef APPS_FORMATS_DOCUMENT_PDF_SVG_H
 #define APPS_FORMATS_DOCUMENT_PDF_SVG_H
 

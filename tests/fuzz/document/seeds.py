@@ -1,10 +1,19 @@
 #!/usr/bin/env python3
-"""seeds.py letter FOLDER: writes a first corpus into FOLDER, and a dictionary beside it."""
+"""seeds.py KIND FOLDER: writes a first corpus into FOLDER, and a dictionary beside it."""
 import sys
 from pathlib import Path
 
-SEEDS = ["lea.roux@example.org", "RF18 5390 0754 7034", "Österreich", "é€ \r\n<script>" * 12]
+SEEDS = {
+    "letter": ["lea.roux@example.org", "RF18 5390 0754 7034", "Österreich",
+               "é€ \r\n<script>" * 12],
+    "svg": ["<svg><style>a{fill:rgb(var(--a))}</style><rect fill='oklch(1 0 0)'/></svg>",
+            "<svg><image xlink:href='data:img/png;base64,UE5H'/><use href='other.svg#a'/></svg>",
+            "<svg><image href='data:,%3Csvg%3E%3CforeignObject/%3E%3C/svg%3E'/></svg>",
+            "<?xml version='1.0' encoding='windows-1252'?><svg><feDropShadow dx='1'/></svg>"],
+}
+WORDS = {"letter": ["<script", "=?UTF-8?"], "svg": ["data:,X", "feImage", "color-mix("]}
 
-for number, seed in enumerate(SEEDS):
-    Path(sys.argv[2], str(number)).write_text(seed, "utf-8")
-Path(sys.argv[2] + ".dict").write_text('"<script"\n"=?UTF-8?"\n')
+kind, folder = sys.argv[1:]
+for number, seed in enumerate(SEEDS[kind]):
+    Path(folder, str(number)).write_text(seed, "utf-8")
+Path(folder + ".dict").write_text("".join(f'"{word}"\n' for word in WORDS[kind]))
