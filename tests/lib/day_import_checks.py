@@ -113,6 +113,21 @@ def large_day(bench):
     equal(set(c.local_wh(JUNE[0]).values()), {96 * 3000, 96 * 1000}, "which are shared together")
 
 
+def late_move_by_quarter_hour(bench):
+    c = DayCommunity(bench, "test.full", readings_by="quarter_hour")
+    homes = [f"home.{n:03}" for n in range(297)]
+    c.admit(homes)
+    noon = starts(JUNE[0])[48]
+    readings = {(noon, meter): 1000_000 for meter in CONSUMERS + PRODUCERS + homes}
+    c.load(readings)
+    c.tell("leave", who="flat.owner", last_day=JUNE[0] - datetime.timedelta(1))
+    c.admit(["flat.next"])
+    readings[noon, "flat.next"] = readings.pop((noon, "flat"))
+    c.load(readings)
+    local = c.local_wh(JUNE[0])
+    check(local["flat"] == 0 and local["flat.next"] > 6, "a full community corrects a late move")
+
+
 def upgraded(bench):
     c = DayCommunity(bench, "test.upgraded", released=True)
     truth = generated(starts(JUNE[0]) + starts(JUNE[1]) + starts(JUNE[2]))
@@ -213,4 +228,5 @@ def check_usual_days(bench):
 def check_rare_days(bench):
     late_days(bench)
     large_day(bench)
+    late_move_by_quarter_hour(bench)
     upgraded(bench)

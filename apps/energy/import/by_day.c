@@ -176,6 +176,23 @@ struct law_event by_day_event(const struct by_day *d)
                               .program = d->program};
 }
 
+/* Appends the changed curves of the meters that take part on the day, or of the others. */
+static size_t add_changed(const struct by_day *d, bool taking_part,
+                          const struct recorded_meter **changed, size_t count)
+{
+    for (size_t i = 0; i < INTAKE_INLETS_MAX; i++) {
+        const struct roster *roster = &d->plan->inlets[i].roster;
+        for (size_t member = 0; member < roster->count; member++) {
+            const struct recorded_meter *curve = d->curves[i][member];
+            if (curve != NULL && roster_counts(roster, member, d->day) == taking_part &&
+                !recorded_meter_equal(curve, recorded_day_find(&d->recorded, curve->name))) {
+                changed[count++] = curve;
+            }
+        }
+    }
+    return count;
+}
+
 err by_day_request(struct by_day *d, int64_t number, struct arena *arena, struct day_request *ret)
 {
     const struct plan_inlet *inlets = d->plan->inlets;
@@ -184,15 +201,9 @@ err by_day_request(struct by_day *d, int64_t number, struct arena *arena, struct
                   sizeof(struct recorded_meter *));
     struct day_event event = {d->day, d->recorded.slot_count, number, changed, 0};
     struct bytes args[DAY_EVENT_PARTS_MAX];
-    for (size_t i = 0; i < INTAKE_INLETS_MAX; i++) {
-        for (size_t member = 0; member < inlets[i].roster.count; member++) {
-            const struct recorded_meter *curve = d->curves[i][member];
-            if (curve != NULL &&
-                !recorded_meter_equal(curve, recorded_day_find(&d->recorded, curve->name))) {
-                changed[event.meter_count++] = curve;
-            }
-        }
-    }
+    /* Each part must keep the day within its limits, so readings are taken back first. */
+    event.meter_count = add_changed(d, false, changed, 0);
+    event.meter_count = add_changed(d, true, changed, event.meter_count);
     const size_t count = day_event_encode(d->program, &event, arena, args);
     size_t size = 0;
     for (size_t i = 0; i < count; i++) {

@@ -1,5 +1,7 @@
 #include "apps/energy/import/day_event.h"
 
+#include <stdlib.h>
+
 #include "base/limits.h"
 #include "base/require.h"
 #include "rules/model/input.h"
@@ -88,6 +90,12 @@ static struct value curve_value(const struct type *record, const struct recorded
     return (struct value){.as.fields = fields, .present = true};
 }
 
+static int compare_curves(const void *a, const void *b)
+{
+    return bytes_compare(((const struct value *)a)->as.fields[CURVE_METER].as.text,
+                         ((const struct value *)b)->as.fields[CURVE_METER].as.text);
+}
+
 static struct value curves_value(const struct type *list, const struct day_event *part,
                                  bool produces, struct arena *arena)
 {
@@ -98,10 +106,11 @@ static struct value curves_value(const struct type *list, const struct day_event
             curves[count++] = curve_value(list->item, part->meters[i], part->slot_count, arena);
         }
     }
+    qsort(curves, count, sizeof *curves, compare_curves);
     return list_value(curves, count);
 }
 
-/* False if the arguments are too large. */
+/* False if the arguments are too large, or a list has too many meters. */
 static bool encode_part(const struct event *declared, const struct day_event *part, bool more,
                         struct arena *arena, struct bytes *ret)
 {
@@ -112,6 +121,11 @@ static bool encode_part(const struct event *declared, const struct day_event *pa
     args[ARG_MADE] = curves_value(declared->args[ARG_MADE].type, part, true, arena);
     args[ARG_USED] = curves_value(declared->args[ARG_USED].type, part, false, arena);
     args[ARG_MORE] = (struct value){.as.truth = true, .present = more};
+    for (size_t side = ARG_MADE; side <= ARG_USED; side++) {
+        if (args[side].as.list.count > declared->args[side].type->list_max) {
+            return false;
+        }
+    }
     buf_init_in(&encoded, arena, ARGS_BYTES_MAX);
     input_encode(&encoded, declared->args, args, declared->arg_count);
     *ret = buf_bytes(&encoded);

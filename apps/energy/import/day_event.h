@@ -13,7 +13,7 @@ struct day_event {
     int32_t day;
     size_t slot_count;
     int64_t number;                             /* of the first part */
-    const struct recorded_meter *const *meters; /* those of each direction ascend by name */
+    const struct recorded_meter *const *meters; /* in the order in which they fill the parts */
     size_t meter_count;
 };
 
