@@ -9,6 +9,7 @@ struct key {
     struct key_table *table;
     int32_t since;
     int64_t rounds, ranks;
+    int32_t *ends; /* by column: the day after the last one of the meter whose share it has */
 };
 
 static void on_key(void *ctx, struct table_row *row)
@@ -21,17 +22,36 @@ static void on_key(void *ctx, struct table_row *row)
     }
 }
 
-/* A meter that has left keeps its part in the key, but gets nothing. */
+/* The day after the meter's last one among `days`; days.since if it has none there. */
+static int32_t end_within(const struct point_row *point, struct span days)
+{
+    int32_t end = days.since;
+    for (size_t i = 0; i < point->days.count; i++) {
+        const struct span stay = point->days.items[i];
+        if (stay.since < days.until && stay.until > end) {
+            end = stay.until < days.until ? stay.until : days.until;
+        }
+    }
+    return end;
+}
+
+/* A meter that has left keeps its part in the key, but gets nothing. The tenants of one meter share
+ * a column, which has the part of the last one. */
 static void on_part(void *ctx, struct table_row *row)
 {
     const struct key *k = ctx;
     const struct key_table *t = k->table;
     const struct bytes meter = bytes_text(field_text(row, "meter"));
-    const struct point_row *point = map_get(&k->request->points->by_name, meter);
     const struct key_column *column = map_get(&t->by_meter, meter);
+    if (column == NULL || !field_has(row, "share")) {
+        return;
+    }
     const struct span days = {k->since, t->first_day + t->day_count};
-    if (column != NULL && field_has(row, "share") && spans_overlap(point->days, days)) {
-        column->values[0] += field_rate(row, "share");
+    const int32_t end = end_within(map_get(&k->request->points->by_name, meter), days);
+    int32_t *latest_end = &k->ends[column - t->columns];
+    if (end > *latest_end) {
+        *latest_end = end;
+        column->values[0] = field_rate(row, "share");
     }
 }
 
@@ -51,6 +71,10 @@ err key_table_read_key(const struct key_request *r, struct key_table *t)
         return err_ok();
     }
     const struct bytes date = bytes_of(since, civil_day_print(key.since, since));
+    key.ends = arena_new(&t->arena, t->column_count + 1, sizeof *key.ends);
+    for (size_t i = 0; i < t->column_count; i++) {
+        key.ends[i] = key.since;
+    }
     scan = (struct table_scan){law->programs[0], "key_part", since, ROWS_VISIBLE, on_part, &key};
     TRY(rows_for_each(law->session, &scan, false, &rows));
     if (rows.partial) {
