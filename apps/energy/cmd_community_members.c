@@ -254,7 +254,7 @@ static void print_counts(const struct list_import *m, bool check)
     const size_t listed = m->row_count - m->derived;
     const size_t sent = check ? listed - m->there - m->rejected : m->accepted;
     size_t changed = 0;
-    for (const struct import_row *row = m->rows; row < m->rows + listed; row++) {
+    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
         changed += row->amends && !row->there && !row->rejected && changed < sent;
     }
     if (check) {

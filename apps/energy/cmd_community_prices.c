@@ -255,7 +255,7 @@ static err plan(struct price_import *p, const struct price_options *o)
     if (m->findings.fault_count > 0) {
         return err_ok();
     }
-    TRY(member_trial_open(m, &p->trial));
+    member_trial_open(m, &p->trial);
     TRY(schedule_changes_plan(&p->changes, &p->files.schedules));
     TRY(pair_changes_plan(&p->changes, &p->files.pairs, &p->numbers));
     p->is_planned = m->findings.fault_count == 0;

@@ -29,6 +29,7 @@ energy_app_dep = declare_dependency(
       'import/pair_changes.c', 'import/point_table.c', 'import/price_report.c',
       'import/schedule_changes.c',
       'import/member_changes.c', 'import/member_prices.c', 'import/membership.c',
+      'import/member_order.c',
       'import/member_trial.c', 'import/opening_balances.c', 'import/dated_values.c',
       'import/listed_prices.c', 'import/member_taxes.c', 'import/member_keys.c',
       'import/member_numbers.c',

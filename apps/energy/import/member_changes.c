@@ -7,6 +7,7 @@
 #include "apps/energy/import/member_keys.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/member_numbers.h"
+#include "apps/energy/import/member_order.h"
 #include "apps/energy/import/member_points.h"
 #include "apps/energy/import/member_prices.h"
 #include "apps/energy/import/member_taxes.h"
@@ -48,6 +49,7 @@ struct comparison {
     json_t *rates; /* see member_taxes_prepare */
     struct held_meter *first, *last;
     struct map meters, listed_owners, holders;
+    struct map seated; /* the recorded meters without a last day */
 };
 
 bool member_changes_supported(const struct law *law)
@@ -188,6 +190,9 @@ static err read_ledger(struct comparison *c)
     for (struct held_meter *meter = c->first; meter != NULL; meter = meter->next) {
         meter->recorded = meter->membership.admitted;
         meter->before = membership_days(&meter->membership);
+        if (spans_overlap(meter->before, (struct span){SPAN_NEVER - 1, SPAN_NEVER})) {
+            (void)map_put(&c->seated, bytes_text(meter->name), meter);
+        }
     }
     return err_ok();
 }
@@ -503,33 +508,40 @@ static err add_results(struct comparison *c, const struct held_meter *meter, jso
     return err_ok();
 }
 
-static err plan_on_trial(struct comparison *c, struct member_trial *trial, json_t *changes)
+static err plan_amounts(struct comparison *c, struct member_trial *trial, json_t *changes)
 {
     const struct list_import *m = c->import;
+    const json_t *columns = m->rows[0].extra;
+    if (!m->options.member_terms && json_object_size(c->rates) == 0 &&
+        json_object_get(columns, "consumer_price") == NULL &&
+        json_object_get(columns, "opening_balance") == NULL) {
+        return err_ok();
+    }
     TRY(listed_prices_plan(trial, changes));
     TRY(member_taxes_plan(trial, c->rates, changes));
     if (m->options.member_terms) {
         TRY(member_keys_plan(trial, c->withdrawn_keys, changes));
         TRY(member_numbers_plan(trial, changes));
     }
-    if (json_object_get(m->rows[0].extra, "opening_balance") != NULL) {
+    if (json_object_get(columns, "opening_balance") != NULL) {
         TRY(opening_balances_plan(trial, c->remove_missing, changes));
     }
     return err_ok();
 }
 
-static err plan_amounts(struct comparison *c, json_t *changes)
+static err plan_on_trial(struct comparison *c, json_t *changes)
 {
-    const json_t *columns = c->import->rows[0].extra;
-    if (!c->import->options.member_terms && json_object_size(c->rates) == 0 &&
-        json_object_get(columns, "consumer_price") == NULL &&
-        json_object_get(columns, "opening_balance") == NULL) {
-        return err_ok();
-    }
+    struct list_import *m = c->import;
+    const struct member_order order = member_order_of(m, &c->seated);
+    const size_t faults = m->findings.fault_count;
     struct member_trial trial;
-    err e = member_trial_open(c->import, &trial);
-    e = failed(e) ? e : plan_on_trial(c, &trial, changes);
+    member_trial_open(m, &trial);
+    err e = member_order_try(order, &trial);
+    if (!failed(e) && m->findings.fault_count == faults) {
+        e = plan_amounts(c, &trial, changes);
+    }
     member_trial_done(&trial);
+    member_order_apply(order, m);
     return e;
 }
 
@@ -547,7 +559,7 @@ static err plan_changes(struct comparison *c, json_t *changes)
         m->rows[i].amends = meter != NULL && meter->recorded;
     }
     TRY(member_taxes_prepare(m, c->rates));
-    TRY(member_list_compare(m));
+    TRY(member_list_compare(m, c->dated ? MEMBER_DEFER_REJECTIONS : MEMBER_REPORT_REJECTIONS));
     if (m->findings.fault_count > 0) {
         return err_ok();
     }
@@ -570,7 +582,7 @@ static err plan_changes(struct comparison *c, json_t *changes)
         }
         TRY(add_results(c, meter, changes));
     }
-    return plan_amounts(c, changes);
+    return plan_on_trial(c, changes);
 }
 
 err member_changes_plan(struct list_import *m, bool remove_missing,
@@ -584,7 +596,7 @@ err member_changes_plan(struct list_import *m, bool remove_missing,
     }
     if (!m->options.member_dates || !bytes_equal(m->event, bytes_text("admit")) ||
         m->row_count == 0) {
-        return member_list_compare(m);
+        return member_list_compare(m, MEMBER_REPORT_REJECTIONS);
     }
     struct comparison c = {.import = m,
                            .arena = &m->arena,
@@ -598,6 +610,7 @@ err member_changes_plan(struct list_import *m, bool remove_missing,
     map_done(&c.meters);
     map_done(&c.listed_owners);
     map_done(&c.holders);
+    map_done(&c.seated);
     return e;
 }
 

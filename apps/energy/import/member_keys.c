@@ -2,8 +2,10 @@
 
 #include "apps/common/retention/retention.h"
 #include "apps/energy/import/member_list.h"
+#include "apps/energy/import/membership.h"
+#include "base/map.h"
 
-enum { WHOLE_MILLIONTHS = 1000000 };
+enum { WHOLE_MILLIONTHS = 1000000, KEY_PARTS_MAX = 300 }; /* the limits of `set_key` */
 
 /* What a consuming meter's row says. A cell is null if blank, and NULL without its column. */
 struct listed_part {
@@ -24,11 +26,13 @@ struct keying {
     struct member_trial *trial;
     struct list_import *import;
     json_t *changes;
-    json_t *points;  /* the consuming meters after the import, in the order of their names */
-    json_t *numbers; /* by meter */
-    json_t *shares;  /* holds those of `listed` */
+    json_t *points;         /* the consuming meters after the import, in the order of their names */
+    struct map memberships; /* of those, by meter */
+    json_t *numbers;        /* by meter */
+    json_t *shares;         /* holds those of `listed` */
     struct listed_part *listed; /* ascending by day */
     size_t listed_count;
+    struct key intended;   /* on the last planned day, with the parts that wait for their meters */
     int32_t earliest;      /* for which keys are recorded and retained */
     int32_t first_changed; /* or today */
 };
@@ -52,6 +56,51 @@ static int64_t millionths_of(const json_t *part)
     const char *share = json_string_value(json_object_get(part, "share"));
     int64_t millionths = 0;
     return share != NULL && member_list_millionths(share, &millionths) ? millionths : 0;
+}
+
+/* ---- meters ---- */
+
+static struct span span_of(const json_t *point)
+{
+    return (struct span){day_of(point, "since"), day_of(point, "until")};
+}
+
+static err read_meters(struct keying *k)
+{
+    struct arena *arena = &k->import->arena;
+    json_t *stays = NULL;
+    TRY(member_trial_rows(k->trial, MEMBER_PLANNED, &k->points, "point[\"used\"]"));
+    for (size_t i = 0; i < json_array_size(k->points); i++) {
+        const json_t *point = json_array_get(k->points, i);
+        struct membership *membership = arena_new(arena, 1, sizeof *membership);
+        *membership = (struct membership){
+            .arena = arena, .has_current = true, .admitted = true, .current = span_of(point)};
+        (void)map_put(&k->memberships, bytes_text(member_row_key(point)), membership);
+    }
+    TRY(member_trial_rows(k->trial, MEMBER_PLANNED, &stays, "stay"));
+    for (size_t i = 0; i < json_array_size(stays); i++) {
+        const json_t *stay = json_array_get(stays, i);
+        const char *meter = json_string_value(json_array_get(json_object_get(stay, "keys"), 0));
+        struct membership *membership = map_get(&k->memberships, bytes_text(meter));
+        if (membership != NULL) {
+            membership_set_row(membership,
+                               (struct span){member_row_day(stay), day_of(stay, "until")});
+        }
+    }
+    json_decref(stays);
+    return err_ok();
+}
+
+/* The first day from `day` on when a consuming meter takes part, or CIVIL_DAY_MAX. */
+static int32_t takes_part_from(const struct keying *k, const char *meter, int32_t day)
+{
+    const struct spans days = membership_days(map_get(&k->memberships, bytes_text(meter)));
+    for (size_t i = 0; i < days.count; i++) {
+        if (days.items[i].until > day) {
+            return days.items[i].since > day ? days.items[i].since : day;
+        }
+    }
+    return CIVIL_DAY_MAX;
 }
 
 /* ---- the list ---- */
@@ -206,6 +255,31 @@ static int64_t total_of(const struct key *key)
     return total;
 }
 
+static bool fits_contract(const struct key *key)
+{
+    return total_of(key) <= WHOLE_MILLIONTHS && json_object_size(key->parts) <= KEY_PARTS_MAX;
+}
+
+/* The contract counts every part of a key, also those of two tenants of one meter. This leaves the
+ * parts of the meters that take part on that day, and returns the first day of any other. */
+static int32_t drop_absent(const struct keying *k, int32_t day, struct key *key)
+{
+    int32_t arrival = CIVIL_DAY_MAX;
+    const char *meter = NULL;
+    json_t *part = NULL;
+    void *next = NULL;
+    json_object_foreach_safe(key->parts, next, meter, part)
+    {
+        const int32_t first = takes_part_from(k, meter, day);
+        if (first > day) {
+            arrival = first < arrival ? first : arrival;
+            json_object_del(key->parts, meter);
+        }
+    }
+    normalize(k, day, key);
+    return arrival;
+}
+
 /* ---- changes ---- */
 
 static json_t *count_text(int64_t count)
@@ -278,6 +352,13 @@ static err send_key(struct keying *k, struct place at, int32_t day, const struct
                    day_text(k, day), member_list_percentage_text(m, total_of(key)));
         return err_ok();
     }
+    if (json_object_size(key->parts) > KEY_PARTS_MAX) {
+        find_fault(&m->findings, &at, bytes_of(NULL, 0),
+                   "the key from %s has %zu meters, but a key has at most %d; take some out of it, "
+                   "or bill the grid operator's shares without a key",
+                   day_text(k, day), json_object_size(key->parts), KEY_PARTS_MAX);
+        return err_ok();
+    }
     json_t *parts = json_array();
     const char *meter = NULL;
     json_t *part = NULL;
@@ -292,24 +373,41 @@ static err send_key(struct keying *k, struct place at, int32_t day, const struct
     return send_event(k, (struct member_event){.at = at, .name = "set_key", .args = args}, day);
 }
 
+/* Puts the first `count` listed parts into the key in force. Unless that is recorded for this very
+ * day, it stems from the last planned day, and the parts that were dropped there come back. */
+static void update_intended(struct keying *k, int32_t day, size_t count, const struct key *in_force)
+{
+    struct key *key = &k->intended;
+    if (key->parts == NULL || in_force->since == day) {
+        json_decref(key->parts);
+        *key = (struct key){day, json_deep_copy(in_force->parts), in_force->rounds};
+    }
+    for (const struct listed_part *p = k->listed; p < k->listed + count; p++) {
+        put_cell(key->parts, p->meter, "share", p->share);
+        put_cell(key->parts, p->meter, "rank", p->rank);
+        key->rounds = p->rounds > 0 ? p->rounds : key->rounds;
+    }
+    normalize(k, day, key);
+}
+
 /* The first `count` listed parts apply on that day. */
 static err plan_day(struct keying *k, int32_t day, size_t count, int32_t *ret_next)
 {
     const struct listed_part *last = &k->listed[count - 1];
     struct key old;
     TRY(read_key(k, day, &old, ret_next));
-    struct key wanted = {day, json_deep_copy(old.parts), old.rounds};
-    for (const struct listed_part *p = k->listed; p <= last; p++) {
-        put_cell(wanted.parts, p->meter, "share", p->share);
-        put_cell(wanted.parts, p->meter, "rank", p->rank);
-        wanted.rounds = p->rounds > 0 ? p->rounds : wanted.rounds;
+    update_intended(k, day, count, &old);
+    struct key wanted = {day, json_deep_copy(k->intended.parts), k->intended.rounds};
+    const bool is_whole = fits_contract(&wanted);
+    if (!is_whole) {
+        const int32_t arrival = drop_absent(k, day, &wanted);
+        *ret_next = arrival < *ret_next ? arrival : *ret_next;
     }
-    normalize(k, day, &wanted);
     err e = err_ok();
     if (wanted.rounds != old.rounds || !json_equal(wanted.parts, old.parts)) {
         e = send_key(k, last->at, day, &wanted);
         describe(k, day, &old, &wanted);
-    } else if (old.since != NO_DAY && old.since < day && last->since == day) {
+    } else if (is_whole && old.since != NO_DAY && old.since < day && last->since == day) {
         find_notice(&k->import->findings, &last->at, bytes_of(NULL, 0),
                     "the key of %s is already recorded from %s; if that day is wrong, give "
                     "--withdraw-key %s",
@@ -378,8 +476,8 @@ static void check_key(struct keying *k, const struct key *key, int32_t day, int3
         const json_t *part = json_object_get(key->parts, member_row_key(point));
         const bool has_rank = json_object_get(part, "rank") != NULL;
         has_ranks |= has_rank;
-        if (!has_rank && millionths_of(part) == 0 && day_of(point, "until") > day &&
-            day_of(point, "since") < next && day_of(point, "since") < day_of(point, "until")) {
+        if (!has_rank && millionths_of(part) == 0 &&
+            takes_part_from(k, member_row_key(point), day) < next) {
             find_notice(&m->findings, NULL, bytes_text(member_row_key(point)),
                         "these meters get NO energy under the key of %s; give them a share or a "
                         "rank",
@@ -394,9 +492,22 @@ static void check_key(struct keying *k, const struct key *key, int32_t day, int3
     }
 }
 
+/* A meter whose days have changed may now take part under a past key that lacks it. */
+static void note_changed_days(struct keying *k)
+{
+    for (size_t i = 0; i < json_array_size(k->changes); i++) {
+        const json_t *change = json_array_get(k->changes, i);
+        const int32_t day = day_of(change, "since");
+        if (json_is_array(json_object_get(change, "new")) && day < k->first_changed) {
+            k->first_changed = day;
+        }
+    }
+}
+
 static err check_keys(struct keying *k)
 {
     int32_t next = 0;
+    note_changed_days(k);
     for (int32_t day = k->first_changed; day != CIVIL_DAY_MAX; day = next) {
         struct key key;
         TRY(read_key(k, day, &key, &next));
@@ -417,7 +528,7 @@ static err plan_keys(struct keying *k, const struct option_values *withdrawn)
         return err_ok();
     }
     TRY(member_list_today(m, &k->first_changed));
-    TRY(member_trial_rows(k->trial, MEMBER_PLANNED, &k->points, "point[\"used\"]"));
+    TRY(read_meters(k));
     for (size_t i = 0; i < withdrawn->count; i++) {
         TRY(withdraw(k, withdrawn->items[i]));
     }
@@ -444,6 +555,8 @@ err member_keys_plan(struct member_trial *t, const struct option_values *withdra
                        .shares = json_array()};
     const err e = plan_keys(&k, withdrawn);
     json_decref(k.points);
+    json_decref(k.intended.parts);
+    map_done(&k.memberships);
     json_decref(k.numbers);
     json_decref(k.shares);
     return e;

@@ -3,7 +3,8 @@
  *
  * The contract's keys are whole, but a row speaks only for its meter: its cells apply from its day,
  * also in later keys. So each listed day gets the key that is in force on it, with those rows put
- * in, and without the meters that have left. */
+ * in, and without the meters that have left. If the contract would refuse that key, it has only the
+ * meters that take part on its day, and another key begins when one of the others does. */
 #ifndef APPS_ENERGY_IMPORT_MEMBER_KEYS_H
 #define APPS_ENERGY_IMPORT_MEMBER_KEYS_H
 

@@ -165,6 +165,15 @@ static json_t *typed_arguments(const struct law_event *event)
     return args;
 }
 
+struct bytes member_list_meter(struct list_import *m, const struct import_row *event)
+{
+    json_t *args = typed_arguments(&event->typed);
+    const char *meter = json_string_value(json_object_get(args, "meter"));
+    const struct bytes name = arena_copy(&m->arena, session_text(meter));
+    json_decref(args);
+    return name;
+}
+
 static bool report_high_price(struct list_import *m, const struct import_row *event,
                               const json_t *args)
 {
@@ -218,7 +227,7 @@ void member_list_reject(struct list_import *m, const struct import_row *event,
 }
 
 static err compare_row(struct list_import *m, struct mirror *mirror, struct import_row *row,
-                       struct arena *a)
+                       enum member_rejections rejections, struct arena *a)
 {
     const struct rules_store *store = mirror_store(mirror);
     struct rules_out out;
@@ -228,9 +237,12 @@ static err compare_row(struct list_import *m, struct mirror *mirror, struct impo
     row->there = accepted ? changes_nothing(m, store, &out, row->args)
                           : !list_schema_names_meters(m->facts) && is_there(m, store, row->args);
     m->there += row->there;
-    if (!row->there && !accepted) {
+    if (row->there) {
+        return err_ok();
+    }
+    if (!accepted && rejections == MEMBER_REPORT_REJECTIONS) {
         member_list_reject(m, row, &out);
-    } else if (!row->there && is_astray(m, &out, row->args)) {
+    } else if (accepted && is_astray(m, &out, row->args)) {
         find_fault(&m->findings, &row->at, bytes_of(NULL, 0),
                    "a point that produces would be admitted among those that consume; fill in "
                    "what the contract wants of producers");
@@ -419,7 +431,7 @@ err member_list_read_all(struct list_import *m, const struct table_scan *scan)
     return err_ok();
 }
 
-err member_list_compare(struct list_import *m)
+err member_list_compare(struct list_import *m, enum member_rejections rejections)
 {
     struct mirror *mirror = mirror_new(m->session, m->law->programs[0]);
     struct arena a;
@@ -427,7 +439,7 @@ err member_list_compare(struct list_import *m)
     mirror_set_signer(mirror, m->options.signers.items[0]);
     arena_init(&a, RULES_APPLY_ARENA_MAX);
     for (size_t i = 0; i < m->row_count && !failed(e); i++) {
-        e = compare_row(m, mirror, &m->rows[i], &a);
+        e = compare_row(m, mirror, &m->rows[i], rejections, &a);
         arena_reset(&a);
     }
     if (mirror_sifted(mirror)) {

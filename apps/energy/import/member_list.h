@@ -6,9 +6,14 @@
 #include "apps/common/people/people.h"
 #include "clients/core/rows.h"
 
-/* Evaluates every row against the contract's state: marks those that would change nothing, and
- * reports those that would be rejected. DENIED, TIMEOUT. */
-err member_list_compare(struct list_import *m) ERR_MUST_USE;
+enum member_rejections { MEMBER_REPORT_REJECTIONS, MEMBER_DEFER_REJECTIONS };
+
+/* Evaluates every row by itself against the contract's state, and marks those that would change
+ * nothing. A list with departures leaves its rejections to member_order_try. DENIED, TIMEOUT. */
+err member_list_compare(struct list_import *m, enum member_rejections rejections) ERR_MUST_USE;
+
+/* The argument `meter` of a listed or derived event, in the import's arena. */
+struct bytes member_list_meter(struct list_import *m, const struct import_row *event);
 
 /* Reports an event that the contract has rejected, if possible with its cell and the remedy. */
 void member_list_reject(struct list_import *m, const struct import_row *event,

@@ -108,7 +108,10 @@ static err evaluate(struct pricing *p, const struct import_row *row, const struc
     TRY(mirror_try(p->mirror, p->import->law, &event->typed, &p->scratch, &out));
     *ret_changes = false;
     if (out.end != RULES_ACCEPTED) {
-        member_list_reject(p->import, event, &out);
+        /* An admission may need a departure first, so member_order_try reports it. */
+        if (event->derived) {
+            member_list_reject(p->import, event, &out);
+        }
         return err_ok();
     }
     for (size_t i = 0; i < out.row_count; i++) {

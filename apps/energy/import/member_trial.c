@@ -11,7 +11,7 @@
 
 enum { ROW_TEXT_MAX = 4096 };
 
-err member_trial_open(struct list_import *m, struct member_trial *ret)
+void member_trial_open(struct list_import *m, struct member_trial *ret)
 {
     *ret = (struct member_trial){.import = m,
                                  .mirror = mirror_new(m->session, m->law->programs[0]),
@@ -19,16 +19,20 @@ err member_trial_open(struct list_import *m, struct member_trial *ret)
     /* It has a row for each quarter-hour, and only decides how a changed day is settled. */
     mirror_omit(ret->mirror, "interval");
     arena_init(&ret->scratch, RULES_APPLY_ARENA_MAX);
-    for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
-        if (row->there) {
-            continue;
-        }
-        struct rules_out out;
-        arena_reset(&ret->scratch);
-        TRY(mirror_try(ret->mirror, m->law, &row->typed, &ret->scratch, &out));
-        if (out.end == RULES_ACCEPTED) {
-            mirror_apply(ret->mirror, &out);
-        }
+}
+
+err member_trial_row(struct member_trial *t, const struct import_row *row, bool *ret_accepted)
+{
+    struct list_import *m = t->import;
+    struct rules_out out;
+    arena_reset(&t->scratch);
+    mirror_set_signer(t->mirror, m->options.signers.items[0]);
+    TRY(mirror_try(t->mirror, m->law, &row->typed, &t->scratch, &out));
+    *ret_accepted = out.end == RULES_ACCEPTED;
+    if (*ret_accepted) {
+        mirror_apply(t->mirror, &out);
+    } else {
+        member_list_reject(m, row, &out);
     }
     return err_ok();
 }

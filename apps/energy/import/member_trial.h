@@ -27,8 +27,12 @@ struct member_outcome {
     const char *value; /* of the field, in the ledger's notation; NULL if its row is unchanged */
 };
 
-/* After member_list_compare. The caller frees *ret either way. DENIED, TIMEOUT. */
-err member_trial_open(struct list_import *m, struct member_trial *ret) ERR_MUST_USE;
+void member_trial_open(struct list_import *m, struct member_trial *ret);
+
+/* Evaluates a row that the import has already. Later trials see its effects, and a rejection is a
+ * fault. DENIED, TIMEOUT. */
+err member_trial_row(struct member_trial *t, const struct import_row *row,
+                     bool *ret_accepted) ERR_MUST_USE;
 
 /* Only evaluates the event. DENIED, TIMEOUT. */
 err member_trial_run(struct member_trial *t, struct member_event event,

@@ -319,6 +319,79 @@ def keys(c: Office) -> None:
     equal(got(18), [1000, 2000, 400], "empty cells return to the default key")
 
 
+def moves_under_shares(c: Office) -> None:
+    """Two tenants have meter 2 in turn. It would use 2 kWh, so each gets her share of 9 kWh."""
+    def state(last: int, first_share: int, key_day: int) -> Any:
+        return c.send("Member number;Meter;Price;Since;Last day;Share;Key since\n"
+                      f"1;AT0001;;;;{first_share};2023-01-01\n"
+                      f"2;AT0002;;;{date(last)};20;2023-01-01\n"
+                      f"3;AT0002;;{date(last + 1)};;20;2023-01-{key_day:02}\n9;AT0009;0.10\n")
+
+    # With 80 percent the two tenants do not fit into one key, and with 10 they do.
+    for first_share in 80, 10:
+        for last, key_day in (13, 14), (16, 17), (12, 13), (15, 1), (17, 1), (11, 1), (14, 12):
+            what = f"a move after day {last}, a key from day {key_day}, beside {first_share} %"
+            state(last, first_share, key_day)
+            equal(state(last, first_share, key_day), [], f"{what}: a repetition changes nothing")
+            c.read(PLAIN)
+            found: collections.Counter[str] = collections.Counter()
+            for line in c.lines("row", "list", c.contract, "monthly"):
+                found[line["key"][1].split(".")[2]] += int(line["row"]["local"].split(".")[0])
+            equal((found["m2"], found["m3"]), (3600 * (last - 10), 3600 * (18 - last)), what)
+    c.run("community", "write-keys", c.contract, "2023-01", "--layout=fr-static", "--operation=A",
+          "--points", c.list, "--out", c.home / "static")
+    [written] = (c.home / "static").iterdir()
+    check("AT0002;20,00" in written.read_text(), "a static key has one tenant's share")
+    c.list.write_text("Member number;Meter;Since;Last day\n2;AT0002;;2023-01-11\n"
+                      "4;AT0002;2023-01-12;2023-01-14\n")
+    check("NO energy" in c.run("community", "import", "members", c.contract, c.list).stderr,
+          "a past tenant without a share is named")
+
+
+def full_community(c: Office) -> None:
+    """300 consumers buy from 40 producers. Each uses, or makes, the same in every quarter-hour."""
+    consumers, producers = range(1, 301), range(401, 441)
+
+    def state(rows: dict[int, tuple[int, str, str]], code: int = 0) -> Any:
+        return c.send("Member number;Meter;Since;Last day;Price;VAT rate;Excise;Rank;Key since\n"
+                      + "".join(f"{who};AT{meter:04};{first};{last};"
+                                + ("0.10;20;0.01;;\n" if meter > 400 else ";;;1;2023-01-01\n")
+                                for who, (meter, first, last) in rows.items()), code=code)
+
+    def read(wh: int) -> None:
+        path = c.home / "readings.csv"
+        path.write_text(
+            "start;" + ";".join(f"AT{n:04} (Wh)" for n in [*consumers, *producers]) + "\n"
+            + "".join(f"{date(12)}T12:{minute}:00+01:00" + f";{wh}" * 300 + ";9000" * 40 + "\n"
+                      for minute in (15, 30)))
+        c.run("community", "import", "readings", c.contract, path, "--points", c.list,
+              "--as", c.manager, "--plausible")
+
+    rows = {n: (n, "", "") for n in [*consumers, *producers]}
+    check("300 consuming" in state(rows | {301: (301, "", "")}, code=2), "a 301st consumer")
+    check("at most 40" in state(rows | {441: (441, "", "")}, code=2), "a 41st seller")
+    rows = {**rows, 700: (1, "", date(10)), 1: (1, date(11), "")}
+    state(rows)
+    read(400)
+    for meter in 2, 299, 440:
+        rows = {500 + meter: (meter, date(12), ""), **rows, meter: (meter, "", date(11))}
+    state(rows)
+    equal(state(rows), [], "late moves in a full community are recorded by one import")
+    read(800)
+    bought: collections.Counter[str] = collections.Counter()
+    sold: collections.Counter[str] = collections.Counter()
+    for line in c.lines("row", "list", c.contract, "supply"):
+        _, who, meter = line["key"]
+        mwh = int(line["row"]["energy"].removesuffix(" Wh").replace(".", ""))
+        bought[who.split(".")[2]] += mwh
+        sold[meter.split(".")[2]] += mwh
+    present = [who for who, (_, _, last) in rows.items() if not last]
+    check(+bought == {f"m{who}": 1600_000 for who in present if rows[who][0] in consumers},
+          "only the new tenants buy")
+    check(+sold == {f"m{who}": 12000_000 for who in present if rows[who][0] in producers},
+          "only the new owner of a roof sells")
+
+
 def doubtful_cells(c: Office) -> None:
     """Member 8 is exempt, and sells at 0.1."""
     for cells, code, expected in [
@@ -485,11 +558,15 @@ def main(bench: Any, _args: Any) -> None:
     prices(dale)
     consumer_prices(dale)
     opening_balances(dale)
+    check("a key has at most 300" in dale.send("Member number;Meter;Rank;Key since\n" + "".join(
+        f"{n};AT{n:04};1;2023-01-01\n" for n in range(100, 401)), code=2), "a key's limit is named")
     own_days(dale)
     follow_guide(hill)
     vale = Office(bench, "vale")
     keys(vale)
     schedules(vale)
+    moves_under_shares(Office(bench, "mead"))
+    full_community(Office(bench, "town", "--template=community", "--seller=producers"))
     taxes(Office(bench, "lyon", "--template=community", "--seller=producers"))
     released_contract(bench)
 
