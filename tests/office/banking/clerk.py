@@ -103,7 +103,7 @@ class Clerk:
         return dict(report)
 
     def check_withdrawals(self, report: Json) -> None:
-        for one in report["rejections"]:
+        for one in report.get("rejections", []):  # an upgrade story begins without them
             if one["state"] == "withdrawn":
                 self.bank.note_withdrawn(one["order"], one["batch"], self.town.today)
 
