@@ -220,9 +220,11 @@ static const char *why_no_correction(const struct recorded_day *day)
     if (day->is_collecting) {
         return "this day was not settled yet; import it again";
     }
-    return day->has_curves ? "this day is recorded as curves, which only " DAY_EVENT " corrects"
-                           : "an import cannot correct this slot; if the contract has an event for "
-                             "corrections, submit that";
+    if (day->has_curves) {
+        return "this day is recorded as curves, which an import corrects only with " DAY_EVENT;
+    }
+    return "an import cannot correct this slot; if the contract has an event for corrections, "
+           "submit that";
 }
 
 /* Finds the event and the number that correct a slot; else it is kept, with the contract's
