@@ -17,7 +17,7 @@ energy_app_dep = declare_dependency(
       'billing/seller_bills.c', 'billing/seller_drafts.c', 'billing/seller_json.c',
       'billing/document_rows.c', 'billing/line_details.c', 'billing/stale_periods.c',
       'books/books.c', 'books/books_fetch.c', 'books/books_json.c', 'books/books_tables.c',
-      'books/statement.c', 'cmd_community_report.c',
+      'books/statement.c', 'cmd_community_report.c', 'readings_by_day.c',
       'cmd_invoice.c', 'cmd_community_close.c', 'cmd_community_new.c',
       'cmd_import.c', 'cmd_community_members.c', 'import/allocation.c', 'import/classify.c',
       'import/import.c', 'import/intake.c', 'import/intake_days.c', 'import/mapping_file.c',

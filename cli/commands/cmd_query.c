@@ -138,7 +138,7 @@ static err bound_given(struct session *s, const char *option, const struct rows_
     return err_ok();
 }
 
-static err rows_page(struct reading *reading, struct rows_request *q, uint64_t *limit)
+static err rows_page(struct reading *reading, struct rows_request *q, uint64_t *limit, bool *found)
 {
     struct session *s = reading->s;
     struct bytes answer;
@@ -159,9 +159,24 @@ static err rows_page(struct reading *reading, struct rows_request *q, uint64_t *
     for (size_t i = 0; i < r->row_count; i++) {
         printf("%.*s\n", TEXT(r->rows[i].json));
     }
+    *found = *found || r->row_count > 0;
     *limit -= r->row_count < *limit ? r->row_count : *limit;
     if (!session_next_page(s, r->next_page_token)) {
         *limit = 0;
+    }
+    return err_ok();
+}
+
+static err check_replaced_table(struct session *s, const struct rows_request *q, bool found)
+{
+    const uint8_t *bracket = memchr(q->place.data, '[', q->place.size);
+    const size_t size = bracket == NULL ? q->place.size : (size_t)(bracket - q->place.data);
+    const struct replacement_read read = {.contract = q->contract,
+                                          .name = bytes_of(q->place.data, size),
+                                          .answer = found ? REPLACEMENT_ANSWER_FOUND
+                                                          : REPLACEMENT_ANSWER_EMPTY};
+    for (size_t i = 0; REPLACEMENTS[i] != NULL; i++) {
+        TRY(replacement_check(s, REPLACEMENTS[i], &read));
     }
     return err_ok();
 }
@@ -179,10 +194,11 @@ static err rows_print(struct session *s, struct rows_request *q, uint64_t limit)
     struct reading reading = {.s = s, .revision = plain ? 0 : READ_REVISION_FILTERS};
     reading.revision = q->where_count > 0 ? READ_REVISION_WHERE : reading.revision;
     TRY(reading_find_node(&reading));
+    bool found = false;
     while (limit > 0) {
-        TRY(rows_page(&reading, q, &limit));
+        TRY(rows_page(&reading, q, &limit, &found));
     }
-    return err_ok();
+    return check_replaced_table(s, q, found);
 }
 
 static int run_rows(const struct given *g)

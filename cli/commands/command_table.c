@@ -3,6 +3,7 @@
 #include "apps/care/commands.h"
 #include "apps/common/commands.h"
 #include "apps/energy/commands.h"
+#include "apps/energy/readings_by_day.h"
 #include "cli/commands/commands.h"
 
 #include <stddef.h>
@@ -236,5 +237,7 @@ static const struct noun NOUNS[] = {
     {"completion", "Print a completion script for your shell", NULL},
     {NULL, NULL, NULL},
 };
+
+const struct replaced_form *const REPLACEMENTS[] = {&READINGS_BY_DAY, NULL};
 
 const struct command_table COMMAND_TABLE = {COMMANDS, NOUNS};

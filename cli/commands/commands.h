@@ -3,12 +3,16 @@
 #define CLI_COMMANDS_H
 
 #include "cli/common/command.h"
+#include "cli/common/replacement.h"
 
 /* All commands, ended by NULL. */
 extern const struct command *const COMMANDS[];
 
 /* The commands and their nouns, for command_main. */
 extern const struct command_table COMMAND_TABLE;
+
+/* The applications' tables and events that a term replaces, ended by NULL. */
+extern const struct replaced_form *const REPLACEMENTS[];
 
 extern const struct command KEYGEN_INSTITUTION, NODE_KEYGEN, CERTIFICATE_NEW, KEYGEN_PARTY,
     CERTIFICATE_SIGN, CA_KEYGEN;

@@ -2,7 +2,7 @@
 import datetime
 import time
 
-from day_community import (CONSUMERS, ORGANISER, PRODUCERS, YEAR, DayCommunity, generated,
+from day_community import (CONSUMERS, GRID, ORGANISER, PRODUCERS, YEAR, DayCommunity, generated,
                            last_sunday, starts)
 from harness import check, equal
 
@@ -41,9 +41,27 @@ class Twins:
         return reports[0]
 
 
+def quarter_hours_are_not_missing(bench, twins):
+    """A script that reads quarter-hours from a community by day is told of the setting."""
+    def read(c, words, code):
+        return bench.run(*words.format(c.name).split(), profile=c.profiles[GRID], code=code)
+
+    watch = "ledger watch --contract {} --action metering"
+    for words in "row list {}/reading", f"row list {{}}/interval[{SHORT}T10:00:00Z]", watch:
+        check(read(twins.slots, words, 0).stdout != "", f"`{words}` answers by the quarter-hour")
+        check("readings_by" in read(twins.days, words, 1).stderr, "and by day names the setting")
+    check("readings_by" in read(twins.days, f"{watch} --follow", 1).stderr,
+          "nobody waits for quarter-hours that do not come")
+    check("test.days has" in read(twins.days, "ledger watch --action metering", 0).stderr,
+          "an answer that lacks one community says so")
+    check("readings_by" not in read(twins.days, f"{watch} --action metering_day", 0).stderr,
+          "a script that knows both forms is left alone")
+
+
 def both_ways_agree(bench):
     twins = Twins(bench)
     days = twins.days
+    equal(days.rows("reading"), {}, "before the first day, no reading is a true answer")
     slots = starts(SHORT - datetime.timedelta(1)) + starts(SHORT) + starts(LONG)
     truth = generated(slots)
     first = only(truth, lambda start, meter: slots[48] <= start < slots[-50] and meter != "shop"
@@ -54,7 +72,7 @@ def both_ways_agree(bench):
     equal(report["accepted"], 48 + 92 + 50, "the report counts quarter-hours")
     equal([len(row["energy"]) for key, row in days.rows("day_curve").items() if key[2] == "flat"],
           [96, 92, 100], "a curve is as long as its day")
-    equal(days.rows("interval"), {}, "no quarter-hour is a row")
+    quarter_hours_are_not_missing(bench, twins)
     equal(twins.slots.rows("recorded"), {}, "unless the term readings_by asks for it")
     report = twins.load("the rest, and final values", truth, "--rate=100000")
     equal((report["accepted"], report["corrected"]), (288, 190), "a late meter is a correction")

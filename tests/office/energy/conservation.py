@@ -1,6 +1,7 @@
 """Checks the ledger's energy in each quarter-hour, whichever table has it, and between members."""
 import collections
 import datetime
+import json
 from datetime import date
 from decimal import Decimal
 
@@ -35,7 +36,10 @@ def recorded(role):
             if pair:
                 energy, share = map(mwh_of, pair.split("/"))
                 yield (date.fromisoformat(day), n), side, meter, energy, share, False
-    for start, side, meter, row in rows("reading"):
+    listed = role.run("row", "list", CONTRACT, "reading", codes=(0, 1))
+    assert listed.returncode == 0 or "readings_by" in listed.stderr, listed.stderr
+    for line in map(json.loads, listed.stdout.splitlines()):
+        (start, side, meter), row = line["key"], line["row"]
         time = datetime.datetime.fromisoformat(start)
         day = time.astimezone(grid.ZONE).date()
         n = int(time.timestamp() - grid.starts(day)[0].timestamp()) // 900
