@@ -136,6 +136,21 @@ static json_t *report_not_skipped(const struct match *m)
     return refs;
 }
 
+static json_t *report_skipped_earlier(struct report *u)
+{
+    json_t *all = json_array();
+    for (size_t i = 0; i < u->of.match->skipped_earlier_count; i++) {
+        const struct match_booking *k = &u->of.match->skipped_earlier[i];
+        json_array_append_new(all, booking_json(u->books, k));
+        complain(EXIT_DONE,
+                 "note: the entry %s of %s, %s, is not booked, because an earlier import had "
+                 "--skip or --undo for it; to book it, give --assign '%s=WHO'",
+                 k->ref, bank_tables_day(u->books, k->day), bank_tables_amount(u->books, k->cents),
+                 k->ref);
+    }
+    return all;
+}
+
 static json_t *report_superfluous(const struct match *m)
 {
     json_t *refs = json_array();
@@ -587,6 +602,7 @@ bool bank_report_print(const struct bank_outcome *outcome)
                   "balance_difference", bank_tables_amount(u.books, balance_difference(&u))));
     json_object_set_new(report, "double_bookings", report_doubles(&u));
     json_object_set_new(report, "not_skipped", report_not_skipped(outcome->match));
+    json_object_set_new(report, "skipped_earlier", report_skipped_earlier(&u));
     json_object_set_new(report, "superfluous", report_superfluous(outcome->match));
     json_object_set_new(report, "like_orders", report_like_orders(&u));
     json_object_set_new(report, "before_floor", report_before_floor(&u));

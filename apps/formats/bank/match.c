@@ -682,6 +682,7 @@ void match_done(struct match *m)
     free(m->steps);
     free(m->left);
     free(m->decisions);
+    free(m->skipped_earlier);
     free(m->transfers);
     arena_done(&m->arena);
 }

@@ -227,7 +227,8 @@ struct match {
     struct match_transfer *transfers; /* they count as skipped */
     struct match_booking *expired;    /* payments before the floor without a booking; who: NULL */
     struct match_left *left_out; /* payments of the files that a person has skipped or taken out */
-    size_t transfer_count, expired_count, left_out_count;
+    struct match_booking *skipped_earlier; /* owned: payments that only an earlier import names */
+    size_t transfer_count, expired_count, left_out_count, skipped_earlier_count;
     size_t step_count, left_count, assumed_count, double_count, decision_count;
     size_t there;                /* payments that were booked before */
     int64_t in_cents, out_cents; /* of all entries, each once */

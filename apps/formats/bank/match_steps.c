@@ -238,8 +238,25 @@ const struct match_word *match_word_on(const struct match *m, const struct line 
     return found;
 }
 
+/* Nothing on the command line explains why such a payment is not booked. */
+static void note_if_skipped_earlier(struct match *m, const struct line *l)
+{
+    const struct match_word *w = match_word_on(m, l);
+    if ((w != NULL && !w->remembered) || l->movement->recalled) {
+        return;
+    }
+    const size_t count = m->skipped_earlier_count++;
+    if (count % GROWTH == 0) {
+        m->skipped_earlier =
+            mem_resize(m->skipped_earlier, count + GROWTH, sizeof *m->skipped_earlier);
+    }
+    m->skipped_earlier[count] =
+        (struct match_booking){.ref = l->ref, .cents = l->cents, .day = l->day};
+}
+
 void match_skip(struct match *m, const struct line *l)
 {
+    note_if_skipped_earlier(m, l);
     m->skipped_cents += l->cents;
     match_decide(m, l, NULL);
 }
@@ -460,6 +477,7 @@ static void take_removed(struct match *m, const struct line *l, const struct sta
                          const char *to)
 {
     if (to == NULL) {
+        note_if_skipped_earlier(m, l);
         m->skipped_cents += l->cents;
     } else if (names_orders(m, to)) {
         match_leave(m, l,

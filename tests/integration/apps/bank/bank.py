@@ -245,6 +245,11 @@ def transfers(desk: Desk) -> None:
     for who in ("roof", SUPPLIER, SUPPLIER):
         desk.book(statement, "--assign", f"{stranger.ref}={who}", "--skip", rent.ref)
     equal(wallets(desk, "home", "roof", SUPPLIER), [500, 0, 0], "assigned wrongly, and corrected")
+    again = desk.run("import", "--json", statement)
+    check(f"--assign '{rent.ref}=WHO'" in again.stderr, "a remembered --skip is named")
+    equal([[one["ref"] for one in told["skipped_earlier"]] for told in
+           (desk.book(statement), desk.book(statement, "--skip", rent.ref))], [[rent.ref], []],
+          "unless the command line repeats it")
     late.pending = False
     told = desk.book(desk.statement(first=first), "--assign", f"{rent.ref}={OWN}")
     check([b["who"] for b in told["booked"]] == [OWN, "bakery"]
