@@ -72,11 +72,7 @@ static int test_contract(const struct given *g, struct arena *a)
         return code;
     }
     generated_warn(law_file_loaded(&t), SOURCE_CONTRACT);
-    if (files.count == 0 && rules_program_facts(t.program)->test_count == 0) {
-        complain(EXIT_DONE,
-                 "note: %s has no tests; those of NAME.rules are in it or in NAME.tests/*.test",
-                 path);
-    }
+    test_files_note_if_none(&files, t.program, path);
     struct test_job job = {.given = g, .files = files, .one_file = one_file};
     variants_warn_of_labels(&t, &files);
     const int plain = run_job(&job, &t);

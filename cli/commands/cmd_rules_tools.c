@@ -336,7 +336,11 @@ static int mutate(const struct given *g, const struct law_file *t, struct arena 
     struct errtext why;
     struct mutation_job job = {.given = g, .totals = ret};
     const err e = test_folder_read(t->path, a, &job.files, &why);
-    const int code = failed(e) ? source_complain(e, &why) : mutate_text(&job, t);
+    if (failed(e)) {
+        return source_complain(e, &why);
+    }
+    test_files_note_if_none(&job.files, t->program, t->path);
+    const int code = mutate_text(&job, t);
     job.plain = law_file_loaded(t).text;
     return code == EXIT_DONE ? variants_visit(t, &job, mutate_variant) : code;
 }

@@ -160,6 +160,17 @@ static bool run_file(const char *path, struct bytes text, const struct rules_pro
     return r.passed;
 }
 
+void test_files_note_if_none(const struct test_files *files, const struct rules_program *contract,
+                             const char *path)
+{
+    if (files->count == 0 && rules_program_facts(contract)->test_count == 0) {
+        complain(EXIT_DONE,
+                 "note: %s has no tests; those of NAME.rules are in it or in NAME.tests/*.test. "
+                 "If it is a copy of a delivered contract, copy that folder too",
+                 path);
+    }
+}
+
 bool test_files_run(const struct test_files *files, const struct rules_program *contract,
                     const void *ctx, test_passed *on_passed)
 {

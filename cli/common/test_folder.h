@@ -36,6 +36,10 @@ err test_file_contract(const char *path, struct arena *a, const char **ret,
 err test_file_read(const char *path, struct arena *a, struct test_files *ret,
                    struct errtext *reterr) ERR_MUST_USE;
 
+/* Says so on standard error if neither the contract nor its folder has a test. */
+void test_files_note_if_none(const struct test_files *files, const struct rules_program *contract,
+                             const char *path);
+
 typedef void test_passed(const void *ctx, const struct rules_test_result *result);
 
 /* Runs the tests up to the first failure, which it prints. `on_passed` may be NULL. */

@@ -577,7 +577,9 @@ def test_notes_lead_to_the_authors_line():
 
 def test_tests_that_are_not_run():
     write_source()
-    has(run("test", "src/a.rules").stderr, "src/a.rules has no tests")
+    for command in "test", "mutate":
+        has(run(command, "src/a.rules").stderr, "src/a.rules has no tests")
+        has(run(command, "src/a.rules").stderr, "copy that folder too")
     write("a.tests/a.test", paying("hidden"))
     equal(run("test", "src/a.rules").stderr, "")
     write("src/a.tests/a.test", paying("nearer"))
