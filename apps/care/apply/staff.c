@@ -55,21 +55,52 @@ static void ignore_file(const char *what, const char *path)
 {
 }
 
-/* Otherwise each profile would keep the people lists beside itself. */
+/* Both paths are canonical. */
+static const char *relative_path(struct run *r, const char *from_folder, const char *to)
+{
+    const char *from = RUN_TEXT(r, "%s/", from_folder);
+    size_t shared = 0; /* up to the last slash that both have */
+    for (size_t i = 0; from[i] != '\0' && from[i] == to[i]; i++) {
+        if (from[i] == '/') {
+            shared = i + 1;
+        }
+    }
+    const char *path = to + shared;
+    for (const char *c = from + shared; *c != '\0'; c++) {
+        if (*c == '/') {
+            path = RUN_TEXT(r, "../%s", path);
+        }
+    }
+    return path;
+}
+
+static err link_unless_present(struct run *r, const char *link, const char *target)
+{
+    if (symlink(target, link) != 0 && errno != EEXIST) {
+        return err_fail(&r->session->why, ERR_IO, "cannot link %s to %s: %s", link, target,
+                        strerror(errno));
+    }
+    return err_ok();
+}
+
+/* Otherwise each profile would keep the people lists beside itself. The relative link holds when
+ * the folder moves together with the directory, and the absolute one when it moves alone. */
 static err link_directory(struct run *r, const char *folder)
 {
     struct session *s = r->session;
     char shared[PATH_MAX];
     char target[PATH_MAX];
+    char home[PATH_MAX];
     if (!folder_default_directory(&s->profile, shared)) {
         return err_fail(&s->why, ERR_INVALID, "the path of the profile's directory is too long");
     }
     TRY(dir_make(shared, &s->why));
     const char *link = RUN_TEXT(r, "%s/directory", folder);
-    if (realpath(shared, target) == NULL || (symlink(target, link) != 0 && errno != EEXIST)) {
+    if (realpath(shared, target) == NULL || realpath(folder, home) == NULL) {
         return err_fail(&s->why, ERR_IO, "cannot link %s to %s: %s", link, shared, strerror(errno));
     }
-    return err_ok();
+    TRY(link_unless_present(r, link, relative_path(r, home, target)));
+    return link_unless_present(r, RUN_TEXT(r, "%s" FOLDER_FALLBACK_SUFFIX, link), target);
 }
 
 /* A profile that an interrupted run has left is kept, but not one of another ledger. */

@@ -23,6 +23,17 @@ struct directory {
     char ledger_root[ROOT_PATH_MAX + LEDGER_DIGITS + sizeof "/" FOLDER_LEDGER_PREFIX];
 };
 
+static void replace_broken_link(char root[ROOT_PATH_MAX])
+{
+    char fallback[ROOT_PATH_MAX];
+    struct stat link;
+    const bool is_broken = lstat(root, &link) == 0 && access(root, F_OK) != 0;
+    const int size = snprintf(fallback, sizeof fallback, "%s" FOLDER_FALLBACK_SUFFIX, root);
+    if (is_broken && size < ROOT_PATH_MAX && access(fallback, F_OK) == 0) {
+        memcpy(root, fallback, (size_t)size + 1);
+    }
+}
+
 /* False if the path is too long. */
 static bool find_directory(const char *option, const struct profile *profile, struct directory *ret)
 {
@@ -33,6 +44,9 @@ static bool find_directory(const char *option, const struct profile *profile, st
     const int size = ret->named ? snprintf(ret->root, sizeof ret->root, "%s", named)
                                 : snprintf(ret->root, sizeof ret->root, "%.*sdirectory", home_size,
                                            profile->path);
+    if (!ret->named) {
+        replace_broken_link(ret->root);
+    }
     hex_encode(bytes_of(profile->ledger_id, sizeof profile->ledger_id), ret->ledger);
     snprintf(ret->ledger_root, sizeof ret->ledger_root, "%s/" FOLDER_LEDGER_PREFIX "%.*s",
              ret->root, LEDGER_DIGITS, ret->ledger);

@@ -18,6 +18,9 @@
 /* No contract's name begins with it. */
 #define FOLDER_LEDGER_PREFIX "@"
 
+/* If `directory` beside the profile is a broken link, the name with this suffix is tried. */
+#define FOLDER_FALLBACK_SUFFIX ".absolute"
+
 struct profile;
 struct session;
 

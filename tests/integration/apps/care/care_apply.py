@@ -2,6 +2,7 @@
 import datetime
 import json
 import os
+import shutil
 import re
 import stat
 import zoneinfo
@@ -91,6 +92,17 @@ def one_request_creates_it(bench, scheme):
           "its officers are appointed")
 
 
+def moved_folders_find_the_lists(bench, scheme):
+    home = os.path.dirname(scheme.profile(scheme.payer))
+    link = os.path.join(home, "directory")
+    check(os.path.isdir(link) and not os.path.isabs(os.readlink(link)),
+          "the link to the directory holds if both are moved")
+    alone = shutil.copytree(home, os.path.join(scheme.folder, "a/b/c/payer"), symlinks=True)
+    equal(*(bench.json("directory", "show", scheme.care, "town.north.z1",
+                       profile=f"{folder}/profile.json")
+            for folder in (alone, home)), "a folder that is moved alone finds the same lists")
+
+
 def people_are_stored_once_complete(bench, scheme):
     write(scheme, "staff.csv", STAFF)
     equal(steps(scheme.apply(party=scheme.payer), "done"), [], "the payer waits for all lists")
@@ -99,6 +111,7 @@ def people_are_stored_once_complete(bench, scheme):
     entry = rows(scheme, "registry.directory", "entry", scheme.payer)
     check("payable" not in entry[f"{scheme.payer}/{scheme.care}/town.north.z1"],
           "an account of the second file belongs to the first load")
+    moved_folders_find_the_lists(bench, scheme)
     later = ("party,name,iban\ntown.north.z1,Els Bakker,NL85TEST0000000004\n"
              "town.north.z2,Bram Jansen,NL15TEST0000000003\n")
     bench.run("directory", "store", scheme.care, write(scheme, "later.csv", later), "--merge",
