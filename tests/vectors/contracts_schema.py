@@ -2,14 +2,17 @@
 """Programs written against a released contract still fit the delivered one.
 
 No event, argument, table, field or account family is gone, no type is narrower, and no argument
-or signer has become required. Planted breaks show that the comparison finds each of these.
+or signer has become required. One request holds as many of each event as it did. Planted breaks
+show that the comparison finds each of these.
 
 usage: contracts_schema.py CONCORDAT"""
 import hashlib
 import json
+import re
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterator
 from pathlib import Path
 
 CONTRACTS = Path(__file__).resolve().parents[2] / "contracts"
@@ -21,6 +24,23 @@ RELEASES = {"0.1": "010a0c20af5937b878c36e5d08a912c900ccdd9372ae5d26dcb18508ac4d
             "0.5": "0cb757512b8503bcbe6fc9b3d6ff495634859659cc9564717aefc1b161a68a04"}
 # Since 0.2 the city may sign `note` too; a request signed by the office alone is still accepted.
 EXCEPTIONS = {"0.1/care-office.rules: events.note: other signers"}
+# A member's rows have more fields than in 0.5. The upgrade guide names both numbers.
+EXCEPTIONS |= {
+    "0.5/community.rules: one request holds 520 forget_member instead of 521",
+    "0.5/community.rules with the optional lines: one request holds 520 forget_member "
+    "instead of 521",
+    "0.5/community.rules with the optional lines: one request holds 129 sweep_member "
+    "instead of 130"}
+# Releases up to 0.4 did not promise how many events one request holds.
+KEEP_THEIR_EVENTS_PER_REQUEST = [release for release in RELEASES if release >= "0.5"]
+# The limits of a request, and the numbers that docs/reference/contracts/README.md promises.
+EVENTS_MAX = 4096
+REQUEST_MAX = {"steps": 500_000_000, "effects": 4_000_000, "bytes": 1 << 30}
+PROMISED = 100
+LARGE_EVENTS = ["ballot.rules: count_paper", "ballot.rules: create", "ballot.rules: report",
+                "community.rules: close_part", "community.rules: close_sale",
+                "community.rules: sweep_daily", "mandates.rules: revoke", "solar.rules: close"]
+PROMISED_OTHERWISE = {"care.rules: grant": 2000, **dict.fromkeys(LARGE_EVENTS, 64)}
 SAMPLE = """rules 1 contract a.b version 1 effective 2026-01-01
 measure EUR to 0.01
 party p = "p"
@@ -82,6 +102,54 @@ def breaks(old, new, prefix=""):
                 yield from breaks(was, now, place + ".")
 
 
+def events_per_request(text: str) -> dict[str, int]:
+    with tempfile.TemporaryDirectory() as folder:
+        path = Path(folder) / "contract.rules"
+        path.write_text(text, "utf-8")
+        lines = subprocess.run([sys.argv[1], "contract", "check", path], check=True,
+                               capture_output=True).stdout.splitlines()
+    fitting = {}
+    for bound in map(json.loads, lines):
+        if "event" in bound:
+            counts = [limit // max(bound[cost], 1) for cost, limit in REQUEST_MAX.items()]
+            fitting[bound["event"]] = min(EVENTS_MAX, *counts)
+    return fitting
+
+
+def variants(path: Path) -> dict[str, dict[str, int]]:
+    """Events per request as the contract is delivered, and with all its optional lines."""
+    text = path.read_text("utf-8")
+    with_optional = re.sub(r"(?m)^( *)//\+\w*(?: |$)", r"\1", text)
+    return {"": events_per_request(text),
+            " with the optional lines": events_per_request(with_optional)}
+
+
+def fewer(old: dict[str, int], new: dict[str, int]) -> Iterator[str]:
+    for event in sorted(old.keys() & new.keys()):
+        if new[event] < old[event]:
+            yield f"one request holds {new[event]} {event} instead of {old[event]}"
+
+
+def check_events_per_request(path: Path) -> Iterator[str]:
+    released = {release: CONTRACTS / "released" / release / path.name
+                for release in KEEP_THEIR_EVENTS_PER_REQUEST}
+    earlier = {release: variants(file) for release, file in released.items() if file.exists()}
+    for variant, now in variants(path).items():
+        baselines = {release: counts[variant] for release, counts in earlier.items()}
+        baselines["manual"] = {event: PROMISED_OTHERWISE.get(f"{path.name}: {event}", PROMISED)
+                               for event in now}
+        for name, baseline in baselines.items():
+            yield from (f"{name}/{path.name}{variant}: {what}" for what in fewer(baseline, now))
+
+
+def check_planted_cost() -> Iterator[str]:
+    writing = SAMPLE.replace("{ }", "{ for r in l { set t[r.n] = { f: 1 } } }")
+    small, large = (events_per_request(writing.replace("max 5", f"max {items}"))
+                    for items in (999, 1000))
+    if not list(fewer(small, large)) or list(fewer(large, small)):
+        yield f"planted cost: {small} and {large} are not told apart"
+
+
 def check_planted():
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "sample.rules"
@@ -107,7 +175,8 @@ def main():
     if len(sys.argv) != 2:
         raise SystemExit(__doc__)
     found = {what for release in RELEASES for what in check_release(release)}
-    failures = [*check_planted(), *sorted(found - EXCEPTIONS),
+    found |= {what for path in CONTRACTS.glob("*.rules") for what in check_events_per_request(path)}
+    failures = [*check_planted(), *check_planted_cost(), *sorted(found - EXCEPTIONS),
                 *(f"unused exception: {what}" for what in EXCEPTIONS - found)]
     print(*failures, f"contracts_schema: {len(RELEASES)} releases, {len(failures)} failures",
           sep="\n")
