@@ -71,6 +71,16 @@ struct bytes rules_party_in_role(const struct rules_program *program, struct byt
     return bytes_of(NULL, 0);
 }
 
+bool rules_has_term(const struct rules_program *program, struct bytes name)
+{
+    for (size_t i = 0; i < program->term_count; i++) {
+        if (bytes_equal(program->terms[i]->name, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 int32_t rules_term_since(const struct rules_program *program, struct bytes name, int32_t day)
 {
     int32_t since = INT32_MIN;

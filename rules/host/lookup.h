@@ -31,6 +31,8 @@ struct bytes rules_role_name(const struct rules_program *program, size_t index);
 /* The party that the header declares under that name; empty if none. */
 struct bytes rules_party_in_role(const struct rules_program *program, struct bytes role);
 
+bool rules_has_term(const struct rules_program *program, struct bytes name);
+
 /* The day from which the text gives a term its value of that day; INT32_MIN if it has none. */
 int32_t rules_term_since(const struct rules_program *program, struct bytes name, int32_t day);
 

@@ -21,10 +21,13 @@ class MandateDesk(Desk):
     """Its members have mandates of 2020, which no debit of this ledger has used."""
 
     def __init__(self, bench: Any, contract: str, members: list[str],
-                 source: str = "solar.rules") -> None:
+                 source: str = "solar.rules", smallest_debit: str = "") -> None:
         super().__init__(bench, contract, OWN, members)
         rules = shutil.copy(os.path.join(harness.ROOT, "contracts", source), self.path("rules"))
         edit(rules, f"contract {SOLAR}", f"contract {contract}")
+        if smallest_debit:
+            edit(rules, "smallest_direct_debit: EUR = 0.01 EUR",
+                 f"smallest_direct_debit: EUR = {smallest_debit}")
         bench.run("contract", "deploy", rules)
         self.submit(OWN, *(("admit", {"meter": who}) for who in members))
         with open(self.people, encoding="utf-8") as f:

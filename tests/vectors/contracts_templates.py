@@ -32,6 +32,19 @@ uses item [id: int] { n: int } from other  // stays
 test "between declarations" { when ask(d: effective) by "desk" } on ask(d: date)
     signed by desk dated day(now, "Europe/Paris") { emit answer { note: note, fee: fee[d] } }
 """
+# For each template that collects: who orders, and the lines after which "ann" owes 3.10 EUR.
+OWES = {"key": ["ann"], "amount": "-3.10 EUR"}
+DEBTS = {
+    "care-recovery": ("betaalkantoor", [{"given": "receivable", **OWES}]),
+    "community": ("pmo.roquefort", [{"given": "wallet", **OWES}]),
+    "solar": ("pmo.roquefort", [{"given": "wallet", **OWES}]),
+    "solar-bill": ("pmo.bourg", [{"given": "ar", **OWES}]),
+    "tax": ("tax.collector", [
+        {"given": "rate", "key": ["land", "2027-01-01"],
+         "row": {"part": "10 pct", "free": "0 EUR"}},
+        {"event": "assess", "by": ["tax.office"], "now": "2027-01-04T10:00:00Z", "args": {
+            "id": "ann", "payer": "ann", "kind": "land", "base_day": "2027-01-01",
+            "base": "31 EUR"}}])}
 
 
 def run(*arguments, codes=(0,)):
@@ -296,6 +309,26 @@ def kinds_of_tax():
         refused(cause, "tax", {"name": "a", "terms": {"kinds": kinds}})
 
 
+def is_debited(template, terms):
+    """Whether a debt of 3.10 EUR is ordered."""
+    new(template, {"name": "a", "terms": terms})
+    now = "2027-03-01T10:00:00Z"
+    order = {"batch": "1", "way": "collect", "due": "2027-03-15", "whom": ["ann"]}
+    signer, setup = DEBTS[template]
+    events = [*setup, {"event": "bank_order", "by": [signer], "now": now, "args": order}]
+    ordered = results("out.rules", events)[-1]
+    assert ordered["outcome"]["end"] == "accepted", (template, ordered)
+    return "bank_item" in json.dumps(ordered["effects"])
+
+
+def small_debits():
+    """The minimum for reminders holds back no direct debit."""
+    for template in DEBTS:
+        assert is_debited(template, {"smallest_debt": "20 EUR"}), template
+        assert is_debited(template, {"smallest_direct_debit": "3.10 EUR"}), template
+        assert not is_debited(template, {"smallest_direct_debit": "3.11 EUR"}), template
+
+
 def laws_of_care():
     laws = {"laws": "SGB XI | SGB IX"}
     new("care-office", {"name": "care.office", "terms": laws}, out="office.rules")
@@ -339,6 +372,7 @@ def main():
     zone_and_currency()
     sample_names()
     kinds_of_tax()
+    small_debits()
     laws_of_care()
     exact_care()
     omitted_role()

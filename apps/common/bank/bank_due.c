@@ -58,12 +58,22 @@ int32_t bank_debit_day(int32_t due, int32_t today)
     return day >= bank_first_day(today, true) ? day : NO_DAY;
 }
 
-/* Before the bank module, which has `smallest_order`, `smallest_debt` limited only reminders. */
+/* In the contracts of 0.5, `smallest_debt` limits direct debits as well as reminders. They alone
+ * have `smallest_order` without `smallest_direct_debit`. */
 int64_t bank_smallest_debit(const struct law *law, int32_t day)
 {
-    const int64_t order = rules_term_number(law_today(law), bytes_text("smallest_order"), day);
-    const int64_t debt = rules_term_number(law_today(law), bytes_text("smallest_debt"), day);
-    return order == 0 || order > debt ? order : debt;
+    const struct rules_program *program = law_today(law);
+    const struct bytes order_term = bytes_text("smallest_order");
+    struct bytes debit_term = bytes_text("smallest_direct_debit");
+    if (!rules_has_term(program, order_term)) {
+        return 0;
+    }
+    if (!rules_has_term(program, debit_term)) {
+        debit_term = bytes_text("smallest_debt");
+    }
+    const int64_t order = rules_term_number(program, order_term, day);
+    const int64_t debit = rules_term_number(program, debit_term, day);
+    return order > debit ? order : debit;
 }
 
 int32_t bank_announced_day(const struct bank_invoices *invoices, const char *party, bool collects)

@@ -7,6 +7,6 @@ terms:
   energy_price: 0.14 EUR/kWh
   member_fee: 0.005 EUR/kWh
   vat: 20 pct
-  smallest_debt: 0.01 EUR  # so that even the bills for one day of readings are collected
+  smallest_debt: 0.01 EUR  # so that even the bills for one day of readings get reminders
   invoice_prefix: FA-
   credit_prefix: AF-

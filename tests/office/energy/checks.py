@@ -10,7 +10,7 @@ from energy.records import cents_of
 from story import Failure
 
 PARTIES = (*facts.MEMBERS, model.SUPPLIER)
-SMALLEST_DEBT = 100  # less is neither debited nor reminded
+SMALLEST_DEBT = 100  # less causes no reminder
 
 
 def expect(office, check, actual, wanted, subject=""):

@@ -197,8 +197,9 @@ class Nodes(Ledger):
         self.clerk.options = ["--people", self.people, "--own", ROLES["collector"],
                               "--directory", place.folder / "directory"]
         source = place.folder / "tax.rules"
+        settings = {"name": CONTRACT, "parties": ROLES, "terms": {"smallest_direct_debit": "5 EUR"}}
         place.council.run("contract", "new", template, "--out", source, "--settings",
-                          self.write("yaml", {"name": CONTRACT, "parties": ROLES}))
+                          self.write("yaml", settings))
         place.council.run("contract", "deploy", source)
 
     def write_people(self):

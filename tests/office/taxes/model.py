@@ -5,7 +5,7 @@ from datetime import date, timedelta
 
 from taxes.facts import WEEK, Arrangement, Property, Rate, Relief, Waiver, first_rates
 
-# The template's default terms.
+# The template's default terms. The town takes SMALLEST_DEBT as its smallest direct debit too.
 DAYS_TO_PAY, DAYS_TO_REPAY, GRACE = timedelta(45), timedelta(14), timedelta(7)
 FEE, SMALLEST_INSTALMENT, SMALLEST_DEBT = 800, 3000, 500
 DAY = timedelta(1)

@@ -415,7 +415,8 @@ def newer_event(bench: Any) -> None:
 
 
 def mandates(bench: Any) -> None:
-    desk = MandateDesk(bench, "solar.mandates", ["ann", "bob", "cy", "dee", "eve", "fay", "gus"])
+    desk = MandateDesk(bench, "solar.mandates", ["ann", "bob", "cy", "dee", "eve", "fay", "gus"],
+                       smallest_debit="1.00 EUR")
     objections(desk)
     rejections(desk)
     transfer_abroad(desk)

@@ -32,7 +32,6 @@ CONTRACT, GRID = "solar.roquefort", "enedis"
 ORGANISER, SUPPLIER, TAX_OFFICE = "pmo.roquefort", "supplier.surplus", "tax.office"
 FIRST = Day(2022, 10, 4)
 FEE, SURPLUS, BANK_FEE = 500, 6000, 300  # prices in 0.00001 EUR/kWh; cents
-SMALLEST_DEBT = 100  # cents; less is not debited until it has grown
 
 JOINERS = {"c11": Day(2022, 10, 8), "p03": Day(2022, 10, 21), "c20": Day(2022, 11, 24)}
 LEAVER, LAST_DAY = "c03", Day(2022, 11, 15)
@@ -274,9 +273,9 @@ class Year:
 
     def order(self, today: Day, way: str, days_ahead: int) -> None:
         """One file for the bank, which carries it out, and gives the debtor's debit back."""
-        sign, least = (-1, SMALLEST_DEBT) if way == "collect" else (1, 1)
+        sign = -1 if way == "collect" else 1
         due = {who: sign * cents for who, cents in self.books.wallet.items()
-               if sign * cents >= least and who != ORGANISER}
+               if sign * cents > 0 and who != ORGANISER}
         batch, = self.bench.json(
             "bank", "export", CONTRACT, "--people", self.people, "--only", way, "--due",
             str(today + days_ahead * ONE_DAY), "--out", self.bench.folder)["batches"]
@@ -382,9 +381,8 @@ def main(bench: harness.Bench, args: argparse.Namespace) -> None:
     wallets = {who: bench.json("account", "show", f"{CONTRACT}/wallet[{who}]")["quanta"]
                for who in year.ibans}
     equal(sum(wallets.values()), year.bank.balance(), "the accounts add up to what the bank holds")
-    equal({who: cents for who, cents in wallets.items()
-           if who != ORGANISER and not -SMALLEST_DEBT < cents <= 0}, {},
-          "in the end nobody is owed, and only debts too small for a direct debit are open")
+    equal({who: cents for who, cents in wallets.items() if who != ORGANISER and cents != 0}, {},
+          "in the end nobody owes or is owed anything")
     check(all(numbers == set(range(1, len(numbers) + 1)) for numbers in year.numbers.values()),
           f"each of {len(year.numbers)} sellers has numbered its documents without a gap")
     bench.wait_level()

@@ -57,8 +57,7 @@ class Town:
         self.profile = self.person(OFFICE, "social.officer")
         self.grid = bench.role("enedis")
         meter_files.deploy(bench, "solar", "solar.vale", self.month)
-        meter_files.deploy(bench, "solar", HILL, self.month, **{
-            "pmo.roquefort": OFFICE, "smallest_debt: EUR = 1.00": "smallest_debt: EUR = 0.01"})
+        meter_files.deploy(bench, "solar", HILL, self.month, **{"pmo.roquefort": OFFICE})
         for text in (CLUB, SIBLING):
             bench.run("contract", "deploy", self.write("own.rules", text))
         self.admit(HILL, MEMBERS)
