@@ -24,13 +24,14 @@ RELEASES = {"0.1": "010a0c20af5937b878c36e5d08a912c900ccdd9372ae5d26dcb18508ac4d
             "0.5": "0cb757512b8503bcbe6fc9b3d6ff495634859659cc9564717aefc1b161a68a04"}
 # Since 0.2 the city may sign `note` too; a request signed by the office alone is still accepted.
 EXCEPTIONS = {"0.1/care-office.rules: events.note: other signers"}
-# A member's rows have more fields than in 0.5. The upgrade guide names both numbers.
-EXCEPTIONS |= {
-    "0.5/community.rules: one request holds 520 forget_member instead of 521",
-    "0.5/community.rules with the optional lines: one request holds 520 forget_member "
-    "instead of 521",
-    "0.5/community.rules with the optional lines: one request holds 129 sweep_member "
-    "instead of 130"}
+# Corrections of wrong amounts have made these events larger. The upgrade guide names the numbers.
+EXCEPTIONS |= {f"0.5/{contract}.rules{variant}: one request holds {what}"
+               for variant in ("", " with the optional lines")
+               for contract, what in [("community", "520 forget_member instead of 521"),
+                                      ("community", "421 correct instead of 430"),
+                                      ("tax", "763 bank_received instead of 778")]}
+EXCEPTIONS.add("0.5/community.rules with the optional lines: one request holds 129 sweep_member "
+               "instead of 130")
 # Releases up to 0.4 did not promise how many events one request holds.
 KEEP_THEIR_EVENTS_PER_REQUEST = [release for release in RELEASES if release >= "0.5"]
 # The limits of a request, and the numbers that docs/reference/contracts/README.md promises.
