@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "apps/formats/bank/equal_rows.h"
+#include "apps/formats/bank/mandates.h"
 #include "apps/formats/bank/match_payer.h"
 #include "apps/formats/bank/match_steps.h"
 #include "apps/formats/bank/namesakes.h"
@@ -177,12 +178,41 @@ static struct movement *find_numbered(struct match *m, const struct camt_entry *
     return v;
 }
 
+/* Whether only its mandate tells whose the entry is, and `known` is somebody else's. */
+static bool has_other_mandate(struct match *m, const struct camt_entry *e,
+                              const struct movement *known)
+{
+    if (mandates_differ(m, e, known->entry)) {
+        return true;
+    }
+    return known->who != NULL && !mandates_agree(m, e, known) && mandates_name_order(m, e) &&
+           payer_of(m, e) == NULL;
+}
+
+/* Among the movements that differ from the entry's spare reference only in its number. */
+static struct movement *find_by_mandate(const struct search *s, const struct camt_entry *e)
+{
+    for (unsigned no = 1;; no++) {
+        char ref[2 * CAMT_REF_SIZE];
+        (void)snprintf(ref, sizeof ref, "%.*s-%u", (int)stem_of(e).size, e->spare, no);
+        struct movement *v = duplicates_find(s->match, ref);
+        if (v == NULL ||
+            (v->statement != s->statement && !v->other_account && mandates_agree(s->match, e, v))) {
+            return v;
+        }
+    }
+}
+
 /* Each file numbers its equal entries from 1, so orders may share a spare reference. */
 static struct movement *find_spare(const struct search *s, const struct camt_entry *e,
                                    const struct match_order *o)
 {
     struct movement *spare = e->day <= s->other_account_day ? find_numbered(s->match, e)
                                                             : duplicates_find(s->match, e->spare);
+    if (spare != NULL && has_other_mandate(s->match, e, spare)) {
+        struct movement *hers = find_by_mandate(s, e);
+        spare = hers != NULL ? hers : spare;
+    }
     if (spare == NULL || spare->order == NULL || spare->order == o) {
         return spare;
     }
@@ -235,9 +265,12 @@ static struct movement *find_or_add(struct search *s, const struct camt_entry *e
     const bool later = s->start == START_AFTER_BOOKINGS && e->day == s->first->opening_day;
     const bool by_spare =
         v != NULL || strcmp(e->ref, e->spare) == 0 || s->statement->format == CAMT_053;
-    const bool other_return = spare != NULL && by_spare && returns_another(m, order, spare);
-    if (spare != NULL && by_spare && !other_return &&
-        !(later && (spare->booked || spare->statement == s->statement))) {
+    const bool is_taken = spare != NULL && by_spare &&
+                          (spare->statement == s->statement || mandates_differ(m, e, spare->entry));
+    /* Ask, because the user may have assigned this very entry to that party. */
+    const bool of_another = spare != NULL && by_spare && !is_taken &&
+                            (returns_another(m, order, spare) || has_other_mandate(m, e, spare));
+    if (spare != NULL && by_spare && !is_taken && !of_another && !(later && spare->booked)) {
         return spare;
     }
     const char *ref = duplicates_find(m, e->ref) == NULL ? e->ref : unused_spare(m, e);
@@ -245,7 +278,7 @@ static struct movement *find_or_add(struct search *s, const struct camt_entry *e
     struct movement *fresh = add(s, ref, e->day, payer_of(m, e));
     fresh->cents = e->cents;
     fresh->order = order;
-    if (other_return) {
+    if (of_another) {
         fresh->doubt = spare;
     }
     /* Ask, because a table need not name its account, and a bank may change an IBAN. */
@@ -405,6 +438,9 @@ static bool payers_differ(const struct match *m, const struct movement *a, const
     if (a->who != NULL && b->who != NULL) {
         return strcmp(a->who, b->who) != 0;
     }
+    if (mandates_differ(m, a->entry, b->entry)) {
+        return true;
+    }
     if (a->entry == NULL || b->entry == NULL || a->entry->count + b->entry->count > 2) {
         return false;
     }
@@ -450,10 +486,12 @@ struct group {
 
 static void pair_by_payer(struct search *s, struct group *g, struct movement *v)
 {
-    for (size_t k = 0; k < g->known_count && v->who != NULL; k++) {
+    for (size_t k = 0; k < g->known_count; k++) {
         struct movement *known = g->known[k];
-        if (known->who != NULL && strcmp(known->who, v->who) == 0 &&
-            duplicates_possible(v, known)) {
+        const bool same_payer = v->who != NULL && known->who != NULL
+                                    ? strcmp(known->who, v->who) == 0
+                                    : mandates_agree(s->match, v->entry, known);
+        if (same_payer && duplicates_possible(v, known)) {
             if (overlap(v, known) && !returns_another(s->match, v->order, known)) {
                 merge(s, v, known);
             } else {
@@ -474,7 +512,8 @@ static void pair_rest(struct search *s, struct group *g, struct movement *v, boo
         if (!duplicates_possible(v, known)) {
             continue;
         }
-        if (!differ && all_known && overlap(v, known)) {
+        if (!differ && all_known && overlap(v, known) &&
+            !has_other_mandate(s->match, v->entry, known)) {
             merge(s, v, known);
             g->known[k] = g->known[--g->known_count];
             return;

@@ -1,13 +1,13 @@
 #include "apps/formats/bank/equal_rows.h"
 
-#include "apps/formats/bank/duplicates.h"
+#include "apps/formats/bank/mandates.h"
 #include "apps/formats/bank/match_payer.h"
 #include "base/require.h"
 
 struct equal_row {
     struct camt_entry *entry;
-    const char *payer; /* by its own cells; NULL: not known */
-    const char *owner; /* for whom its reference is known; NULL: nobody */
+    const char *payer;            /* by its text or account; NULL: not known */
+    const struct movement *known; /* that has its reference; may be NULL */
 };
 
 static bool are_equal(const struct camt_entry *a, const struct camt_entry *b)
@@ -16,38 +16,43 @@ static bool are_equal(const struct camt_entry *a, const struct camt_entry *b)
     return strncmp(a->spare, b->spare, stem_size + 1) == 0;
 }
 
-static bool is_same(const char *a, const char *b)
+static bool is_of_payer(const struct match *m, const struct equal_row *row,
+                        const struct movement *known)
 {
-    return a != NULL && b != NULL && strcmp(a, b) == 0;
+    if (known == NULL) {
+        return false;
+    }
+    if (row->payer == NULL) {
+        return mandates_agree(m, row->entry, known);
+    }
+    return known->who != NULL && strcmp(row->payer, known->who) == 0;
 }
 
 static void exchange(struct equal_row *a, struct equal_row *b)
 {
     const struct camt_entry entry = *a->entry;
-    const char *owner = a->owner;
+    const struct movement *known = a->known;
     memcpy(a->entry->ref, b->entry->ref, CAMT_REF_SIZE);
     memcpy(a->entry->spare, b->entry->spare, CAMT_REF_SIZE);
-    a->owner = b->owner;
+    a->known = b->known;
     memcpy(b->entry->ref, entry.ref, CAMT_REF_SIZE);
     memcpy(b->entry->spare, entry.spare, CAMT_REF_SIZE);
-    b->owner = owner;
+    b->known = known;
 }
 
 static void align(struct match *m, struct camt_entry *entries, size_t count)
 {
     struct equal_row *rows = arena_new(&m->arena, count, sizeof *rows);
     for (size_t i = 0; i < count; i++) {
-        const struct movement *known = duplicates_find(m, entries[i].spare);
         rows[i] =
             (struct equal_row){.entry = &entries[i],
                                .payer = match_payer(m, &m->camt->payments[entries[i].first]).who,
-                               .owner = known == NULL ? NULL : known->who};
+                               .known = duplicates_find(m, entries[i].spare)};
     }
     for (struct equal_row *row = rows; row < rows + count; row++) {
         for (struct equal_row *other = rows;
-             other < rows + count && row->payer != NULL && !is_same(row->payer, row->owner);
-             other++) {
-            if (is_same(row->payer, other->owner) && !is_same(other->payer, other->owner)) {
+             other < rows + count && !is_of_payer(m, row, row->known); other++) {
+            if (is_of_payer(m, row, other->known) && !is_of_payer(m, other, other->known)) {
                 exchange(row, other);
             }
         }

@@ -1,6 +1,6 @@
 /* Rows of a table with the same day, amount and main text differ only in the number of their
- * reference, which is their place in the file. A further text column may still name different
- * payers, and the next export may list them in another order. */
+ * reference, which is their place in the file. A further text column or the mandate may still name
+ * different payers, and the next export may list them in another order. */
 #ifndef APPS_FORMATS_BANK_EQUAL_ROWS_H
 #define APPS_FORMATS_BANK_EQUAL_ROWS_H
 

@@ -620,6 +620,56 @@ static void rows_that_release_0_5_has_booked_are_not_booked_again(void **state)
     assert_string_equal(office.bookings[1].ref, "260818C500-00c93b-1@");
 }
 
+#define MANDATE_HEADER "Date;Montant;Libelle;Mandate;Type\n"
+#define DEBIT_OF(mandate) "17/08/2026;20,00;PRLV;" mandate ";\n"
+#define RETURN_OF(mandate) "17/08/2026;-20,00;AC04;" mandate ";Rejet\n"
+
+static const int64_t EQUAL_DEBITS[ORDERS] = {2000, 2000, 2000, 2000};
+
+static void assert_totals(int64_t ann, int64_t bob, int64_t cat)
+{
+    assert_int_equal(total("ann"), ann);
+    assert_int_equal(total("bob"), bob);
+    assert_int_equal(total("cat"), cat);
+}
+
+static void mandates_tell_equal_rows_apart_in_any_order(void **state)
+{
+    const char *const earlier[] = {
+        MANDATE_HEADER DEBIT_OF("M-2"),
+        MANDATE_HEADER DEBIT_OF("M-2") DEBIT_OF("M-1") RETURN_OF("M-1"),
+        /* Another text gives other references. */
+        MANDATE_HEADER "17/08/2026;20,00;SEPA;M-3;\n",
+    };
+    const char *rows[] = {DEBIT_OF("M-1"),  DEBIT_OF("M-2"),  DEBIT_OF("M-3"),
+                          RETURN_OF("M-1"), RETURN_OF("M-2"), "16/08/2026;7,00;dan;;\n"};
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        struct bank b = {.random = seed};
+        arena_init(&b.arena, 1 << 20);
+        begin(EQUAL_DEBITS);
+        import(earlier[seed % (sizeof earlier / sizeof *earlier)]);
+        for (int twice = 0; twice < 2; twice++) {
+            import(arena_printf(&b.arena, MANDATE_HEADER "%s",
+                                joined(&b, rows, sizeof rows / sizeof *rows)));
+            assert_totals(0, 0, 2000);
+            assert_int_equal(office.left, 0);
+        }
+        import(MANDATE_HEADER RETURN_OF("M-2") DEBIT_OF("M-3"));
+        assert_int_equal(office.steps + office.left, 0);
+        arena_done(&b.arena);
+    }
+}
+
+/* The user may have assigned it to the party that has the booking. */
+static void a_row_whose_reference_is_booked_for_another_mandate_waits(void **state)
+{
+    begin(EQUAL_DEBITS);
+    import(MANDATE_HEADER DEBIT_OF("M-1") DEBIT_OF("M-2") RETURN_OF("M-1"));
+    import(MANDATE_HEADER RETURN_OF("M-2") DEBIT_OF("M-3") DEBIT_OF("M-2"));
+    assert_int_equal(office.left, 2);
+    assert_totals(0, 2000, 0);
+}
+
 static void a_row_that_quotes_an_order_is_offered_as_its_return(void **state)
 {
     begin(DEBITS);
@@ -648,6 +698,8 @@ int main(int argc, char **argv)
         cmocka_unit_test(a_rejected_file_that_is_sent_again_is_booked_by_its_statement),
         cmocka_unit_test(any_order_of_rows_books_the_same_once),
         cmocka_unit_test(rows_that_release_0_5_has_booked_are_not_booked_again),
+        cmocka_unit_test(mandates_tell_equal_rows_apart_in_any_order),
+        cmocka_unit_test(a_row_whose_reference_is_booked_for_another_mandate_waits),
         cmocka_unit_test(a_row_that_quotes_an_order_is_offered_as_its_return),
     };
     return cmocka_run_group_tests(tests, NULL, finish);
