@@ -122,7 +122,7 @@ function Signing(props: SigningProps) {
   /** The file's page shows what the ledger has recorded. */
   function openFile(answers: Done[]): void {
     const [name, last] = [batches[0]?.batch, answers.at(-1)];
-    if (name === undefined || last === undefined || answers.some((one) => !one.accepted)) return;
+    if (name === undefined || last === undefined) return;
     noteOrdered(of, name, { ...props.settings, position: last.position, uploadFrom });
     location.hash = bankHref(of, "file", name);
   }
@@ -160,7 +160,7 @@ function Signing(props: SigningProps) {
         label={t(batches.length > 0 ? "community.order" : "bank.set_off.record")}
         isNeeded={preparesOrders}
         onChanged={props.onChanged}
-        onDone={openFile}
+        onAccepted={openFile}
       />
     </Card>
   );

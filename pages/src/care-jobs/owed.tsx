@@ -118,7 +118,7 @@ function Months() {
                   job={job}
                   onChanged={load.again}
                   label={t("care.owed.earlier.sign")}
-                  onDone={() => setRange({ ...range })}
+                  onAccepted={() => setRange({ ...range })}
                 />
               </Card>
             )}

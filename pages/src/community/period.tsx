@@ -153,7 +153,7 @@ function Outcome({
             job={job}
             label={t("community.period.close", { period: periodText(period) })}
             onChanged={onChange}
-            onDone={onChange}
+            onAccepted={onChange}
           />
         </>
       )}

@@ -94,7 +94,7 @@ function Settling({ of, onDone }: Props) {
               job={job}
               label={t("community.unsettled.settle")}
               onChanged={load.again}
-              onDone={onDone}
+              onAccepted={onDone}
             />
           )
         }

@@ -74,7 +74,10 @@ interface Props {
   check?(): Promise<unknown>;
   /** Once the preview is known to be current, and before the first request is signed. */
   onConfirmed?(): Promise<void>;
-  onDone?(answers: Done[]): void;
+  /** Also if some events were rejected, so it must not replace the preview, which lists them. */
+  onDone?(): void;
+  /** Only if every event was accepted. */
+  onAccepted?(answers: Done[]): void;
 }
 
 /** `isActive`: the browser asks before the tab is closed. */
@@ -148,7 +151,8 @@ function OneRecording(props: Props) {
     if (stopped) return setEnd("stopped");
     setEnd("done");
     retryUnknownNames();
-    props.onDone?.(run.answers);
+    props.onDone?.();
+    if (outcomes.every(isAccepted)) props.onAccepted?.(run.answers);
   }
   if (end === "outdated") return <Waiting text={t("shell.working")} />;
   if (end)

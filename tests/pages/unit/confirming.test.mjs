@@ -113,6 +113,16 @@ test("another rejection is shown, and what depends on it is not sent", async (co
   assert.deepEqual([sent, notices, screen().props.stopped], [[1], [], true]);
 });
 
+test("a screen that moves on after success stays if a part is rejected", async (context) => {
+  for (const [second, calls] of Object.entries({ rejected: 0, accepted: 1 })) {
+    const onAccepted = mock.fn();
+    const given = { requests: 2, current: [true], ends: ["accepted", second], onAccepted };
+    const { press } = await recordingOf(context, given);
+    await press();
+    assert.equal(onAccepted.mock.callCount(), calls);
+  }
+});
+
 test("after an interruption, the rest is compared again", async (context) => {
   const given = { requests: 2, current: [true, false], ends: ["accepted", "lost"] };
   const { press, sent, called } = await recordingOf(context, given);
