@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
+import { decide } from "./bank_entries.mjs";
 import { expect } from "./expect.mjs";
 import { signUp, step } from "./journey.mjs";
 import { zoneFarFromMidnight } from "./lab.mjs";
@@ -237,24 +238,52 @@ async function newcomer(stage, page) {
   await page.sees("local:history.22.1.payable");
   await page.go("#/people?q=17");
   await page.getByRole("link", { name: "Mamie Rey" }).waitFor();
-  await (await stage.signIn("galet.m17", FRENCH)).sees("50,00 GAL");
+  const member = await stage.signIn("galet.m17", FRENCH);
+  await member.sees("50,00 GAL");
   stage.ok("a member is admitted from a list, and her transfer is found by its reference");
+  return member;
+}
+
+async function issue(page, party, ref, amount) {
+  await page.go(`#/person/${party}`);
+  await page.press("local:event.buy");
+  await page.enter("local:arg.ref", ref);
+  await page.enter("local:arg.paid", amount);
+  await page.press("forms.check");
+  await page.press("confirm");
+  await page.locator("[data-receipt]").waitFor();
+  await page.go(`#/person/${party}`);
+}
+
+/** The newcomer has 50 GAL, and 9000 EUR to be paid back. */
+async function spendingDuringCorrections(stage, page, member) {
+  const balances = page.getByRole("table", { name: page.t("forms.after") });
+  async function confirmAfterSpending(amount, button, [before, after]) {
+    await balances.getByRole("row", { name: before }).waitFor();
+    await member.press("my.shops");
+    await member.press(member.getByRole("link", { name: "Épicerie Benali" }));
+    await member.enter("my.pay.amount", amount);
+    await member.press("my.pay.next");
+    await member.press("my.pay.now");
+    await paid(member).waitFor();
+    await page.press(button);
+    await page.sees("outbox.changed");
+    await balances.getByRole("row", { name: after }).waitFor();
+    await page.press(button);
+    await page.locator("[data-receipt]").waitFor();
+  }
+  await page.go(`#/bank/${CONTRACT}/bookings`);
+  await decide(page, /Mamie Rey.*\b50,00/, { who: "Paul Garnier" });
+  await confirmAfterSpending("20", "community.book", [/ 0,00\sGAL 9\s000,00/, / 0,00\sGAL 8\s980,00/]);
+  await issue(page, "galet.m17", "cash-0", "500");
+  await page.press(page.getByRole("link", { name: page.t("local:event.reverse_top_up") }));
+  await confirmAfterSpending("300", "confirm", [/ 0,00\sGAL 8\s980,00/, / 0,00\sGAL 8\s680,00/]);
+  stage.ok("a correction shows her balances afterwards, and asks again if she spends meanwhile");
 }
 
 async function wrongTopUp(stage, page, party) {
-  async function confirm() {
-    await page.press("confirm");
-    await page.locator("[data-receipt]").waitFor();
-    await page.go(`#/person/${party}`);
-  }
-  await page.go(`#/person/${party}`);
-  for (const [ref, amount] of Object.entries({ "cash-1": "500", "cash-2": "50" })) {
-    await page.press("local:event.buy");
-    await page.enter("local:arg.ref", ref);
-    await page.enter("local:arg.paid", amount);
-    await page.press("forms.check");
-    await confirm();
-  }
+  await issue(page, party, "cash-1", "500");
+  await issue(page, party, "cash-2", "50");
   await page.sees("550,00 GAL");
   const wrong = page.getByRole("table", { name: page.t("local:view.top_ups") }).getByRole("row", { name: /cash-1/ });
   const reverse = wrong.getByRole("link", { name: page.t("local:event.reverse_top_up") });
@@ -262,7 +291,9 @@ async function wrongTopUp(stage, page, party) {
   await page.press(reverse);
   await page.locator(".review").getByText("500,00").first().waitFor();
   await step(stage, page, "currency-reversal");
-  await confirm();
+  await page.press("confirm");
+  await page.locator("[data-receipt]").waitFor();
+  await page.go(`#/person/${party}`);
   await page.locator(".figure").getByText(/^50,00\sGAL$/).waitFor();
   await expect(wrong).toBeVisible();
   await expect(reverse).toHaveCount(0);
@@ -279,7 +310,8 @@ await play(
     for (const part of [sale, failover, refund]) await part(stage, shop, customer);
     await shops(stage, customer);
     const office = await board(stage);
-    await newcomer(stage, office);
+    const member = await newcomer(stage, office);
+    await spendingDuringCorrections(stage, office, member);
     await boardAdmits(stage, office, CONTRACT, "galet.m18");
     await wrongTopUp(stage, office, "galet.m18");
     await boardAdmitsResident(stage, office, CONTRACT);

@@ -11,8 +11,8 @@ import { t } from "../shell/words";
 import { reasonOf } from "../values/return-reason";
 import type { Account, Booked, Booking, Entry, Report, Unmatched } from "./booking";
 import { claimed } from "./claims";
+import { CurrencyEffects, currencyEffectsOf } from "./currency";
 import { BookedFor, type Decision, likelyOf, Why, waitingIn } from "./decisions";
-import { Unexchanged } from "./unexchanged";
 import { partsOf, Who } from "./who";
 
 interface Props<T> {
@@ -120,13 +120,19 @@ export function Signing(props: {
 }) {
   const { job } = props;
   const claim = () => claimed(props.report, job.requests, waitingIn(props.decisions));
-  const load = useLoad(async () => ({ ...job, requests: await claim() }), []);
+  const tryBookings = () => currencyEffectsOf(props.account.of, job);
+  const load = useLoad(async () => {
+    const [requests, effects] = await Promise.all([claim(), tryBookings()]);
+    const isCurrent = async () =>
+      (await job.isCurrent()) && JSON.stringify(await tryBookings()) === JSON.stringify(effects);
+    return { ...job, requests, effects, isCurrent };
+  }, []);
   if (job.requests.length === 0) return null;
   return (
     <Loaded load={load}>
       {(claimedJob) => (
         <>
-          <Unexchanged of={props.account.of} job={job} />
+          <CurrencyEffects of={props.account.of} {...claimedJob.effects} />
           <Recording
             as={visit()}
             job={claimedJob}

@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { Notice } from "../shell/layout";
 import { Problem } from "../shell/problem";
 import { t } from "../shell/words";
+import { BalancesAfter } from "./balances";
 import { Money } from "./money";
 import { Replaced } from "./replaced";
 import { Account, type Told, Why } from "./told";
@@ -32,7 +33,7 @@ export function Words({
   );
 }
 
-export function Forecast({ told, each, paused, ...wording }: Wording & Tried) {
+export function Forecast({ told, each, balances, paused, ...wording }: Wording & Tried) {
   if (paused) return <Problem error={paused} />;
   if (told === undefined) return <p>{t("forms.untried")}</p>;
   const passes = told.end === "accepted";
@@ -42,6 +43,7 @@ export function Forecast({ told, each, paused, ...wording }: Wording & Tried) {
         <strong>{t(passes ? "forms.would_pass" : "forms.would_fail")}</strong>
       </p>
       {passes && <Replaced all={each} />}
+      <BalancesAfter rows={balances} />
       <Words {...wording} told={told} all={each} />
     </Notice>
   );

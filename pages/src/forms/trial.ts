@@ -5,6 +5,7 @@ import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { visit } from "../shell/visit";
 import { language } from "../shell/words";
 import { dateOf } from "../values/days";
+import { type Balances, balancesAfter } from "./balances";
 import type { Values } from "./draft";
 import { type Told, toldOf } from "./told";
 
@@ -38,6 +39,8 @@ export interface Tried {
   told?: Told;
   /** Of each event of a batch, as far as it came. */
   each: Told[];
+  /** Of those whom a correction affects. */
+  balances: Balances[];
   /** Why nobody can try it at present. */
   paused?: Paused;
 }
@@ -70,6 +73,7 @@ export async function trialOf(request: Request, args: Values): Promise<Tried> {
     legalDate: day === undefined ? undefined : dateOf(day),
     told: each.at(-1), // a batch ends at its rejection
     each,
+    balances: await balancesAfter(each),
     paused,
   };
 }

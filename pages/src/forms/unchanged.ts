@@ -21,11 +21,11 @@ function amountsIn(value: Json): string[] {
 }
 
 /** Only amounts count: each dry run has its own time, and may have other serial numbers. */
-function amountsOf({ told, each }: Tried, hasOwnWords: boolean): string {
+function amountsOf({ told, each, balances }: Tried, hasOwnWords: boolean): string {
   const accepted = told?.end === "accepted" ? each : [];
   const moved = changesOf(accepted).map((one) => ({ ...one, amount: `${one.amount}` }));
   const stated = hasOwnWords ? accepted.flatMap(({ effects }) => amountsIn(effects)) : [];
-  return JSON.stringify([moved, stated]);
+  return JSON.stringify([moved, stated, balances]);
 }
 
 /** Tries the request again, which must still lack a signature. Throws UserError if it differs. */

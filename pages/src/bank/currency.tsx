@@ -1,8 +1,8 @@
-/** Warns of transfers that a local currency will pay back instead of exchanging them. */
+/** What bookings do in a local currency, beyond the amounts that the import reports. */
+import { type Balances, BalancesAfter } from "../forms/balances";
 import { prepareUnsigned, trialOf } from "../forms/trial";
 import { money } from "../jobs/parts";
 import { Notice } from "../shell/layout";
-import { Incomplete, useLoad } from "../shell/load";
 import { useNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
@@ -13,35 +13,47 @@ import type { Bank } from "./contract";
 const EXCHANGE = "22.1";
 const TRIED_MAX = 1000;
 
+interface Effects {
+  /** Transfers that will be paid back instead of being exchanged. */
+  unexchanged: { who: string; amount: string }[];
+  balances: Balances[];
+}
+
 /** The bookings are tried together, since two transfers may exceed the cap only in sum. */
-async function unexchangedIn(of: Bank, job: Booking): Promise<{ who: string; amount: string }[]> {
+export async function currencyEffectsOf(of: Bank, job: Booking): Promise<Effects> {
   const { signer } = visit();
   const isCurrency = of.schema.events.some(({ name }) => name === "redeem");
   const events = job.events
     .slice(0, TRIED_MAX)
     .map(({ contract, action, args }) => ({ contract, event: action, args }));
   const last = events.pop();
-  if (!isCurrency || !signer || !last) return [];
-  const { each } = await trialOf(await prepareUnsigned({ ...last, preceding: events, signer }), {});
-  return each
+  if (!isCurrency || !signer || !last) return { unexchanged: [], balances: [] };
+  const request = await prepareUnsigned({ ...last, preceding: events, signer });
+  const { each, balances } = await trialOf(request, {});
+  const unexchanged = each
     .flatMap(({ effects }) => effects)
     .filter(
       ([kind, clause, , , , to]) => kind === "transfer" && clause === EXCHANGE && to === "payable",
     )
     .map(([, , , , , , keys, amount]) => ({ who: `${keys}`, amount: `${amount}` }))
     .filter(({ amount }) => Number.parseFloat(amount) > 0);
+  return { unexchanged, balances };
 }
 
-export function Unexchanged({ of, job }: { of: Bank; job: Booking }) {
-  const load = useLoad(() => unexchangedIn(of, job), [job]);
-  const found = load.value ?? [];
+export function CurrencyEffects({ of, unexchanged, balances }: Effects & { of: Bank }) {
   const nameOf = useNames(of.name);
-  if (found.length === 0) return <Incomplete load={load} />;
   return (
-    <Notice tone="warn" live="status">
-      {found.map(({ who, amount }, at) => (
-        <p key={at}>{t("bank.entry.unexchanged", { name: nameOf(who), amount: money(amount) })}</p>
-      ))}
-    </Notice>
+    <>
+      {unexchanged.length > 0 && (
+        <Notice tone="warn" live="status">
+          {unexchanged.map(({ who, amount }, at) => (
+            <p key={at}>
+              {t("bank.entry.unexchanged", { name: nameOf(who), amount: money(amount) })}
+            </p>
+          ))}
+        </Notice>
+      )}
+      <BalancesAfter rows={balances} />
+    </>
   );
 }
