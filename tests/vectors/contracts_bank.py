@@ -2,8 +2,8 @@
 """Random bank events have the same acceptance and postings in 0.4's texts and the delivered ones.
 
 The exceptions are the fixes that the changelog lists, and the delivered text announces each of
-them with an emitted event. Parties are independent of each other, so the comparison goes on
-without the party that a fix has applied to.
+them with an emitted event, except that `local` takes a return from other accounts. Parties are
+independent of each other, so the comparison goes on without the party that a fix has applied to.
 """
 import argparse
 import random
@@ -11,6 +11,7 @@ import re
 import sys
 from collections import Counter
 from dataclasses import dataclass, field
+from decimal import Decimal
 from typing import Any
 
 from contracts_play import ROOT, Books, Line, play, released_text
@@ -124,6 +125,12 @@ def fixed_parties(results: list[Line]) -> set[str]:
             if effect[0] == "emit" and effect[3] in FIXES}
 
 
+def returned_to_bank(results: list[Line]) -> Decimal:
+    """What `local` takes back for a receipt, from whichever account."""
+    return sum((Decimal(effect[-1].split()[0]) for result in results for effect in result["effects"]
+                if effect[:2] == ["transfer", "24.1"] and effect[5] == "outside"), Decimal(0))
+
+
 def compare(concordat: str, name: str, seed: int, counts: Counter[str]) -> str | None:
     story = Story(name, seed)
     for _ in range(200):
@@ -135,6 +142,8 @@ def compare(concordat: str, name: str, seed: int, counts: Counter[str]) -> str |
         if apart.isdisjoint(about) and meaning(before) == meaning(after):
             counts.update(f"{r['outcome']['event']} {r['outcome']['end']}" for r in after)
         elif fixed_parties(after) or not apart.isdisjoint(about):
+            apart |= set(about)
+        elif name == "local" and returned_to_bank(before) == returned_to_bank(after) > 0:
             apart |= set(about)
         else:
             return f"{name}, seed {seed}: {line}\n    0.4: {before}\n    now: {after}"
