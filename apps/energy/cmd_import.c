@@ -11,7 +11,9 @@
 #include "apps/energy/import/mapping_file.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/meter_options.h"
+#include "apps/energy/import/missing.h"
 #include "apps/energy/import/operator_shares.h"
+#include "apps/energy/import/undivided.h"
 #include "cli/common/pipeline.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
@@ -85,6 +87,7 @@ static int run_print(struct mapping_file *mapping)
     if (!meter_given_read(g, &given)) {
         return EXIT_USAGE;
     }
+    given.options.slots = given.options.split_steps ? METER_SLOTS_ALIKE : METER_SLOTS_AS_READ;
     bool good = meter_given_members(g, false, &given) &&
                 mapping_file_read_meter(mapping, &given.options, &m);
     if (good) {
@@ -122,7 +125,7 @@ static void report_json(const struct import *im, double seconds)
     const struct import_counts *c = &im->counts;
     json_t *missing = json_array();
     for (size_t i = 0; i < im->plan->missing_count; i++) {
-        json_array_append_new(missing, json_string(im->plan->missing[i]));
+        json_array_append_new(missing, json_string(im->plan->missing[i].party));
     }
     json_t *all =
         json_pack("{s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:f,s:o}", "slots", (json_int_t)c->slots,
@@ -195,7 +198,7 @@ static void show_table(const struct import *im)
 {
     summary_print(&im->summary);
     for (size_t i = 0; i < im->plan->missing_count; i++) {
-        printf("%s%s%s", i == 0 ? "\nMissing in the files: " : ", ", im->plan->missing[i],
+        printf("%s%s%s", i == 0 ? "\nMissing in the files: " : ", ", im->plan->missing[i].party,
                i + 1 == im->plan->missing_count ? "\n" : "");
     }
     if (im->kept.count > 0) {
@@ -237,7 +240,7 @@ static void check_missing(struct plan *p)
     const struct given *g = p->session->given;
     buf_init(&options, 3000);
     for (size_t i = 0; i < p->missing_count; i++) {
-        buf_printf(&options, " --without %s", p->missing[i]);
+        buf_printf(&options, " --without %s", p->missing[i].party);
     }
     buf_put_u8(&options, 0);
     if (p->missing_count > 0 && (only_checks(g) || p->fault_count > 0 ||
@@ -328,6 +331,7 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
     }
     plan_know(p, &given->points);
     o->usual_zone = p->zone;
+    o->slots = plan_slots(p);
     o->known = p->known;
     o->known_count = p->known_count;
     if (!mapping_file_read_meter(mapping, o, &im->meter)) {
@@ -344,9 +348,11 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
     if (p->fault_count == faults) { /* else no event could be made at all */
         faults = p->fault_count;
         TRY(im->by_operator ? operator_shares_plan(im) : import_judge(im));
+        missing_drop_recorded(p);
         check_signer(im);
         if (p->fault_count == faults) { /* every event has its unit */
             TRY(import_recall(im, party_of(im)));
+            undivided_keep_rest(im);
         }
         if (!g->json) {
             show_table(im);
@@ -485,8 +491,8 @@ const struct command IMPORT_READINGS = {
     "Import meter readings from files\n\n"
     "Reads grid operators' formats, workbooks and CSV, and merges all files into one\n"
     "table. Before submitting, it shows the energy, gaps and implausible values for\n"
-    "each member and month. Nothing is submitted while a member is missing. The event\n"
-    "and its arguments are derived from the contract.\n\n"
+    "each member and month. Nothing is submitted while a member is in neither the\n"
+    "files nor the ledger. The event and its arguments are derived from the contract.\n\n"
     "Settled readings are skipped; changed values are shown and submitted as\n"
     "corrections. To resume after an interruption, run the same command again.\n\n"
     "A community of version 3 is recorded a day at a time, and the import ends by\n"

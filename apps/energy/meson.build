@@ -33,7 +33,7 @@ energy_app_dep = declare_dependency(
       'import/member_trial.c', 'import/opening_balances.c', 'import/dated_values.c',
       'import/listed_prices.c', 'import/member_taxes.c', 'import/member_keys.c',
       'import/member_numbers.c',
-      'import/meter_holders.c',
+      'import/meter_holders.c', 'import/missing.c', 'import/undivided.c',
       'import/meter_options.c', 'import/operator_shares.c', 'import/plan.c', 'import/roster.c',
       'import/settled.c', 'import/slots.c', 'import/summary.c',
       'import/recorded_days.c', 'import/by_day.c', 'import/day_event.c',

@@ -85,7 +85,7 @@ class DayCommunity:
         return {meter: float(row["local"].split()[0])
                 for (_, meter, _, d), row in self.rows("daily").items() if d == str(day)}
 
-    def load(self, readings, *options, shares=None, marked=(), code=0, reader=GRID):
+    def load(self, readings, *options, shares=None, marked=(), code=0, reader=GRID, step=15):
         """Returns the report, with standard error as `said`."""
         def wh(mwh):
             return "" if mwh is None else f"{mwh // 1000}.{mwh % 1000:03}"
@@ -96,8 +96,9 @@ class DayCommunity:
             + f"{wh((shares or {}).get((start, meter)))},{'L3' * ((start, meter) in marked)}\n"
             for (start, meter), mwh in sorted(readings.items())))
         done = self.bench.run("community", "import", "readings", self.name, path, *COLUMNS,
-                              "--unit=Wh", "--stamped=start", "--step=15", "--plausible", "--json",
-                              "--as", GRID, *options, code=code, profile=self.profiles[reader])
+                              "--unit=Wh", "--stamped=start", f"--step={step}", "--plausible",
+                              "--json", "--as", GRID, *options, code=code,
+                              profile=self.profiles[reader])
         return json.loads(done.stdout or "{}") | {"said": done.stderr}
 
     def unsigned(self, readings, *options, **how):

@@ -101,6 +101,45 @@ def both_ways_agree(bench):
     equal(days.rows("unshared"), twins.slots.rows("unshared"), "both ways leave the same surplus")
 
 
+def hours_of(day):
+    return only(steady(day, dict.fromkeys(CONSUMERS + PRODUCERS, 400)),
+                lambda start, _: start % 3600 == 0)
+
+
+def undivided_hours(bench):
+    """With --step=15, each hour lies whole in its first quarter-hour, as release 0.5 left it."""
+    old = datetime.date(YEAR - 3, 6, 10)
+    for way in "day", "quarter_hour":
+        c = DayCommunity(bench, f"test.hours_by_{way}", old.replace(month=1, day=1),
+                         window_months=30, readings_by=way)
+        for day in old, JUNE[0]:
+            c.load(hours_of(day))
+        c.load(hours_of(JUNE[0]), step=60)
+        quarters = steady(old, dict.fromkeys(CONSUMERS + PRODUCERS, 100))
+        for readings, step in (hours_of(old), 60), (quarters, 15):
+            report = c.load(readings, step=step, code=1)
+            equal([one["count"] for one in report["not_sent"]], [24, 72],
+                  "the rest of an hour is not added to a reading that cannot be corrected")
+        equal({(key[3], row["energy"], row["slots"]) for key, row in c.rows("daily").items()},
+              {(str(old), "9600.000 Wh", 24), (str(JUNE[0]), "9600.000 Wh", 96)},
+              f"by {way}, hours are repaired within the window, and no energy counts twice")
+
+
+def single_meter(bench):
+    c = DayCommunity(bench, "test.single")
+    slots = starts(JUNE[0])
+    truth = generated(slots)
+    c.load(only(truth, lambda start, meter: start < slots[48] and meter != "shop"),
+           "--without=shop")
+    whole_day = only(truth, lambda _, meter: meter == "flat")
+    morning = {key: mwh + 1 for key, mwh in whole_day.items() if key[0] < slots[48]}
+    equal(c.load(morning, code=2)["missing"], ["shop"],
+          "a member is missing only if the ledger lacks her too")
+    equal(c.load(morning, "--without=shop")["corrected"], 48, "one meter is corrected alone")
+    equal(len(c.load(whole_day, "--without=shop", code=2)["missing"]), 3,
+          "new quarter-hours still need all members")
+
+
 def late_days(bench):
     day = datetime.date(YEAR - 3, 6, 10)
     c = DayCommunity(bench, "test.late", day.replace(month=1, day=1), window_months=14)
@@ -206,6 +245,8 @@ def operator_after_key(bench):
     other = JUNE[1]
     c.sign(c.unsigned(steady(other, wh))[:1])
     consumers = only(steady(other, wh), lambda _, meter: meter in CONSUMERS)
+    equal(c.load(consumers, "--shares=operator", "--dry-run", shares=steady(other, theirs),
+                 code=1)["missing"], PRODUCERS, "the ledger's own shares make up for nobody's")
     options = "--shares=operator", "--without=roof.a", "--without=roof.b"
     check("community settle" in c.load(consumers, *options, "--dry-run",
                                        shares=steady(other, theirs), code=1)["said"],
@@ -216,8 +257,7 @@ def operator_after_key(bench):
 
     c.tell("set_seller", since=day.replace(day=1), who_sells="producers", reason="agreed")
     school = only(readings, lambda _, meter: meter == "school")
-    without = [f"--without={meter}" for meter in wh if meter != "school"]
-    c.sign(c.unsigned(school, *without, shares=steady(day, theirs)))
+    c.sign(c.unsigned(school, shares=steady(day, theirs)))
     equal({key[2] for key in c.rows(f"day_curve[{day}]")}, set(wh),
           "once the producers sell, all meters of a day are sent as curves")
     equal(c.rows("monthly")[str(day.replace(day=1)), "school"]["priced"], "57600.000 Wh",
@@ -240,10 +280,12 @@ def operator_after_key(bench):
 
 def check_usual_days(bench):
     both_ways_agree(bench)
+    single_meter(bench)
     operator_after_key(bench)
 
 
 def check_rare_days(bench):
+    undivided_hours(bench)
     late_days(bench)
     large_day(bench)
     late_move_by_quarter_hour(bench)

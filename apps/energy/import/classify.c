@@ -7,6 +7,8 @@
 
 #include "apps/common/retention/retention.h"
 #include "apps/energy/import/import_settling.h"
+#include "apps/energy/import/missing.h"
+#include "apps/energy/import/undivided.h"
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
@@ -124,6 +126,7 @@ static void merge_inlet(struct import *im, const struct plan_inlet *inlet,
             }
         } else if (differs(im, v, &list[i])) {
             c->same = false;
+            c->lowers |= v->mwh < list[i].mwh;
         }
     }
 }
@@ -426,6 +429,8 @@ static err judge_event(struct judging *j, const struct slot_event *e)
     }
     TRY(import_merge(im, e, &c));
     TRY(allocation_add(&im->allocation, &im->slots, c.values, c.count));
+    missing_note_event(im->plan, e, &c);
+    undivided_note(im, e, &c, &unit);
     if (!c.settled) {
         unit.state = is_whole(im, e) ? UNIT_NEW : UNIT_WAITS;
     } else if (c.unknown) {

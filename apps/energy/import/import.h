@@ -49,6 +49,8 @@ struct unit {
     uint32_t start_s; /* Unix time until 2106 */
     uint32_t number;  /* CORRECT: of the correction; in_curves: of the day's next event */
     uint16_t readings;
+    uint16_t series;    /* the same for all units of one event and meter; see undivided.h */
+    uint8_t may_cover;  /* the quarter-hours whose energy its recorded readings may have */
     uint8_t state, was; /* was: what the first pass found */
     uint8_t intake;     /* CORRECT: of the plan */
     bool in_curves;     /* sent with its whole day; true for all units of a day, or none */
@@ -162,6 +164,7 @@ err import_type(struct import *im, const struct slot_event *e, struct arena *a,
  * whether any is settled, and whether all are the same. */
 struct import_compared {
     bool settled, same, unknown;
+    bool lowers;      /* some reading is less than what is settled */
     size_t cancelled; /* settled readings outside a membership, which become zero */
     const struct slot_value *values;
     size_t count;

@@ -2,11 +2,13 @@
 
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/limits.h"
 #include "base/require.h"
 #include "rules/eval/eval.h"
 #include "rules/model/builtin.h"
 #include "rules/model/canon.h"
+#include "rules/model/civil.h"
 
 /* One event under examination. Slots are numbered once for an event, so what a slot holds does not
  * depend on where one looks. */
@@ -288,6 +290,24 @@ static void take_size(struct search *s, const struct node *a, const struct node 
     }
 }
 
+/* `start + duration("15m") <= now` */
+static bool awaits_quarter_hour(const struct search *s, const struct node *n)
+{
+    if (n->kind != NODE_LE || n->b->kind != NODE_NOW || n->a->kind != NODE_ADD ||
+        !is_slot(resolve(s, n->a->a), s->start)) {
+        return false;
+    }
+    const struct node *length = n->a->b;
+    if (length->kind != NODE_CALL || strcmp(length->ref.builtin->name, "duration") != 0) {
+        return false;
+    }
+    const struct node *text = length->items[0];
+    int64_t nanos = 0;
+    return text->kind == NODE_LITERAL && type_is_text(text->type) &&
+           civil_duration_parse(text->constant.as.text, &nanos) == NUM_OK &&
+           nanos == 15 * 60 * (int64_t)NS_PER_S;
+}
+
 /* A condition that must hold; what stands under `!` says nothing for sure. */
 static void take_condition(struct search *s, const struct node *n)
 {
@@ -297,6 +317,8 @@ static void take_condition(struct search *s, const struct node *n)
         take_condition(s, n->b);
     } else if (begins_with_start(s, n)) {
         s->in->corrects = true;
+    } else if (awaits_quarter_hour(s, n)) {
+        s->in->by_quarter_hour = true;
     } else if (n->kind == NODE_MACRO && n->ref.macro == MACRO_ALL) {
         s->items[n->slot] = inlet_of_list(s, n->a);
         take_condition(s, n->b);

@@ -57,6 +57,7 @@ struct intake {
     struct bytes number;       /* the int that must be the next one of the slot; empty: none */
     const struct node *next;   /* what it must be equal to; private */
     bool corrects;             /* only slots that are settled already */
+    bool by_quarter_hour;      /* it requires that the 15 minutes from its start are over */
     struct intake_inlet inlets[INTAKE_INLETS_MAX];
     size_t inlet_count;
     const struct intake_other *others; /* further arguments */

@@ -25,11 +25,11 @@
          "meter mapping with lines ID,POINT, such as 'ES0021...,c01'; never\n"                     \
          "sent to a node",                                                                         \
          false},                                                                                   \
-        {"step", "MINUTES", "interval (1, 3, 5, 15, 30 or 60), if the rows do not show it",        \
+        {"step", "MINUTES", "interval (1, 3, 5, 10, 15, 30 or 60), if the rows do not show it",    \
          false},                                                                                   \
         {"steps", "split",                                                                         \
-         "split half-hour and hourly values evenly when mixed with\n"                              \
-         "quarter-hours",                                                                          \
+         "where only every second or fourth slot has a value, divide it\n"                         \
+         "evenly among them",                                                                      \
          false},                                                                                   \
         {"allocation-files", "PATTERN", "these of the files have the grid operator's shares",      \
          true},                                                                                    \

@@ -441,12 +441,27 @@ static err end_day(struct merger *m)
     return err_ok();
 }
 
+/* Readings alone are not enough here: without its shares, a member would keep the ledger's. */
+static void note_missing(struct merger *m)
+{
+    struct plan *p = m->im->plan;
+    for (size_t i = 0; i < p->missing_count; i++) {
+        struct plan_missing *one = &p->missing[i];
+        const struct curve *c = &m->sides[one->inlet->made].curves[one->member];
+        if (roster_counts(&one->inlet->roster, one->member, m->day)) {
+            one->is_recorded |= c->is_allocated;
+            one->is_needed |= !c->is_allocated;
+        }
+    }
+}
+
 static err merge_all(struct merger *m)
 {
     struct import *im = m->im;
     import_begin(im);
     for (bool more = slots_next(&im->slots); more;) {
         TRY(begin_day(m));
+        note_missing(m);
         for (; more && im->slots.day == m->day; more = slots_next(&im->slots)) {
             im->counts.slots++;
             im->counts.readings += im->slots.count;

@@ -201,6 +201,16 @@ static bool is_admitted(const void *ctx, const char *name)
     return false;
 }
 
+enum meter_slots plan_slots(const struct plan *p)
+{
+    for (size_t i = 0; i < p->inlet_count; i++) {
+        if (!p->inlets[i].intake->by_quarter_hour) {
+            return METER_SLOTS_ALIKE;
+        }
+    }
+    return METER_SLOTS_QUARTERS;
+}
+
 void plan_know(struct plan *p, const struct points_list *list)
 {
     p->known = arena_new(&p->arena, p->known_count + list->count + 1, sizeof *p->known);
@@ -447,7 +457,8 @@ static void find_missing(struct plan *p, int32_t first, int32_t last)
                           (inlet->points > 0 || inlet->intake->inlet_count == 2);
             if (counts && find_point(p, inlet, party) == NULL &&
                 !is_named(&p->options.without, party, party)) {
-                p->missing[p->missing_count++] = party;
+                p->missing[p->missing_count++] =
+                    (struct plan_missing){.party = party, .inlet = inlet, .member = k};
             }
         }
     }

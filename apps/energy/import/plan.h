@@ -46,6 +46,15 @@ struct plan_point {
     uint32_t meter;           /* number of the point in the files */
 };
 
+/* A member that the files lack altogether, and that --without does not name. See missing.h. */
+struct plan_missing {
+    const char *party;
+    const struct plan_inlet *inlet;
+    size_t member;    /* number in the inlet's roster */
+    bool is_recorded; /* the ledger has a reading of it in some slot of the files */
+    bool is_needed;   /* it counts in a slot that would be shared for the first time */
+};
+
 struct plan_messages {
     struct message *items; /* owned */
     size_t count;
@@ -65,7 +74,7 @@ struct plan {
     const char *zone;          /* of the contract's days; "UTC" where its text says none */
     struct meter_known *known; /* meters of the rosters, for reading the files */
     size_t known_count;
-    const char **missing; /* members that the files lack altogether, not named by --without */
+    struct plan_missing *missing;
     size_t missing_count;
     int32_t missing_from, missing_through; /* the days of the files */
     struct plan_messages faults, notices;
@@ -78,6 +87,9 @@ struct plan {
  * clear which event does. plan_done frees it in any case. */
 err plan_open(struct session *s, struct law *law, const struct plan_options *options,
               struct plan *ret) ERR_MUST_USE;
+
+/* Quarter-hours if every event that takes readings says so; otherwise the files' own step. */
+enum meter_slots plan_slots(const struct plan *p);
 
 /* Joins the meters of the rosters and of the organiser's list, which outlives the plan, into known:
  * an id that stands in a file without a direction has that of the contract. */

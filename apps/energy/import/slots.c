@@ -20,6 +20,7 @@ void slots_init(struct slots *s, const struct plan *plan, struct meter *m)
     s->mwh = mem_new(plan->point_count + 1, sizeof *s->mwh);
     s->estimated = mem_new(plan->point_count + 1, sizeof *s->estimated);
     s->allocated_mwh = mem_new(plan->point_count + 1, sizeof *s->allocated_mwh);
+    s->span = mem_new(plan->point_count + 1, sizeof *s->span);
     s->values = mem_new(plan->point_count + 1, sizeof *s->values);
     for (size_t i = 0; i < meter_point_count(m); i++) {
         s->point_of[i] = SLOT_NO_POINT;
@@ -36,6 +37,7 @@ void slots_done(struct slots *s)
     free(s->mwh);
     free(s->estimated);
     free(s->allocated_mwh);
+    free(s->span);
     free(s->values);
     *s = (struct slots){.plan = NULL};
 }
@@ -67,6 +69,7 @@ static bool gather(struct slots *s)
             s->mwh[point] = counts ? s->ahead.mwh : -1;
             s->estimated[point] = s->ahead.estimated && plan_marks(p->inlet, s->day);
             s->allocated_mwh[point] = s->ahead.has_allocation ? s->ahead.allocated_mwh : -1;
+            s->span[point] = s->ahead.span;
             s->outside += !counts;
         }
         s->has_ahead = meter_next(s->meter, &s->ahead);

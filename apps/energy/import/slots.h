@@ -31,6 +31,7 @@ struct slots {
     int64_t *mwh;              /* owned; of each point of the plan; below 0: no reading */
     bool *estimated;           /* owned; the same */
     int64_t *allocated_mwh;    /* owned; the same, by the grid operator; below 0: none */
+    uint32_t *span;            /* owned; the same; see meter_reading */
     struct slot_value *values; /* owned; of the slot */
     size_t count;
     int64_t start_s;

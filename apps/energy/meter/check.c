@@ -49,12 +49,26 @@ void check_time(const struct check *c, int64_t utc_s, char text[20])
 
 /* ---- a reading ---- */
 
-/* Half-hours beside quarter-hours: each reading of the point has a slot of others behind it. */
+/* Whether a reading and the blank slots behind it may be one half-hour or hour. Blanks that its own
+ * step covers matter only where that step is not divided, and others have readings there. */
+static bool may_be_longer(const struct check *c, const struct check_point *p, uint32_t quarter)
+{
+    const struct meter_options *o = c->options;
+    const uint32_t distance = quarter - p->last;
+    const bool others_between = c->before > p->last && c->before < quarter;
+    if (distance != 2 && distance != 4) {
+        return false;
+    }
+    if (distance <= p->last_length) {
+        return others_between && o->slots == METER_SLOTS_ALIKE;
+    }
+    return others_between || (o->slots == METER_SLOTS_QUARTERS && o->step_s == 0);
+}
+
 static void see_distance(struct check *c, struct check_point *p, uint32_t quarter)
 {
     uint32_t distance = quarter - p->last;
-    bool between = c->before > p->last && c->before < quarter;
-    bool alternates = between && (distance == 2 || distance == 4);
+    bool alternates = may_be_longer(c, p, quarter);
     p->alternating = !alternates ? 0 : distance == p->apart ? p->alternating + 1 : 1;
     p->apart = alternates && !p->longer ? distance : p->apart;
     p->alternations += alternates;
@@ -62,7 +76,8 @@ static void see_distance(struct check *c, struct check_point *p, uint32_t quarte
     p->longer = p->longer ||
                 p->alternating >= (p->point->count > LONG_FILE ? ALTERNATIONS_SURE : ALTERNATIONS);
     if (distance > p->distance && p->distance > 0) {
-        p->point->gaps += distance / p->distance - 1;
+        const uint32_t step = p->last_length > p->distance ? p->last_length : p->distance;
+        p->point->gaps += distance > step ? distance / step - 1 : 0;
     } else {
         p->distance = distance;
     }
@@ -110,6 +125,7 @@ void check_slot(struct check *c, uint32_t quarter, const struct record *records,
     for (size_t i = 0; i < count; i++) {
         require(records[i].point < c->count);
         see_reading(c, &c->points[records[i].point], quarter, records[i].mwh);
+        c->points[records[i].point].last_length = records[i].length;
     }
     c->before = quarter;
 }
@@ -189,6 +205,21 @@ static void tell_sizes(struct check *c)
     }
 }
 
+uint32_t check_span(const struct check *c, const struct record *reading)
+{
+    const struct check_point *p = &c->points[reading->point];
+    uint32_t span = 1;
+    if (c->options->slots == METER_SLOTS_QUARTERS && reading->length > 1) {
+        span = reading->length;
+    }
+    if (c->options->split_steps && p->longer) {
+        const int64_t start_s = (int64_t)reading->quarter * METER_QUARTER_S;
+        const uint32_t apart = (uint32_t)(clock_step(&p->slots, start_s, false) / METER_QUARTER_S);
+        span = apart > span ? apart : span;
+    }
+    return span;
+}
+
 void check_finish(struct check *c)
 {
     for (size_t i = 0; i < c->count; i++) {
@@ -197,7 +228,7 @@ void check_finish(struct check *c)
         p->longer = p->longer || (p->distance > c->step && p->alternations >= ALTERNATIONS - 1);
         if (p->longer && !c->options->split_steps && !c->options->sizes_are_right) {
             find_fault(c->findings, NULL, name_of(p),
-                       "has steps of %u minutes beside steps of others that are shorter; --steps "
+                       "has steps of %u minutes beside shorter ones; --steps "
                        "split counts each in equal parts, --plausible leaves them as they are",
                        p->apart * 15);
             findings_suggest(c->findings, "steps", NULL);

@@ -13,6 +13,7 @@ struct check_point {
     bool judged, in_wh;
     struct clock_rows slots; /* where it has readings */
     uint32_t last;           /* quarter-hour of the last reading */
+    uint32_t last_length;    /* its step by the file, in quarter-hours; 0: unknown */
     uint32_t distance;       /* the shortest to the one before */
     uint32_t alternating;    /* readings in a row with others' slots between them */
     uint32_t apart;          /* how far these are from each other */
@@ -39,6 +40,9 @@ void check_done(struct check *c);
 
 /* Readings of one slot, one a point. */
 void check_slot(struct check *c, uint32_t quarter, const struct record *records, size_t count);
+
+/* After check_finish: the quarter-hours among which a reading is divided; 1 if it is not. */
+uint32_t check_span(const struct check *c, const struct record *reading);
 
 /* Tells what was found. */
 void check_finish(struct check *c);

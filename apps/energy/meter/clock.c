@@ -13,7 +13,8 @@ enum {
     HOUR_S = 3600,
     DAY_S = 86400,
     WORDS_MORE = 64,
-    LONG_GAP = 4
+    LONG_GAP = 4,
+    DISTANCES_SURE = 4, /* fewer equal ones may come from missing rows */
 };
 
 void clock_done(struct clock_rows *c)
@@ -313,16 +314,31 @@ int64_t clock_short_step(const struct clock_rows *c)
     return 0;
 }
 
-bool clock_repeats(const struct clock_rows *c, int64_t s, int64_t step_s, bool ends)
+bool clock_repeats(const struct clock_rows *c, int64_t s, int64_t step_s)
 {
-    int64_t step = step_s / QUARTER_S;
-    int64_t quarter = s / QUARTER_S;
-    int64_t way = ends ? -1 : 1;
-    bool own = distance(c, quarter, way) == step;
-    bool next = distance(c, quarter + way * step, way) == step;
-    bool before = distance(c, quarter, -way) == step;
-    bool earlier = distance(c, quarter - way * step, -way) == step;
-    return (own && (next || before)) || (!own && before && earlier);
+    const int64_t step = step_s / QUARTER_S;
+    int count = 0;
+    for (int64_t way = -1; way <= 1; way += 2) {
+        int64_t quarter = s / QUARTER_S;
+        while (count < DISTANCES_SURE && distance(c, quarter, way) == step) {
+            quarter += way * step;
+            count++;
+        }
+    }
+    return count == DISTANCES_SURE;
+}
+
+bool clock_is_regular(const struct clock_rows *c, int64_t step_s)
+{
+    uint64_t rows = 0;
+    uint64_t steps = 0;
+    for (int64_t quarter = c->begin; quarter < c->begin + (int64_t)c->words * 64; quarter++) {
+        if (bit_at(c, quarter)) {
+            rows++;
+            steps += distance(c, quarter, 1) * QUARTER_S == step_s;
+        }
+    }
+    return steps >= DISTANCES_SURE && steps > rows / 2;
 }
 
 /* Whether all quarter-hours [from, until) that the step asks for are there. A local hour that the

@@ -57,9 +57,12 @@ int64_t clock_common_step(const struct clock_rows *c);
  * 0. The other functions see only the rows at full quarter-hours. */
 int64_t clock_short_step(const struct clock_rows *c);
 
-/* Whether the distance of the row at s to its neighbour, a step, is that of the next ones, too: the
- * step changed, and no row is missing. */
-bool clock_repeats(const struct clock_rows *c, int64_t s, int64_t step_s, bool ends);
+/* Whether the row at s is one of several in a row that are this step apart: the step changed, and no
+ * row is missing. */
+bool clock_repeats(const struct clock_rows *c, int64_t s, int64_t step_s);
+
+/* Whether most rows, and more than a few, are this step apart from the next one. */
+bool clock_is_regular(const struct clock_rows *c, int64_t step_s);
 
 /* Whether there is a row at s. */
 bool clock_has(const struct clock_rows *c, int64_t s);

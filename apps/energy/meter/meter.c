@@ -50,7 +50,7 @@ err meter_options_check(const struct meter_options *o, struct errtext *reterr)
                         o->zone);
     }
     if (o->step_s != 0 && !take_is_short_step(o->step_s) && !take_is_slot_step(o->step_s)) {
-        return err_fail(reterr, ERR_INVALID, "--step: 1, 3, 5, 15, 30 or 60 minutes");
+        return err_fail(reterr, ERR_INVALID, "--step: 1, 3, 5, 10, 15, 30 or 60 minutes");
     }
     size_t first = 0;
     while (first < MAPPING_FIELDS && o->columns[first] == NULL) {
@@ -226,24 +226,28 @@ static void put_part(struct meter *m, struct record part)
     m->parts[m->part_count++] = part;
 }
 
+/* In quarter-hours. */
+static uint32_t slot_length(const struct meter *m)
+{
+    return m->options.slots == METER_SLOTS_QUARTERS ? 1 : m->check.step;
+}
+
 /* Cuts the readings of halves and hours; what is left over by division goes to the first part. */
 static void cut_slot(struct meter *m)
 {
+    const uint32_t length = slot_length(m) == 0 ? 1 : slot_length(m);
     for (size_t i = 0; i < m->slot_count; i++) {
         struct record *r = &m->slot[i];
-        const struct check_point *p = &m->check.points[r->point];
-        int64_t start_s = (int64_t)r->quarter * METER_QUARTER_S;
-        int64_t step = p->longer ? clock_step(&p->slots, start_s, false) / METER_QUARTER_S : 1;
-        int64_t parts = step / (m->check.step == 0 ? 1 : m->check.step);
+        int64_t parts = check_span(&m->check, r) / length;
         for (int64_t k = 1; k < parts; k++) {
             struct record part = *r;
-            part.quarter = (uint32_t)(r->quarter + k * m->check.step) & RECORD_QUARTER_MASK;
+            part.quarter = (uint32_t)(r->quarter + k * length) & RECORD_QUARTER_MASK;
             part.mwh = r->mwh / parts;
             put_part(m, part);
         }
         if (parts > 1) {
             r->mwh -= r->mwh / parts * (parts - 1);
-            pairing_split(m->pairing, r, (uint32_t)parts, m->check.step);
+            pairing_split(m->pairing, r, (uint32_t)parts, length);
         }
     }
 }
@@ -288,9 +292,6 @@ static bool load_parts(struct meter *m)
 
 static bool next_slot(struct meter *m)
 {
-    if (!m->options.split_steps) {
-        return load_slot(m);
-    }
     if (load_parts(m)) {
         return true;
     }
@@ -347,16 +348,51 @@ static void tell_twice(struct meter *m)
     }
 }
 
+/* A reading that begins within a longer one would give a part's slot a second value. */
+static void find_overlaps(struct meter *m)
+{
+    for (const struct record *r = m->slot; r < m->slot + m->slot_count; r++) {
+        const struct check_point *p = &m->check.points[r->point];
+        if (r->quarter >= p->last + p->last_length || m->twice_count == TWICE_TOLD_MAX) {
+            continue;
+        }
+        uint32_t original = 0;
+        while (m->rank[original] != r->point) {
+            original++;
+        }
+        m->twice[m->twice_count++] = (struct take_wanted){r->quarter, original};
+    }
+}
+
+/* Each point's last slot is the last part of its last reading. */
+static void extend_points(struct meter *m)
+{
+    for (size_t i = 0; i < m->point_count; i++) {
+        const struct check_point *p = &m->check.points[i];
+        const struct record last = {.quarter = p->last & RECORD_QUARTER_MASK,
+                                    .length = p->last_length & 0xfU,
+                                    .point = (uint16_t)i};
+        p->point->last_s += (int64_t)(check_span(&m->check, &last) - 1) * METER_QUARTER_S;
+    }
+}
+
 static void check_all(struct meter *m)
 {
     struct bytes none = {NULL, 0};
+    const bool divides = m->options.slots == METER_SLOTS_QUARTERS;
     while (load_slot(m)) {
+        if (divides) {
+            find_overlaps(m);
+        }
         check_slot(&m->check, m->slot[0].quarter, m->slot, m->slot_count);
     }
     if (m->take.count == 0 && m->findings.fault_count == 0) {
         find_fault(&m->findings, NULL, none, "there is no reading at all");
     }
     check_finish(&m->check);
+    if (divides) {
+        extend_points(m);
+    }
     pairing_report(m->pairing);
     if (m->twice_count > 0) {
         tell_twice(m);
@@ -478,7 +514,7 @@ const char *meter_layout_at(const struct meter *m, size_t index)
 
 int64_t meter_step_s(const struct meter *m)
 {
-    return (int64_t)m->check.step * METER_QUARTER_S;
+    return (int64_t)slot_length(m) * METER_QUARTER_S;
 }
 
 void meter_rewind(struct meter *m)
@@ -500,6 +536,7 @@ bool meter_next(struct meter *m, struct meter_reading *ret)
     *ret = (struct meter_reading){.start_s = (int64_t)r->quarter * METER_QUARTER_S,
                                   .point = r->point,
                                   .mwh = r->mwh,
+                                  .span = check_span(&m->check, r),
                                   .estimated = r->estimated};
     ret->has_allocation = pairing_share(m->pairing, r, &ret->allocated_mwh);
     return true;

@@ -40,6 +40,13 @@ enum meter_amount { METER_METERED, METER_SHARED, METER_REST, METER_AMOUNTS };
 /* Whether the consumption in a Spanish file includes the self-consumed energy beside it. */
 enum meter_consumption { METER_CONSUMPTION_ASK, METER_CONSUMPTION_NET, METER_CONSUMPTION_GROSS };
 
+/* What becomes of half-hours and hours. */
+enum meter_slots {
+    METER_SLOTS_ALIKE,    /* each is one slot, so all points need the same step */
+    METER_SLOTS_AS_READ,  /* each is one slot, whatever steps the other points have */
+    METER_SLOTS_QUARTERS, /* each is divided evenly, so a slot without a reading is missing */
+};
+
 /* Shell patterns for the names of files. */
 struct meter_patterns {
     const char *const *items;
@@ -62,10 +69,11 @@ struct meter_options {
     enum meter_stamped stamped;
     enum meter_dates dates;
     enum meter_decimal decimal;
-    const char *meter;           /* the id of a file that names none; NULL: ask */
-    int64_t step_s;              /* of the rows, where they do not tell; 0: ask */
-    bool sizes_are_right;        /* do not judge whether amounts are plausible */
-    bool split_steps;            /* halves and hours beside quarter-hours count in equal parts */
+    const char *meter;    /* the id of a file that names none; NULL: ask */
+    int64_t step_s;       /* of the rows, where they do not tell; 0: ask */
+    bool sizes_are_right; /* do not judge whether amounts are plausible */
+    enum meter_slots slots;
+    bool split_steps; /* a reading that regular blanks follow is divided among their slots too */
     const char *const *left_out; /* headings of columns that are not meant */
     size_t left_out_count;
     uint64_t now_s;                  /* nothing ends later */
@@ -94,6 +102,7 @@ struct meter_reading {
     int64_t start_s;
     uint32_t point; /* index; points are in order of their names' octets */
     int64_t mwh;
+    uint32_t span;  /* the quarter-hours of the divided reading that it is part of; or 1 */
     bool estimated; /* the file marks it as a substitute for a reading */
     /* The grid operator's allocation: the part of mwh that came from, or went to, the community. */
     bool has_allocation;
@@ -135,7 +144,8 @@ const struct mapping_proposal *meter_proposal(const struct meter *m);
  * last. Mapping files store these texts, so they must not change. */
 const char *meter_layout_at(const struct meter *m, size_t index);
 
-/* The shortest distance of two slots of one point, in seconds; 0: there are no two. */
+/* The length of a slot in seconds. Unless readings are divided into quarter-hours, that is the
+ * shortest distance of two of one point; 0: there are no two. */
 int64_t meter_step_s(const struct meter *m);
 
 /* The readings in order of time, then point; false after the last one, which also goes back to the

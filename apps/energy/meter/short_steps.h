@@ -1,4 +1,4 @@
-/* Adds steps of 1, 3 or 5 minutes up to quarter-hours.
+/* Adds steps of 1, 3, 5 or 10 minutes up to quarter-hours.
  *
  * A step is kept as its mean power in mW, which is exact for energy and for power. Only the sum is
  * rounded: three steps of 1 W make 250 mWh, although each has 83 1/3. */

@@ -15,9 +15,10 @@ enum { HEAD_ROWS_MAX = 400, TABULAR_FACTS_MAX = 240, SERIES_MAX = 2 * METER_POIN
 /* Rows that follow each other in time: all of a wide table, one meter's of a long one. */
 struct series {
     struct clock_rows clock;
-    uint32_t point; /* of a long table's first value column; TAKE_NO_POINT: not known yet */
-    bool asked;     /* and why not was told */
-    int64_t step_s; /* of nearly all rows; 0: they differ */
+    uint32_t point;  /* of a long table's first value column; TAKE_NO_POINT: not known yet */
+    bool asked;      /* and why not was told */
+    int64_t step_s;  /* of nearly all rows; 0: they differ */
+    bool is_regular; /* enough rows show that step */
     struct share_label label; /* what its direction column says, if its values are no readings */
 };
 

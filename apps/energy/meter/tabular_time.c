@@ -256,7 +256,7 @@ static void ask_sums(struct tabular *s)
                        (long long)(apart / 60),
                        s->layout->step_s == METER_QUARTER_S
                            ? "this format has quarter-hours"
-                           : "readings have steps of 1, 3, 5, 15, 30 or 60");
+                           : "readings have steps of 1, 3, 5, 10, 15, 30 or 60");
             findings_suggest(s->take->findings, "step", NULL);
             s->dry = true;
             return;
@@ -281,6 +281,7 @@ void tabular_settle_clocks(struct tabular *s)
     for (size_t i = 0; i < s->series_count; i++) {
         const int64_t short_step = clock_short_step(&s->series[i].clock);
         s->series[i].step_s = short_step > 0 ? short_step : clock_common_step(&s->series[i].clock);
+        s->series[i].is_regular = clock_is_regular(&s->series[i].clock, s->series[i].step_s);
     }
     for (size_t i = 0; i < s->series_count; i++) {
         int64_t hour_s;
@@ -395,8 +396,32 @@ static int64_t row_step(const struct tabular *s, const struct series *series, in
     }
     int64_t step = clock_step(&series->clock, shown_s, s->ends);
     bool alone = s->layout->plain && step > series->step_s && series->step_s > 0 &&
-                 !clock_repeats(&series->clock, shown_s, step, s->ends);
+                 !clock_repeats(&series->clock, shown_s, step);
     return step == 0 || alone ? series->step_s : step;
+}
+
+/* Two rows an hour apart may be two hours, or two corrected quarter-hours. Dividing them would
+ * overwrite the recorded readings between them. */
+static bool is_doubtful_step(const struct tabular *s, const struct series *series, int64_t shown_s,
+                             int64_t step_s)
+{
+    if (!s->layout->plain || s->take->options->slots != METER_SLOTS_QUARTERS ||
+        step_s <= METER_QUARTER_S) {
+        return false;
+    }
+    return !(series->is_regular && step_s == series->step_s) &&
+           !clock_repeats(&series->clock, shown_s, step_s);
+}
+
+static enum slot_end ask_step(struct tabular *s, const struct row *row, int64_t step_s)
+{
+    const struct place at = tabular_place(s, row, s->layout->date);
+    find_fault(s->take->findings, &at, row_text(row, s->layout->date),
+               "too few rows show whether these are steps of %lld minutes or single quarter-hours; "
+               "give --step 15, 30 or 60",
+               (long long)(step_s / 60));
+    findings_suggest(s->take->findings, "step", NULL);
+    return SLOT_BAD;
 }
 
 enum slot_end tabular_slot(struct tabular *s, struct series *series, const struct row *row,
@@ -420,13 +445,13 @@ enum slot_end tabular_slot(struct tabular *s, struct series *series, const struc
     enum slot_end end = SLOT_GOOD;
     if (said < 0 && l->duration != NO_COLUMN) {
         return bad_time(s, row, l->duration,
-                        "intervals of 1, 3, 5, 15, 30 or 60 minutes are expected; ask the grid "
+                        "intervals of 1, 3, 5, 10, 15, 30 or 60 minutes are expected; ask the grid "
                         "operator for those");
     }
     if (said < 0) {
         return bad_time(
             s, row, l->end_time,
-            "from its start to this end is no step of 1, 3, 5, 15, 30 or 60 minutes: are these "
+            "from its start to this end is no step of 1, 3, 5, 10, 15, 30 or 60 minutes: are these "
             "sums of days or months? Ask for the values of each quarter-hour or hour");
     }
     apply_summer(s, row, &m);
@@ -438,6 +463,10 @@ enum slot_end tabular_slot(struct tabular *s, struct series *series, const struc
     }
     int64_t fixed = l->step_s > 0 ? l->step_s : s->take->options->step_s;
     ret->step_s = fixed > 0 ? fixed : said > 0 ? said : row_step(s, series, shown_s);
+    if (fixed == 0 && said == 0 && end == SLOT_GOOD &&
+        is_doubtful_step(s, series, shown_s, ret->step_s)) {
+        return ask_step(s, row, ret->step_s);
+    }
     if (s->ends && ret->step_s == 0 && end == SLOT_GOOD && shown_s % METER_QUARTER_S == 0) {
         (void)bad_time(
             s, row, l->date,

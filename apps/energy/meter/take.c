@@ -245,16 +245,17 @@ static bool check_interval(struct take *t, const struct take_value *v, const str
         find_fault(t->findings, at, none, "a reading from before the year 2000: the date is wrong");
     } else if (!is_short && !take_is_slot_step(step_s)) {
         find_fault(t->findings, at, none,
-                   "a step of %lld minutes; 1, 3, 5, 15, 30 or 60 are expected",
+                   "a step of %lld minutes; 1, 3, 5, 10, 15, 30 or 60 are expected",
                    (long long)(step_s / 60));
     } else if (is_short && v->start_s % step_s != 0) {
         find_fault(t->findings, at, none,
                    "no step of %lld minutes begins at this time; steps count from the full hour",
                    (long long)(step_s / 60));
     } else if (!is_short && v->start_s % METER_QUARTER_S != 0) {
-        find_fault(t->findings, at, none,
-                   "no quarter-hour begins at this time; steps of 1, 3, 5, 15, 30 or 60 minutes "
-                   "from the full hour are expected");
+        find_fault(
+            t->findings, at, none,
+            "no quarter-hour begins at this time; steps of 1, 3, 5, 10, 15, 30 or 60 minutes "
+            "from the full hour are expected");
     } else if ((uint64_t)(v->start_s + step_s) > t->options->now_s + CLOCK_SKEW_S) {
         find_fault(t->findings, at, none, "a reading in the future: the date is wrong");
     } else {
@@ -273,6 +274,16 @@ static void note_reading(struct take *t, struct take_entry *point)
     }
 }
 
+static void keep_minutes(struct take *t, const struct take_value *v, struct record r)
+{
+    require(v->start_s % METER_QUARTER_S + v->step_s <= METER_QUARTER_S);
+    r.quarter = (uint32_t)(v->start_s / METER_QUARTER_S) & RECORD_QUARTER_MASK;
+    r.minute = (uint32_t)(v->start_s % METER_QUARTER_S / 60) & 0xfU;
+    r.length = (uint32_t)(v->step_s / 60) & 0xfU;
+    r.mwh = v->is_power ? v->mwh : v->mwh * (3600 / v->step_s);
+    sorter_put(t->short_steps, r);
+}
+
 static void keep_short_step(struct take *t, const struct take_value *v, struct record r,
                             const struct place *at)
 {
@@ -280,10 +291,21 @@ static void keep_short_step(struct take *t, const struct take_value *v, struct r
         find_fault(t->findings, at, bytes_of(NULL, 0), "no meter reads so much");
         return;
     }
-    r.minute = (uint32_t)(v->start_s % METER_QUARTER_S / 60) & 0xfU;
-    r.length = (uint32_t)(v->step_s / 60) & 0xfU;
-    r.mwh = v->is_power ? v->mwh : v->mwh * (3600 / v->step_s);
-    sorter_put(t->short_steps, r);
+    if (v->start_s % METER_QUARTER_S + v->step_s <= METER_QUARTER_S) {
+        keep_minutes(t, v, r);
+        return;
+    }
+    /* Every third step of ten minutes has a half in each of two quarter-hours. */
+    struct take_value first = *v;
+    struct take_value second = *v;
+    first.step_s = second.step_s = v->step_s / 2;
+    second.start_s += first.step_s;
+    if (!v->is_power) {
+        second.mwh = v->mwh / 2;
+        first.mwh = v->mwh - second.mwh;
+    }
+    keep_minutes(t, &first, r);
+    keep_minutes(t, &second, r);
 }
 
 void take_value(struct take *t, struct take_value v, const struct place *at)

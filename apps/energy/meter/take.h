@@ -94,10 +94,10 @@ bool take_own_id(struct bytes id);
 /* The direction that the letter of such an id gives. */
 enum meter_side take_own_side(struct bytes id);
 
-/* Whether steps of this length are added up to quarter-hours: 1, 3 and 5 minutes. */
+/* Whether steps of this length are added up to quarter-hours: 1, 3, 5 and 10 minutes. */
 static inline bool take_is_short_step(int64_t step_s)
 {
-    return step_s == 60 || step_s == 180 || step_s == 300;
+    return step_s == 60 || step_s == 180 || step_s == 300 || step_s == 600;
 }
 
 /* Whether a reading may be this long: 15, 30 or 60 minutes. */

@@ -1,7 +1,7 @@
 """What a story has tested. A month counts by what the ledger last had to make of it."""
 import collections
 
-from energy import facts, model
+from energy import facts, grid, model
 from energy.facts import ROOFS
 
 KEYS = {(False, False): "the default key", (True, False): "shares", (False, True): "ranks",
@@ -15,6 +15,8 @@ COUNTED = (
     "lists that withdraw a key",
     "months of schedules corrected", "months imported in parts of days",
     "months imported by the quarter-hour", "months imported with estimates",
+    "months corrected with single meters' files",
+    *(f"files in steps of {step} minutes" for step in grid.STEPS),
     "months imported again", "quarter-hours that add up", "lines with a reason for an exemption",
     *(f"months with {feature}" for feature in FEATURES))
 

@@ -10,7 +10,8 @@ from energy import facts, sharing
 from energy.facts import FLATS, ROOFS, days, months_after
 
 ZONE = zoneinfo.ZoneInfo("Europe/Vienna")
-QUARTERS = (43, 44)  # 10:45 and 11:00, on either side of a change of price
+QUARTERS = range(40, 48)  # the hours on either side of a change of price at 11:00
+STEPS = (5, 10, 15, 30, 60)  # in minutes
 # The roofs' readings have small ratios, so multiples of this divide among them without a rest. The
 # manual does not say which producer without an allocation supplies an odd mWh.
 ALLOCATION_UNIT = 720720
@@ -54,6 +55,10 @@ class Grid:
         self.coefficients = {}  # by month, slot and meter number, from the community's key files
         self.files = {}
 
+    def resolution(self, month):
+        """The minutes for which its readings stay the same: the longest step that loses nothing."""
+        return random.Random(f"{self.truth.setting.weather} {month} step").choice((15, 30, 60, 60))
+
     def allocation(self, world, month):
         """What that month's file has besides readings: None, or one of facts.ALLOCATIONS."""
         kind = next((fact.kind for fact in world.all(facts.Allocation, month=month)), None)
@@ -73,12 +78,14 @@ class Grid:
         draw = random.Random(f"{self.truth.setting.weather} {month}")
         percent = {site: min((fact.percent for fact in misreadings if fact.site == site),
                              default=100) for site in FLATS + ROOFS}
+        resolution = self.resolution(month)
         for slot in slots_of(month):
-            sun = 2 * max(draw.randrange(-10**6, 9 * 10**6), 0)
-            mwh = {site: sun * draw.randint(1, 2) if site in ROOFS else draw.randrange(18 * 10**6)
-                   for site in percent}
-            parts = {site: draw.randint(30, 100) for site in FLATS}
-            mwh = {site: mwh[site] * percent[site] // 100 for site in mwh if percent[site]}
+            if 15 * slot[1] % resolution == 0:
+                sun = 2 * max(draw.randrange(-10**6, 9 * 10**6), 0)
+                true = {site: sun * draw.randint(1, 2) if site in ROOFS
+                        else draw.randrange(18 * 10**6) for site in percent}
+                parts = {site: draw.randint(30, 100) for site in FLATS}
+            mwh = {site: true[site] * percent[site] // 100 for site in true if percent[site]}
             shares = self.allocate(kind, slot, mwh, parts) if kind else {}
             yield slot, {self.truth.number(site, slot[0]): Reading(
                 site, mwh[site], shares.get(site), percent[site] == ESTIMATE_PERCENT)

@@ -1,28 +1,29 @@
 """The grid operator's part of the office: it imports readings and shares, and takes key files."""
 import collections
+import random
 
-from energy import facts, grid, model
-from energy.facts import ROOFS, months_after
+from energy import curve_files, facts, grid, model
+from energy.facts import months_after
 from energy.names import CONTRACT, meter_id
 from story import Failure
 
 OPTIONS = ["--contract", CONTRACT, "--as=au.grid", "--points=members.csv", "--unit=Wh",
            "--stamped=start", "--plausible",
-           *(f"--column={name}={name}" for name in ("time", "meter", "consumption", "production"))]
+           *(f"--column={name}={name}"
+             for name in ("time", "end", "meter", "consumption", "production"))]
 
 
-def csv_line(slot, number, reading):
-    figures = ["" if mwh is None else f"{mwh / 1000:.3f}"
-               for mwh in (reading.metered, reading.allocated)]
-    cells = ["", "", *figures] if reading.site in ROOFS else [*figures, "", ""]
-    return ",".join([grid.starts(slot[0])[slot[1]].isoformat(), meter_id(number), *cells,
-                     "estimated" * reading.estimated])
+def changed_meters(before, after):
+    """Of two versions of a month's file."""
+    return {number for slot, readings in after.items() for number, reading in readings.items()
+            if before[slot].get(number) != reading}
 
 
 class Readings:
     def __init__(self, office, role):
         self.office, self.role, self.grid = office, role, office.grid
         self.imported = {}  # by month: all that would make it import the files again
+        self.draw = random.Random(f"{office.setting.weather} steps")
 
     def state(self, month):
         world = self.office.world
@@ -47,15 +48,35 @@ class Readings:
         return (self.office.current and month not in self.imported
                 and bool(self.office.world.all(facts.Delivery, month=month, how=how)))
 
-    def import_files(self, slots, options, codes):
+    def listed(self):
+        return {row.number for row in self.office.members.holdings(self.office.world)}
+
+    def write_files(self, slots, numbers):
+        """One for each month and meter, in a step of its own. Returns their names."""
+        office, names = self.office, []
+        for month in sorted({day.replace(day=1) for day, _ in slots}):
+            of_month = {slot: slots[slot] for slot in grid.slots_of(month) if slot in slots}
+            steps = [step for step in grid.STEPS if step <= self.grid.resolution(month)]
+            for number in sorted(numbers):
+                step = self.draw.choice(steps) if office.current else 15
+                if lines := list(curve_files.lines(of_month, number, step)):
+                    names.append(f"readings-{month:%Y-%m}-{number}.csv")
+                    (self.role.home / names[-1]).write_text("\n".join([curve_files.HEADER, *lines]))
+                    office.counts[f"files in steps of {step} minutes"] += 1
+        return names
+
+    def corrected_meters(self, month, state):
+        """The meters whose files are enough to correct a month; empty if it needs all."""
+        before = self.imported.get(month)
+        if not self.office.current or before is None or before[1:] != state[1:]:
+            return set()
+        return changed_meters(before[0], state[0]) & self.listed()
+
+    def import_files(self, slots, options, codes, only=()):
         office = self.office
-        listed = {row.number for row in office.members.holdings(office.world)}
-        lines = [csv_line(slot, number, readings[number]) for slot, readings in slots.items()
-                 for number in sorted(listed & set(readings))]
-        (self.role.home / "readings.csv").write_text("\n".join(
-            ["time,meter,consumption,allocation,production,supplied,status", *lines]))
+        files = self.write_files(slots, only or self.listed())
         (self.role.home / "members.csv").write_text(office.list_text, "utf-8")
-        command = [*office.spelled("import"), "readings", "readings.csv", *OPTIONS, *options]
+        command = [*office.spelled("import"), "readings", *files, *OPTIONS, *options]
         if any(model.holds(row, day) and row.number not in readings
                for row in office.world.holdings() for (day, _), readings in slots.items()):
             check = "--dry-run" if office.current else "--check"
@@ -74,9 +95,13 @@ class Readings:
             slots, in_time = states[month][0], office.is_correctable(month)
             if in_time and self.comes(month, "in parts"):
                 self.import_files({slot: slots[slot] for slot in slots
-                                   if slot[1] <= grid.QUARTERS[0]}, self.options(month), (0,))
+                                   if slot[1] < grid.QUARTERS[4]}, self.options(month), (0,))
                 office.counts["months imported in parts of days"] += 1
-            imports[in_time, month in allocated, self.options(month)] |= slots
+            if in_time and (meters := self.corrected_meters(month, states[month])):
+                self.import_files(slots, self.options(month), (0,), only=meters)
+                office.counts["months corrected with single meters' files"] += 1
+            else:
+                imports[in_time, month in allocated, self.options(month)] |= slots
             office.counts["months imported by the quarter-hour"] += (
                 "--event=metering" in self.options(month))
             office.counts["months imported again"] += month in self.imported

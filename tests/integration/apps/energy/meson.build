@@ -23,6 +23,8 @@ scripts += {
   'own_community': [files('own_community.py'), []],
   'producer_sales': [files('producer_sales.py'), []],
   'producer_years': [files('producer_years.py'), []],
+  'reading_steps': [files('reading_steps.py'), []],
+  'reading_steps_more': [files('reading_steps.py'), ['--seed', '2', '--count', '10', '--mixed', '6']],
   'real_community': [files('community.py'), ['--nodes', '3', '--data', 'real']],
   'real_community_demo': [files('demo_energy.py'), ['--data', 'real']],
   'real_community_seller': [files('seller.py'), ['--data', 'real']],

@@ -135,7 +135,7 @@ class Layouts(Case):
         text = R63 + r63("2025-11-04 10:15", 2000) + r63("2025-11-04 10:30", 1000)
         self.reads(text + r63("2025-11-04 10:15", 9, "PRI;CONS;VAr"), usual("c" + PRM))
         self.reads(text.replace("CONS", "PROD"), usual("p" + PRM))
-        self.refuses(text.replace("PT15M", "PT10M"), "'PT10M'")
+        self.refuses(text.replace("PT15M", "PT20M"), "'PT20M'")
 
     def test_a_meter_number_with_decimals(self):
         for number in (PRM + ".0", PRM + ",0", PRM + ".00"):

@@ -1,6 +1,6 @@
 foreach name : [
-  'allocation', 'decimal', 'documents', 'findings', 'meter', 'nights', 'pairing', 'quantity',
-  'short_steps', 'source', 'stated_unit', 'workbook',
+  'allocation', 'decimal', 'documents', 'findings', 'long_steps', 'meter', 'nights', 'pairing',
+  'quantity', 'short_steps', 'source', 'stated_unit', 'workbook',
 ]
   test(
     'meter_' + name,

@@ -1,4 +1,4 @@
-/* Steps of 1, 3 and 5 minutes make quarter-hours. */
+/* Steps of 1, 3, 5 and 10 minutes make quarter-hours. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -42,10 +42,17 @@ static void rows_show_their_step(void **state)
     assert_true(try_gives(half_hour("W", 5, 100), "c01 25000/-\nc01 25000/-\n", "5 minutes"));
 }
 
-static void steps_that_straddle_a_quarter_hour_are_refused(void **state)
+static void unusual_steps_are_refused(void **state)
 {
     assert_true(try_gives(half_hour("Wh", 2, 20), "", "all rows are 2 minutes apart"));
-    assert_true(try_gives(half_hour("W", 10, 100), "", "all rows are 10 minutes apart"));
+}
+
+static void a_step_of_ten_minutes_is_halved_without_loss(void **state)
+{
+    const char *text = "Start;c01 (Wh)\n2026-06-09 10:00;20\n2026-06-09 10:10;30.001\n"
+                       "2026-06-09 10:20;40\n";
+    assert_true(try_gives(try_shares(text, NULL, NONE), "c01 35001/-\nc01 55000/-\n", ""));
+    assert_true(try_gives(half_hour("W", 10, 100), "c01 25000/-\nc01 25000/-\n", "10 minutes"));
 }
 
 static void a_quarter_hour_without_a_step_is_missing(void **state)
@@ -114,7 +121,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_the_sum_is_rounded),
         cmocka_unit_test(rows_show_their_step),
-        cmocka_unit_test(steps_that_straddle_a_quarter_hour_are_refused),
+        cmocka_unit_test(unusual_steps_are_refused),
+        cmocka_unit_test(a_step_of_ten_minutes_is_halved_without_loss),
         cmocka_unit_test(a_quarter_hour_without_a_step_is_missing),
         cmocka_unit_test(a_quarter_hour_may_span_two_files),
         cmocka_unit_test(a_step_twice_is_refused),
