@@ -487,6 +487,7 @@ def invent(draw, args):
     keeps_seller = draw.random() < 0.2
     episodes += occurrences(inventor, SHARING_FREQUENCIES | {Inventor.seller: 0} if keeps_seller
                             else SHARING_FREQUENCIES)
+    episodes += occurrences(inventor, {Inventor.misreading: 6})  # each corrects a single meter
     producers_sell = setting.seller == "producers" or not keeps_seller
     episodes = [episode for episode in episodes if is_possible(episode, setting, producers_sell)]
     if setting.upgrade:

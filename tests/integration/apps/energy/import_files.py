@@ -457,6 +457,36 @@ def certificates(bench, files):
     check(report["corrected"] == report["accepted"] == 1, "a revised consumption is corrected")
 
 
+def hours(bench, files):
+    """Each delivered contract gets hours as quarter-hours, and any other as they are."""
+    solar(bench, "test.hours", files.month)
+    admitted = 'clause 1 "The operator admits members, also those who had left"'
+    deploy(bench, "market", "test.market", files.month, **{
+        "market.quartier": "enedis", "audit.quartier": "pmo.roquefort",
+        admitted: admitted + "\n  set producer[who] = { since: today() }"})
+    deploy(bench, "solar", "test.own", files.month, **{'duration("15m")': 'duration("60m")'})
+    admit(bench, "test.own")
+    for p in PRODUCERS:
+        submit(bench, "test.market", "admit", "enedis", who=p)
+
+    def write(day, names):
+        return files.write("hours.csv", {(ts, name): 400_000 for ts in files.slots(day)[::4]
+                                         for name in names})
+
+    path = write(1, MEMBERS + PRODUCERS)
+    equal(load(bench, "test.own", path)[0]["accepted"], 24, "a contract of hours gets hours")
+    equal(load(bench, "test.hours", path)[0]["accepted"], 96, "`solar` gets quarter-hours")
+    quarters = dict.fromkeys(files.readings([1], MEMBERS + PRODUCERS), 100_000)
+    unchanged(bench, "test.hours", files.write("quarters.csv", quarters), what="a shorter step")
+    for contract, options in (("test.market", []), ("test.certificates", ["--arg=shares=[]"])):
+        report, _ = load(bench, contract, write(1, PRODUCERS), *options)
+        equal(report["accepted"], 2 * 96, f"{contract} gets quarter-hours")
+        # Each hour whole in its first quarter-hour, as release 0.5 recorded it.
+        path = write(2, PRODUCERS)
+        load(bench, contract, path, "--step=15", *options)
+        unchanged(bench, contract, path, *options, code=1, what="a file of undivided hours")
+
+
 def by_day(bench, files):
     """The community template records days as curves."""
     del files
@@ -472,7 +502,7 @@ def main(bench, args):
         return
     for part in (same_requests, part_sight, corrections, members, stays, lists, questions,
                  both_ways, real_ids, refused, shares, substitutes, rejoined, certificates,
-                 by_day):
+                 hours, by_day):
         print(f"-- {part.__doc__.splitlines()[0]}")
         part(bench, files)
 
