@@ -57,8 +57,8 @@ int64_t clock_common_step(const struct clock_rows *c);
  * 0. The other functions see only the rows at full quarter-hours. */
 int64_t clock_short_step(const struct clock_rows *c);
 
-/* Whether the row at s is one of several in a row that are this step apart: the step changed, and no
- * row is missing. */
+/* Whether the row at s is one of several in a row that are this step apart: the step changed, and
+ * no row is missing. */
 bool clock_repeats(const struct clock_rows *c, int64_t s, int64_t step_s);
 
 /* Whether most rows, and more than a few, are this step apart from the next one. */

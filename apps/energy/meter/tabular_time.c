@@ -254,8 +254,9 @@ static void ask_sums(struct tabular *s)
                        "quarter-hour or hour; if only some of them are here, give --step 15, 30 or "
                        "60",
                        (long long)(apart / 60),
-                       s->layout->step_s == METER_QUARTER_S
-                           ? "this format has quarter-hours"
+                       s->layout->step_s == METER_QUARTER_S ? "this format has quarter-hours"
+                       : s->layout->step_s > 0
+                           ? "the file states another step"
                            : "readings have steps of 1, 3, 5, 10, 15, 30 or 60");
             findings_suggest(s->take->findings, "step", NULL);
             s->dry = true;

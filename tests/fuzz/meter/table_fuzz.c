@@ -48,6 +48,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                               .decimal = (enum meter_decimal)(data[0] >> 3 & 1),
                               .meter = (data[0] & 16) != 0 ? "c01" : NULL,
                               .sizes_are_right = (data[0] & 32) != 0,
+                              .slots = (enum meter_slots)(size % 3),
                               .split_steps = (data[0] & 64) != 0,
                               .consumption = (enum meter_consumption)(data[0] >> 7)};
     require(fd >= 0);
