@@ -126,7 +126,8 @@ class Operation(Seller):
 
     def rounds(self, mixed: int) -> list[dict[int, int]]:
         """All meters in each step, and some in steps of their own. The first round has all."""
-        first, *rest = (dict.fromkeys(MEMBERS, step) for step in self.draw.sample(STEPS, len(STEPS)))
+        order = self.draw.sample(STEPS, len(STEPS))
+        first, *rest = (dict.fromkeys(MEMBERS, step) for step in order)
         rest += [self.some_steps() for _ in range(mixed)]
         self.draw.shuffle(rest)
         return [first, *rest]
