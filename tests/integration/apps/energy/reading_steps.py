@@ -73,18 +73,20 @@ class Operation(Seller):
     def __init__(self, bench: harness.Bench, seed: int) -> None:
         super().__init__(bench, f"steps{seed}", {})
         self.draw = random.Random(seed)
-        self.month = self.draw.choice(sorted(MONTHS))
+        self.month = sorted(MONTHS)[seed % len(MONTHS)]
+        seller = self.draw.choice(["community", "producers"])
+        by_time = (1, 9) if seller == "community" else (9,)
         self.curves: dict[int, Curve] = {}
         bench.run("party", "write-profile", self.manager, "--dir", str(self.home))
         self.write(f"{self.name}.yaml", f"name: {self.contract}\nterms: {{window_months: 1200}}\n")
         self.run("community", "new", self.name, "--dir", self.home, "--country=FR", "--fee=0",
                  "--template=community", f"--effective={self.month}-01", "--shares=ledger",
-                 "--seller", self.draw.choice(["community", "producers"]))
+                 "--seller", seller)
         self.approve("ville")
         self.run("community", "import", "prices", self.contract, self.write("noon.csv", CALENDAR),
                  f"--from={self.month}", f"--through={self.month}")
         self.write("members.csv", "Member number;Meter;Price;Schedule;Since\n" + "".join(
-            f"{n};{prm(n)};{'0.10' * (n in PRODUCERS)};{'noon' * (n in (1, 9))};{self.month}-01\n"
+            f"{n};{prm(n)};{'0.10' * (n in PRODUCERS)};{'noon' * (n in by_time)};{self.month}-01\n"
             for n in MEMBERS))
         [admitted] = self.lines("community", "import", "members", self.contract, self.list)
         self.members = {one["party"]: int(one["meter"][-1]) for one in admitted["meters"]}
