@@ -171,7 +171,7 @@ void stored_list_parse(const struct stored_list *list, const char *path, struct 
 {
     const bool has_edits = list->has_changes || index_has_edits(list->index);
     json_t *edits = has_edits ? stored_file_edits(list->index, f) : NULL;
-    people_read_stored(path, list->law->name, ret, f);
+    people_read(path, list->law->name, ret, f);
     list_edits_apply(edits, ret, NULL);
     json_decref(edits);
     people_bind_roles(ret, list->header);
@@ -338,7 +338,7 @@ static err find_lines(const struct stored_list *list, const json_t *parties, str
 {
     struct people people;
     struct findings findings = {0};
-    people_read_stored(list->path, list->law->name, &people, &findings);
+    people_read(list->path, list->law->name, &people, &findings);
     people_bind_roles(&people, list->header);
     const err e = refuse_faults(list, &findings);
     for (size_t i = 0; i < json_array_size(parties); i++) {

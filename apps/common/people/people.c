@@ -58,7 +58,6 @@ static const char *const HEADINGS[PEOPLE_COLUMNS][2] = {
 };
 
 struct reading {
-    bool is_stored;
     struct people *people;
     struct findings *findings;
     const char *contract;
@@ -272,8 +271,7 @@ static void take_rows(struct reading *r)
 static void read_file(struct reading *r, const char *path)
 {
     people_init(r->people);
-    const bool readable =
-        (r->is_stored ? list_read_stored : list_read)(path, r->findings, &r->list);
+    const bool readable = list_read(path, r->findings, &r->list);
     if (readable && list_find_header(&r->list, score_header, r)) {
         take_rows(r);
     } else if (readable) {
@@ -290,18 +288,10 @@ void people_read(const char *path, const char *contract, struct people *ret, str
     read_file(&(struct reading){.people = ret, .findings = f, .contract = contract}, path);
 }
 
-void people_read_stored(const char *path, const char *contract, struct people *ret,
-                        struct findings *f)
-{
-    struct reading r = {.is_stored = true, .people = ret, .findings = f, .contract = contract};
-    read_file(&r, path);
-}
-
 void people_read_table(const char *path, const char *contract, struct people *ret,
                        struct people_table *ret_table, struct findings *f)
 {
-    struct reading r = {
-        .is_stored = true, .people = ret, .findings = f, .contract = contract, .table = ret_table};
+    struct reading r = {.people = ret, .findings = f, .contract = contract, .table = ret_table};
     *ret_table = (struct people_table){0};
     read_file(&r, path);
     ret_table->list = r.list;
@@ -315,12 +305,8 @@ void people_copy_without(const char *path, const char *contract, const struct ma
                          struct buf *out, struct findings *f)
 {
     struct people people;
-    struct reading r = {.is_stored = true,
-                        .people = &people,
-                        .findings = f,
-                        .contract = contract,
-                        .copy = out,
-                        .omitted = omitted};
+    struct reading r = {
+        .people = &people, .findings = f, .contract = contract, .copy = out, .omitted = omitted};
     read_file(&r, path);
     people_done(&people);
 }

@@ -66,10 +66,6 @@ struct people {
  * A member list (apps/formats/list/members.h) needs its contract, which may otherwise be NULL. */
 void people_read(const char *path, const char *contract, struct people *ret, struct findings *f);
 
-/* The same for the directory's own copy; see list_read_stored. */
-void people_read_stored(const char *path, const char *contract, struct people *ret,
-                        struct findings *f);
-
 /* Appends a valid list as CSV, with all its columns, but without the rows of some people.
  * `omitted` has the line of each one's first row, as a uint64_t. */
 void people_copy_without(const char *path, const char *contract, const struct map *omitted,

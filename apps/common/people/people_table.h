@@ -14,7 +14,7 @@ struct people_table {
     bool numbered; /* it has member numbers, and so may have several rows for a person */
 };
 
-/* people_read_stored, which also keeps the table. The caller frees both either way. */
+/* people_read, which also keeps the table. The caller frees both either way. */
 void people_read_table(const char *path, const char *contract, struct people *ret,
                        struct people_table *ret_table, struct findings *f);
 

@@ -70,42 +70,27 @@ static bool keep_row(void *ctx, const struct row *row)
     return true;
 }
 
-static void report_code_page(const struct list *l, const struct code_page_check *check,
-                             bool is_stored)
+static void report_code_page(const struct list *l, const struct code_page_check *check)
 {
     const struct place at = {.file = l->path, .line = check->line};
-    if (check->verdict == CODE_PAGE_CENTRAL && !is_stored) {
-        find_fault(l->findings, &at, bytes_text(check->example),
-                   "this file is in the Central European encoding Windows-1250, and its names "
-                   "would be misread like this one; save it as CSV UTF-8 or .xlsx");
-    } else if (check->verdict != CODE_PAGE_PLAUSIBLE) {
+    if (check->line > 0) {
         find_notice(l->findings, &at, bytes_text(check->example),
                     "this file is not UTF-8 and is read as Windows-1252; if this word is misspelt, "
                     "save the file as CSV UTF-8 or .xlsx");
     }
 }
 
-static bool load(const char *path, bool is_stored, struct findings *f, struct list *ret)
+bool list_read(const char *path, struct findings *f, struct list *ret)
 {
     struct loading loading = {.list = ret};
     const size_t errors = f->fault_count;
     *ret = (struct list){.path = path, .findings = f};
     arena_init(&ret->arena, (size_t)3 * LIST_BYTES_MAX);
     const struct code_page_check check = file_rows(path, &loading.table, f, keep_row, &loading);
-    report_code_page(ret, &check, is_stored);
+    report_code_page(ret, &check);
     ret->workbook = loading.table.separator == '\0';
     ret->date1904 = loading.table.date1904;
     return f->fault_count == errors;
-}
-
-bool list_read(const char *path, struct findings *f, struct list *ret)
-{
-    return load(path, false, f, ret);
-}
-
-bool list_read_stored(const char *path, struct findings *f, struct list *ret)
-{
-    return load(path, true, f, ret);
 }
 
 struct bytes list_text(const struct row *row, uint32_t column)

@@ -1,5 +1,6 @@
-/* Whether a text that is read as Windows-1252 was saved as Windows-1250, as spreadsheets in Central
- * Europe do. Both take almost any byte, so only the words can tell: "Jiří" reads as "Jiøí".
+/* Finds a word that is misread if a text that is read as Windows-1252 was saved as Windows-1250, as
+ * spreadsheets in Central Europe do: "Jiří" reads as "Jiøí". Both encodings take almost any byte,
+ * so only the user can tell which is meant.
  *
  * The text is never read as Windows-1250. Stored lists are kept as they were given, and the ledger
  * has commitments to their cells as Windows-1252 gives them. */
@@ -8,18 +9,14 @@
 
 #include "apps/formats/table/source.h"
 
-enum code_page_verdict { CODE_PAGE_PLAUSIBLE, CODE_PAGE_DOUBTFUL, CODE_PAGE_CENTRAL };
-
 enum { CODE_PAGE_WORD_MAX = 40 };
 
 struct code_page_check {
-    enum code_page_verdict verdict;
-    /* Unless it is plausible: a word that gives cause for doubt, as it is read, and its line. */
-    char example[(3 * CODE_PAGE_WORD_MAX) + 1];
-    uint64_t line;
+    uint64_t line; /* of the first word that the two encodings spell differently; 0: none */
+    char example[(3 * CODE_PAGE_WORD_MAX) + 1]; /* that word, as it is read */
 };
 
-/* Reads a recognised source to its end. Any other encoding than Windows-1252 is plausible. */
+/* Reads a recognised source again. It finds nothing in other encodings than Windows-1252. */
 struct code_page_check code_page_check(struct source *s);
 
 #endif

@@ -57,7 +57,7 @@ struct code_page_check file_rows(const char *path, struct table *t, struct findi
 {
     struct source s;
     struct errtext why;
-    struct code_page_check check = {.verdict = CODE_PAGE_PLAUSIBLE};
+    struct code_page_check check = {0};
     uint8_t begin[BEGIN_BYTES];
     if (failed(source_open(path, &s, &why))) {
         find_fault(f, NULL, bytes_of(NULL, 0), "%s", why.text);

@@ -188,37 +188,26 @@ static void notices_quote_the_file(void **state)
 
 static void windows_1250_is_not_read_silently(void **state)
 {
-    static const struct {
-        const char *rows;
-        size_t faults, notices;
-        const char *example;
-    } CASES[] = {
-        {"Ji\xf8\xed Dvo\xf8\xe1k;\n", 1, 0, "Jiøí"},
-        {"Ma\xb3gorzata;\n", 1, 0, "Ma³gorzata"},
-        {"Zden\xeck;CZ\nEva;CZ\nUwe;DE\n", 1, 0, "Zdenìk"},
-        {"Zden\xeck;\n", 0, 1, "Zdenìk"},
-        {"S\xf8rv\xe1gur;FO\n", 0, 1, "Sørvágur"},
-        {"S\xf8ren;DK\n", 0, 0, ""},
-        {"Nov\xe1kov\xe1 \x8a\xe1rka;CZ\n", 0, 0, ""}, /* the same in both */
-        {"H\xe9l\xe8ne Lef\xe8vre, n\xba 3;\nAna\xefs C\x9cur, o\xf9;\n\xc8ve;CZ\n", 0, 0, ""},
-        {"M\xfcller, Stra\xdf, 5 m\xb3;\nDani\xebl;\nMu\xf1oz;\nJo\xe3o;\n", 0, 0, ""},
-        {"Jiří;CZ\n", 0, 0, ""},
+    static const char *const CASES[][2] = {
+        {"Ji\xf8\xed Dvo\xf8\xe1k;\n", "Jiøí"},
+        {"Eva;\nMa\xb3gorzata", "Ma³gorzata"},
+        {"\x8a\x9d"
+         "astn\xfd;CZ\n",
+         "Š?astný"},
+        {"S\xf8rv\xe1gur;\n", "Sørvágur"}, /* right, and so not refused */
+        {"Luis;Calle Sol 3 piso\xbaZ\n", "pisoºZ"},
+        {"Nov\xe1kov\xe1 \x8a\xe1rka;M\xfcller\n", ""}, /* the same in both */
+        {"Jiří;CZ\n", ""},
     };
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
-        struct findings given = {0};
-        struct findings stored = {0};
+        struct findings f = {0};
         struct list list;
-        char *path = try_file("list.csv", CASES[i].rows);
-        assert_int_equal(list_read(path, &given, &list), CASES[i].faults == 0);
+        char *path = try_file("list.csv", CASES[i][0]);
+        assert_true(list_read(path, &f, &list));
         list_done(&list);
-        assert_int_equal(given.notice_count, CASES[i].notices);
-        assert_true(list_read_stored(path, &stored, &list));
-        list_done(&list);
-        assert_string_equal(stored.notice_count > 0 ? stored.notices[0].detail : "",
-                            CASES[i].example);
+        assert_string_equal(f.notice_count > 0 ? f.notices[0].detail : "", CASES[i][1]);
         try_remove(path);
-        findings_done(&given);
-        findings_done(&stored);
+        findings_done(&f);
     }
 }
 
