@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-#include "apps/common/people/row_copy.h"
+#include "apps/formats/text/csv.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "crypto/random.h"
@@ -95,7 +95,7 @@ const char *case_plan_commit(struct case_plan *p, const char *id)
     hex_encode(bytes_of(digest, sizeof digest), texts[0]);
     hex_encode(bytes_of(salt, sizeof salt), texts[1]);
     hex_encode(bytes_of(p->file_digest, sizeof p->file_digest), texts[2]);
-    row_copy_text(bytes_text(id), &p->salts);
+    csv_put_quoted(bytes_text(id), &p->salts);
     buf_printf(&p->salts, ";%s;%s;%s\r\n", texts[0], texts[1], texts[2]);
     return arena_text(&p->arena, bytes_text(texts[0]));
 }

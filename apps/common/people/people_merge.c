@@ -3,7 +3,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "apps/common/people/row_copy.h"
+#include "apps/formats/text/csv.h"
 #include "base/require.h"
 #include "input/iban.h"
 
@@ -93,7 +93,7 @@ static void write_row(const struct people *people, const struct person *person, 
         const struct bytes text = person == NULL ? people_heading(c) : bytes_text(person->cells[c]);
         buf_put_text(out, c == PEOPLE_PARTY ? "" : ";");
         if (text.size > 0) {
-            row_copy_text(text, out);
+            csv_put_quoted(text, out);
         }
     }
     buf_put_text(out, "\r\n");

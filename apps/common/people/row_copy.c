@@ -3,20 +3,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-enum { PERCENT_SHIFT = 2, NUMBER_TEXT_SIZE = 64 };
+#include "apps/formats/text/csv.h"
 
-/* Spreadsheets and our reader both take ="..." for text. */
-void row_copy_text(struct bytes text, struct buf *out)
-{
-    buf_put_text(out, strchr("=+-@", text.data[0]) != NULL ? "=\"" : "\"");
-    for (size_t i = 0; i < text.size; i++) {
-        if (text.data[i] == '"') {
-            buf_put_u8(out, '"');
-        }
-        buf_put_u8(out, text.data[i]);
-    }
-    buf_put_u8(out, '"');
-}
+enum { PERCENT_SHIFT = 2, NUMBER_TEXT_SIZE = 64 };
 
 /* A workbook stores 20% as 0.2, in binary floating point of which 15 digits count. */
 static void put_percentage(struct bytes stored, struct buf *out)
@@ -42,7 +31,7 @@ void row_copy(const struct list *l, const struct row *row, uint32_t date_column,
         } else if (cell->format != NULL && cell->format->shift == PERCENT_SHIFT) {
             put_percentage(cell->text, out);
         } else {
-            row_copy_text(cell->text, out);
+            csv_put_quoted(cell->text, out);
         }
     }
     buf_put_text(out, "\r\n");

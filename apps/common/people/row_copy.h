@@ -4,9 +4,6 @@
 
 #include "apps/formats/list/values.h"
 
-/* One cell, which is not empty. */
-void row_copy_text(struct bytes text, struct buf *out);
-
 /* Begins the file with its titles and heading. */
 void row_copy_heading(const struct list *l, struct buf *out);
 

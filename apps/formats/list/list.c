@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "apps/formats/table/table_file.h"
+#include "apps/formats/text/csv.h"
 #include "base/mem.h"
 
 enum { ROWS_STEP = 1024, ALLOCATION_OVERHEAD = 16 };
@@ -56,7 +57,7 @@ static bool keep_row(void *ctx, const struct row *row)
     struct cell *cells = arena_new(&l->arena, row->count, sizeof *cells);
     for (size_t i = 0; i < row->count; i++) {
         cells[i] = row->cells[i];
-        cells[i].text = arena_copy(&l->arena, table_formula_text(cells[i].text));
+        cells[i].text = arena_copy(&l->arena, csv_original_text(table_formula_text(cells[i].text)));
         if (cells[i].format != NULL) {
             struct number_format *format = arena_new(&l->arena, 1, sizeof *format);
             *format = *cells[i].format;

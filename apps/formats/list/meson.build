@@ -5,7 +5,7 @@ list_dep = declare_dependency(
       'columns.c', 'durations.c', 'events.c', 'list.c', 'members.c', 'meter_names.c', 'schema.c',
       'shares.c', 'time_unit.c', 'units.c', 'values.c',
     ),
-    dependencies: [table_dep, crypto_dep, jansson_dep],
+    dependencies: [table_dep, text_dep, crypto_dep, jansson_dep],
   ),
-  dependencies: [table_dep, crypto_dep, jansson_dep],
+  dependencies: [table_dep, text_dep, crypto_dep, jansson_dep],
 )

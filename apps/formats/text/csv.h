@@ -9,7 +9,13 @@
 /* A text that a spreadsheet would take for a formula gets an apostrophe before it. */
 void csv_put(const struct locale *locale, const struct sheet *s, struct buf *out);
 
-/* One cell, which no spreadsheet evaluates as a formula. */
+/* One such cell, without control characters, and in quotes if it needs them. */
 void csv_put_text(struct arena *a, const char *given, struct buf *out);
+
+/* One such cell with every byte of the text, always in quotes. */
+void csv_put_quoted(struct bytes text, struct buf *out);
+
+/* Removes the apostrophe that these functions add, and no other. */
+struct bytes csv_original_text(struct bytes cell);
 
 #endif

@@ -6,6 +6,7 @@ import logging
 import os
 import secrets
 import sqlite3
+import string
 import sys
 import time
 from datetime import date
@@ -136,6 +137,12 @@ def print_status(config: Config) -> None:
         raise ProfileError(f"state: {config.state}: {error.strerror}", SAME_USER) from None
 
 
+def escape_formula(text: str) -> str:
+    """Keeps a spreadsheet from evaluating a cell, by the same rule as the commands."""
+    first = text.lstrip("'" + string.whitespace)[:1]
+    return "'" + text if first in ("=", "+", "-", "@") else text
+
+
 def list_items(items: list[Item], as_json: bool) -> None:
     writer = csv.writer(sys.stdout, lineterminator="\n")
     if not as_json:
@@ -146,7 +153,7 @@ def list_items(items: list[Item], as_json: bool) -> None:
         if as_json:
             print(json.dumps(dict(zip(POST_COLUMNS, cells))))
         else:
-            writer.writerow(cells)
+            writer.writerow(escape_formula(str(cell)) for cell in cells)
 
 
 def change_post(config: Config, ids: list[str], again: bool) -> None:

@@ -9,7 +9,7 @@ import { attributesOf, bytesOfKey, heldKeys, KEYS_MAX, SPARE_KEYS } from "../ent
 import { isCommunity } from "../my/shapes";
 import { nextExpiry } from "../outbox/clock";
 import { href } from "../shell/address";
-import { csv, escapeFormula } from "../shell/csv";
+import { csv } from "../shell/csv";
 import { desk, NotManager, type Order } from "../shell/desk";
 import { atThisGateway, type Person } from "../shell/names";
 import { institution, site } from "../shell/site";
@@ -133,7 +133,7 @@ export function codesOf(mailing: Mailing): string {
   const expires = invited(mailing).some(({ lastDay }) => lastDay) ? ["expires"] : [];
   const rows = invited(mailing).map(({ party, name, code = "", lastDay }) => [
     party,
-    escapeFormula(name),
+    name,
     code,
     addressOf({ party, name, code }),
     ...(lastDay ? [lastDay] : []),

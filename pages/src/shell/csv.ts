@@ -12,12 +12,12 @@ function join<T>(rows: T[][], write: (cell: T) => string, separator: string): st
   return `\ufeff${rows.map((row) => `${row.map(write).join(separator)}\r\n`).join("")}`;
 }
 
-/** For programs: the texts as they are, whatever the reader's locale. */
-export const csv = (rows: string[][]): string => join(rows, quote, ",");
+/** Keeps a spreadsheet from evaluating the text. The commands remove this one apostrophe again. */
+const escapeFormula = (text: string): string => (/^[' \t-\r]*[=+\-@]/.test(text) ? `'${text}` : text);
 
-/** Keeps a spreadsheet from evaluating the text. */
-export const escapeFormula = (text: string): string =>
-  /^\s*[=+\-@]/.test(text) ? `'${text}` : text;
+/** For the commands, whatever the reader's locale. */
+export const csv = (rows: string[][]): string =>
+  join(rows, (text) => quote(escapeFormula(text)), ",");
 
 export function saveCsv(name: string, rows: Cell[][]): void {
   const point = format.number(0.5).charAt(1);

@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "apps/formats/text/csv.h"
 #include "tests/unit/apps/energy/meter/try.h"
 #include "tests/unit/apps/formats/list/sample.h"
 #include "tests/unit/findings_print.h"
@@ -211,6 +212,35 @@ static void windows_1250_is_not_read_silently(void **state)
     }
 }
 
+static void written_cells_are_read_back(void **state)
+{
+    static const char *const TEXTS[] = {"+33 6; +33 5", "-a\nb", "-2+3",    "=\"7\"", "@x",
+                                        "'-own",        "'",     "'t Hart", "a\"b;c"};
+    for (size_t i = 0; i < sizeof TEXTS / sizeof *TEXTS; i++) {
+        struct findings f = {0};
+        struct arena arena;
+        struct buf text;
+        struct list list;
+        arena_init(&arena, 1 << 20);
+        buf_init_in(&text, &arena, 4096);
+        csv_put_quoted(bytes_text(TEXTS[i]), &text);
+        assert_int_equal(text.data[0], '"');
+        assert_null(strchr("=+-@", text.data[1]));
+        buf_put_text(&text, ";");
+        csv_put_text(&arena, TEXTS[i], &text);
+        buf_put_text(&text, ";=\"-0.5\"\n"); /* as release 0.5 wrote it */
+        char *path = try_file("list.csv", arena_text(&arena, buf_bytes(&text)));
+        assert_true(list_read(path, &f, &list));
+        assert_string_equal(arena_text(&arena, list_text(list.rows, 0)), TEXTS[i]);
+        assert_string_equal(arena_text(&arena, list_text(list.rows, 1)), TEXTS[i]);
+        assert_string_equal(arena_text(&arena, list_text(list.rows, 2)), "-0.5");
+        list_done(&list);
+        try_remove(path);
+        arena_done(&arena);
+        findings_done(&f);
+    }
+}
+
 static void a_long_list_is_refused(void **state)
 {
     struct buf text;
@@ -235,6 +265,7 @@ int main(void)
         cmocka_unit_test(directions_implied_by_prices_are_reported),
         cmocka_unit_test(notices_quote_the_file),
         cmocka_unit_test(windows_1250_is_not_read_silently),
+        cmocka_unit_test(written_cells_are_read_back),
         cmocka_unit_test(a_long_list_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
