@@ -179,7 +179,11 @@ async function bill(stage, page) {
   assert.ok(`2022-10-${CONTRACT}.m8-sales.eml` in archive, "the producer gets her overview");
   const announced = await page.getByRole("row", { name: /École.*La communauté/ }).first().textContent();
   await page.go(`#/bank/${CONTRACT}/collect`);
-  const due = new Date(await page.field("community.due").inputValue());
+  const shown = (await page.field("community.due").inputValue()).replace("1er", "1");
+  const midnight = Date.parse(new Date().toISOString().slice(0, 10));
+  const coming = Array.from({ length: 90 }, (_, days) => new Date(midnight + days * 86400e3));
+  const due = coming.find((day) => day.toLocaleDateString("fr", { dateStyle: "long", timeZone: "UTC" }) === shown);
+  assert.ok(due, `the due date is a coming day: ${shown}`);
   const earlier = (days) => new Date(due - days * 86400e3).toLocaleDateString("fr", { dateStyle: "medium", timeZone: "UTC" });
   // Banks can be closed for four days: from Good Friday to Easter Monday.
   assert.ok([0, 1, 2, 3, 4].some((days) => announced.includes(earlier(days))), `${earlier(0)} is the invoice's day, or the next for a bank: ${announced}`);

@@ -87,6 +87,8 @@ static void take_person(struct findings *f, struct findings *losses, const struc
         fault(f, p, PEOPLE_SIGNED,
               "a mandate needs the day on which it was signed, as 2026-07-31, in a column "
               "'signed'");
+    } else if (h->mandate[0] != '\0') {
+        people_check_mandate_day(p, f);
     }
 }
 
@@ -130,6 +132,7 @@ void holders_check(const struct people *people, struct findings *f)
         take(f, &people->list[i], PEOPLE_CREDITOR, sepa_creditor, unused);
         take(f, &people->list[i], PEOPLE_MANDATE, sepa_mandate, unused);
     }
+    people_check_mandates(people, f);
 }
 
 static struct bytes text_of(const json_t *object, const char *name)

@@ -112,6 +112,7 @@ void edit_values_check(enum people_column column, const char *value, struct find
         find_fault(f, NULL, bytes_text(value),
                    "write the country's code of two letters, such as AT");
     } else {
+        people_check_mandate_day(&alone, f);
         list_check_people(&(struct people){.list = &alone, .count = 1}, true, f);
     }
 }

@@ -89,6 +89,7 @@ static err read_file(struct list_store *s, const char *path)
                         path, STORED_LIST_BYTES_MAX >> 20);
     }
     people_read(path, s->request.law->name, &s->people, &s->findings);
+    people_check_mandates(&s->people, &s->findings);
     return keyfile_read_public(path, &s->content, why(s));
 }
 

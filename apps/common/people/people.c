@@ -384,6 +384,26 @@ bool people_is_heading(struct bytes text, enum people_column column)
     return list_text_is(text, HEADINGS[column][0]) || list_text_is(text, HEADINGS[column][1]);
 }
 
+void people_check_mandate_day(const struct person *person, struct findings *f)
+{
+    const char *text = person->cells[PEOPLE_SIGNED];
+    int32_t day = 0;
+    if (civil_day_parse(bytes_text(text), &day) == NUM_OK && strcmp(text, "1900") < 0) {
+        find_fault(f, person->at.file == NULL ? NULL : &person->at, bytes_text(text),
+                   "a mandate's date cannot be before 1900; write the year in full, as in "
+                   "2026-07-31");
+    }
+}
+
+void people_check_mandates(const struct people *people, struct findings *f)
+{
+    for (size_t i = 0; i < people->count; i++) {
+        if (people->list[i].cells[PEOPLE_MANDATE][0] != '\0') {
+            people_check_mandate_day(&people->list[i], f);
+        }
+    }
+}
+
 bool people_is_everybody(const char *cell)
 {
     static const char *const WORDS[] = {"everybody", "everyone",      "all",      "public",

@@ -66,6 +66,13 @@ struct people {
  * A member list (apps/formats/list/members.h) needs its contract, which may otherwise be NULL. */
 void people_read(const char *path, const char *contract, struct people *ret, struct findings *f);
 
+/* Reports a mandate's date such as 0026-12-01. people_read does not, so that a stored list with
+ * one still opens and can be edited. */
+void people_check_mandate_day(const struct person *person, struct findings *f);
+
+/* The same for everybody who has a mandate. */
+void people_check_mandates(const struct people *people, struct findings *f);
+
 /* Appends a valid list as CSV, with all its columns, but without the rows of some people.
  * `omitted` has the line of each one's first row, as a uint64_t. */
 void people_copy_without(const char *path, const char *contract, const struct map *omitted,

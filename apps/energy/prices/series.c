@@ -187,7 +187,8 @@ static bool parse_time(const struct reader *r, struct cell cell, struct moment *
         }
     }
     cell.text = bytes_of(text, size);
-    return size > 0 && moment_parse(&cell, r->dates, r->list->date1904, ret);
+    return size > 0 && moment_parse(&cell, r->dates, r->list->date1904, ret) &&
+           (!ret->date || ret->s >= 0); /* not the year 0026 */
 }
 
 /* Reads a time, or two with their dates: "01.01.2027 00:00 - 01.01.2027 01:00". Returns their

@@ -106,6 +106,12 @@ void list_notation_infer(const struct list *l, uint32_t column, bool day_first,
     }
 }
 
+static bool day_text(int64_t s, char ret[CIVIL_DATE_TEXT_MAX])
+{
+    const int64_t day = (s / SECONDS_PER_DAY) - (s % SECONDS_PER_DAY < 0);
+    return civil_day_valid(day) && civil_day_print((int32_t)day, ret) > 0;
+}
+
 bool list_date(const struct list *l, const struct cell *cell, enum meter_dates order,
                char ret[CIVIL_DATE_TEXT_MAX])
 {
@@ -114,8 +120,7 @@ bool list_date(const struct list *l, const struct cell *cell, enum meter_dates o
         !moment_parse(cell, order, l->date1904, &m) || !m.date || m.absolute) {
         return false;
     }
-    const int64_t day = (m.s / SECONDS_PER_DAY) - (m.s % SECONDS_PER_DAY < 0);
-    return civil_day_valid(day) && civil_day_print((int32_t)day, ret) > 0;
+    return day_text(m.s, ret);
 }
 
 static void report_rounded(const struct list *l, const struct row *row, struct bytes id)
@@ -319,11 +324,26 @@ static bool check_order(const struct list *l, const struct row *row, const struc
     return true;
 }
 
+/* A browser's date field makes 0026 of 26. Programs write the calendar's first day for "always". */
+static bool check_year(const struct list *l, const struct row *row, const struct cell *cell,
+                       enum meter_dates order)
+{
+    struct moment m;
+    char day[CIVIL_DATE_TEXT_MAX];
+    if (moment_parse(cell, order, l->date1904, &m) && m.date && day_text(m.s, day) &&
+        day[0] == '0' && strcmp(day, "0001-01-01") != 0) {
+        find_fault(l->findings, LIST_AT(l, row), cell->text,
+                   "this year is before 1000; write it in full, as in 2026-07-31");
+        return false;
+    }
+    return true;
+}
+
 static json_t *date_value(const struct list *l, const struct row *row, const struct cell *cell,
                           enum meter_dates order)
 {
     char day[CIVIL_DATE_TEXT_MAX];
-    if (!check_order(l, row, cell, order)) {
+    if (!check_order(l, row, cell, order) || !check_year(l, row, cell, order)) {
         return NULL;
     }
     return list_date(l, cell, order, day) ? json_string(day) : text_value(cell->text);
@@ -336,7 +356,7 @@ static json_t *time_value(const struct list *l, const struct row *row, const str
     struct moment m;
     int64_t utc_s = 0;
     char day[CIVIL_DATE_TEXT_MAX];
-    if (!check_order(l, row, cell, order)) {
+    if (!check_order(l, row, cell, order) || !check_year(l, row, cell, order)) {
         return NULL;
     }
     if (!moment_parse(cell, order, l->date1904, &m) || !m.date || (!m.time && !m.whole) || m.span ||

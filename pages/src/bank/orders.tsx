@@ -14,6 +14,7 @@ import { Loaded, useLoad } from "../shell/load";
 import { knownName, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { DayField } from "../values/day-field";
 import { type Bank, bankHref, type Way } from "./contract";
 import { noteOrdered } from "./download";
 import { dueOf, type Proposal } from "./due";
@@ -207,8 +208,7 @@ function SettingsForm(props: { value: Settings; onValue(value: Settings): void; 
           props.run();
         }}
       >
-        <Field
-          type="date"
+        <DayField
           required
           label={t("community.due")}
           hint={t("community.due.hint")}

@@ -9,13 +9,14 @@ import { filesOf, type Job } from "../jobs/job";
 import { money } from "../jobs/parts";
 import { Recording } from "../outbox/recording";
 import { type Event, insist } from "../outbox/requests";
-import { Field, Files } from "../shell/controls";
+import { Files } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { LoadedList } from "../shell/list";
 import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { DayField } from "../values/day-field";
 import { labelOf, titleOf } from "../values/labels";
 import { ChosenColumns, useColumns } from "./columns";
 import { Findings, JobPage, runCareJob } from "./job";
@@ -242,8 +243,7 @@ export function HoursFile({ standing }: Screen) {
     >
       <Card>
         {isOfficer && (
-          <Field
-            type="date"
+          <DayField
             required
             max={standing.today}
             label={labelOf({ contract: care, event: "submit" }, "received")}
@@ -256,7 +256,9 @@ export function HoursFile({ standing }: Screen) {
           hint={t("care.upload.file.hint")}
           onFiles={([one]) => setFile(one)}
         />
-        {file && <Import key={file} {...{ file, received, isOfficer }} />}
+        {file && (received || !isOfficer) && (
+          <Import key={file} {...{ file, received, isOfficer }} />
+        )}
       </Card>
     </JobPage>
   );

@@ -2,12 +2,13 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
-import { Choice, Field } from "../shell/controls";
+import { Choice } from "../shell/controls";
 import { useDraft } from "../shell/drafts";
 import * as format from "../shell/format";
 import { Card, Facts, Notice, Page } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
+import { DayField } from "../values/day-field";
 import { choiceOf, labelOf } from "../values/labels";
 import { ClaimSigning } from "./approval";
 import { Month } from "./calendar";
@@ -56,8 +57,7 @@ function Steps(props: StepsProps) {
         )}
         <HoursForm {...{ of, span, typed, draft }} onEntries={setLines}>
           {arrived !== undefined && (
-            <Field
-              type="date"
+            <DayField
               required
               max={today}
               label={label("received")}
@@ -66,8 +66,7 @@ function Steps(props: StepsProps) {
             />
           )}
           {!isCaregiver && !sheet && (
-            <Field
-              type="date"
+            <DayField
               required
               max={arrived ?? today}
               label={label("handed_over")}

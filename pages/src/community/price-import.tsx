@@ -12,6 +12,7 @@ import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
+import { DayField } from "../values/day-field";
 import { CloseAgain } from "./close-again";
 import type { Community } from "./contract";
 import { perKwh } from "./price-text";
@@ -164,8 +165,8 @@ export function PriceImport({ of }: { of: Community }) {
             onFiles={choose}
           />
           <div class="community-pairs">
-            <Field {...field("from")} hint={t("community.prices.from.hint")} type="date" />
-            <Field {...field("through")} hint={t("community.prices.through.hint")} type="date" />
+            <DayField {...field("from")} hint={t("community.prices.from.hint")} />
+            <DayField {...field("through")} hint={t("community.prices.through.hint")} />
           </div>
           {(["schedule", "column", "reason"] as const).filter(isAsked).map((name) => (
             <Field key={name} {...field(name)} />

@@ -3,10 +3,11 @@ import { useState } from "preact/hooks";
 import { shortDay } from "../jobs/parts";
 import { partsOf } from "../my/calendar";
 import { periodOf, periodText, yearsBetween } from "../my/periods";
-import { Choice, Field, Form } from "../shell/controls";
+import { Choice, Form } from "../shell/controls";
 import { gather, Incomplete, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
+import { DayField } from "../values/day-field";
 import { todayIn } from "./calendar";
 import type { Community } from "./contract";
 
@@ -60,8 +61,8 @@ export function RangeForm({ of, onRange }: { of: Community; onRange(range: Range
         />
         {part === OTHER_DAYS ? (
           <>
-            <Field label={t("community.first_day")} type="date" value={from} onValue={setFrom} />
-            <Field label={t("arg.last_day")} type="date" value={to} onValue={setTo} />
+            <DayField label={t("community.first_day")} value={from} onValue={setFrom} />
+            <DayField label={t("arg.last_day")} value={to} onValue={setTo} />
           </>
         ) : (
           <Choice

@@ -3,10 +3,11 @@ import { useState } from "preact/hooks";
 import { isSpan } from "../my/calendar";
 import { Runs } from "../my/price-card";
 import { type DayPrices, runsIn } from "../my/prices";
-import { Choice, Field } from "../shell/controls";
+import { Choice } from "../shell/controls";
 import { Notice } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
 import { t } from "../shell/words";
+import { DayField } from "../values/day-field";
 import { todayIn } from "./calendar";
 import type { Community } from "./contract";
 
@@ -36,7 +37,7 @@ export function ScheduleDay(props: {
           value={name}
           onValue={setName}
         />
-        <Field label={t("community.day")} type="date" value={day} onValue={setTyped} />
+        <DayField label={t("community.day")} value={day} onValue={setTyped} />
       </div>
       <Loaded load={load}>
         {(prices) =>

@@ -5,13 +5,14 @@ import { type Way, zoneOf } from "../my/payment";
 import { nameOf } from "../my/shapes";
 import { isRefund, noteOf, type Transfer } from "../my/transfers";
 import { href } from "../shell/address";
-import { Action, Field } from "../shell/controls";
+import { Action } from "../shell/controls";
 import { saveCsv } from "../shell/csv";
 import * as format from "../shell/format";
 import { Card, Figure } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
+import { DayField } from "../values/day-field";
 import { signed, takingsOf, totalsOf } from "./day";
 
 async function exportSpan(way: Way, span: string): Promise<void> {
@@ -84,7 +85,7 @@ export function Takings({ way }: { way: Way }) {
   const load = useLive<Transfer[]>((known) => takingsOf(way, day, known), [day]);
   return (
     <Card title={t("till.takings")}>
-      <Field type="date" label={t("my.day")} value={typed ?? today} onValue={setTyped} />
+      <DayField label={t("my.day")} value={typed ?? today} onValue={setTyped} />
       <Loaded load={load}>{(all) => <Day way={way} all={all} />}</Loaded>
       <div class="buttons">
         <Action label={t("till.export.day")} run={() => exportSpan(way, day)} />

@@ -6,6 +6,7 @@ import { Choice, Field, TextArea } from "../shell/controls";
 import * as format from "../shell/format";
 import { useNames } from "../shell/names";
 import { isWord, t } from "../shell/words";
+import { DayField } from "../values/day-field";
 import { Iban } from "./iban";
 import type { Change } from "./store";
 
@@ -103,9 +104,8 @@ function Input({ column, values, onValues, error }: Props & { column: string }) 
   };
   if (column === "language") return <Choice {...common} options={languageOptions(first)} />;
   if (first.includes("\n")) return <TextArea {...common} />;
-  // A date input would hide a day that the file has in another form.
-  if (column === "signed" && /^(\d{4}-\d\d-\d\d)?$/.test(first))
-    return <Field {...common} type="date" />;
+  // The file may have the day in a form that is unclear, which is shown as it is.
+  if (column === "signed" && /^(\d{4}-\d\d-\d\d)?$/.test(first)) return <DayField {...common} />;
   const inputMode = column === "email" ? "email" : undefined;
   return (
     <Field {...common} inputMode={inputMode} autocomplete="off" required={column === "name"} />

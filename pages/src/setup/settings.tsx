@@ -4,6 +4,7 @@ import { Choice, Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { problemText } from "../shell/problem";
 import { t, UserError } from "../shell/words";
+import { DayField } from "../values/day-field";
 import { type Options, optionNames } from "./application";
 
 type Name = keyof Options;
@@ -80,7 +81,7 @@ export function SettingsForm(props: { first?: Options; onDone(options: Options):
     <Form label={t("setup.create")} run={submit}>
       <Field {...field("title")} />
       <Field {...field("name")} hint={t("setup.name.hint")} autocapitalize="none" />
-      <Field {...field("effective")} hint={t("setup.effective.hint")} type="date" />
+      <DayField {...field("effective")} hint={t("setup.effective.hint")} />
       <Choice {...field("zone")} options={zones.map((zone) => [zone, zone])} />
       <Choice
         {...field("seller")}

@@ -1,5 +1,5 @@
 /** What people press and fill in. */
-import type { ComponentChildren, JSX } from "preact";
+import type { ComponentChildren, JSX, Ref } from "preact";
 import { useId, useRef, useState } from "preact/hooks";
 import { asActivity } from "./activity";
 import { Waiting } from "./load";
@@ -132,11 +132,20 @@ function Frame(props: Labelled & { children: (attributes: object) => ComponentCh
 type Valued = Labelled & { value: string; onValue(value: string): void };
 type Input = JSX.IntrinsicElements["input"];
 
-export function Field({ label, hint, error, onValue, ...input }: Valued & Input) {
+/** The browser's own date field takes 26 for the year 0026, so days need DayField. */
+type FieldInput = Omit<Input, "type"> & { type?: FieldType; inputRef?: Ref<HTMLInputElement> };
+type FieldType = "text" | "search" | "email" | "url" | "password" | "number" | "month";
+
+export function Field({ label, hint, error, onValue, inputRef, ...input }: Valued & FieldInput) {
   return (
     <Frame label={label} hint={hint} error={error}>
       {(own) => (
-        <input {...(input as Input)} {...own} onInput={(e) => onValue(e.currentTarget.value)} />
+        <input
+          {...(input as Input)}
+          {...own}
+          ref={inputRef}
+          onInput={(e) => onValue(e.currentTarget.value)}
+        />
       )}
     </Frame>
   );

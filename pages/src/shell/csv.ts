@@ -13,7 +13,8 @@ function join<T>(rows: T[][], write: (cell: T) => string, separator: string): st
 }
 
 /** Keeps a spreadsheet from evaluating the text. The commands remove this one apostrophe again. */
-const escapeFormula = (text: string): string => (/^[' \t-\r]*[=+\-@]/.test(text) ? `'${text}` : text);
+const escapeFormula = (text: string): string =>
+  /^[' \t-\r]*[=+\-@]/.test(text) ? `'${text}` : text;
 
 /** For the commands, whatever the reader's locale. */
 export const csv = (rows: string[][]): string =>

@@ -16,7 +16,9 @@ export function addDays(iso: string, days: number): string {
 function real(year: string, month: string | number, day: string): string[] {
   const iso = `${year}-${`${month}`.padStart(2, "0")}-${day.padStart(2, "0")}`;
   const exists = !Number.isNaN(Date.parse(iso)) && addDays(iso, 0) === iso;
-  return exists && year !== "0000" ? [iso] : [];
+  // 0026 is a mistake for 2026, but programs write the calendar's first day for "always".
+  const isPlausible = !year.startsWith("0") || iso === "0001-01-01";
+  return exists && isPlausible ? [iso] : [];
 }
 
 const bare = (text: string) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();

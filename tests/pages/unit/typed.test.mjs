@@ -38,7 +38,7 @@ test("days are read in each language", () => {
   for (const text of ["2024-7-1", "1.7.2024", "1er juillet 2024", "July 1st, 2024", "1. Juli 2024"]) {
     assert.equal(typedDay(text), "2024-07-01", text);
   }
-  for (const text of ["29.2.2023", "31.4.2024", "1.7.24"]) {
+  for (const text of ["29.2.2023", "31.4.2024", "1.7.24", "0024-07-01", "1.7.0202"]) {
     assert.throws(() => typedDay(text), { message: t("forms.day.bad") }, text);
   }
 });

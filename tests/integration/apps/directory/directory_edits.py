@@ -69,7 +69,8 @@ def unregistered(office: Office) -> None:
     equal(edit(office, "home", "--was", "city=Rodez", city="Albi", code=1),
           {"party": "home", "column": "city", "current": "Millau"}, "a stale value is refused")
     for column, value in (("iban", "DE00123"), ("language", "xx"), ("name", ""),
-                          ("signed", "1/2/3"), ("email", "no-at"), ("country", "Atlantis")):
+                          ("signed", "1/2/3"), ("signed", "0026-12-01"),
+                          ("email", "no-at"), ("country", "Atlantis")):
         equal(edit(office, "home", code=2, **{column: value})["column"], column,
               f"an invalid {column} is named")
     for cells in {"address": "1 Ring, Wien"}, {"street": "2 Gasse", "city": "Graz"}:

@@ -40,6 +40,8 @@ static void values_are_converted(void **state)
     static const char *const CASES[][2] = {
         {"Members, 2026\n\nmeter;since;E-Mail\nC1;23.10.2026;a@b\n", "c1|2026-10-23|"},
         {"meter,since\na,10/23/2026\nb,04/11/2026\n", "b|2026-04-11|"},
+        {"meter;since\na;1.12.26\n", "a|2026-12-01|"},
+        {"meter;since\na;0001-01-01\n", "a|0001-01-01|"},
         {"meter;Depuis\na;04/11/2026\n", "a|2026-11-04|"},
         {"meter;Preis in €/MWh\na;120\n", "a|120 EUR/MWh|"},
         {"meter;amount\na;€ 1.200,50\nb;-1.250\nmeter;amount\nSumme;3\n", "b|-1250 EUR|"},
@@ -60,6 +62,8 @@ static void doubts_are_errors(void **state)
 {
     static const char *const CASES[][2] = {
         {"meter;since\na;04/11/2026\n", "--dates"},
+        {"meter;since\na;0026-12-01\n", "before 1000"},
+        {"meter;since\na;1.12.0202\n", "before 1000"},
         {"meter;amount\na;1.250\n", "--decimal"},
         {"meter,price\na,0,12\n", "more cells"},
         {"meter;price;Price\na;1;2\n", "another column"},
