@@ -109,21 +109,6 @@ static bool has_suffix(struct bytes text, struct bytes end)
 }
 
 /* A word may be a phrase. */
-static bool has_any_word(struct bytes heading, const char *words)
-{
-    char folded[HEADING_MAX];
-    char text[HEADING_MAX + 2];
-    char one[HEADING_MAX];
-    (void)snprintf(text, sizeof text, " %s ", words_fold(heading, folded));
-    for (struct bytes word = next_word(&words); word.size > 0; word = next_word(&words)) {
-        (void)snprintf(one, sizeof one, " %.*s ", (int)word.size, (const char *)word.data);
-        if (strstr(text, one) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* "naam van de " becomes "naam". */
 static struct bytes without_links(struct bytes text)
 {
@@ -193,7 +178,7 @@ static enum case_column column_named(struct bytes heading)
 static bool announces_unit(struct bytes rest, struct bytes suffix)
 {
     return memchr(rest.data, '(', rest.size) != NULL || memchr(rest.data, '[', rest.size) != NULL ||
-           memchr(rest.data, '/', rest.size) != NULL || has_any_word(rest, "per|pro|par|je") ||
+           memchr(rest.data, '/', rest.size) != NULL || list_text_has(rest, "per|pro|par|je") ||
            list_suffix_is_unit(suffix, bytes_text("EUR"));
 }
 
@@ -240,31 +225,31 @@ bool case_heading_suggests(struct bytes heading, enum case_column column)
         [CASE_HOURS] = TIME,
         [CASE_AGREEMENT_LAST] = END,
     };
-    return WORDS[column] != NULL && has_any_word(heading, WORDS[column]);
+    return WORDS[column] != NULL && list_text_has(heading, WORDS[column]);
 }
 
 bool case_heading_has_other_time(struct bytes heading, enum case_column column)
 {
-    return has_any_word(heading, "week|weekly|weekuren|year|jaar|dagdeel|dagdelen|woche|jahr|"
-                                 "wochenstunden|semaine|an") ||
-           has_any_word(heading,
-                        column == CASE_HOURS ? "min|minutes|minuten" : "hours|uren|stunden|heures");
+    return list_text_has(heading, "week|weekly|weekuren|year|jaar|dagdeel|dagdelen|woche|jahr|"
+                                  "wochenstunden|semaine|an") ||
+           list_text_has(heading, column == CASE_HOURS ? "min|minutes|minuten"
+                                                       : "hours|uren|stunden|heures");
 }
 
 bool case_heading_is_sensitive(struct bytes heading)
 {
-    return has_any_word(heading, "bsn|bsnnummer|burgerservicenummer|sofinummer|citizen service|"
-                                 "social security|securite sociale|sozialversicherungsnummer|"
-                                 "diagnose|diagnoses|diagnosis|diagnosen|diagnostic|icd|dsm|"
-                                 "grondslag|aandoening");
+    return list_text_has(heading, "bsn|bsnnummer|burgerservicenummer|sofinummer|citizen service|"
+                                  "social security|securite sociale|sozialversicherungsnummer|"
+                                  "diagnose|diagnoses|diagnosis|diagnosen|diagnostic|icd|dsm|"
+                                  "grondslag|aandoening");
 }
 
 bool case_heading_is_hourly(struct bytes heading)
 {
-    return has_any_word(heading, HOURLY);
+    return list_text_has(heading, HOURLY);
 }
 
 bool case_heading_is_english(struct bytes heading)
 {
-    return has_any_word(heading, FIRST_ENGLISH "|" LAST_ENGLISH "|death|died");
+    return list_text_has(heading, FIRST_ENGLISH "|" LAST_ENGLISH "|death|died");
 }

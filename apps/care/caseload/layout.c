@@ -212,16 +212,6 @@ static void take_details(struct search *s, enum case_subject who)
 
 /* ---- columns that are not read ---- */
 
-static bool has_values(const struct list *l, uint32_t column)
-{
-    for (size_t i = 0; i < l->count; i++) {
-        if (!number_blank(list_text(&l->rows[i], column))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* An optional column that is overlooked would lift a limit, or pay an amount twice. */
 static enum case_column overlooked(const struct search *s, struct bytes heading)
 {
@@ -257,9 +247,9 @@ static void report_unread(const struct search *s, uint32_t column)
         find_notice(l->findings, NULL, heading,
                     "citizen service numbers and diagnoses are neither sent nor stored; leave "
                     "these columns out of the export");
-    } else if (meant == CASE_HOURS && has_values(l, column)) {
+    } else if (meant == CASE_HOURS && list_has_values(l, column)) {
         refuse_other_time(l, heading);
-    } else if (meant != CASE_COLUMNS && has_values(l, column)) {
+    } else if (meant != CASE_COLUMNS && list_has_values(l, column)) {
         const char *name = CASE_COLUMN_FACTS[meant].name;
         find_fault(l->findings, LIST_AT(l, &l->header), heading,
                    "this heading is unclear; give --column %s=HEADING if it means that, or "
@@ -268,7 +258,7 @@ static void report_unread(const struct search *s, uint32_t column)
         findings_suggest(l->findings, "column", NULL);
     } else if (heading.size > 0) {
         find_notice(l->findings, NULL, heading, "these columns are not read");
-    } else if (has_values(l, column)) {
+    } else if (list_has_values(l, column)) {
         find_notice(l->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
                     "column %u has no heading, and is not read", column + 1);
     }

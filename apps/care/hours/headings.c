@@ -9,6 +9,8 @@
 #define HEADINGS_CAREGIVER                                                                         \
     "caregiver|carer|provider|zorgverlener|zorgaanbieder|pflegeperson|"                            \
     "pflegekraft|leistungserbringer|aidant|prestataire"
+#define HEADINGS_START_DAY                                                                         \
+    "start date|begin date|startdatum|begindatum|anfangsdatum|date de debut|date debut"
 #define HEADINGS_CLOCK "time|tijd|zeit|temps|hour|uur|stunde|heure"
 
 /* Folded. A `fallback` counts only without one of the `headings`: beside "Client number", "Client"
@@ -44,7 +46,7 @@ static const struct {
                       "numero du budget",
                       "budget|beschikking"},
     [HOURS_DAY] = {"day", "date|datum|date of care|zorgdatum|leistungsdatum|date des soins",
-                   "day|dag|tag|jour"},
+                   "day|dag|tag|jour|" HEADINGS_START_DAY},
     [HOURS_RECEIVED] = {"received",
                         "received|received on|day received|date received|ontvangen|ontvangen op|"
                         "ontvangstdatum|eingang|eingegangen|eingegangen am|eingangsdatum|recu|"
@@ -55,6 +57,7 @@ static const struct {
                            "factuurdatum|abgegeben|abgegeben am|rechnungsdatum|remis le|"
                            "date de facture",
                            ""},
+    [HOURS_END_DAY] = {"end_day", "", "end date|einddatum|enddatum|date de fin|date fin"},
     [HOURS_START] = {"start",
                      "start|start time|begin|begintijd|starttijd|aanvang|beginn|startzeit|debut|"
                      "heure de debut|heure debut",
@@ -72,6 +75,7 @@ static const struct {
                     "stundenlohn|taux horaire|tarif horaire|rate|tarief|satz|tarif|taux",
                     ""},
     [HOURS_AMOUNT] = {"amount", "amount|bedrag|betrag|montant", ""},
+    [HOURS_MINUTES] = {"minutes", "", ""},
     [HOURS_DURATION] = {"duration", "duration|duur|tijdsduur|dauer|duree", HEADINGS_CLOCK},
 };
 
@@ -108,8 +112,9 @@ static bool is_heading(struct bytes text, enum hours_column column)
         return is_name_of(text, column == HOURS_CLIENT_NAME ? OF_CLIENT : OF_CAREGIVER);
     }
     if (column == HOURS_DURATION) {
-        return !hours_heading_may_be_clock(text) && (suffix.size > 0 || unit == TIME_MINUTES ||
-                                                     unit == TIME_HOURS || unit == TIME_UNCLEAR);
+        return !hours_heading_may_be_clock(text) && !list_text_has(text, WORDS_BREAK) &&
+               (suffix.size > 0 || unit == TIME_MINUTES || unit == TIME_HOURS ||
+                unit == TIME_UNCLEAR);
     }
     return suffix.size > 0 &&
            (column == HOURS_RATE || column == HOURS_AMOUNT || column == HOURS_BREAK);
@@ -148,25 +153,45 @@ static void find_column(const struct row *header, enum hours_column column, stru
     }
 }
 
+/* Beside "Hours", "Minutes" is the rest of the duration. */
+static uint32_t find_minutes(const struct row *header, const struct hours_columns *c)
+{
+    const uint32_t hours = row_find(header, HEADINGS_PLAIN_HOURS);
+    const uint32_t minutes = row_find(header, HEADINGS_PLAIN_MINUTES);
+    if (c->is_chosen[HOURS_DURATION] || is_taken(c, hours) || is_taken(c, minutes)) {
+        return NO_COLUMN;
+    }
+    return hours == NO_COLUMN ? NO_COLUMN : minutes;
+}
+
 static struct hours_columns map_columns(const struct row *header, const char *const *chosen)
 {
     struct hours_columns c = {.duplicate = NO_COLUMN};
-    bool is_chosen[HOURS_COLUMNS] = {false};
     for (enum hours_column column = 0; column < HOURS_COLUMNS; column++) {
         c.at[column] = NO_COLUMN;
         for (const char *const *pair = chosen; *pair != NULL; pair++) {
             char folded[HEADING_MAX];
             const char *heading = heading_in(*pair, column);
             if (heading != NULL) {
-                is_chosen[column] = true;
+                c.is_chosen[column] = true;
                 c.at[column] = row_find(header, words_fold(bytes_text(heading), folded));
             }
         }
     }
     for (enum hours_column column = 0; column < HOURS_COLUMNS; column++) {
-        if (!is_chosen[column]) {
+        if (c.is_chosen[column]) {
+            continue;
+        }
+        if (column == HOURS_MINUTES) {
+            c.at[column] = find_minutes(header, &c);
+        } else {
             find_column(header, column, &c);
         }
+    }
+    /* Beside "Date" and "Hours", an end date changes no hours, and may be that of the agreement. */
+    if (!c.is_chosen[HOURS_END_DAY] && c.at[HOURS_DURATION] != NO_COLUMN &&
+        !list_text_is(list_text(header, c.at[HOURS_DAY]), HEADINGS_START_DAY)) {
+        c.at[HOURS_END_DAY] = NO_COLUMN;
     }
     return c;
 }
@@ -176,7 +201,8 @@ static size_t score_header(void *chosen, const struct row *row)
     const struct hours_columns c = map_columns(row, *(const char *const **)chosen);
     size_t score = 0;
     for (enum hours_column column = 0; column < HOURS_COLUMNS; column++) {
-        score += c.at[column] != NO_COLUMN;
+        /* A title may state the start date and end date of the report. */
+        score += column != HOURS_END_DAY && c.at[column] != NO_COLUMN;
     }
     return score < 2 ? 0 : score;
 }
@@ -212,7 +238,8 @@ bool hours_headings_find(struct list *l, const char *const *chosen, struct hours
         findings_suggest(l->findings, "column", NULL);
     } else if (ret->duplicate != NO_COLUMN) {
         find_fault(l->findings, LIST_AT(l, &l->header), list_text(&l->header, ret->duplicate),
-                   "another column means the same; rename the one that is not meant");
+                   "another column means the same; rename the one that is not meant, or, if both "
+                   "count, add them up in one column");
     }
     return l->findings->fault_count == faults;
 }

@@ -6,6 +6,13 @@
 
 #include "apps/formats/list/list.h"
 
+/* Folded. Only these can be the two parts of one duration; "Travel minutes" cannot. */
+#define HEADINGS_PLAIN_HOURS "hours|hrs|uren|stunden|std|heures"
+#define HEADINGS_PLAIN_MINUTES "minutes|min|mins|minuten"
+
+#define WORDS_BREAK                                                                                \
+    "break|breaks|pauze|pauzes|pauzetijd|pauzeduur|pause|pausen|pausenzeit|pausendauer"
+
 /* The duration is last, since other headings contain its words: "Rate per hour". */
 enum hours_column {
     HOURS_CLIENT,
@@ -17,19 +24,22 @@ enum hours_column {
     HOURS_DAY,
     HOURS_RECEIVED,
     HOURS_HANDED_OVER,
+    HOURS_END_DAY,
     HOURS_START,
     HOURS_END,
     HOURS_BREAK,
     HOURS_CARE,
     HOURS_RATE,
     HOURS_AMOUNT,
+    HOURS_MINUTES, /* that are added to whole hours in HOURS_DURATION */
     HOURS_DURATION,
     HOURS_COLUMNS,
 };
 
 struct hours_columns {
-    uint32_t at[HOURS_COLUMNS]; /* or NO_COLUMN */
-    uint32_t duplicate;         /* a column that means the same as another, or NO_COLUMN */
+    uint32_t at[HOURS_COLUMNS];    /* or NO_COLUMN */
+    bool is_chosen[HOURS_COLUMNS]; /* by --column, even as none */
+    uint32_t duplicate;            /* a column that means the same as another, or NO_COLUMN */
 };
 
 /* Takes the list's header. `chosen` has the values of --column and ends with NULL. False after an

@@ -1,9 +1,9 @@
 #include "apps/care/hours/visits.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 
 #include "apps/care/hours/headings.h"
+#include "apps/care/hours/unread.h"
 #include "apps/formats/list/values.h"
 #include "apps/formats/table/moment.h"
 #include "apps/formats/table/number.h"
@@ -19,6 +19,7 @@ struct reader {
     struct list *list;
     const struct visits_options *options;
     struct hours_columns columns;
+    struct hours_unread unread;
     struct list_notation notations[HOURS_COLUMNS];
 };
 
@@ -43,10 +44,12 @@ static struct list_argument type_of(enum hours_column column)
         return (struct list_argument){.kind = CELL_AMOUNT,
                                       .unit = bytes_text(column == HOURS_RATE ? "EUR/h" : "EUR")};
     }
-    if (column == HOURS_DAY || column == HOURS_RECEIVED || column == HOURS_HANDED_OVER) {
+    if (column == HOURS_DAY || column == HOURS_END_DAY || column == HOURS_RECEIVED ||
+        column == HOURS_HANDED_OVER) {
         return (struct list_argument){.kind = CELL_DATE};
     }
-    return (struct list_argument){.kind = column == HOURS_DURATION ? CELL_INT : CELL_STRING};
+    const bool is_count = column == HOURS_DURATION || column == HOURS_MINUTES;
+    return (struct list_argument){.kind = is_count ? CELL_INT : CELL_STRING};
 }
 
 /* NULL if the cell is blank, or after an error. */
@@ -108,18 +111,37 @@ static int64_t read_cents(const struct reader *r, const struct row *row, enum ho
 }
 
 /* 0 if the cell is blank, or after an error. */
-static int64_t read_minutes(const struct reader *r, const struct row *row)
+static int64_t read_duration(const struct reader *r, const struct row *row,
+                             enum hours_column column)
 {
-    json_t *value = value_of(r, row, HOURS_DURATION);
+    json_t *value = value_of(r, row, column);
     int64_t minutes = json_integer_value(value);
     if (value != NULL && (!json_is_integer(value) || minutes < 0 || minutes > DAY_MINUTES)) {
-        find_fault(r->list->findings, LIST_AT(r->list, row), cell_of(r, row, HOURS_DURATION)->text,
+        find_fault(r->list->findings, LIST_AT(r->list, row), cell_of(r, row, column)->text,
                    "expected a duration of whole minutes and at most 24 hours, such as 2:30; check "
                    "the unit of the column");
         minutes = 0;
     }
     json_decref(value);
     return minutes;
+}
+
+/* 2 and 30 are two and a half hours. So are 2.5 and 150, which state one duration twice. */
+static int64_t read_minutes(const struct reader *r, const struct row *row)
+{
+    const int64_t of_hours = read_duration(r, row, HOURS_DURATION);
+    const int64_t minutes = read_duration(r, row, HOURS_MINUTES);
+    if (minutes == 0 || minutes == of_hours) {
+        return of_hours;
+    }
+    const bool is_rest = of_hours % 60 == 0 && minutes < 60 && of_hours < DAY_MINUTES;
+    if (!is_rest && of_hours > 0) {
+        find_fault(r->list->findings, LIST_AT(r->list, row), cell_of(r, row, HOURS_MINUTES)->text,
+                   "these minutes are neither the rest of whole hours nor the same duration; write "
+                   "the duration in one column, such as 2:30");
+        return 0;
+    }
+    return of_hours + minutes;
 }
 
 /* ---- start and end ---- */
@@ -178,7 +200,16 @@ static bool to_instant(const struct reader *r, const struct row *row, enum hours
     return true;
 }
 
-static void read_times(const struct reader *r, const struct row *row, struct visit *v)
+static void refuse_span(const struct reader *r, const struct row *row, enum hours_column column)
+{
+    find_fault(r->list->findings, LIST_AT(r->list, row), cell_of(r, row, column)->text,
+               "a visit begins on its day and lasts at most 24 hours; give a longer stay a row for "
+               "each day");
+}
+
+/* `end_day` may be NO_DAY. */
+static void read_times(const struct reader *r, const struct row *row, int32_t end_day,
+                       struct visit *v)
 {
     const struct civil_zone zone = r->options->zone;
     struct findings *f = r->list->findings;
@@ -200,9 +231,15 @@ static void read_times(const struct reader *r, const struct row *row, struct vis
     }
     const int64_t local_s = start.absolute ? zone_local(zone, start.s) : start.s;
     v->day = v->day == NO_DAY ? day_at(local_s) : v->day;
-    if (!end.date) {
+    if (!end.date && end_day != NO_DAY) {
+        end.s += (int64_t)end_day * DAY_S;
+    } else if (!end.date) {
         end.s += (int64_t)day_at(local_s) * DAY_S;
         end.s += end.s < local_s ? DAY_S : 0;
+    }
+    if (!is_in_range(end.s)) {
+        refuse_span(r, row, HOURS_END);
+        return;
     }
     if (!to_instant(r, row, HOURS_START, start, &v->start_s) ||
         !to_instant(r, row, HOURS_END, end, &v->end_s)) {
@@ -210,9 +247,8 @@ static void read_times(const struct reader *r, const struct row *row, struct vis
         return;
     }
     const int64_t elapsed_s = v->end_s - v->start_s;
-    if (day_at(local_s) != v->day || elapsed_s <= 0 || elapsed_s > DAY_S || elapsed_s % 60 != 0) {
-        find_fault(f, &v->at, cell_of(r, row, HOURS_END)->text,
-                   "a visit begins on its day, and lasts whole minutes and at most 24 hours");
+    if (day_at(local_s) != v->day || elapsed_s <= 0 || elapsed_s > DAY_S) {
+        refuse_span(r, row, HOURS_END);
         v->end_s = v->start_s;
     } else if (day_at(zone_local(zone, v->end_s) - 1) != v->day) {
         find_notice(f, &v->at, cell_of(r, row, HOURS_END)->text,
@@ -220,32 +256,32 @@ static void read_times(const struct reader *r, const struct row *row, struct vis
     }
 }
 
-static bool has_break(const struct reader *r, const struct row *row)
+static bool has_duration(const struct reader *r, const struct row *row)
 {
-    const struct bytes text = cell_of(r, row, HOURS_BREAK)->text;
-    for (size_t i = 0; i < text.size; i++) {
-        if (isalnum(text.data[i]) && text.data[i] != '0') {
-            return !number_blank(text);
-        }
-    }
-    return false;
+    return !is_blank(r, row, HOURS_DURATION) || !is_blank(r, row, HOURS_MINUTES);
 }
 
 /* A stated duration counts, and the times check it. */
 static void settle_minutes(const struct reader *r, const struct row *row, struct visit *v)
 {
     struct findings *f = r->list->findings;
-    const long long elapsed = (v->end_s - v->start_s) / 60;
+    const int64_t elapsed_s = v->end_s - v->start_s;
+    const int64_t excess_s = (v->minutes * 60) - elapsed_s; /* less than a minute is rounding */
     const struct bytes stated = cell_of(r, row, HOURS_DURATION)->text;
-    if (number_blank(stated) && elapsed > 0 && has_break(r, row)) {
+    const bool is_stated = has_duration(r, row);
+    if (!is_stated && elapsed_s > 0 && hours_cell_is_set(cell_of(r, row, HOURS_BREAK)->text)) {
         find_fault(f, &v->at, cell_of(r, row, HOURS_BREAK)->text,
                    "breaks are not deducted; add a column 'Hours' or 'Minutes' with the time of "
                    "care");
-    } else if (number_blank(stated)) {
-        v->minutes = elapsed;
-    } else if (elapsed > 0 && v->minutes > elapsed) {
+    } else if (!is_stated) {
+        v->minutes = (elapsed_s + 30) / 60;
+        if (elapsed_s % 60 != 0) {
+            find_notice(f, &v->at, cell_of(r, row, HOURS_END)->text,
+                        "this duration is rounded to whole minutes");
+        }
+    } else if (elapsed_s > 0 && excess_s >= 60) {
         find_fault(f, &v->at, stated, "this is more than the time from start to end");
-    } else if (v->minutes > 0 && v->minutes < elapsed) {
+    } else if (v->minutes > 0 && excess_s <= -60) {
         find_notice(f, &v->at, stated, "this is less than the time from start to end, and counts");
     }
 }
@@ -281,9 +317,18 @@ static bool read_row(const struct reader *r, const struct row *row, struct visit
     const bool has_times = r->columns.at[HOURS_START] != NO_COLUMN &&
                            r->columns.at[HOURS_END] != NO_COLUMN &&
                            !(is_blank(r, row, HOURS_START) && is_blank(r, row, HOURS_END));
+    const int32_t end_day = read_day(r, row, HOURS_END_DAY);
     if (has_times) {
-        read_times(r, row, ret);
+        read_times(r, row, end_day, ret);
         settle_minutes(r, row, ret);
+    }
+    if (ret->minutes > 0 && ret->day != NO_DAY && end_day != NO_DAY &&
+        (end_day < ret->day || end_day > ret->day + 1)) {
+        refuse_span(r, row, HOURS_END_DAY);
+    }
+    hours_unread_check(&r->unread, row, ret->minutes);
+    if (ret->end_s != ret->start_s && !has_duration(r, row)) {
+        hours_unread_check_times(&r->unread, row, day_at(zone_local(r->options->zone, ret->end_s)));
     }
     if (ret->day == NO_DAY && is_blank(r, row, HOURS_DAY) && (has_times || ret->minutes > 0)) {
         refuse_date(r, row, HOURS_DAY);
@@ -299,8 +344,11 @@ static bool read_row(const struct reader *r, const struct row *row, struct visit
 
 static bool is_day_first(const struct list *l)
 {
-    return row_find(&l->header, "datum|dag|tag|jour|zorgdatum|leistungsdatum|date des soins|uren|"
-                                "stunden|heures|duree|debut|heure de debut") != NO_COLUMN;
+    return row_find(&l->header,
+                    "datum|dag|tag|jour|zorgdatum|leistungsdatum|date des soins|uren|"
+                    "stunden|heures|duree|debut|heure de "
+                    "debut|startdatum|begindatum|anfangsdatum|date de debut|date debut") !=
+           NO_COLUMN;
 }
 
 static void find_duration(struct reader *r)
@@ -309,6 +357,7 @@ static void find_duration(struct reader *r)
     const uint32_t at = r->columns.at[HOURS_DURATION];
     *d = list_duration_find(r->list, at, TIME_MINUTES);
     d->must_be_stated = true;
+    d->rounds = true; /* time trackers count seconds, and export 20 minutes as 0.33 hours */
     if (hours_heading_may_be_clock(d->heading) && list_text(&r->list->units, at).size == 0 &&
         time_stated_in(d->heading).unit != TIME_UNSTATED) {
         d->column.unit = TIME_UNSTATED;
@@ -338,22 +387,6 @@ static void find_notations(struct reader *r)
     find_duration(r);
 }
 
-static void report_unused_columns(const struct reader *r)
-{
-    const struct list *l = r->list;
-    const struct list_duration *d = &r->notations[HOURS_DURATION].duration;
-    for (uint32_t i = 0; i < l->header.count; i++) {
-        bool is_used = d->by_row && d->unit_column == i;
-        for (enum hours_column column = 0; column < HOURS_COLUMNS; column++) {
-            is_used |= r->columns.at[column] == i;
-        }
-        if (!is_used && list_text(&l->header, i).size > 0) {
-            find_notice(l->findings, NULL, list_text(&l->header, i),
-                        "these columns are not sent to the ledger");
-        }
-    }
-}
-
 bool visits_read(const char *path, const struct visits_options *options, struct findings *f,
                  struct visits *ret)
 {
@@ -375,7 +408,7 @@ bool visits_read(const char *path, const struct visits_options *options, struct 
     }
     list_check_not_cut_off(l);
     find_notations(&r);
-    report_unused_columns(&r);
+    r.unread = hours_unread_find(l, &r.columns, r.notations);
     ret->names_clients =
         r.columns.at[HOURS_CLIENT] != NO_COLUMN || r.columns.at[HOURS_AGREEMENT] != NO_COLUMN;
     ret->items = arena_new(&l->arena, l->count + 1, sizeof *ret->items);

@@ -5,6 +5,7 @@
 
 #include "apps/energy/prices/price_cells.h"
 #include "apps/formats/list/members.h"
+#include "apps/formats/list/overlooked.h"
 #include "apps/formats/table/meter_number.h"
 #include "apps/formats/table/number.h"
 #include "base/name.h"
@@ -162,6 +163,10 @@ static void report_unused_columns(const struct reader *r)
                        "this column is not understood; if it has the prices, name it 'price', and "
                        "otherwise remove it");
         } else if (!is_used) {
+            list_check_no_end(l, i);
+            if (r->columns[SINCE] == NO_COLUMN) {
+                list_check_overlooked(l, i, bytes_text("since"));
+            }
             find_notice(l->findings, NULL, list_text(&l->header, i),
                         "this column of %s is not used", l->path);
         }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "apps/energy/meter/zone.h"
+#include "apps/formats/list/overlooked.h"
 #include "apps/formats/table/number.h"
 #include "apps/formats/text/name_list.h"
 #include "base/mem.h"
@@ -29,24 +30,11 @@ struct reader {
 
 /* ---- headings ---- */
 
-static bool has_any(struct bytes heading, const char *words)
-{
-    char folded[HEADING_MAX];
-    for (const char *at = words_fold(heading, folded); *at != '\0';) {
-        const size_t size = strcspn(at, " ");
-        if (list_text_is(bytes_of(at, size), words)) {
-            return true;
-        }
-        at += size + (at[size] == ' ');
-    }
-    return false;
-}
-
 static bool is_price_heading(struct bytes heading)
 {
     const struct stated_unit unit = stated_unit_read(heading, bytes_text("EUR/kWh"));
-    return has_any(heading, "price|prices|prix|prijs|preis|precio|spot|spotprice|spotpreis|"
-                            "spotprijs|marktpreis|borsenpreis|strompreis|arbeitspreis") ||
+    return list_text_has(heading, "price|prices|prix|prijs|preis|precio|spot|spotprice|spotpreis|"
+                                  "spotprijs|marktpreis|borsenpreis|strompreis|arbeitspreis") ||
            (unit.name[0] != '\0' && unit.per[0] != '\0');
 }
 
@@ -70,14 +58,15 @@ static enum column_kind time_kind(struct bytes heading)
 {
     char folded[HEADING_MAX];
     const enum column_kind kind = words_kind(words_fold(heading, folded));
-    if (is_price_heading(heading) || is_period_heading(heading) || has_any(heading, "intraday")) {
+    if (is_price_heading(heading) || is_period_heading(heading) ||
+        list_text_has(heading, "intraday")) {
         return COLUMN_OTHER;
     }
     if (kind == COLUMN_START || kind == COLUMN_END || kind == COLUMN_TIME) {
         return kind;
     }
-    return has_any(heading, "mtu|fecha|hora|periodo|kwartier|viertelstunde") ? COLUMN_TIME
-                                                                             : COLUMN_OTHER;
+    return list_text_has(heading, "mtu|fecha|hora|periodo|kwartier|viertelstunde") ? COLUMN_TIME
+                                                                                   : COLUMN_OTHER;
 }
 
 size_t series_score_header(const struct row *row)
@@ -93,16 +82,6 @@ size_t series_score_header(const struct row *row)
     return has_time && row->count > 1 ? named + count_periods(row) : 0;
 }
 
-static bool has_values(const struct list *l, uint32_t column)
-{
-    for (size_t i = 0; i < l->count; i++) {
-        if (!number_blank(list_text(&l->rows[i], column))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static uint32_t find_price_column(struct list *l, const struct price_options *o)
 {
     struct name_list candidates = {0};
@@ -116,7 +95,7 @@ static uint32_t find_price_column(struct list *l, const struct price_options *o)
         }
         const bool fits = o->column == NULL ? is_price_heading(heading)
                                             : list_heading_unit(heading, wanted).size > 0;
-        if (fits && has_values(l, i)) {
+        if (fits && list_has_values(l, i)) {
             char clean[HEADING_MAX];
             found = i;
             name_list_add(&candidates, arena_text(&l->arena, words_printable(heading, clean)),
@@ -149,7 +128,7 @@ static void find_zone(struct reader *r)
     const struct bytes second = list_text(&r->list->header, r->columns.time);
     s->zone = s->options->has_zone ? s->options->zone : s->community_zone;
     for (size_t i = 0; i < sizeof ZONES / sizeof *ZONES && !s->options->has_zone; i++) {
-        if (has_any(heading, ZONES[i][0]) || has_any(second, ZONES[i][0])) {
+        if (list_text_has(heading, ZONES[i][0]) || list_text_has(second, ZONES[i][0])) {
             const bool is_known = zone_find(ZONES[i][1], &s->zone);
             require(is_known);
         }
@@ -163,7 +142,7 @@ static bool check_zone(const struct reader *r)
     const uint32_t columns[] = {r->columns.date, r->columns.time};
     for (size_t i = 0; i < 2 && !r->series.options->has_zone; i++) {
         const struct bytes heading = list_text(&l->header, columns[i]);
-        if (has_any(heading, "utc|gmt") && memchr(heading.data, '+', heading.size) != NULL) {
+        if (list_text_has(heading, "utc|gmt") && memchr(heading.data, '+', heading.size) != NULL) {
             find_fault(l->findings, LIST_AT(l, &l->header), heading,
                        "these times may or may not follow summer time; give --zone, such as "
                        "Europe/Paris or +01:00");
@@ -244,7 +223,7 @@ static struct time_columns find_time_columns(const struct reader *r)
     memset(found, 0xff, sizeof found);
     for (uint32_t i = (uint32_t)r->list->header.count; i-- > 0;) {
         const enum column_kind kind = time_kind(list_text(&r->list->header, i));
-        if (kind != COLUMN_OTHER && has_values(r->list, i)) {
+        if (kind != COLUMN_OTHER && list_has_values(r->list, i)) {
             found[kind][has_dates(r, i)] = i;
         }
     }
@@ -389,6 +368,21 @@ static bool is_second_auction(const struct list *l, const struct row *row, uint3
     return is_second;
 }
 
+/* A further column of numbers may be a tax or a fee that its author expects to be added. */
+static void report_unused_numbers(const struct reader *r, uint32_t prices)
+{
+    const struct list *l = r->list;
+    const struct time_columns *c = &r->columns;
+    for (uint32_t i = 0; i < l->header.count; i++) {
+        const struct bytes heading = list_text(&l->header, i);
+        const bool is_used = i == prices || i == c->date || i == c->time || i == c->end_date ||
+                             i == c->end_time || list_text_is(heading, "sequence");
+        if (!is_used && heading.size > 0 && list_has_numbers(l, i)) {
+            find_notice(l->findings, NULL, heading, "this column of %s is not used", l->path);
+        }
+    }
+}
+
 static bool read_long(struct reader *r)
 {
     struct list *l = r->list;
@@ -397,6 +391,9 @@ static bool read_long(struct reader *r)
     const struct cell_column prices = price_column_open(l, column, r->series.options, true);
     bool is_good = column != NO_COLUMN;
     r->is_numbered = has_numbered_periods(r);
+    if (is_good && r->series.options->column == NULL) {
+        report_unused_numbers(r, column);
+    }
     for (const struct row *row = l->rows; row < l->rows + l->count && is_good; row++) {
         int64_t price = FIGURE_UNKNOWN;
         is_good = row_fits_header(l, row) && price_cell_read(l, row, &prices, &price);
@@ -479,7 +476,8 @@ static bool read_rows(struct reader *r)
                    "a price series needs a column with dates, and a calendar a column 'band'");
         return false;
     }
-    const bool is_european = has_any(list_text(&l->header, r->columns.date), "mtu|delivery|fecha");
+    const bool is_european =
+        list_text_has(list_text(&l->header, r->columns.date), "mtu|delivery|fecha");
     r->dates = date_column_open(l, r->columns.date, s->options, is_european).notation.dates;
     r->columns = find_time_columns(r);
     s->stamped =

@@ -1,5 +1,7 @@
 #include "apps/formats/list/columns.h"
 
+#include "apps/formats/list/overlooked.h"
+
 /* The value of "NAME=VALUE", or NULL for another name. */
 static const char *pair_value(const char *pair, struct bytes name)
 {
@@ -268,6 +270,7 @@ void list_map(const struct row *header, const struct list_schema *schema,
         }
     }
     if (options->member_dates && bytes_equal(schema->event->name, bytes_text("admit"))) {
+        ret->has_member_extras = true;
         add_member_extras(header, options, ret);
     }
     match_party(header, ret);
@@ -383,6 +386,18 @@ static void report_unread_amounts(const struct list *l, const struct list_option
     }
 }
 
+static void check_overlooked(const struct list *l, const struct list_mapping *m, uint32_t column)
+{
+    for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
+        if (f->field.optional && is_open(f)) {
+            list_check_overlooked(l, column, f->field.name);
+        }
+    }
+    if (m->has_member_extras && !has_field(m, "last_day")) {
+        list_check_overlooked(l, column, bytes_text("last_day"));
+    }
+}
+
 void list_mapping_report(const struct list *l, const struct list_options *options,
                          const struct list_mapping *m)
 {
@@ -406,6 +421,7 @@ void list_mapping_report(const struct list *l, const struct list_options *option
     }
     for (uint32_t i = 0; i < l->header.count; i++) {
         if (!is_mapped(m, i) && !has_units(m, i) && list_text(&l->header, i).size > 0) {
+            check_overlooked(l, m, i);
             find_notice(l->findings, NULL, list_text(&l->header, i),
                         "these columns are not sent to the ledger");
         }

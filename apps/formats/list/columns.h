@@ -36,10 +36,11 @@ struct list_mapping {
     size_t count;
     const struct list_argument *items; /* the list argument that the rows fill, or NULL */
     struct member_columns members;
-    bool numbered;  /* a party comes from members.number */
-    bool aliased;   /* a party's column has a general heading such as "member" */
-    size_t matched; /* fields with a column */
-    size_t missing; /* required fields without a value */
+    bool numbered;          /* a party comes from members.number */
+    bool aliased;           /* a party's column has a general heading such as "member" */
+    bool has_member_extras; /* columns such as `last_day` were looked for */
+    size_t matched;         /* fields with a column */
+    size_t missing;         /* required fields without a value */
 };
 
 /* The result refers to all arguments. */

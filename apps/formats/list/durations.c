@@ -183,7 +183,8 @@ static bool span_of(struct decimal d, enum time_unit unit, struct span *ret)
     return true;
 }
 
-static bool convert(struct span s, enum time_unit wanted, int64_t *ret)
+/* To the nearest whole number. */
+static bool convert(struct span s, enum time_unit wanted, int64_t *ret, bool *ret_exact)
 {
     const struct time_length given = time_unit_length(s.unit);
     const struct time_length target = time_unit_length(wanted);
@@ -193,9 +194,10 @@ static bool convert(struct span s, enum time_unit wanted, int64_t *ret)
     const int128 nearest = (size + (divisor / 2)) / divisor;
     const int128 error = size - (nearest * divisor);
     const int128 tolerance = s.is_rounded ? from : 0;
-    if (from == 0 || error > tolerance || -error > tolerance || nearest > INT64_MAX) {
+    if (from == 0 || nearest > INT64_MAX) {
         return false;
     }
+    *ret_exact = error <= tolerance && -error <= tolerance;
     *ret = (int64_t)(s.numerator < 0 ? -nearest : nearest);
     return true;
 }
@@ -262,7 +264,7 @@ enum duration_end list_duration_of_cell(const struct list *l, const struct list_
     struct stated_time t = d->column;
     struct span s = {0};
     bool is_named = false;
-    require(d->wanted != TIME_UNSTATED);
+    require(d->wanted != TIME_UNSTATED && (!d->rounds || d->wanted == TIME_MINUTES));
     if (d->by_row) {
         time_stated_merge(&t, time_stated_alone(list_text(c->row, d->unit_column)));
     }
@@ -290,11 +292,16 @@ enum duration_end list_duration_of_cell(const struct list *l, const struct list_
             return DURATION_REFUSED;
         }
     }
-    if (!fits || !convert(s, d->wanted, ret)) {
+    bool is_exact = false;
+    if (!fits || !convert(s, d->wanted, ret, &is_exact) || (!is_exact && !d->rounds)) {
         find_fault(l->findings, LIST_AT(l, c->row), c->cell->text,
                    "this duration is no whole number of %s; write it in that unit",
                    time_unit_length(d->wanted).name);
         return DURATION_REFUSED;
+    }
+    if (!is_exact) {
+        find_notice(l->findings, LIST_AT(l, c->row), c->cell->text,
+                    "this duration is rounded to whole minutes");
     }
     return DURATION_CONVERTED;
 }

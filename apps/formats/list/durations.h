@@ -1,6 +1,6 @@
 /* Integers that count time, such as the argument `minutes`. A list may state another unit in the
  * same places as for amounts (units.h), or write 2:30. Such a number is converted exactly, or
- * refused. */
+ * refused, unless the caller asks for rounding. */
 #ifndef APPS_FORMATS_LIST_DURATIONS_H
 #define APPS_FORMATS_LIST_DURATIONS_H
 
@@ -13,6 +13,7 @@ struct list_duration {
     struct stated_time column; /* by the heading, the row of units, or a title */
     struct bytes heading;
     bool must_be_stated; /* otherwise `wanted` is assumed */
+    bool rounds;         /* to the nearest minute, with a notice, instead of refusing */
     bool by_row;
     uint32_t unit_column; /* if by_row */
     bool proves_decimals; /* a cell such as 1.75 cannot be hours and minutes */

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "apps/formats/table/number.h"
 #include "apps/formats/table/table_file.h"
 #include "apps/formats/text/csv.h"
 #include "base/mem.h"
@@ -104,6 +105,33 @@ bool list_text_is(struct bytes text, const char *words)
 {
     const struct cell cell = {.text = text};
     return text.size > 0 && row_find(&(struct row){.cells = &cell, .count = 1}, words) == 0;
+}
+
+bool list_text_has(struct bytes text, const char *words)
+{
+    char folded[HEADING_MAX];
+    char padded[HEADING_MAX + 2];
+    char word[HEADING_MAX];
+    (void)snprintf(padded, sizeof padded, " %s ", words_fold(text, folded));
+    while (*words != '\0') {
+        const size_t size = strcspn(words, "|");
+        (void)snprintf(word, sizeof word, " %.*s ", (int)size, words);
+        if (strstr(padded, word) != NULL) {
+            return true;
+        }
+        words += size + (words[size] == '|');
+    }
+    return false;
+}
+
+bool list_has_values(const struct list *l, uint32_t column)
+{
+    for (size_t i = 0; i < l->count; i++) {
+        if (!number_blank(list_text(&l->rows[i], column))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool rows_equal(const struct row *a, const struct row *b)

@@ -50,6 +50,12 @@ struct bytes list_text(const struct row *row, uint32_t column);
 /* Whether a text, folded, is one of "a|b|c". */
 bool list_text_is(struct bytes text, const char *words);
 
+/* Whether a text, folded, has one of "a|b c" as whole words. */
+bool list_text_has(struct bytes text, const char *words);
+
+/* Whether a cell of the column is neither empty nor a placeholder such as "-". */
+bool list_has_values(const struct list *l, uint32_t column);
+
 /* The place of a row, for findings. */
 #define LIST_AT(l, row) (&(struct place){.file = (l)->path, .line = (row)->line})
 

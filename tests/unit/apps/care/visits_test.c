@@ -94,6 +94,59 @@ static void times_give_the_elapsed_minutes(void **state)
     }
 }
 
+static void time_trackers_are_read(void **state)
+{
+    static const char *const CASES[][SAMPLE_PARTS] = {
+        {"Client;Date;Uren;Minuten\n7;2027-02-15;2;30\n7;2027-02-16;;45\n7;2027-02-17;2,75;165\n",
+         "7 2027-02-15 150|7 2027-02-16 45|7 2027-02-17 165|"},
+        {"Client;Date;Uren;Minuten\n7;2027-02-15;2,5;150\n7;2027-02-16;0,5;30\n",
+         "7 2027-02-15 150|7 2027-02-16 30|", NULL, "duration=Minuten"},
+        {"Client;Date;Uren\n7;2027-02-15;0,33\n7;2027-02-16;1,68\n",
+         "7 2027-02-15 20|7 2027-02-16 101|"},
+        {"Client;Date;Duur\n7;2027-02-15;0,33\n", "7 2027-02-15 20|", "decimal-hours"},
+        {"Client,Billable,Start date,Start time,End date,End time\n"
+         "7,No,2027-05-07,18:00:10,2027-05-08,18:00:00\n",
+         "7 2027-05-07 1440|"},
+        {"Client,Start date,Start time,End date,End time,Duration (h)\n"
+         "7,2027-05-07,09:00:00,2027-05-07,10:23:45,01:23:45\n",
+         "7 2027-05-07 84|"},
+        {"Client;Date;Start;End;End date\n7;2027-05-07;8:00;8:00;2027-05-08\n",
+         "7 2027-05-07 1440|"},
+        {"Client;Date;Start;End;Contract end;Aantal;Paid break;Status\n"
+         "7;2027-05-07;8:00;9:00;2027-12-31;1;0:00;done\n",
+         "7 2027-05-07 60|"},
+        {"Client;Date;Hours;End date\n7;2027-05-07;2;2027-12-31\n", "7 2027-05-07 120|"},
+        {"Client;Date;Start;End;Aantal\n7;2027-05-07;8:00;9:30;1,5\n", "7 2027-05-07 90|"},
+        {"Start date;2027-05-01;End date;2027-05-31\nDate;Hours\n2027-05-07;2\n",
+         " 2027-05-07 120|"},
+        {"Client;Date;Hours;Status\n7;2027-05-07;0;Cancelled\n7;2027-05-08;1;\n",
+         "7 2027-05-08 60|"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        check(CASES[i], false);
+    }
+}
+
+static void columns_that_may_change_the_hours_are_errors(void **state)
+{
+    static const char *const CASES[][SAMPLE_PARTS] = {
+        {"Client;Date;Start;End;End date\n7;2027-05-07;18:00;20:00;2027-05-09\n", "longer stay"},
+        {"Client;Date;Start;End;End date\n7;2027-05-07;18:00;20:00;2027-05-08\n", "longer stay"},
+        {"Client;Start date;Hours;End date\n7;2027-05-07;8;2027-05-14\n", "longer stay"},
+        {"Client;Date;Start;End;Finish day\n7;2027-05-07;18:00;20:00;2027-05-09\n", "not read"},
+        {"Client;Date;Start;End;Unpaid break (min)\n7;2027-05-07;9:00;12:00;30\n", "not read"},
+        {"Client;Date;Uren;Minuten\n7;2027-05-07;2;30\n", "not read", NULL, "duration=Uren"},
+        {"Client;Date;Uren;Minuten\n7;2027-05-07;2;30\n", "not read", NULL, "duration=Minuten"},
+        {"Client;Date;Uren;Minuten\n7;2027-05-07;2,5;20\n", "neither"},
+        {"Client;Date;Uren;Aantal\n7;2027-05-07;2;3\n", "not read"},
+        {"Client;Date;Hours;Billable\n7;2027-05-07;2;Yes\n7;2027-05-08;2;No\n", "not read"},
+        {"Client;Date;Hours;Status\n7;2027-05-07;2;Cancelled\n", "not read"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        check(CASES[i], true);
+    }
+}
+
 static void doubts_are_errors(void **state)
 {
     static const char *const CASES[][SAMPLE_PARTS] = {
@@ -105,7 +158,7 @@ static void doubts_are_errors(void **state)
         {"Client;Date;Uren\n7;2027-02-15;90\n", "at most 24 hours"},
         {"Client;Date;Uren\n7;2027-02-15;-1\n", "expected a duration"},
         {"Client;Date;Minutes\n7;2027-02-15;1,5\n", "expected a duration"},
-        {"Client;Date;Hours;Minutes\n7;2027-02-15;2;30\n", "another column"},
+        {"Client;Date;Hours;Travel minutes\n7;2027-02-15;2;30\n", "if both count"},
         {"Client,Date,Hours\n7,2027-02-15,1,5\n", "more cells"},
         {"Client;Date;Hours\n7;2027-02-15;1\n7;;1\n", "expected a date"},
         {"Client;Date;Hours\n7;03/02/2027;1\n", "--dates"},
@@ -132,6 +185,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(headings_are_found),
         cmocka_unit_test(times_give_the_elapsed_minutes),
+        cmocka_unit_test(time_trackers_are_read),
+        cmocka_unit_test(columns_that_may_change_the_hours_are_errors),
         cmocka_unit_test(doubts_are_errors),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
