@@ -195,7 +195,7 @@ def erased_from_workbook(office: Office) -> None:
     office.store("--remove-missing", file=path)
     office.run("directory", "forget", f"{SOLAR}.m1", "--contract", SOLAR)
     equal(office.stored.read_text("utf-8-sig").splitlines()[1:],
-          ['"2";="+Max ""Bleibt""; Sohn";"AT003";2024-03-04;5.5%'], "the other rows remain")
+          ['"2";"\'+Max ""Bleibt""; Sohn";"AT003";2024-03-04;5.5%'], "the other rows remain")
     equal([c["kind"] for c in office.store("--check", file=path)["changes"]], ["added"],
           "and read the same")
     check(office.holds(b"Holder home"), "whoever is only left out keeps her versions")

@@ -178,6 +178,14 @@ class Series(Files):
         return [(day, f"{start:%R}", f"{(n - 3) / 1000:.5f} EUR/kWh")
                 for start, _, n in intervals(day, minutes)]
 
+    def test_unused_numbers_are_named(self):
+        rows = "".join(f"{PLAIN} {hour:02}:00;50;20;FR\n" for hour in range(24))
+        text = "start;price (EUR/MWh);VAT;Area\n" + rows
+        done = run([text], "--schedule=spot")
+        self.assertEqual((done.returncode, "'VAT'" in done.stderr, "Area" in done.stderr),
+                         (0, True, False))
+        self.assertIn("date", self.error(text.replace("2027", "0027"), "--schedule=spot"))
+
     def test_layouts_and_clock_changes(self):
         for layout in LAYOUTS:
             for day, minutes in (SPRING, 60), (SPRING, 15), (PLAIN, 30), (AUTUMN, 60), (AUTUMN, 15):
@@ -250,6 +258,11 @@ class Pairs(Files):
             with self.subTest(row):
                 self.assertIn(words,
                               self.error(f"producer;buyer;price;schedule;markup;since\n{row}\n"))
+
+    def test_days_are_not_overlooked(self):
+        for heading, words in ("Valid until", "no last day"), ("Start date", "name it 'since'"):
+            self.assertIn(words, self.error(f"producer;buyer;price;{heading}\n8;1;0.1;2027-04-01\n",
+                                            "--contract=a"))
 
     def test_an_unknown_heading_ends_no_price(self):
         self.assertIn("'rate'", self.error("producer;buyer;rate;schedule\n8;1;0.1;\n"))
