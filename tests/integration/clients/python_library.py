@@ -1,6 +1,7 @@
 """The whole Python library, from its wheel, against three nodes that are killed and paused."""
 import contextlib
 import datetime
+import io
 import json
 import os
 import pathlib
@@ -9,6 +10,7 @@ import subprocess
 import sys
 import threading
 import time
+import types
 from concurrent.futures import ThreadPoolExecutor
 
 import harness
@@ -323,6 +325,17 @@ def next_version(bench, ledger):
               ["west"], "a watch may name the events of any version")
 
 
+def letters_by_post():
+    from concordat import mail
+    items = [types.SimpleNamespace(id="1", queued=0, contract="a", party="b", kind="invoice",
+                                   detail={"name": name}, reason="")
+             for name in ("=1+1", "'-own", "'t Hart")]
+    with contextlib.redirect_stdout(io.StringIO()) as out:
+        mail.list_items(items, as_json=False)
+    equal([line.split(",")[5] for line in out.getvalue().splitlines()[1:]],
+          ["'=1+1", "''-own", "'t Hart"], "no name in the list of letters is a formula")
+
+
 def as_people_write(ledger):
     check(ledger.outcome("ab" * 16) is None, "a name may look like hexadecimal")
     ledger.submit(SHOP, "east", c.Options(id=b"\xab" * 16))
@@ -472,6 +485,7 @@ def main(bench, _args):
         watches(bench, ledger, statements(ledger))
         persons(bench, ledger)
         as_people_write(ledger)
+        letters_by_post()
         officers(bench, ledger)
         next_version(bench, ledger)
         paused(bench, ledger)
