@@ -62,6 +62,8 @@ static err plan_first_number(struct numbering *n, const struct stated *s)
     json_t *rows = NULL;
     const json_t *old = NULL;
     bool is_recorded = false;
+    bool was_stated = false;
+    bool year_has_documents = false;
     TRY(member_trial_rows(n->trial, MEMBER_RECORDED, &rows, "sale_series[\"%s\"]", s->owner));
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const json_t *series = json_array_get(rows, i);
@@ -71,8 +73,12 @@ static err plan_first_number(struct numbering *n, const struct stated *s)
         const bool is_current = year == civil_day_split(n->today).year;
         const bool is_used = json_integer_value(json_object_get(series, "last")) >= first;
         is_recorded |= (is_current || is_used) && first == json_integer_value(s->value);
+        was_stated |= json_equal(stated, s->value);
+        year_has_documents |= is_current && is_used;
         old = is_current && json_is_integer(stated) ? stated : old;
     }
+    /* An earlier year's unused number cannot be taken over any more, and must not stop the list. */
+    is_recorded |= was_stated && year_has_documents;
     const err e = is_recorded ? err_ok() : change(n, s, old);
     json_decref(rows);
     return e;
