@@ -346,21 +346,6 @@ err casebook_read(struct casebook *book)
     return select_claims(book);
 }
 
-/* Ids are other people's text, and the command is pasted into a shell. */
-static const char *shell_word(struct arena *a, const char *text)
-{
-    static const char PLAIN[] =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789./_-";
-    if (text[strspn(text, PLAIN)] == '\0') {
-        return text;
-    }
-    const char *word = "'";
-    for (const char *c = text; *c != '\0'; c++) {
-        word = *c == '\'' ? arena_printf(a, "%s'\\''", word) : arena_printf(a, "%s%c", word, *c);
-    }
-    return arena_printf(a, "%s'", word);
-}
-
 const char *casebook_confirm_command(struct casebook *book, const char *options,
                                      const struct entries *list)
 {
@@ -372,7 +357,7 @@ const char *casebook_confirm_command(struct casebook *book, const char *options,
     for (size_t option = 0; option < sizeof SELECTING / sizeof *SELECTING; option++) {
         for (size_t i = 0; given_each(g, SELECTING[option], i) != NULL; i++) {
             command = arena_printf(a, "%s --%s %s", command, SELECTING[option],
-                                   shell_word(a, given_each(g, SELECTING[option], i)));
+                                   entry_shell_word(a, given_each(g, SELECTING[option], i)));
         }
     }
     return arena_printf(a, "%s --total '%s' --checksum %s", command, entry_money(a, totals.control),

@@ -270,6 +270,7 @@ static void on_sheet(void *ctx, struct table_row *row)
 
 void case_claim_read(struct table_row *row, struct arena *a, struct case_claim *claim)
 {
+    claim->holder = copy_text(a, row, "holder");
     claim->budget = copy_text(a, row, "budget");
     claim->status = copy_text(a, row, "status");
     claim->from = field_day(row, "from");
@@ -282,6 +283,7 @@ void case_claim_read(struct table_row *row, struct arena *a, struct case_claim *
                          : 0;
     claim->is_reviewed = json_array_size(json_object_get(row->fields, "by")) > 0;
     claim->is_proposed = field_has(row, "first");
+    claim->proposed = field_has(row, "pay") ? field_money(row, "pay") : 0;
 }
 
 bool case_claim_is_alive(const struct case_claim *claim)
@@ -289,30 +291,35 @@ bool case_claim_is_alive(const struct case_claim *claim)
     return strcmp(claim->status, "rejected") != 0 && strcmp(claim->status, "withdrawn") != 0;
 }
 
+bool case_claim_awaits_confirmation(const struct case_claim *claim)
+{
+    return claim->is_proposed && strcmp(claim->status, "held") == 0;
+}
+
 /* Its id is AGREEMENT/NO/ATTEMPT. */
 static void on_claim(void *ctx, struct table_row *row)
 {
     struct cases *c = ctx;
+    struct case_claim *claim = arena_new(c->arena, 1, sizeof *claim);
+    claim->id = copy_text(c->arena, row, "id");
+    case_claim_read(row, c->arena, claim);
+    claim->is_paper = json_object_get(c->papers, claim->id) != NULL;
+    if (claim->is_paper && case_claim_awaits_confirmation(claim)) {
+        claim->next_waiting = c->waiting_papers;
+        c->waiting_papers = claim;
+    }
     struct case_agreement *a = map_get(&c->agreements, bytes_text(field_text(row, "agreement")));
-    if (a == NULL || strlen(field_text(row, "id")) <= strlen(a->id)) {
+    if (a == NULL || strlen(claim->id) <= strlen(a->id)) {
         return;
     }
     char *end = NULL;
-    struct case_claim *claim = arena_new(c->arena, 1, sizeof *claim);
-    *claim = (struct case_claim){.next = a->claims, .id = copy_text(c->arena, row, "id")};
     claim->no = strtoll(claim->id + strlen(a->id) + 1, &end, 10);
     claim->attempt = *end == '/' ? strtoll(end + 1, NULL, 10) : 0;
-    case_claim_read(row, c->arena, claim);
     /* A holder may choose any number; one that has no successor is not counted on from. */
     claim->attempt = claim->attempt < FIGURE_MAX ? claim->attempt : 0;
     a->highest_no = claim->no > a->highest_no && claim->no < FIGURE_MAX ? claim->no : a->highest_no;
+    claim->next = a->claims;
     a->claims = claim;
-    claim->is_paper = json_object_get(c->papers, claim->id) != NULL;
-    if (claim->is_paper && claim->is_proposed && strcmp(claim->status, "held") == 0) {
-        c->proposed_on_paper += claim->waiting;
-        c->awaits_own_money |= case_wording_on(a, claim->from)->may_top_up &&
-                               claim->claimed > claim->paid + claim->waiting;
-    }
 }
 
 static void on_paper(void *papers, struct table_row *row)

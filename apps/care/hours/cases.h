@@ -45,11 +45,13 @@ struct case_days {
 
 struct case_claim {
     struct case_claim *next; /* of the same agreement */
-    const char *id, *budget, *status;
+    struct case_claim *next_waiting;
+    const char *id, *holder, *budget, *status;
     int32_t from, before;
     int64_t no, attempt;
     int64_t claimed, paid, waiting; /* paid: from the budget and own money */
     int64_t own;                    /* the part of `paid` that is own money */
+    int64_t proposed;               /* what a first officer would have the budget add */
     bool is_reviewed, is_proposed;
     bool is_paper; /* known only to officers, and only of recorded claims */
     struct case_days days;
@@ -90,10 +92,9 @@ struct cases {
     json_t *names;              /* owned; of clients and caregivers, by party */
     int32_t today;
     struct map holders, agreements, budgets; /* by party or id */
-    int64_t proposed_on_paper; /* what waits for a second officer before the import, */
-    bool awaits_own_money;     /* and whether own money may add to it */
-    json_t *papers;            /* in `held`: the ids of paper claims */
-    json_t *held;              /* owned; keeps what the structs refer to */
+    struct case_claim *waiting_papers;       /* that await their confirmation before the import */
+    json_t *papers;                          /* in `held`: the ids of paper claims */
+    json_t *held;                            /* owned; keeps what the structs refer to */
 };
 
 /* Loads holders, agreements and budgets. Call cases_done also after a failure. */
@@ -127,6 +128,8 @@ void case_claim_read(struct table_row *row, struct arena *a, struct case_claim *
 
 /* Whether it covers its period: it is neither rejected nor withdrawn. */
 bool case_claim_is_alive(const struct case_claim *claim);
+
+bool case_claim_awaits_confirmation(const struct case_claim *claim);
 
 /* As in the contract, days before the first wording are judged by it. */
 const struct case_wording *case_wording_on(const struct case_agreement *a, int32_t day);

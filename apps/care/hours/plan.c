@@ -551,6 +551,24 @@ bool period_is_sent(const struct period *p)
     return p->action != PERIOD_UNCHANGED && p->action != PERIOD_CHANGED;
 }
 
+const struct case_claim *period_claim(const struct period *p)
+{
+    if (period_is_filed(p)) {
+        return p->decision.status == NULL ? NULL : &p->decision;
+    }
+    return p->recorded;
+}
+
+int64_t period_own_at_most(const struct period *p)
+{
+    const struct case_claim *claim = period_claim(p);
+    if (claim == NULL || strcmp(claim->status, "held") != 0 ||
+        !case_wording_on(p->agreement, p->days[0]->day)->may_top_up) {
+        return 0;
+    }
+    return claim->claimed - claim->paid - claim->waiting;
+}
+
 void hours_plan_done(struct hours_plan *plan)
 {
     free(plan->periods);

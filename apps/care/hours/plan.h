@@ -62,6 +62,13 @@ bool period_is_sent(const struct period *p);
 /* Whether it makes a new claim. */
 bool period_is_filed(const struct period *p);
 
+/* The claim as it stands after the import, or NULL. */
+const struct case_claim *period_claim(const struct period *p);
+
+/* What the client's own money may add to a held claim, once it is confirmed. Officers do not read
+ * how much she has. */
+int64_t period_own_at_most(const struct period *p);
+
 /* The minutes of a day that officers have allowed against the rules, which a correction keeps. */
 int64_t period_exception(const struct period *p, const struct care_day *d);
 

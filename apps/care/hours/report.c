@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "apps/care/corrections/entry.h"
+#include "apps/care/hours/handover.h"
 #include "apps/care/hours/requests.h"
 #include "cli/common/show.h"
 
@@ -15,9 +16,6 @@ struct totals {
     size_t sent, unchanged, differing, refused;
     int64_t minutes, claimed, paid, waiting; /* of those that are sent */
     size_t for_holder, for_second_officer, for_review;
-    int64_t proposed;     /* what waits for the second officer, */
-    int64_t recorded;     /* and what did so before, of the same periods */
-    bool has_other_total; /* corrections or own money will add to it */
 };
 
 static const char *date(struct arena *a, int32_t day)
@@ -46,28 +44,9 @@ static int64_t claimed_of(const struct period *p)
     return (sum + 30) / 60;
 }
 
-/* The claim as it stands after the import, or NULL. */
-static const struct case_claim *claim_of(const struct period *p)
-{
-    if (period_is_filed(p)) {
-        return p->decision.status == NULL ? NULL : &p->decision;
-    }
-    return p->recorded;
-}
-
 static const struct case_wording *wording_of(const struct period *p)
 {
     return case_wording_on(p->agreement, p->days[0]->day);
-}
-
-/* What the client's own money may add to a held claim, once it is confirmed. Officers do not read
- * how much she has. */
-static int64_t own_at_most(const struct period *p)
-{
-    const struct case_claim *claim = claim_of(p);
-    return claim != NULL && strcmp(claim->status, "held") == 0 && wording_of(p)->may_top_up
-               ? claim->claimed - claim->paid - claim->waiting
-               : 0;
 }
 
 static struct totals totals_of(const struct hours_plan *plan)
@@ -75,7 +54,7 @@ static struct totals totals_of(const struct hours_plan *plan)
     struct totals t = {0};
     for (size_t i = 0; i < plan->count; i++) {
         const struct period *p = &plan->periods[i];
-        const struct case_claim *claim = claim_of(p);
+        const struct case_claim *claim = period_claim(p);
         const bool is_held = claim != NULL && strcmp(claim->status, "held") == 0;
         t.refused += p->is_refused;
         t.unchanged += p->action == PERIOD_UNCHANGED;
@@ -85,13 +64,6 @@ static struct totals totals_of(const struct hours_plan *plan)
         }
         t.for_holder += p->role == ROLE_CAREGIVER && claim == NULL;
         t.for_second_officer += p->has_draft || (is_held && claim->is_proposed);
-        t.proposed += is_held && claim->is_proposed && (period_is_filed(p) || claim->is_paper)
-                          ? claim->waiting
-                          : 0;
-        if (p->recorded != NULL && p->recorded->is_paper && p->recorded->is_proposed) {
-            t.recorded += p->recorded->waiting;
-        }
-        t.has_other_total = t.has_other_total || p->has_draft || own_at_most(p) > 0;
         t.for_review += is_held && !claim->is_proposed;
         if (period_is_sent(p)) {
             t.sent++;
@@ -106,7 +78,7 @@ static struct totals totals_of(const struct hours_plan *plan)
 
 static const char *outcome_text(struct arena *a, const struct period *p)
 {
-    const struct case_claim *claim = claim_of(p);
+    const struct case_claim *claim = period_claim(p);
     if (p->is_refused) {
         return "refused";
     }
@@ -134,9 +106,9 @@ static const char *outcome_text(struct arena *a, const struct period *p)
     if (claim->waiting > 0) {
         text = arena_printf(a, "%s, %s waiting", text, entry_money(a, claim->waiting));
     }
-    return own_at_most(p) > 0 ? arena_printf(a, "%s, and up to %s of own money", text,
-                                             entry_money(a, own_at_most(p)))
-                              : text;
+    return period_own_at_most(p) > 0 ? arena_printf(a, "%s, and up to %s of own money", text,
+                                                    entry_money(a, period_own_at_most(p)))
+                                     : text;
 }
 
 static const char *people_text(const struct cases *c, const struct period *p)
@@ -168,7 +140,7 @@ static void print_strange_lines(const struct hours_plan *plan)
     putchar('\n');
 }
 
-static void print_waiting(const struct cases *c, const struct totals *t, bool is_preview)
+static void print_waiting(const struct totals *t, bool is_preview)
 {
     const char *heading = is_preview ? "would wait" : "waiting";
     if (t->for_holder > 0) {
@@ -178,19 +150,6 @@ static void print_waiting(const struct cases *c, const struct totals *t, bool is
         printf("%s for a review by two officers, in their work list: %zu\n", heading,
                t->for_review);
     }
-    if (t->for_second_officer > 0) {
-        const int64_t others = c->proposed_on_paper - t->recorded;
-        const char *total = t->has_other_total || c->awaits_own_money
-                                ? ""
-                                : arena_printf(c->arena, " --kind paper --total '%s'",
-                                               entry_money(c->arena, t->proposed + others));
-        if (others > 0) {
-            printf("other paper claims that wait for a second officer: %s\n",
-                   entry_money(c->arena, others));
-        }
-        printf("%s for a second officer: %zu; she runs `concordat care confirm %s%s`\n", heading,
-               t->for_second_officer, c->scheme->names[SCHEME_CARE], total);
-    }
 }
 
 /* Last, since one such line among hundreds is overlooked. */
@@ -199,9 +158,11 @@ static void print_unpaid(const struct cases *c, const struct hours_plan *plan)
     struct arena *a = c->arena;
     for (size_t i = 0; i < plan->count; i++) {
         const struct period *p = &plan->periods[i];
-        const struct case_claim *claim = period_is_filed(p) && !p->is_refused ? claim_of(p) : NULL;
+        const struct case_claim *claim =
+            period_is_filed(p) && !p->is_refused ? period_claim(p) : NULL;
         const int64_t unpaid =
-            claim == NULL ? 0 : claim->claimed - claim->paid - claim->waiting - own_at_most(p);
+            claim == NULL ? 0
+                          : claim->claimed - claim->paid - claim->waiting - period_own_at_most(p);
         if (unpaid > 0) {
             printf("%s: %s of %s is not paid%s%s%s\n",
                    case_claim_is_alive(claim) ? "CUT" : "REJECTED", entry_money(a, unpaid),
@@ -239,7 +200,8 @@ void hours_report_print(const struct cases *c, const struct hours_plan *plan, bo
                (long long)(t.minutes / 60), (long long)(t.minutes % 60), entry_money(a, t.claimed),
                entry_money(a, t.paid), entry_money(a, t.waiting));
     }
-    print_waiting(c, &t, is_preview);
+    print_waiting(&t, is_preview);
+    hours_handover_print(c, plan, t.for_second_officer, is_preview);
     if (plan->sheets_too_recent > 0) {
         printf("recent timesheets that are left to their clients: %zu; --older-than 0 takes them "
                "too\n",
@@ -252,7 +214,7 @@ static json_t *period_json(const struct cases *c, const struct period *p)
 {
     struct arena *a = c->arena;
     const char *caregiver = wording_of(p)->caregiver;
-    const struct case_claim *claim = claim_of(p);
+    const struct case_claim *claim = period_claim(p);
     const bool has_after = p->has_draft && p->draft_after != FIGURE_UNKNOWN;
     return json_pack(
         "{sI ss ss ss? ss? ss ss sI ss ss ss? ss? ss? ss? ss? ss? ss ss ss? ss? sb}", "line",
@@ -264,9 +226,10 @@ static json_t *period_json(const struct cases *c, const struct period *p)
         "reasons", p->reasons, "paid", claim ? entry_money(a, claim->paid) : NULL, "waiting",
         claim ? entry_money(a, claim->waiting) : NULL, "corrected_to",
         has_after ? entry_money(a, p->draft_after) : NULL, "own",
-        claim ? entry_money(a, claim->own) : NULL, "own_at_most", entry_money(a, own_at_most(p)),
-        "caregiver", caregiver, "client_name", cases_name_of(c, p->agreement->holder->party),
-        "caregiver_name", cases_name_of(c, caregiver), "estate", p->is_estate);
+        claim ? entry_money(a, claim->own) : NULL, "own_at_most",
+        entry_money(a, period_own_at_most(p)), "caregiver", caregiver, "client_name",
+        cases_name_of(c, p->agreement->holder->party), "caregiver_name",
+        cases_name_of(c, caregiver), "estate", p->is_estate);
 }
 
 json_t *hours_report_json(const struct cases *c, const struct hours_plan *plan, bool is_preview)

@@ -3,6 +3,7 @@ The office and the city review jointly; a village works alone."""
 import json
 import re
 import secrets
+import shlex
 import subprocess
 from datetime import timedelta
 from pathlib import Path
@@ -68,6 +69,33 @@ class Office:
 
     def refusal(self, party, rows, *options, code=2):
         return self.run(party, rows, *options, code=code).stderr
+
+    def admit(self, *numbers, budget=None, **agreement):
+        self.send(OFFICE, CARE, *(self.grant(number, **budget or {}) for number in numbers))
+        self.send(OFFICE, DOCUMENTS, *(self.agreement(number, **agreement) for number in numbers))
+
+    def enter(self, rows, *options, code=0):
+        return self.run(OFFICER, rows, f"--received={self.second}", *options, code=code)
+
+    def run_printed(self, imported, *options, code=0):
+        """The command that an import has printed for the second officer."""
+        words = shlex.split(re.search("she runs `concordat (.*)`", imported.stdout)[1])
+        done = subprocess.run(
+            [self.story.cli, *words, *options, "--profile", self.profile(CITY_OFFICER)],
+            stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+        assert done.returncode == code, f"exit {done.returncode}: {done.stdout}{done.stderr}"
+        return done
+
+    def confirm(self, *options):
+        command = "care", "confirm", CARE, *options
+        seen = self.story.query(*command, "--dry-run", party=CITY_OFFICER)
+        self.story.run(*command, "--checksum", seen["checksum"], party=CITY_OFFICER)
+
+    def paid(self, *claims):
+        """In euros, with own money."""
+        rows = self.rows(OFFICER, "claim")
+        return [sum(float(rows[claim,][part].split()[0]) for part in ("paid", "own"))
+                for claim in claims]
 
     def rows(self, party, table):
         lines = self.story.run("row", "list", CARE, table, "--json", party=party).splitlines()
@@ -170,8 +198,8 @@ def paper_claims(o):
     out = o.story.folder / "requests.jsonl"
     o.run(OFFICER, rows, received, "--out", out)
     equal(len(out.read_text().splitlines()), 2, "--out writes a request for each claim")
-    equal(o.rows(OFFICER, "paper"), {}, "neither records anything")
-    check(f"2; she runs `concordat care confirm {CARE} --kind paper --total '60.00 EUR'`"
+    check(("a2/1/1",) not in o.rows(OFFICER, "paper"), "neither records anything")
+    check(f"2; she runs `concordat care confirm {CARE} --kind paper --total '60.00 EUR' --checksum"
           in o.run(OFFICER, rows, received).stdout, "the import says what waits for whom")
     equal(o.story.query("care", "confirm", CARE, "--kind=paper", "--dry-run",
                         party=CITY_OFFICER)["total"], "60.00 EUR", "and that is her total")
@@ -315,10 +343,24 @@ def typed_otherwise(o):
     listed = o.story.run("care", "confirm", CARE, "--claim=a20/1/1", "--dry-run",
                          party=CITY_OFFICER)
     check("9:50 h claimed, 8:50 h handed over" in listed, "so does the second officer's list")
-    done = o.run(OFFICER, [head, ("a20", o.day(3, second=True), 1)])
-    total = o.story.query("care", "confirm", CARE, "--kind=paper", "--dry-run",
-                          party=CITY_OFFICER)["total"]
-    check(f"--total '{total}'" in done.stdout, "the printed total covers earlier files too")
+
+
+def printed_commands(o):
+    """It runs first, when no other claim waits."""
+    o.admit(30, 31, 32)
+    head = ("Agreement", "Date", "Hours")
+    first = o.enter([head, ("a30", o.day(3), 3), ("a31", o.day(3), 2)])
+    swapped = o.enter([head, ("a30", o.day(3), 2), ("a31", o.day(3), 3)], "--replace")
+    check("another checksum" in o.run_printed(first, code=1).stderr,
+          "a printed command does not confirm other amounts with the same total")
+    check(o.run_printed(swapped, "--dry-run"), "the latest one names the list")
+    moved = o.enter([head, ("a32", o.day(3), 2), ("a31", o.day(3), 3)], "--replace")
+    check(re.search(r"NOT IN THIS FILE: a30/1/2 .* --claim a30/1/2 --drop`", moved.stdout),
+          "a claim that the corrected file lacks is named, with the way to withdraw it")
+    o.run_printed(moved)
+    equal(o.paid("a30/1/2", "a31/1/2", "a32/1/1"), [0, 60, 40],
+          "the printed command confirms only the file's claims")
+    o.confirm("--claim=a30/1/2", "--drop")
 
 
 def late_claims(o):
@@ -348,8 +390,8 @@ def late_claims(o):
 def main(bench, _args):
     o = set_up(Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
                      Path(bench.build).resolve(), ["--no-pages"]))
-    for scenario in (agency_and_holder, general_import, paper_claims, correction, estate, move,
-                     handed_over, typed_otherwise, late_claims, renumbered_agreement):
+    for scenario in (printed_commands, agency_and_holder, general_import, paper_claims, correction,
+                     estate, move, handed_over, typed_otherwise, late_claims, renumbered_agreement):
         scenario(o)
 
 
