@@ -36,7 +36,7 @@ care_app_dep = declare_dependency(
       'apply/describe.c', 'apply/people.c', 'apply/registers.c', 'apply/roles.c', 'apply/run.c',
       'apply/scheme_file.c', 'apply/staff.c', 'apply/versions.c',
       'hours/cases.c', 'hours/cmd_import_hours.c', 'hours/handover.c', 'hours/headings.c',
-      'hours/lateness.c', 'hours/match.c',
+      'hours/lateness.c', 'hours/match.c', 'hours/repeats.c',
       'hours/names.c', 'hours/plan.c', 'hours/report.c', 'hours/requests.c', 'hours/unread.c',
       'hours/visits.c', 'hours/waiting.c',
       'remittance.c',

@@ -70,7 +70,8 @@ static err report(struct recalculation *r, bool submitted)
         {"waiting", "Already waiting for a second officer", LISTING_AMOUNTS, &r->waiting},
         {"dropped", submitted ? "Stale proposals, dropped" : "Stale proposals, to drop",
          LISTING_AMOUNTS, &r->dropped},
-        {"more_minutes", "May deserve more minutes, which only a manual correction gives",
+        {"more_minutes",
+         "More may be due; import their hours with --correct, or correct them in the web UI",
          LISTING_MINUTES, &r->more_minutes},
         {"not_judged", "Not judged", LISTING_OBSTACLES, &r->not_judged},
     };

@@ -126,7 +126,8 @@ static void on_budget(void *ctx, struct table_row *row)
                               .from = field_day(row, "from"),
                               .before = field_day(row, "before"),
                               .paid_through = NO_DAY,
-                              .reviews_hours = strcmp(field_text(row, "hours"), "hold") == 0};
+                              .reviews_hours = strcmp(field_text(row, "hours"), "hold") == 0,
+                              .pays_in_part = strcmp(field_text(row, "short"), "partial") == 0};
     holder->budgets = b;
     map_put(&c->budgets, bytes_text(b->id), b);
 }
@@ -175,6 +176,7 @@ err cases_load(struct scheme *scheme, const char *signer, struct arena *a, struc
     map_init(&ret->holders, seed[0], seed[1]);
     map_init(&ret->agreements, seed[0], seed[1]);
     map_init(&ret->budgets, seed[0], seed[1]);
+    map_init(&ret->drafts, seed[0], seed[1]);
     uint64_t now_ns = 0;
     const struct law *care = &scheme->parts[SCHEME_CARE];
     TRY(law_ledger_now(care->session, &now_ns));
@@ -212,6 +214,15 @@ const struct case_day *case_day_find(const struct case_days *days, int32_t day)
         }
     }
     return NULL;
+}
+
+int64_t case_days_cent_minutes(const struct case_days *days)
+{
+    int64_t sum = 0;
+    for (size_t i = 0; i < days->count; i++) {
+        sum += days->items[i].minutes * days->items[i].price;
+    }
+    return sum;
 }
 
 /* A line's minutes include those of its other kinds of care. */
@@ -303,7 +314,10 @@ static void on_claim(void *ctx, struct table_row *row)
     struct case_claim *claim = arena_new(c->arena, 1, sizeof *claim);
     claim->id = copy_text(c->arena, row, "id");
     case_claim_read(row, c->arena, claim);
-    claim->is_paper = json_object_get(c->papers, claim->id) != NULL;
+    const json_t *received = json_object_get(c->papers, claim->id);
+    claim->is_paper = received != NULL;
+    claim->received = (int32_t)json_integer_value(received);
+    claim->draft = map_get(&c->drafts, bytes_text(claim->id));
     if (claim->is_paper && case_claim_awaits_confirmation(claim)) {
         claim->next_waiting = c->waiting_papers;
         c->waiting_papers = claim;
@@ -324,7 +338,17 @@ static void on_claim(void *ctx, struct table_row *row)
 
 static void on_paper(void *papers, struct table_row *row)
 {
-    json_object_set_new(papers, field_text(row, "id"), json_true());
+    json_object_set_new(papers, field_text(row, "id"), json_integer(field_day(row, "received")));
+}
+
+static void on_draft(void *ctx, struct table_row *row)
+{
+    struct cases *c = ctx;
+    struct case_draft *draft = arena_new(c->arena, 1, sizeof *draft);
+    *draft = (struct case_draft){.budget = copy_text(c->arena, row, "budget"),
+                                 .after = field_money(row, "after"),
+                                 .is_recalculated = field_has(row, "causes")};
+    map_put(&c->drafts, bytes_text(field_text(row, "id")), draft);
 }
 
 err cases_load_claims(struct cases *c)
@@ -334,6 +358,7 @@ err cases_load_claims(struct cases *c)
         c->papers = json_object();
         json_array_append_new(c->held, c->papers);
         TRY(cases_scan(c, "paper", NULL, c->papers, on_paper));
+        TRY(cases_scan(c, "draft", NULL, c, on_draft));
     }
     return cases_scan(c, "claim", NULL, c, on_claim);
 }
@@ -348,9 +373,6 @@ static void on_day(void *ctx, struct table_row *row)
 {
     const struct loading_days *l = ctx;
     const json_t *despite = json_object_get(row->fields, "despite");
-    if (l->days->items == NULL) {
-        l->days->items = arena_new(l->arena, CLAIM_DAYS_MAX, sizeof *l->days->items);
-    }
     if (l->days->count == CLAIM_DAYS_MAX) {
         field_reject(row, "day");
         return;
@@ -360,8 +382,10 @@ static void on_day(void *ctx, struct table_row *row)
                            .filed = field_int(row, "filed"),
                            .minutes = field_int(row, "minutes"),
                            .rate = field_hourly(row, "asked"),
+                           .price = field_hourly(row, "rate"),
                            .code = copy_text(l->arena, row, "code"),
                            .has_limit = field_has(row, "reviewed")};
+    d->allowed = field_has(row, "allowed") ? field_int(row, "allowed") : d->minutes;
     for (size_t i = 0; i < json_array_size(despite); i++) {
         const struct bytes code = session_text(json_string_value(json_array_get(despite, i)));
         const bool is_hours = bytes_equal(code, bytes_text("R11"));
@@ -370,10 +394,42 @@ static void on_day(void *ctx, struct table_row *row)
     }
 }
 
+void case_claim_add_reason(struct case_claim *claim, const char *code, struct table_row *row)
+{
+    claim->is_late |= strcmp(code, "R03") == 0 || strcmp(code, "R04") == 0;
+    claim->shortfall += strcmp(code, "R14") == 0 ? field_money(row, "amount") : 0;
+    claim->is_doubted |= strcmp(code, "R19") == 0;
+    claim->was_held |= field_true(row, "hold");
+}
+
+static void on_reason(void *claim, struct table_row *row)
+{
+    case_claim_add_reason(claim, field_text(row, "code"), row);
+}
+
 err cases_load_days(struct cases *c, struct case_claim *claim)
 {
-    struct loading_days l = {c->arena, &claim->days};
-    return claim->days.items != NULL ? err_ok() : cases_scan(c, "line", claim->id, &l, on_day);
+    if (claim->days.items != NULL) {
+        return err_ok();
+    }
+    claim->days.items = arena_new(c->arena, CLAIM_DAYS_MAX, sizeof *claim->days.items);
+    TRY(cases_scan(c, "line", claim->id, &(struct loading_days){c->arena, &claim->days}, on_day));
+    if (claim->draft != NULL) {
+        struct case_days *drafted = &claim->draft->days;
+        drafted->items = arena_new(c->arena, CLAIM_DAYS_MAX, sizeof *drafted->items);
+        TRY(cases_scan(c, "draft_line", claim->id, &(struct loading_days){c->arena, drafted},
+                       on_day));
+    }
+    if (claim->paid < claim->claimed) {
+        TRY(cases_scan(c, "reason", claim->id, claim, on_reason));
+    }
+    /* The contract's `lost_all`: a claim that got no money has lost its minutes too. */
+    if (strcmp(claim->status, "rejected") == 0 && claim->shortfall > 0 && !claim->was_held) {
+        for (size_t i = 0; i < claim->days.count; i++) {
+            claim->days.items[i].allowed = claim->days.items[i].filed;
+        }
+    }
+    return err_ok();
 }
 
 static void on_correction(void *ctx, struct table_row *row)
@@ -381,14 +437,10 @@ static void on_correction(void *ctx, struct table_row *row)
     *(int64_t *)ctx = field_int(row, "no") + 1;
 }
 
-err cases_load_correction(struct cases *c, const struct case_claim *claim, int64_t *ret_no,
-                          struct case_days *ret_draft)
+err cases_next_correction(struct cases *c, const struct case_claim *claim, int64_t *ret_no)
 {
-    struct loading_days l = {c->arena, ret_draft};
     *ret_no = 1;
-    *ret_draft = (struct case_days){0};
-    TRY(cases_scan(c, "correction", claim->id, ret_no, on_correction));
-    return cases_scan(c, "draft_line", claim->id, &l, on_day);
+    return cases_scan(c, "correction", claim->id, ret_no, on_correction);
 }
 
 void cases_done(struct cases *c)
@@ -396,6 +448,7 @@ void cases_done(struct cases *c)
     map_done(&c->holders);
     map_done(&c->agreements);
     map_done(&c->budgets);
+    map_done(&c->drafts);
     json_decref(c->held);
     json_decref(c->names);
     *c = (struct cases){0};

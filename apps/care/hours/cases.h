@@ -26,11 +26,14 @@ struct case_budget {
     int32_t from, before;
     int32_t paid_through; /* before it, or the one that it follows, came here; or NO_DAY */
     bool reviews_hours;   /* instead of cutting those above the agreement */
+    bool pays_in_part;    /* if it is short for a claim */
 };
 
 struct case_day {
     int32_t day;
     int64_t filed, minutes, rate; /* minutes: those that count; rate: as asked */
+    int64_t allowed;              /* those that would count if there were money for them */
+    int64_t price;                /* the rate that the budget pays */
     const char *code;             /* why they were cut, or "" */
     bool despite_fault;           /* a code other than R11 and R19 was known when it was decided */
     bool despite_hours;           /* R11 was */
@@ -43,6 +46,14 @@ struct case_days {
     size_t count;
 };
 
+/* A correction that waits for a second officer. Only officers read it. */
+struct case_draft {
+    const char *budget;
+    int64_t after;
+    bool is_recalculated;
+    struct case_days days; /* loaded with those of its claim */
+};
+
 struct case_claim {
     struct case_claim *next; /* of the same agreement */
     struct case_claim *next_waiting;
@@ -53,8 +64,13 @@ struct case_claim {
     int64_t own;                    /* the part of `paid` that is own money */
     int64_t proposed;               /* what a first officer would have the budget add */
     bool is_reviewed, is_proposed;
-    bool is_paper; /* known only to officers, and only of recorded claims */
+    bool is_paper;            /* known only to officers, and only of recorded claims */
+    int32_t received;         /* of such a paper claim */
+    struct case_draft *draft; /* or NULL */
     struct case_days days;
+    /* By its reasons, which are loaded with its days. */
+    int64_t shortfall; /* what the budget lacked (R14) */
+    bool is_late, is_doubted, was_held;
 };
 
 struct case_sheet {
@@ -93,7 +109,8 @@ struct cases {
     int32_t today;
     struct map holders, agreements, budgets; /* by party or id */
     struct case_claim *waiting_papers;       /* that await their confirmation before the import */
-    json_t *papers;                          /* in `held`: the ids of paper claims */
+    json_t *papers;                          /* in `held`: the day of receipt of each paper claim */
+    struct map drafts;                       /* by claim */
     json_t *held;                            /* owned; keeps what the structs refer to */
 };
 
@@ -111,12 +128,11 @@ struct case_agreement *cases_assume_agreement(struct cases *c, const char *id,
 /* Adds the timesheets and claims of the known agreements. */
 err cases_load_claims(struct cases *c) ERR_MUST_USE;
 
-/* Loads the claim's days, once. */
+/* Loads the claim's days and reasons, once. */
 err cases_load_days(struct cases *c, struct case_claim *claim) ERR_MUST_USE;
 
-/* The number of the claim's next correction, and the days of one that waits (items NULL: none). */
-err cases_load_correction(struct cases *c, const struct case_claim *claim, int64_t *ret_no,
-                          struct case_days *ret_draft) ERR_MUST_USE;
+err cases_next_correction(struct cases *c, const struct case_claim *claim,
+                          int64_t *ret_no) ERR_MUST_USE;
 
 /* Calls on_row for the readable rows of a table of the care contract; `key` is their first, or
  * NULL. */
@@ -125,6 +141,9 @@ err cases_scan(struct cases *c, const char *table, const char *key, void *ctx,
 
 /* Reads the fields of a row of `claim`, but not its key. */
 void case_claim_read(struct table_row *row, struct arena *a, struct case_claim *claim);
+
+/* Adds a row of `reason` with that code. */
+void case_claim_add_reason(struct case_claim *claim, const char *code, struct table_row *row);
 
 /* Whether it covers its period: it is neither rejected nor withdrawn. */
 bool case_claim_is_alive(const struct case_claim *claim);
@@ -136,6 +155,9 @@ const struct case_wording *case_wording_on(const struct case_agreement *a, int32
 
 /* NULL if there is none. */
 const struct case_day *case_day_find(const struct case_days *days, int32_t day);
+
+/* What a budget owes for the days, as the sum of their minutes times their prices. */
+int64_t case_days_cent_minutes(const struct case_days *days);
 
 void cases_done(struct cases *c);
 

@@ -2,6 +2,7 @@
 #include "apps/care/commands.h"
 
 #include "apps/care/hours/lateness.h"
+#include "apps/care/hours/repeats.h"
 #include "apps/care/hours/report.h"
 #include "apps/care/hours/requests.h"
 #include "apps/care/hours/waiting.h"
@@ -29,8 +30,8 @@ static const struct option OPTIONS[] = {
     {"decimal", "point|comma", "decimal separator, for ambiguous numbers such as 1.250", false},
     {"allow-overlaps", NULL, "count visits that overlap, as of two carers at once", false},
     {"allow-after-death", NULL, "enter days after the client's death, for a review", false},
-    {"replace", NULL, "send changed or late months again if nothing of them is paid", false},
-    {"correct", NULL, "propose corrections of decided claims that differ; officers only", false},
+    {"replace", NULL, "file unpaid months again if their hours or outcome differ", false},
+    {"correct", NULL, "correct decided claims that differ or are due more; officers only", false},
     {"reason", "TEXT", "reason for the corrections, which client and caregiver read", false},
     {"handed-over", NULL, "enter the timesheets that wait, instead of a file; officers only",
      false},
@@ -53,6 +54,7 @@ struct import {
     struct findings findings;
     struct visits visits;
     struct cases cases;
+    struct plan_options planning;
     struct hours_plan plan;
     uint64_t least_age;
     int code;
@@ -114,8 +116,8 @@ static err plan_file(struct import *m)
     const struct given *g = m->session.given;
     const struct match_options matching = {.funder = given_value(g, "funder"),
                                            .allows_overlaps = given_has(g, "allow-overlaps")};
-    const struct plan_options planning = {.replaces = given_has(g, "replace"),
-                                          .corrects = given_has(g, "correct")};
+    m->planning = (struct plan_options){.replaces = given_has(g, "replace"),
+                                        .corrects = given_has(g, "correct")};
     TRY(read_file(m));
     if (m->findings.fault_count > 0) {
         return err_ok();
@@ -126,7 +128,7 @@ static err plan_file(struct import *m)
         return err_ok();
     }
     TRY(cases_load_claims(&m->cases));
-    return hours_plan_make(&m->cases, days, &planning, &m->findings, &m->plan);
+    return hours_plan_make(&m->cases, days, &m->planning, &m->findings, &m->plan);
 }
 
 static err plan_timesheets(struct import *m)
@@ -139,13 +141,13 @@ static err plan_timesheets(struct import *m)
                                             .least_age = (int32_t)m->least_age,
                                             .replaces = given_has(g, "replace")};
     /* No live claim has any of these days, so nothing is withdrawn. */
-    const struct plan_options planning = {.replaces = true};
+    m->planning = (struct plan_options){.replaces = true};
     struct waiting waiting;
     TRY(scheme_require_event(&m->scheme, SCHEME_CARE, "refer")); /* its officers read timesheets */
     TRY(load_cases(m));
     TRY(cases_load_claims(&m->cases));
     TRY(waiting_find(&m->cases, &options, &m->findings, &waiting));
-    TRY(hours_plan_make(&m->cases, waiting.days, &planning, &m->findings, &m->plan));
+    TRY(hours_plan_make(&m->cases, waiting.days, &m->planning, &m->findings, &m->plan));
     m->plan.sheets_too_recent = waiting.too_recent;
     return err_ok();
 }
@@ -174,6 +176,8 @@ static err import(struct import *m)
     if (has_file && m->findings.fault_count > 0) {
         return err_ok();
     }
+    TRY(hours_repeats_decide(&requests, &m->planning));
+    TRY(hours_plan_compare(&m->cases, &m->plan, &m->findings));
     TRY(hours_requests_try(&requests));
     lateness_check(&requests);
     if (has_file && m->findings.fault_count > 0) {

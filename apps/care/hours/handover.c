@@ -10,7 +10,7 @@ enum { NAMED_CLAIMS_MAX = 50 }; /* a longer command is no longer read */
 static bool is_entered_paper(const struct period *p)
 {
     const struct case_claim *claim = period_claim(p);
-    if (claim == NULL || p->is_refused || p->action == PERIOD_CHANGED) {
+    if (claim == NULL || p->is_refused || p->is_outdated || p->action == PERIOD_CHANGED) {
         return false;
     }
     const bool is_paper = period_is_filed(p) ? p->role == ROLE_OFFICER : claim->is_paper;

@@ -5,7 +5,7 @@
 #include "apps/care/hours/requests.h"
 
 /* After hours_requests_try. Refuses the periods that are rejected only because today stands in for
- * their dates, and leaves alone those that were to be filed again and are still late. */
+ * their dates. */
 void lateness_check(const struct hours_requests *r);
 
 #endif

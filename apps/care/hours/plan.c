@@ -73,9 +73,10 @@ static int rank_claim(const struct case_claim *claim, int32_t day, const struct 
 {
     const struct case_day *line = case_day_find(&claim->days, day);
     const bool has_budget = budget != NULL && strcmp(claim->budget, budget->id) == 0;
-    /* A day that was refused for lack of a budget may be claimed from the next one. */
-    const bool has_day = line != NULL && (has_budget || budget == NULL || line->minutes > 0 ||
-                                          strcmp(line->code, "R13") != 0);
+    /* A day that was refused for lack of a budget or of money may be claimed from another one. */
+    const bool lacked_budget =
+        line != NULL && line->minutes == 0 && (line->allowed > 0 || strcmp(line->code, "R13") == 0);
+    const bool has_day = line != NULL && (has_budget || budget == NULL || !lacked_budget);
     if (!has_day && !has_budget) {
         return 0;
     }
@@ -154,7 +155,8 @@ static bool check_budget(const struct planner *p, const struct care_day *d,
 
 static err place_day(struct planner *p, const struct care_day *d)
 {
-    struct period key = {.agreement = d->agreement, .role = role_on(p->cases, d)};
+    struct period key = {
+        .agreement = d->agreement, .role = role_on(p->cases, d), .draft_after = FIGURE_UNKNOWN};
     if (key.role != ROLE_CAREGIVER) {
         const size_t count = find_budget(d, &key.budget);
         const bool is_claimable = count == 1 && d->day > key.budget->paid_through;
@@ -176,8 +178,8 @@ static err place_day(struct planner *p, const struct care_day *d)
 
 /* ---- differences ---- */
 
-/* Nobody reads the kinds of care of a claim, and a later change of the agreed rate is a matter for
- * `care recalculate`. */
+/* Nobody reads the kinds of care of a claim, and a later change of the agreed rate changes only the
+ * outcome. */
 static bool is_same_day(const struct care_day *d, const struct case_day *recorded)
 {
     if (recorded == NULL || recorded->filed != d->minutes ||
@@ -405,70 +407,51 @@ int64_t period_exception(const struct period *p, const struct care_day *d)
 }
 
 /* A correction repeats only the refusals that have a code or a limit. */
+bool period_undoes_refusal(const struct period *p, const struct care_day *d)
+{
+    const struct case_day *old = case_day_find(&p->recorded->days, d->day);
+    return old != NULL && old->allowed < old->filed && old->allowed < d->minutes &&
+           old->code[0] == '\0' && !old->has_limit;
+}
+
 static void check_refusals_stand(const struct planner *pl, const struct period *p)
 {
     for (size_t i = 0; i < p->day_count && p->recorded->is_reviewed; i++) {
-        const struct case_day *old = case_day_find(&p->recorded->days, p->days[i]->day);
-        if (old != NULL && old->minutes < old->filed && old->minutes < p->days[i]->minutes &&
-            old->code[0] == '\0' && !old->has_limit) {
+        if (period_undoes_refusal(p, p->days[i])) {
             find_fault(pl->findings, &p->days[i]->at, bytes_text(p->recorded->id),
                        "a review allowed only %lld minutes of this day, and a correction would "
                        "pay the rest; enter those minutes, or remove the row if there are none",
-                       (long long)old->minutes);
+                       (long long)case_day_find(&p->recorded->days, p->days[i]->day)->allowed);
         }
     }
 }
 
+static bool is_same_draft(const struct period *p)
+{
+    return p->recorded->draft != NULL && is_same(p, &p->recorded->draft->days);
+}
+
 static err decide_correction(const struct planner *pl, struct period *p)
 {
-    struct case_days draft = {0};
-    TRY(cases_load_correction(pl->cases, p->recorded, &p->no, &draft));
-    if (is_same(p, &draft)) {
+    if (is_same_draft(p)) {
         p->action = PERIOD_UNCHANGED;
-        p->has_draft = true;
-        p->draft_after = FIGURE_UNKNOWN;
+        p->repeats_draft = true;
     } else if (pl->options->corrects && p->role == ROLE_OFFICER) {
         p->action = PERIOD_CORRECT;
         check_refusals_stand(pl, p);
+        return cases_next_correction(pl->cases, p->recorded, &p->no);
     } else {
         note_decided(pl, p, p->recorded->id);
     }
     return err_ok();
 }
 
-/* A period that is filed again keeps its number, which samples and excuses refer to. */
-static void file_again(struct period *p, enum period_action action)
+/* It keeps its number, which samples and excuses refer to. */
+void period_file_again(struct period *p)
 {
-    p->action = action;
+    p->action = case_claim_is_alive(p->recorded) ? PERIOD_REPLACE : PERIOD_FILE;
     p->no = p->recorded->no;
     p->attempt = p->recorded->attempt + 1;
-}
-
-static void on_reason(void *is_late, struct table_row *row)
-{
-    *(bool *)is_late |= words_have("R03 R04", field_text(row, "code"));
-}
-
-/* The same hours may come with the right dates. What officers have decided stands. */
-static err decide_same_hours(const struct planner *pl, struct period *p)
-{
-    const struct case_claim *old = p->recorded;
-    const bool is_held = strcmp(old->status, "held") == 0;
-    const bool may_repeat = is_held ? pl->options->replaces : !case_claim_is_alive(old);
-    bool is_late = false;
-    if (may_repeat && old->paid == 0 && !old->is_reviewed && !has_other_months(p)) {
-        TRY(cases_scan(pl->cases, "reason", old->id, &is_late, on_reason));
-    }
-    if (is_late && pl->options->replaces) {
-        file_again(p, is_held ? PERIOD_REPLACE : PERIOD_FILE);
-        p->changes_only_dates = true;
-    } else if (is_late) {
-        find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
-                    "this claim was rejected as late; if its dates were wrong, give the right ones "
-                    "and --replace");
-        findings_suggest(pl->findings, "replace", NULL);
-    }
-    return err_ok();
 }
 
 static err decide_claim(const struct planner *pl, struct period *p)
@@ -480,12 +463,13 @@ static err decide_claim(const struct planner *pl, struct period *p)
     const bool is_unchanged = is_same_claim(p);
     p->action = is_unchanged ? PERIOD_UNCHANGED : PERIOD_CHANGED;
     if (is_withdrawn && (!is_unchanged || replaces)) {
-        file_again(p, PERIOD_FILE);
+        period_file_again(p);
     } else if (is_withdrawn) {
         find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
                     "this claim was withdrawn; give --replace to file the same hours again");
     } else if (is_unchanged) {
-        return decide_same_hours(pl, p);
+        p->repeats_claim = !has_other_months(p);
+        p->repeats_draft = p->repeats_claim && is_same_draft(p);
     } else if (has_other_months(p)) {
         find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
                     "this claim has other hours, and days in further months; to change it, put all "
@@ -495,7 +479,7 @@ static err decide_claim(const struct planner *pl, struct period *p)
                     "this claim has other hours, and is under review; it can be corrected once "
                     "that is decided");
     } else if (replaces && (is_open || !case_claim_is_alive(old))) {
-        file_again(p, is_open ? PERIOD_REPLACE : PERIOD_FILE);
+        period_file_again(p);
     } else if (is_open || (!case_claim_is_alive(old) && p->role != ROLE_OFFICER)) {
         note_waiting(pl, p, old->id);
     } else {
@@ -528,9 +512,17 @@ err hours_plan_make(struct cases *c, struct care_days days, const struct plan_op
         TRY(place_day(&p, &days.items[i]));
     }
     for (size_t i = 0; i < ret->count; i++) {
-        struct period *one = &ret->periods[i];
-        require(one->day_count > 0);
-        TRY(decide(&p, one));
+        require(ret->periods[i].day_count > 0);
+        TRY(decide(&p, &ret->periods[i]));
+    }
+    return err_ok();
+}
+
+err hours_plan_compare(struct cases *c, struct hours_plan *plan, struct findings *f)
+{
+    const struct planner p = {.cases = c, .findings = f, .plan = plan};
+    for (size_t i = 0; i < plan->count; i++) {
+        const struct period *one = &plan->periods[i];
         const bool claims = period_is_filed(one) || one->action == PERIOD_CORRECT;
         for (const struct case_sheet *s = one->agreement->sheets; s != NULL && claims;
              s = s->next) {
@@ -539,6 +531,16 @@ err hours_plan_make(struct cases *c, struct care_days days, const struct plan_op
         TRY(claims ? compare_with_other_agreements(&p, one) : err_ok());
     }
     return err_ok();
+}
+
+bool period_is_repeated(const struct period *p)
+{
+    return p->repeats_claim || p->repeats_draft;
+}
+
+bool period_has_reason(const struct period *p, const char *code)
+{
+    return p->reasons != NULL && strstr(p->reasons, code) != NULL;
 }
 
 bool period_is_filed(const struct period *p)

@@ -16,6 +16,7 @@ enum period_action {
     PERIOD_FILE,
     PERIOD_REPLACE, /* withdraws the recorded claim, and files again */
     PERIOD_CORRECT,
+    PERIOD_DROP, /* the correction that waits, since the claim is right as it is */
 };
 
 struct period {
@@ -27,14 +28,16 @@ struct period {
     const struct care_day *days[CLAIM_DAYS_MAX];
     size_t day_count;
     enum period_action action;
-    bool changes_only_dates; /* of a claim that was late */
-    int64_t no, attempt;     /* of the new claim; for a correction, `no` is its own */
+    bool repeats_claim, repeats_draft; /* it has the hours of that claim, or of its correction */
+    bool is_outdated;    /* its claim would be decided otherwise, and is not filed again */
+    int64_t no, attempt; /* of the new claim; for a correction, `no` is its own */
 
     /* From the dry run, and then from the ledger. */
     struct case_claim decision; /* its status is NULL if there is none, or it is not readable */
     const char *reasons;        /* their codes, or NULL */
     bool has_draft;             /* a correction waits, */
     int64_t draft_after;        /* and makes this amount due; FIGURE_UNKNOWN if it is not ours */
+    int64_t cent_minutes;       /* of the corrected days; see case_days_cent_minutes */
     bool is_estate, is_refused;
 };
 
@@ -55,6 +58,22 @@ struct hours_plan {
  * failure. */
 err hours_plan_make(struct cases *c, struct care_days days, const struct plan_options *options,
                     struct findings *f, struct hours_plan *ret) ERR_MUST_USE;
+
+/* Once the actions are settled. Notes where the days that are sent differ from a timesheet, or are
+ * also claimed under another agreement. */
+err hours_plan_compare(struct cases *c, struct hours_plan *plan, struct findings *f) ERR_MUST_USE;
+
+/* Whether its hours are recorded already; see repeats.h. */
+bool period_is_repeated(const struct period *p);
+
+/* Makes it the next attempt of its recorded claim, which is withdrawn if it is held. */
+void period_file_again(struct period *p);
+
+/* Whether a correction would pay minutes of this day that a decision has refused. */
+bool period_undoes_refusal(const struct period *p, const struct care_day *d);
+
+/* Of its decision. */
+bool period_has_reason(const struct period *p, const char *code);
 
 /* Whether it needs a request. */
 bool period_is_sent(const struct period *p);

@@ -7,10 +7,13 @@
 #include "apps/care/hours/requests.h"
 #include "cli/common/show.h"
 
-static const char *const ACTIONS[] = {
-    [PERIOD_UNCHANGED] = "unchanged", [PERIOD_CHANGED] = "differs",
-    [PERIOD_HAND_OVER] = "hand_over", [PERIOD_FILE] = "file",
-    [PERIOD_REPLACE] = "replace",     [PERIOD_CORRECT] = "correct"};
+static const char *const ACTIONS[] = {[PERIOD_UNCHANGED] = "unchanged",
+                                      [PERIOD_CHANGED] = "differs",
+                                      [PERIOD_HAND_OVER] = "hand_over",
+                                      [PERIOD_FILE] = "file",
+                                      [PERIOD_REPLACE] = "replace",
+                                      [PERIOD_CORRECT] = "correct",
+                                      [PERIOD_DROP] = "drop"};
 
 struct totals {
     size_t sent, unchanged, differing, refused;
@@ -87,6 +90,10 @@ static const char *outcome_text(struct arena *a, const struct period *p)
     }
     if (p->action == PERIOD_HAND_OVER) {
         return "handed over";
+    }
+    if (p->action == PERIOD_DROP) {
+        return arena_printf(a, "stays at %s; the correction to %s is dropped",
+                            entry_money(a, claim->paid), entry_money(a, claim->draft->after));
     }
     if (p->action == PERIOD_CORRECT && p->draft_after != FIGURE_UNKNOWN) {
         return arena_printf(a, "correction from %s to %s", entry_money(a, claim->paid),

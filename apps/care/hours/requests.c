@@ -104,7 +104,9 @@ static json_t *claim_json(const struct hours_requests *r, const struct period *p
         received = d->received > received ? d->received : received;
         handed_over = d->handed_over > handed_over ? d->handed_over : handed_over;
     }
-    received = first_known(received, r->received, r->cases->today);
+    const bool is_same_paper = p->repeats_claim && p->recorded->is_paper;
+    received =
+        first_known(received, r->received, is_same_paper ? p->recorded->received : r->cases->today);
     handed_over = first_known(handed_over, r->handed_over, received);
     const struct case_sheet *sheet = p->days[0]->sheet;
     const bool is_checked = sheet != NULL && sheet->from == p->from;
@@ -162,6 +164,10 @@ static err events_of(const struct hours_requests *r, const struct period *p, str
     if (p->action == PERIOD_CORRECT) {
         e.action = bytes_text("correct_claim");
         return add_event(law, e, correction_json(r, p), a, ret);
+    }
+    if (p->action == PERIOD_DROP) {
+        e.action = bytes_text("drop_correction");
+        return add_event(law, e, json_pack("{ss}", "id", p->recorded->id), a, ret);
     }
     e = (struct law_event){.action = bytes_text("withdraw"), .has_legal = true, .legal = p->from};
     if (p->action == PERIOD_REPLACE) {
@@ -246,10 +252,14 @@ static void note_prediction(const struct hours_requests *r, struct period *p, st
             case_claim_read(&row, a, &p->decision);
         } else if (strcmp(table, "draft") == 0) {
             p->draft_after = field_money(&row, "after");
+        } else if (strcmp(table, "draft_line") == 0) {
+            p->cent_minutes +=
+                field_int(&row, "minutes") * field_amount(&row, "rate", "EUR/h", EUR_DECIMALS);
         } else if (strcmp(table, "reason") == 0) {
+            const char *code = json_string_value(json_array_get(keys, 1));
+            case_claim_add_reason(&p->decision, code, &row);
             p->reasons = arena_printf(a, "%s%s%s", p->reasons == NULL ? "" : p->reasons,
-                                      p->reasons == NULL ? "" : " ",
-                                      json_string_value(json_array_get(keys, 1)));
+                                      p->reasons == NULL ? "" : " ", code);
         } else if (strcmp(table, "paper") == 0) {
             p->is_estate = field_true(&row, "estate");
         }
@@ -369,7 +379,6 @@ static void note_results(const struct hours_requests *r, const struct trial *t, 
             note_refusal(r, p, reason_of(&t->results[i].outcome));
         } else if (is_last && p->action != PERIOD_HAND_OVER) {
             p->has_draft = p->action == PERIOD_CORRECT;
-            p->draft_after = FIGURE_UNKNOWN;
             note_prediction(r, p, t->results[i].effects, a);
         }
     }
@@ -397,11 +406,6 @@ static err try_all(const struct hours_requests *r, struct arena *scratch)
     return err_ok();
 }
 
-static bool is_doubtful(const struct period *p)
-{
-    return p->reasons != NULL && strstr(p->reasons, "R19") != NULL;
-}
-
 /* Officers cannot read the day of death, nor the days of a claim that is only tried. So the last
  * days are tried one by one, until the contract no longer doubts one. */
 static err report_days_after_death(const struct hours_requests *r, struct period *p,
@@ -417,7 +421,7 @@ static err report_days_after_death(const struct hours_requests *r, struct period
         one.day_count = 1;
         one.reasons = NULL;
         TRY(try_all(&probe, scratch));
-        if (is_doubtful(&one)) {
+        if (period_has_reason(&one, "R19")) {
             first = i - 1;
         } else if (one.decision.status == NULL || case_claim_is_alive(&one.decision)) {
             break;
@@ -443,7 +447,8 @@ err hours_requests_try(struct hours_requests *r)
     err e = try_all(r, &scratch);
     for (size_t i = 0; i < r->plan->count && !failed(e) && !r->allows_after_death; i++) {
         struct period *p = &r->plan->periods[i];
-        e = p->is_estate && is_doubtful(p) ? report_days_after_death(r, p, &scratch) : e;
+        e = p->is_estate && period_has_reason(p, "R19") ? report_days_after_death(r, p, &scratch)
+                                                        : e;
     }
     arena_done(&scratch);
     return e;

@@ -22,7 +22,7 @@ import { ChosenColumns, useColumns } from "./columns";
 import { Findings, JobPage, runCareJob } from "./job";
 import { type Answers, Flag, HoursQuestions, ReasonForm } from "./questions";
 
-const EVENTS = ["hand_over", "submit", "withdraw", "correct_claim"];
+const EVENTS = ["hand_over", "submit", "withdraw", "correct_claim", "drop_correction"];
 
 interface Period {
   holder: string;
@@ -32,7 +32,15 @@ interface Period {
   before: string;
   minutes: number;
   claimed: string;
-  action: "unchanged" | "differs" | "refused" | "hand_over" | "file" | "replace" | "correct";
+  action:
+    | "unchanged"
+    | "differs"
+    | "refused"
+    | "hand_over"
+    | "file"
+    | "replace"
+    | "correct"
+    | "drop";
   status: Status | null;
   reasons: string | null;
   paid: string | null;
@@ -74,6 +82,7 @@ function resultOf(it: Period): string {
   if (it.action === "differs" || it.action === "refused" || it.action === "hand_over") {
     return t(`care.upload.${it.action}`);
   }
+  if (it.action === "drop") return t("care.upload.drop");
   if (it.action === "correct") {
     return it.paid && it.corrected_to
       ? t("care.upload.correct", { before: money(it.paid), after: money(it.corrected_to) })

@@ -1,5 +1,6 @@
 """A file of visits becomes timesheets, claims, paper claims and corrections, each with its own key.
 The office and the city review jointly; a village works alone."""
+import collections
 import json
 import re
 import secrets
@@ -20,6 +21,7 @@ VILLAGE, VILLAGE_OFFICER = "dorp", "dorp.m1"
 SECOND = f"{OFFICE}.7"  # the second agreement of client 2, as a caseload names it
 AGENCY, HOLDER = f"{OFFICE}.z1", f"{OFFICE}.c1"
 CARER_WEEKS = 10  # as in the settings
+CORRECT = "--correct", "--reason=Misread"
 
 
 class Office:
@@ -28,6 +30,7 @@ class Office:
     def __init__(self, story):
         self.story = story
         self.first, self.second = month(story, -2), month(story, -1)
+        self.amendments = collections.Counter()
 
     def day(self, number, second=False):
         return (self.second if second else self.first) + timedelta(number - 1)
@@ -73,6 +76,13 @@ class Office:
     def admit(self, *numbers, budget=None, **agreement):
         self.send(OFFICE, CARE, *(self.grant(number, **budget or {}) for number in numbers))
         self.send(OFFICE, DOCUMENTS, *(self.agreement(number, **agreement) for number in numbers))
+
+    def amend_agreement(self, number, **terms):
+        self.amendments[number] += 1
+        self.send(OFFICE, DOCUMENTS, ("amend_agreement", dict(
+            id=f"a{number}", no=self.amendments[number], document_no=1, caregiver=AGENCY,
+            kind="formal", rate="20 EUR/h", functions=["personal_care"], top_up=False,
+            since=self.first, reason="As signed") | terms))
 
     def enter(self, rows, *options, code=0):
         return self.run(OFFICER, rows, f"--received={self.second}", *options, code=code)
@@ -223,17 +233,18 @@ def correction(o):
     rows[2] = ("a3", o.day(6), 3)
     check("--correct" in o.refusal(OFFICER, rows, "--replace", code=1),
           "a decided claim is never filed twice")
-    correct = "--correct", "--reason=Misread"
-    check("a review allowed only 0 minutes" in o.refusal(OFFICER, rows, *correct),
+    check("0 sent" in o.run(OFFICER, [*rows[:2], ("a3", o.day(6), 2), rows[3]], *CORRECT).stdout,
+          "the same hours do not undo a review's refusal")
+    check("a review allowed only 0 minutes" in o.refusal(OFFICER, rows, *CORRECT),
           "a correction does not undo a review's refusal")
     lines = [dict(day=o.day(number), minutes=minutes, rate="20 EUR/h", care="personal_care")
              for number, minutes in ((4, 60), (6, 120))]
     o.send(OFFICER, CARE, ("correct_claim", dict(id=claim, no=1, lines=lines, grounds="Agreed",
                                                  allow=[dict(day=o.day(4), minutes=60)])))
     o.send(CITY_OFFICER, CARE, ("confirm_correction", dict(id=claim, no=1, after="60 EUR")))
-    equal(o.periods(OFFICER, rows[:3], *correct, fields=("action", "corrected_to")),
+    equal(o.periods(OFFICER, rows[:3], *CORRECT, fields=("action", "corrected_to")),
           [("correct", "80.00 EUR")], "--correct keeps the officers' exception")
-    equal(o.periods(OFFICER, rows[:3], *correct), [(claim, "unchanged")], "and is safe to repeat")
+    equal(o.periods(OFFICER, rows[:3], *CORRECT), [(claim, "unchanged")], "and is safe to repeat")
     o.send(CITY_OFFICER, CARE, ("confirm_correction", dict(id=claim, no=2, after="80 EUR")))
     equal(o.periods(OFFICER, rows[:3]), [(claim, "unchanged")], "then the ledger equals the file")
 
@@ -363,6 +374,78 @@ def printed_commands(o):
     o.confirm("--claim=a30/1/2", "--drop")
 
 
+def same_hours_again(o):
+    """The file stays the same, while the proposals or the facts change."""
+    o.admit(33, 34)
+    rows = [("Agreement", "Date", "Hours"), ("a33", o.day(3), 2), ("a34", o.day(3), 3)]
+    o.enter(rows)
+    o.amend_agreement(34, rate="18 EUR/h")
+    done = o.enter(rows)
+    check("a34/1/1: these hours would be decided otherwise" in done.stderr.replace("'", ""),
+          "a waiting claim whose rate has changed is named")
+    check("a34" not in o.run_printed(done, "--dry-run").stdout, "and left out of the command")
+    o.run_printed(o.run(OFFICER, rows, "--replace"))
+    equal(o.paid("a33/1/1", "a34/1/2"), [40, 54], "--replace enters only that one again")
+    equal(o.rows(OFFICER, "paper")["a34/1/2",]["received"], str(o.second), "as received before")
+    o.enter([rows[0], ("a33", o.day(3), 20)], *CORRECT)
+    check("correction with other hours" in o.enter(rows, code=1).stderr,
+          "a correction that contradicts the file is named")
+    equal(o.periods(OFFICER, rows, *CORRECT), [("a33/1/1", "drop"), ("a34/1/2", "unchanged")],
+          "--correct drops it")
+    equal(o.rows(OFFICER, "draft"), {}, "so that nothing waits")
+    more = [rows[0], ("a33", o.day(3), 3)]
+    o.enter(more, *CORRECT)
+    o.amend_agreement(33, rate="10 EUR/h")
+    equal(o.periods(OFFICER, more, *CORRECT, fields=("action", "corrected_to")),
+          [("correct", "30.00 EUR")], "a stale correction is proposed again")
+    check("would pay less" not in o.enter(more, *CORRECT).stderr, "once")
+    o.enter(rows, *CORRECT)
+    check("would pay less" in o.enter(rows, *CORRECT).stderr, "less is left to a recalculation")
+
+
+def cause_is_gone(o):
+    """Each client's five hours are refused or cut: 40 to 43 have used up their budgets, 44 has too
+    few agreed hours, 45 a late first day, and 46 lacks own money."""
+    numbers = range(40, 47)
+    claims = [f"a{number}/1/1" for number in numbers]
+    o.admit(40, 41, 42)
+    o.admit(43, budget={"short": "full"})
+    o.admit(44, minutes=180)
+    o.admit(45, since=o.day(4))
+    o.admit(46, budget={"amount": "30 EUR"}, top_up=True)
+    o.send(OFFICE, CARE, *(("set_opening", dict(id=f"b{number}", amount="5000 EUR",
+                                                paid_through=o.day(1))) for number in numbers[:4]))
+    rows = [("Agreement", "Date", "Hours"), *((f"a{number}", o.day(3), 5) for number in numbers)]
+    selection = [f"--agreement=a{number}" for number in numbers]
+
+    def listed():
+        found = o.story.query("care", "recalculate", CARE, *selection, party=OFFICER)
+        return [entry["id"] for entry in found["more_minutes"] + found["changes"]]
+
+    o.enter(rows)
+    o.confirm(*selection)
+    o.send(OFFICE, CARE, ("amend", dict(id="b43", amount="5099 EUR")))
+    equal(listed(), [], "nothing is listed while the causes last")
+    for options in ["--replace"], CORRECT:
+        check("0 sent" in o.enter(rows, *options).stdout, "nor is anything sent")
+    o.send(OFFICE, CARE, *(("amend", dict(id=name, amount="5100 EUR"))
+                           for name in ("b40", "b41", "b43")),
+           ("amend", dict(id="b42", amount="5000 EUR", before=o.day(2))),
+           o.grant(42, id="c42", since=o.day(2)))
+    o.amend_agreement(44, minutes=600)
+    o.amend_agreement(45)
+    o.story.submit(PAYER, CARE, "pay_in", ref="own", holder=f"{OFFICE}.c46", amount="70 EUR")
+    equal(listed(), claims, "each claim is listed once its cause is gone")
+    check("more is due" in o.enter(rows, "--dry-run").stderr, "the import says so too")
+    o.enter(rows[:2], "--replace")
+    o.enter(rows, *CORRECT)
+    o.confirm(*selection)
+    equal(o.paid("a40/1/2", "a41/1/1", "a42/2/1", *claims[3:]), [100] * len(claims),
+          "the same file pays them all")
+    equal(listed(), [], "then nothing is listed")
+    check("0 sent" in o.enter(rows, "--replace", *CORRECT).stdout, "and nothing is sent")
+
+
 def late_claims(o):
     """The rate rises on the 16th of a month whose term has long been over."""
     since = month(o.story, -6)
@@ -381,6 +464,7 @@ def late_claims(o):
           "REJECTED: 20.00 EUR of a21/1/1 is not paid, R03", "a rejection ends the output")
     equal(o.periods(OFFICER, rows, today, "--replace"), [("a21/1/1", "unchanged")],
           "a claim that is still late is not filed again")
+    equal(o.periods(OFFICER, rows, *CORRECT), [("a21/1/1", "unchanged")], "nor corrected")
     last_day = month(o.story, -5) + timedelta(weeks=CARER_WEEKS, days=-1)
     equal(o.periods(OFFICER, rows, f"--received={last_day}", "--replace",
                     fields=("claim", "reasons")),
@@ -391,7 +475,8 @@ def main(bench, _args):
     o = set_up(Story(Path(harness.ROOT, "apps/care/demo"), Path(bench.lab.folder),
                      Path(bench.build).resolve(), ["--no-pages"]))
     for scenario in (printed_commands, agency_and_holder, general_import, paper_claims, correction,
-                     estate, move, handed_over, typed_otherwise, late_claims, renumbered_agreement):
+                     estate, move, handed_over, typed_otherwise, late_claims, renumbered_agreement,
+                     same_hours_again, cause_is_gone):
         scenario(o)
 
 
