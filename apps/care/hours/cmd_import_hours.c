@@ -80,6 +80,7 @@ static err read_file(struct import *m)
     const struct list_import_options notation = {.dates = given_value(s->given, "dates"),
                                                  .decimal = given_value(s->given, "decimal")};
     struct visits_options options = {.columns = columns.items,
+                                     .keeps_cancelled = given_has(s->given, "correct"),
                                      .unit = time_stated_in(session_text(unit)),
                                      .zone =
                                          contract_zone(law_today(&m->scheme.parts[SCHEME_CARE]))};

@@ -60,16 +60,6 @@ static const char *binding_options(struct arena *a, const struct hours_plan *pla
     return options;
 }
 
-static const struct period *period_of(const struct hours_plan *plan, const struct case_claim *claim)
-{
-    for (const struct period *p = plan->periods; p < plan->periods + plan->count; p++) {
-        if (p->recorded == claim) {
-            return p;
-        }
-    }
-    return NULL;
-}
-
 static bool file_has_month(const struct hours_plan *plan, int32_t day)
 {
     for (const struct period *p = plan->periods; p < plan->periods + plan->count; p++) {
@@ -101,7 +91,7 @@ static bool print_others(const struct cases *c, const struct hours_plan *plan)
     int64_t sum = 0;
     for (const struct case_claim *claim = c->waiting_papers; claim != NULL;
          claim = claim->next_waiting) {
-        const struct period *p = period_of(plan, claim);
+        const struct period *p = hours_plan_find(plan, claim);
         if (p != NULL && !p->is_refused && (p->action == PERIOD_REPLACE || is_entered_paper(p))) {
             continue;
         }

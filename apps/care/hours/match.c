@@ -351,6 +351,27 @@ static void add_visit(const struct matcher *m, const struct match *it, struct ca
     care_day_sort_parts(d);
 }
 
+/* Exports have such rows for anybody, so one that fits no agreement is no error. */
+static void match_cancelled(const struct matcher *m, const struct visits *visits,
+                            struct care_days *days)
+{
+    days->cancelled =
+        arena_new(m->cases->arena, visits->cancelled_count + 1, sizeof *days->cancelled);
+    for (size_t i = 0; i < visits->cancelled_count; i++) {
+        const struct visit *v = &visits->cancelled[i];
+        struct findings findings = {0};
+        struct matcher quiet = *m;
+        quiet.findings = &findings;
+        struct case_agreement *a = find_agreement(&quiet, v);
+        if (a != NULL) {
+            check_name(&quiet, v, v->client_name, a->holder->party);
+        }
+        days->cancelled[days->cancelled_count++] = (struct care_day){
+            .at = v->at, .agreement = findings.fault_count == 0 ? a : NULL, .day = v->day};
+        findings_done(&findings);
+    }
+}
+
 struct care_days match_visits(struct cases *c, const struct visits *visits,
                               const struct match_options *options, struct findings *f)
 {
@@ -376,6 +397,7 @@ struct care_days match_visits(struct cases *c, const struct visits *visits,
     }
     qsort(all, count, sizeof *all, compare_matches);
     report_repeats(&m, all, count);
+    match_cancelled(&m, visits, &days);
     days.items = arena_new(c->arena, count + 1, sizeof *days.items);
     for (const struct match *it = all; it < all + count; it++) {
         if (it == all || it[-1].agreement != it->agreement || it[-1].visit->day != it->visit->day) {

@@ -24,6 +24,8 @@ struct care_day {
 struct care_days {
     struct care_day *items; /* in the arena of the cases; by holder, agreement and day */
     size_t count;
+    struct care_day *cancelled; /* of rows with 0 hours; without an agreement if they name none */
+    size_t cancelled_count;
     uint64_t *strange_lines; /* of the rows that are left to other funders' officers */
     size_t strange_count;
 };

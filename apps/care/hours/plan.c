@@ -107,6 +107,14 @@ static err find_claim(struct cases *c, const struct care_day *d, const struct ca
     return err_ok();
 }
 
+static void add_period(struct hours_plan *plan, const struct period *p)
+{
+    if (plan->count % PERIODS_STEP == 0) {
+        plan->periods = mem_resize(plan->periods, plan->count + PERIODS_STEP, sizeof *p);
+    }
+    plan->periods[plan->count++] = *p;
+}
+
 static void add_day(struct hours_plan *plan, const struct period *key, const struct care_day *d)
 {
     size_t at = plan->count;
@@ -118,10 +126,7 @@ static void add_day(struct hours_plan *plan, const struct period *key, const str
         }
     }
     if (at == plan->count) {
-        if (plan->count % PERIODS_STEP == 0) {
-            plan->periods = mem_resize(plan->periods, plan->count + PERIODS_STEP, sizeof *key);
-        }
-        plan->periods[plan->count++] = *key;
+        add_period(plan, key);
     }
     plan->periods[at].days[plan->periods[at].day_count++] = d;
 }
@@ -502,6 +507,45 @@ static err decide(const struct planner *pl, struct period *p)
     return err_ok();
 }
 
+/* 0 hours on a day of a decided claim, of which the file has no visit, correct it to nothing. */
+static err decide_cancelled(const struct planner *pl, const struct care_day *d)
+{
+    struct case_claim *claim = NULL;
+    if (d->agreement != NULL && role_on(pl->cases, d) == ROLE_OFFICER) {
+        TRY(find_claim(pl->cases, d, NULL, &claim));
+    }
+    if (claim == NULL || !case_claim_is_alive(claim) ||
+        words_have("held objected", claim->status)) {
+        find_notice(pl->findings, &d->at, bytes_of(NULL, 0),
+                    "this row has no hours and is skipped");
+        return err_ok();
+    }
+    if (hours_plan_find(pl->plan, claim) != NULL) {
+        return err_ok();
+    }
+    struct period p = {.agreement = d->agreement,
+                       .role = ROLE_OFFICER,
+                       .from = claim->from,
+                       .before = claim->before,
+                       .budget = map_get(&pl->cases->budgets, bytes_text(claim->budget)),
+                       .recorded = claim,
+                       .days = {d},
+                       .draft_after = FIGURE_UNKNOWN};
+    TRY(decide_correction(pl, &p));
+    add_period(pl->plan, &p);
+    return err_ok();
+}
+
+const struct period *hours_plan_find(const struct hours_plan *plan, const struct case_claim *claim)
+{
+    for (size_t i = 0; i < plan->count; i++) {
+        if (plan->periods[i].recorded == claim) {
+            return &plan->periods[i];
+        }
+    }
+    return NULL;
+}
+
 err hours_plan_make(struct cases *c, struct care_days days, const struct plan_options *options,
                     struct findings *f, struct hours_plan *ret)
 {
@@ -514,6 +558,9 @@ err hours_plan_make(struct cases *c, struct care_days days, const struct plan_op
     for (size_t i = 0; i < ret->count; i++) {
         require(ret->periods[i].day_count > 0);
         TRY(decide(&p, &ret->periods[i]));
+    }
+    for (size_t i = 0; i < days.cancelled_count; i++) {
+        TRY(decide_cancelled(&p, &days.cancelled[i]));
     }
     return err_ok();
 }

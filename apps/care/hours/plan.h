@@ -26,7 +26,7 @@ struct period {
     const struct case_budget *budget; /* NULL for a caregiver */
     struct case_claim *recorded;      /* the claim that has these days already, or NULL */
     const struct care_day *days[CLAIM_DAYS_MAX];
-    size_t day_count;
+    size_t day_count; /* 0 in a correction to nothing, whose days[0] is a row with 0 hours */
     enum period_action action;
     bool repeats_claim, repeats_draft; /* it has the hours of that claim, or of its correction */
     bool is_outdated;    /* its claim would be decided otherwise, and is not filed again */
@@ -62,6 +62,9 @@ err hours_plan_make(struct cases *c, struct care_days days, const struct plan_op
 /* Once the actions are settled. Notes where the days that are sent differ from a timesheet, or are
  * also claimed under another agreement. */
 err hours_plan_compare(struct cases *c, struct hours_plan *plan, struct findings *f) ERR_MUST_USE;
+
+/* The period of a recorded claim, or NULL. */
+const struct period *hours_plan_find(const struct hours_plan *plan, const struct case_claim *claim);
 
 /* Whether its hours are recorded already; see repeats.h. */
 bool period_is_repeated(const struct period *p);

@@ -288,6 +288,12 @@ static void settle_minutes(const struct reader *r, const struct row *row, struct
 
 /* ---- rows ---- */
 
+static bool is_cancelled(const struct reader *r, const struct row *row, const struct visit *v)
+{
+    return r->options->keeps_cancelled && v->minutes == 0 && v->day != NO_DAY &&
+           !is_blank(r, row, HOURS_DURATION);
+}
+
 /* Whether the row is a visit. */
 static bool read_row(const struct reader *r, const struct row *row, struct visit *ret)
 {
@@ -335,7 +341,7 @@ static bool read_row(const struct reader *r, const struct row *row, struct visit
     } else if (ret->minutes == 0 && l->findings->fault_count == 0 && ret->amount > 0) {
         find_fault(l->findings, &ret->at, cell_of(r, row, HOURS_AMOUNT)->text,
                    "this row has an amount but no hours; only hours of care can be claimed");
-    } else if (ret->minutes == 0 && l->findings->fault_count == 0) {
+    } else if (ret->minutes == 0 && l->findings->fault_count == 0 && !is_cancelled(r, row, ret)) {
         find_notice(l->findings, &ret->at, cell_of(r, row, HOURS_DAY)->text,
                     "this row has no hours and is skipped");
     }
@@ -412,10 +418,17 @@ bool visits_read(const char *path, const struct visits_options *options, struct 
     ret->names_clients =
         r.columns.at[HOURS_CLIENT] != NO_COLUMN || r.columns.at[HOURS_AGREEMENT] != NO_COLUMN;
     ret->items = arena_new(&l->arena, l->count + 1, sizeof *ret->items);
+    ret->cancelled =
+        arena_new(&l->arena, options->keeps_cancelled ? l->count + 1 : 1, sizeof *ret->cancelled);
     for (const struct row *row = l->rows; row < l->rows + l->count; row++) {
-        ret->count += read_row(&r, row, &ret->items[ret->count]);
+        struct visit visit = {.day = NO_DAY};
+        if (read_row(&r, row, &visit)) {
+            ret->items[ret->count++] = visit;
+        } else if (is_cancelled(&r, row, &visit)) {
+            ret->cancelled[ret->cancelled_count++] = visit;
+        }
     }
-    if (ret->count == 0 && f->fault_count == 0) {
+    if (ret->count + ret->cancelled_count == 0 && f->fault_count == 0) {
         find_fault(f, &(struct place){.file = path}, bytes_of(NULL, 0), "this file has no visits");
     }
     return f->fault_count == 0;

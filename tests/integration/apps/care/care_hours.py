@@ -446,6 +446,24 @@ def cause_is_gone(o):
     check("0 sent" in o.enter(rows, "--replace", *CORRECT).stdout, "and nothing is sent")
 
 
+def wrong_client(o):
+    """The hours that were confirmed for client 35 are those of client 36."""
+    o.admit(35, 36)
+    head = ("Agreement", "Date", "Hours")
+    o.enter([head, ("a35", o.day(3), 2), ("a35", o.day(4), 1)])
+    o.confirm("--agreement=a35")
+    check("no visits" in o.refusal(OFFICER, [head, ("a35", o.day(3), 0)]),
+          "0 hours need --correct")
+    equal(o.periods(OFFICER, [head, ("a35", o.day(9), 0), ("a99", o.day(3), 0)], *CORRECT), [],
+          "and a day that is claimed")
+    rows = [head, ("a35", o.day(3), 0), ("a35", o.day(4), 0), ("a36", o.day(3), 3)]
+    o.enter(rows, *CORRECT)
+    check("0 sent, 2 unchanged" in o.enter(rows, *CORRECT).stdout, "that is safe to repeat")
+    o.confirm("--agreement=a35", "--agreement=a36")
+    equal(o.paid("a35/1/1", "a36/1/1"), [0, 60], "the claim is corrected to nothing")
+    check("0 sent" in o.enter(rows, *CORRECT).stdout, "once")
+
+
 def late_claims(o):
     """The rate rises on the 16th of a month whose term has long been over."""
     since = month(o.story, -6)
@@ -476,7 +494,7 @@ def main(bench, _args):
                      Path(bench.build).resolve(), ["--no-pages"]))
     for scenario in (printed_commands, agency_and_holder, general_import, paper_claims, correction,
                      estate, move, handed_over, typed_otherwise, late_claims, renumbered_agreement,
-                     same_hours_again, cause_is_gone):
+                     same_hours_again, cause_is_gone, wrong_client):
         scenario(o)
 
 
