@@ -36,10 +36,13 @@ def live(place, told, args):
     checks.no_money_is_stuck(place, office.money)
     checks.payments_equal_the_model(place, office.money)
     checks.budgets_equal_the_model(place, office.registers, office.money)
+    counts = office.money.bank.counts
+    for claims in office.families:
+        counts.update(claims.counts)
     return (f"{sum(len(claims.all) for claims in office.families)} claims, "
             f"{office.corrections()} corrections, "
             f"{sum(map(len, office.money.recoveries.values()))} recoveries, {place.events} events"
-            ), office.money.bank.counts
+            ), counts
 
 
 @contextlib.contextmanager

@@ -14,6 +14,10 @@ from care_office.model import Line, Part
 from care_office.registers import CARE_KIND, Attestation, Registers, agreement_id
 
 OBJECTION_TERM = days(6 * 7)
+DUE_IS_LISTED = "no amount that has become due stays unlisted"
+COUNTED = tuple(f"claims listed for {cause}" for cause in (
+    "a budget that was empty", "a budget that was short", "own money", "more minutes",
+    "a higher rate"))
 
 
 @dataclass
@@ -54,6 +58,7 @@ class Claims:
         self.own_money = 0  # on deposit
         self.lacking = 0  # own money that claims still need
         self.refused: set[str] = set()  # mandates whose end has been tried
+        self.counts = collections.Counter(dict.fromkeys(COUNTED, 0))
 
     @property
     def filer(self) -> str:
@@ -221,6 +226,28 @@ class Claims:
         return (claim.part != part or claim.budget != self.budget_id(part)
                 or (claim.paid, claim.own) != self.amounts(claim, part))
 
+    def check_listed(self, claim: Claim, part: Part) -> None:
+        """If more is due for the same hours, nobody but a recalculation tells the officers."""
+        old, (paid, own) = claim.part, self.amounts(claim, part)
+        hours = [[(line.day, line.minutes) for line in one.lines] for one in (old, part)]
+        had_typo = any(then.asked != now.asked and not then.allowed
+                       for then, now in zip(old.lines, part.lines))
+        if (hours[0] != hours[1] or had_typo or claim.budget != self.budget_id(part)
+                or paid + own <= claim.paid + claim.own):
+            return
+        if claim.objected and not claim.corrections and part.lines != old.lines:
+            return  # the ledger does not know why officers have refused hours
+        is_listed = self.ledger.is_listed(self.registers.officers()[0], claim.id)
+        self.ledger.expect(DUE_IS_LISTED, is_listed, True,
+                           f"{claim}, for which {euros(paid + own)} are due")
+        empty, short, own_money, minutes, rate = COUNTED
+        if part.lines == old.lines:
+            self.counts[own_money if paid == claim.paid else short if claim.paid else empty] += 1
+        elif any(now.allowed > then.allowed for then, now in zip(old.lines, part.lines)):
+            self.counts[minutes] += 1
+        else:
+            self.counts[rate] += 1
+
     def assign(self, month: date, parts: list[Part]) -> dict[Part, Claim]:
         """Finds each part's claim. A claim for a wrong period or caregiver is corrected to nothing,
         and the others first give up the days that belong to another part."""
@@ -259,6 +286,8 @@ class Claims:
                 self.live[month].append(claim)
                 if not is_plain:
                     claim.part = self.as_allowed(claim)
+            if not excepted:  # an objection is won outside the ledger
+                self.check_listed(claim, part)
             if len(parts) == 1 and self.has_grounds_to_object(claim, part):
                 wanted = self.amounts(claim, part)
                 self.lodge_objection(claim, part)

@@ -80,6 +80,13 @@ class Raise:
 
 
 @dataclass(frozen=True)
+class Limit:
+    """The agreed minutes of a month, as the office has misread them."""
+    holder: str
+    minutes: int
+
+
+@dataclass(frozen=True)
 class NewCaregiver:
     holder: str
     day: date
@@ -310,6 +317,10 @@ class Inventor:
                 if self.chance(0.06 if kind in INCIDENTS[:4] else 0.15):
                     yield Episode(Incident(kind, months_after(START, n)), START)
         yield from mishaps(self.draw, START, self.last, (self.setting.months + 12) / 24)
+        for family in self.setting.families:
+            if family.limit:
+                yield Episode(None, START, Limit(family.holder, family.limit - 400),
+                              self.later(self.day_between(0.1, 0.4)))
 
 
 def thinned(episodes: list[Episode], draw: random.Random) -> list[Episode]:

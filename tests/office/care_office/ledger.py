@@ -106,6 +106,10 @@ class Ledger(abc.ABC):
         """In cents, of accounts such as `payable[z-els]`."""
 
     @abc.abstractmethod
+    def is_listed(self, officer: str, claim: str) -> bool:
+        """Whether a recalculation lists it. No proposal is left behind."""
+
+    @abc.abstractmethod
     def hand_over(self, day: date) -> None:
         """Votes that NEW_OFFICE is the office from that day."""
 

@@ -67,6 +67,10 @@ class World:
         return {day: (value_on(caregivers, day), value_on(rates, day))
                 for day in sorted({*rates, *caregivers}) if day >= START}
 
+    def limit(self, family: Family) -> int | None:
+        misread = self.all(facts.Limit, holder=family.holder)
+        return misread[0].minutes if misread else family.limit
+
     def budgets(self, family: Family) -> list[tuple[Budget, date]]:
         """Each with the day after its last."""
         granted = sorted(self.all(Budget, holder=family.holder), key=lambda budget: budget.day)
@@ -91,7 +95,8 @@ class World:
 
     def parts(self, family: Family) -> dict[date, list[Part]]:
         """By month, in the order of their days."""
-        kinds = facts.Budget, facts.Raise, facts.NewCaregiver, facts.Objection, facts.Death
+        kinds = (facts.Budget, facts.Raise, facts.NewCaregiver, facts.Objection, facts.Death,
+                 facts.Limit)
         own = [fact for kind in kinds for fact in self.all(kind, holder=family.holder)]
         pricing = pricing_by(self.setting, family, (*own, *self.known[facts.Cap]))
         sheets = sorted(self.all(facts.Hours, holder=family.holder), key=lambda sheet: sheet.month)
@@ -123,7 +128,8 @@ class Pricing:
         self.parts = functools.cache(self.price)
 
     def price(self, sheet: facts.Hours) -> list[Part]:
-        limit = None if self.world.is_excepted(self.family, sheet.month) else self.family.limit
+        is_excepted = self.world.is_excepted(self.family, sheet.month)
+        limit = None if is_excepted else self.world.limit(self.family)
         left = limit or 31 * 1440
         lines = collections.defaultdict(list)
         for n, (number, minutes) in enumerate(sheet.minutes):

@@ -58,6 +58,10 @@ class Nodes(ledger.Ledger):
                                            *(f"{contract}/{a}" for a in accounts))
         return [cents_of(balance["amount"]) for balance in answer["balances"]]
 
+    def is_listed(self, officer: str, claim: str) -> bool:
+        [report] = self.role(officer).lines("care", "recalculate", CARE, f"--claim={claim}")
+        return bool(report["changes"] or report["more_minutes"])
+
     def hand_over(self, day: date) -> None:
         self.role(ledger.NEW_OFFICE)
         path = self.town.folder / "handover.yaml"

@@ -81,6 +81,13 @@ class Offline(ledger.Ledger):
     def balances(self, reader: str, contract: str, accounts: list[str]) -> list[int]:
         return [self.amounts[contract, account] for account in accounts]
 
+    def is_listed(self, officer: str, claim: str) -> bool:
+        self.tell(officer, CARE, "recalculate", id=claim, grounds="News")
+        found = self.emitted["recalculated"]
+        if found["causes"]:
+            self.tell(officer, CARE, "drop_correction", id=claim)
+        return bool(found["causes"] or found["more_minutes"])
+
     def hand_over(self, day: date) -> None:
         for template in ledger.WITH_OFFICE:
             text = (self.rendered / f"{template}.rules").read_text("utf-8")

@@ -54,6 +54,7 @@ class Registers:
         self.deaths: dict[str, date] = collections.defaultdict(lambda: date.max)
         self.caps: dict[str, dict[date, int]] = {CITY_LAW: {}, facts.OFFICE_LAW: {}}
         self.wordings: dict[str, dict[date, tuple[str, int]]] = collections.defaultdict(dict)
+        self.limits: dict[str, int | None] = {}
         self.versions: dict[str, list[date]] = collections.defaultdict(list)
         self.corrections: collections.Counter[str] = collections.Counter()
         self.grants: dict[tuple[str, int], Grant] = {}
@@ -147,7 +148,7 @@ class Registers:
     def terms(self, family: Family, wording: tuple[str, int]) -> dict[str, Any]:
         return {"id": agreement_id(family), "caregiver": wording[0], "kind": "informal",
                 "rate": euros(wording[1], "EUR/h"), "functions": [CARE_KIND],
-                "minutes": family.limit, "top_up": family.top_up}
+                "minutes": self.world.limit(family), "top_up": family.top_up}
 
     def agree(self, family: Family, since: date, wording: tuple[str, int]) -> None:
         holder, versions = family.holder, self.versions[family.holder]
@@ -173,11 +174,14 @@ class Registers:
         told, wanted = self.wordings[holder], self.world.wordings(family)
         before = dict(told)
         lives_longer = self.world.death(holder) > self.deaths[holder]
+        has_new_limit = self.world.limit(family) != self.limits.get(holder)
+        self.limits[holder] = self.world.limit(family)
+        is_rewritten = lives_longer or has_new_limit
         order = sorted({*told, *wanted})
         for n, day in enumerate(order):
             wording = value_on(wanted, day)
             was_moved = day not in told and day not in wanted
-            if was_moved or told.get(day) == wording and not lives_longer:
+            if was_moved or told.get(day) == wording and not is_rewritten:
                 continue
             misdated = [other for other in order[max(n - 1, 0):n + 2]
                         if day not in told and other not in wanted and told.get(other) == wording]
@@ -194,7 +198,7 @@ class Registers:
                 self.correct_agreement(family, day, wording)
             told[day] = wording
         death = self.world.death(holder)
-        if death < date.max and (told != before or death != self.deaths[holder]):
+        if death < date.max and (told != before or has_new_limit or death != self.deaths[holder]):
             self.ledger.tell(self.office, DOCUMENTS, "end_agreement", id=agreement_id(family),
                              until=death - days(1))
 
