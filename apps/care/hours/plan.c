@@ -467,15 +467,13 @@ static err decide_claim(const struct planner *pl, struct period *p)
     const bool is_open = words_have("held objected", old->status);
     const bool is_unchanged = is_same_claim(p);
     p->action = is_unchanged ? PERIOD_UNCHANGED : PERIOD_CHANGED;
-    if (is_withdrawn && (!is_unchanged || replaces)) {
-        period_file_again(p);
-    } else if (is_withdrawn) {
+    if (is_withdrawn && is_unchanged && !replaces) {
         find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
                     "this claim was withdrawn; give --replace to file the same hours again");
-    } else if (is_unchanged) {
+    } else if (!is_withdrawn && is_unchanged) {
         p->repeats_claim = !has_other_months(p);
         p->repeats_draft = p->repeats_claim && is_same_draft(p);
-    } else if (has_other_months(p)) {
+    } else if (!is_withdrawn && has_other_months(p)) {
         find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
                     "this claim has other hours, and days in further months; to change it, put all "
                     "of them in the file");
@@ -483,7 +481,7 @@ static err decide_claim(const struct planner *pl, struct period *p)
         find_notice(pl->findings, &p->days[0]->at, bytes_text(old->id),
                     "this claim has other hours, and is under review; it can be corrected once "
                     "that is decided");
-    } else if (replaces && (is_open || !case_claim_is_alive(old))) {
+    } else if (is_withdrawn || (replaces && (is_open || !case_claim_is_alive(old)))) {
         period_file_again(p);
     } else if (is_open || (!case_claim_is_alive(old) && p->role != ROLE_OFFICER)) {
         note_waiting(pl, p, old->id);
