@@ -95,7 +95,7 @@ def fix_of(old: TaxRun, new: TaxRun, results: list[Line]) -> str | None:
         if effect[0] == "emit" and effect[3] in ANNOUNCEMENTS:
             return str(effect[4].get("why", effect[3]))
     earlier = old.rows("payment")
-    if any(key in earlier and row["day"] < earlier[key]["day"]
+    if any(row["day"] < earlier[key]["day"] if key in earlier else "withdrawn" in row
            for key, row in new.rows("payment").items()):
         return "debit for a later day"
     frees = any(e[0] == "transfer" and e[3] in ("costs", "penalties") and e[5] == "excess"
