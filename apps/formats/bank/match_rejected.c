@@ -79,6 +79,17 @@ bool match_rejected_cancels(const struct match *m, const struct match_order *o)
     return o->state == MATCH_WITHDRAWN && (o->rejection != NULL || match_rejected_is_gross(m, o));
 }
 
+bool match_rejected_has_booked_twin(const struct match *m, const struct match_order *o)
+{
+    for (const struct match_order *twin = NULL;
+         (twin = match_next_order(m, o->who, twin)) != NULL;) {
+        if (twin->state == MATCH_BOOKED && twin->cents == o->cents && twin->due == o->due) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct match_order *match_rejected_order_of(const struct match *m, const struct line *l)
 {
     const struct match_decision *d = match_decided(m, l);

@@ -73,8 +73,9 @@ static void record(const struct match_step *s)
     }
     for (const struct match_order *o = office.orders; o < office.orders + ORDERS; o++) {
         /* Nobody pays, or is paid, by an order that is known to be rejected. */
+        const bool is_of_other_batch = s->batch != NULL && strcmp(s->batch, o->batch) != 0;
         assert_false(o->rejection != NULL && s->of == NULL && office.word.to == NULL &&
-                     strcmp(o->who, s->booking.who) == 0);
+                     !is_of_other_batch && strcmp(o->who, s->booking.who) == 0);
     }
     assert_true(office.booking_count < ITEMS_MAX);
     struct match_booking *b = &office.bookings[office.booking_count++];
@@ -367,24 +368,39 @@ static void a_whole_rejected_file_is_taken_back_in_one_entry(void **state)
     assert_int_equal(office.booking_count, 0);
 }
 
+static struct match_order *replace_bobs_transfer(void)
+{
+    static const int64_t TRANSFERS[ORDERS] = {-1200, -2400, -3600, -2400};
+    begin(TRANSFERS);
+    struct match_order *replacement = &office.orders[3];
+    replacement->batch = "B2";
+    replacement->id = "B2-1";
+    replacement->who = replacement->holder = "bob";
+    import(REJECTION);
+    return replacement;
+}
+
 /* Booked against the replacement, the pair would make the amount due a third time. */
 static void a_pair_without_ids_is_of_the_rejected_order_not_of_its_replacement(void **state)
 {
     static const char *const TABLES[] = {TABLE_OF(PAID_TO_BOB BACK_FROM_BOB),
                                          TABLE_OF(BACK_FROM_BOB PAID_TO_BOB)};
-    static const int64_t TRANSFERS[ORDERS] = {-1200, -2400, -3600, -2400};
     for (size_t i = 0; i < sizeof TABLES / sizeof *TABLES; i++) {
-        begin(TRANSFERS);
-        struct match_order *replacement = &office.orders[3];
-        replacement->batch = "B2";
-        replacement->id = "B2-1";
-        replacement->who = replacement->holder = "bob";
-        import(REJECTION);
+        const struct match_order *replacement = replace_bobs_transfer();
         import(TABLES[i]);
         assert_int_equal(office.booking_count, 0);
         assert_int_equal(office.left, 0);
         assert_int_equal(replacement->state, MATCH_OPEN);
     }
+}
+
+static void a_later_take_back_without_an_id_does_not_undo_the_replacement(void **state)
+{
+    replace_bobs_transfer();
+    import(TABLE_OF(PAID_TO_BOB));
+    import(TABLE_OF("2026-08-18;24,00;" BOB ";care;retour\n"));
+    assert_int_equal(total("bob"), -2400);
+    assert_int_equal(office.left, 1);
 }
 
 static void a_share_that_is_never_taken_back_can_be_assigned(void **state)
@@ -688,6 +704,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(an_order_withdrawn_without_a_reason_is_taken_back),
         cmocka_unit_test(a_whole_rejected_file_is_taken_back_in_one_entry),
         cmocka_unit_test(a_pair_without_ids_is_of_the_rejected_order_not_of_its_replacement),
+        cmocka_unit_test(a_later_take_back_without_an_id_does_not_undo_the_replacement),
         cmocka_unit_test(a_share_that_is_never_taken_back_can_be_assigned),
         cmocka_unit_test(her_own_payment_is_not_taken_for_the_share),
         cmocka_unit_test(a_kept_entry_is_no_duplicate_of_its_equal_neighbour),
