@@ -48,7 +48,7 @@ office_dep = declare_dependency(
       'directory/cmd_directory_forget.c', 'directory/cmd_directory_names.c',
       'directory/cmd_directory_store.c', 'directory/commitment.c', 'directory/directory_command.c',
       'directory/issuer_list.c', 'directory/list_changes.c', 'directory/list_in_force.c',
-      'directory/lost_change.c',
+      'directory/lost_change.c', 'directory/bank_identity.c', 'directory/file_rows.c',
       'directory/list_index.c', 'directory/list_store.c', 'directory/list_verify.c',
       'directory/office_term.c', 'directory/returning_owner.c',
       'directory/personal_files.c', 'directory/registry.c', 'directory/registry_writer.c',

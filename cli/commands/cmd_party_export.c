@@ -387,27 +387,43 @@ static void put_access_log(struct exporting *x)
     json_decref(nodes);
 }
 
-/* Takes the reference to the array. */
-static void put_lines(struct exporting *x, const char *type, json_t *lines)
+static void put_lines(struct exporting *x, const char *type, const json_t *lines)
 {
     for (size_t i = 0; i < json_array_size(lines); i++) {
         put_line(x, type, json_incref(json_array_get(lines, i)));
     }
-    json_decref(lines);
 }
 
 static void put_directory(struct exporting *x)
 {
-    const struct personal_files files =
-        personal_files_collect(x->s, given_value(x->s->given, "directory"));
+    struct bank_identity identity = bank_identity_new();
+    const struct personal_search search = {.directory = given_value(x->s->given, "directory"),
+                                           .party = x->s->profile.party,
+                                           .identity = &identity,
+                                           .with_content = true};
+    struct personal_files files = personal_files_collect(x->s, &search);
     put_lines(x, "list_row", files.rows);
+    put_lines(x, "file_row", files.file_rows);
+    put_lines(x, "meter_edit", files.meter_edits);
     put_lines(x, "document", files.documents);
     put_lines(x, "bank_entry", files.bank_entries);
+    if (json_array_size(files.lists) > 0) {
+        put_omission(x, "shared_files",
+                     "Bank files, other people's rows and documents, and the further sheets of a "
+                     "stored workbook, which may mention you. Ask the institution.");
+    }
+    if (json_array_size(files.doubtful_entries) > 0) {
+        put_omission(x, "bank_entries",
+                     "Unbooked bank entries that may be yours or somebody else's, such as those "
+                     "from another account with a name like yours. Ask the institution.");
+    }
     if (files.incomplete) {
         put_omission(x, "directory",
                      "Some stored lists or documents, which are unreadable or too large. Ask the "
                      "institution.");
     }
+    personal_files_done(&files);
+    bank_identity_done(&identity);
 }
 
 /* ---- the command ---- */
@@ -448,9 +464,9 @@ static err write_export(struct exporting *x, const char *path)
 
 static void print_summary(const struct exporting *x, const char *path)
 {
-    static const char *const TYPES[] = {"record",     "row",       "account",  "posting",
-                                        "key",        "grant",     "list_row", "document",
-                                        "bank_entry", "access_log"};
+    static const char *const TYPES[] = {"record",     "row",      "account",    "posting",
+                                        "key",        "grant",    "list_row",   "file_row",
+                                        "meter_edit", "document", "bank_entry", "access_log"};
     if (x->s->given->json) {
         show_json_line(json_pack("{so sO sO}", "file", show_text(bytes_text(path)), "lines",
                                  x->counts, "not_included", x->omissions));
@@ -516,7 +532,7 @@ const struct command PARTY_EXPORT = {
     "grants as JSON lines, and lists what it could not include. Requires a person's\n"
     "profile (`concordat party write-profile`). If a node does not return its access log,\n"
     "the file is still written and the exit code is 3. With a directory, it adds your\n"
-    "rows of people lists and the documents issued to you.",
+    "rows of people lists with all their columns, and the documents issued to you.",
     OPTIONS,
     "  concordat party export --profile lea/profile.json\n"
     "  concordat party export --out my-data.jsonl\n",

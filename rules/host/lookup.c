@@ -34,6 +34,18 @@ size_t rules_party_lookups(const struct rules_program *program, struct arena *a,
     return count;
 }
 
+bool rules_family_party_key(const struct rules_program *program, size_t family, size_t *ret)
+{
+    const struct family *f = program->families[family];
+    for (size_t i = 0; i < f->key_count; i++) {
+        if (f->keys[i].type->kind == TYPE_PARTY) {
+            *ret = i;
+            return true;
+        }
+    }
+    return false;
+}
+
 bool rules_declares_party(const struct rules_program *program, struct bytes party)
 {
     for (size_t i = 0; i < program->party_count; i++) {

@@ -17,6 +17,9 @@ struct rules_lookup {
 size_t rules_party_lookups(const struct rules_program *program, struct arena *a,
                            struct rules_lookup ret[RULES_LOOKUPS_MAX]);
 
+/* Sets which key of an account family is the first that is a party. False if none is. */
+bool rules_family_party_key(const struct rules_program *program, size_t family, size_t *ret);
+
 /* Whether the contract's header declares that party. */
 bool rules_declares_party(const struct rules_program *program, struct bytes party);
 

@@ -415,6 +415,10 @@ def check_unread_rows(scene):
 
 
 def check_files(scene):
+    payer = scene.roles["payer"]
+    (payer.home / "bank.csv").write_text(
+        f"date;amount;name;text\n{scene.town.today};-1.05;MME SAVER NAME;Unknown\n")
+    payer.run("bank", "import", CARE, "bank.csv", "--mapping=bank.yaml", codes=(1,))
     report = scene.run("payer", "--yes")
     [directory] = of(report, CARE)["directories"]
     check("your own spreadsheets" in notes(report), "the run says where else to delete them")
@@ -433,6 +437,8 @@ def check_files(scene):
     kept = (scene.directory / "bank-kept.json").read_text()
     equal(("Name held" in kept, "Name nobody" in kept), (True, False),
           "of the unbooked entries, only the held person's stays")
+    equal(([entry["name"] for entry in directory["doubtful_entries"]], "MME SAVER NAME" in kept),
+          (["MME SAVER NAME"], True), "a later entry with an erased person's name is only listed")
     rejections = json.loads((scene.directory / "bank-rejections.json").read_text())["orders"]
     check(len(rejections) == 1 and "FORGOTTEN-1" not in rejections,
           "a rejection goes with its batch")

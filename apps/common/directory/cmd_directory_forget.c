@@ -7,6 +7,7 @@
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/open_amounts.h"
+#include "apps/common/directory/personal_files.h"
 #include "apps/common/retention/hold_check.h"
 #include "apps/common/retention/hold_register.h"
 #include "apps/common/retention/retention.h"
@@ -31,6 +32,8 @@ struct erasure {
     struct unsigned_requests unsent;
     size_t versions;
     struct meter_need need;
+    struct bank_identity identity; /* as the list had it before */
+    struct personal_files remains;
 };
 
 static err record_erasure(struct directory_command *c, struct erasure *x)
@@ -81,7 +84,8 @@ static err erase(struct directory_command *c, struct erasure *x)
         return err_ok();
     }
     json_t *parties = json_pack("[s]", x->who);
-    const err e = in_force_forget(&x->list, parties, &x->versions);
+    err e = in_force_identify(&x->list, parties, &x->identity);
+    e = failed(e) ? e : in_force_forget(&x->list, parties, &x->versions);
     json_decref(parties);
     TRY(e);
     if (x->versions == 0 && x->list.entries.count == 0) {
@@ -92,30 +96,104 @@ static err erase(struct directory_command *c, struct erasure *x)
     return err_ok();
 }
 
-static void report(const struct erasure *x, bool json)
+/* ---- what remains ---- */
+
+/* A job sees one folder, and its caller must not learn who is in another owner's list. */
+static void find_remains(struct directory_command *c, struct erasure *x)
 {
-    if (json) {
-        show_json_line(json_pack("{ss so* so* sI sI sb}", "party", x->who, "admitted",
+    const struct personal_search search = {
+        .directory = given_value(c->given, "directory"), .party = x->who, .identity = &x->identity};
+    if (!c->folder.in_job) {
+        x->remains = personal_files_collect(&c->session, &search);
+        /* Both kinds are left to the officer. The certain ones are in other contracts' folders. */
+        json_array_extend(x->remains.bank_entries, x->remains.doubtful_entries);
+    }
+}
+
+static const char *text_of(const json_t *object, const char *name)
+{
+    return json_string_value(json_object_get(object, name));
+}
+
+/* A new object with the number of documents in each contract. */
+static json_t *count_documents(const json_t *documents)
+{
+    json_t *counts = json_object();
+    for (size_t i = 0; i < json_array_size(documents); i++) {
+        const char *contract = text_of(json_array_get(documents, i), "contract");
+        const json_int_t count = json_integer_value(json_object_get(counts, contract));
+        json_object_set_new(counts, contract, json_integer(count + 1));
+    }
+    return counts;
+}
+
+/* NULL if nothing was searched. */
+static json_t *remains_json(const struct personal_files *remains)
+{
+    if (remains->lists == NULL) {
+        return NULL;
+    }
+    return json_pack("{sO so sO sb}", "lists", remains->lists, "documents",
+                     count_documents(remains->documents), "bank_entries", remains->bank_entries,
+                     "incomplete", remains->incomplete);
+}
+
+static void print_remains(const struct erasure *x, const struct given *g)
+{
+    const struct personal_files *remains = &x->remains;
+    for (size_t i = 0; i < json_array_size(remains->lists); i++) {
+        const json_t *list = json_array_get(remains->lists, i);
+        printf("She is still in another list. To erase her there, run%s:\n"
+               "  concordat directory forget %s --contract %s --owner %s\n",
+               given_has(g, "directory") ? " with the same --directory" : "", x->who,
+               text_of(list, "contract"), text_of(list, "owner"));
+    }
+    json_t *counts = count_documents(remains->documents);
+    for (void *at = json_object_iter(counts); at != NULL; at = json_object_iter_next(counts, at)) {
+        printf("Her documents in the archive of %s: %lld\n", json_object_iter_key(at),
+               json_integer_value(json_object_iter_value(at)));
+    }
+    json_decref(counts);
+    directory_print_entries("", remains->bank_entries);
+    if (remains->incomplete) {
+        puts("Some files are unreadable and may still have her; `concordat directory verify` "
+             "checks a contract's files.");
+    }
+    puts("Not covered: issued bank files, other people's rows, a workbook's further sheets, other "
+         "directories, backups and the ledger.");
+}
+
+static void report(const struct erasure *x, const struct given *g)
+{
+    if (g->json) {
+        show_json_line(json_pack("{ss so* so* sI sI sb so*}", "party", x->who, "admitted",
                                  x->need.is_admitted ? json_true() : NULL, "correctable_until",
                                  meter_need_day(&x->need), "versions", (json_int_t)x->versions,
                                  "requests", (json_int_t)x->writer.requests, "done",
-                                 x->unsent.count == 0));
+                                 x->unsent.count == 0, "remains", remains_json(&x->remains)));
     } else if (x->unsent.count > 0) {
         puts("Nothing is erased yet. Sign the request, then run this again.");
     } else {
+        show_plain_output();
         printf("%s is erased from the list of %s (versions: %zu). Her issued documents remain.\n"
                "Delete her from your own spreadsheet too.\n",
                x->who, x->owner, x->versions);
+        print_remains(x, g);
     }
 }
 
 static err forget(struct directory_command *c)
 {
-    struct erasure x = {.who = c->given->arguments[0]};
+    struct erasure x = {.who = c->given->arguments[0], .identity = bank_identity_new()};
     const err e = erase(c, &x);
-    if (!failed(e)) {
-        report(&x, c->given->json);
+    if (!failed(e) && x.unsent.count == 0) {
+        find_remains(c, &x);
     }
+    if (!failed(e)) {
+        report(&x, c->given);
+    }
+    personal_files_done(&x.remains);
+    bank_identity_done(&x.identity);
     in_force_done(&x.list);
     registry_writer_done(&x.writer);
     unsigned_done(&x.unsent);
@@ -134,7 +212,8 @@ const struct command DIRECTORY_FORGET = {
     1,
     "Erase a person from a stored list and all its versions\n\n"
     "This includes her salt, so the ledger's hashes confirm no guess, and the lists of the\n"
-    "owner's predecessors. A stored workbook becomes CSV. Issued documents remain.",
+    "owner's predecessors. A stored workbook becomes CSV. Issued documents remain.\n"
+    "It names the other lists that have her, and the unbooked bank entries that may be hers.",
     OPTIONS,
     "  concordat directory forget solar.roq.m17 --contract solar.roq\n",
     run};

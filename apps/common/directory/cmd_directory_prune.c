@@ -100,6 +100,10 @@ static void report(const struct prune_command *command)
     if (json_array_size(p->named) > 0) {
         directory_print_names("", PRUNING_STILL_NAMED, p->named);
     }
+    directory_print_entries("", p->doubtful);
+    if (json_array_size(p->people) > 0) {
+        puts("Not covered: other lists that have these people, backups and the ledger.");
+    }
     if (json_array_size(p->idle) > 0) {
         directory_print_names("", "still listed, although no row names them", p->idle);
         puts("If they have left, store the list without them and run this again.");

@@ -85,3 +85,25 @@ void directory_print_names(const char *indent, const char *heading, const json_t
         printf("%s  and %zu more; --json lists all\n", indent, count - NAMES_SHOWN);
     }
 }
+
+static const char *text_of(const json_t *object, const char *name)
+{
+    return json_string_value(json_object_get(object, name));
+}
+
+void directory_print_entries(const char *indent, const json_t *entries)
+{
+    if (json_array_size(entries) == 0) {
+        return;
+    }
+    printf(
+        "%sThese unbooked bank entries may be of an erased person. They keep their details until "
+        "`concordat bank import` books or skips them:\n",
+        indent);
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        const json_t *entry = json_array_get(entries, i);
+        printf("%s  %s  %s  %s  %s  %s\n", indent, text_of(entry, "contract"),
+               text_of(entry, "ref"), text_of(entry, "day"), text_of(entry, "amount"),
+               text_of(entry, "name"));
+    }
+}

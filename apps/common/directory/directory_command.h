@@ -32,4 +32,8 @@ err directory_command_check_party(struct directory_command *c, const char *text)
 /* Prints a heading with the number of parties, and the first of them. */
 void directory_print_names(const char *indent, const char *heading, const json_t *parties);
 
+/* Prints the unbooked bank entries that an erasure leaves to the officer (kept_entries_find), if
+ * there are any. */
+void directory_print_entries(const char *indent, const json_t *entries);
+
 #endif

@@ -27,6 +27,16 @@ static bool stays(const json_t *old)
     return json_is_true(json_object_get(old, "stays"));
 }
 
+static json_t *fold_payments(const json_t *entry)
+{
+    const json_t *payments = json_object_get(entry, "payments");
+    json_t *folded = json_array();
+    for (size_t i = 0; i < json_array_size(payments); i++) {
+        json_array_append_new(folded, bank_identity_fold(json_array_get(payments, i)));
+    }
+    return folded;
+}
+
 err expired_entries_find(struct expired_entries *e)
 {
     e->old = json_array();
@@ -37,7 +47,8 @@ err expired_entries_find(struct expired_entries *e)
         for (size_t k = 0; k < json_array_size(entries); k++) {
             json_t *entry = json_array_get(entries, k);
             if (is_before(entry, e->floor)) {
-                json_array_append_new(e->old, json_pack("{sO s{}}", "entry", entry, "payers"));
+                json_array_append_new(e->old, json_pack("{sO so s{}}", "entry", entry, "folded",
+                                                        fold_payments(entry), "payers"));
             }
         }
     }
@@ -53,16 +64,19 @@ struct payer_search {
 static void on_person(void *context, const char *party)
 {
     const struct payer_search *search = context;
-    const struct index_versions versions = index_versions(search->list, party);
+    struct bank_identity identity = bank_identity_new();
+    bank_identity_add(&identity, index_versions(search->list, party));
     for (size_t i = 0; i < json_array_size(search->old); i++) {
         const json_t *old = json_array_get(search->old, i);
-        for (size_t k = 0; k < json_array_size(payments_of(old)); k++) {
-            if (kept_entries_may_be_hers(versions, json_array_get(payments_of(old), k))) {
+        const json_t *folded = json_object_get(old, "folded");
+        for (size_t k = 0; k < json_array_size(folded); k++) {
+            if (bank_identity_link(&identity, json_array_get(folded, k)) != PAYMENT_NOT_HERS) {
                 json_object_set_new(json_object_get(old, "payers"), party, json_true());
                 json_object_set_new(search->people, party, json_true());
             }
         }
     }
+    bank_identity_done(&identity);
 }
 
 static err search_list(const struct expired_entries *e, struct stored_list *list, json_t *people)

@@ -19,13 +19,13 @@ struct expired_entries {
     int32_t floor;
     /* Private. */
     json_t *file;
-    json_t *old; /* [{entry, payers: {PARTY: true}, stays}] */
+    json_t *old; /* [{entry, folded: [PAYMENT], payers: {PARTY: true}, stays}] */
 };
 
 /* Finds the kept entries from before the floor. Free it either way. CORRUPT. */
 err expired_entries_find(struct expired_entries *e) ERR_MUST_USE;
 
-/* Adds to a set whoever, in any of the folder's lists, has the account or name of such an entry.
+/* Adds to a set whoever, in any of the folder's lists, such an entry may belong to.
  * If the folder has no list, an entry may be anybody's, and all stay. */
 err expired_entries_find_people(struct expired_entries *e, json_t *people) ERR_MUST_USE;
 

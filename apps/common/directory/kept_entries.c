@@ -1,7 +1,6 @@
 #include "apps/common/directory/kept_entries.h"
 
 #include <stdlib.h>
-#include <strings.h>
 
 #include "apps/formats/bank/sepa.h"
 #include "base/require.h"
@@ -86,91 +85,89 @@ const char *kept_entries_oldest(const json_t *file)
     return oldest;
 }
 
+static err visit_file(const struct folder *folder, kept_entries_visitor *visit, void *context,
+                      struct errtext *reterr)
+{
+    json_t *file = NULL;
+    TRY(kept_entries_load(folder, &file, reterr));
+    visit_all(file, visit, context);
+    json_decref(file);
+    return err_ok();
+}
+
+static void note_account(void *accounts, const json_t *entry, json_t *payment)
+{
+    json_object_set_new(accounts, text_of(payment, "iban"), json_true());
+}
+
+err kept_entries_accounts(const struct folder *folder, json_t *ret, struct errtext *reterr)
+{
+    return visit_file(folder, note_account, ret, reterr);
+}
+
 /* ---- one person ---- */
 
-struct search {
-    struct index_versions versions;
-    json_t *found;
+static enum payment_link link_of(const struct bank_identity *identity, const json_t *payment)
+{
+    json_t *folded = bank_identity_fold(payment);
+    const enum payment_link link = bank_identity_link(identity, folded);
+    json_decref(folded);
+    return link;
+}
+
+static void collect(void *context, const json_t *entry, json_t *payment)
+{
+    const struct kept_search *search = context;
+    const enum payment_link link = link_of(search->identity, payment);
+    json_t *found = link == PAYMENT_HERS ? search->hers : search->doubtful;
+    char amount[SEPA_AMOUNT_SIZE];
+    if (link == PAYMENT_NOT_HERS || found == NULL) {
+        return;
+    }
+    /* The reference that --assign and --skip take. */
+    const char *ref = text_of(json_array_get(json_object_get(payment, "open"), 0), "ref");
+    sepa_amount(json_integer_value(json_object_get(payment, "cents")), amount);
+    json_t *one =
+        json_pack("{ss ss ss ss+ ss}", "contract", search->contract, "day", text_of(entry, "day"),
+                  "ref", ref, "amount", amount, " EUR", "name", text_of(payment, "name"));
+    for (size_t i = 0; i < sizeof PERSONAL / sizeof *PERSONAL && link == PAYMENT_HERS; i++) {
+        json_object_set_new(one, PERSONAL[i], json_string(text_of(payment, PERSONAL[i])));
+    }
+    json_array_append_new(found, one);
+}
+
+err kept_entries_find(const struct folder *folder, const struct kept_search *search,
+                      struct errtext *reterr)
+{
+    struct kept_search context = *search;
+    return visit_file(folder, collect, &context, reterr);
+}
+
+struct erasing {
+    const struct bank_identity *identity;
     bool changed;
 };
 
-static bool has_her_account(const struct search *s, const json_t *payment)
-{
-    char iban[COMMITTED_VALUE_SIZE];
-    for (size_t i = 0; i < s->versions.count && text_of(payment, "iban")[0] != '\0'; i++) {
-        const struct person *p = &s->versions.rows[i].person;
-        if (strcmp(committed_value(p, PEOPLE_IBAN, iban), text_of(payment, "iban")) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool has_her_name(const struct search *s, const json_t *payment)
-{
-    const char *name = text_of(payment, "name");
-    for (size_t i = 0; i < s->versions.count && name[0] != '\0'; i++) {
-        const struct person *p = &s->versions.rows[i].person;
-        if (strcasecmp(p->cells[PEOPLE_NAME], name) == 0 ||
-            strcasecmp(p->cells[PEOPLE_HOLDER], name) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool kept_entries_may_be_hers(struct index_versions versions, const json_t *payment)
-{
-    const struct search s = {.versions = versions};
-    return has_her_account(&s, payment) || has_her_name(&s, payment);
-}
-
-/* A name is not enough, because a namesake's payment must not be disclosed. */
-static void collect(void *context, const json_t *entry, json_t *payment)
-{
-    struct search *s = context;
-    char amount[SEPA_AMOUNT_SIZE];
-    if (!has_her_account(s, payment)) {
-        return;
-    }
-    sepa_amount(json_integer_value(json_object_get(payment, "cents")), amount);
-    json_t *one = json_pack("{s:s,s:s+}", "day", text_of(entry, "day"), "amount", amount, " EUR");
-    for (size_t i = 0; i < sizeof PERSONAL / sizeof *PERSONAL; i++) {
-        json_object_set_new(one, PERSONAL[i], json_string(text_of(payment, PERSONAL[i])));
-    }
-    json_array_append_new(s->found, one);
-}
-
 static void erase(void *context, const json_t *entry, json_t *payment)
 {
-    struct search *s = context;
-    if (!kept_entries_may_be_hers(s->versions, payment)) {
+    struct erasing *erasing = context;
+    if (link_of(erasing->identity, payment) != PAYMENT_HERS) {
         return;
     }
     for (size_t i = 0; i < sizeof PERSONAL / sizeof *PERSONAL; i++) {
         json_object_del(payment, PERSONAL[i]);
     }
-    s->changed = true;
+    erasing->changed = true;
 }
 
-err kept_entries_of(const struct folder *folder, struct index_versions versions, json_t *ret,
-                    struct errtext *reterr)
-{
-    json_t *file = NULL;
-    TRY(kept_entries_load(folder, &file, reterr));
-    visit_all(file, collect, &(struct search){.versions = versions, .found = ret});
-    json_decref(file);
-    return err_ok();
-}
-
-err kept_entries_forget(struct folder *folder, struct index_versions versions,
+err kept_entries_forget(struct folder *folder, const struct bank_identity *identity,
                         struct errtext *reterr)
 {
     json_t *file = NULL;
-    struct search s = {.versions = versions};
+    struct erasing erasing = {.identity = identity};
     TRY(kept_entries_load(folder, &file, reterr));
-    visit_all(file, erase, &s);
-    const err e = s.changed ? kept_entries_save(folder, file, reterr) : err_ok();
+    visit_all(file, erase, &erasing);
+    const err e = erasing.changed ? kept_entries_save(folder, file, reterr) : err_ok();
     json_decref(file);
     return e;
 }

@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "apps/common/directory/list_index.h"
+#include "apps/common/directory/bank_identity.h"
 #include "storage/folder.h"
 
 #define KEPT_ENTRIES_FILE "bank-kept.json"
@@ -24,20 +24,27 @@ err kept_entries_save(struct folder *folder, const json_t *file,
 typedef void kept_entries_visitor(void *context, const json_t *entry, json_t *payment);
 void kept_entries_each(const json_t *statement, kept_entries_visitor *visit, void *context);
 
-/* Appends {day, amount, name, iban, mandate, text} of the payments from or to an account that these
- * versions of a person's row have. CORRUPT. */
-err kept_entries_of(const struct folder *folder, struct index_versions versions, json_t *ret,
-                    struct errtext *reterr) ERR_MUST_USE;
-
 /* The day of the oldest entry in the file, which owns the text; NULL if it has none. */
 const char *kept_entries_oldest(const json_t *file);
 
-/* Whether a payment has an account or a name of one of these versions of a person's row. */
-bool kept_entries_may_be_hers(struct index_versions versions, const json_t *payment);
+/* Adds the IBANs of all payments to a set. CORRUPT. */
+err kept_entries_accounts(const struct folder *folder, json_t *ret,
+                          struct errtext *reterr) ERR_MUST_USE;
 
-/* Removes the name, account, mandate and text from the payments that may be hers. The amounts stay,
- * because the money is still not booked. Needs the lock. CORRUPT, IO. */
-err kept_entries_forget(struct folder *folder, struct index_versions versions,
+struct kept_search {
+    const char *contract; /* of the folder */
+    const struct bank_identity *identity;
+    json_t *hers;     /* gets {contract, day, ref, amount, name, iban, mandate, text} */
+    json_t *doubtful; /* gets {contract, day, ref, amount, name} of those that may be hers */
+};
+
+/* Either array may be NULL. CORRUPT. */
+err kept_entries_find(const struct folder *folder, const struct kept_search *search,
+                      struct errtext *reterr) ERR_MUST_USE;
+
+/* Removes the name, account, mandate and text from the payments that are certainly hers. The
+ * amounts stay, because the money is still not booked. Needs the lock. CORRUPT, IO. */
+err kept_entries_forget(struct folder *folder, const struct bank_identity *identity,
                         struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -206,17 +206,67 @@ json_t *in_force_account(const struct list_in_force *list, const struct registry
     return account;
 }
 
-static err forget_in(struct stored_list *stored, const json_t *parties, size_t *versions)
+/* The list of one owner in the succession. Close it either way. */
+static err open_in_line(const struct list_in_force *list, size_t index, bool quick,
+                        struct stored_list *ret)
 {
-    TRY(stored_list_open(stored));
-    if (!stored->has_index) {
-        TRY(stored_list_refresh(stored));
-    }
+    const char *owner = list->line.parties[index];
+    *ret = (struct stored_list){.law = list->stored.law,
+                                .folder = list->stored.folder,
+                                .owner = owner,
+                                .header = header_naming(list->stored.law, owner),
+                                .quick = quick};
+    TRY(stored_list_open(ret));
+    return ret->has_index ? err_ok() : stored_list_refresh(ret);
+}
+
+/* Only the accounts of kept payments are checked for sharing, as each check may scan the list. */
+static err identify_in(const struct stored_list *stored, const json_t *parties,
+                       json_t *kept_accounts, struct bank_identity *identity)
+{
     for (size_t i = 0; i < json_array_size(parties); i++) {
         const char *party = json_string_value(json_array_get(parties, i));
-        const struct index_versions hers = index_versions(stored->index, party);
-        *versions += hers.count;
-        TRY(kept_entries_forget(stored->folder, hers, &stored->law->session->why));
+        bank_identity_add(identity, index_versions(stored->index, party));
+    }
+    for (void *at = json_object_iter(kept_accounts); at != NULL;
+         at = json_object_iter_next(kept_accounts, at)) {
+        bank_identity_check_shared(identity, stored->index, json_object_iter_key(at), parties);
+    }
+    return stored_list_status(stored);
+}
+
+/* The oldest list comes first, so that the one in force is asked about all former accounts. */
+err in_force_identify(const struct list_in_force *list, const json_t *parties,
+                      struct bank_identity *identity)
+{
+    json_t *accounts = json_object();
+    err e = kept_entries_accounts(list->stored.folder, accounts, &list->stored.law->session->why);
+    for (size_t i = list->line.count; i > 0 && !failed(e); i--) {
+        struct stored_list stored;
+        e = open_in_line(list, i - 1, true, &stored);
+        e = failed(e) ? e : identify_in(&stored, parties, accounts, identity);
+        stored_list_close(&stored);
+    }
+    json_decref(accounts);
+    return e;
+}
+
+static err forget_in_bank_files(const struct list_in_force *list, const json_t *parties)
+{
+    struct errtext *why = &list->stored.law->session->why;
+    TRY(planned_accounts_forget(list->stored.folder, parties, why));
+    struct bank_identity identity = bank_identity_new();
+    err e = in_force_identify(list, parties, &identity);
+    e = failed(e) ? e : kept_entries_forget(list->stored.folder, &identity, why);
+    bank_identity_done(&identity);
+    return e;
+}
+
+static err forget_in(struct stored_list *stored, const json_t *parties, size_t *versions)
+{
+    for (size_t i = 0; i < json_array_size(parties); i++) {
+        const char *party = json_string_value(json_array_get(parties, i));
+        *versions += index_versions(stored->index, party).count;
     }
     return stored_list_forget(stored, parties);
 }
@@ -225,14 +275,11 @@ static err forget_in(struct stored_list *stored, const json_t *parties, size_t *
 err in_force_forget(const struct list_in_force *list, const json_t *parties, size_t *ret_versions)
 {
     *ret_versions = 0;
-    TRY(planned_accounts_forget(list->stored.folder, parties, &list->stored.law->session->why));
+    TRY(forget_in_bank_files(list, parties));
     for (size_t i = list->line.count; i > 0; i--) {
-        const char *owner = list->line.parties[i - 1];
-        struct stored_list stored = {.law = list->stored.law,
-                                     .folder = list->stored.folder,
-                                     .owner = owner,
-                                     .header = header_naming(list->stored.law, owner)};
-        const err e = forget_in(&stored, parties, ret_versions);
+        struct stored_list stored;
+        err e = open_in_line(list, i - 1, false, &stored);
+        e = failed(e) ? e : forget_in(&stored, parties, ret_versions);
         stored_list_close(&stored);
         TRY(e);
     }

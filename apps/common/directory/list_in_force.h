@@ -4,6 +4,7 @@
 #ifndef APPS_COMMON_DIRECTORY_LIST_IN_FORCE_H
 #define APPS_COMMON_DIRECTORY_LIST_IN_FORCE_H
 
+#include "apps/common/directory/bank_identity.h"
 #include "apps/common/directory/registry.h"
 #include "apps/common/directory/stored_list.h"
 
@@ -55,6 +56,10 @@ json_t *in_force_differences(const struct list_in_force *list, const struct peop
 
 /* An entry's state and account, as a new object, with the proof of its commitment. */
 json_t *in_force_account(const struct list_in_force *list, const struct registry_entry *entry);
+
+/* Adds what the lists of the whole succession have of an array of parties to an identity. */
+err in_force_identify(const struct list_in_force *list, const json_t *parties,
+                      struct bank_identity *identity) ERR_MUST_USE;
 
 /* Deletes an array of parties from the files of the whole succession. Needs the folder's lock.
  * `stored` must be opened again afterwards. */

@@ -1,5 +1,6 @@
 #include "apps/common/directory/open_amounts.h"
 
+#include <stdio.h>
 #include <time.h>
 
 #include "apps/common/directory/registry.h"
@@ -9,26 +10,147 @@
 #include "input/figures.h"
 #include "proto/service.h"
 #include "rules/host/lookup.h"
+#include "rules/model/place.h"
 
-static err check_balance(const struct law *law, const char *place)
+/* ---- balances ---- */
+
+struct balance_search {
+    const struct law *law;
+    json_t *parties; /* set */
+    json_t *found;
+    struct bytes family;
+    size_t party_key;
+};
+
+static void note_balance(const struct balance_search *search, const char *party, struct bytes place,
+                         struct bytes amount)
 {
-    struct session *s = law->session;
+    json_object_set_new(search->found, party,
+                        json_sprintf("%.*s has a balance of %.*s", (int)place.size,
+                                     (const char *)place.data, (int)amount.size,
+                                     (const char *)amount.data));
+}
+
+static err read_account(const struct balance_search *search, const char *party)
+{
+    struct session *s = search->law->session;
+    char place[(2 * NAME_BYTES_MAX) + sizeof "[\"\"]"];
+    snprintf(place, sizeof place, "%.*s[\"%s\"]", (int)search->family.size,
+             (const char *)search->family.data, party);
     const struct balance_request request = {
-        .account = {.contract = bytes_text(law->name), .place = bytes_text(place)}};
+        .account = {.contract = bytes_text(search->law->name), .place = bytes_text(place)}};
     struct balance_reply *reply = NULL;
     struct bytes answer;
+    arena_reset(&s->arena);
     balance_request_encode(&request, &s->request);
     const err e = session_ask(s, METHOD_BALANCE, &answer);
     if (failed(e)) {
         return session_is_hidden(s, e) ? err_ok() : e;
     }
     TRY(balance_reply_decode(answer, &s->arena, &reply, &s->why));
-    if (reply->quanta == 0 || !bytes_equal(reply->measure, bytes_text("EUR"))) {
+    if (reply->quanta != 0) {
+        note_balance(search, party, bytes_text(place), reply->amount);
+    }
+    return err_ok();
+}
+
+static void check_listed(const struct balance_search *search, const struct listed_account *account)
+{
+    struct arena *arena = &search->law->session->arena;
+    struct rules_place place;
+    if (account->quanta == 0 || !rules_place_read(account->place, arena, &place) ||
+        search->party_key >= place.count) {
+        return;
+    }
+    const char *party = arena_text(arena, place.keys[search->party_key]);
+    if (json_object_get(search->parties, party) != NULL) {
+        note_balance(search, party, account->place, account->amount);
+    }
+}
+
+/* Her accounts cannot be asked for by name if they have further keys, as vouchers do. */
+static err scan_family(const struct balance_search *search)
+{
+    struct session *s = search->law->session;
+    struct accounts_request request = {.contract = bytes_text(search->law->name),
+                                       .family = search->family};
+    struct accounts_reply *reply = NULL;
+    buf_clear(&s->token);
+    do {
+        struct bytes answer;
+        request.page_token = buf_bytes(&s->token);
+        accounts_request_encode(&request, &s->request);
+        const err e = session_ask(s, METHOD_ACCOUNTS, &answer);
+        if (failed(e)) {
+            return session_is_hidden(s, e) ? err_ok() : e;
+        }
+        TRY(accounts_reply_decode(answer, &s->arena, &reply, &s->why));
+        for (size_t i = 0; i < reply->account_count; i++) {
+            check_listed(search, &reply->accounts[i]);
+        }
+    } while (session_next_page(s, reply->next_page_token));
+    return err_ok();
+}
+
+/* Such accounts add up what a meter has produced or received. Nobody settles them, so they would
+ * keep every former member for ever. */
+static bool counts_energy(const struct rules_family_facts *family)
+{
+    const char *unit = family->measure.unit;
+    return strlen(unit) >= 2 && strcmp(unit + strlen(unit) - 2, "Wh") == 0;
+}
+
+static err search_family(struct balance_search *search, size_t index)
+{
+    const struct rules_program *program = law_today(search->law);
+    const struct rules_family_facts *family = rules_program_family(program, index);
+    search->family = family->name;
+    if (counts_energy(family) || !rules_family_party_key(program, index, &search->party_key)) {
         return err_ok();
     }
-    return err_fail(&s->why, ERR_CONFLICT, "%s has a balance of %s", place,
-                    arena_text(&s->arena, reply->amount));
+    if (family->key_count > 1) {
+        return scan_family(search);
+    }
+    for (void *at = json_object_iter(search->parties); at != NULL;
+         at = json_object_iter_next(search->parties, at)) {
+        TRY(read_account(search, json_object_iter_key(at)));
+    }
+    return err_ok();
 }
+
+err open_amounts_find_balances(const struct law *law, const json_t *parties, json_t *ret)
+{
+    if (json_array_size(parties) == 0) {
+        return err_ok();
+    }
+    struct balance_search search = {.law = law, .parties = json_object(), .found = ret};
+    for (size_t i = 0; i < json_array_size(parties); i++) {
+        json_object_set_new(search.parties, json_string_value(json_array_get(parties, i)),
+                            json_true());
+    }
+    err e = err_ok();
+    for (size_t i = 0; i < rules_program_facts(law_today(law))->family_count && !failed(e); i++) {
+        e = search_family(&search, i);
+    }
+    json_decref(search.parties);
+    return e;
+}
+
+static err check_balances(const struct law *law, const char *party)
+{
+    json_t *parties = json_pack("[s]", party);
+    json_t *found = json_object();
+    err e = open_amounts_find_balances(law, parties, found);
+    const char *balance = json_string_value(json_object_get(found, party));
+    if (!failed(e) && balance != NULL) {
+        e = err_fail(&law->session->why, ERR_CONFLICT, "%s", balance);
+    }
+    json_decref(found);
+    json_decref(parties);
+    return e;
+}
+
+/* ---- orders and meters ---- */
 
 struct order_search {
     const char *party;
@@ -46,23 +168,10 @@ static void check_order(void *context, struct table_row *row)
     }
 }
 
-err open_amounts_check_balances(const struct law *law, const char *party)
-{
-    struct session *s = law->session;
-    struct rules_lookup lookups[RULES_LOOKUPS_MAX];
-    const size_t count = rules_party_lookups(law_today(law), &s->arena, lookups);
-    for (size_t i = 0; i < count; i++) {
-        if (lookups[i].account) {
-            TRY(check_balance(law, arena_printf(&s->arena, "%s\"%s\"]", lookups[i].start, party)));
-        }
-    }
-    return err_ok();
-}
-
 err open_amounts_check(const struct law *law, const char *party)
 {
     struct session *s = law->session;
-    TRY(open_amounts_check_balances(law, party));
+    TRY(check_balances(law, party));
     struct errtext order;
     struct order_search search = {party, &order, err_ok()};
     const struct table_scan scan = {.program = law->programs[0],
@@ -78,7 +187,7 @@ err open_amounts_check(const struct law *law, const char *party)
 static err warn_of_balance(void *context, struct law *law)
 {
     const char *const *party = (const char *const *)context;
-    const err e = open_amounts_check_balances(law, *party);
+    const err e = check_balances(law, *party);
     if (err_is(e, ERR_CONFLICT)) {
         complain(EXIT_DONE, "warning: in %s, %s; settle it before a pruning deletes %s for good",
                  law->name, law->session->why.text, *party);

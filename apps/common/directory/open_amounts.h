@@ -7,12 +7,14 @@
 #include "clients/core/contract_fetch.h"
 #include "rules/model/civil.h"
 
-/* CONFLICT, naming the amount, if she has an open bank order, or money in an account whose key she
- * is. It sees only what the profile may read. */
+/* CONFLICT, naming the amount, if she has an open bank order or a balance. It sees only what the
+ * profile may read. Resets the session's arena. */
 err open_amounts_check(const struct law *law, const char *party) ERR_MUST_USE;
 
-/* The same for her accounts alone. */
-err open_amounts_check_balances(const struct law *law, const char *party) ERR_MUST_USE;
+/* For each party in an array that has a balance, sets a text that names it in the object `ret`.
+ * Every account with her in its key counts, in any measure but energy. Resets the session's arena. */
+err open_amounts_find_balances(const struct law *law, const json_t *parties,
+                               json_t *ret) ERR_MUST_USE;
 
 /* Warns of each contract in which the profile sees such a balance. Resets the session's arena. */
 err open_amounts_warn_of_balances(struct session *s, const char *party) ERR_MUST_USE;

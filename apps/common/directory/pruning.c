@@ -1,6 +1,7 @@
 #include "apps/common/directory/pruning.h"
 
 #include "apps/common/archive/sent.h"
+#include "apps/common/directory/kept_entries.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/open_amounts.h"
 #include "apps/common/directory/pruned_people.h"
@@ -63,17 +64,16 @@ static void on_person(void *context, const char *party)
 /* Takes those with a balance out of the array, and appends them to `others` unless it is NULL. */
 static err spare_balances(const struct law *law, json_t *people, json_t *others)
 {
+    json_t *balances = json_object();
+    const err e = open_amounts_find_balances(law, people, balances);
     for (size_t i = json_array_size(people); i-- > 0;) {
-        arena_reset(&law->session->arena);
-        const err owed = open_amounts_check_balances(law, text_at(people, i));
-        if (!err_is(owed, ERR_CONFLICT)) {
-            TRY(owed);
-            continue;
+        if (json_object_get(balances, text_at(people, i)) != NULL) {
+            json_array_append(others, json_array_get(people, i));
+            json_array_remove(people, i);
         }
-        json_array_append(others, json_array_get(people, i));
-        json_array_remove(people, i);
     }
-    return err_ok();
+    json_decref(balances);
+    return e;
 }
 
 static err find_people(struct pruning *p)
@@ -145,6 +145,7 @@ err pruning_find(const struct pruning_request *request, struct pruning *ret)
         .documents = json_array(),
         .people = json_array(),
         .named = json_array(),
+        .doubtful = json_array(),
         .marks = json_array(),
         .idle = json_array(),
         .former = json_array(),
@@ -303,11 +304,36 @@ static err find_still_named(struct pruning *p)
     return failed(e) ? e : stored_list_status(&p->list.stored);
 }
 
+/* Older entries go with this pruning. That one of them stays could reveal a hold. */
+static err find_doubtful_entries(struct pruning *p)
+{
+    const struct pruning_request *r = &p->request;
+    char floor[CIVIL_DATE_TEXT_MAX];
+    struct bank_identity identity = bank_identity_new();
+    const struct kept_search search = {
+        .contract = r->law->name, .identity = &identity, .doubtful = p->doubtful};
+    err e = in_force_identify(&p->list, p->people, &identity);
+    e = failed(e) ? e : kept_entries_find(r->folder, &search, &r->law->session->why);
+    bank_identity_done(&identity);
+    civil_day_print(r->floor, floor);
+    for (size_t i = json_array_size(p->doubtful); i-- > 0;) {
+        const json_t *day = json_object_get(json_array_get(p->doubtful, i), "day");
+        if (strcmp(json_string_value(day), floor) < 0) {
+            json_array_remove(p->doubtful, i);
+        }
+    }
+    return e;
+}
+
 err pruning_spare_held(struct pruning *p, const json_t *held, struct hold_register *holds,
                        const char *archivist)
 {
     TRY(spare_held(p, held, holds, archivist));
-    return json_array_size(p->people) == 0 ? err_ok() : find_still_named(p);
+    if (json_array_size(p->people) == 0) {
+        return err_ok();
+    }
+    TRY(find_still_named(p));
+    return find_doubtful_entries(p);
 }
 
 /* ---- deleting ---- */
@@ -411,16 +437,17 @@ json_t *pruning_json(const struct pruning *p)
 {
     char floor[CIVIL_DATE_TEXT_MAX];
     civil_day_print(p->request.floor, floor);
-    return json_pack("{ss sb sO sO sO sO sO sI}", "floor", floor, "dry_run", p->request.dry_run,
+    return json_pack("{ss sb sO sO sO sO sO sI sO}", "floor", floor, "dry_run", p->request.dry_run,
                      "documents", p->documents, "people", p->people, "still_named", p->named,
                      "erasure_marks", p->marks, "listed_without_rows", p->idle, "kept_entries",
-                     (json_int_t)expired_entries_count(&p->entries));
+                     (json_int_t)expired_entries_count(&p->entries), "doubtful_entries",
+                     p->doubtful);
 }
 
 void pruning_done(struct pruning *p)
 {
-    json_t *owned[] = {p->documents, p->people, p->named, p->marks, p->idle,
-                       p->former,    p->hidden, p->texts, p->in_use};
+    json_t *owned[] = {p->documents, p->people, p->named, p->marks,  p->idle,
+                       p->former,    p->hidden, p->texts, p->in_use, p->doubtful};
     for (size_t i = 0; i < sizeof owned / sizeof(json_t *); i++) {
         json_decref(owned[i]);
     }

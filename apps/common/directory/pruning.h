@@ -37,6 +37,7 @@ struct pruning {
     json_t *documents; /* to delete; see archive_list_before */
     json_t *people;    /* to erase */
     json_t *named;     /* those of them whom an old document names that stays */
+    json_t *doubtful;  /* later bank entries that may be theirs, and stay; see kept_entries_find */
     json_t *marks;     /* erasure marks to remove from the ledger */
     json_t *idle;      /* still listed, although no row names them or whom they represent */
     json_t *former;    /* no longer listed, but a row or a balance names them */
@@ -60,14 +61,14 @@ void pruning_add_idle(struct pruning *p);
 
 /* Takes out all that concerns a held person: one in the set, or one whom the register does not
  * release to the archivist. Give a NULL archivist only if the register need not be asked. Sets
- * `named`. */
+ * `named` and `doubtful`. */
 err pruning_spare_held(struct pruning *p, const json_t *held, struct hold_register *holds,
                        const char *archivist) ERR_MUST_USE;
 
 err pruning_delete(struct pruning *p) ERR_MUST_USE;
 
 /* A new {floor, dry_run, documents, people, still_named, erasure_marks, listed_without_rows,
- * kept_entries}. */
+ * kept_entries, doubtful_entries}. */
 json_t *pruning_json(const struct pruning *p);
 
 /* Accepts an all-zero struct. */

@@ -11,6 +11,7 @@ from typing import Any
 import openpyxl  # type: ignore[import]
 
 import harness
+import marked_person
 from bank_desk import OWN, SOLAR
 from directory_office import MEMBERS, Office
 from gateways import Gateway
@@ -211,7 +212,8 @@ def main(bench: Any, _args: object) -> None:
     office = Office(bench)
     office.enrol("roof", "home")
     for part in (without_index, replaced_by_operator, searched, filtered, saved_again, bad_files,
-                 foreign_list, personal_export, released_jobs, erased_from_workbook):
+                 foreign_list, personal_export, released_jobs, erased_from_workbook,
+                 marked_person.check_export_and_erasure):
         part(office)
 
 

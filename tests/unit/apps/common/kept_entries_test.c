@@ -1,4 +1,4 @@
-/* Retention and versions of the file of kept bank entries. */
+/* The file of kept bank entries: retention, versions, and whose a payment is. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -67,11 +67,67 @@ static void a_later_version_is_not_overwritten(void **state)
     assert_true(err_is(prune("2020-01-01"), ERR_CORRUPT));
 }
 
+#define HER_IBAN "NL91ABNA0417164300"
+#define OTHER_IBAN "DE02120300000000202051"
+
+static enum payment_link link_to(const char *her_name, json_t *payment)
+{
+    struct index_row row = {.person = people_blank("p1")};
+    row.person.cells[PEOPLE_NAME] = her_name;
+    row.person.cells[PEOPLE_IBAN] = HER_IBAN;
+    struct bank_identity identity = bank_identity_new();
+    bank_identity_add(&identity, (struct index_versions){&row, 1});
+    json_t *folded = bank_identity_fold(payment);
+    const enum payment_link link = bank_identity_link(&identity, folded);
+    json_decref(folded);
+    json_decref(payment);
+    bank_identity_done(&identity);
+    return link;
+}
+
+static void a_name_raises_a_doubt_and_proves_nothing(void **state)
+{
+    static const struct {
+        const char *listed, *at_bank, *text;
+        bool may_be_hers;
+    } CASES[] = {
+        {"Samira de Vries", "Samira de Vries", "", true},
+        {"Samira de Vries", "DE VRIES SAMIRA", "", true},
+        {"Samira de Vries", "MW S. DE VRIES-JANSEN", "", true},
+        {"Omar Benali", "M OMAR BENALI", "", true},
+        {"Inès Favre", "Favre, Ines", "", true},
+        {"Inès Favre", "M OU MME FAVRE", "", true},
+        {"I. Favre", "INES FAVRE", "", true},
+        {"Jörg Müller", "MUELLER JOERG", "", true},
+        {"Joerg Mueller", "Muller, Jorg", "", true},
+        {"Maria Anna Sophie Huber", "Maria Huber", "", true},
+        {"Ελένη Παπά", "ΠΑΠΑ ΕΛΕΝΗ", "", true},
+        {"Inès Favre", "Paul Roux", "1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 for Ines Favre", true},
+        {"Inès Favre", "Paul Roux", "pass on to nl91 abna 0417 1643 00", true},
+        {"Inès Favre", "Paul Favre", "", false},
+        {"Inès Favre", "Ines Favreau", "", false},
+        {"Inès Favre", "MME", "", false},
+        {"Piet van der Berg", "Jan van der Meer", "", false},
+        {"Inès Favre", "", "", false},
+        {"", "", "", false},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        json_t *payment = json_pack("{ss ss ss}", "iban", OTHER_IBAN, "name", CASES[i].at_bank,
+                                    "text", CASES[i].text);
+        if (link_to(CASES[i].listed, payment) !=
+            (CASES[i].may_be_hers ? PAYMENT_MAY_BE_HERS : PAYMENT_NOT_HERS)) {
+            fail_msg("'%s' and '%s'", CASES[i].listed, CASES[i].at_bank);
+        }
+    }
+    assert_int_equal(link_to("Inès Favre", json_pack("{ss}", "iban", HER_IBAN)), PAYMENT_HERS);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(pruning_keeps_what_is_not_before_the_floor),
         cmocka_unit_test(a_later_version_is_not_overwritten),
+        cmocka_unit_test(a_name_raises_a_doubt_and_proves_nothing),
     };
     return cmocka_run_group_tests(tests, begin, finish);
 }

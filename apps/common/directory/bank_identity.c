@@ -1,0 +1,214 @@
+#include "apps/common/directory/bank_identity.h"
+
+#include <ctype.h>
+#include <stdio.h>
+
+/* More than a name, or the text of a payment, can have. The rest is left out. */
+enum { FOLDED_SIZE = 1024 };
+
+/* Banks put these around a name, as in "M OU MME FAVRE". */
+static const char TITLES[] = " m mr mrs ms mme mlle monsieur madame herr frau dhr mevr mw dr fam "
+                             "and or et ou und oder en of ";
+
+/* ---- folding ---- */
+
+/* German banks write Müller as MUELLER, and others as MULLER. */
+static void drop_umlaut_e(char *word)
+{
+    size_t size = 0;
+    for (const char *at = word; *at != '\0'; at++) {
+        if (*at != 'e' || size == 0 || strchr("aou", word[size - 1]) == NULL) {
+            word[size++] = *at;
+        }
+    }
+    word[size] = '\0';
+}
+
+/* "Favre, Inès" becomes " favre ines ". Each word lies between two spaces. */
+static json_t *fold_words(const char *text)
+{
+    char folded[FOLDED_SIZE] = " ";
+    while (*text != '\0') {
+        char part[FOLDED_SIZE]; /* one at a time, since name_words has room for few words */
+        const size_t size = strcspn(text, " ");
+        snprintf(part, sizeof part, "%.*s", (int)size, text);
+        text += size + strspn(text + size, " ");
+        struct name_words words = name_words_of_search(part);
+        for (size_t i = 0; i < words.count; i++) {
+            const size_t used = strlen(folded);
+            drop_umlaut_e(words.list[i]);
+            if (used + strlen(words.list[i]) + 1 < sizeof folded) {
+                snprintf(folded + used, sizeof folded - used, "%s ", words.list[i]);
+            }
+        }
+    }
+    return json_string(folded);
+}
+
+/* People type an IBAN with spaces, and in either case. */
+static json_t *fold_like_iban(const char *text)
+{
+    char folded[FOLDED_SIZE];
+    size_t size = 0;
+    for (; *text != '\0' && size + 1 < sizeof folded; text++) {
+        if (isalnum((unsigned char)*text)) {
+            folded[size++] = (char)toupper((unsigned char)*text);
+        }
+    }
+    return json_stringn(folded, size);
+}
+
+static const char *text_of(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+    return text == NULL ? "" : text;
+}
+
+json_t *bank_identity_fold(const json_t *payment)
+{
+    return json_pack("{ss so so so}", "iban", text_of(payment, "iban"), "name",
+                     fold_words(text_of(payment, "name")), "text",
+                     fold_words(text_of(payment, "text")), "compact_text",
+                     fold_like_iban(text_of(payment, "text")));
+}
+
+/* ---- her identity ---- */
+
+struct bank_identity bank_identity_new(void)
+{
+    return (struct bank_identity){json_object(), json_object(), json_object()};
+}
+
+static void add_name(struct bank_identity *identity, const char *name)
+{
+    json_t *folded = fold_words(name);
+    if (json_string_length(folded) > 1) {
+        json_object_set_new(identity->names, json_string_value(folded), json_true());
+    }
+    json_decref(folded);
+}
+
+void bank_identity_add(struct bank_identity *identity, struct index_versions versions)
+{
+    for (size_t i = 0; i < versions.count; i++) {
+        const struct person *p = &versions.rows[i].person;
+        char value[COMMITTED_VALUE_SIZE];
+        const char *iban = committed_value(p, PEOPLE_IBAN, value);
+        if (iban[0] != '\0') {
+            json_object_set_new(identity->accounts, iban, json_true());
+        }
+        add_name(identity, p->cells[PEOPLE_NAME]);
+        add_name(identity, p->cells[PEOPLE_HOLDER]);
+    }
+}
+
+struct sharer_search {
+    const json_t *parties;
+    bool found;
+};
+
+static void check_sharer(void *context, const char *party)
+{
+    struct sharer_search *search = context;
+    for (size_t i = 0; i < json_array_size(search->parties); i++) {
+        if (strcmp(json_string_value(json_array_get(search->parties, i)), party) == 0) {
+            return;
+        }
+    }
+    search->found = true;
+}
+
+void bank_identity_check_shared(struct bank_identity *identity, struct list_index *list,
+                                const char *iban, const json_t *parties)
+{
+    struct sharer_search search = {.parties = parties};
+    if (json_object_get(identity->accounts, iban) != NULL) {
+        index_each_with_iban(list, iban, check_sharer, &search);
+    }
+    if (search.found) {
+        json_object_set_new(identity->shared, iban, json_true());
+    }
+}
+
+void bank_identity_done(struct bank_identity *identity)
+{
+    json_decref(identity->accounts);
+    json_decref(identity->shared);
+    json_decref(identity->names);
+    *identity = (struct bank_identity){0};
+}
+
+/* ---- comparing ---- */
+
+/* How the words of one folded text occur in another. */
+struct overlap {
+    size_t whole;    /* words of several letters that it has */
+    size_t initials; /* others, where one of the two texts has only the first letter */
+    size_t missing;
+};
+
+/* `word` lies in a folded text, so the search includes the spaces around it. */
+static bool has_word(const char *folded, const char *word, size_t size)
+{
+    return memmem(folded, strlen(folded), word - 1, size + 2) != NULL;
+}
+
+/* Titles count nowhere. */
+static struct overlap find_overlap(const char *words, const char *other)
+{
+    struct overlap found = {0};
+    for (const char *word = words + 1; *word != '\0'; word = strchr(word, ' ') + 1) {
+        const size_t size = strcspn(word, " ");
+        const char initial[] = {' ', word[0], size == 1 ? '\0' : ' ', '\0'};
+        if (has_word(TITLES, word, size)) {
+            continue;
+        }
+        if (size > 1 && has_word(other, word, size)) {
+            found.whole++;
+        } else if (strstr(other, initial) != NULL) {
+            found.initials++;
+        } else {
+            found.missing++;
+        }
+    }
+    return found;
+}
+
+/* In any order, and among other words. A long name may lack one, such as a middle name. */
+static bool mentions(const char *text, const char *name)
+{
+    const struct overlap o = find_overlap(name, text);
+    return o.whole > 0 && (o.missing == 0 || (o.missing == 1 && o.whole + o.initials > 1));
+}
+
+/* As "MME FAVRE" is of "Inès Favre". */
+static bool is_part_of(const char *part, const char *name)
+{
+    const struct overlap o = find_overlap(part, name);
+    return o.whole > 0 && o.missing == 0;
+}
+
+enum payment_link bank_identity_link(const struct bank_identity *identity, const json_t *folded)
+{
+    const char *iban = text_of(folded, "iban");
+    const char *payer = text_of(folded, "name");
+    const char *key;
+    const json_t *unused;
+    if (json_object_get(identity->accounts, iban) != NULL) {
+        return json_object_get(identity->shared, iban) == NULL ? PAYMENT_HERS : PAYMENT_MAY_BE_HERS;
+    }
+    json_object_foreach(identity->names, key, unused)
+    {
+        if (strcmp(payer, key) == 0 || mentions(payer, key) || is_part_of(payer, key) ||
+            mentions(text_of(folded, "text"), key)) {
+            return PAYMENT_MAY_BE_HERS;
+        }
+    }
+    json_object_foreach(identity->accounts, key, unused)
+    {
+        if (strstr(text_of(folded, "compact_text"), key) != NULL) {
+            return PAYMENT_MAY_BE_HERS;
+        }
+    }
+    return PAYMENT_NOT_HERS;
+}
