@@ -14,7 +14,7 @@ import openpyxl  # type: ignore[import]
 
 import harness
 import play_bank
-from bank_desk import OWN, SOLAR, register
+from bank_desk import OWN, SOLAR
 from directory_office import Office
 from gateways import Gateway
 from harness import check, equal
@@ -22,6 +22,7 @@ from invoice_office import sign_in
 
 HER, NAME = f"{SOLAR}.m7", "Samira de Vries"
 COINS, BOARD, GRID = "money.cigalon", "association.board", "enedis"
+BANK = "bank.cooperative"
 OWN_IBAN, JOINT_IBAN, UNLISTED_IBAN, NAMESAKE_IBAN = (play_bank.iban("NL", n) for n in range(4))
 
 # Her rows in the community's workbook, one for each meter. Her husband shares the account.
@@ -58,8 +59,7 @@ def store_members(office: Office) -> None:
 
 def store_currency(office: Office) -> None:
     office.bench.run("contract", "deploy", f"{harness.ROOT}/contracts/local.rules")
-    office.profiles[BOARD] = register(office.bench, BOARD, "association.audit")
-    office.profiles["bank.cooperative"] = register(office.bench, "bank.cooperative")
+    office.enrol(BOARD, BANK)  # under strict reads, a profile must read as the board
     with open(office.desk.path("coins.csv"), "w", encoding="utf-8", newline="") as file:
         csv.writer(file).writerows(zip(*COIN_CELLS))
     office.run("directory", "store", COINS, file.name, "--owner", BOARD, by=BOARD)
@@ -118,8 +118,8 @@ def stored_marks(folder: Path) -> set[str]:
 
 
 def check_balances_stop_erasure(office: Office) -> None:
-    def submit(party: str, event: str, *signers: str, **args: str) -> None:
-        office.bench.run("submit", COINS, event, "--as", party, *signers,
+    def submit(party: str, event: str, **args: str) -> None:
+        office.bench.run("submit", COINS, event, "--as", party,
                          *(f"--arg={name}={value}" for name, value in args.items()),
                          profile=office.profiles[party])
 
@@ -128,12 +128,11 @@ def check_balances_stop_erasure(office: Office) -> None:
                               by=BOARD, code=1).stderr)
 
     submit(BOARD, "admit", who=HER, kind="private")
-    submit("bank.cooperative", "own_funds", ref="1", amount="100 EUR")
+    submit(BANK, "buy", ref="1", who=HER, paid="84 EUR")
+    check("84.00 CIG" in refusal(), "coins stop her erasure")
+    submit(BANK, "own_funds", ref="2", amount="100 EUR")
     submit(BOARD, "give_voucher", who=HER, category="food", amount="12 EUR")
-    check("12.00 CIG" in refusal(), "a voucher stops her erasure")
-    submit(BOARD, "recall_voucher", "--as", "association.audit", who=HER, category="food")
-    submit("bank.cooperative", "buy", ref="2", who=HER, paid="84 EUR")
-    check("84.00 CIG" in refusal(), "and so do coins")
+    check("12.00 CIG" in refusal(), "and so does a voucher, which has a further key")
 
 
 def check_energy_stops_nothing(office: Office) -> None:

@@ -12,7 +12,7 @@
 err open_amounts_check(const struct law *law, const char *party) ERR_MUST_USE;
 
 /* For each party in an array that has a balance, sets a text that names it in the object `ret`.
- * Every account with her in its key counts, in any measure but energy. Resets the session's arena. */
+ * Every account with her in its key counts, unless it holds energy. Resets the session's arena. */
 err open_amounts_find_balances(const struct law *law, const json_t *parties,
                                json_t *ret) ERR_MUST_USE;
 
