@@ -25,8 +25,8 @@ void bank_rejections_store_reports(struct bank_tables *b, const struct match_ord
                                    const bool *contradicted, size_t count);
 
 /* Adds {who: order} for each withdrawn order that the bank may execute, unless its amount is
- * booked, returned or ordered again. Warns of each open order that repeats one. The bookings, orders
- * and returns are read. */
+ * booked, returned or ordered again. Warns of each open order that repeats one. The bookings,
+ * orders and returns are read. */
 void bank_rejections_find_revived(const struct bank_tables *b, json_t *ids);
 
 /* Names the command for each rejected order that the party which books could not withdraw. */
