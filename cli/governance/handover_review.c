@@ -4,7 +4,9 @@
 
 #include "base/require.h"
 #include "cli/common/show.h"
+#include "cli/template/header.h"
 #include "clients/core/contract_fetch.h"
+#include "crypto/sha256.h"
 #include "rules/host/lookup.h"
 
 struct handover {
@@ -91,6 +93,32 @@ static bool is_reviewed(const json_t *kept, struct bytes party)
     return false;
 }
 
+/* Such a role only followed another, so whoever is given it replaces nobody. */
+static bool was_omitted(const struct handover *h, const struct rules_program *replaced,
+                        struct bytes role)
+{
+    const struct template_source source = {.name = "replaced",
+                                           .text = rules_program_facts(replaced)->text};
+    const struct rules_env env = {h->registry, sha256, RULES_LEVEL_LAST};
+    struct contract_template opened = {0};
+    struct template_header header;
+    struct errtext why;
+    struct arena a;
+    bool omitted = false;
+    arena_init(&a, TEMPLATE_ARENA_MAX);
+    const char *name = arena_text(&a, role);
+    if (template_header_read(source.text, &a, &header) && !header.edited &&
+        template_settings_find(&header.settings, SETTING_PARTY, name) == NULL &&
+        !failed(template_open(&source, &env, &a, &opened, &why))) {
+        const struct template_setting *setting =
+            template_settings_find(&opened.defaults, SETTING_PARTY, name);
+        omitted = setting != NULL && setting->stand_in != NULL;
+    }
+    template_close(&opened);
+    arena_done(&a);
+    return omitted;
+}
+
 err handover_review(const struct version_list *deployed, const struct rules_registry *registry,
                     const struct rules_program *proposed, json_t *kept)
 {
@@ -105,7 +133,8 @@ err handover_review(const struct version_list *deployed, const struct rules_regi
         h.party = rules_party_in_role(replaced, rules_role_name(replaced, i));
         h.successor = rules_party_in_role(proposed, rules_role_name(replaced, i));
         if (h.successor.size > 0 && !bytes_equal(h.party, h.successor) &&
-            !is_reviewed(kept, h.party)) {
+            !is_reviewed(kept, h.party) &&
+            !was_omitted(&h, replaced, rules_role_name(replaced, i))) {
             e = review_party(&h, proposed);
         }
     }
