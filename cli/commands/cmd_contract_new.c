@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/retention/hold_seats.h"
 #include "base/limits.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/profile_options.h"
@@ -170,7 +171,7 @@ static err write_output(const struct output *o, struct arena *a, struct errtext 
 }
 
 /* The first step goes to --out NAME.rules, later ones to NAME-DATE.rules; all of them or none. */
-static err write_steps(const struct given *g, struct template_input *in,
+static err write_steps(const struct given *g, struct session *s, struct template_input *in,
                        const struct upgrade_step *first, struct bytes previous,
                        struct errtext *reterr)
 {
@@ -194,6 +195,9 @@ static err write_steps(const struct given *g, struct template_input *in,
     }
     if (!failed(e)) {
         report(g, in, outputs, count);
+    }
+    if (!failed(e) && s != NULL && !given_has(g, "replaces")) {
+        hold_seats_offer(g, s, outputs[0].built.compiled.program, out);
     }
     for (size_t i = 0; i < count; i++) {
         template_close(&outputs[i].built.compiled);
@@ -254,17 +258,17 @@ static err render_first(void *ctx, const struct contract_template *candidate,
 }
 
 /* Writes the first version, or those that continue `base`. */
-static err write_versions(const struct given *g, struct template_input *in,
+static err write_versions(const struct given *g, struct session *s, struct template_input *in,
                           const struct upgrade_base *base, struct errtext *reterr)
 {
     struct upgrade_plan plan;
     if (base == NULL) {
         const struct upgrade_step only = {.settings = in->settings, .overridden = ""};
-        return write_steps(g, in, &only, bytes_of(NULL, 0), reterr);
+        return write_steps(g, s, in, &only, bytes_of(NULL, 0), reterr);
     }
     TRY(blame_input(
         g, template_upgrade_plan(&in->from, base->history, &base->request, &plan, reterr), reterr));
-    return write_steps(g, in, plan.first, base->text, reterr);
+    return write_steps(g, s, in, plan.first, base->text, reterr);
 }
 
 /* With a ledger, from the newest version of the template that it would take. */
@@ -277,7 +281,7 @@ static err choose_and_write(const struct given *g, struct session *s, struct tem
     struct version_choice choice;
     struct fit_target target = {.registry = in->registry, .draft = true};
     if (s == NULL) {
-        return write_versions(g, in, base, reterr);
+        return write_versions(g, s, in, base, reterr);
     }
     TRY(fit_target_fetch(s, &in->arena, &target));
     err e = blame_input(g, version_choose(&target, &request, &choice, reterr), reterr);
@@ -293,7 +297,7 @@ static err choose_and_write(const struct given *g, struct session *s, struct tem
         const char *out = given_value(g, "out");
         version_choice_warn(&choice, out, fit_deploy_command(&target, out, &in->arena));
     }
-    e = failed(e) ? e : write_versions(g, in, base, reterr);
+    e = failed(e) ? e : write_versions(g, s, in, base, reterr);
     in->from = wanted;
     template_close(&choice.earlier);
     return e;

@@ -32,7 +32,8 @@ struct deployment {
 static void report(struct deployment *d, enum step_state state, const struct planned_version *v,
                    const char *detail)
 {
-    d->run->lacks_versions |= state != STEP_DONE;
+    /* A funder can be admitted while its role in the register waits for the vote. */
+    d->run->lacks_versions |= state != STEP_DONE && strcmp(v->contract, HOLDS_CONTRACT) != 0;
     d->has_sent_last = state == STEP_DONE;
     run_report(d->run, state, v->what, RUN_TEXT(d->run, "%s%s", detail, v->differences));
 }

@@ -44,7 +44,7 @@ struct run {
     struct law laws[CARE_CONTRACTS]; /* see run_law */
     const char *roles[CARE_ROLES];   /* as they will be */
     bool is_stated[CARE_ROLES];      /* by the file; deployed contracts keep their other roles */
-    bool lacks_versions;             /* some still wait for a vote or for signatures */
+    bool lacks_versions;             /* of the scheme; they wait for a vote or signatures */
     bool has_new_officers;           /* this run has registered some */
     size_t request_files;            /* written so far */
     json_t *steps, *warnings, *next;

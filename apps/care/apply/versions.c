@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "apps/common/directory/registry.h"
+#include "apps/common/retention/hold_seats.h"
 #include "cli/governance/template_upgrades.h"
 #include "cli/template/header.h"
 #include "cli/template/review.h"
@@ -457,6 +458,30 @@ static err plan_holds(struct planner *p)
     return render(p, &p->in.settings, bytes_text(""), NULL);
 }
 
+/* A funder or payer may have joined since the register was deployed. */
+static err plan_seats(struct planner *p)
+{
+    struct run *r = p->run;
+    struct hold_seats_plan plan;
+    TRY(open_template(p, "holds", HOLDS_CONTRACT));
+    json_t *funders = json_array();
+    json_t *payer = json_pack("[s]", r->roles[ROLE_PAYER]);
+    json_t *warnings = json_array();
+    for (const struct file_funder *f = r->file->funders; f != NULL; f = f->next) {
+        json_array_append_new(funders, json_string(f->party));
+    }
+    const err e = hold_seats_plan(p->deployed, (struct hold_seats_wanted){funders, payer}, &p->in,
+                                  warnings, &plan);
+    for (size_t i = 0; i < json_array_size(warnings); i++) {
+        run_warn(r, json_string_value(json_array_get(warnings, i)));
+    }
+    json_decref(warnings);
+    json_decref(payer);
+    json_decref(funders);
+    TRY(e);
+    return render_steps(p, plan.first, plan.previous);
+}
+
 static void warn_of_short_mandates(struct run *r)
 {
     const struct template_setting *years =
@@ -475,8 +500,8 @@ err versions_plan(struct run *r, struct planned_version **ret)
     *ret = NULL;
     warn_of_short_mandates(r);
     p.has_holds = version_list_find(&r->deployed, bytes_text(HOLDS_CONTRACT)) != NULL;
-    if (!p.has_holds && wants_holds(r)) {
-        e = plan_holds(&p);
+    if (p.has_holds || wants_holds(r)) {
+        e = p.has_holds ? plan_seats(&p) : plan_holds(&p);
         template_input_close(&p.in);
     }
     for (enum care_contract contract = 0; contract < CARE_CONTRACTS && !failed(e); contract++) {

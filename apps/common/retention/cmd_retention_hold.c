@@ -62,7 +62,7 @@ static err choose_custodian(struct holding *h)
                ? err_ok()
                : err_fail(&h->session.why, ERR_DENIED,
                           "%s is no custodian of %s, or lacks that key; `concordat contract "
-                          "show %s` lists the roles",
+                          "show %s` lists the roles. " HOLD_SEAT_REMEDY,
                           named == NULL ? "this profile" : named, h->holds.name, h->holds.name);
 }
 
@@ -163,28 +163,19 @@ static err place_in_register(struct holding *h)
     return err_ok();
 }
 
-/* Only the contract knows who places its holds. Each party is tried with her own name, so that the
- * dry run does not reach the held person's access log. *ret is an item of `signers`, or NULL. */
-static err find_placer(const struct holding *h, struct law *law, const json_t *signers,
-                       const char **ret)
+/* The register's custodian, if she is among them. NULL if none fits. */
+static const char *choose_placer(const struct holding *h, const json_t *placers)
 {
     const char *named = given_value(h->given, "as");
-    *ret = NULL;
-    if (rules_program_event_find(law_today(law), bytes_text("place_hold")) == NULL) {
-        return err_ok();
-    }
-    for (size_t i = 0; i < json_array_size(signers); i++) {
-        const char *party = json_string_value(json_array_get(signers, i));
-        const bool preferred = *ret == NULL || strcmp(party, h->custodian) == 0;
-        bool accepted = false;
+    const char *chosen = NULL;
+    for (size_t i = 0; i < json_array_size(placers); i++) {
+        const char *party = json_string_value(json_array_get(placers, i));
+        const bool preferred = chosen == NULL || strcmp(party, h->custodian) == 0;
         if (preferred && (named == NULL || strcmp(named, party) == 0)) {
-            TRY(hold_event_try(
-                (struct hold_event){law, party, "place_hold", json_pack("{ss}", "who", party)},
-                &accepted));
+            chosen = party;
         }
-        *ret = accepted ? party : *ret;
     }
-    return err_ok();
+    return chosen;
 }
 
 static err place_own(struct holding *h, struct law *law, const char *placer)
@@ -238,17 +229,17 @@ static err warn_uncovered(const struct holding *h, struct law *law, bool placed)
 static err place_if_uncovered(void *ctx, struct law *law)
 {
     struct holding *h = ctx;
-    const char *placer = NULL;
     bool covered = false;
     TRY(hold_register_covers(&h->holds, law, &covered));
     if (covered) {
         return err_ok();
     }
-    json_t *signers = hold_header_signers(law);
-    err e = places_own(h) ? find_placer(h, law, signers, &placer) : err_ok();
+    json_t *placers = json_array();
+    err e = places_own(h) ? hold_find_placers(law, placers) : err_ok();
+    const char *placer = choose_placer(h, placers);
     e = failed(e) || placer == NULL ? e : place_own(h, law, placer);
     const bool placed = placer != NULL && !failed(e);
-    json_decref(signers);
+    json_decref(placers);
     if (err_is(e, ERR_DENIED) ||
         err_is(e, ERR_CONFLICT)) { /* a paused one must not stop the rest */
         complain(EXIT_DONE, "warning: %s", h->session.why.text);

@@ -43,8 +43,13 @@ const struct floor *floors_find(const struct floors *floors, const char *kind)
 
 json_t *floors_deciders(const struct law *law)
 {
+    return floors_deciders_in(law_today(law));
+}
+
+json_t *floors_deciders_in(const struct rules_program *program)
+{
     const struct rules_event_facts *raise =
-        rules_program_event_find(law_today(law), bytes_text("raise_floor"));
+        rules_program_event_find(program, bytes_text("raise_floor"));
     json_t *deciders = json_array();
     for (size_t i = 0; raise != NULL && i < raise->signer_count; i++) {
         size_t first = 0;

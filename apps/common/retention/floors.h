@@ -35,6 +35,9 @@ const struct floor *floors_find(const struct floors *floors, const char *kind);
 /* The parties that decide on a floor, each once, as a new array. */
 json_t *floors_deciders(const struct law *law);
 
+/* The same for a version that need not be deployed. */
+json_t *floors_deciders_in(const struct rules_program *program);
+
 struct floor_request {
     struct law *law;
     bool dry_run;

@@ -147,54 +147,116 @@ json_t *hold_header_signers(const struct law *law)
     return parties;
 }
 
-struct listing {
-    json_t *signer_of; /* placer: the party that can lift her holds */
-    json_t *holds;
-};
-
-/* A former holder of a role who still has another one lifts her holds herself. */
-static err add_placers(struct law *law, const char *signer, json_t *signer_of)
+/* Only the contract knows them. Each party is tried with her own name, so that the dry run reaches
+ * nobody else's access log. */
+err hold_find_placers(struct law *law, json_t *placers)
 {
-    struct law_parties former;
-    json_object_set_new(signer_of, signer, json_string(signer));
-    TRY(law_predecessors(law, bytes_text(signer), &former));
-    for (size_t i = 0; i < former.count; i++) {
-        if (!rules_declares_party(law_today(law), former.names[i])) {
-            json_object_setn_new(signer_of, (const char *)former.names[i].data,
-                                 former.names[i].size, json_string(signer));
+    const struct profile *profile = &law->session->profile;
+    if (rules_program_event_find(law_today(law), bytes_text("place_hold")) == NULL) {
+        return err_ok();
+    }
+    for (size_t i = 0; i < profile->key_count; i++) {
+        const char *party = profile->keys[i].name;
+        bool accepted = false;
+        if (bytes_has_prefix(bytes_text(party), bytes_text("ledger."))) {
+            continue;
+        }
+        const err e = hold_event_try(
+            (struct hold_event){law, party, "place_hold", json_pack("{ss}", "who", party)},
+            &accepted);
+        TRY(err_is(e, ERR_DENIED) ? err_ok() : e); /* the party is closed, or the contract paused */
+        if (accepted) {
+            json_array_append_new(placers, json_string(party));
         }
     }
     return err_ok();
 }
 
-static void on_hold(void *ctx, struct table_row *row)
+struct listing {
+    struct law *law;
+    json_t *rows;      /* all that the profile reads */
+    json_t *signer_of; /* placer: the profile's party that answers for her holds, or null */
+};
+
+static void on_hold(void *rows, struct table_row *row)
 {
-    const struct listing *l = ctx;
-    const char *by = field_text(row, "by");
-    json_t *signer = json_object_get(l->signer_of, by);
-    if (signer != NULL) {
-        json_array_append_new(l->holds,
-                              json_pack("{ss ss ss sb sO}", "who", field_text(row, "who"), "by", by,
-                                        "since", field_text(row, "since"), "shared",
-                                        field_true(row, "shared"), "signer", signer));
+    json_array_append_new(rows, json_pack("{ss ss ss sb}", "who", field_text(row, "who"), "by",
+                                          field_text(row, "by"), "since", field_text(row, "since"),
+                                          "shared", field_true(row, "shared")));
+}
+
+/* A party of the header answers for her own holds and those of her predecessors. A former holder
+ * of a role who still has another one lifts her holds herself. */
+static err add_role_holder(struct listing *l, const char *party)
+{
+    struct law_parties former;
+    const bool is_ours = profile_key_path(&l->law->session->profile, party) != NULL;
+    json_object_set_new(l->signer_of, party, is_ours ? json_string(party) : json_null());
+    TRY(law_predecessors(l->law, bytes_text(party), &former));
+    for (size_t i = 0; i < former.count; i++) {
+        const char *name = arena_text(&l->law->session->arena, former.names[i]);
+        if (!rules_declares_party(law_today(l->law), former.names[i]) &&
+            !json_is_string(json_object_get(l->signer_of, name))) {
+            json_object_set(l->signer_of, name, json_object_get(l->signer_of, party));
+        }
     }
+    return err_ok();
+}
+
+/* A placer that has never had a role is named in rows, as an admitted funder is, and so is its
+ * successor. The contract is asked who lifts its hold. A paused one accepts nothing, so the
+ * placer's own key is the default. */
+static err add_further_placer(struct listing *l, const json_t *row)
+{
+    const char *by = json_string_value(json_object_get(row, "by"));
+    const bool is_ours = profile_key_path(&l->law->session->profile, by) != NULL;
+    json_t *placers = json_array();
+    json_t *trial = json_copy((json_t *)row);
+    bool accepted = false;
+    err e = hold_find_placers(l->law, placers);
+    json_object_set_new(l->signer_of, by, is_ours ? json_string(by) : json_null());
+    for (size_t i = 0; i < json_array_size(placers) && !failed(e) && !accepted; i++) {
+        json_object_set(trial, "signer", json_array_get(placers, i));
+        e = hold_event_try(hold_event_for(l->law, "lift_hold", trial), &accepted);
+    }
+    if (accepted) {
+        json_object_set(l->signer_of, by, json_object_get(trial, "signer"));
+    }
+    json_decref(trial);
+    json_decref(placers);
+    return e;
+}
+
+static err choose_own(struct listing *l, json_t *holds)
+{
+    json_t *header = counterparties_of_header(l->law);
+    err e = err_ok();
+    for (size_t i = 0; i < json_array_size(header) && !failed(e); i++) {
+        e = add_role_holder(l, json_string_value(json_array_get(header, i)));
+    }
+    json_decref(header);
+    TRY(e);
+    for (size_t i = 0; i < json_array_size(l->rows); i++) {
+        json_t *row = json_array_get(l->rows, i);
+        const char *by = json_string_value(json_object_get(row, "by"));
+        TRY(json_object_get(l->signer_of, by) == NULL ? add_further_placer(l, row) : err_ok());
+        if (json_is_string(json_object_get(l->signer_of, by))) {
+            json_object_set(row, "signer", json_object_get(l->signer_of, by));
+            json_array_append(holds, row);
+        }
+    }
+    return err_ok();
 }
 
 err hold_list_own(struct law *law, json_t *holds)
 {
-    struct listing listing = {json_object(), holds};
+    struct listing listing = {law, json_array(), json_object()};
     const struct table_scan scan = {law->programs[0], "legal_hold", NULL,
-                                    ROWS_OPTIONAL,    on_hold,      &listing};
-    json_t *signers = hold_header_signers(law);
+                                    ROWS_OPTIONAL,    on_hold,      listing.rows};
     struct rows rows;
-    err e = err_ok();
-    for (size_t i = 0; i < json_array_size(signers) && !failed(e); i++) {
-        e = add_placers(law, json_string_value(json_array_get(signers, i)), listing.signer_of);
-    }
-    if (!failed(e) && json_array_size(signers) > 0) {
-        e = rows_for_each(law->session, &scan, false, &rows);
-    }
-    json_decref(signers);
+    err e = rows_for_each(law->session, &scan, false, &rows);
+    e = failed(e) || json_array_size(listing.rows) == 0 ? e : choose_own(&listing, holds);
+    json_decref(listing.rows);
     json_decref(listing.signer_of);
     return e;
 }

@@ -38,8 +38,11 @@ err hold_event_may_try(struct hold_event event, bool *ret) ERR_MUST_USE;
 /* A new array of the parties of today's header whose keys the profile has. */
 json_t *hold_header_signers(const struct law *law);
 
+/* Appends the profile's parties that may place holds in the contract, in its header or not. */
+err hold_find_placers(struct law *law, json_t *placers) ERR_MUST_USE;
+
 /* Appends {who, by, since, shared, signer} for each readable row of `legal_hold` that the profile
- * can lift: `signer` placed it, or has taken over the role of the party that did. */
+ * can lift: `signer` placed it, or has taken over from the party that did. */
 err hold_list_own(struct law *law, json_t *holds) ERR_MUST_USE;
 
 /* `lift_hold` or `share_hold` for an item of that list, which must outlive the event. */

@@ -12,6 +12,11 @@
 #define HOLD_REGISTER_OPTION                                                                       \
     {"register", "CONTRACT", "the register of holds, if the ledger has several", false}
 
+/* Ends a message to a party that lacks a role in the register. */
+#define HOLD_SEAT_REMEDY                                                                           \
+    "An institution proposes a role for a funder with `concordat care apply`, and for others "     \
+    "with `concordat proposal new upgrades holds --settings FILE`"
+
 /* Refers to itself, so it must not be copied. */
 struct hold_register {
     bool found;

@@ -1,6 +1,7 @@
 #include "apps/common/retention/retention.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "cli/template/header.h"
 #include "clients/core/rows.h"
@@ -20,6 +21,12 @@ bool retention_reads(const struct rules_program *program, const char *contract)
         }
     }
     return false;
+}
+
+/* The directory asks whether somebody represents a payee today. */
+bool retention_reader_needs_old_rows(const char *reader)
+{
+    return strcmp(reader, "registry.directory") != 0;
 }
 
 static err fetch_dates(struct law *law)
@@ -351,7 +358,8 @@ err retention_check_readers(const struct law *law, const struct reader_check *ch
         struct law reader;
         arena_reset(&law->session->arena);
         e = law_load_version(law->session, json_string_value(json_array_get(names, i)), 0, &reader);
-        if (!failed(e) && retention_reads(reader.programs[0], law->name)) {
+        if (!failed(e) && retention_reads(reader.programs[0], law->name) &&
+            retention_reader_needs_old_rows(reader.name)) {
             e = check_reader(law, &reader, check);
         }
         law_done(&reader);

@@ -14,6 +14,9 @@ bool retention_is_supported(const struct rules_program *program);
 /* Whether it uses a table of that other contract. */
 bool retention_reads(const struct rules_program *program, const char *contract);
 
+/* False for a reader that has no retention period, because it uses only rows that are in force. */
+bool retention_reader_needs_old_rows(const char *reader);
+
 enum { RETENTION_REPAIR_SIZE = 512 };
 
 /* Whether `proposal new upgrades` can replace it. */

@@ -93,7 +93,7 @@ static err check_selection(struct run_command *r)
         }
     }
     for (size_t i = 0; i < r->survey.count; i++) {
-        if (r->survey.at[i].is_selected) {
+        if (survey_works_on(&r->survey.at[i])) {
             return err_ok();
         }
     }

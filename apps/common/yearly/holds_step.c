@@ -1,11 +1,38 @@
 /* Makes each legal hold count in every contract, and finds those that could be overlooked. */
 #include "apps/common/yearly/yearly.h"
 
+#include "apps/common/retention/hold_events.h"
 #include "rules/tools/retention.h"
 
 static bool has_own_holds(const struct surveyed *is)
 {
     return !is->is_register && (is->holds.holds > 0 || is->holds.is_hidden);
+}
+
+static bool can_share(const struct yearly *y, const struct yearly_contract *holder)
+{
+    return y->holds->found &&
+           rules_program_event_find(law_today(&holder->is->law), bytes_text("share_hold")) != NULL;
+}
+
+/* Her own run would otherwise look finished, while those of all others wait for her. */
+static err check_own_holds_can_be_copied(struct yearly *y, const struct yearly_contract *c)
+{
+    json_t *custodians = hold_register_parties(y->holds, HOLD_CUSTODIAN);
+    json_t *holds = json_array();
+    const bool lacks_role = can_share(y, c) && json_array_size(custodians) == 0;
+    const err e = lacks_role ? hold_list_own(&c->is->law, holds) : err_ok();
+    for (size_t i = 0; i < json_array_size(holds) && !given_has(y->given, "holds-checked"); i++) {
+        if (!json_is_true(json_object_get(json_array_get(holds, i), "shared"))) {
+            yearly_tell(y, "waits", c,
+                        "this profile's legal holds are not in %s, where it is no "
+                        "custodian. " HOLD_SEAT_REMEDY,
+                        y->holds->name);
+        }
+    }
+    json_decref(holds);
+    json_decref(custodians);
+    return e;
 }
 
 err holds_step_copy(struct yearly *y, struct yearly_contract *c)
@@ -15,6 +42,7 @@ err holds_step_copy(struct yearly *y, struct yearly_contract *c)
     if (!has_own_holds(c->is)) {
         return err_ok();
     }
+    TRY(check_own_holds_can_be_copied(y, c));
     const err e = hold_register_copy(y->holds, &c->is->law, y->is_preview, &copied);
     json_integer_set(total, json_integer_value(total) + (json_int_t)copied);
     c->unshared = y->is_preview ? -(int64_t)copied : 0;
@@ -69,12 +97,6 @@ json_t *holds_step_seen(const struct yearly *y)
 }
 
 /* ---- holds that could be overlooked ---- */
-
-static bool can_share(const struct yearly *y, const struct yearly_contract *holder)
-{
-    return y->holds->found &&
-           rules_program_event_find(law_today(&holder->is->law), bytes_text("share_hold")) != NULL;
-}
 
 /* A person whom the profile sees held there, but not here; or NULL. */
 static const char *held_only_there(const struct yearly_contract *here,

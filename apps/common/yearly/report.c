@@ -222,6 +222,10 @@ void yearly_report_print(const json_t *report)
         printf("legal holds %s into the register: %lld\n\n", is_preview ? "to copy" : "copied",
                number_of(report, "holds_copied"));
     }
+    if (number_of(report, "agreements_ended") > 0) {
+        printf("agreements of people who have died or left, %s: %lld\n\n",
+               is_preview ? "to end" : "ended", number_of(report, "agreements_ended"));
+    }
     for (size_t i = 0; i < size_of(report, "contracts"); i++) {
         print_contract(item_of(report, "contracts", i), is_preview);
     }

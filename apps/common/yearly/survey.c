@@ -6,6 +6,7 @@
 #include "apps/common/retention/hold_register.h"
 #include "base/mem.h"
 #include "cli/common/profile_options.h"
+#include "rules/host/lookup.h"
 
 struct surveyed *survey_find(const struct survey *survey, const char *name)
 {
@@ -20,6 +21,11 @@ struct surveyed *survey_find(const struct survey *survey, const char *name)
 bool survey_reads(const struct surveyed *reader, const struct surveyed *read)
 {
     return reader != read && json_object_get(reader->reads, read->name) != NULL;
+}
+
+bool survey_works_on(const struct surveyed *c)
+{
+    return c->is_selected || json_array_size(c->funders) > 0;
 }
 
 err survey_load(struct session *s, struct surveyed *c)
@@ -75,7 +81,11 @@ static err examine(struct session *s, const char *const *named, size_t named_cou
         c->is_selected = c->is_selected || strcmp(named[i], c->name) == 0;
     }
     TRY(c->is_selected && named_count > 0 ? check_named(c) : err_ok());
-    if (!c->is_selected && c->holds.holds == 0 && !c->holds.is_hidden) {
+    if ((named_count == 0 || c->is_selected) &&
+        rules_program_event_find(law_today(&c->law), bytes_text("close_agreement")) != NULL) {
+        TRY(hold_find_placers(&c->law, c->funders)); /* every funder places holds there */
+    }
+    if (!survey_works_on(c) && c->holds.holds == 0 && !c->holds.is_hidden) {
         law_done(&c->law); /* a ledger may have thousands */
     }
     return err_ok();
@@ -110,10 +120,10 @@ static int readers_first(const void *left, const void *right)
     return a_reads != b_reads ? (a_reads > b_reads ? -1 : 1) : strcmp(a->name, b->name);
 }
 
-static bool is_or_reads_selected(const struct survey *survey, const struct surveyed *c)
+static bool needs_floors(const struct survey *survey, const struct surveyed *c)
 {
     for (const struct surveyed *other = survey->at; other < survey->at + survey->count; other++) {
-        if (other->is_selected && (other == c || survey_reads(c, other))) {
+        if (survey_works_on(other) && (other == c || survey_reads(c, other))) {
             return true;
         }
     }
@@ -129,6 +139,7 @@ err survey_make(struct session *s, const char *const *named, size_t named_count,
         struct surveyed *c = &ret->at[ret->count];
         c->name = json_string_value(json_array_get(ret->names, ret->count++));
         c->reads = json_object();
+        c->funders = json_array();
         TRY(examine(s, named, named_count, c));
     }
     for (size_t i = 0; i < named_count; i++) {
@@ -139,7 +150,7 @@ err survey_make(struct session *s, const char *const *named, size_t named_count,
     add_indirect_reads(ret);
     qsort(ret->at, ret->count, sizeof *ret->at, readers_first);
     for (struct surveyed *c = ret->at; c < ret->at + ret->count; c++) {
-        if (is_or_reads_selected(ret, c)) {
+        if (needs_floors(ret, c)) {
             TRY(survey_load(s, c));
             TRY(floors_read(&c->law, &c->floors));
         }
@@ -152,6 +163,7 @@ void survey_done(struct survey *survey)
     for (struct surveyed *c = survey->at; c < survey->at + survey->count; c++) {
         law_done(&c->law);
         json_decref(c->reads);
+        json_decref(c->funders);
     }
     free(survey->at);
     json_decref(survey->names);

@@ -11,8 +11,9 @@ struct surveyed {
     bool has_retention, is_register;
     bool is_selected; /* the profile has a role in it, and the user has not left it out */
     json_t *reads;    /* set of the contracts whose tables it uses, directly or not */
+    json_t *funders;  /* if it has care agreements: the profile's parties that may manage some */
     struct hold_count holds;
-    /* Only if it is selected, reads a selected one, or has holds. */
+    /* Only if the run works on it or on one that it reads, or if it has holds. */
     struct law law;
     struct floors floors;
 };
@@ -35,6 +36,9 @@ void survey_done(struct survey *survey);
 struct surveyed *survey_find(const struct survey *survey, const char *name);
 
 bool survey_reads(const struct surveyed *reader, const struct surveyed *read);
+
+/* Whether it is selected, or has agreements that the profile may have to end. */
+bool survey_works_on(const struct surveyed *c);
 
 /* Loads the contract if the survey has not. */
 err survey_load(struct session *s, struct surveyed *c) ERR_MUST_USE;

@@ -18,7 +18,7 @@ bool yearly_ignores_reader(const struct given *g, const struct surveyed *reader)
             return true;
         }
     }
-    return false;
+    return !retention_reader_needs_old_rows(reader->name);
 }
 
 static json_t *find_item(const json_t *items, const json_t *text)
@@ -128,6 +128,9 @@ static err run_steps(struct yearly *y)
     TRY(holds_step_count(y));
     TRY(for_each_selected(y, holds_step_check));
     TRY(for_each_selected(y, floors_step));
+    for (struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
+        TRY(yearly_note_problem(y, c, agreements_step(y, c)));
+    }
     TRY(for_each_selected(y, rows_step));
     TRY(for_each_source_first(y, rows_step_finish));
     TRY(for_each_source_first(y, files_step));
@@ -137,8 +140,8 @@ static err run_steps(struct yearly *y)
 
 err yearly_perform(struct yearly *y)
 {
-    y->report = json_pack("{sb si s[] s[] s[] s[]}", "dry_run", y->is_preview, "holds_copied", 0,
-                          "contracts", "waits", "problems", "notes");
+    y->report = json_pack("{sb si si s[] s[] s[] s[]}", "dry_run", y->is_preview, "holds_copied", 0,
+                          "agreements_ended", 0, "contracts", "waits", "problems", "notes");
     y->contracts = mem_new(y->survey->count + 1, sizeof *y->contracts);
     for (size_t i = 0; i < y->survey->count; i++) {
         struct surveyed *is = &y->survey->at[i];

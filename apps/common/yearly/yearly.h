@@ -1,6 +1,6 @@
 /* One institution's yearly run, or its preview (docs/how-to/govern/prune-history.md).
  *
- *   holds > floors > rows > files > parties > history
+ *   holds > floors > agreements > rows > files > parties > history
  *
  * Each step works from the ledger and the directory as it finds them, so a run can be interrupted
  * and repeated. What another institution must do first is a *wait*. A *problem* is a failure that
@@ -64,6 +64,9 @@ void floors_step_propose(const struct given *g, const struct survey *survey, int
                          uint64_t now_ns);
 err floors_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 
+/* Also for a contract that is not selected, since an admitted funder has no role. */
+err agreements_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
+
 err rows_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 
 /* After all contracts' rows_step, and before that of its readers. */
@@ -76,7 +79,7 @@ err history_step(struct yearly *y) ERR_MUST_USE;
 
 /* ---- for the steps ---- */
 
-/* Whether the user has said that this contract needs no old row of those that it reads. */
+/* Whether this contract needs no old row of those that it reads, which the user may have said. */
 bool yearly_ignores_reader(const struct given *g, const struct surveyed *reader);
 
 /* Adds to the report's list "waits", "problems" or "notes". Contracts share an item with the same

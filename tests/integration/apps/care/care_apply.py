@@ -252,7 +252,7 @@ def one_round_creates_it(bench):
           "the list says what a proposal waits for")
     check(f"waits for proposal {numbers[3]}" in bench.run("proposal", "show", numbers[4]).stdout,
           "and so does the proposal")
-    numbers.append(a_version_follows_a_proposed_one(bench, numbers[0], numbers[-1], ours))
+    numbers.append(a_version_follows_a_proposed_one(bench, numbers[1], numbers[-1], ours))
     bench.run("proposal", "vote", *reversed(numbers), "yes", profile=theirs)
     harness.wait_for(lambda: bench.lines("proposal", "list"), "the chain ends",
                      lambda proposals: not proposals, 60)
@@ -263,12 +263,44 @@ def one_round_creates_it(bench):
 def a_later_register_is_connected(bench, scheme):
     result = scheme.apply("--dry-run")
     equal(["uses.registry.holds" in step["detail"] for step in result["steps"]
-           if step["what"].endswith(" from 2024-01-01")], [True] * 5,
+           if step["what"].startswith("upgrade town.")
+           and step["what"].endswith(" from 2024-01-01")], [True] * 5,
           "each contract is to read the new register of holds, from its first day")
     scheme.apply()
     harness.wait_for(lambda: bench.lines("proposal", "list"), "the chain ends",
                      lambda proposals: not proposals, 60)
     equal(steps(scheme.apply()), [], "and that is done once")
+
+
+def later_funders_hold(bench, scheme):
+    """`west` joins, places both kinds of hold, and is merged into the first funder."""
+    def holds(party):
+        listed = bench.json("retention", "holds", profile=scheme.profile(party))["holds"]
+        return [(hold["contract"], hold["who"]) for hold in listed]
+
+    north, west = scheme.funders[0], scheme.add_funder("west")
+    ours, theirs = scheme.profile(north), scheme.profile(west)
+    bench.run("retention", "hold", "suspect", "--force", profile=ours)
+    scheme.write()
+    done = bench.run("care", "apply", scheme.file)
+    check("upgrade registry.holds" in done.stdout, "a new funder gets a role in the register")
+    check("parties: {" not in done.stderr, "and takes it from nobody")
+    scheme.apply(party=north)
+    bench.run("retention", "hold", "client", "--force", profile=theirs)
+    bench.run("submit", scheme.care, "place_hold", "--as", west, "--arg=who=other", profile=theirs)
+    equal(holds(west), [(scheme.care, "other"), ("registry.holds", "client")],
+          "it lists both kinds of hold, and none of the earlier custodian")
+    watched = bench.run("ledger", "watch", "--contract=registry.holds", "--json", profile=theirs)
+    check("client" in watched.stdout and "suspect" not in watched.stdout, "nor do the records")
+    bench.run("submit", scheme.registers, "merge_funders", "--as", north, f"--arg=who={west}",
+              f"--arg=followed_by={north}", profile=ours)
+    bench.run("retention", "lift", "other", profile=ours)
+    equal(holds(north), [("registry.holds", "suspect")], "its successor lifts its hold")
+    del scheme.settings["funders"][west]
+    for number in range(7):
+        scheme.add_funder(f"f{number}")
+    check(any("f6 is no custodian" in text for text in scheme.apply("--dry-run")["warnings"]),
+          "a funder for which no role is left is named")
 
 
 def a_version_follows_a_proposed_one(bench, first, last, profile):
@@ -298,6 +330,7 @@ def main(bench, _args):
     an_earlier_scheme_is_upgraded(bench)
     one_round_creates_it(bench)
     a_later_register_is_connected(bench, scheme)
+    later_funders_hold(bench, scheme)
 
 
 if __name__ == "__main__":
