@@ -72,6 +72,7 @@ def main():
     build = releases.released(RELEASE_0_4)
     with town.founded(date(FIRST_YEAR, 1, 4), args, build) as place:
         office = Office(place, Path(build).parent / "source" / "contracts")
+        office.deploy_without_scheme_file()
         live_with_release(office)
         upgrade(office)
         reader = evidence.Reader(office)

@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """Twelve equal years of care, energy and tax, with two years of rows and of history, beside a twin
-ledger that keeps everything. Legal holds are placed and lifted at random.
+ledger that keeps everything. The care scheme begins a year earlier, with `care apply` and a
+caseload; a funder, the tax and the community join it. Each year, a client dies and one leaves.
+Legal holds are placed and lifted at random.
 
 Both ledgers must give the same amounts, a held person must lose nothing, the others must go, and
 only the twin may grow. With --rows-only, the twin has feature level 4, and ends by deleting as
@@ -15,8 +17,8 @@ from pathlib import Path
 
 import town
 from retention import cases, copies, evidence, growth, holds, released_way, search, yearly_run
-from retention.cast import (CARE, ENERGY, FIRST_YEAR, HOLDS, INSTITUTIONS, OFFICE, PAYER, TAX,
-                            people_of)
+from retention.cast import (ALL_FUNDERS, CARE, COURT, ENERGY, FIRST_YEAR, HOLDS, INSTITUTIONS,
+                            MANAGER, OFFICE, PAYER, TAX, VILLAGE, caseload_of, people_of)
 
 harness = town.harness
 check, equal = harness.check, harness.equal
@@ -47,8 +49,20 @@ def rotate_authorities(office):
     office.renew_certificates()
 
 
+def join_later(office):
+    """The commands propose the roles in the register of the funder and of the tax."""
+    has_register = office.town.bench.level >= 5
+    office.apply_scheme(ALL_FUNDERS)
+    office.add_tax()
+    if has_register:
+        office.town.council.run("proposal", "new", "contract",
+                                office.town.folder / f"{TAX}-holds.rules")
+        office.give_roles(custodian_6=MANAGER, custodian_7=COURT, archivist_3=MANAGER)
+    office.found_community()
+
+
 def delete_expired(office, draw, args):
-    order = draw.sample(INSTITUTIONS, len(INSTITUTIONS))
+    order = draw.sample([*INSTITUTIONS, VILLAGE], len(INSTITUTIONS) + 1)
     first_claims = office.town.today.year == FIRST_YEAR + holds.EXPIRED
     if first_claims:  # the second funder to agree deletes the claims
         order.sort(key="social".__eq__)
@@ -93,8 +107,9 @@ def change_holds(office, plan, inventory):
     for hold in plan.holds:
         if hold.placed == year:
             may_be_gone = year >= hold.person.year + holds.PASSED
-            [held] = office.role(hold.custodian).lines("retention", "hold", hold.person.name,
-                                                       *["--force"] * may_be_gone)
+            [held] = office.role(hold.custodian).lines(
+                "retention", "hold", hold.person.name, "--as", hold.custodian,
+                *["--force"] * may_be_gone)
             equal([one["contract"] for one in held["placed"]], [HOLDS],
                   f"{year}: {hold.custodian} holds {hold.person}, in the register alone")
     for dispute in plan.refused:
@@ -111,7 +126,8 @@ def change_holds(office, plan, inventory):
 
 
 def people_until(year):
-    return [person for one in range(FIRST_YEAR, year + 1) for person in people_of(one)]
+    return caseload_of(FIRST_YEAR - 1) + [person for one in range(FIRST_YEAR, year + 1)
+                                          for person in people_of(one) + caseload_of(one)]
 
 
 def take_stock(office, reader, plan, args, deletes):
@@ -151,8 +167,11 @@ def live(args, plan, deletes):
     years, draw = {}, random.Random(args.seed)
     ends_as_released = not deletes and not args.history
     args.level = 4 if ends_as_released else 5
-    with town.founded(date(FIRST_YEAR, 1, 4), args) as place:
+    with town.founded(date(FIRST_YEAR - 1, 2, 1), args) as place:
         office = cases.Office(place, counts_records=args.history)
+        office.begin_scheme()
+        office.go(date(FIRST_YEAR, 1, 4))
+        join_later(office)
         reader = evidence.Reader(office)
         if deletes and args.history:
             place.keep_history(HISTORY_DAYS)

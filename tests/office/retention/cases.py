@@ -9,10 +9,13 @@ import harness
 import play_bank
 from retention.cast import (AUDITOR, CARE, CITY, DOCUMENTS, ENERGY, FIRST_YEAR, GRID, LIST_OWNERS,
                             MANAGER, MANDATES, OFFICE, PAYER, RECOVERY, REGISTERS, REVIEWER,
-                            SECOND_REVIEWER, TAX, TREASURY, names, people_of)
+                            SECOND_REVIEWER, TAX, TREASURY, caseload_of, names, people_of)
 from retention.institutions import NEIGHBORS, Institutions
 
 DAY_EUR = 20
+CASELOAD_HEADINGS = ("Client number;Date of death;Budget number;Law;Budget first day;"
+                     "Budget last day;Budget amount;Agreement number;Caregiver number;"
+                     "Formal/informal;Hourly rate;Kinds of care;Agreement first day\n")
 
 
 def digest(text):
@@ -55,6 +58,7 @@ class Office(Institutions):
     def __init__(self, *args, **options):
         self.sent = []  # the first year's events that count only once
         self.bookings = 0
+        self.has_caseloads = False
         super().__init__(*args, **options)
 
     def tell_once(self, signer, contract, event, /, **args):
@@ -101,6 +105,9 @@ class Office(Institutions):
             self.tell_once(TREASURY, TAX, "assess", id=f"T-{who}", payer=who, kind="land",
                            base_day=f"{year}-01-01", base="9000 EUR")
         self.store_list(ENERGY, self.members)
+        if self.has_caseloads:
+            self.import_caseload(year)
+            people += caseload_of(year)
         self.store_list(CARE, names(people, "client") + names(people, "caregiver"))
         self.store_list(TAX, self.taxpayers)
 
@@ -112,6 +119,8 @@ class Office(Institutions):
             for client in clients:
                 self.claim(client, year)
             self.pay(caregiver, f"{9 * DAY_EUR * len(clients)} EUR")
+        if self.has_caseloads:
+            self.settle_caseload(year)
         for client in self.clients:
             self.correct_claim(client, 1, 8)
             self.recover(client)
@@ -120,6 +129,36 @@ class Office(Institutions):
         if has_curves:
             self.send(GRID, ENERGY, [day_of_curves(self.members, year)])
         self.bill_energy(year, quarter_hours)
+
+    def begin_scheme(self):
+        """A year before the other services, with two funders and the office's caseload."""
+        year = FIRST_YEAR - 1
+        self.apply_scheme([OFFICE, CITY])
+        self.has_caseloads = True
+        self.import_caseload(year)
+        self.store_list(CARE, [person.name for person in caseload_of(year)])
+        self.go(date(year, 3, 2))
+        self.settle_caseload(year)
+
+    def import_caseload(self, year, died=""):
+        rows = []
+        for person in caseload_of(year):
+            who = self.role(person.name).name
+            if person.caregiver:
+                rows.append(f"id:{who};{died * person.dies};id:B-{who};Wmo;{year}-02-01;"
+                            f"{year}-12-30;900;id:A-{who};id:{person.caregiver};informal;"
+                            f"{DAY_EUR};care;{year}-02-01\n")
+        funder = self.role(person.funder)
+        (funder.home / "caseload.csv").write_text(CASELOAD_HEADINGS + "".join(rows))
+        funder.run("care", "import", "caseload", CARE, "caseload.csv", "--as", person.funder,
+                   "--reason=She has died")
+
+    def settle_caseload(self, year):
+        *clients, caregiver = caseload_of(year)
+        for client in clients:
+            self.claim(client, year)
+        self.pay(caregiver.name, f"{9 * DAY_EUR * len(clients)} EUR")
+        self.import_caseload(year, died=str(self.town.today))
 
     def begin_care(self, who, caregiver, year):
         since, until = date(year, 2, 1), date(year, 12, 31)

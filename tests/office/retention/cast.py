@@ -9,6 +9,7 @@ CARE, RECOVERY, TAX, ENERGY = "town.care", "town.recovery", "town.tax", "solar.t
 HOLDS, DIRECTORY = "registry.holds", "registry.directory"
 OFFICE, CITY, COURT, AUDITOR, PAYER = "care.office", "city", "court", "auditor", "payer"
 MANAGER, GRID, TREASURY = "town.office", "town.grid", "treasury"
+VILLAGE = "village"  # a funder that joins later, and works alone
 REVIEWER, SECOND_REVIEWER = "reviewer.1", "reviewer.2"
 
 # The parties of the institutions that run a node. Each of the others is one party.
@@ -16,11 +17,13 @@ MEMBERS = {"ville": [CITY, TREASURY], "social": [OFFICE], "energie": [MANAGER]}
 INSTITUTIONS = [*MEMBERS, PAYER, COURT, AUDITOR]
 REGISTRAR = "ville"  # of all other parties
 CUSTODIANS = [CITY, OFFICE, MANAGER, COURT, AUDITOR]
+ALL_FUNDERS = [OFFICE, CITY, VILLAGE]
 LIST_OWNERS = {ENERGY: MANAGER, CARE: PAYER, TAX: TREASURY}
 
 USES = {"registry.mandates": MANDATES, "care.office": REGISTERS}
 FUNDERS = {"office": OFFICE, "city": CITY}
-# Each template, its settings, and who decides on its floor. The community has its own command.
+# Each template, its settings without `care apply`, and who decides on its floor.
+# The community has its own command.
 CONTRACTS = {
     MANDATES: ("mandates", {"parties": {"council": CITY, "court": COURT},
                             "terms": {"longest_years": 2}}, [CITY, COURT]),
@@ -45,6 +48,8 @@ class Person:
     year: int
     kinds: tuple[str, ...]  # client, caregiver, member, taxpayer
     caregiver: str | None = None
+    funder: str | None = None  # whose caseload has her
+    dies: bool = False
 
     @property
     def is_in_care(self):
@@ -67,6 +72,14 @@ def newcomers(year):
             Person(carer, year, ("caregiver",)),
             Person(f"zq{year}member", year, ("member",)),
             Person(f"zq{year}owner", year, ("taxpayer",))]
+
+
+def caseload_of(year):
+    """Their agreements have no last day. One dies, and the other's budget is not renewed."""
+    aide, funder = f"zq{year}aide", OFFICE if year < FIRST_YEAR else VILLAGE
+    return [Person(f"zq{year}dead", year, ("client",), aide, funder, dies=True),
+            Person(f"zq{year}leaver", year, ("client",), aide, funder),
+            Person(aide, year, ("caregiver",), funder=funder)]
 
 
 def people_of(year):

@@ -15,10 +15,11 @@ from town import Role
 READER = "reader"
 READ = [*CONTRACTS, ENERGY, DIRECTORY]
 # Times of day, salts and the ends of batch names differ between two ledgers with the same story,
-# and an upgrade shares a hold.
+# an upgrade shares a hold, and the yearly run ends the agreement of a client who has left.
 TIME_OF_DAY = re.compile(r"(?<=\d{4}-\d\d-\d\d)T[\d:.]+Z")
 BATCH_END = re.compile(r"(?<=CT\d{6}-\d)-[0-9A-F]{6}")
-IGNORED = {"entry": ("details", "iban"), "issued": ("seal",), "legal_hold": ("shared",)}
+IGNORED = {"entry": ("details", "iban"), "issued": ("seal",), "legal_hold": ("shared",),
+           "agreement": ("until",)}
 # A field of a table, and the tables whose field of that name, or of the given one, it refers to.
 REFERENCES = [
     (CARE, "filing", "id", ["claim", "line", "filed", "correction", "overpaid"], "id"),

@@ -6,7 +6,8 @@ import math
 import random
 from dataclasses import dataclass
 
-from retention.cast import CUSTODIANS, FIRST_YEAR, YEARS_KEPT, Person, newcomers, people_of
+from retention.cast import (ALL_FUNDERS, CUSTODIANS, FIRST_YEAR, VILLAGE, YEARS_KEPT, Person,
+                            caseload_of, newcomers, people_of)
 
 NEVER = math.inf
 PASSED = YEARS_KEPT + 1  # years from a case to the run whose floor passes it
@@ -43,7 +44,7 @@ class Plan:
     def __init__(self, draw, horizon):
         self.horizon = horizon
         self.people = [person for year in range(FIRST_YEAR, horizon.lift - PASSED + 1)
-                       for person in newcomers(year)]
+                       for person in newcomers(year) + caseload_of(year)]
         self.holds = [hold for person in self.people if draw.random() < 0.6
                       for hold in invent_holds(draw, person, horizon)]
         self.won = [Dispute(person.year + PASSED, case, person) for case, person in self.cases()
@@ -57,7 +58,7 @@ class Plan:
 
     def cases(self):
         return [(case, person) for person in self.people
-                for case, kind in CASES.items() if kind in person.kinds]
+                for case, kind in CASES.items() if kind in person.kinds and not person.funder]
 
     def held_since(self, name, year):
         """When her unbroken time under a hold began, if it includes that year's run."""
@@ -80,7 +81,8 @@ class Plan:
         def carer(one):
             return one.caregiver or one.name
 
-        circle = [other for other in people_of(person.year) if carer(other) == carer(person)]
+        circle = [other for other in people_of(person.year) + caseload_of(person.year)
+                  if carer(other) == carer(person)]
         return max([person.year + EXPIRED,
                     *(hold.lifted + 1 for hold in self.holds if hold.person in circle),
                     *(won.year + EXPIRED for won in self.won if won.person in circle)])
@@ -97,6 +99,8 @@ class Plan:
             if hold.placed < person.year + PASSED and deleted <= hold.lifted:
                 kind = "resident" if len(person.kinds) > 1 else person.kinds[0]
                 found.add(f"{kind} kept")
+                if "client" in person.kinds and person.funder in (None, hold.custodian):
+                    found.add(f"{'dead ' * person.dies}client kept by {hold.custodian}")
                 if self.gone_by(person) <= self.horizon.run:
                     found |= {f"{kind} gone after a lift", "gone after a lift"}
             if hold.lifted < self.horizon.run and hold.placed >= (
@@ -118,7 +122,7 @@ def invent_holds(draw, person, horizon):
                     draw.choice([*range(placed + 1, horizon.lift + 1), NEVER]))
 
     one, other = draw.sample(CUSTODIANS, 2)
-    first = hold(one, draw.randint(person.year, person.year + PASSED))
+    first = hold(person.funder or one, draw.randint(person.year, person.year + PASSED))
     if first.lifted == NEVER or draw.random() < 0.4:
         return [first]
     return [first, hold(other, first.lifted - draw.randint(0, 1))]
@@ -127,9 +131,11 @@ def invent_holds(draw, person, horizon):
 def invent(seed, horizon):
     """The seed's first plan that has every situation for which there is time."""
     wanted = {"three custodians", "gone after a lift", *(f"{kind} kept" for kind in KINDS),
-              *(f"{case} {end}" for case in CASES for end in ("corrected", "refused"))}
+              *(f"{case} {end}" for case in CASES for end in ("corrected", "refused")),
+              f"dead client kept by {VILLAGE}"}
     if horizon.run >= FIRST_YEAR + 2 * EXPIRED:
         wanted |= {"one of two holds lifted", "refused when gone",
+                   *(f"client kept by {funder}" for funder in ALL_FUNDERS),
                    *(f"{kind} gone after a lift" for kind in (*KINDS, "resident"))}
     draw = random.Random(seed)
     plans = (Plan(draw, horizon) for _ in itertools.count())

@@ -1,5 +1,6 @@
 """The institutions of a town, each with one profile and only its own keys, and their contracts."""
 import json
+import re
 import time
 from pathlib import Path
 
@@ -7,11 +8,13 @@ import harness
 from retention.cast import (AUDITOR, CITY, CONTRACTS, COURT, CUSTODIANS, DOCUMENTS, ENERGY,
                             FIRST_YEAR, GRID, HOLDS, LIST_OWNERS, MANAGER, MEMBERS, OFFICE, PAYER,
                             RECOVERY, REGISTERS, REGISTRAR, REVIEWER, SECOND_REVIEWER, TAX,
-                            TREASURY, YEARS_KEPT)
+                            TREASURY, VILLAGE, YEARS_KEPT)
 from town import Role
 
 TEMPLATES = Path(harness.ROOT, "contracts")
 FIRST_DAY = f"{FIRST_YEAR}-01-01"
+SCHEME_DAY = f"{FIRST_YEAR - 1}-01-01"  # `care apply` begins a year before the other services
+LAST_DAY = "2099-01-01"
 HEARTBEATS_S = 1
 NEIGHBORS = 27  # meters of one member, who stays; the community then has 30
 
@@ -22,7 +25,6 @@ def write_settings(path, settings):
 
 class Institutions:
     def __init__(self, town, templates=TEMPLATES, counts_records=False):
-        is_current = templates == TEMPLATES
         self.town, self.templates, self.counts_records = town, templates, counts_records
         self.roles = {}  # by party, and by institution
         for institution, parties in MEMBERS.items():
@@ -30,17 +32,6 @@ class Institutions:
         self.renew_certificates()
         for party in COURT, AUDITOR, PAYER, GRID, REVIEWER, SECOND_REVIEWER:
             self.role(party)
-        if town.bench.level >= 5:
-            self.open_register()
-        for name, (template, settings, _) in CONTRACTS.items():
-            uses = settings.get("uses", {}) | (self.optional_uses(name) if is_current else {})
-            self.deploy(name, template, settings | {
-                "terms": settings.get("terms", {}) | {"keep_years": YEARS_KEPT}, "uses": uses})
-        self.found_community()
-        for who, institution in (REVIEWER, OFFICE), (SECOND_REVIEWER, CITY):
-            self.tell(institution, REGISTERS, "appoint", who=who, until="2099-01-01")
-        self.tell([CITY, TREASURY], TAX, "set_rate", kind="land", since=FIRST_DAY, part="1 pct",
-                  free="0 EUR")
 
     # ---- profiles ----
 
@@ -89,6 +80,59 @@ class Institutions:
                               path, "--out", source)
         self.town.council.run("proposal", "new", "contract", source)
 
+    def deploy_with_retention(self, name):
+        template, settings, _ = CONTRACTS[name]
+        self.deploy(name, template, settings | {
+            "terms": settings.get("terms", {}) | {"keep_years": YEARS_KEPT},
+            "uses": settings.get("uses", {}) | self.optional_uses(name)})
+
+    def deploy_without_scheme_file(self):
+        """As release 0.4 did."""
+        for name in CONTRACTS:
+            if name != TAX:
+                self.deploy_with_retention(name)
+        self.town.council.run("contract", "deploy", self.templates / "directory.rules")
+        for who, institution in (REVIEWER, OFFICE), (SECOND_REVIEWER, CITY):
+            self.tell(institution, REGISTERS, "appoint", who=who, until=LAST_DAY)
+        self.add_tax()
+        self.found_community()
+
+    def apply_scheme(self, funders, **more):
+        """Each runs `care apply`, and does what its last lines ask of the others."""
+        officers = {OFFICE: [REVIEWER], CITY: [SECOND_REVIEWER], VILLAGE: []}
+        templates = {template: name for name, (template, _, _) in CONTRACTS.items() if name != TAX}
+        terms = {template: {"keep_years": YEARS_KEPT} for template in templates}
+        terms["mandates"]["longest_years"] = 2
+        path = self.town.folder / "scheme.yaml"
+        write_settings(path, more | {
+            "name": "town", "zone": "Europe/Amsterdam", "effective": SCHEME_DAY,
+            "laws": ["Wlz", "Wmo"], "contracts": templates, "terms": terms, "office": OFFICE,
+            "city": CITY, "council": CITY, "court": COURT, "auditor": AUDITOR, "payer": PAYER,
+            "funders": {funder: {"officers": dict.fromkeys(officers[funder], LAST_DAY)}
+                        for funder in funders}})
+        for funder in funders:
+            self.role(funder)
+        self.town.council.run("care", "apply", path)
+        for funder in funders:
+            requests = self.town.folder / f"{funder}-{self.town.commands}.request"
+            [result] = self.role(funder).lines("care", "apply", path, "--out", requests)
+            for line in result["next"]:
+                if asked := re.search(r"(\S+) runs `concordat (request sign .*|submit .*)`", line):
+                    signer = asked[1] if asked[1] in self.roles else funder
+                    self.role(signer).run(*asked[2].split())
+
+    def add_tax(self):
+        self.deploy_with_retention(TAX)
+        self.tell([CITY, TREASURY], TAX, "set_rate", kind="land", since=FIRST_DAY, part="1 pct",
+                  free="0 EUR")
+
+    def give_roles(self, **parties):
+        """In the register of holds, by hand."""
+        path = self.town.folder / "roles.yaml"
+        write_settings(path, {"name": HOLDS, "parties": parties})
+        self.town.council.run("proposal", "new", "upgrades", "holds", "--settings", path,
+                              "--effective", self.town.today, "--repair")
+
     def open_register(self):
         self.deploy(HOLDS, "holds", {"parties": {
             f"{role}_{n}": party
@@ -97,7 +141,9 @@ class Institutions:
 
     def optional_uses(self, contract):
         """Samples and excuses name only an agreement, whose holder the documents have."""
-        return ({"registry.holds": HOLDS} if self.town.bench.level >= 5 else {}) | (
+        if self.town.bench.level < 5:
+            return {}
+        return {"registry.holds": HOLDS} | (
             {"documents.care": DOCUMENTS} if contract == REGISTERS else {})
 
     def found_community(self):
@@ -108,7 +154,6 @@ class Institutions:
         manager.run("community", "new", "town", "--dir=.", "--no-key", "--country=AT", "--title=T",
                     f"--grid={GRID}", f"--effective={FIRST_DAY}", "--shares=ledger")
         self.town.council.run("proposal", "new", "contract", manager.home / "town.rules")
-        self.town.council.run("contract", "deploy", self.templates / "directory.rules")
         self.send(MANAGER, ENERGY, [
             ("admit", {"owner": "producer", "meter": "roof", "price": "0.10 EUR/kWh"}),
             *(("admit", {"owner": "neighbor", "meter": f"n{n:02}"}) for n in range(NEIGHBORS))])
