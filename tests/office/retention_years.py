@@ -195,7 +195,7 @@ def live(args, plan, deletes):
             if deletes:
                 change_holds(office, plan, years[year].inventory if year in years else None)
         if deletes:
-            office.repeat_first_year([person.name for person in people_of(FIRST_YEAR)
+            office.repeat_first_year([person.name for person in people_until(FIRST_YEAR)
                                       if plan.gone_by(person) <= year])
             equal(office.amounts(), years[year].amounts,
                   "the first year's files book nothing again")

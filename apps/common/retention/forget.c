@@ -73,11 +73,6 @@ static bool is_before_handover(const struct pass *p, const struct event_outcome 
 
 /* ---- batches ---- */
 
-static struct body body_of(struct pass *p)
-{
-    return submission_body(p->session, bytes_text(p->request->signer), p->events, p->fill.events);
-}
-
 /* Moves an accepted event to the front of the batch. */
 static void take_outcome(struct pass *p, uint32_t index, const struct event_outcome *o,
                          uint32_t *accepted)
@@ -99,28 +94,51 @@ static void take_outcome(struct pass *p, uint32_t index, const struct event_outc
     p->places[(*accepted)++] = p->places[index];
 }
 
-static err try_batch(struct pass *p)
+static err try_events(struct pass *p, uint32_t first, uint32_t count, uint32_t *accepted)
 {
-    const struct body body = body_of(p);
+    const struct body body =
+        submission_body(p->session, bytes_text(p->request->signer), p->events + first, count);
     struct simulate_reply *r = NULL;
-    uint32_t index = 0;
-    uint32_t accepted = 0;
+    uint32_t index = first;
     TRY(submission_try(p->session, &body, NULL, &r));
-    for (size_t i = 0; i < r->event_count && index < body.event_count; i++) {
+    for (size_t i = 0; i < r->event_count && index < first + count; i++) {
         if (!r->events[i].timer) {
-            take_outcome(p, index++, &r->events[i].outcome, &accepted);
+            take_outcome(p, index++, &r->events[i].outcome, accepted);
         }
     }
-    if (index < body.event_count) {
-        return err_fail(&p->session->why, ERR_INVALID, "the dry run is incomplete");
+    return index == first + count
+               ? err_ok()
+               : err_fail(&p->session->why, ERR_INVALID, "the dry run is incomplete");
+}
+
+static err try_one_by_one(struct pass *p, uint32_t *accepted)
+{
+    for (uint32_t i = 0; i < p->fill.events; i++) {
+        const err e = try_events(p, i, 1, accepted);
+        if (session_is_hidden(p->session, e)) {
+            keep(p, p->places[i], bytes_text("for a reason that this profile may not read"));
+        } else {
+            TRY(e);
+        }
     }
+    return err_ok();
+}
+
+/* A node refuses the whole dry run if one rejection rests on hidden rows, such as the legal hold of
+ * another custodian. */
+static err try_batch(struct pass *p)
+{
+    uint32_t accepted = 0;
+    const err e = try_events(p, 0, p->fill.events, &accepted);
+    TRY(session_is_hidden(p->session, e) ? try_one_by_one(p, &accepted) : e);
     p->fill.events = accepted;
     return err_ok();
 }
 
 static err submit_batch(struct pass *p)
 {
-    const struct body body = body_of(p);
+    const struct body body =
+        submission_body(p->session, bytes_text(p->request->signer), p->events, p->fill.events);
     struct submit_reply *r = NULL;
     uint32_t accepted = 0;
     TRY(submission_send(p->session, &body, p->request->keys, &p->session->arena, &r));
