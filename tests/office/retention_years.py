@@ -181,6 +181,8 @@ def live(args, plan, deletes):
                 rotate_authorities(office)
             if deletes and year >= FIRST_YEAR + holds.PASSED:
                 delete_expired(office, draw, args)
+            elif deletes and args.history and year == FIRST_YEAR + holds.PASSED - 1:
+                place.propose_pruning()  # the scheme's first records are due before any row
             work(office, plan, args, deletes)
             if deletes and (args.history or year == FIRST_YEAR):
                 run_services(office)
