@@ -124,6 +124,7 @@ static void print_directory(const json_t *d, bool is_preview)
     if (size_of(d, "still_named") > 0) {
         directory_print_names("    ", PRUNING_STILL_NAMED, json_object_get(d, "still_named"));
     }
+    directory_print_entries("    ", json_object_get(d, "doubtful_entries"));
     if (number_of(d, "former_people") > 0) {
         printf("    former people who stay until their rows are gone: %lld\n",
                number_of(d, "former_people"));
