@@ -110,6 +110,13 @@ async function settledDay(stage, page, figures) {
   stage.ok("her month says from whom she has bought how much");
 }
 
+async function openSales(stage) {
+  const page = await stage.signIn("barn", { at: "#/my/bills/2025-10" });
+  await expect(page.getByText("Not billed yet; close the period")).toBeVisible();
+  await expect(page.locator(".my-paper"), "no draft without her sales").toHaveCount(0);
+  stage.ok("before the close, a producer is told that her month is open");
+}
+
 // The barn's invoice is 2.73 + 0.63 excise + 0.67 VAT, the mill's 0.64 + 0.30, the community's 2.40.
 async function invoices(stage, page) {
   await expect(figure(page, "my.used.money")).toHaveText("€7.37");
@@ -132,7 +139,6 @@ async function invoices(stage, page) {
 // The flat has 9.6 kWh from the barn: 1.25 + 0.29 excise + 0.31 VAT.
 async function producers(stage) {
   const page = await stage.signIn("barn", { lang: "fr", at: "#/my/energy/2025-10" });
-  await expect(card(page, "my.trade.made").locator("li")).toHaveText([/^school21,00/, /^flat9,60/]);
   await page.press("my.bills");
   await page.press(page.getByRole("link", { name: "octobre 2025" }));
   await expect(card(page, "my.sales.declare").locator("dd")).toHaveText([/^3,98/, /^0,92/, /^0,98/]);
@@ -141,7 +147,7 @@ async function producers(stage) {
   await expect(card(page, "my.sales.invoices").locator("summary")).toHaveText([/à flat 1,85/, /à school 4,03/]);
   assert.match((await page.saved("my.sales.pdf")).name, /\.pdf$/);
   await stage.audit(page, "my-own-sales");
-  stage.ok("a producer sees her buyers, her invoices, her taxes and her payout");
+  stage.ok("a producer sees her invoices, her taxes and her payout");
 
   const mill = await stage.signIn("mill", { lang: "de", at: `#/my/energy/${DAY}` });
   const agreed = mill.locator(".my-offer").filter({ hasText: mill.t("my.made.party", { who: "flat" }) });
@@ -189,6 +195,7 @@ export async function community(stage, figures) {
   await unsettledDay(stage, page, figures);
   await send("settle_day", ...Array(8).fill({ day: DAY }));
   await settledDay(stage, page, figures);
+  await openSales(stage);
   const period = { period: MONTH, months: 1 };
   const sales = ["school", "flat"].flatMap((who) => ["barn", "mill"].map((producer) => ({ who, producer })));
   await send("close_sale", ...sales.map((sale) => ({ ...period, ...sale })));

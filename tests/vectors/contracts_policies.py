@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Every delivered contract has a read policy whose tests pass, also under other party names, and
 fail without any one of its `allow` statements, and without any conjunct of a condition, except for
-those in data/equivalent_conditions.tsv.
+those in data/equivalent_conditions.tsv. Since a running sum reveals its steps, each one that an
+`allow` opens must be in data/opened_sums.tsv.
 
 A policy is deployed with its tests, and `proposal show` calls it custom unless it is the delivered
 one byte for byte. So further tests of a released policy are in data/policy_tests/NAME.access.test
@@ -19,6 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 CONTRACTS = ROOT / "contracts"
 FURTHER_TESTS = ROOT / "tests/vectors/data/policy_tests"
 EQUIVALENT_CONDITIONS = ROOT / "tests/vectors/data/equivalent_conditions.tsv"
+OPENED_SUMS = ROOT / "tests/vectors/data/opened_sums.tsv"
 DEPLOYMENT_BYTES_MAX = 256 << 10  # ARGS_BYTES_MAX
 SETTINGS_BYTES = 2 << 10  # left for the request's frame, and for a scheme's names and settings
 OPTIONAL = r"(?://\+\w* )"
@@ -132,11 +134,45 @@ def check_conditions():
         "\n".join([f"remove from {EQUIVALENT_CONDITIONS}:", *sorted(equivalent - untested)])
 
 
+def running_sums(contract: str) -> set[str]:
+    """Its accounts, and the tables to which it adds or whose rows it sets to a sum."""
+    code = re.sub(r'//(?!\+).*|"[^"\n]*"', "", contract.split('\ntest "')[0])
+    accounts = re.findall(rf"^{OPTIONAL}?account (\w+)", code, re.M)
+    added_to = re.findall(r"\badd\s[^{}]*?\sto (\w+)", code)
+    summed = re.findall(r"\bset (\w+)\[[^=]*= \{[^}]*\w: \w+\.\w+ [+-] ", code)
+    tables = re.findall(rf"^{OPTIONAL}?table (\w+)", code, re.M)
+    return {*accounts, *set(added_to + summed).intersection(tables)}
+
+
+def opened_by(policy: str) -> set[str]:
+    """The tables and accounts in its `allow` statements."""
+    text = re.sub(OPTIONAL, "", policy)
+    opened, kind = set(), ""
+    for data in re.findall(r"^allow .*\n  on ((?:.|\n   )*)", text, re.M):
+        for *keyword, name in (item.split() for item in data.split(",")):
+            kind = keyword[0] if keyword else kind
+            if kind in ("table", "account"):
+                opened.add(name)
+    return opened
+
+
+def check_sums() -> None:
+    policies = [*CONTRACTS.glob("*.access"), *CONTRACTS.glob("*.exact")]
+    opened = {(path.stem, name) for path in policies
+              for name in opened_by(read(path)) & running_sums(read(path.with_suffix(".rules")))}
+    rows = [row.split("\t") for row in read(OPENED_SUMS).splitlines() if not row.startswith("#")]
+    reviewed = {(contract, name) for contracts, names, _steps in rows
+                for contract in contracts.split() for name in names.split()}
+    assert opened == reviewed, (f"{OPENED_SUMS} lacks {sorted(opened - reviewed)}, "
+                                f"and has too many: {sorted(reviewed - opened)}")
+
+
 def mandate_definitions(name):
     return re.findall(r"^define (?:root|runs|lapsed|in_force)\(.*\n(?:  .*\n)*", read(name), re.M)
 
 
 def main():
+    check_sums()
     paths = [*sorted(CONTRACTS.glob("*.rules")), CONTRACTS / "released/0.2/care.rules"]
     for path in paths:
         policy = path.with_suffix(".access")

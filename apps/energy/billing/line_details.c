@@ -53,8 +53,15 @@ static void on_exemption(void *ctx, struct table_row *row)
     add_reason(s, &s->reasons, row, "value");
 }
 
+static void on_seller(void *ctx, struct table_row *row)
+{
+    struct seller *s = ctx;
+    add_reason(s, &s->sellers, row, "value");
+}
+
 err line_details_read(struct seller *s)
 {
+    TRY(seller_read_rows(s, "seller", NO_DAY, on_seller));
     TRY(seller_read_rows(s, "meter_tax", NO_DAY, on_meter_tax));
     return seller_read_rows(s, "exemption", NO_DAY, on_exemption);
 }
@@ -74,26 +81,30 @@ static const char *meter_reason(const struct seller *s, const char *meter, int32
 }
 
 /* The latest of the parameter's rows and of its values in the text applies; a row wins a tie. */
-static const char *community_reason(const struct seller *s, int32_t day)
+static struct bytes parameter_on(const struct seller *s, const char *name,
+                                 const struct seller_reason *rows, int32_t day)
 {
-    const struct term *term = program_term(s->source.newest, bytes_text("exemption"));
-    const struct seller_reason *r = reason_on(s->reasons, day);
+    const struct term *term = program_term(s->source.newest, bytes_text(name));
+    const struct seller_reason *r = reason_on(rows, day);
     for (size_t i = 0; term != NULL && r != NULL && i < term->count; i++) {
         if (term->values[i].from > r->since && term->values[i].from <= day) {
             r = NULL;
         }
     }
-    return r == NULL ? NULL : r->text;
+    return r == NULL ? rules_term_text(s->source.newest, bytes_text(name), day)
+                     : bytes_text(r->text);
+}
+
+bool line_details_producers_sell(const struct seller *s, int32_t month)
+{
+    return bytes_equal(parameter_on(s, "seller", s->sellers, month), bytes_text("producers"));
 }
 
 static const char *reason_of(const struct seller *s, const struct seller_document *d,
                              const struct invoice_line *l, struct arena *a)
 {
     if (d->producer == NULL && !d->invoice.self_billed) {
-        const char *set = community_reason(s, l->first);
-        return set != NULL ? set
-                           : arena_text(a, rules_term_text(s->source.newest,
-                                                           bytes_text("exemption"), l->first));
+        return arena_text(a, parameter_on(s, "exemption", s->reasons, l->first));
     }
     if (l->meter != NULL) {
         return meter_reason(s, l->meter, l->first);

@@ -510,6 +510,20 @@ static err read_documents(struct seller *s)
     return err_ok();
 }
 
+/* A producer reads no buyer's row of `supply`, so only her own meters show that she has sold. */
+static bool has_sold_energy(const struct seller *s, const struct seller_member *member)
+{
+    for (const struct seller_meter *m = member->meters; m != NULL; m = m->next) {
+        for (int32_t n = 0; m->made && n < s->period.months; n++) {
+            if (m->months[n].local > 0 &&
+                line_details_producers_sell(s, seller_month(s->period, n))) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 err seller_read(struct seller *s)
 {
     TRY(read_documents(s));
@@ -522,6 +536,7 @@ err seller_read(struct seller *s)
     TRY(seller_read_rows(s, "bank_asked", NO_DAY, on_pending_debit));
     for (size_t i = 0; i < s->member_count; i++) {
         TRY(read_balance(s, s->members[i]));
+        s->members[i]->sells |= s->partial && has_sold_energy(s, s->members[i]);
         if (s->members[i]->suppliers != NULL || s->members[i]->sells) {
             order_documents(s->members[i]);
         }

@@ -114,7 +114,7 @@ struct seller {
     struct map everybody, meters, batches;
     struct seller_member *others; /* the members that the filter excludes */
     struct document_rows_index index;
-    const struct seller_reason *reasons; /* this and the two maps belong to line_details.c */
+    const struct seller_reason *reasons, *sellers; /* these and the two maps: line_details.c */
     struct map meter_reasons, bands;
     struct mirror *mirror;
     bool reissuing, has_documents, has_sales;

@@ -1,4 +1,4 @@
-/** A member's prices, and what she has bought from and sold to whom (community_prices.rules). */
+/** A member's prices, and what she has bought from whom (community_prices.rules). */
 import { Amount } from "concordat";
 import { current } from "../shell/cache";
 import * as format from "../shell/format";
@@ -26,6 +26,7 @@ export interface Market {
   terms: { seller?: string; energy_price?: Amount; member_fee?: Amount; monthly_fee?: Amount };
   /** Her meters that have readings. */
   meters: Record<Side, string[]>;
+  /** Only her own rows: a producer does not read those of her buyers. */
   supply: Supply[];
   /** Of the producing meters that supply her. */
   holding: { meter: string; owner: string }[];
@@ -44,19 +45,17 @@ async function readMarket(meter: Meter, day: string): Promise<Market> {
   const first = `${day.slice(0, 7)}-01`;
   // A month without readings yet goes on with the meters and sellers of the last one.
   const readMonth = (day < meter.last ? day : meter.last).slice(0, 7);
-  const ofMeters = async <T>(table: string, names: string[], keys: string[] = []) =>
-    names.length > 0 ? rowsIn<T>(schema, table, keys, { where: { meter: names } }) : [];
+  const ofMeters = async <T>(table: string, names: string[]) =>
+    names.length > 0 ? rowsIn<T>(schema, table, [], { where: { meter: names } }) : [];
   const [version, meters] = await Promise.all([
     ledger.schema(nameOf(schema), { legalDate: day }),
     metersReadIn(meter, readMonth),
   ]);
-  const [terms, bought, sold] = await Promise.all([
+  const [terms, supply] = await Promise.all([
     termsOn(new Source(version), first, TERMS),
     rowsIn<Supply>(schema, "supply", [`${readMonth}-01`, party]),
-    ofMeters<Supply>("supply", meters.made, [`${readMonth}-01`]),
   ]);
-  const supply = [...bought, ...sold.filter(({ who }) => who !== party)];
-  const sellers = [...new Set([...bought.map((row) => row.meter), ...meters.made])];
+  const sellers = [...new Set([...supply.map((row) => row.meter), ...meters.made])];
   const [holding, tariff, meter_price, pair_price, meter_tax, price_bands] = await Promise.all([
     ofMeters<Market["holding"][0]>("holding", sellers),
     ofMeters<Market["tariff"][0]>("tariff", sellers),
@@ -189,9 +188,8 @@ export function tradesIn(market: Market): Trade[] {
   for (const { who, meter, energy, bands } of market.supply.filter(
     (row) => row.energy.count > 0n,
   )) {
-    const buys = producersSell(market) ? who === market.party : market.meters.used.includes(meter);
-    const side = buys ? "used" : "made";
-    const party = !producersSell(market) ? undefined : buys ? ownerOf(market, meter) : who;
+    const side = producersSell(market) || market.meters.used.includes(meter) ? "used" : "made";
+    const party = producersSell(market) ? ownerOf(market, meter) : undefined;
     const key = `${side} ${party}`;
     const trade: Trade = trades.get(key) ?? { side, party, energy: fromMwh(0n), bands: new Map() };
     const names = bandNames(market, priceOf(market, meter, who));

@@ -1,4 +1,4 @@
-/** From whom she has bought how much in a month, and to whom she has sold. */
+/** From whom she has bought how much in a month, and what she has sold to the community. */
 import { useState } from "preact/hooks";
 import * as format from "../shell/format";
 import { Card, Notice } from "../shell/layout";

@@ -142,15 +142,15 @@ test("a pair's price and a meter's excise apply only while the producers sell", 
   assert.deepEqual(offers("community", rows), ["used 0.12", "made 0.08"]);
 });
 
-test("a month's energy is listed by seller and buyer, with the average price of each band", () => {
+test("a month's energy is listed by seller, with the average price of each band", () => {
   const bands = [{ energy: 0n, weighted: eur(0) }, { energy: 3000n, weighted: eur(0.1 * 1000 + 0.15 * 2000) }];
-  const supply = [["ann", "hers", 9], ["ann", "p1", 0], ["ann", "q1", 3, bands], ["bob", "hers", 5]].map(
+  const supply = [["ann", "hers", 9], ["ann", "p1", 0], ["ann", "q1", 3, bands]].map(
     ([who, meter, energy, some = []]) => ({ who, meter, energy: wh(energy), bands: some }),
   );
   const pair_price = [{ meter: "q1", who: "ann", since: MAY, by_time: byTime }];
   const price_bands = [{ name: "spot", names: ["night", "day"] }];
   const trades = tradesIn(market("producers", { supply, pair_price, price_bands }));
   const lines = trades.map(({ side, party, energy }) => `${side} ${party} ${figure(energy)}`);
-  assert.deepEqual(lines, ["used ann 9", "made bob 5", "used q 3"]);
-  assert.deepEqual([...trades[2].bands].map(([name, band]) => [name, figure(averageOf(band))]), [["day", 0.13333]]);
+  assert.deepEqual(lines, ["used ann 9", "used q 3"]);
+  assert.deepEqual([...trades[1].bands].map(([name, band]) => [name, figure(averageOf(band))]), [["day", 0.13333]]);
 });
