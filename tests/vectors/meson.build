@@ -224,6 +224,7 @@ foreach name : [
   test(name, python, args: [files(name + '.py'), concordat], suite: 'vectors', timeout: 120)
 endforeach
 test('contracts_care_growth', python, args: [files('contracts_care_growth.py'), concordat], suite: 'vectors', timeout: 120)
+test('contracts_funders', python, args: [files('contracts_funders.py'), concordat], suite: 'vectors')
 test('contracts_clauses', python, args: files('contracts_clauses.py'), suite: 'vectors')
 test('contracts_policies', python, args: [files('contracts_policies.py'), concordat], suite: 'vectors', timeout: 300)
 test('contracts_templates', python, args: [files('contracts_templates.py'), concordat], suite: 'vectors', timeout: 300)

@@ -113,10 +113,12 @@ class Funders:
 def care_office(w, _t, h):
     f = Funders(w, h)
     yield "table cap past_cap holiday seat funder funder_count, emit cap_corrected", EVERYBODY
-    yield "table status doubt", to(lambda x: x.holder, w.mandated), anyone(f.serves_all)
+    yield "table status doubt own_doubt", to(lambda x: x.holder, w.mandated), anyone(f.serves_all)
     yield ("table doubt", anyone(lambda x, who: f.succeeds(who, x.by)),
            anyone(lambda x, who: f.serves(who, f.successor(x.by)) if hasattr(x, "by")
                   else f.serves_a_role(x, who)))
+    yield ("table own_doubt", anyone(lambda x, who: f.succeeds(who, x.by)),
+           anyone(lambda x, who: f.serves(who, f.successor(x.by))))
     yield "table status", anyone(f.serves_a_role)
     yield "table officer related", anyone(lambda x, who: f.succeeds(who, f.employer(x.who)))
     yield ("table excuse", anyone(f.serves_all),
@@ -287,7 +289,7 @@ def community(w, t, h):
     yield ("table energy_price member_fee monthly_fee surplus_price vat producer_vat fee_exempt "
            "exemption seller priced_from day_prices price_bands closed series", EVERYBODY)
     yield "table allocation_key unsettled", EVERYBODY
-    yield "table supply pair_price", to(lambda x: t["point"]["made", x.meter].owner)
+    yield "table pair_price", to(lambda x: t["point"]["made", x.meter].owner)
     yield "table tariff", anyone(lambda _, who: (who,) in t["member"] and producers_sell())
     yield "table meter_tax", anyone(lambda _, who: buys(who))
     yield "table holding", anyone(lambda x, who: x.side == "made" and buys(who))

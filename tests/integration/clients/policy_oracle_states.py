@@ -26,7 +26,7 @@ CHOICES = {
     ("table_approval", "a_funder"): FUNDERS,
     ("table_recovery", "a_why"): ["free_amount", "error"],
     **{(f"table_{name}", "a_by"): ["p1", "p1", "p2", "p3"]
-       for name in ("recovery", "legal_hold", "doubt", "referral")},
+       for name in ("recovery", "legal_hold", "doubt", "own_doubt", "referral")},
     ("table_referral", "a_funder"): ["p1", "p2"],
     # A client whom nobody represents, and who has no recent budget.
     **{(f"table_{name}", "a_holder"): [*PEOPLE, *["client"] * 4]
