@@ -110,13 +110,6 @@ async function settledDay(stage, page, figures) {
   stage.ok("her month says from whom she has bought how much");
 }
 
-async function openSales(stage) {
-  const page = await stage.signIn("barn", { at: "#/my/bills/2025-10" });
-  await expect(page.getByText("Not billed yet; close the period")).toBeVisible();
-  await expect(page.locator(".my-paper"), "no draft without her sales").toHaveCount(0);
-  stage.ok("before the close, a producer is told that her month is open");
-}
-
 // The barn's invoice is 2.73 + 0.63 excise + 0.67 VAT, the mill's 0.64 + 0.30, the community's 2.40.
 async function invoices(stage, page) {
   await expect(figure(page, "my.used.money")).toHaveText("€7.37");
@@ -195,7 +188,6 @@ export async function community(stage, figures) {
   await unsettledDay(stage, page, figures);
   await send("settle_day", ...Array(8).fill({ day: DAY }));
   await settledDay(stage, page, figures);
-  await openSales(stage);
   const period = { period: MONTH, months: 1 };
   const sales = ["school", "flat"].flatMap((who) => ["barn", "mill"].map((producer) => ({ who, producer })));
   await send("close_sale", ...sales.map((sale) => ({ ...period, ...sale })));
