@@ -1,41 +1,19 @@
 #include "apps/common/directory/file_rows.h"
 
-#include <math.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "apps/common/directory/edited_table.h"
 #include "apps/common/people/people_table.h"
+#include "apps/common/people/row_copy.h"
 #include "base/mem.h"
 
-/* A workbook stores a date as a count of days. */
-enum {
-    SHEET_DAY_OF_1970 = 25569,
-    SHEET_DAY_OF_1904 = 1462,
-    SHEET_DAY_FIRST = 61, /* 1 March 1900; a smaller number is a time of day or a duration */
-    SHEET_DAY_LAST = 2000000,
-    MINUTES_PER_DAY = 24 * 60,
-};
-
-/* list_date would not do: it takes only recent years, and this may be a date of birth. */
 static json_t *cell_json(const struct people_table *t, const struct cell *cell)
 {
-    char day[CIVIL_DATE_TEXT_MAX];
-    json_t *text = json_stringn((const char *)cell->text.data, cell->text.size);
-    if (text == NULL || cell->format == NULL || !cell->format->time) {
-        return text;
+    char date[ROW_DATE_TEXT_SIZE];
+    if (row_workbook_date(&t->list, cell, date)) {
+        return json_string(date);
     }
-    const double days = strtod(json_string_value(text), NULL);
-    if (!(days >= SHEET_DAY_FIRST && days <= SHEET_DAY_LAST)) {
-        return text;
-    }
-    json_decref(text);
-    const int64_t minutes = llround(days * MINUTES_PER_DAY);
-    const int minute = (int)(minutes % MINUTES_PER_DAY);
-    const int32_t offset = (t->list.date1904 ? SHEET_DAY_OF_1904 : 0) - SHEET_DAY_OF_1970;
-    civil_day_print((int32_t)(minutes / MINUTES_PER_DAY) + offset, day);
-    return minute == 0 ? json_string(day)
-                       : json_sprintf("%s %02d:%02d", day, minute / 60, minute % 60);
+    return json_stringn((const char *)cell->text.data, cell->text.size);
 }
 
 /* A column whose heading is blank or repeated goes by its number. */

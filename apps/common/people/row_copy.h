@@ -4,6 +4,12 @@
 
 #include "apps/formats/list/values.h"
 
+enum { ROW_DATE_TEXT_SIZE = CIVIL_DATE_TEXT_MAX + sizeof " 23:59" };
+
+/* The text of a workbook's cell that is formatted as a date. Unlike list_date, it takes any year,
+ * since the cell may be a date of birth. */
+bool row_workbook_date(const struct list *l, const struct cell *cell, char ret[ROW_DATE_TEXT_SIZE]);
+
 /* Begins the file with its titles and heading. */
 void row_copy_heading(const struct list *l, struct buf *out);
 

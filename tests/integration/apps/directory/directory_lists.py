@@ -187,16 +187,18 @@ def released_jobs(office: Office) -> None:
 
 def erased_from_workbook(office: Office) -> None:
     book = openpyxl.Workbook()
-    for row in (["Member number", "Name", "Meter", "Signed", "VAT rate"],
+    for row in (["Member number", "Name", "Meter", "Signed", "VAT rate", "Born"],
                 [1, "Erika Weg", "AT001"], [1, None, "AT002"],
-                [2, '+Max "Bleibt"; Sohn', "AT003", datetime.date(2024, 3, 4), 0.055]):
+                [2, '+Max "Bleibt"; Sohn', "AT003", datetime.date(2024, 3, 4), 0.055,
+                 datetime.date(1961, 5, 6)]):
         book.active.append(row)
     book.active["E4"].number_format = "0.0%"
     book.save(path := Path(office.desk.path("members.xlsx")))
     office.store("--remove-missing", file=path)
     office.run("directory", "forget", f"{SOLAR}.m1", "--contract", SOLAR)
     equal(office.stored.read_text("utf-8-sig").splitlines()[1:],
-          ['"2";"\'+Max ""Bleibt""; Sohn";"AT003";2024-03-04;5.5%'], "the other rows remain")
+          ['"2";"\'+Max ""Bleibt""; Sohn";"AT003";2024-03-04;5.5%;1961-05-06'],
+          "the other rows remain")
     equal([c["kind"] for c in office.store("--check", file=path)["changes"]], ["added"],
           "and read the same")
     check(office.holds(b"Holder home"), "whoever is only left out keeps her versions")
