@@ -73,8 +73,9 @@ static const struct {
     [HOURS_RATE] = {"rate",
                     "hourly rate|rate per hour|uurtarief|tarief per uur|uurloon|stundensatz|"
                     "stundenlohn|taux horaire|tarif horaire|rate|tarief|satz|tarif|taux",
-                    ""},
-    [HOURS_AMOUNT] = {"amount", "amount|bedrag|betrag|montant", ""},
+                    "billable rate|billable rate eur"},
+    [HOURS_AMOUNT] = {"amount", "amount|bedrag|betrag|montant",
+                      "billable amount|billable amount eur"},
     [HOURS_MINUTES] = {"minutes", "", ""},
     [HOURS_DURATION] = {"duration", "duration|duur|tijdsduur|dauer|duree", HEADINGS_CLOCK},
 };
@@ -142,6 +143,7 @@ static void find_column(const struct row *header, enum hours_column column, stru
 {
     for (uint32_t i = 0; i < header->count; i++) {
         if (!is_taken(c, i) && is_heading(list_text(header, i), column)) {
+            c->has_two_durations |= column == HOURS_DURATION && c->at[column] != NO_COLUMN;
             *(c->at[column] == NO_COLUMN ? &c->at[column] : &c->duplicate) = i;
         }
     }
@@ -235,6 +237,11 @@ bool hours_headings_find(struct list *l, const char *const *chosen, struct hours
                    "the header needs the columns 'Date' and 'Hours', 'Minutes', or 'Start' and "
                    "'End'; rename them, or give --column day=HEADING and --column "
                    "duration=HEADING");
+        findings_suggest(l->findings, "column", NULL);
+    } else if (ret->has_two_durations) {
+        find_fault(l->findings, LIST_AT(l, &l->header), list_text(&l->header, ret->duplicate),
+                   "another column has a duration too; choose one with --column duration=HEADING, "
+                   "or, if both count, add them up in one column");
         findings_suggest(l->findings, "column", NULL);
     } else if (ret->duplicate != NO_COLUMN) {
         find_fault(l->findings, LIST_AT(l, &l->header), list_text(&l->header, ret->duplicate),

@@ -11,7 +11,8 @@
 #define HEADINGS_PLAIN_MINUTES "minutes|min|mins|minuten"
 
 #define WORDS_BREAK                                                                                \
-    "break|breaks|pauze|pauzes|pauzetijd|pauzeduur|pause|pausen|pausenzeit|pausendauer"
+    "break|breaks|pauze|pauzes|pauzetijd|pauzeduur|pause|pausen|pausenzeit|pausendauer|"           \
+    "lunchpauze|middagpauze|mittagspause|lunch min|lunch minutes"
 
 /* The duration is last, since other headings contain its words: "Rate per hour". */
 enum hours_column {
@@ -40,6 +41,7 @@ struct hours_columns {
     uint32_t at[HOURS_COLUMNS];    /* or NO_COLUMN */
     bool is_chosen[HOURS_COLUMNS]; /* by --column, even as none */
     uint32_t duplicate;            /* a column that means the same as another, or NO_COLUMN */
+    bool has_two_durations;
 };
 
 /* Takes the list's header. `chosen` has the values of --column and ends with NULL. False after an

@@ -233,7 +233,14 @@ static void check_terms(const struct matcher *m, const struct match *it,
         find_notice(m->findings, &v->at, id,
                     "this rate is not the agreed one, so the day is not paid (R09)");
     }
-    if (v->amount != FIGURE_UNKNOWN && llabs(v->amount - due) > 1) {
+    if (v->amount == FIGURE_UNKNOWN || llabs(v->amount - due) <= 1) {
+        return;
+    }
+    if (v->is_rounded && llabs(v->amount - due) * 60 <= it->rate) {
+        find_notice(m->findings, &v->at, bytes_text(entry_money(m->cases->arena, due)),
+                    "this is claimed instead of the row's amount, because the duration is rounded "
+                    "to whole minutes");
+    } else {
         find_fault(m->findings, &v->at, bytes_text(entry_money(m->cases->arena, due)),
                    "this is what the hours cost at the rate, but the row has another amount; check "
                    "the unit of the duration, and the rate");

@@ -6,10 +6,13 @@
 #include "apps/formats/table/number.h"
 
 #define CANCELLED "cancelled|canceled|geannuleerd|afgezegd|storniert|abgesagt|annule|annulee"
+#define NOT_BILLABLE                                                                               \
+    "non billable|nonbillable|not billable|unbillable|niet declarabel|niet factureerbaar|"         \
+    "nicht abrechenbar|non facturable"
 #define YES "yes|true|1|x|ja|waar|wahr|oui|vrai"
 #define NO "no|false|0|nee|onwaar|nein|falsch|non|faux"
 
-enum { DAY_S = 86400 };
+enum { DAY_S = 86400, BREAK_MAX_S = 2 * 3600 };
 
 enum meaning {
     MEANS_OTHER,
@@ -17,9 +20,11 @@ enum meaning {
     MEANS_HOURS,   /* beside the minutes that it has chosen */
     MEANS_QUANTITY,
     MEANS_BILLABLE,
-    MEANS_CANCELLED,
+    MEANS_UNPAID, /* cancelled, or not billable */
     MEANS_BREAK,
     MEANS_END,
+    MEANS_SHIFT, /* a second start or end */
+    MEANS_ASIDE, /* times that are not those of care: planned ones, or travel */
 };
 
 struct unread_column {
@@ -58,6 +63,31 @@ static bool may_head_end_of_visit(struct bytes heading)
                                    "bewilligung|zeitraum|woche|monat|contrat|semaine|mois");
 }
 
+static bool heads_billable(struct bytes heading)
+{
+    return list_text_is(heading, "billable|billable status|is billable|declarabel|factureerbaar|"
+                                 "abrechenbar|facturable");
+}
+
+/* A heading without its number: "Start" of "Start 2". */
+static const char *fold_unnumbered(struct bytes heading, char ret[HEADING_MAX])
+{
+    size_t size = strlen(words_fold(heading, ret));
+    while (size > 0 && (isdigit((unsigned char)ret[size - 1]) || ret[size - 1] == ' ')) {
+        ret[--size] = '\0';
+    }
+    return ret;
+}
+
+static bool repeats_heading(const struct list *l, uint32_t at, uint32_t of)
+{
+    char heading[HEADING_MAX];
+    char original[HEADING_MAX];
+    (void)fold_unnumbered(list_text(&l->header, of), original);
+    return original[0] != '\0' &&
+           strcmp(fold_unnumbered(list_text(&l->header, at), heading), original) == 0;
+}
+
 /* --column NAME= says that the file has no such column. */
 static bool is_denied(const struct hours_columns *c, enum hours_column column)
 {
@@ -80,15 +110,22 @@ static enum meaning meaning_of(const struct list *l, const struct hours_columns 
         return MEANS_QUANTITY;
     }
     /* A time tracker writes "No" in every row if nobody uses that flag. */
-    if (list_text_is(heading, "billable|declarabel|factureerbaar|abrechenbar|facturable") &&
-        has_cell(l, at, YES)) {
+    if (heads_billable(heading) && has_cell(l, at, YES)) {
         return MEANS_BILLABLE;
     }
-    if (list_text_is(heading, CANCELLED)) {
-        return MEANS_CANCELLED;
+    if (list_text_is(heading, CANCELLED "|" NOT_BILLABLE)) {
+        return MEANS_UNPAID;
+    }
+    if (c->at[HOURS_START] != NO_COLUMN && c->at[HOURS_END] != NO_COLUMN &&
+        (repeats_heading(l, at, c->at[HOURS_START]) || repeats_heading(l, at, c->at[HOURS_END]))) {
+        return MEANS_SHIFT;
     }
     if (list_text_has(heading, WORDS_BREAK) && !is_denied(c, HOURS_BREAK)) {
         return MEANS_BREAK;
+    }
+    if (list_text_has(heading, "planned|scheduled|gepland|geplande|geplant|soll|prevu|prevue|"
+                               "travel|reistijd|fahrzeit|fahrtzeit|trajet|created|modified")) {
+        return MEANS_ASIDE;
     }
     return may_head_end_of_visit(heading) && !is_denied(c, HOURS_END_DAY) ? MEANS_END : MEANS_OTHER;
 }
@@ -108,6 +145,8 @@ struct hours_unread hours_unread_find(struct list *l, const struct hours_columns
 {
     struct hours_unread u = {.list = l,
                              .duration = columns->at[HOURS_DURATION],
+                             .breaks = columns->at[HOURS_BREAK],
+                             .may_have_breaks = !is_denied(columns, HOURS_BREAK),
                              .dates = notations[HOURS_DAY].dates,
                              .items = arena_new(&l->arena, l->header.count + 1, sizeof *u.items)};
     for (uint32_t i = 0; i < l->header.count; i++) {
@@ -116,7 +155,11 @@ struct hours_unread hours_unread_find(struct list *l, const struct hours_columns
             continue;
         }
         u.items[u.count++] = (struct unread_column){i, meaning_of(l, columns, i)};
-        if (heading.size > 0) {
+        if (heads_billable(heading) && !has_cell(l, i, YES) && has_cell(l, i, NO)) {
+            find_notice(l->findings, LIST_AT(l, &l->header), heading,
+                        "no row is marked as billable, so the mark is taken to be unused and ALL "
+                        "hours are claimed; remove any rows that must not be paid");
+        } else if (heading.size > 0) {
             find_notice(l->findings, NULL, heading, "these columns are not sent to the ledger");
         } else if (list_has_values(l, i)) {
             find_notice(l->findings, LIST_AT(l, &l->header), bytes_of(NULL, 0),
@@ -140,6 +183,12 @@ static int64_t whole_number(struct bytes text)
     return !d.negative && decimal_to_mwh(d, 1, &number, &rounded) && !rounded ? number : -1;
 }
 
+static bool is_decimal(struct bytes text)
+{
+    struct decimal d;
+    return number_parse(text, '.', &d) || number_parse(text, ',', &d);
+}
+
 static bool is_rest_of_hour(struct bytes minutes)
 {
     const int64_t number = whole_number(minutes);
@@ -160,6 +209,9 @@ static bool is_plain_quantity(struct bytes text, int64_t minutes)
 static bool changes_hours(enum meaning meaning, struct bytes cell, struct bytes duration,
                           int64_t minutes)
 {
+    if (minutes > 0 && list_text_is(cell, CANCELLED "|" NOT_BILLABLE)) {
+        return true;
+    }
     switch (meaning) {
     case MEANS_MINUTES:
         return hours_cell_is_set(cell) && is_rest_of_hour(cell) && whole_number(duration) >= 0;
@@ -169,14 +221,16 @@ static bool changes_hours(enum meaning meaning, struct bytes cell, struct bytes 
         return hours_cell_is_set(cell) && !is_plain_quantity(cell, minutes);
     case MEANS_BILLABLE:
         return list_text_is(cell, NO);
-    case MEANS_CANCELLED:
+    case MEANS_UNPAID:
         return list_text_is(cell, YES);
     case MEANS_BREAK:
     case MEANS_END:
+    case MEANS_SHIFT:
+    case MEANS_ASIDE:
     case MEANS_OTHER:
         break;
     }
-    return list_text_is(cell, CANCELLED);
+    return false;
 }
 
 static void refuse(const struct list *l, const struct row *row, uint32_t column)
@@ -197,19 +251,113 @@ void hours_unread_check(const struct hours_unread *u, const struct row *row, int
     }
 }
 
+/* ---- beside a start and an end ---- */
+
 static bool is_after(const struct hours_unread *u, const struct cell *cell, int32_t day)
 {
     struct moment m;
     return moment_parse(cell, u->dates, u->list->date1904, &m) && m.date && m.s / DAY_S > day;
 }
 
-void hours_unread_check_times(const struct hours_unread *u, const struct row *row, int32_t end_day)
+/* The seconds of a cell such as 0:30 or 14:00, which has no date; otherwise -1. */
+static int64_t clock_of(const struct hours_unread *u, const struct row *row, uint32_t column)
+{
+    struct moment m;
+    if (!hours_cell_is_set(list_text(row, column))) {
+        return -1;
+    }
+    const struct cell *cell = &row->cells[column];
+    const bool may_be_clock =
+        cell->number ? cell->format != NULL && cell->format->time : !is_decimal(cell->text);
+    return may_be_clock && moment_parse(cell, u->dates, u->list->date1904, &m) && m.time && !m.date
+               ? m.s
+               : -1;
+}
+
+/* Too short to be the visit's own duration, and hardly a time of day. */
+static bool may_be_break(int64_t length_s, const struct hours_times *t)
+{
+    return length_s > 0 && length_s <= BREAK_MAX_S && 2 * length_s <= t->elapsed_s;
+}
+
+/* Two clock times side by side are another shift if they lie outside the visit, and a break if
+ * they take a small part out of it. Otherwise they may describe the visit itself. */
+static bool is_other_span(const struct hours_unread *u, const struct row *row,
+                          const struct unread_column *c, const struct hours_times *t)
+{
+    const struct unread_column *next = c + 1;
+    if (next == u->items + u->count || next->at != c->at + 1 || next->meaning == MEANS_ASIDE) {
+        return false;
+    }
+    const int64_t from_s = clock_of(u, row, c->at);
+    const int64_t to_s = clock_of(u, row, next->at);
+    if (from_s < 0 || to_s < 0 || from_s == to_s) {
+        return false;
+    }
+    const int64_t length_s = (to_s - from_s + DAY_S) % DAY_S;
+    const int64_t after_start_s = (from_s - (t->local_start_s % DAY_S) + DAY_S) % DAY_S;
+    if (after_start_s >= t->elapsed_s) {
+        return after_start_s + length_s <= DAY_S && length_s <= DAY_S / 2;
+    }
+    return after_start_s > 0 && after_start_s + length_s < t->elapsed_s &&
+           may_be_break(length_s, t);
+}
+
+static bool changes_times(const struct hours_unread *u, const struct row *row,
+                          const struct unread_column *c, const struct hours_times *t)
+{
+    if (c->meaning == MEANS_ASIDE || !hours_cell_is_set(list_text(row, c->at))) {
+        return false;
+    }
+    if (c->meaning == MEANS_BREAK ||
+        (c->meaning == MEANS_END && is_after(u, &row->cells[c->at], t->end_day))) {
+        return true;
+    }
+    return is_other_span(u, row, c, t) ||
+           (u->may_have_breaks && may_be_break(clock_of(u, row, c->at), t));
+}
+
+void hours_unread_check_times(const struct hours_unread *u, const struct row *row,
+                              const struct hours_times *t)
 {
     for (const struct unread_column *c = u->items; c < u->items + u->count; c++) {
-        if (hours_cell_is_set(list_text(row, c->at)) &&
-            (c->meaning == MEANS_BREAK ||
-             (c->meaning == MEANS_END && is_after(u, &row->cells[c->at], end_day)))) {
+        if (c->meaning == MEANS_SHIFT && hours_cell_is_set(list_text(row, c->at))) {
+            find_fault(u->list->findings, LIST_AT(u->list, row), list_text(&u->list->header, c->at),
+                       "a second start or end in a row is not read; give each shift a row of its "
+                       "own");
+            return;
+        }
+        if (t->elapsed_s > 0 && changes_times(u, row, c, t)) {
             refuse(u->list, row, c->at);
         }
+    }
+}
+
+/* A break whose length is unclear lasts a minute at least. */
+static int64_t break_at_least_s(const struct hours_unread *u, const struct row *row,
+                                uint32_t column, const struct hours_times *t)
+{
+    const int64_t clock_s = clock_of(u, row, column);
+    const int64_t minutes = whole_number(list_text(row, column));
+    const int64_t length_s = minutes > 0 && minutes < DAY_S ? 60 * minutes : clock_s;
+    if (may_be_break(length_s, t)) {
+        return length_s;
+    }
+    return hours_cell_is_set(list_text(row, column)) ? 60 : 0;
+}
+
+void hours_unread_check_break(const struct hours_unread *u, const struct row *row,
+                              const struct hours_times *t, int64_t minutes)
+{
+    int64_t break_s = break_at_least_s(u, row, u->breaks, t);
+    for (const struct unread_column *c = u->items; c < u->items + u->count && break_s == 0; c++) {
+        if (c->meaning == MEANS_BREAK) {
+            break_s = break_at_least_s(u, row, c->at, t);
+        }
+    }
+    if (break_s > 0 && (minutes * 60) + break_s - t->elapsed_s >= 60) {
+        find_notice(u->list->findings, LIST_AT(u->list, row), list_text(row, u->duration),
+                    "this is more than the time from start to end less the break, and counts; "
+                    "correct it unless the break is paid");
     }
 }

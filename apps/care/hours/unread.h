@@ -10,7 +10,8 @@ struct unread_column;
 
 struct hours_unread {
     const struct list *list;
-    uint32_t duration;           /* the column that is read, or NO_COLUMN */
+    uint32_t duration, breaks;   /* the columns that are read, or NO_COLUMN */
+    bool may_have_breaks;        /* unless --column break= denies it */
     enum meter_dates dates;      /* of the visits' days */
     struct unread_column *items; /* in the list's arena */
     size_t count;
@@ -22,8 +23,20 @@ struct hours_unread hours_unread_find(struct list *l, const struct hours_columns
 /* `minutes` is what the columns that are read give for the row. */
 void hours_unread_check(const struct hours_unread *u, const struct row *row, int64_t minutes);
 
-/* For a row whose duration comes from its start, and an end that was taken to be on `end_day`. */
-void hours_unread_check_times(const struct hours_unread *u, const struct row *row, int32_t end_day);
+/* What a row's start and end were taken to be. */
+struct hours_times {
+    int64_t local_start_s;
+    int64_t elapsed_s; /* 0 if the row has no times */
+    int32_t end_day;
+};
+
+/* For a row that states no duration. */
+void hours_unread_check_times(const struct hours_unread *u, const struct row *row,
+                              const struct hours_times *t);
+
+/* For a row that states `minutes` beside its times: a notice if they leave no room for its break. */
+void hours_unread_check_break(const struct hours_unread *u, const struct row *row,
+                              const struct hours_times *t, int64_t minutes);
 
 /* Whether a cell has more than nothing, a placeholder or a zero such as 0:00. */
 bool hours_cell_is_set(struct bytes text);

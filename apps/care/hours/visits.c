@@ -88,6 +88,11 @@ static int32_t read_day(const struct reader *r, const struct row *row, enum hour
 
 static int64_t read_cents(const struct reader *r, const struct row *row, enum hours_column column)
 {
+    /* A time tracker writes 0.00 if nobody has entered a rate. */
+    if (!hours_cell_is_set(cell_of(r, row, column)->text) &&
+        list_text_has(list_text(&r->list->header, r->columns.at[column]), "billable")) {
+        return FIGURE_UNKNOWN;
+    }
     json_t *value = value_of(r, row, column);
     if (value == NULL) {
         return FIGURE_UNKNOWN;
@@ -221,6 +226,8 @@ static void read_times(const struct reader *r, const struct row *row, int32_t en
                    "expected a start and an end such as 09:30 or 2027-02-15 09:30");
         return;
     }
+    list_note_short_year(r->list, row, cell_of(r, row, HOURS_START),
+                         r->notations[HOURS_START].dates);
     if (!start.date && v->day == NO_DAY) {
         return;
     }
@@ -294,6 +301,38 @@ static bool is_cancelled(const struct reader *r, const struct row *row, const st
            !is_blank(r, row, HOURS_DURATION);
 }
 
+static void check_unread(const struct reader *r, const struct row *row, const struct visit *v)
+{
+    const struct civil_zone zone = r->options->zone;
+    const struct hours_times times = {.local_start_s = zone_local(zone, v->start_s),
+                                      .elapsed_s = v->end_s - v->start_s,
+                                      .end_day = day_at(zone_local(zone, v->end_s))};
+    hours_unread_check(&r->unread, row, v->minutes);
+    if (!has_duration(r, row)) {
+        hours_unread_check_times(&r->unread, row, &times);
+    } else if (times.elapsed_s > 0 && v->minutes > 0) {
+        hours_unread_check_break(&r->unread, row, &times, v->minutes);
+    }
+}
+
+/* A stated duration was rounded if a reader that does not round refuses it. */
+static bool is_rounded(const struct reader *r, const struct row *row, const struct visit *v)
+{
+    if (!has_duration(r, row)) {
+        return (v->end_s - v->start_s) % 60 != 0;
+    }
+    struct findings refusals = {0};
+    struct list list = *r->list;
+    struct reader exact = *r;
+    list.findings = &refusals;
+    exact.list = &list;
+    exact.notations[HOURS_DURATION].duration.rounds = false;
+    json_decref(value_of(&exact, row, HOURS_DURATION));
+    const bool is_refused = refusals.fault_count > 0;
+    findings_done(&refusals);
+    return is_refused;
+}
+
 /* Whether the row is a visit. */
 static bool read_row(const struct reader *r, const struct row *row, struct visit *ret)
 {
@@ -332,10 +371,8 @@ static bool read_row(const struct reader *r, const struct row *row, struct visit
         (end_day < ret->day || end_day > ret->day + 1)) {
         refuse_span(r, row, HOURS_END_DAY);
     }
-    hours_unread_check(&r->unread, row, ret->minutes);
-    if (ret->end_s != ret->start_s && !has_duration(r, row)) {
-        hours_unread_check_times(&r->unread, row, day_at(zone_local(r->options->zone, ret->end_s)));
-    }
+    check_unread(r, row, ret);
+    ret->is_rounded = ret->amount != FIGURE_UNKNOWN && is_rounded(r, row, ret);
     if (ret->day == NO_DAY && is_blank(r, row, HOURS_DAY) && (has_times || ret->minutes > 0)) {
         refuse_date(r, row, HOURS_DAY);
     } else if (ret->minutes == 0 && l->findings->fault_count == 0 && ret->amount > 0) {
@@ -363,6 +400,7 @@ static void find_duration(struct reader *r)
     const uint32_t at = r->columns.at[HOURS_DURATION];
     *d = list_duration_find(r->list, at, TIME_MINUTES);
     d->must_be_stated = true;
+    d->has_no_times_of_day = !hours_heading_may_be_clock(d->heading);
     d->rounds = true; /* time trackers count seconds, and export 20 minutes as 0.33 hours */
     if (hours_heading_may_be_clock(d->heading) && list_text(&r->list->units, at).size == 0 &&
         time_stated_in(d->heading).unit != TIME_UNSTATED) {

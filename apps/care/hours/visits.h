@@ -21,6 +21,7 @@ struct visit {
     int64_t minutes;                                            /* 1 to DAY_MINUTES */
     int64_t start_s, end_s; /* since 1970; equal if not stated */
     int64_t rate, amount;   /* in cents, or FIGURE_UNKNOWN */
+    bool is_rounded;        /* it has an amount, and its duration was no whole minutes */
 };
 
 struct visits_options {

@@ -152,6 +152,7 @@ static const char *cell_text(struct reading *r, const struct row *row, enum peop
     }
     if (c == PEOPLE_SIGNED && text.size > 0 &&
         list_date(&r->list, &row->cells[r->columns[c]], r->dates, day)) {
+        list_note_short_year(&r->list, row, &row->cells[r->columns[c]], r->dates);
         text = bytes_text(day);
     }
     if (text.size == 0) {

@@ -396,6 +396,9 @@ static void check_overlooked(const struct list *l, const struct list_mapping *m,
     if (m->has_member_extras && !has_field(m, "last_day")) {
         list_check_overlooked(l, column, bytes_text("last_day"));
     }
+    if (list_mapping_extra(m, "key_since") != NULL && !has_field(m, "share")) {
+        list_check_overlooked(l, column, bytes_text("share"));
+    }
 }
 
 void list_mapping_report(const struct list *l, const struct list_options *options,

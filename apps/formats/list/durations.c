@@ -258,6 +258,11 @@ static enum duration_end refuse_unit(const struct list *l, const struct list_dur
     return DURATION_REFUSED;
 }
 
+static bool has_three_parts(struct bytes clock)
+{
+    return memchr(clock.data, ':', clock.size) != memrchr(clock.data, ':', clock.size);
+}
+
 enum duration_end list_duration_of_cell(const struct list *l, const struct list_duration *d,
                                         const struct duration_cell *c, int64_t *ret)
 {
@@ -271,6 +276,8 @@ enum duration_end list_duration_of_cell(const struct list *l, const struct list_
     const bool counts_days = c->number != NULL && c->cell->format != NULL && c->cell->format->time;
     bool fits = true;
     if (counts_days || (c->number == NULL && parse_clock(c->cell->text, &s, &is_named))) {
+        is_named |=
+            t.unit == TIME_UNSTATED && d->has_no_times_of_day && has_three_parts(c->cell->text);
         /* Under "minutes", 2:30 may be two and a half of them. Under "Time", it may be a start. */
         if (!is_named && t.unit != TIME_HOURS && (t.unit != TIME_UNSTATED || d->must_be_stated)) {
             return refuse_unit(l, d, c, t.unit);

@@ -12,8 +12,9 @@ struct list_duration {
     enum time_unit wanted;
     struct stated_time column; /* by the heading, the row of units, or a title */
     struct bytes heading;
-    bool must_be_stated; /* otherwise `wanted` is assumed */
-    bool rounds;         /* to the nearest minute, with a notice, instead of refusing */
+    bool must_be_stated;      /* otherwise `wanted` is assumed */
+    bool rounds;              /* to the nearest minute, with a notice, instead of refusing */
+    bool has_no_times_of_day; /* so 02:30:00 needs no unit */
     bool by_row;
     uint32_t unit_column; /* if by_row */
     bool proves_decimals; /* a cell such as 1.75 cannot be hours and minutes */

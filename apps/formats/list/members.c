@@ -10,8 +10,8 @@
 const struct member_term MEMBER_TERM_COLUMNS[MEMBER_TERMS] = {
     {"key_since", "key since|" HEADINGS_KEY_SINCE_DAY_FIRST, CELL_DATE, "", NULL},
     {"share",
-     "share|key share|anteil|schlusselanteil|part|quote "
-     "part|coefficient|aandeel|" HEADINGS_SHARE_FRACTION,
+     "share|key share|anteil|schlusselanteil|part|quote part|coefficient|"
+     "coefficient de repartition|aandeel|" HEADINGS_SHARE_FRACTION,
      CELL_AMOUNT, "pct", "key_since"},
     {"rank", "rank|priority|rang|prioritat|prioritaet|priorite|prioriteit", CELL_INT, "",
      "key_since"},
@@ -48,7 +48,9 @@ const struct member_term *member_term_of(struct bytes heading)
         const bool has_unit = t->kind == CELL_AMOUNT && unit.size > 0 &&
                               (strcmp(t->name, "share") != 0 ||
                                strcmp(stated_unit_read(unit, bytes_text("pct")).name, "pct") == 0);
-        if (has_unit || list_text_is(heading, t->headings)) {
+        const bool is_key = strcmp(t->name, "share") == 0 && list_text_is(heading, HEADINGS_KEY) &&
+                            memchr(heading.data, '%', heading.size) != NULL;
+        if (has_unit || is_key || list_text_is(heading, t->headings)) {
             return t;
         }
     }

@@ -10,7 +10,9 @@
 #include "base/limits.h"
 
 /* Folded headings. */
-#define HEADINGS_PRICE "price|preis|prix|prijs|einspeisepreis|einspeisetarif|prix de vente"
+#define HEADINGS_PRICE                                                                             \
+    "price|preis|prix|prijs|einspeisepreis|einspeisetarif|prix de vente|prix unitaire|prix ht|"    \
+    "prix de vente ht|prix unitaire ht|price excl vat|preis netto|prijs excl btw"
 #define HEADINGS_SIDE "side|direction|richtung|energierichtung|sens|richting"
 #define HEADINGS_SINCE_DAY_FIRST                                                                   \
     "seit|mitglied seit|beitritt|beitrittsdatum|eintritt|depuis|"                                  \
@@ -41,6 +43,9 @@
 #define HEADINGS_KEY_SINCE_DAY_FIRST                                                               \
     "schlussel ab|schluessel ab|aufteilung ab|cle depuis|date de la cle|sleutel vanaf|"            \
     "verdeelsleutel vanaf"
+/* A share only with a percent sign: the column may also name the kind of key. */
+#define HEADINGS_KEY                                                                               \
+    "allocation key|cle de repartition|aufteilungsschlussel|verteilschlussel|verdeelsleutel"
 /* Shares of which 1 is everything, as Spain writes them. */
 #define HEADINGS_SHARE_FRACTION                                                                    \
     "share fraction|anteil bruchteil|part fraction|aandeel fractie|coeficiente|"                   \

@@ -20,6 +20,14 @@ static const struct {
     {"since", "start|start date|first day|from|valid from|beginn|startdatum|gultig ab|gueltig ab|"
               "debut|date de debut|begindatum|vanaf|geldig vanaf"},
     {"last day|until", VAGUE_ENDS},
+    {"last day",
+     "contract end|contract end date|end of contract|end of membership|termination|"
+     "termination date|cancellation date|departure|departure date|resiliation|"
+     "date de resiliation|resilie le|fin de contrat|fin du contrat|date de fin de contrat|"
+     "fin d adhesion|date de radiation|depart|vertragsende|kundigung|kundigungsdatum|"
+     "gekundigt zum|einde contract|einddatum contract|einde lidmaatschap|opzegdatum|"
+     "opgezegd per"},
+    {"share", HEADINGS_KEY},
 };
 
 static bool is_number(struct bytes text)

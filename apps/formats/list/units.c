@@ -168,7 +168,15 @@ struct list_unit list_unit_find(const struct list *l, uint32_t column, struct by
     if (bytes_equal(suffix, expected) && u.column.mismatch && u.column.exponent == 0) {
         u.column = stated_unit_of(expected); /* "Price per kWh (EUR)" */
     }
-    u.column.ambiguous |= suffix.size > 0 && !list_suffix_is_unit(suffix, expected);
+    if (suffix.size > 0 && !list_suffix_is_unit(suffix, expected)) {
+        const struct stated_unit rest = stated_unit_read(suffix, expected);
+        /* In "Rate per shift" and "Heat (sacks)", it is the unit that is unknown. */
+        const bool names_unit =
+            list_text_has(suffix, "per|pro|par|je") ||
+            (stated_unit_is_empty(&rest) && memchr(u.heading.data, '(', u.heading.size) != NULL);
+        u.has_unknown_word = rest.other_words && !names_unit;
+        u.column.ambiguous = true;
+    }
     merge_unit_text(&u.column, list_text(&l->units, column), expected);
     u.title = read_titles(l, column, expected);
     find_unit_column(l, column, &u);
@@ -281,6 +289,13 @@ bool list_unit_of_cell(const struct list *l, const struct row *row, const struct
         return false;
     }
     const struct stated_unit expected = stated_unit_of(u->expected);
+    if (unit.ambiguous && u->has_unknown_word) {
+        find_fault(l->findings, LIST_AT(l, &l->header), u->heading,
+                   "this heading has an unknown word, which may change what the numbers mean; if "
+                   "it does not, keep only the column's name and a unit such as %s",
+                   print_unit(&expected, text));
+        return false;
+    }
     if (unit.ambiguous || unit.mismatch || (own.size == 0 && !is_convertible(&unit, &expected))) {
         find_fault(l->findings, LIST_AT(l, row), own.size > 0 ? cell->text : u->heading,
                    "the unit is unknown, not convertible, or stated in different ways; state "

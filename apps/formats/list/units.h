@@ -12,6 +12,7 @@ struct list_unit {
     struct bytes heading;      /* for messages */
     struct stated_unit column; /* by the heading and the row of units */
     struct stated_unit title;
+    bool has_unknown_word; /* in the heading, after the name */
     bool by_row;
     uint32_t unit_column; /* if by_row */
     /* For a column whose usual units differ by orders of magnitude: `expected` is not assumed. What

@@ -46,13 +46,23 @@ static struct bytes without_minus(struct bytes number)
 
 struct bytes list_heading_unit(struct bytes heading, const char *names)
 {
-    for (size_t i = 1; i < heading.size && i < HEADING_MAX; i++) {
-        if (strchr(" ([\n", heading.data[i]) != NULL &&
-            list_text_is(bytes_of(heading.data, i), names)) {
-            return skip(skip(trim(after(heading, i), " ()[]*:\r\n"), "in "), "en ");
+    struct bytes unit = bytes_text("");
+    size_t longest = 0;
+    for (size_t i = 1; i <= heading.size && i < HEADING_MAX; i++) {
+        char folded[HEADING_MAX];
+        const struct bytes name = bytes_of(heading.data, i);
+        const uint8_t next = i < heading.size ? heading.data[i] : ' ';
+        /* Of "Prix" and "Prix de vente", the longer name counts. */
+        if (strchr(" ([\n", next) != NULL && list_text_is(name, names) &&
+            strlen(words_fold(name, folded)) > longest) {
+            longest = strlen(folded);
+            unit = skip(skip(trim(after(heading, i), " ()[]*:\r\n"), "in "), "en ");
+        }
+        if (longest > 0 && (next == '(' || next == '[')) {
+            break;
         }
     }
-    return bytes_text("");
+    return unit;
 }
 
 /* The number of "12,50 EUR" or "EUR 12,50". */
@@ -121,6 +131,35 @@ bool list_date(const struct list *l, const struct cell *cell, enum meter_dates o
         return false;
     }
     return day_text(m.s, ret);
+}
+
+/* Whether a text begins like 26-12-15, and would be another day if its year came first. */
+static bool may_begin_with_short_year(struct bytes text)
+{
+    static const char FORM[] = "00-00-00";
+    const size_t size = sizeof FORM - 1;
+    if (text.size < size || (text.size > size && isdigit(text.data[size]))) {
+        return false;
+    }
+    for (size_t i = 0; i < size; i++) {
+        if (FORM[i] == '-' ? text.data[i] != '-' : !isdigit(text.data[i])) {
+            return false;
+        }
+    }
+    return memcmp(text.data, text.data + size - 2, 2) != 0;
+}
+
+void list_note_short_year(const struct list *l, const struct row *row, const struct cell *cell,
+                          enum meter_dates order)
+{
+    char day[CIVIL_DATE_TEXT_MAX];
+    char detail[2 * CIVIL_DATE_TEXT_MAX];
+    if (may_begin_with_short_year(cell->text) && list_date(l, cell, order, day)) {
+        (void)snprintf(detail, sizeof detail, "%.8s = %.10s", (const char *)cell->text.data, day);
+        find_notice(l->findings, LIST_AT(l, row), bytes_text(detail),
+                    "the last two digits are read as the year; if that is wrong, write the year in "
+                    "full, as in 2026-07-31");
+    }
 }
 
 static void report_rounded(const struct list *l, const struct row *row, struct bytes id)
@@ -336,6 +375,7 @@ static bool check_year(const struct list *l, const struct row *row, const struct
                    "this year is before 1000; write it in full, as in 2026-07-31");
         return false;
     }
+    list_note_short_year(l, row, cell, order);
     return true;
 }
 

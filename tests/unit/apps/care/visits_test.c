@@ -10,7 +10,17 @@
 #include "tests/unit/apps/energy/meter/try.h"
 
 /* EXPECTED is "CLIENT DAY MINUTES[ RATE]|" for each visit, or part of the error. */
-enum { TEXT, EXPECTED, UNIT, COLUMN, SAMPLE_PARTS };
+enum { TEXT, EXPECTED, UNIT, COLUMN, NOTICE, SAMPLE_PARTS };
+
+static bool has_notice(const struct findings *f, const char *part)
+{
+    for (const struct finding *n = f->notices; n < f->notices + f->notice_count; n++) {
+        if (strstr(n->message.text, part) != NULL || strstr(n->detail, part) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static void check(const char *const s[SAMPLE_PARTS], bool refused)
 {
@@ -40,6 +50,9 @@ static void check(const char *const s[SAMPLE_PARTS], bool refused)
     if (is_read == refused ||
         (refused ? strstr(text, s[EXPECTED]) == NULL : strcmp(text, s[EXPECTED]) != 0)) {
         fail_msg("%s gives: %s", s[TEXT], text);
+    }
+    if (s[NOTICE] != NULL && !has_notice(&f, s[NOTICE])) {
+        fail_msg("%s gives no notice with: %s", s[TEXT], s[NOTICE]);
     }
     buf_done(&got);
     visits_done(&visits);
@@ -127,6 +140,50 @@ static void time_trackers_are_read(void **state)
     }
 }
 
+static void harmless_times_and_trackers_prices_are_read(void **state)
+{
+    static const char *const CASES[][SAMPLE_PARTS] = {
+        {"Client;Date;Duration\n7;2027-05-07;02:30:00\n", "7 2027-05-07 150|"},
+        {"Client;Date;Hours;Non-billable\n7;2027-05-07;2;No\n", "7 2027-05-07 120|"},
+        {"Client;Datum;Van;Tot;Van;Tot\n7;2027-05-07;9:00;11:00;;\n", "7 2027-05-07 120|"},
+        {"Client;Date;Start;End;Planned start;Planned end;Reistijd;Lunch;Signed at\n"
+         "7;2027-05-07;9:00;11:00;14:00;16:00;0:30;yes;17:30\n",
+         "7 2027-05-07 120|"},
+        {"Client;Date;Start;End;In;Out;Km\n7;2027-05-07;9:00;11:00;8:55;11:05;0.30\n",
+         "7 2027-05-07 120|"},
+        {"Client;Date;Start;End;Bath\n7;2027-05-07;9:00;11:00;0:30\n", "7 2027-05-07 120|", NULL,
+         "break="},
+        {"Client,Date,Hours,Billable Rate (EUR),Billable Amount (EUR)\n"
+         "7,2027-05-07,4,18.00,72.00\n7,2027-05-08,4,0.00,0.00\n",
+         "7 2027-05-07 240 1800|7 2027-05-08 240|"},
+        {"Client,Date,Hours,Billable Rate,Billable Amount,Cost Rate,Currency\n"
+         "7,2027-05-07,2,20,40,0,Euro - EUR\n",
+         "7 2027-05-07 120 2000|"},
+        {"Client,Date,Hours,Rate,Billable Rate\n7,2027-05-07,2,20,30\n", "7 2027-05-07 120 2000|"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        check(CASES[i], false);
+    }
+}
+
+static void assumptions_are_named(void **state)
+{
+    static const char *const CASES[][SAMPLE_PARTS] = {
+        {"Client;Date;Hours;Billable\n7;2027-05-07;2;No\n",
+         "7 2027-05-07 120|", [NOTICE] = "ALL hours"},
+        {"Client;Date;Start;End;Break;Hours\n7;2027-05-07;9:00;13:00;0:30;4\n",
+         "7 2027-05-07 240|", [NOTICE] = "less the break"},
+        {"Client;Date;Start;End;Unpaid break;Hours\n7;2027-05-07;9:00;13:00;60;3:30\n",
+         "7 2027-05-07 210|", [NOTICE] = "less the break"},
+        {"Client;Date;Hours\n7;26-12-15;2\n", "7 2015-12-26 120|", [NOTICE] = "2015-12-26"},
+        {"Client;Start;End\n7;26-12-15 9:00;26-12-15 10:00\n",
+         "7 2015-12-26 60|", [NOTICE] = "2015-12-26"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        check(CASES[i], false);
+    }
+}
+
 static void columns_that_may_change_the_hours_are_errors(void **state)
 {
     static const char *const CASES[][SAMPLE_PARTS] = {
@@ -141,6 +198,16 @@ static void columns_that_may_change_the_hours_are_errors(void **state)
         {"Client;Date;Uren;Aantal\n7;2027-05-07;2;3\n", "not read"},
         {"Client;Date;Hours;Billable\n7;2027-05-07;2;Yes\n7;2027-05-08;2;No\n", "not read"},
         {"Client;Date;Hours;Status\n7;2027-05-07;2;Cancelled\n", "not read"},
+        {"Client;Date;Hours;Status\n7;2027-05-07;2;Not billable\n", "not read"},
+        {"Client;Date;Hours;Billable status\n7;2027-05-07;2;Non-billable\n", "not read"},
+        {"Client;Date;Hours;Non-billable\n7;2027-05-07;2;x\n", "not read"},
+        {"Client;Datum;Uren;Niet declarabel\n7;2027-05-07;2;ja\n", "not read"},
+        {"Client;Datum;Van;Tot;Van;Tot\n7;2027-05-07;9:00;11:00;14:00;16:00\n", "each shift"},
+        {"Client;Date;Start;End;Start 2;End 2\n7;2027-05-07;;;14.00;16.00\n", "each shift"},
+        {"Client;Date;Start;End;Back;Left\n7;2027-05-07;9:00;11:00;14:00;16:00\n", "not read"},
+        {"Client;Date;Start;End;Left;Back\n7;2027-05-07;9:00;17:00;12:00;13:00\n", "not read"},
+        {"Client;Date;Start;End;Lunch\n7;2027-05-07;9:00;13:00;0:30\n", "not read"},
+        {"Client;Date;Start;End;Lunch (min)\n7;2027-05-07;9:00;13:00;30\n", "not read"},
     };
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
         check(CASES[i], true);
@@ -152,6 +219,8 @@ static void doubts_are_errors(void **state)
     static const char *const CASES[][SAMPLE_PARTS] = {
         {"Client;Date;Duur\n7;2027-02-15;3\n", "--unit"},
         {"Client;Date;Time\n7;2027-02-15;9:30\n", "--unit"},
+        {"Client;Date;Time\n7;2027-02-15;09:30:00\n", "--unit"},
+        {"Client;Date;Hours;Hours Rounded\n7;2027-02-15;2;2\n", "--column duration="},
         {"Client;Date;Heure\n7;2027-02-15;9:30\n", "--unit"},
         {"Client;Date;Uren\n7;2027-02-15;3\n", "different ways", "minutes"},
         {"Client;Date;Uren\n7;2027-02-15;1,30\n", "decimal hours"},
@@ -186,6 +255,8 @@ int main(void)
         cmocka_unit_test(headings_are_found),
         cmocka_unit_test(times_give_the_elapsed_minutes),
         cmocka_unit_test(time_trackers_are_read),
+        cmocka_unit_test(harmless_times_and_trackers_prices_are_read),
+        cmocka_unit_test(assumptions_are_named),
         cmocka_unit_test(columns_that_may_change_the_hours_are_errors),
         cmocka_unit_test(doubts_are_errors),
     };

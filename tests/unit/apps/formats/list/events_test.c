@@ -12,12 +12,13 @@
 #include "tests/unit/findings_print.h"
 
 /* Expects the first error to contain `expected`, or else the last event's values to equal it. */
-static void check(const char *text, bool refused, const char *expected)
+static void check_with(const struct list_options *options, const char *text, bool refused,
+                       const char *expected)
 {
     struct findings f = {0};
     char values[256] = "";
     char *path = try_file("list.csv", text);
-    json_t *events = sample_events(path, bytes_text("admit"), &(struct list_options){0}, &f);
+    json_t *events = sample_events(path, bytes_text("admit"), options, &f);
     json_t *args = json_object_get(json_array_get(events, json_array_size(events) - 1), "args");
     for (void *i = json_object_iter(args); i != NULL; i = json_object_iter_next(args, i)) {
         const json_t *value = json_object_iter_value(i);
@@ -33,6 +34,11 @@ static void check(const char *text, bool refused, const char *expected)
     try_remove(path);
     json_decref(events);
     findings_done(&f);
+}
+
+static void check(const char *text, bool refused, const char *expected)
+{
+    check_with(&(struct list_options){0}, text, refused, expected);
 }
 
 static void values_are_converted(void **state)
@@ -133,6 +139,22 @@ static void unclear_units_are_refused(void **state)
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
         check(CASES[i], true, "state one unit");
     }
+}
+
+static void headings_of_member_lists_are_read_or_refused(void **state)
+{
+    const struct list_options members = {.member_dates = true, .member_terms = true};
+    check("meter;Prix de vente (EUR/kWh)\na;0,12\n", false, "a|0.12 EUR/kWh|");
+    check("meter;Prix de vente\na;0,12\n", false, "a|0.12 EUR/kWh|");
+    check("meter;Prix HT (ct/kWh)\na;12\n", false, "a|0.12 EUR/kWh|");
+    check("meter;Prix unitaire (€/kWh)\na;0,12\n", false, "a|0.12 EUR/kWh|");
+    check("meter;Prix TTC\na;0,12\n", true, "unknown word");
+    check("meter;Prix unitaire TTC (€/kWh)\na;0,12\n", true, "unknown word");
+    check_with(&members, "meter;Date de résiliation\na;15/12/2026\n", true, "'last_day'");
+    check_with(&members, "meter;Fin de contrat\na;15/12/2026\n", true, "'last_day'");
+    check_with(&members, "meter;Clé de répartition;Clé depuis\na;5;10/12/2026\n", true, "'share'");
+    assert_string_equal(member_term_of(bytes_text("Clé de répartition (%)"))->name, "share");
+    assert_null(member_term_of(bytes_text("Clé de répartition")));
 }
 
 static void control_characters_are_refused(void **state)
@@ -269,6 +291,7 @@ int main(void)
         cmocka_unit_test(doubts_are_errors),
         cmocka_unit_test(stated_units_are_applied),
         cmocka_unit_test(unclear_units_are_refused),
+        cmocka_unit_test(headings_of_member_lists_are_read_or_refused),
         cmocka_unit_test(control_characters_are_refused),
         cmocka_unit_test(directions_implied_by_prices_are_reported),
         cmocka_unit_test(notices_quote_the_file),
