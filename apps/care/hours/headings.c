@@ -139,11 +139,19 @@ static bool is_taken(const struct hours_columns *c, uint32_t at)
     return false;
 }
 
+/* "Heure fin matin" has a unit of time, but must not be offered as a duration. */
+static bool may_head_time_of_day(struct bytes heading)
+{
+    return list_text_has(heading, COLUMNS[HOURS_START].headings) ||
+           list_text_has(heading, COLUMNS[HOURS_END].headings);
+}
+
 static void find_column(const struct row *header, enum hours_column column, struct hours_columns *c)
 {
     for (uint32_t i = 0; i < header->count; i++) {
         if (!is_taken(c, i) && is_heading(list_text(header, i), column)) {
-            c->has_two_durations |= column == HOURS_DURATION && c->at[column] != NO_COLUMN;
+            c->has_two_durations |= column == HOURS_DURATION && c->at[column] != NO_COLUMN &&
+                                    !may_head_time_of_day(list_text(header, i));
             *(c->at[column] == NO_COLUMN ? &c->at[column] : &c->duplicate) = i;
         }
     }

@@ -20,6 +20,7 @@ enum meaning {
     MEANS_HOURS,   /* beside the minutes that it has chosen */
     MEANS_QUANTITY,
     MEANS_BILLABLE,
+    MEANS_TICKED, /* billable, if it has an x */
     MEANS_UNPAID, /* cancelled, or not billable */
     MEANS_BREAK,
     MEANS_END,
@@ -111,7 +112,7 @@ static enum meaning meaning_of(const struct list *l, const struct hours_columns 
     }
     /* A time tracker writes "No" in every row if nobody uses that flag. */
     if (heads_billable(heading) && has_cell(l, at, YES)) {
-        return MEANS_BILLABLE;
+        return has_cell(l, at, "x") ? MEANS_TICKED : MEANS_BILLABLE;
     }
     if (list_text_is(heading, CANCELLED "|" NOT_BILLABLE)) {
         return MEANS_UNPAID;
@@ -221,6 +222,8 @@ static bool changes_hours(enum meaning meaning, struct bytes cell, struct bytes 
         return hours_cell_is_set(cell) && !is_plain_quantity(cell, minutes);
     case MEANS_BILLABLE:
         return list_text_is(cell, NO);
+    case MEANS_TICKED:
+        return !list_text_is(cell, YES);
     case MEANS_UNPAID:
         return list_text_is(cell, YES);
     case MEANS_BREAK:

@@ -34,7 +34,7 @@ struct hours_times {
 void hours_unread_check_times(const struct hours_unread *u, const struct row *row,
                               const struct hours_times *t);
 
-/* For a row that states `minutes` beside its times: a notice if they leave no room for its break. */
+/* For a row that states `minutes` beside its times: a notice if they include its break. */
 void hours_unread_check_break(const struct hours_unread *u, const struct row *row,
                               const struct hours_times *t, int64_t minutes);
 

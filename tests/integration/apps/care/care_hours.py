@@ -194,6 +194,13 @@ def paper_claims(o):
           "an agreement is not guessed")
     check("another amount" in o.refusal(OFFICER, [(*head, "Amount"), (2, 1, o.day(3), 3, 60)]),
           "an amount reveals hours under 'Minutes'")
+    priced = ("Client", "Caregiver", "Date", "Duration", "Amount")
+    for duration, amount, code, part in (("00:20:20", "6.78", 0, "instead of the row's amount"),
+                                         ("00:20:20", "7.10", 2, "another amount"),
+                                         ("00:20:00", "6.78", 2, "another amount")):
+        tracked = [priced, (2, 1, o.day(3), duration, amount)]
+        check(part in o.enter(tracked, "--dry-run", code=code).stderr,
+              f"only rounding excuses a difference: {duration} for {amount}")
     check("line 2" in o.refusal(OFFICER, [("Client", "Date", "Start", "End"),
                                           (4, o.day(3), "22:00", "02:00"),
                                           (4, o.day(4), "01:00", "03:00")]),

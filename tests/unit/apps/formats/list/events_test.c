@@ -148,6 +148,7 @@ static void headings_of_member_lists_are_read_or_refused(void **state)
     check("meter;Prix de vente\na;0,12\n", false, "a|0.12 EUR/kWh|");
     check("meter;Prix HT (ct/kWh)\na;12\n", false, "a|0.12 EUR/kWh|");
     check("meter;Prix unitaire (€/kWh)\na;0,12\n", false, "a|0.12 EUR/kWh|");
+    check("meter;Prix (€ HT/kWh)\na;0,12\n", false, "a|0.12 EUR/kWh|");
     check("meter;Prix TTC\na;0,12\n", true, "unknown word");
     check("meter;Prix unitaire TTC (€/kWh)\na;0,12\n", true, "unknown word");
     check_with(&members, "meter;Date de résiliation\na;15/12/2026\n", true, "'last_day'");
