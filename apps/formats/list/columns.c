@@ -101,7 +101,7 @@ static struct bytes heading_suffix(const struct list_field *f, struct bytes text
 /* Tries translations of common names, and headings with a unit. */
 static void match_loosely(const struct row *header, struct list_mapping *m, struct list_field *f)
 {
-    static const char *const SYNONYMS[] = {HEADINGS_PRICE, HEADINGS_SIDE, (HEADINGS_SINCE),
+    static const char *const SYNONYMS[] = {(HEADINGS_PRICE), HEADINGS_SIDE, (HEADINGS_SINCE),
                                            HEADINGS_VAT_RATE, "amount|betrag|montant|bedrag"};
     char folded[HEADING_MAX];
     const char *names = words_fold(f->field.name, folded);
