@@ -31,7 +31,7 @@ bool match_rejected_has(const struct match *m, const struct match_order *o, int6
 /* Whether either is known, or expected. */
 bool match_rejected_is_gross(const struct match *m, const struct match_order *o);
 
-/* Whether its replacement for the same day is booked. Without ids, that booking may be its share. */
+/* Whether its replacement for the same day is booked. Without ids, that may be its share. */
 bool match_rejected_has_booked_twin(const struct match *m, const struct match_order *o);
 
 /* The order of a payment that an earlier import has cancelled, or NULL. */
