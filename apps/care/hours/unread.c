@@ -5,7 +5,9 @@
 #include "apps/formats/table/moment.h"
 #include "apps/formats/table/number.h"
 
-#define CANCELLED "cancelled|canceled|geannuleerd|afgezegd|storniert|abgesagt|annule|annulee"
+#define CANCELLED                                                                                  \
+    "cancelled|canceled|geannuleerd|afgezegd|storniert|abgesagt|annule|annulee|no show|rejected|"  \
+    "afgewezen|abgelehnt|deleted|verwijderd|geloscht|supprime"
 #define NOT_BILLABLE                                                                               \
     "non billable|nonbillable|not billable|unbillable|niet declarabel|niet factureerbaar|"         \
     "nicht abrechenbar|non facturable"

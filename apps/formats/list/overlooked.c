@@ -23,6 +23,7 @@ static const struct {
     {"last day",
      "contract end|contract end date|end of contract|end of membership|termination|"
      "termination date|cancellation date|departure|departure date|resiliation|"
+     "sortie le|sorti le|parti le|depart le|depart|"
      "date de resiliation|resilie le|fin de contrat|fin du contrat|date de fin de contrat|"
      "fin d adhesion|date de radiation|depart|vertragsende|kundigung|kundigungsdatum|"
      "gekundigt zum|einde contract|einddatum contract|einde lidmaatschap|opzegdatum|"

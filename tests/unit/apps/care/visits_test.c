@@ -204,6 +204,8 @@ static void columns_that_may_change_the_hours_are_errors(void **state)
         {"Client;Date;Heure début matin;Heure fin matin\n7;2027-05-07;9:00;11:00\n",
          "means the same"},
         {"Client;Date;Hours;Non-billable\n7;2027-05-07;2;x\n", "not read"},
+        {"Client;Date;Hours;Status\n7;2027-05-07;2;No-show\n", "not read"},
+        {"Client;Date;Hours;Deleted\n7;2027-05-07;2;true\n", "not read"},
         {"Client;Datum;Uren;Niet declarabel\n7;2027-05-07;2;ja\n", "not read"},
         {"Client;Datum;Van;Tot;Van;Tot\n7;2027-05-07;9:00;11:00;14:00;16:00\n", "each shift"},
         {"Client;Date;Start;End;Start 2;End 2\n7;2027-05-07;;;14.00;16.00\n", "each shift"},

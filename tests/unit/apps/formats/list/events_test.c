@@ -151,6 +151,7 @@ static void headings_of_member_lists_are_read_or_refused(void **state)
     check("meter;Prix (€ HT/kWh)\na;0,12\n", false, "a|0.12 EUR/kWh|");
     check("meter;Prix TTC\na;0,12\n", true, "unknown word");
     check("meter;Prix unitaire TTC (€/kWh)\na;0,12\n", true, "unknown word");
+    check_with(&members, "meter;Sortie le\na;15/12/2026\n", true, "'last_day'");
     check_with(&members, "meter;Date de résiliation\na;15/12/2026\n", true, "'last_day'");
     check_with(&members, "meter;Fin de contrat\na;15/12/2026\n", true, "'last_day'");
     check_with(&members, "meter;Clé de répartition;Clé depuis\na;5;10/12/2026\n", true, "'share'");
