@@ -180,7 +180,8 @@ static int return_rank(const struct match *m, const struct match_order *o)
     if (!match_rejected_cancels(m, o) || match_rejected_has(m, o, -o->cents)) {
         return 0;
     }
-    return match_rejected_has(m, o, o->cents) || match_rejected_has_booked_twin(m, o) ? 3 : 1;
+    const bool may_be_shown = match_rejected_booked_twin(m, o) != NULL;
+    return may_be_shown || match_rejected_has(m, o, o->cents) ? 3 : 1;
 }
 
 /* Of several with the same party and amount, the latest: the books come out the same. */

@@ -79,15 +79,16 @@ bool match_rejected_cancels(const struct match *m, const struct match_order *o)
     return o->state == MATCH_WITHDRAWN && (o->rejection != NULL || match_rejected_is_gross(m, o));
 }
 
-bool match_rejected_has_booked_twin(const struct match *m, const struct match_order *o)
+const struct match_order *match_rejected_booked_twin(const struct match *m,
+                                                     const struct match_order *o)
 {
     for (const struct match_order *twin = NULL;
          (twin = match_next_order(m, o->who, twin)) != NULL;) {
         if (twin->state == MATCH_BOOKED && twin->cents == o->cents && twin->due == o->due) {
-            return true;
+            return twin;
         }
     }
-    return false;
+    return NULL;
 }
 
 struct match_order *match_rejected_order_of(const struct match *m, const struct line *l)
@@ -190,6 +191,18 @@ static void cancel(struct match *m, const struct line *l, const struct match_ord
 
 static void leave_alone(struct match *m, const struct line *l, const struct match_order *o)
 {
+    const struct match_order *twin = match_rejected_booked_twin(m, o);
+    if (twin != NULL && side_of(o, l->cents) == TAKE_BACK) {
+        const char *question = arena_printf(
+            &m->arena,
+            "it takes back the rejected order %s of %s, or its replacement for the same day. If "
+            "the "
+            "replacement came back, give --assign '%s=%s'. If the bank moves the amount a second "
+            "time, assign both that entry and this one to %s",
+            o->id, o->who, l->ref, twin->id, o->who);
+        match_leave(m, l, question)->waits_for = o->id;
+        return;
+    }
     const char *cause =
         side_of(o, l->cents) == SHARE
             ? arena_printf(

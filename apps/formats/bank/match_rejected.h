@@ -31,8 +31,10 @@ bool match_rejected_has(const struct match *m, const struct match_order *o, int6
 /* Whether either is known, or expected. */
 bool match_rejected_is_gross(const struct match *m, const struct match_order *o);
 
-/* Whether its replacement for the same day is booked. Without ids, that may be its share. */
-bool match_rejected_has_booked_twin(const struct match *m, const struct match_order *o);
+/* Its replacement for the same day if that is booked, or NULL. Without ids, that booking may be
+ * its own share. */
+const struct match_order *match_rejected_booked_twin(const struct match *m,
+                                                     const struct match_order *o);
 
 /* The order of a payment that an earlier import has cancelled, or NULL. */
 struct match_order *match_rejected_order_of(const struct match *m, const struct line *l);
