@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "consensus/consensus.h"
 #include "ledger/state/brakes.h"
 #include "ledger/state/level.h"
 #include "rules/rules.h"
