@@ -132,7 +132,7 @@ def own_money(care: Desk, _recovery: Desk) -> None:
     for folder in (CONTRACTS / "released/0.4", CONTRACTS / "released/0.5"):
         for name in ("mandates", "care-office", "care", "care-recovery"):
             care.bench.run("contract", "deploy", str(folder / f"{name}.rules"))
-    for name in ("care", "care-recovery"):
+    for name in ("care-office", "care", "care-recovery"):
         care.bench.run("contract", "deploy", str(CONTRACTS / f"{name}.rules"))
     check("omit --reprint" in care.run("export", "--batch=1", "--reprint", code=2).stderr,
           "an option that does not go with --batch is named")
