@@ -584,6 +584,8 @@ def retention(mail: Mail) -> None:
                        (name, f"{SOLAR} documents", SOLAR, f"{SOLAR}.m{number}",
                         json.dumps({"name": name})))
     prune_member(story, 30)
+    # SQLite stores a commitment right after its party, so m3's row could spell "m30" or "m31".
+    prune_member(story, 3)
 
     def after_a_run() -> list[Any]:
         subprocess.run(mail.command("--once", contracts=[SOLAR]), env=mail.environment,
@@ -600,15 +602,16 @@ def retention(mail: Mail) -> None:
         away.rename(path)
     shutil.copy(index, away)
     with contextlib.closing(sqlite3.connect(index)) as db, db:
-        db.execute("DELETE FROM person WHERE party = ?", (f"{SOLAR}.m3",))
+        db.execute("DELETE FROM person WHERE party = ?", (f"{SOLAR}.m2",))
     equal(after_a_run(), untouched, "nor while the list lacks somebody who is on the ledger")
     away.replace(index)
-    equal(after_a_run(), [[(MEMBERS + 2,)], [(lost,)]],
-          "a pruned person and document go, and a document that was only lost stays")
-    check(b".m30" not in outbox.read_bytes(), "she has left the file")
+    equal(after_a_run(), [[(MEMBERS + 1,)], [(lost,)]],
+          "pruned people and documents go, and a document that was only lost stays")
+    check(f"{SOLAR}.m30".encode() not in outbox.read_bytes(), "she has left the file")
     with mail.service():
         prune_member(story, 31)
-        wait_for(lambda: b".m31" not in outbox.read_bytes(), "a running service follows too")
+        wait_for(lambda: f"{SOLAR}.m31".encode() not in outbox.read_bytes(),
+                 "a running service follows too")
     equal(mail.relay.take(), [], "nothing is sent again")
 
 
