@@ -234,13 +234,19 @@ class Office(Institutions):
 
     # ---- disputes, years later ----
 
+    def transfer_day(self, contract, who, batch):
+        self.tell(PAYER, contract, "bank_order", batch=batch, way="pay", due=self.town.today,
+                  whom=[who])
+        self.book(contract, "bank_paid", who, f"{DAY_EUR} EUR", batch=batch)
+
     def reopen_claim(self, client):
-        """She had ten days, and her caregiver was paid for nine."""
+        """She had ten days, and her caregiver was paid for nine. She also gets back the day that
+        was recovered from her; her party stays open while it is owed."""
         self.correct_claim(client, 2, 10)
         batch = f"W{digest(client.name)[:8]}"
-        self.tell(PAYER, CARE, "bank_order", batch=batch, way="pay", due=self.town.today,
-                  whom=[client.caregiver])
-        self.book(CARE, "bank_paid", client.caregiver, f"{DAY_EUR} EUR", batch=batch)
+        self.transfer_day(CARE, client.caregiver, batch)
+        self.tell(PAYER, RECOVERY, "follow_correction", ref=f"R-{client.name}")
+        self.transfer_day(RECOVERY, client.name, batch)
 
     def correct_bill(self, who, no, codes=(0,)):
         return self.tell([TREASURY, AUDITOR], TAX, "correct_bill", codes=codes, id=f"T-{who}",

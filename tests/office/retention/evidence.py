@@ -14,12 +14,13 @@ from town import Role
 
 READER = "reader"
 READ = [*CONTRACTS, ENERGY, DIRECTORY]
-# Times of day, salts and the ends of batch names differ between two ledgers with the same story,
-# an upgrade shares a hold, and the yearly run ends the agreement of a client who has left.
+# Times of day, salts, salted seals and the ends of batch names differ between two ledgers with the
+# same story, an upgrade shares a hold, and the yearly run ends the agreement of a client who has
+# left.
 TIME_OF_DAY = re.compile(r"(?<=\d{4}-\d\d-\d\d)T[\d:.]+Z")
 BATCH_END = re.compile(r"(?<=CT\d{6}-\d)-[0-9A-F]{6}")
 IGNORED = {"entry": ("details", "iban"), "issued": ("seal",), "legal_hold": ("shared",),
-           "agreement": ("until",)}
+           "agreement": ("until",), "document": ("seal",), "sealed": ("seal",)}
 # A field of a table, and the tables whose field of that name, or of the given one, it refers to.
 REFERENCES = [
     (CARE, "filing", "id", ["claim", "line", "filed", "correction", "overpaid"], "id"),
@@ -101,9 +102,9 @@ def rows(path):
     with opened(path) as mirror:
         query = "select distinct contract, table_name, sql_table from concordat_columns"
         for contract, table, name in mirror.execute(query).fetchall():
-            keys = [column["name"] for column in mirror.execute(f'pragma table_info("{name}")')
-                    if column["pk"]]
             left_out = {"_position", *IGNORED.get(table, ())}
+            keys = [column["name"] for column in mirror.execute(f'pragma table_info("{name}")')
+                    if column["pk"] and column["name"] not in left_out]
             # The other meters are many.
             condition = "where meter like 'zq%'" * (table in ("reading", "day_curve"))
             for row in mirror.execute(f'select * from "{name}" {condition}'):
