@@ -24,13 +24,15 @@ CARE, RECOVERY, ENERGY, HOLDS = "t.care", "t.recovery", "solar.t", "registry.hol
 # Each role's institution, and the parties of its profile.
 ROLES = {"office": ("social", ["office"]), "city": ("ville", ["city", "court", "auditor"]),
          "payer": ("energie", ["payer"]), "founder": ("energie", ["founder", "grid"]),
-         "manager": ("energie", ["manager"])}
+         "manager": ("energie", ["manager"]), "keeper": ("social", ["keeper"])}
 # Each client's caregiver. The claim of `late` waits for a review, so the payer never reads it.
 CAREGIVERS = {"gone": "els", "held": "bram", "saver": "bram", "late": "els"}
 IBANS = {who: play_bank.iban("NL", n) for n, who in enumerate(
-    ["payer", "els", "bram", *CAREGIVERS, "manager", "member", "producer", "applicant", "mum"], 1)}
-WARDS = {"mum": "held"}
+    ["payer", "els", "bram", *CAREGIVERS, "manager", "member", "producer", "applicant", "mum",
+     "mentor"], 1)}
+WARDS = {"mum": "held", "mentor": "late"}
 OFFICER = "office"  # has an officer's certificate, and has registered the people
+OFFICERS = OFFICER, "keeper"  # the keeper's only role is that of an archivist
 QUARTER_HOURS = 400
 LIBRARY, OLD = "t.library", "old.mandates"
 LIBRARY_TEXT = """rules 1
@@ -87,7 +89,7 @@ class Scene:
         keys = self.town.bench.lab.path(institution, "keys")
         profile = json.loads((role.home / "profile.json").read_text())
         del profile["person"]
-        stem = "tls/officer" if name == OFFICER else "tls/client"
+        stem = "tls/officer" if name in OFFICERS else "tls/client"
         (role.home / "profile.json").write_text(json.dumps(profile | {
             "cert": f"{stem}.crt", "key": f"{stem}.key",
             "parties": {party: f"{party}.key" for party in parties},
@@ -100,7 +102,7 @@ class Scene:
             self.council.run(
                 "certificate", "new", "desk", "--force", "--dir", self.roles[name].home / "tls",
                 "--institution-dir", self.town.bench.lab.path(institution, "keys"),
-                *["--officer"] * (name == OFFICER),
+                *["--officer"] * (name in OFFICERS),
                 *(f"--party={party}" for party in (own if parties is None else parties)))
 
     def go(self, day):
@@ -194,7 +196,8 @@ def deploy_all(scene):
     registers = mandates | {"care.office": REGISTERS}
     terms = {"keep_years": 1}
     scene.deploy(HOLDS, "holds", parties={"custodian_1": "office", "custodian_2": "city",
-                                          "archivist_1": "payer", "archivist_2": "office"})
+                                          "archivist_1": "payer", "archivist_2": "office",
+                                          "archivist_4": "keeper"})
     scene.council.run("contract", "deploy", f"{harness.ROOT}/contracts/directory.rules")
     scene.deploy(MANDATES, "mandates", parties={"council": "city", "court": "court"},
                  uses={HOLDS: HOLDS}, terms=terms | {"longest_years": 1})
@@ -239,7 +242,7 @@ def check_missing_addresses(scene):
 
 def work_in_care(scene):
     payer, today = scene.roles["payer"], scene.town.today
-    scene.store("payer", CARE, ["els", "bram", "mum", *CAREGIVERS])
+    scene.store("payer", CARE, ["els", "bram", "mum", "mentor", *CAREGIVERS])
     for who in "gone", "held", "saver":
         claim(scene, who, 1)
     claim(scene, "late", 20)
@@ -271,6 +274,7 @@ def work_in_care(scene):
     scene.tell("grid", RECOVERY, "decide", ref="R", yes=True)
     scene.tell("payer", RECOVERY, "bank_received", ref="back", who="els", amount="10 EUR",
                booked=today)
+    scene.store("payer", RECOVERY, ["bram", "mum", "gone", "saver"])
     scene.store("payer", RECOVERY, ["bram", "mum"])
     scene.roles["gone"].run("party", "export", "--no-access-log")
 
@@ -411,6 +415,8 @@ def check_unread_rows(scene):
     check("may be theirs" in waits(report, CARE),
           "an open claim that she cannot read is anybody's")
     check(scene.files_naming("late") != [], "so its client is not erased")
+    equal(of(report, RECOVERY)["directories"][0]["people"], [],
+          "nor is anybody erased from the list for recoveries while care needs her")
     scene.tell("city", HOLDS, "place", who="late")
 
 
@@ -426,7 +432,9 @@ def check_files(scene):
     equal(of(report, RECOVERY)["directories"][0]["listed_without_rows"], [],
           "nor have those who owe nothing, while the care contract needs them")
     equal(directory["people"], ["els", "gone", "saver"],
-          "former people are erased, apart from one whom only the register holds")
+          "former people are erased, apart from one whom only the register holds, and her mentor")
+    equal(of(report, RECOVERY)["directories"][0]["people"], ["gone", "saver"],
+          "they leave the list for recoveries in the same run")
     equal(directory["still_named"], ["els", "saver"],
           "the report says whom the kept bank file and advice still name")
     equal(scene.mirrored_budgets(), ["B-held", "B-late"], "an officer's mirror follows")
@@ -513,7 +521,7 @@ def check_parties(scene):
     equal((parties["closed"], parties["in_doubt"]), ([], ["gone"]),
           "a held party stays open, although her rows are gone")
     scene.tell("city", HOLDS, "lift", who="gone")
-    equal(scene.run("office", "--yes")["parties"]["closed"], ["gone"],
+    equal(scene.run("keeper", "--yes")["parties"]["closed"], ["gone"],
           "of all parties, only the one is closed whose rows have expired and who has no balance")
     equal([who for who in ("gone", "saver", "newcomer") if scene.has_keys(who)],
           ["saver", "newcomer"], "her keys are revoked")

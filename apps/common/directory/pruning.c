@@ -27,18 +27,39 @@ static bool is_named(const struct pruning *p, const char *party)
            rules_declares_party(law_today(p->request.law), bytes_text(party));
 }
 
-/* No row names a representative until she acts, but her own row is visible to her client. */
-static bool is_shown_to_named(const struct pruning *p, const struct index_row *row)
+static bool has_any(json_t *people, const json_t *set)
 {
-    const char *readers = row == NULL ? "" : row->person.cells[PEOPLE_VISIBLE];
-    for (size_t size = 0; *readers != '\0'; readers += size + (readers[size] != '\0')) {
-        size = strcspn(readers, PEOPLE_READER_SEPARATORS);
-        if (size > 0 && json_object_getn(p->texts, readers, size) != NULL &&
-            !rules_declares_party(law_today(p->request.law), bytes_of(readers, size))) {
+    for (void *at = json_object_iter(people); at != NULL; at = json_object_iter_next(people, at)) {
+        if (json_object_get(set, json_object_iter_key(at)) != NULL) {
             return true;
         }
     }
     return false;
+}
+
+/* Adds to the set those who may see the row, apart from the contract's own parties. */
+static void add_readers(const struct pruning *p, const struct index_row *row, json_t *set)
+{
+    const char *readers = row->person.cells[PEOPLE_VISIBLE];
+    for (size_t size = 0; *readers != '\0'; readers += size + (readers[size] != '\0')) {
+        size = strcspn(readers, PEOPLE_READER_SEPARATORS);
+        if (size > 0 && !rules_declares_party(law_today(p->request.law), bytes_of(readers, size))) {
+            json_object_setn_new(set, readers, size, json_true());
+        }
+    }
+}
+
+/* No row names a representative until she acts, but her own row is visible to her client. */
+static bool is_shown_to_named(const struct pruning *p, const struct index_row *row)
+{
+    if (row == NULL) {
+        return false;
+    }
+    json_t *readers = json_object();
+    add_readers(p, row, readers);
+    const bool is_shown = has_any(readers, p->texts);
+    json_decref(readers);
+    return is_shown;
 }
 
 static void on_person(void *context, const char *party)
@@ -174,9 +195,32 @@ void pruning_add_idle(struct pruning *p)
 struct concerned {
     json_t *people;      /* set of all whom a deletion would concern */
     json_t *by_document; /* a set for each of the documents */
+    json_t *by_person;   /* a set for each of those to erase; see find_circle */
     json_t *held;        /* set */
     json_t *numbers;     /* set: of the old documents that stay */
 };
+
+/* A new set of the person and of those in the list who could see her entry. A client sees those of
+ * her representatives and caregivers, who belong to her case although no row here may name them.
+ * People who are already erased are left out, because asking the register would name them again. */
+static json_t *find_circle(const struct pruning *p, const char *party)
+{
+    struct list_index *index = p->list.stored.index;
+    const struct index_versions versions = index_versions(index, party);
+    json_t *readers = json_object();
+    json_t *circle = json_pack("{sb}", party, true);
+    for (size_t i = 0; i < versions.count; i++) {
+        add_readers(p, &versions.rows[i], readers);
+    }
+    for (void *at = json_object_iter(readers); at != NULL;
+         at = json_object_iter_next(readers, at)) {
+        if (index_versions(index, json_object_iter_key(at)).count > 0) {
+            json_object_set_new(circle, json_object_iter_key(at), json_true());
+        }
+    }
+    json_decref(readers);
+    return circle;
+}
 
 static err find_concerned(struct pruning *p, const struct concerned *c)
 {
@@ -187,10 +231,12 @@ static err find_concerned(struct pruning *p, const struct concerned *c)
                                           json_array_get(p->documents, i), people));
         json_object_update(c->people, people);
     }
-    TRY(stored_list_status(&p->list.stored));
     for (size_t i = 0; i < json_array_size(p->people); i++) {
-        json_object_set_new(c->people, text_at(p->people, i), json_true());
+        json_t *circle = find_circle(p, text_at(p->people, i));
+        json_array_append_new(c->by_person, circle);
+        json_object_update(c->people, circle);
     }
+    TRY(stored_list_status(&p->list.stored));
     return expired_entries_find_people(&p->entries, c->people);
 }
 
@@ -210,16 +256,6 @@ static err ask_register(struct hold_register *holds, const char *archivist,
     return e;
 }
 
-static bool has_any(json_t *people, const json_t *held)
-{
-    for (void *at = json_object_iter(people); at != NULL; at = json_object_iter_next(people, at)) {
-        if (json_object_get(held, json_object_iter_key(at)) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void remove_held(json_t *people, const json_t *held)
 {
     for (size_t i = json_array_size(people); i-- > 0;) {
@@ -234,14 +270,21 @@ static const char *number_at(const json_t *documents, size_t index)
     return json_string_value(json_object_get(json_array_get(documents, index), "number"));
 }
 
-static void spare(struct pruning *p, const struct concerned *c)
+/* `concerns` has a set of people for each item. */
+static void remove_concerning(json_t *items, const json_t *concerns, const json_t *held)
 {
-    for (size_t i = json_array_size(p->documents); i-- > 0;) {
-        if (has_any(json_array_get(c->by_document, i), c->held)) {
-            json_array_remove(p->documents, i);
+    require(json_array_size(items) == json_array_size(concerns));
+    for (size_t i = json_array_size(items); i-- > 0;) {
+        if (has_any(json_array_get(concerns, i), held)) {
+            json_array_remove(items, i);
         }
     }
-    remove_held(p->people, c->held);
+}
+
+static void spare(struct pruning *p, const struct concerned *c)
+{
+    remove_concerning(p->documents, c->by_document, c->held);
+    remove_concerning(p->people, c->by_person, c->held);
     remove_held(p->idle, c->held);
     remove_held(p->marks, c->held);
     for (size_t i = 0; i < json_array_size(p->archived.old); i++) {
@@ -259,7 +302,11 @@ static err spare_held(struct pruning *p, const json_t *held, struct hold_registe
     if (json_object_size(held) == 0 && archivist == NULL) {
         return err_ok();
     }
-    const struct concerned c = {json_object(), json_array(), json_deep_copy(held), json_object()};
+    const struct concerned c = {.people = json_object(),
+                                .by_document = json_array(),
+                                .by_person = json_array(),
+                                .held = json_deep_copy(held),
+                                .numbers = json_object()};
     err e = find_concerned(p, &c);
     if (!failed(e) && archivist != NULL && !p->request.dry_run) {
         e = ask_register(holds, archivist, &c);
@@ -269,6 +316,7 @@ static err spare_held(struct pruning *p, const json_t *held, struct hold_registe
     }
     json_decref(c.people);
     json_decref(c.by_document);
+    json_decref(c.by_person);
     json_decref(c.held);
     json_decref(c.numbers);
     return e;

@@ -59,9 +59,9 @@ err pruning_find(const struct pruning_request *request, struct pruning *ret) ERR
 /* Adds the idle people to those who are erased. */
 void pruning_add_idle(struct pruning *p);
 
-/* Takes out all that concerns a held person: one in the set, or one whom the register does not
- * release to the archivist. Give a NULL archivist only if the register need not be asked. Sets
- * `named` and `doubtful`. */
+/* Takes out all that concerns a held person, including the people whose entries were visible to
+ * her. She is in the set, or the register does not release her to the archivist. Give a NULL
+ * archivist only if the register need not be asked. Sets `named` and `doubtful`. */
 err pruning_spare_held(struct pruning *p, const json_t *held, struct hold_register *holds,
                        const char *archivist) ERR_MUST_USE;
 

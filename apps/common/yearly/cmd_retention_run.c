@@ -92,8 +92,9 @@ static err check_selection(struct run_command *r)
                             "--ignore-reader: the ledger has no contract '%s'", name);
         }
     }
-    for (size_t i = 0; i < r->survey.count; i++) {
-        if (survey_works_on(&r->survey.at[i])) {
+    const bool closes_parties = parties_step_is_wanted(r->given, &r->session.profile);
+    for (const struct surveyed *c = r->survey.at; c < r->survey.at + r->survey.count; c++) {
+        if (survey_works_on(c) || (closes_parties && c->has_retention)) {
             return err_ok();
         }
     }

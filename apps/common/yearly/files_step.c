@@ -72,14 +72,32 @@ static bool is_used_by_source(const struct yearly *y, const struct yearly_contra
     return false;
 }
 
-static void choose_idle(struct yearly *y, const struct yearly_contract *c, struct pruning *p)
+/* Takes them out of the array, and appends them to `spared` unless it is NULL. */
+static void spare_used_by_source(const struct yearly *y, const struct yearly_contract *c,
+                                 json_t *people, json_t *spared)
 {
-    json_object_update(c->in_use, p->in_use);
-    for (size_t i = json_array_size(p->idle); i-- > 0;) {
-        if (is_used_by_source(y, c, json_string_value(json_array_get(p->idle, i)))) {
-            json_array_remove(p->idle, i);
+    for (size_t i = json_array_size(people); i-- > 0;) {
+        if (is_used_by_source(y, c, json_string_value(json_array_get(people, i)))) {
+            json_array_append(spared, json_array_get(people, i));
+            json_array_remove(people, i);
         }
     }
+}
+
+/* Former people count too, since a claim of theirs can still be corrected. */
+static void note_in_use(const struct yearly_contract *c, const struct pruning *p)
+{
+    json_object_update(c->in_use, p->in_use);
+    for (size_t i = 0; i < json_array_size(p->former); i++) {
+        json_object_set_new(c->in_use, json_string_value(json_array_get(p->former, i)),
+                            json_true());
+    }
+}
+
+static void choose_people(struct yearly *y, const struct yearly_contract *c, struct pruning *p)
+{
+    spare_used_by_source(y, c, p->people, p->former);
+    spare_used_by_source(y, c, p->idle, NULL);
     if (!has_hidden_cases(p) && json_array_size(p->idle) > 0 &&
         given_has(y->given, "remove-listed")) {
         pruning_add_idle(p);
@@ -131,8 +149,9 @@ static err prune(struct yearly *y, const struct yearly_contract *c,
 {
     bool is_done = false;
     TRY(pruning_find(request, p));
-    choose_idle(y, c, p);
+    choose_people(y, c, p);
     TRY(check_hidden_rows(y, c, p));
+    note_in_use(c, p);
     TRY(delete_files(y, c, p, &is_done));
     if (!is_done) {
         return err_ok();

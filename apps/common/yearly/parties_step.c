@@ -279,12 +279,16 @@ static err close_parties(struct closing *c)
     return close_departed(c, officer);
 }
 
+bool parties_step_is_wanted(const struct given *g, const struct profile *profile)
+{
+    return g->argument_count == 0 && find_officer(profile, "") != NULL;
+}
+
 err parties_step(struct yearly *y)
 {
     uint32_t level = 0;
     TRY(session_level(y->session, &level));
-    if (y->given->argument_count > 0 || level < CLOSING_LEVEL ||
-        find_officer(&y->session->profile, "") == NULL) {
+    if (level < CLOSING_LEVEL || !parties_step_is_wanted(y->given, &y->session->profile)) {
         return err_ok();
     }
     struct closing c = {

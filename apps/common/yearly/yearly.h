@@ -24,7 +24,7 @@ struct yearly_contract {
     bool waits_for_holds;        /* one could be overlooked, so nothing is deleted */
     bool would_be_swept;         /* in a preview */
     json_t *sweeper, *forgetter; /* the parties who have deleted its rows, or NULL */
-    json_t *in_use;              /* set of the people in its lists who have not left */
+    json_t *in_use;              /* set of the people whom its lists still need */
 };
 
 struct yearly {
@@ -74,7 +74,11 @@ err rows_step_finish(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
 
 /* After that of the contracts that it reads. */
 err files_step(struct yearly *y, struct yearly_contract *c) ERR_MUST_USE;
+
+/* Whether the run closes parties. It needs no role in a contract for that. */
+bool parties_step_is_wanted(const struct given *g, const struct profile *profile);
 err parties_step(struct yearly *y) ERR_MUST_USE;
+
 err history_step(struct yearly *y) ERR_MUST_USE;
 
 /* ---- for the steps ---- */
