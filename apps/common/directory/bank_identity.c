@@ -64,12 +64,25 @@ static const char *text_of(const json_t *object, const char *name)
     return text == NULL ? "" : text;
 }
 
+const char *const PAYMENT_IDS[PAYMENT_ID_COUNT] = {"end_to_end", "batch", "message", "mandate"};
+
+static json_t *fold_id(const char *id)
+{
+    return json_pack("{so so}", "words", fold_words(id), "compact", fold_like_iban(id));
+}
+
 json_t *bank_identity_fold(const json_t *payment)
 {
-    return json_pack("{ss so so so}", "iban", text_of(payment, "iban"), "name",
+    json_t *ids = json_array();
+    for (size_t i = 0; i < PAYMENT_ID_COUNT; i++) {
+        if (text_of(payment, PAYMENT_IDS[i])[0] != '\0') {
+            json_array_append_new(ids, fold_id(text_of(payment, PAYMENT_IDS[i])));
+        }
+    }
+    return json_pack("{ss so so so so}", "iban", text_of(payment, "iban"), "name",
                      fold_words(text_of(payment, "name")), "text",
                      fold_words(text_of(payment, "text")), "compact_text",
-                     fold_like_iban(text_of(payment, "text")));
+                     fold_like_iban(text_of(payment, "text")), "ids", ids);
 }
 
 /* ---- her identity ---- */
@@ -188,6 +201,64 @@ static bool is_part_of(const char *part, const char *name)
     return o.whole > 0 && o.missing == 0;
 }
 
+/* An id is short and often lacks spaces, as in "IFAVRE2027", so one word of her name is enough,
+ * even within another. A shorter word would be in many ids by chance: it counts only on its own, or
+ * together with the rest of the name. */
+static bool id_has_name(const char *id, const char *name)
+{
+    enum { WITHIN_WORD_MIN = 4, OWN_WORD_MIN = 3 };
+    size_t found = 0;
+    size_t missing = 0;
+    for (const char *word = name + 1; *word != '\0'; word = strchr(word, ' ') + 1) {
+        const size_t size = strcspn(word, " ");
+        if (size == 1 || has_word(TITLES, word, size)) {
+            continue;
+        }
+        if (memmem(id, strlen(id), word, size) == NULL) {
+            missing++;
+        } else if (size >= WITHIN_WORD_MIN || (size >= OWN_WORD_MIN && has_word(id, word, size))) {
+            return true;
+        } else {
+            found++;
+        }
+    }
+    return found > 1 && missing == 0;
+}
+
+static bool has_account(const struct bank_identity *identity, const char *compact)
+{
+    const char *iban;
+    const json_t *unused;
+    json_object_foreach(identity->accounts, iban, unused)
+    {
+        if (strstr(compact, iban) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_in_folded_id(const struct bank_identity *identity, const json_t *folded)
+{
+    const char *name;
+    const json_t *unused;
+    json_object_foreach(identity->names, name, unused)
+    {
+        if (id_has_name(text_of(folded, "words"), name)) {
+            return true;
+        }
+    }
+    return has_account(identity, text_of(folded, "compact"));
+}
+
+bool bank_identity_is_in_id(const struct bank_identity *identity, const char *id)
+{
+    json_t *folded = fold_id(id);
+    const bool found = is_in_folded_id(identity, folded);
+    json_decref(folded);
+    return found;
+}
+
 enum payment_link bank_identity_link(const struct bank_identity *identity, const json_t *folded)
 {
     const char *iban = text_of(folded, "iban");
@@ -204,11 +275,12 @@ enum payment_link bank_identity_link(const struct bank_identity *identity, const
             return PAYMENT_MAY_BE_HERS;
         }
     }
-    json_object_foreach(identity->accounts, key, unused)
-    {
-        if (strstr(text_of(folded, "compact_text"), key) != NULL) {
+    const json_t *ids = json_object_get(folded, "ids");
+    for (size_t i = 0; i < json_array_size(ids); i++) {
+        if (is_in_folded_id(identity, json_array_get(ids, i))) {
             return PAYMENT_MAY_BE_HERS;
         }
     }
-    return PAYMENT_NOT_HERS;
+    return has_account(identity, text_of(folded, "compact_text")) ? PAYMENT_MAY_BE_HERS
+                                                                  : PAYMENT_NOT_HERS;
 }

@@ -20,6 +20,10 @@ struct bank_identity {
 
 enum payment_link { PAYMENT_NOT_HERS, PAYMENT_MAY_BE_HERS, PAYMENT_HERS };
 
+/* The members of a kept payment that are ids. Whoever orders a payment chooses them. */
+enum { PAYMENT_ID_COUNT = 4 };
+extern const char *const PAYMENT_IDS[PAYMENT_ID_COUNT];
+
 struct bank_identity bank_identity_new(void);
 
 /* Adds the names, account holders and accounts of all versions of a person's row. */
@@ -34,6 +38,9 @@ void bank_identity_check_shared(struct bank_identity *identity, struct list_inde
 json_t *bank_identity_fold(const json_t *payment);
 
 enum payment_link bank_identity_link(const struct bank_identity *identity, const json_t *folded);
+
+/* Whether an id has her IBAN, or a part of her name. */
+bool bank_identity_is_in_id(const struct bank_identity *identity, const char *id);
 
 /* Accepts an all-zero struct. */
 void bank_identity_done(struct bank_identity *identity);

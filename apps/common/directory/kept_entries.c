@@ -133,6 +133,9 @@ static void collect(void *context, const json_t *entry, json_t *payment)
     for (size_t i = 0; i < sizeof PERSONAL / sizeof *PERSONAL && link == PAYMENT_HERS; i++) {
         json_object_set_new(one, PERSONAL[i], json_string(text_of(payment, PERSONAL[i])));
     }
+    for (size_t i = 0; i < PAYMENT_ID_COUNT && link == PAYMENT_HERS; i++) {
+        json_object_set_new(one, PAYMENT_IDS[i], json_string(text_of(payment, PAYMENT_IDS[i])));
+    }
     json_array_append_new(found, one);
 }
 
@@ -156,6 +159,12 @@ static void erase(void *context, const json_t *entry, json_t *payment)
     }
     for (size_t i = 0; i < sizeof PERSONAL / sizeof *PERSONAL; i++) {
         json_object_del(payment, PERSONAL[i]);
+    }
+    /* Other ids may name an order. And a payment without any may be matched by its amount. */
+    for (size_t i = 0; i < PAYMENT_ID_COUNT; i++) {
+        if (bank_identity_is_in_id(erasing->identity, text_of(payment, PAYMENT_IDS[i]))) {
+            json_object_set_new(payment, PAYMENT_IDS[i], json_string("erased"));
+        }
     }
     erasing->changed = true;
 }

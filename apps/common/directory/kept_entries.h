@@ -34,7 +34,7 @@ err kept_entries_accounts(const struct folder *folder, json_t *ret,
 struct kept_search {
     const char *contract; /* of the folder */
     const struct bank_identity *identity;
-    json_t *hers;     /* gets {contract, day, ref, amount, name, iban, mandate, text} */
+    json_t *hers;     /* gets {contract, day, ref, amount, name, iban, text} and the ids */
     json_t *doubtful; /* gets {contract, day, ref, amount, name} of those that may be hers */
 };
 
@@ -42,8 +42,9 @@ struct kept_search {
 err kept_entries_find(const struct folder *folder, const struct kept_search *search,
                       struct errtext *reterr) ERR_MUST_USE;
 
-/* Removes the name, account, mandate and text from the payments that are certainly hers. The
- * amounts stay, because the money is still not booked. Needs the lock. CORRUPT, IO. */
+/* Removes the name, account, mandate and text from the payments that are certainly hers, and
+ * replaces their ids that name her. The amounts stay, because the money is still not booked. Needs
+ * the lock. CORRUPT, IO. */
 err kept_entries_forget(struct folder *folder, const struct bank_identity *identity,
                         struct errtext *reterr) ERR_MUST_USE;
 

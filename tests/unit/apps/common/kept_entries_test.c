@@ -70,13 +70,19 @@ static void a_later_version_is_not_overwritten(void **state)
 #define HER_IBAN "NL91ABNA0417164300"
 #define OTHER_IBAN "DE02120300000000202051"
 
-static enum payment_link link_to(const char *her_name, json_t *payment)
+static struct bank_identity identity_of(const char *her_name)
 {
     struct index_row row = {.person = people_blank("p1")};
     row.person.cells[PEOPLE_NAME] = her_name;
     row.person.cells[PEOPLE_IBAN] = HER_IBAN;
     struct bank_identity identity = bank_identity_new();
     bank_identity_add(&identity, (struct index_versions){&row, 1});
+    return identity;
+}
+
+static enum payment_link link_to(const char *her_name, json_t *payment)
+{
+    struct bank_identity identity = identity_of(her_name);
     json_t *folded = bank_identity_fold(payment);
     const enum payment_link link = bank_identity_link(&identity, folded);
     json_decref(folded);
@@ -122,12 +128,72 @@ static void a_name_raises_a_doubt_and_proves_nothing(void **state)
     assert_int_equal(link_to("Inès Favre", json_pack("{ss}", "iban", HER_IBAN)), PAYMENT_HERS);
 }
 
+static const char *const IDS[] = {"end_to_end", "batch", "message", "mandate"};
+
+static void an_id_with_her_name_raises_a_doubt(void **state)
+{
+    static const struct {
+        const char *listed, *id;
+        bool may_be_hers;
+    } CASES[] = {
+        {"Samira de Vries", "Samira de Vries", true},
+        {"Samira de Vries", "SDEVRIES2027", true},
+        {"Jörg Müller", "RENT/MUELLER/01", true},
+        {"Jan Bos", "BOS-2027-01", true},
+        {"Li Wu", "WULI0127", true},
+        {"Inès Favre", "R-" HER_IBAN, true},
+        {"Samira de Vries", "DE-2027-01", false},
+        {"Piet van der Berg", "ORDER-17", false},
+        {"Ada Bos", "4f1adab0-77e2", false},
+        {"Mme I. Favre", "MME-I-1", false},
+        {"", "2027-01", false},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        for (size_t k = 0; k < sizeof IDS / sizeof *IDS; k++) {
+            json_t *payment = json_pack("{ss ss}", "iban", OTHER_IBAN, IDS[k], CASES[i].id);
+            if (link_to(CASES[i].listed, payment) !=
+                (CASES[i].may_be_hers ? PAYMENT_MAY_BE_HERS : PAYMENT_NOT_HERS)) {
+                fail_msg("'%s' and the %s '%s'", CASES[i].listed, IDS[k], CASES[i].id);
+            }
+        }
+    }
+}
+
+static void an_erasure_replaces_only_the_ids_that_name_her(void **state)
+{
+    json_t *payments =
+        json_pack("[{ss ss ss ss ss} {ss ss} {ss ss}]", "iban", HER_IBAN, "end_to_end", "FAVRE-01",
+                  "batch", "InesFavre", "message", HER_IBAN, "mandate", "M-FAVRE", "iban", HER_IBAN,
+                  "end_to_end", "2027-01-7", "iban", OTHER_IBAN, "end_to_end", "FAVRE-02");
+    json_t *expected = json_pack("[{ss ss ss} {ss} {ss ss}]", "end_to_end", "erased", "batch",
+                                 "erased", "message", "erased", "end_to_end", "2027-01-7", "iban",
+                                 OTHER_IBAN, "end_to_end", "FAVRE-02");
+    const char *const layout = "{si s[] s[{s[{sO}]}]}";
+    json_t *file =
+        json_pack(layout, "version", 1, "decisions", "statements", "entries", "payments", payments);
+    json_t *erased =
+        json_pack(layout, "version", 1, "decisions", "statements", "entries", "payments", expected);
+    struct bank_identity identity = identity_of("Inès Favre");
+    assert_false(failed(kept_entries_save(&folder, file, &why)));
+    json_decref(file);
+    assert_false(failed(kept_entries_forget(&folder, &identity, &why)));
+    assert_false(failed(kept_entries_load(&folder, &file, &why)));
+    assert_true(json_equal(file, erased));
+    bank_identity_done(&identity);
+    json_decref(file);
+    json_decref(erased);
+    json_decref(expected);
+    json_decref(payments);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(pruning_keeps_what_is_not_before_the_floor),
         cmocka_unit_test(a_later_version_is_not_overwritten),
         cmocka_unit_test(a_name_raises_a_doubt_and_proves_nothing),
+        cmocka_unit_test(an_id_with_her_name_raises_a_doubt),
+        cmocka_unit_test(an_erasure_replaces_only_the_ids_that_name_her),
     };
     return cmocka_run_group_tests(tests, begin, finish);
 }
