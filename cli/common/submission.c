@@ -43,3 +43,15 @@ err submission_try(struct session *s, const struct body *body,
     TRY(session_ask(s, METHOD_SIMULATE, &answer));
     return simulate_reply_decode(answer, &s->arena, ret, &s->why);
 }
+
+/* A node tries a request only for those who read as its signer. It checks that before it looks for
+ * the event, so one that does not exist serves for any contract, and reads nobody's data. */
+err submission_reads_as(struct session *s, struct bytes contract, struct bytes party, bool *ret)
+{
+    struct event event = {.contract = contract, .action = bytes_text("no_such_event")};
+    struct simulate_reply *reply = NULL;
+    const struct body body = submission_body(s, party, &event, 1);
+    const err e = submission_try(s, &body, NULL, &reply);
+    *ret = !session_is_hidden(s, e);
+    return err_is(e, ERR_DENIED) ? err_ok() : e;
+}

@@ -31,6 +31,7 @@ METER_ROWS: list[dict[str, Any]] = [
      "Born": datetime.date(1961, 3, 4), "Remarks": "mark of the house"},
     {"Member number": 7, "Meter": "09000000000418", "Remarks": "mark of the barn"}]
 EDITED_METER = "09000000000419"
+OWN_PAYMENT_ID = "REFUND-DEVRIES"
 
 # Her row in the currency's list: every known column, then unknown, repeated and blank headings.
 COIN_CELLS = [
@@ -73,7 +74,10 @@ def keep_entries(office: Office) -> dict[str, str]:
                bank.receive(day, 103, UNLISTED_IBAN, "from a third account", "DE VRIES SAMIRA"),
                bank.receive(day, 104, NAMESAKE_IBAN, "from a namesake", NAME),
                bank.receive(day, 105, play_bank.iban("NL", 5), f"for {NAME}", "Paul Roux"),
-               bank.receive(day, 106, play_bank.iban("NL", 6), "from a stranger", "Ada Bos")]
+               bank.receive(day, 106, play_bank.iban("NL", 6), "from a stranger", "Ada Bos"),
+               bank.receive(day, 107, play_bank.iban("NL", 7), "with her in its id", "Paul Roux")]
+    entries[0].payments[0].id = OWN_PAYMENT_ID
+    entries[-1].payments[0].id = "SDEVRIES0127"
     office.run("bank", "import", SOLAR, office.desk.statement(), code=1)
     return {entry.payments[0].text: entry.ref for entry in entries}
 
@@ -81,7 +85,7 @@ def keep_entries(office: Office) -> dict[str, str]:
 def marks() -> set[str]:
     """Without the values that are too short to search for, or that others have too."""
     values = [*(value for row in METER_ROWS for value in row.values()), EDITED_METER,
-              *(value for _, value in COIN_CELLS)]
+              OWN_PAYMENT_ID, *(value for _, value in COIN_CELLS)]
     return {str(value) for value in values if len(str(value)) > 2} - {HER, JOINT_IBAN}
 
 
@@ -123,13 +127,14 @@ def check_balances_stop_erasure(office: Office) -> None:
                          *(f"--arg={name}={value}" for name, value in args.items()),
                          profile=office.profiles[party])
 
-    def refusal() -> str:
+    def refusal(by: str = BOARD) -> str:
         return str(office.run("directory", "forget", HER, "--contract", COINS, "--owner", BOARD,
-                              by=BOARD, code=1).stderr)
+                              by=by, code=1).stderr)
 
     submit(BOARD, "admit", who=HER, kind="private")
     submit(BANK, "buy", ref="1", who=HER, paid="84 EUR")
     check("84.00 CIG" in refusal(), "coins stop her erasure")
+    check(f"does not read as {BOARD}" in refusal(by=OWN), "also if the profile cannot read them")
     submit(BANK, "own_funds", ref="2", amount="100 EUR")
     submit(BOARD, "give_voucher", who=HER, category="food", amount="12 EUR")
     check("12.00 CIG" in refusal(), "and so does a voucher, which has a further key")
@@ -147,9 +152,11 @@ def check_energy_stops_nothing(office: Office) -> None:
     check(int(total["quanta"]) > 0, "she has received energy")
     office.run("directory", "store", SOLAR, office.variant(f"party,name\n{HER},{NAME}\n".encode()),
                by=GRID)
-    remains = office.json("directory", "forget", HER, "--contract", SOLAR, by=GRID)["remains"]
-    equal([one["owner"] for one in remains["lists"]], [BOARD, OWN],
+    done = office.run("directory", "forget", HER, "--contract", SOLAR, "--json", by=GRID)
+    equal([one["owner"] for one in json.loads(done.stdout)["remains"]["lists"]], [BOARD, OWN],
           "which is no balance; other owners' lists are named too")
+    check(f"{GRID} may not read all of wallet" in done.stderr,
+          "an owner that has no right to her wallet is told that it was not checked")
 
 
 def check_erasure(office: Office, refs: dict[str, str]) -> None:

@@ -66,7 +66,8 @@ static err erase(struct directory_command *c, struct erasure *x)
     TRY(directory_command_owner(c, x->owner));
     TRY(list_check_owner(&c->law, x->owner));
     TRY(retention_check_not_held(&c->law, x->who));
-    const err owed = given_has(c->given, "force") ? err_ok() : open_amounts_check(&c->law, x->who);
+    const err owed =
+        given_has(c->given, "force") ? err_ok() : open_amounts_check(&c->law, x->owner, x->who);
     if (err_is(owed, ERR_CONFLICT)) {
         return err_wrapf(&c->session.why, owed,
                          "nothing was erased; settle this first, or give --force");

@@ -6,6 +6,7 @@
 #include "apps/common/directory/registry.h"
 #include "apps/common/retention/hold_events.h"
 #include "cli/common/command.h"
+#include "cli/common/submission.h"
 #include "clients/core/rows.h"
 #include "input/figures.h"
 #include "proto/service.h"
@@ -18,6 +19,7 @@ struct balance_search {
     const struct law *law;
     json_t *parties; /* set */
     json_t *found;
+    json_t *hidden; /* set of the families that the profile cannot read in full; may be NULL */
     struct bytes family;
     size_t party_key;
 };
@@ -29,6 +31,14 @@ static void note_balance(const struct balance_search *search, const char *party,
                         json_sprintf("%.*s has a balance of %.*s", (int)place.size,
                                      (const char *)place.data, (int)amount.size,
                                      (const char *)amount.data));
+}
+
+static void note_hidden(const struct balance_search *search)
+{
+    if (search->hidden != NULL) {
+        json_object_setn_new(search->hidden, (const char *)search->family.data, search->family.size,
+                             json_true());
+    }
 }
 
 static err read_account(const struct balance_search *search, const char *party)
@@ -44,9 +54,11 @@ static err read_account(const struct balance_search *search, const char *party)
     arena_reset(&s->arena);
     balance_request_encode(&request, &s->request);
     const err e = session_ask(s, METHOD_BALANCE, &answer);
-    if (failed(e)) {
-        return session_is_hidden(s, e) ? err_ok() : e;
+    if (session_is_hidden(s, e)) {
+        note_hidden(search);
+        return err_ok();
     }
+    TRY(e);
     TRY(balance_reply_decode(answer, &s->arena, &reply, &s->why));
     if (reply->quanta != 0) {
         note_balance(search, party, bytes_text(place), reply->amount);
@@ -81,10 +93,15 @@ static err scan_family(const struct balance_search *search)
         request.page_token = buf_bytes(&s->token);
         accounts_request_encode(&request, &s->request);
         const err e = session_ask(s, METHOD_ACCOUNTS, &answer);
-        if (failed(e)) {
-            return session_is_hidden(s, e) ? err_ok() : e;
+        if (session_is_hidden(s, e)) {
+            note_hidden(search);
+            return err_ok();
         }
+        TRY(e);
         TRY(accounts_reply_decode(answer, &s->arena, &reply, &s->why));
+        if (reply->sifted) {
+            note_hidden(search);
+        }
         for (size_t i = 0; i < reply->account_count; i++) {
             check_listed(search, &reply->accounts[i]);
         }
@@ -93,7 +110,7 @@ static err scan_family(const struct balance_search *search)
 }
 
 /* Such accounts add up what a meter has produced or received. Nobody settles them, so they would
- * keep every former member for ever. */
+ * keep every former member forever. */
 static bool counts_energy(const struct rules_family_facts *family)
 {
     const char *unit = family->measure.unit;
@@ -118,12 +135,14 @@ static err search_family(struct balance_search *search, size_t index)
     return err_ok();
 }
 
-err open_amounts_find_balances(const struct law *law, const json_t *parties, json_t *ret)
+static err find_balances(const struct law *law, const json_t *parties, json_t *found,
+                         json_t *hidden)
 {
     if (json_array_size(parties) == 0) {
         return err_ok();
     }
-    struct balance_search search = {.law = law, .parties = json_object(), .found = ret};
+    struct balance_search search = {
+        .law = law, .parties = json_object(), .found = found, .hidden = hidden};
     for (size_t i = 0; i < json_array_size(parties); i++) {
         json_object_set_new(search.parties, json_string_value(json_array_get(parties, i)),
                             json_true());
@@ -136,11 +155,16 @@ err open_amounts_find_balances(const struct law *law, const json_t *parties, jso
     return e;
 }
 
-static err check_balances(const struct law *law, const char *party)
+err open_amounts_find_balances(const struct law *law, const json_t *parties, json_t *ret)
+{
+    return find_balances(law, parties, ret, NULL);
+}
+
+static err check_balances(const struct law *law, const char *party, json_t *hidden)
 {
     json_t *parties = json_pack("[s]", party);
     json_t *found = json_object();
-    err e = open_amounts_find_balances(law, parties, found);
+    err e = find_balances(law, parties, found, hidden);
     const char *balance = json_string_value(json_object_get(found, party));
     if (!failed(e) && balance != NULL) {
         e = err_fail(&law->session->why, ERR_CONFLICT, "%s", balance);
@@ -168,26 +192,65 @@ static void check_order(void *context, struct table_row *row)
     }
 }
 
-err open_amounts_check(const struct law *law, const char *party)
+static err check_orders(const struct law *law, const char *party, json_t *hidden)
 {
     struct session *s = law->session;
-    TRY(check_balances(law, party));
     struct errtext order;
     struct order_search search = {party, &order, err_ok()};
     const struct table_scan scan = {.program = law->programs[0],
                                     .table = "bank_item",
-                                    .view = ROWS_OPTIONAL,
+                                    .view = ROWS_VISIBLE,
                                     .on_row = check_order,
                                     .ctx = &search};
     struct rows rows;
-    TRY(rows_for_each(s, &scan, false, &rows));
+    if (program_table(scan.program, bytes_text(scan.table)) == NULL) {
+        return err_ok();
+    }
+    const err e = rows_for_each(s, &scan, false, &rows);
+    if (rows.partial || session_is_hidden(s, e)) {
+        json_object_set_new(hidden, scan.table, json_true());
+    }
+    TRY(session_is_hidden(s, e) ? err_ok() : e);
     return failed(search.found) ? err_fail(&s->why, ERR_CONFLICT, "%s", order.text) : err_ok();
+}
+
+/* What is hidden from the owner itself is not the owner's to settle, as a member's wallet is not
+ * the grid operator's. To refuse that too would stop every erasure from such a list. */
+static err judge_hidden(const struct law *law, const char *owner, json_t *hidden)
+{
+    bool reads = false;
+    if (json_object_size(hidden) == 0) {
+        return err_ok();
+    }
+    TRY(submission_reads_as(law->session, bytes_text(law->name), bytes_text(owner), &reads));
+    if (!reads) {
+        return err_fail(&law->session->why, ERR_DENIED,
+                        "nothing was erased: %s may have an open amount of hers, and this profile "
+                        "does not read as %s; use one whose certificate names that party "
+                        "(`concordat certificate new --party`), or give --force",
+                        json_object_iter_key(json_object_iter(hidden)), owner);
+    }
+    for (void *at = json_object_iter(hidden); at != NULL; at = json_object_iter_next(hidden, at)) {
+        complain(EXIT_DONE, "warning: %s may not read all of %s, so it may miss an amount of hers",
+                 owner, json_object_iter_key(at));
+    }
+    return err_ok();
+}
+
+err open_amounts_check(const struct law *law, const char *owner, const char *party)
+{
+    json_t *hidden = json_object();
+    err e = check_balances(law, party, hidden);
+    e = failed(e) ? e : check_orders(law, party, hidden);
+    e = failed(e) ? e : judge_hidden(law, owner, hidden);
+    json_decref(hidden);
+    return e;
 }
 
 static err warn_of_balance(void *context, struct law *law)
 {
     const char *const *party = (const char *const *)context;
-    const err e = check_balances(law, *party);
+    const err e = check_balances(law, *party, NULL);
     if (err_is(e, ERR_CONFLICT)) {
         complain(EXIT_DONE, "warning: in %s, %s; settle it before a pruning deletes %s for good",
                  law->name, law->session->why.text, *party);

@@ -7,9 +7,10 @@
 #include "clients/core/contract_fetch.h"
 #include "rules/model/civil.h"
 
-/* CONFLICT, naming the amount, if she has an open bank order or a balance. It sees only what the
- * profile may read. Resets the session's arena. */
-err open_amounts_check(const struct law *law, const char *party) ERR_MUST_USE;
+/* Before her erasure from the owner's list. CONFLICT, naming the amount: she has an open bank order
+ * or a balance. DENIED: the profile cannot tell, and does not read as the owner. It warns of what
+ * the owner may not read either. Resets the session's arena. */
+err open_amounts_check(const struct law *law, const char *owner, const char *party) ERR_MUST_USE;
 
 /* For each party in an array that has a balance, sets a text that names it in the object `ret`.
  * Every account with her in its key counts, unless it holds energy. Resets the session's arena. */

@@ -6,10 +6,10 @@
 #include "apps/common/directory/open_amounts.h"
 #include "apps/common/directory/pruned_people.h"
 #include "apps/common/people/people_merge.h"
-#include "apps/common/retention/hold_events.h"
 #include "apps/common/retention/retention.h"
 #include "base/clock.h"
 #include "base/require.h"
+#include "cli/common/submission.h"
 #include "rules/host/lookup.h"
 
 enum { SEALS_PER_EVENT = 500 };
@@ -138,18 +138,14 @@ static err open_directory(struct pruning *p)
                : err_fail(why, ERR_DENIED, "this profile does not act for %s", r->owner);
 }
 
-/* Having her key does not make a profile read as the owner, and rows that it cannot read would seem
- * to be gone. A node tries a request only for those who read as its signer. */
+/* Rows that the profile cannot read would seem to be gone, and balances to be settled. */
 static err check_reads_as_owner(struct pruning *p)
 {
     struct law *law = p->request.law;
     const char *owner = p->request.owner;
     bool reads = true;
-    if (json_object_size(p->hidden) > 0 &&
-        rules_program_event_find(law_today(law), bytes_text("place_hold")) != NULL) {
-        TRY(hold_event_may_try(
-            (struct hold_event){law, owner, "place_hold", json_pack("{ss}", "who", owner)},
-            &reads));
+    if (json_object_size(p->hidden) > 0) {
+        TRY(submission_reads_as(law->session, bytes_text(law->name), bytes_text(owner), &reads));
     }
     return reads ? err_ok()
                  : err_fail(&law->session->why, ERR_DENIED,

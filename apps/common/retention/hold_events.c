@@ -84,8 +84,7 @@ err hold_event_submit_jointly(struct hold_event event, const json_t *parties)
     return submit_as(event, parties, NULL);
 }
 
-static err dry_run(const struct hold_event *from, struct arena *a, bool *ret_tried,
-                   bool *ret_accepted)
+static err dry_run(const struct hold_event *from, struct arena *a, bool *ret_accepted)
 {
     struct session *s = from->law->session;
     struct simulate_reply *reply = NULL;
@@ -93,7 +92,6 @@ static err dry_run(const struct hold_event *from, struct arena *a, bool *ret_tri
     TRY(hold_event_type(from, a, &event));
     const struct body body = submission_body(s, bytes_text(from->signer), &event, 1);
     const err e = submission_try(s, &body, NULL, &reply);
-    *ret_tried = !failed(e);
     *ret_accepted = !failed(e) && reply->accepted;
     return session_is_hidden(s, e) ? err_ok() : e;
 }
@@ -101,19 +99,8 @@ static err dry_run(const struct hold_event *from, struct arena *a, bool *ret_tri
 err hold_event_try(struct hold_event event, bool *ret_accepted)
 {
     struct arena a;
-    bool tried = false;
     arena_init(&a, SESSION_ARENA);
-    const err e = dry_run(&event, &a, &tried, ret_accepted);
-    arena_done(&a);
-    return e;
-}
-
-err hold_event_may_try(struct hold_event event, bool *ret)
-{
-    struct arena a;
-    bool accepted = false;
-    arena_init(&a, SESSION_ARENA);
-    const err e = dry_run(&event, &a, ret, &accepted);
+    const err e = dry_run(&event, &a, ret_accepted);
     arena_done(&a);
     return e;
 }

@@ -32,9 +32,6 @@ err hold_event_try(struct hold_event event, bool *ret_accepted) ERR_MUST_USE;
 err hold_each_contract(struct session *s, void *ctx,
                        err (*on_contract)(void *ctx, struct law *law)) ERR_MUST_USE;
 
-/* Whether the node lets this profile try it at all, which means that it reads as the signer. */
-err hold_event_may_try(struct hold_event event, bool *ret) ERR_MUST_USE;
-
 /* A new array of the parties of today's header whose keys the profile has. */
 json_t *hold_header_signers(const struct law *law);
 
