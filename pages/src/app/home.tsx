@@ -65,9 +65,9 @@ export function agendaOf(all: Task[], failures: unknown[]): Agenda {
 
 const SOON_MS = 7 * 86_400_000;
 
-export function Deadline({ due }: { due: Date | string }) {
+export function Deadline({ due }: { due: NonNullable<Task["due"]> }) {
   const left = deadlineOf({ due }) - +ledgerNow();
-  const text = due instanceof Date ? format.time(due) : format.day(due);
+  const text = due instanceof Date ? format.time(due) : format.day(due.day);
   return (
     <Badge tone={left < 0 ? "bad" : left < SOON_MS ? "warn" : "info"}>
       {t(left < 0 ? "home.overdue" : "home.due", { due: text })}

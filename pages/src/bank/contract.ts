@@ -51,5 +51,7 @@ export const bankHref = (of: Pick<Bank, "name">, ...path: string[]) =>
   href("bank", of.name, ...path);
 
 /** Banks count days by the clock of TARGET. */
+export const BANK_ZONE = "Europe/Berlin";
+
 export const bankToday = (): string =>
-  new Intl.DateTimeFormat("sv", { timeZone: "Europe/Berlin" }).format(ledgerNow());
+  new Intl.DateTimeFormat("sv", { timeZone: BANK_ZONE }).format(ledgerNow());

@@ -3,7 +3,7 @@ import { money } from "../jobs/parts";
 import * as format from "../shell/format";
 import type { Task } from "../shell/task";
 import { t } from "../shell/words";
-import { type Bank, bankHref, banks, bankToday, type Way } from "./contract";
+import { BANK_ZONE, type Bank, bankHref, banks, bankToday, type Way } from "./contract";
 import { type Due, dueOf } from "./due";
 import { type BankFile, batchesOf, filesOf, hasAny, openFiles } from "./files";
 import { entryTasks } from "./waiting";
@@ -55,7 +55,7 @@ function fileTask(of: Bank, file: BankFile, title: string, href: string): Task {
     subject: subjectOf(of, file.way, file.open?.count),
     row: file.name,
     amount: file.open && format.amount(file.open.sum),
-    due: file.due,
+    due: { day: file.due, zone: BANK_ZONE },
   };
 }
 
@@ -65,12 +65,13 @@ async function wayTasks(of: Bank, way: Way, due: Due | undefined, open: BankFile
     .map((file) => fileTask(of, file, t("bank.task.download"), bankHref(of, "file", file.name)));
   const proposal = due?.[way];
   if (proposal && isToOrder(way, due, open) && !(await isTooEarly(of, way, due))) {
+    const day = proposal.announced ?? proposal.due;
     tasks.push({
       href: bankHref(of, way),
       title: t(`bank.do.${way}`),
       subject: subjectOf(of, way, proposal.orders),
       amount: proposal.sum && money(proposal.sum),
-      due: proposal.announced ?? proposal.due,
+      due: day ? { day, zone: BANK_ZONE } : undefined,
     });
   }
   return tasks;

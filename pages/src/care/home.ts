@@ -2,10 +2,11 @@
 import type { Amount } from "concordat";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
+import { contractZone } from "../shell/live";
 import { gather } from "../shell/load";
 import { partyName } from "../shell/names";
 import { actingFor } from "../shell/roles";
-import type { Service, Task } from "../shell/task";
+import type { LastDay, Service, Task } from "../shell/task";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { addDays } from "../values/days";
@@ -61,6 +62,11 @@ function rowsOfAgreements<T>({ scheme }: Ranked, table: string, ids: string[]): 
     : Promise.resolve([]);
 }
 
+const dueOn = ({ standing }: Ranked, day: string): LastDay => ({
+  day,
+  zone: contractZone(standing.schema),
+});
+
 async function toApprove(of: Ranked): Promise<Task[]> {
   const sheets = (await taskRows<SheetRow>(of.standing.schema, "approve")).map(asTimesheet);
   const claims = await rowsOfAgreements<Claim>(
@@ -75,7 +81,7 @@ async function toApprove(of: Ranked): Promise<Task[]> {
       title: t("care.todo.approve", { period: period(sheet.from, sheet.before) }),
       subject: await about(of, sheet.holder, sheet.caregiver),
       amount: format.amount(worthOf(sheet.lines, of.scheme.currency)),
-      due: lastDay(of.standing, "holder_weeks", sheet.handed_over, sheet.from),
+      due: dueOn(of, lastDay(of.standing, "holder_weeks", sheet.handed_over, sheet.from)),
     })),
   );
 }
@@ -95,12 +101,12 @@ export async function toSend(of: Ranked): Promise<Task[]> {
     ids.length > 0 && standing.takesPaper ? rows<Paper>(scheme.documents, "document") : [],
   ]);
   const sheets = sheetRows.map(asTimesheet);
-  async function taskOf(terms: Agreement, span: Span, title: "returned" | "hours"): Promise<Task> {
+  async function taskOf(terms: Agreement, span: Span, title: "returned" | "hours") {
     return {
       href: linkIn(of, "hours", terms.id, span.from),
       title: t(`care.todo.${title}`, { period: period(span.from, span.before) }),
       subject: await about(of, terms.holder),
-      due: lastDay(standing, "carer_weeks", addDays(span.before, -1), span.from),
+      due: dueOn(of, lastDay(standing, "carer_weeks", addDays(span.before, -1), span.from)),
     };
   }
   const tasks = agreements.flatMap((terms) => {
@@ -116,7 +122,7 @@ export async function toSend(of: Ranked): Promise<Task[]> {
     ];
   });
   const openFrom = standing.openFrom[scheme.care] ?? standing.today;
-  return (await Promise.all(tasks)).filter(({ due }) => `${due}` >= openFrom);
+  return (await Promise.all(tasks)).filter(({ due }) => due.day >= openFrom);
 }
 
 /** A holder can have several claims for one month. */

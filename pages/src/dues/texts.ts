@@ -114,13 +114,14 @@ export function firstFigureOf(all: Dues[]): Figure | undefined {
 type TaskPart = Pick<Task, "amount" | "due" | "note" | "data">;
 
 /** Undefined unless she must act, or may have to. */
-export function taskOf(dues: Dues | undefined): TaskPart | undefined {
+export function taskOf(dues: Dues | undefined, zone: string): TaskPart | undefined {
   const next = dues?.payments[0];
   if (!dues || !next || !["transfer", "unknown"].includes(kindOf(next))) return undefined;
   const how = next.method === "transfer" ? t("dues.by_transfer") : adviceOf(next);
+  const day = next.day ?? (next.overdue ? next.due : undefined);
   return {
     amount: sumText(next.cents),
-    due: next.day ?? (next.overdue ? next.due : undefined) ?? undefined,
+    due: day ? { day, zone } : undefined,
     note: joined(reasonText(next), how),
     data: dataOf(dues, next),
   };

@@ -5,6 +5,7 @@ import type { SchemaReply } from "concordat/proto/contracts";
 import { firstFigureOf, taskOf } from "../dues/texts";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
+import { contractZone } from "../shell/live";
 import { contractTitle } from "../shell/presentation";
 import type { Figure, Service, Task } from "../shell/task";
 import { visit } from "../shell/visit";
@@ -138,7 +139,7 @@ async function newBills(schema: SchemaReply): Promise<Task[]> {
 }
 
 async function toPay(schema: SchemaReply): Promise<Task[]> {
-  const payment = taskOf(await energyDues(schema));
+  const payment = taskOf(await energyDues(schema), contractZone(schema));
   const task = { href: href("my", "bills"), title: t("my.task.pay"), row: nameOf(schema) };
   return payment ? [{ ...task, ...payment }] : [];
 }

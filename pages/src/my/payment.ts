@@ -9,6 +9,7 @@ import {
 } from "concordat/proto/contracts";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
+import { contractZone } from "../shell/live";
 import { gather } from "../shell/load";
 import { rejectionText } from "../shell/problem";
 import type { Visit } from "../shell/visit";
@@ -57,9 +58,8 @@ export const isAmongMembers = (way: Way) => way.member === true && way.event ===
 /** `preset`: the payee, then optionally the amount and the memo. */
 export const payLink = (way: Way, ...preset: string[]) => href("my", "pay", idOf(way), ...preset);
 
-export function zoneOf({ events }: SchemaReply): Zone {
-  const zone = events.find(({ name }) => name === "pay")?.legalDate?.zone;
-  return { zone: zone || Intl.DateTimeFormat().resolvedOptions().timeZone };
+export function zoneOf(schema: SchemaReply): Zone {
+  return { zone: contractZone(schema) };
 }
 
 function wayOf(schema: SchemaReply, event: SchemaEvent, party: string): Way[] {

@@ -1,5 +1,7 @@
 /** The one watch. Any record that the visitor may see refreshes every `useLive`. */
 
+import { offsetMs } from "concordat";
+import type { SchemaReply } from "concordat/proto/contracts";
 import type { StatusReply } from "concordat/proto/operator";
 import { cache, changeCount, current, LIVE, noteChange } from "./cache";
 import { beat, untilServed } from "./heartbeat";
@@ -16,11 +18,23 @@ export function ledgerNow(): Date {
   return new Date(Date.now() + (cache.getQueryData<number>(["clock offset"]) ?? 0));
 }
 
+/** In which a contract counts its days. If no event names one, it is the ledger's. */
+export function contractZone({ events }: Pick<SchemaReply, "events">): string {
+  const named = events.map(({ legalDate }) => legalDate?.zone).find(Boolean);
+  return named || cache.getQueryData<string>(["ledger zone"]) || "UTC";
+}
+
+/** On a contract's calendar, whatever the device's is. A schema's `today` ages in an open page. */
+export function contractToday(schema: SchemaReply, moment = ledgerNow()): string {
+  return new Date(+moment + offsetMs(contractZone(schema), +moment)).toISOString().slice(0, 10);
+}
+
 function status(): Promise<StatusReply> {
   return current(["status"], async () => {
     const reply = await visit().ledger.status();
-    const offsetMs = Number(reply.clockNs / 1_000_000n) - Date.now();
-    if (reply.clockNs > 0n) cache.setQueryData(["clock offset"], offsetMs);
+    const aheadMs = Number(reply.clockNs / 1_000_000n) - Date.now();
+    if (reply.clockNs > 0n) cache.setQueryData(["clock offset"], aheadMs);
+    cache.setQueryData(["ledger zone"], reply.zone);
     return reply;
   });
 }

@@ -1,6 +1,15 @@
 /** What the services put on the home page. */
+import { startOfDay } from "concordat";
 import type { IconName } from "./icon";
 import type { Load } from "./load";
+
+const DAY_MS = 86_400_000;
+
+/** It ends at midnight in the zone of the contract or bank that set it. */
+export interface LastDay {
+  day: string;
+  zone: string;
+}
 
 export interface Task {
   /** Where it is done, or read. */
@@ -15,8 +24,7 @@ export interface Task {
   note?: string | undefined;
   /** As that of a figure. */
   data?: Record<string, string> | undefined;
-  /** A time, or a last day. */
-  due?: Date | string | undefined;
+  due?: Date | LastDay | undefined;
   /** The day of a decision, which asks for no action. */
   decided?: string | undefined;
   /** It comes before the tasks at or below this address, whatever their deadlines. */
@@ -61,7 +69,8 @@ export interface Menu extends Record<"records" | "services" | "tools", Service[]
 /** In milliseconds; tasks without a deadline come last. */
 export function deadlineOf({ due }: Pick<Task, "due">): number {
   if (due === undefined) return Number.MAX_SAFE_INTEGER;
-  return due instanceof Date ? due.getTime() : Date.parse(`${due}T23:59:59`);
+  if (due instanceof Date) return due.getTime();
+  return startOfDay(Date.parse(due.day) / DAY_MS + 1, due.zone).getTime() - 1;
 }
 
 export function dataAttributes(data: Record<string, string> = {}): Record<string, string> {

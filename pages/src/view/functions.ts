@@ -3,7 +3,7 @@
 import { type Json, Time } from "concordat";
 import { cache } from "../shell/cache";
 import { hex } from "../shell/hex";
-import { ledgerNow, ledgerSize } from "../shell/live";
+import { contractToday, ledgerNow, ledgerSize } from "../shell/live";
 import { headerParties } from "../shell/roles";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
@@ -18,14 +18,13 @@ import { add, arrayOf, compare, type Fields, fieldOf, SECOND_NS, textOf } from "
 const HISTORY_RECORDS = 20_000n;
 const RANGE_MAX = 4096;
 
-/** Days since 1970 on the reader's calendar; a schema's `today` ages while a page stays open. */
-export const today = (now = ledgerNow()) =>
-  Math.floor((+now / 60_000 - now.getTimezoneOffset()) / 1440);
-
 /** `now` and `today` as they were at that moment. */
-export const clockAt = (moment: Date) => ({ now: new Time(moment), today: dateOf(today(moment)) });
+export const clockAt = ({ schema }: Source, moment: Date) => ({
+  now: new Time(moment),
+  today: contractToday(schema, moment),
+});
 
-export const termsToday = (source: Source) => termsOn(source, dateOf(today()));
+export const termsToday = (source: Source) => termsOn(source, contractToday(source.schema));
 
 /** All terms of the source's version, or those that it has of `names`. */
 export async function termsOn(source: Source, day: string, names?: string[]): Promise<Fields> {
@@ -48,7 +47,7 @@ function byName(named: { name: string }[], make: (name: string) => unknown): Fie
 export const GLOBALS: Record<string, (source: Source) => unknown> = {
   me: () => visit().party,
   now: () => new Time(ledgerNow()),
-  today: () => dateOf(today()),
+  today: ({ schema }) => contractToday(schema),
   language,
   contract: ({ contract }) => contract,
   institution: () => site().institution,

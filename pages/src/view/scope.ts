@@ -170,7 +170,9 @@ export class Scope {
     if (operator === "??") return (await this.#evaluate(left)) ?? this.#evaluate(right);
     const earlier = { "<": left, "<=": left, ">": right, ">=": right }[operator];
     const scopeOf = (side: Node): Scope =>
-      this.asOf && side === earlier && isClock(side) ? this.with(clockAt(this.asOf)) : this;
+      this.asOf && side === earlier && isClock(side)
+        ? this.with(clockAt(this.source, this.asOf))
+        : this;
     const [a, b] = await Promise.all([left, right].map((side) => scopeOf(side).#evaluate(side)));
     if (operator !== "in") return OPERATORS[operator]?.(a, b);
     if (a === undefined) return false;

@@ -4,18 +4,18 @@ import type { SchemaReply } from "concordat/proto/contracts";
 import { duesOf } from "../dues/answer";
 import { taskOf } from "../dues/texts";
 import { href } from "../shell/address";
+import { contractToday, contractZone } from "../shell/live";
 import { contractLabel, tasksOf } from "../shell/presentation";
 import { actingFor, headerParties } from "../shell/roles";
 import { deadlineOf, type Task } from "../shell/task";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { addDays, dateOf } from "../values/days";
+import { addDays } from "../values/days";
 import { readable } from "../values/labels";
 import { type Case, rootScope } from "./cases";
 import { lineOf } from "./content";
 import { heading, sentence, show } from "./display";
 import type { DeclaredTask, Section } from "./format";
-import { today } from "./functions";
 import { evaluated } from "./lists";
 import { findRows, type Match, matchOf } from "./matches";
 import { rowKey } from "./route";
@@ -48,7 +48,7 @@ async function addressedByLookup(rows: Rows, to: string, people: string[]): Prom
 }
 
 async function rowsFor(source: Source, task: DeclaredTask): Promise<Fields[]> {
-  const day = dateOf(today());
+  const day = contractToday(source.schema);
   const since = task.since ? { [task.since]: { ">=": addDays(day, -DECISION_DAYS) } } : {};
   const rows = source.rows(task.table)?.matching({ ...task.match, ...since });
   if (rows === undefined) return [];
@@ -82,7 +82,8 @@ interface Candidate {
 
 async function dueOf({ scope }: Match, section: Section, fallback?: unknown): Promise<Task["due"]> {
   const due = (await scope.value(section.due)) ?? fallback;
-  return due instanceof Date || isDay(due) ? (due as Task["due"]) : undefined;
+  if (isDay(due)) return { day: `${due}`, zone: contractZone(scope.source.schema) };
+  return due instanceof Date ? due : undefined;
 }
 
 async function present(section: Section, label: string, candidate: Candidate) {
@@ -94,8 +95,9 @@ async function present(section: Section, label: string, candidate: Candidate) {
   const amount = section.amount
     ? await scope.value(section.amount)
     : cells.findLast(isAmount)?.value;
+  const deadline = due instanceof Date ? due : due?.day;
   const facts = cells.filter(
-    (one) => one.text && !isAmount(one) && one.value !== due && typeof one.value !== "boolean",
+    (one) => one.text && !isAmount(one) && one.value !== deadline && typeof one.value !== "boolean",
   );
   const [button, another] = buttons;
   return {
@@ -142,7 +144,11 @@ async function declared(outer: Scope, section: Section, task: DeclaredTask): Pro
     if (task.since) return [{ match, decided: `${row[task.since]}`.slice(0, 10) }];
     if (task.dues) {
       const balance = () => match.scope.value(section.dues?.balance ?? section.amount);
-      const payment = taskOf(await duesOf(outer.source.schema, { id: `${keys[0]}` }, balance));
+      const { schema } = outer.source;
+      const payment = taskOf(
+        await duesOf(schema, { id: `${keys[0]}` }, balance),
+        contractZone(schema),
+      );
       return payment ? [{ match, due: payment.due, payment }] : [];
     }
     return [{ match, due: await dueOf(match, section, row[task.due ?? ""]) }];
