@@ -327,6 +327,26 @@ def check_sight(town: Community, contract: str, bills: Json, profiles: Json) -> 
     check("OTHERS_DATA" in said.stderr and not said.stdout, "a neighbour's is refused")
 
 
+def check_hidden_supply(town: Community, bills: Json, profiles: Json) -> None:
+    """With the statements of the manual, a producer no longer follows her buyers."""
+    def watched(party: str) -> str:
+        return str(town.bench.run("ledger", "watch", "--contract", SOLAR, "--json",
+                                  profile=profiles[party]).stdout)
+
+    check('"supply"' in watched("p01"), "by default, a producer's watch has each buyer's steps")
+    manual = Path(harness.ROOT, "docs/reference/contracts/energy.md").read_text("utf-8")
+    [statements] = re.findall(r"(?m)^    secret .*\n(?:    .*\n)+", manual)
+    policy = Path(town.path(SOLAR + ".access"))
+    policy.write_text("access 3 for version 1\n" + statements, "utf-8")
+    town.bench.run("contract", "set-policy", str(policy))
+    check('"supply"' not in watched("p01") and '"daily"' in watched("p01"),
+          "under the manual's policy, it has only her own energy")
+    equal(town.bills(SOLAR, profile=profiles["p01"])["p01"]["sold"], bills["p01"]["sold"],
+          "she still has her invoices")
+    equal(town.bills(SOLAR, profile=profiles["c01"]), {"c01": bills["c01"]}, "a buyer her bill")
+    equal(town.bills(SOLAR, profile=profiles[OFFICE]), bills, "and the organiser all of them")
+
+
 def check_print(town: Community, page: str) -> None:
     if shutil.which("chromium-headless-shell") is None:
         harness.skip_part("printing the bill", "chromium-headless-shell is not installed")
@@ -393,6 +413,7 @@ def solar(town: Community, profiles: Json) -> None:
     check_invoices(town, SOLAR, bills)
     check_sight(town, SOLAR, bills, profiles)
     check_reprint(town, SOLAR, profiles)
+    check_hidden_supply(town, bills, profiles)
     check_print(town, os.path.join(town.path(SOLAR), town.month + "-c01.html"))
     town.enter(SOLAR, "correct_price", OFFICE,
                {"meter": "p01", "period": town.first, "price": "0.25 EUR/kWh", "reason": "typo"})

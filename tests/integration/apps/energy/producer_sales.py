@@ -30,6 +30,10 @@ class Lyon(Community):
         return [json.loads(line)
                 for line in self.run(*words, "--json", code=code).stdout.splitlines()]
 
+    def lines_as(self, party, *words):
+        return self.bench.lines(*words, "--people", str(self.list),
+                                profile=f"{self.bench.folder}/{party}/profile.json")
+
     def submit(self, event, **args):
         self.run("submit", self.contract, event, "--as", self.manager,
                  *(f"--arg={name}={value}" for name, value in args.items()))
@@ -161,24 +165,22 @@ def mixed_note(c):
 
 
 def own_profiles(c):
-    def run_as(party, *words):
-        home = f"{c.bench.folder}/{party}"
-        return c.bench.lines(*words, "--people", str(c.list), profile=f"{home}/profile.json")
     for party in SCHOOL, P:
         home = f"{c.bench.folder}/{party}"
         c.bench.run("party", "write-profile", party, "--dir", home)
         c.bench.run("key", "new", party, "--out", f"{home}/{party}.key")
         c.bench.run("party", "add", party, "--key", f"{home}/{party}.key.pub",
                     "--as", "ville.officer")
-        run_as(party, "letter", "write", "statement", c.contract, "--html", f"{home}/account.html")
+        c.lines_as(party, "letter", "write", "statement", c.contract,
+                   "--html", f"{home}/account.html")
         with open(f"{home}/account.html", encoding="utf-8") as f:
             statement = f.read()
         check("57.59" in statement, f"the own statement of {party} lists the sale")
         check(party == P or "seller: Paule" in statement, "a buyer's names the seller")
-    own, = run_as(SCHOOL, "invoice", "write", c.contract, "2022-10", "--draft")
+    own, = c.lines_as(SCHOOL, "invoice", "write", c.contract, "2022-10", "--draft")
     equal(amounts(own["bought"], "payable_cents"), [0, 0, 7099], "a buyer gets her own documents")
     equal(own["bought"][1]["lines"][0]["exemption"], "Small plant", "she reads the seller's reason")
-    own, = run_as(P, "invoice", "write", c.contract, "2022-10", "--draft")
+    own, = c.lines_as(P, "invoice", "write", c.contract, "2022-10", "--draft")
     equal(amounts(own["sales"]["documents"]), [5759], "a producer gets her own sales")
 
 
@@ -239,6 +241,9 @@ def prices_by_time(c):
     c.submit("set_time_price", meter=c.meters[Q], since=NOVEMBER, prices="hours", reason="Agreed")
     c.read(day, {P: 1000, Q: 500000, SCHOOL: 501000})
     c.run("community", "settle", c.contract)
+    own, = c.lines_as(P, "invoice", "write", c.contract, "2022-11", "--draft")
+    check("open" in [notice["code"] for notice in own["notices"]] and not own["sold"],
+          "a producer, who reads no buyer's energy, is told that her month is open")
     c.submit("close_sale", period=NOVEMBER, months=1, who=SCHOOL, producer=P)
     equal(amounts(c.bills("2022-11")[SCHOOL]["bought"], "payable_cents"), [0],
           "an interrupted closing requests nothing")
