@@ -14,7 +14,8 @@ foreach folder, parts : {
     ['cert', 'identity', 'proof', 'receipt', 'tilepath', 'snapshot', 'statement'], [crypto_dep], [],
   ],
   'document': [
-    ['letter', 'svg'], [document_dep, pdf_deps], files('../../apps/formats/document/pdf_svg.c'),
+    ['bitmap', 'letter', 'svg'], [document_dep, pdf_deps],
+    files('../../apps/formats/document/pdf_bitmap.c', '../../apps/formats/document/pdf_svg.c'),
   ],
   'gateway': [['json', 'http1', 'credential'], [gateway_dep], []],
   'ledger': [

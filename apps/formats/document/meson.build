@@ -14,8 +14,8 @@ endforeach
 pdf_module = shared_module(
   'concordat-pdf',
   files(
-    'pdf_archive.c', 'pdf_canvas.c', 'pdf_join.c', 'pdf_layout.c', 'pdf_logo.c', 'pdf_module.c',
-    'pdf_svg.c',
+    'pdf_archive.c', 'pdf_bitmap.c', 'pdf_canvas.c', 'pdf_join.c', 'pdf_layout.c', 'pdf_logo.c',
+    'pdf_module.c', 'pdf_svg.c',
   ),
   document_catalog,
   name_prefix: '',

@@ -8,6 +8,7 @@
 #include <unistd.h>
 #include <webp/decode.h>
 
+#include "apps/formats/document/pdf_bitmap.h"
 #include "apps/formats/document/pdf_svg.h"
 #include "base/require.h"
 
@@ -108,27 +109,6 @@ static void on_size(GdkPixbufLoader *loader, int width, int height, void *why)
     }
 }
 
-/* The end marker counts only after the headers, because a thumbnail in them has its own. */
-static bool jpeg_has_end(struct bytes file)
-{
-    enum { MARKER = 0xff, START_OF_SCAN = 0xda };
-    size_t at = 2;
-    while (at + 4 <= file.size && file.data[at] == MARKER && file.data[at + 1] != START_OF_SCAN) {
-        const bool is_padding = file.data[at + 1] == MARKER;
-        at += is_padding ? 1 : 2 + ((size_t)file.data[at + 2] << 8 | file.data[at + 3]);
-    }
-    return at < file.size && memmem(file.data + at, file.size - at, "\xff\xd9", 2) != NULL;
-}
-
-/* The loader would take half a file for a half-empty image. */
-static bool is_cut_off(struct bytes file, const char *type)
-{
-    if (strcmp(type, "png") == 0) {
-        return memmem(file.data, file.size, "IEND", 4) == NULL;
-    }
-    return strcmp(type, "jpeg") == 0 && !jpeg_has_end(file);
-}
-
 static void free_pixels(uint8_t *pixels, void *unused)
 {
     (void)unused;
@@ -153,7 +133,7 @@ static GdkPixbuf *load_bitmap(struct bytes file, const char *type, struct errtex
     if (strcmp(type, "webp") == 0) {
         return load_webp(file, why);
     }
-    if (is_cut_off(file, type)) {
+    if (bitmap_is_cut_off(file, type)) {
         return refuse(why, "it is damaged: its end is missing");
     }
     GError *error = NULL;
@@ -174,26 +154,6 @@ static GdkPixbuf *load_bitmap(struct bytes file, const char *type, struct errtex
     g_object_ref(bitmap);
     g_object_unref(loader);
     return bitmap;
-}
-
-/* The name of the format whose signature the file has, or NULL. */
-static const char *bitmap_type(struct bytes file, bool is_embedded)
-{
-    static const struct {
-        const char *signature, *type;
-        bool only_embedded;
-    } FORMATS[] = {{"\x89PNG", "png", false},
-                   {"\xff\xd8", "jpeg", false},
-                   {"RIFF", "webp", false},
-                   {"GIF8", "gif", true},
-                   {"BM", "bmp", true}};
-    for (size_t i = 0; i < sizeof FORMATS / sizeof *FORMATS; i++) {
-        if (bytes_has_prefix(file, bytes_text(FORMATS[i].signature)) &&
-            (is_embedded || !FORMATS[i].only_embedded)) {
-            return FORMATS[i].type;
-        }
-    }
-    return NULL;
 }
 
 /* See `check_bitmap` in pdf_svg.h. librsvg keeps all images in memory, and cannot read WebP. */
