@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Bank commands read fourteen months. What is older must still count: its sum, a reference that the
 bank uses again, an order that comes back, a quoted invoice, a hold and a changed account."""
-import argparse
 from datetime import date, timedelta
 
 import town
@@ -130,10 +129,7 @@ def two_years_later(t, first_debits, gift):
 
 
 def main():
-    options = argparse.ArgumentParser(description=__doc__)
-    options.add_argument("--verbose", action="store_true", help="print each command")
-    options.add_argument("--keep", action="store_true", help="leave the ledger and the files")
-    args = options.parse_args(namespace=argparse.Namespace(prune=False, level=4))
+    args = town.option_parser(__doc__, level=4).parse_args()
     with town.founded(date(2027, 1, 4), args) as place:
         treasurer = Treasurer(place)
         two_years_later(treasurer, *first_year(treasurer))

@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """`retention run` on a ledger with strict reads, where each institution has only its own keys."""
-import argparse
 import datetime
 import hashlib
 import json
@@ -592,10 +591,7 @@ def check_listed_people(scene):
 
 
 def main():
-    options = argparse.ArgumentParser(description=__doc__)
-    options.add_argument("--verbose", action="store_true", help="print each command")
-    options.add_argument("--keep", action="store_true", help="leave the ledger and the files")
-    args = options.parse_args(namespace=argparse.Namespace(prune=False, level=5))
+    args = town.option_parser(__doc__, level=5).parse_args()
     with town.founded(date(2027, 2, 3), args) as place:
         scene = Scene(place)
         check_hold_without_retention(scene)

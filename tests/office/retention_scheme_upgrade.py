@@ -2,7 +2,6 @@
 """Upgrades a care scheme of release 0.5.0 that has holds in the register and in its contracts, a
 later funder without a role in the register, and agreements that outlived their clients' cases.
 No hold may be lost, and those agreements must go."""
-import argparse
 from datetime import date
 from pathlib import Path
 
@@ -74,10 +73,7 @@ def tables_of(people: list[Person], inventory: dict) -> list[str]:
 
 
 def main() -> None:
-    options = argparse.ArgumentParser(description=__doc__)
-    options.add_argument("--verbose", action="store_true", help="print each command")
-    options.add_argument("--keep", action="store_true", help="leave the ledger and the files")
-    args = options.parse_args(namespace=argparse.Namespace(prune=False, level=5))
+    args = town.option_parser(__doc__, level=5).parse_args()
     build = releases.released(RELEASE_0_5)
     order = [VILLAGE, *INSTITUTIONS]
     with town.founded(date(FIRST_YEAR - 1, 2, 1), args, build) as place:
@@ -111,8 +107,4 @@ def main() -> None:
 
 
 if __name__ == "__main__":
-    try:
-        main()
-    except harness.Skip as skip:
-        print(f"SKIP: {skip}")
-        raise SystemExit(77) from None
+    town.run_or_skip(main)

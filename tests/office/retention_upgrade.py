@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """Upgrades a ledger of release 0.4.0 whose floors have passed people with a hold in only one
 contract. No yearly run may then delete anything of theirs, in any contract."""
-import argparse
 import random
 from datetime import date
 from pathlib import Path
@@ -64,11 +63,9 @@ def check_held(before, after, when):
 
 
 def main():
-    options = argparse.ArgumentParser(description=__doc__)
+    options = town.option_parser(__doc__, level=4)
     options.add_argument("--seed", type=int, default=1, help="of the order of runs")
-    options.add_argument("--verbose", action="store_true", help="print each command")
-    options.add_argument("--keep", action="store_true", help="leave the ledger and the files")
-    args = options.parse_args(namespace=argparse.Namespace(prune=False, level=4))
+    args = options.parse_args()
     build = releases.released(RELEASE_0_4)
     with town.founded(date(FIRST_YEAR, 1, 4), args, build) as place:
         office = Office(place, Path(build).parent / "source" / "contracts")
@@ -99,8 +96,4 @@ def main():
 
 
 if __name__ == "__main__":
-    try:
-        main()
-    except harness.Skip as skip:
-        print(f"SKIP: {skip}")
-        raise SystemExit(77) from None
+    town.run_or_skip(main)

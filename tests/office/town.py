@@ -1,4 +1,5 @@
 """Three real nodes whose calendar a story moves, and people who use them with their own keys."""
+import argparse
 import contextlib
 import datetime
 import json
@@ -12,6 +13,7 @@ import sys
 import tempfile
 import time
 from pathlib import Path
+from typing import Callable
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "lib"))
 
@@ -203,3 +205,20 @@ def founded(day, args, build=BUILD):
             print(f"left in {folder}", flush=True)
         else:
             shutil.rmtree(folder, ignore_errors=True)
+
+
+def option_parser(description: str | None, level: int) -> argparse.ArgumentParser:
+    """With the options that `founded` needs."""
+    options = argparse.ArgumentParser(description=description)
+    options.add_argument("--verbose", action="store_true", help="print each command")
+    options.add_argument("--keep", action="store_true", help="leave the ledger and the files")
+    options.set_defaults(prune=False, level=level)
+    return options
+
+
+def run_or_skip(main: Callable[[], None]) -> None:
+    try:
+        main()
+    except harness.Skip as skip:
+        print(f"SKIP: {skip}")
+        raise SystemExit(77) from None
