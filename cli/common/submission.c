@@ -48,7 +48,8 @@ err submission_try(struct session *s, const struct body *body,
  * the event, so one that does not exist serves for any contract, and reads nobody's data. */
 err submission_reads_as(struct session *s, struct bytes contract, struct bytes party, bool *ret)
 {
-    struct event event = {.contract = contract, .action = bytes_text("no_such_event")};
+    struct event event = {
+        .contract = contract, .action = bytes_text("no_such_event"), .args = bytes_text("")};
     struct simulate_reply *reply = NULL;
     const struct body body = submission_body(s, party, &event, 1);
     const err e = submission_try(s, &body, NULL, &reply);

@@ -338,7 +338,7 @@ def check_hidden_supply(town: Community, bills: Json, profiles: Json) -> None:
     [statements] = re.findall(r"(?m)^    secret .*\n(?:    .*\n)+", manual)
     policy = Path(town.path(SOLAR + ".access"))
     policy.write_text("access 3 for version 1\n" + statements, "utf-8")
-    town.bench.run("contract", "set-policy", str(policy))
+    town.bench.run("contract", "set-policy", SOLAR, str(policy))
     check('"supply"' not in watched("p01") and '"daily"' in watched("p01"),
           "under the manual's policy, it has only her own energy")
     equal(town.bills(SOLAR, profile=profiles["p01"])["p01"]["sold"], bills["p01"]["sold"],
