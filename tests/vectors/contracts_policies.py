@@ -21,6 +21,7 @@ CONTRACTS = ROOT / "contracts"
 FURTHER_TESTS = ROOT / "tests/vectors/data/policy_tests"
 EQUIVALENT_CONDITIONS = ROOT / "tests/vectors/data/equivalent_conditions.tsv"
 OPENED_SUMS = ROOT / "tests/vectors/data/opened_sums.tsv"
+REFERENCES, SUMS_SECTION = ROOT / "docs/reference/contracts", "What sums reveal"
 DEPLOYMENT_BYTES_MAX = 256 << 10  # ARGS_BYTES_MAX
 SETTINGS_BYTES = 2 << 10  # left for the request's frame, and for a scheme's names and settings
 OPTIONAL = r"(?://\+\w* )"
@@ -156,6 +157,12 @@ def opened_by(policy: str) -> set[str]:
     return opened
 
 
+def check_page_warns(page: Path, sums: list[str]) -> None:
+    section = read(page).partition(f"\n## {SUMS_SECTION}\n")[2].partition("\n## ")[0]
+    for name in sums:
+        assert f"`{name}`" in section, f'{page.name} lacks {name} under "{SUMS_SECTION}"'
+
+
 def check_sums() -> None:
     policies = [*CONTRACTS.glob("*.access"), *CONTRACTS.glob("*.exact")]
     opened = {(path.stem, name) for path in policies
@@ -165,6 +172,10 @@ def check_sums() -> None:
                 for contract in contracts.split() for name in names.split()}
     assert opened == reviewed, (f"{OPENED_SUMS} lacks {sorted(opened - reviewed)}, "
                                 f"and has too many: {sorted(reviewed - opened)}")
+    for _contracts, names, steps in rows:
+        if SUMS_SECTION in steps:
+            for page in re.findall(r"\w+\.md", steps):
+                check_page_warns(REFERENCES / page, names.split())
 
 
 def mandate_definitions(name):

@@ -272,6 +272,34 @@ def a_later_register_is_connected(bench, scheme):
     equal(steps(scheme.apply()), [], "and that is done once")
 
 
+def a_later_tax_gets_its_roles(bench, scheme):
+    def write_tax(name, **settings):
+        path = write(scheme, f"{name}.yaml", json.dumps(settings | {
+            "name": f"town.{name}", "parties": {"office": "treasury", "controller": "audit"}}))
+        return bench.run("contract", "new", "tax", "--settings", path, "--out",
+                         os.path.join(scheme.folder, f"{name}.rules")).stderr
+
+    check("does not read registry.holds" in write_tax("apart"),
+          "a tax that ignores the register is warned of")
+    check("tax-holds.rules" in write_tax("tax", uses={"registry.holds": "registry.holds"}),
+          "one that reads it comes with the register's next version")
+    register = read(os.path.join(scheme.folder, "tax-holds.rules")).decode()
+    equal(re.findall(r'party (\w+)_\d+ *= "(treasury|audit)"', register),
+          [("custodian", "treasury"), ("custodian", "audit"), ("archivist", "treasury")],
+          "in which its office and its controller have their roles")
+
+
+def the_yearly_run_needs_no_upgrade(bench, scheme):
+    """The directory reads the mandates, and has no retention period."""
+    def waits(party):
+        # The mandates of the scheme `voted` have a version without a read policy.
+        return bench.json("retention", "run", "--yes", "--holds-checked",
+                          profile=scheme.profile(party))["waits"]
+
+    check(waits(f"{scheme.name}.court"), "the court's run waits for the funder")
+    equal(waits(scheme.funders[0]), [], "after the funder's run, nothing waits")
+
+
 def later_funders_hold(bench, scheme):
     """`west` joins, places both kinds of hold, and is merged into the first funder."""
     def holds(party):
@@ -330,6 +358,8 @@ def main(bench, _args):
     an_earlier_scheme_is_upgraded(bench)
     one_round_creates_it(bench)
     a_later_register_is_connected(bench, scheme)
+    a_later_tax_gets_its_roles(bench, scheme)
+    the_yearly_run_needs_no_upgrade(bench, scheme)
     later_funders_hold(bench, scheme)
 
 

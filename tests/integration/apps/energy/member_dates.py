@@ -370,6 +370,9 @@ def full_community(c: Office) -> None:
     rows = {n: (n, "", "") for n in [*consumers, *producers]}
     check("300 consuming" in state(rows | {301: (301, "", "")}, code=2), "a 301st consumer")
     check("at most 40" in state(rows | {441: (441, "", "")}, code=2), "a 41st seller")
+    check(f"{len(consumers)} consuming and {len(producers)} producing meters"
+          in Path(harness.ROOT, "docs/how-to/use/france.md").read_text("utf-8"),
+          "the French guide states both limits")
     rows = {**rows, 700: (1, "", date(10)), 1: (1, date(11), "")}
     state(rows)
     read(400)

@@ -229,7 +229,8 @@ static void windows_1250_is_not_read_silently(void **state)
          "Š?astný"},
         {"S\xf8rv\xe1gur;\n", "Sørvágur"}, /* right, and so not refused */
         {"Luis;Calle Sol 3 piso\xbaZ\n", "pisoºZ"},
-        {"Nov\xe1kov\xe1 \x8a\xe1rka;M\xfcller\n", ""}, /* the same in both */
+        {"Jan Nov\xe1k;p\xf8\xedsp\xecvek\n", "pøíspìvek"}, /* the name is right */
+        {"Nov\xe1kov\xe1 \x8a\xe1rka;M\xfcller\n", ""},     /* the same in both */
         {"Jiří;CZ\n", ""},
     };
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
