@@ -81,32 +81,22 @@ export function figureOf(dues: Dues): Figure {
   };
 }
 
-/** Whether her bank account sees both on one day. An order without a day may have any. */
-function goTogether(a: Payment, b: Payment): boolean {
-  const isSameDay = a.day === b.day && (a.day !== null || a.ordered === b.ordered);
-  return isSameDay && a.method === b.method && kindOf(a) === kindOf(b);
-}
-
-const sumOf = (payments: Payment[]) => payments.reduce((sum, { cents }) => sum + cents, 0);
-
-/** All that moves on the first day. A payment without one is due at once, unless it is carried. */
+/**
+ * The payment that comes first. One without a day is due at once, unless it is carried.
+ * Each bill has its own reference, so a transfer of the sum of two would leave one unpaid.
+ */
 export function firstFigureOf(all: Dues[]): Figure | undefined {
   const rankOf = ({ payments: [next] }: Dues) =>
     !next ? "c" : next.method === "carried" ? "b" : `a${next.day ?? ""}`;
-  const [first] = all.toSorted((a, b) => rankOf(a).localeCompare(rankOf(b)));
+  const [first, ...others] = all.toSorted((a, b) => rankOf(a).localeCompare(rankOf(b)));
   if (first === undefined) return undefined;
-  const [next] = first.payments;
-  if (next === undefined || next.method === "carried") return figureOf(first);
-  const payments = all.flatMap((one) => one.payments);
-  const cents = sumOf(payments.filter((one) => goTogether(one, next)));
-  const figure = figureOf({ ...first, payments: [{ ...next, cents }] });
-  const total = sumOf(payments.filter((one) => one.cents > 0));
-  const hasOthers = total > cents && all.some((one) => one !== first && one.open_cents > 0);
-  const excess = sumOf(payments.filter(({ reason }) => reason === "overpaid"));
+  const figure = figureOf(first);
+  const excess = first.payments.slice(1).find(({ reason }) => reason === "overpaid");
+  const count = others.filter(({ open_cents }) => open_cents > 0).length;
   const note = joined(
     figure.note,
-    hasOthers && t("dues.all_bills", { amount: sumText(total) }),
-    excess < 0 && t("dues.say.overpaid", { amount: sumText(excess) }),
+    excess && plainSentence(first, excess),
+    count > 0 && t("dues.other_bills", { id: first.id, count }),
   );
   return { ...figure, note };
 }

@@ -1,6 +1,5 @@
 /** A household's energy, accounts and wallet on the home page. */
 
-import type { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
 import { firstFigureOf, taskOf } from "../dues/texts";
 import { href } from "../shell/address";
@@ -98,21 +97,18 @@ interface Issued {
   period: string;
   months: bigint;
   issued: string;
-  gross: Amount;
   side: Side;
   cites?: string;
 }
 
-/** The documents of a period are one amount, whoever has issued them and whenever. */
-export function sumsByPeriod(documents: Issued[]): Issued[] {
-  const sums = new Map<string, Issued>();
+/** One for each period and side: the latest document, and whether any of them corrects another. */
+export function latestByPeriod(documents: Issued[]): Issued[] {
+  const latest = new Map<string, Issued>();
   for (const one of documents.toSorted((a, b) => a.issued.localeCompare(b.issued))) {
     const key = `${one.period} ${one.side}`;
-    const before = sums.get(key);
-    const gross = before?.gross.add(one.gross) ?? one.gross;
-    sums.set(key, { ...one, gross, cites: before?.cites ?? one.cites });
+    latest.set(key, { ...one, cites: latest.get(key)?.cites ?? one.cites });
   }
-  return [...sums.values()];
+  return [...latest.values()];
 }
 
 async function newBills(schema: SchemaReply): Promise<Task[]> {
@@ -123,16 +119,17 @@ async function newBills(schema: SchemaReply): Promise<Task[]> {
   ]);
   const onSide = (rows: Issued[], side: Side) => rows.map((row) => ({ ...row, side }));
   const recent = [...own, ...onSide(bought, "used"), ...onSide(sold, "made")];
-  // What a note corrects may be too old to be news.
-  const [since] = recent.flatMap(({ cites, period }) => (cites ? [period] : [])).sort();
+  // The amount is that of *Bills*, since a period's other documents may be too old to be news.
+  const [since] = recent.map(({ period }) => period).sort();
   const wholes = since ? await monthsIn(schema, Infinity, since) : [];
-  return sumsByPeriod(recent).map(({ period, months, issued, gross, side, cites }) => {
+  return latestByPeriod(recent).map(({ period, months, issued, side, cites }) => {
     const billed = periodOf(period, Number(months));
     const whole = wholes.find(({ month }) => month === billed);
+    const amount = whole?.[side === "used" ? "bought" : "sold"];
     return {
       href: href("my", "bills", billed, nameOf(schema)),
       title: t(`my.news.${side}${cites ? ".corrected" : ""}`, { month: periodText(billed) }),
-      amount: format.amount(whole?.[side === "used" ? "bought" : "sold"] ?? gross),
+      amount: amount && format.amount(amount),
       decided: issued,
     };
   });

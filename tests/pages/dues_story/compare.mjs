@@ -94,16 +94,14 @@ async function compareModel(office, account) {
   count(town, "model", all);
 }
 
-/** The figure is all that moves on her first day. Each case that she must act on is a task. */
+/** The figure is one payment of her first day, as its page has it. Each case that she must act on is a task. */
 async function compareHome(page, town, { name, cases, stated }) {
   const nexts = [...stated].map(([id, [next]]) => [id, next]);
   const moving = nexts.filter(([, next]) => next && next.method !== "carried");
   const [earliest] = moving.map(([, { day }]) => day ?? "").sort();
   const open =
     moving.length > 0 ? moving.filter(([, { day }]) => (day ?? "") === earliest) : nexts.filter(([, next]) => next);
-  const sameDay = ({ method, day }) => [...stated.values()].flat().filter((one) => one.method === method && one.day === day);
-  const summed = ([id, next]) => [id, moving.length > 0 ? { ...next, cents: sum(sameDay(next)) } : next];
-  const allowed = (open.length > 0 ? open : nexts).map(summed).map(show);
+  const allowed = (open.length > 0 ? open : nexts).map(show);
   const toDo = moving.filter(([, { method }]) => method === "transfer");
   await readHome(page, cases, (figures, tasks) => {
     assert.ok(

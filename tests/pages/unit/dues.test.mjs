@@ -14,17 +14,20 @@ function bill(id, ...payments) {
   return { id, payments, open_cents: payments.reduce((sum, { cents }) => sum + cents, 0), today: "2027-01-01" };
 }
 
-test("the figure is all that the bank takes on the first day", () => {
-  const { note, data } = firstFigureOf([bill("A", debit(48980)), bill("B", debit(7905), debit(100, "2027-03-15"))]);
-  assert.equal(data["due-cents"], "56885");
-  assert.match(note, /We will debit €568\.85 .* All your bills together: €569\.85\.$/);
-});
+for (const method of ["transfer", "debit"]) {
+  test(`two bills that are due by ${method} on one day are not added up`, () => {
+    const due = (cents) => ({ cents, day: "2027-02-15", method });
+    const { value, note, data } = firstFigureOf([bill("A", due(20667)), bill("B", due(31000)), bill("paid")]);
+    assert.deepEqual([value, data["due-case"], data["due-cents"]], ["€206.67", "A", "20667"]);
+    assert.deepEqual(note.match(/€[\d.]*\d/g), ["€206.67"]);
+    assert.match(note, /This is for bill A only\. You have 1 other open bill\.$/);
+  });
+}
 
 test("a debit that takes too much is explained", () => {
   const excess = { cents: -10000, day: null, method: "carried", reason: "overpaid" };
-  const { note } = firstFigureOf([bill("A", debit(48980), excess), bill("B", debit(7905))]);
-  assert.match(note, /debit €568\.85 .* Afterwards you will be €100\.00 in credit\.$/);
-  assert.doesNotMatch(note, /together/);
+  const { note } = firstFigureOf([bill("A", debit(48980), excess)]);
+  assert.match(note, /debit €489\.80 .* Afterwards you will be €100\.00 in credit\.$/);
 });
 
 test("after a returned debit she is asked to fund her account", () => {
@@ -56,11 +59,10 @@ test("without a list, a return does not refer her to the invoice's debit", () =>
   assert.match(note, /ask us how to pay\.$/);
 });
 
-test("only payments of one day and one method are added up", () => {
-  const transfer = { cents: 700, day: "2027-02-15", method: "transfer" };
-  const { note, data } = firstFigureOf([bill("A", debit(50, "2027-02-16")), bill("B", debit(1000)), bill("C", transfer)]);
+test("the figure is the earliest payment of any bill", () => {
+  const { note, data } = firstFigureOf([bill("A", debit(50, "2027-02-16")), bill("B", debit(1000)), bill("C", debit(700))]);
   assert.equal(data["due-cents"], "1000");
-  assert.match(note, /All your bills together: €17\.50\.$/);
+  assert.match(note, /bill B only\. You have 2 other open bills\.$/);
 });
 
 test("a debit is still announced on its day", () => {

@@ -8,7 +8,7 @@ import { OwnSales } from "pages/my/bills";
 import { energyDues } from "pages/my/dues";
 import { DayRead, Lacks, SpanPlot, Totals } from "pages/my/energy";
 import { rowsOf as csvRows } from "pages/my/export";
-import { sumsByPeriod } from "pages/my/home";
+import { latestByPeriod } from "pages/my/home";
 import { linesOfOne } from "pages/my/lines";
 import { daysOf } from "pages/my/metered";
 import { monthsIn } from "pages/my/months";
@@ -161,15 +161,15 @@ test("a period's documents are added up for her as a buyer and as a seller", asy
   assert.deepEqual(await monthsIn(schema, Infinity, "2026-02-01"), [february]);
 });
 
-test("the home page has one amount for each period and side", () => {
-  const issued = (period, side, gross) => ({ period, side, gross: eur(gross), issued: "2026-03-02" });
-  const sums = sumsByPeriod([
-    issued("2026-02-01", "used", "64.91"),
-    issued("2026-02-01", "made", "7.00"),
-    issued("2026-01-01", "used", "11.38"),
-    issued("2026-02-01", "used", "-2.62"),
+test("the home page has one item for each period and side", () => {
+  const items = latestByPeriod([
+    { period: "2026-02-01", side: "used", issued: "2026-03-09" },
+    { period: "2026-02-01", side: "made", issued: "2026-03-02" },
+    { period: "2026-01-01", side: "used", issued: "2026-03-03" },
+    { period: "2026-02-01", side: "used", issued: "2026-03-05", cites: "INV-1" },
   ]);
-  assert.deepEqual(sums.map(({ gross }) => gross), ["62.29", "7.00", "11.38"].map(eur));
+  const expected = [["2026-03-02", undefined], ["2026-03-03", undefined], ["2026-03-09", "INV-1"]];
+  assert.deepEqual(items.map(({ issued, cites }) => [issued, cites]), expected);
 });
 
 test("without an answer of the job, she owes the opposite of her billed accounts", async () => {
