@@ -94,13 +94,12 @@ test("a view's expressions add, subtract, multiply and compare amounts", async (
 test("a review counts money once that passes through an account, and no other measure", async () => {
   const transfer = (from, to, amount) => ["transfer", "", 0, "wallet", [from], "wallet", [to], amount];
   const effects = [transfer("ann", "bob", "10.00 EUR"), transfer("bob", "eve", "7.50 EUR"), transfer("ann", "eve", "3 Wh")];
-  async function shownTo(party) {
-    await signInAs(party);
-    return figuresIn(draw(Money, { all: [{ contract: "c", effects }], onlyNamed: false }));
+  const shown = (onlyNamed) => figuresIn(draw(Money, { all: [{ contract: "c", effects }], onlyNamed }));
+  for (const signer of ["zoe", "ann", "bob"]) {
+    await signInAs(signer);
+    assert.deepEqual(shown(false), { "Amount booked": "€10.00" });
+    assert.deepEqual(shown(true), {}, "a screen's own words get no line about the signer's account");
   }
-  assert.deepEqual(await shownTo("zoe"), { "Amount booked": "€10.00" });
-  assert.deepEqual(Object.values(await shownTo("ann")), ["-€10.00"]);
-  assert.deepEqual(Object.values(await shownTo("bob")), ["+€2.50"]);
 });
 
 const instalment = (cents, day) => ({ cents, day, method: "transfer" });
