@@ -92,27 +92,23 @@ async function settledDay(stage, page, figures) {
   assert.equal(rows[GAP][1], page.t("shell.missing"));
   await page.press(page.locator(".plot summary"));
   await expect(card(page, "my.key").locator("dd")).toHaveText([4, 4, 91].map((count) => `${count} quarter-hours`));
-  await expect(card(page, "my.price.day").locator(".my-offer")).toHaveText([
-    /^Buying from barn 0\.13\s€\/kWhExcise duty of 0\.02998/,
-    /^Buying from mill 00:00–11:00 Pleines0\.16\s€\/kWh11:00–14:00 Creuses0\.10\s€\/kWh14:00–24:00.*markup of 0\.01/,
-  ]);
   await stage.audit(page, "my-settled-day");
-  stage.ok("once it is settled, her shares, their reasons and her prices appear without a reload");
+  stage.ok("once it is settled, her shares and their reasons appear without a reload");
 
   await page.press("my.month");
-  await expect(card(page, "my.trade.used").locator("li")).toHaveText([
-    /^barn21\.00\skWh$/,
-    /^millPleines: 4\.00\skWh, on average at 0\.16.*Creuses: 3\.00\skWh.*7\.00\skWh$/,
-  ]);
+  await page.sees("my.price.later");
   const cost = page.getByRole("row", { name: page.t("my.used.money") }).getByRole("cell");
   await expect(cost, "no estimate without the producers' invoices").toHaveText(["–", "–"]);
-  await stage.audit(page, "my-sellers");
-  stage.ok("her month says from whom she has bought how much");
+  await stage.audit(page, "my-unbilled-month");
+  stage.ok("her month states no price and no cost before the contract has");
 }
 
 // The barn's invoice is 2.73 + 0.63 excise + 0.67 VAT, the mill's 0.64 + 0.30, the community's 2.40.
 async function invoices(stage, page) {
   await expect(figure(page, "my.used.money")).toHaveText("€7.37");
+  await stage.audit(page, "my-billed-month");
+  await page.press("my.price.billed");
+  await page.sees("21.000 kWh × 0.13 €/kWh");
   await page.go("#/");
   await expect(page.getByRole("listitem").filter({ hasText: "Energy bill for October 2025" })).toHaveText([/€7\.37/]);
   await page.go("#/my/account");
@@ -141,14 +137,6 @@ async function producers(stage) {
   assert.match((await page.saved("my.sales.pdf")).name, /\.pdf$/);
   await stage.audit(page, "my-own-sales");
   stage.ok("a producer sees her invoices, her taxes and her payout");
-
-  const mill = await stage.signIn("mill", { lang: "de", at: `#/my/energy/${DAY}` });
-  const agreed = mill.locator(".my-offer").filter({ hasText: mill.t("my.made.party", { who: "flat" }) });
-  await agreed.locator(".plot canvas").waitFor();
-  await stage.audit(mill, "my-spot-price");
-  await mill.press("my.overview");
-  await mill.sees("my.price.unknown");
-  stage.ok("a price that changes all day is drawn, and a day without prices says so");
 }
 
 // At 10 %, the barn's VAT is 0.34 instead of 0.67; a rebate of 1.00 takes off 1.20.

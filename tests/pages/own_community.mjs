@@ -360,6 +360,8 @@ async function household(stage) {
   // November, not billed: 8 of 32 kWh. October: 24. Both at 0.13 EUR with 19 % VAT.
   await expect.poll(() => row("my.used.share")).toEqual("25%,75%");
   await expect.poll(() => row("my.used.money")).toEqual("≈1,24€,3,71€");
+  await page.press("my.price.used");
+  await expect(page.locator("details[open] li").first()).toHaveText(/kWh × 0,\d+\s€\/kWh/);
   await page.press("my.saving.basis");
   await page.enter("my.saving.price", "0,30");
   await page.press("my.saving.apply");

@@ -1,11 +1,10 @@
 /** A meter's days and prices in words. */
 import { shortDay } from "../jobs/parts";
-import type { Price } from "../my/prices";
 import { t } from "../shell/words";
 import { addDays } from "../values/days";
 import { consumerPriceText } from "./changes";
 import { ALWAYS, applyingFrom, firstDayOf, type Member, NEVER, takesPart } from "./contract";
-import { type PriceRow, perKwh, timePriceText } from "./price-text";
+import { type Price, type PriceRow, perKwh, timePriceText } from "./price-text";
 
 /** `tariffs` are in the order of their days. */
 export type Priced = Member & { tariffs: PriceRow[] };

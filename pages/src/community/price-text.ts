@@ -1,8 +1,11 @@
 /** Prices per kWh in words, be they fixed or by time. */
 import { Amount } from "concordat";
-import type { Price } from "../my/prices";
 import * as format from "../shell/format";
 import { t } from "../shell/words";
+
+type TimePrice = { prices: string; markup: Amount; lowest: Amount; highest: Amount };
+/** With `by_time`, that applies instead of `price`. */
+export type Price = { price?: Amount; by_time?: TimePrice };
 
 /** Of `tariff`, `meter_price` or `pair_price`. A row without any price ends a price of its own. */
 export type PriceRow = Price & { meter: string; who?: string; since: string };

@@ -1,6 +1,6 @@
 /** The prices of the whole community: its own terms, schedules, and prices between two members. */
 import { MemberLink, shortDay, withName } from "../jobs/parts";
-import type { DayPrices } from "../my/prices";
+import type { DayPrices } from "./day-prices";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Card, Columns, Facts, Table } from "../shell/layout";

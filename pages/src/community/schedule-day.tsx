@@ -1,8 +1,6 @@
 /** The prices and bands of one day of a schedule, recorded or about to be. */
 import { useState } from "preact/hooks";
 import { isSpan } from "../my/calendar";
-import { Runs } from "../my/price-card";
-import { type DayPrices, runsIn } from "../my/prices";
 import { Choice } from "../shell/controls";
 import { Notice } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
@@ -10,6 +8,7 @@ import { t } from "../shell/words";
 import { DayField } from "../values/day-field";
 import { todayIn } from "./calendar";
 import type { Community } from "./contract";
+import { DayOfPrices, type DayPrices } from "./day-prices";
 
 /** A month of a schedule, with the names of its bands. */
 export type ScheduleMonth = { name: string; period: string; names: string[] };
@@ -42,7 +41,7 @@ export function ScheduleDay(props: {
       <Loaded load={load}>
         {(prices) =>
           prices ? (
-            <Runs zone={of} day={day} runs={runsIn(prices)} names={monthOf(day)?.names ?? []} />
+            <DayOfPrices zone={of} day={day} of={prices} names={monthOf(day)?.names ?? []} />
           ) : (
             <Notice tone="info">{t("community.schedule.no_day")}</Notice>
           )

@@ -1,4 +1,7 @@
-/** What a document's lines say together: its VAT rates, and what a note corrects. */
+/** A document's lines in words, its VAT rates, and what a note corrects. */
+import { Amount } from "concordat";
+import * as format from "../shell/format";
+import { t } from "../shell/words";
 
 /** docs/reference/bills.md. */
 export interface BillLine {
@@ -16,6 +19,22 @@ export interface BillLine {
   exemption?: string | null;
 }
 
+function perKwh(price: string): string {
+  const [digits = ""] = price.split(" ");
+  const figure = format.number(digits, { minimumFractionDigits: 2, maximumFractionDigits: 5 });
+  return `${figure}\u00a0€/kWh`;
+}
+
+export function detailOf({ why, text, mwh, eur_per_kwh, average_price }: BillLine): string {
+  if (why || !mwh) return why ?? text ?? "";
+  const [energy, price] = [format.energy(new Amount(BigInt(mwh), 3, "Wh"), 3), perKwh(eur_per_kwh)];
+  return average_price ? t("my.line.average", { energy, price }) : `${energy} × ${price}`;
+}
+
+export function itemOf({ kind, band }: BillLine): string {
+  return band ? `${t(`my.line.${kind}`)}, ${band}` : t(`my.line.${kind}`);
+}
+
 type Lines = { lines: BillLine[]; undone: BillLine[] };
 
 const sumOf = (lines: BillLine[], field: "mwh" | "net_cents") =>
@@ -27,12 +46,12 @@ export const vatRatesOf = ({ lines, undone }: Lines): string[] => [
 
 /** Compares the lines that a note restates with those that it reverses. */
 export function correctedIn({ lines, undone, cites }: Lines & { cites?: unknown }) {
-  const itemOf = ({ kind, producer, meter, band }: BillLine) => `${[kind, producer, meter, band]}`;
+  const keyOf = ({ kind, producer, meter, band }: BillLine) => `${[kind, producer, meter, band]}`;
   const valuesOf = (some: BillLine[], field: "eur_per_kwh" | "vat_pct") =>
     `${[...new Set(some.map((line) => line[field]))].sort()}`;
   const changed = new Set<"energy" | "price" | "excise" | "vat" | "items">();
-  for (const item of new Set(undone.map(itemOf))) {
-    const among = (some: BillLine[]) => some.filter((line) => itemOf(line) === item);
+  for (const item of new Set(undone.map(keyOf))) {
+    const among = (some: BillLine[]) => some.filter((line) => keyOf(line) === item);
     const [now, before] = [among(lines), among(undone)];
     const [first] = now;
     if (first === undefined) continue;
@@ -46,7 +65,7 @@ export function correctedIn({ lines, undone, cites }: Lines & { cites?: unknown 
       changed.add(first.kind === "excise" ? "excise" : "price");
     if (differs("vat_pct")) changed.add("vat");
   }
-  const itemsOf = (some: BillLine[]) => `${some.map(itemOf).sort()}`;
+  const itemsOf = (some: BillLine[]) => `${some.map(keyOf).sort()}`;
   const isOneOff = ({ kind }: BillLine) => kind === "charge" || kind === "fixed";
   const hasOtherItems = itemsOf(lines.filter(isOneOff)) !== itemsOf(undone.filter(isOneOff));
   if (cites && (hasOtherItems || changed.size === 0)) changed.add("items");

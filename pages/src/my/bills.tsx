@@ -1,6 +1,5 @@
 /** Bills: the list from the ledger's rows, one bill as `concordat bill` makes it at the desk. */
 
-import { Amount } from "concordat";
 import type { SchemaReply } from "concordat/proto/contracts";
 import { issuerOption } from "../dues/answer";
 import { save } from "../shell/controls";
@@ -12,13 +11,12 @@ import { loadMessages, translateText } from "../shell/messages";
 import { useNames } from "../shell/names";
 import { contractTitle } from "../shell/presentation";
 import { language, t, UserError } from "../shell/words";
-import { type BillLine, correctedIn, vatRatesOf } from "./bill-lines";
+import { type BillLine, correctedIn, detailOf, itemOf, vatRatesOf } from "./bill-lines";
 import { DuesCard } from "./dues-card";
 import { euros } from "./euros";
 import type { Holdings } from "./holdings";
 import { billLink, type Month, monthsOf } from "./months";
 import { periodText } from "./periods";
-import { perKwh } from "./prices";
 import { nameOf } from "./shapes";
 
 function List({ months }: { months: Month[] }) {
@@ -145,16 +143,6 @@ function filesOfBill({ party, bought, sold, sales }: Bill, month: string, { file
   return wanted.flatMap(({ name, label }) =>
     files.filter((file) => file.name === name).map((file) => ({ ...file, label })),
   );
-}
-
-function detailOf({ why, text, mwh, eur_per_kwh, average_price }: BillLine): string {
-  if (why || !mwh) return why ?? text ?? "";
-  const [energy, price] = [format.energy(new Amount(BigInt(mwh), 3, "Wh"), 3), perKwh(eur_per_kwh)];
-  return average_price ? t("my.line.average", { energy, price }) : `${energy} × ${price}`;
-}
-
-function itemOf({ kind, band }: BillLine): string {
-  return band ? `${t(`my.line.${kind}`)}, ${band}` : t(`my.line.${kind}`);
 }
 
 const percent = (rate: string) =>

@@ -42,7 +42,7 @@ export interface DayRows {
   stage?: Stage;
 }
 
-export const fromMwh = (count: bigint) => new Amount(count, 3, "Wh");
+const fromMwh = (count: bigint) => new Amount(count, 3, "Wh");
 
 /** In these stages the ledger holds zeros or old values as shares. The later ones only price them. */
 export const awaitsShares = (stage: Stage | undefined) => stage === "collect" || stage === "share";

@@ -37,11 +37,9 @@ import {
   total,
   wh,
 } from "./metered";
-import { PriceCard } from "./price-card";
-import { declaresTable, isSeller } from "./shapes";
+import { isSeller } from "./shapes";
 import { placeOf, type Shares, sharesOf } from "./shares";
 import { Summary } from "./summary";
-import { Trades } from "./trade-card";
 
 const KINDS = { 4: "year", 7: "month", 10: "day" } as const;
 const kindOf = (span: string) => KINDS[span.length as keyof typeof KINDS];
@@ -307,12 +305,7 @@ export function DayRead({ meter, day, readings, days }: DayProps) {
       {quartersOf(day, meter.zone) !== 96 && (
         <p class="hint">{t("my.clocks", { hours: quartersOf(day, meter.zone) / 4 })}</p>
       )}
-      {isSeller(meter.schema) && (
-        <>
-          <AllocationCard meter={meter} day={day} readings={readings} />
-          <PriceCard meter={meter} day={day} title={t("my.price.day")} />
-        </>
-      )}
+      {isSeller(meter.schema) && <AllocationCard meter={meter} day={day} readings={readings} />}
     </>
   );
 }
@@ -400,9 +393,6 @@ export function Energy({ meters, span: asked }: { meters: Meter[]; span: string 
             <Day meter={meter} day={span} />
           ) : (
             <Span meter={meter} span={span} />
-          )}
-          {kindOf(span) === "month" && declaresTable(meter.schema, "supply") && (
-            <Trades meter={meter} month={span} />
           )}
           {kindOf(span) === "month" && <Summary meter={meter} month={span} />}
           <div class="buttons">

@@ -23,8 +23,7 @@ import { daysOf, sumOf, todayAt } from "./metered";
 import { billLink, monthsOf } from "./months";
 import { isAmongMembers } from "./payment";
 import { periodText } from "./periods";
-import { PriceCard } from "./price-card";
-import { isSeller, nameOf } from "./shapes";
+import { nameOf } from "./shapes";
 import { Summary } from "./summary";
 import { TopUp } from "./topup";
 
@@ -127,9 +126,6 @@ export function Overview({ held }: { held: Holdings }) {
         <div key={meter.schema}>
           <Summary meter={meter} month={meter.last.slice(0, 7)} />
           <LastDay meter={meter} />
-          {isSeller(meter.schema) && (
-            <PriceCard meter={meter} day={todayAt(meter)} title={t("my.price.today")} />
-          )}
         </div>
       ))}
       {meters.length === 0 && <Latest held={held} />}

@@ -1,6 +1,6 @@
-/** A household's month beside the one before: energy, cost and saving. */
+/** A household's month beside the one before: energy, cost, saving and prices. */
 
-import { Amount } from "concordat";
+import type { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { Field, Form } from "../shell/controls";
 import { desk } from "../shell/desk";
@@ -11,12 +11,14 @@ import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { browserStorage } from "../shell/web-storage";
 import { language, t, UserError } from "../shell/words";
+import { type BillLine, detailOf, itemOf } from "./bill-lines";
 import { clockOf, step } from "./calendar";
 import { unsettledDays } from "./curves";
+import { euros } from "./euros";
 import type { Meter, Side } from "./holdings";
 import { daysOf, isAllPending, localPartOf, readingsOf, type Sum, sumOf, wh } from "./metered";
-import { type Month, monthsIn } from "./months";
-import { monthsOfPeriod } from "./periods";
+import { billLink, type Month, monthsIn } from "./months";
+import { monthsOfPeriod, periodText } from "./periods";
 import { isSeller, nameOf } from "./shapes";
 
 /** In EUR/kWh, until she enters her own. */
@@ -26,7 +28,9 @@ const BEST_HOURS_DAYS = 7;
 
 /** Money is in cents with VAT: the cost of what was used, the credit for what was made. */
 type Money = Partial<Record<Side, number>> & { isEstimate?: boolean };
-type Figures = Record<Side, Sum> & { month: string; money: Money };
+/** `draft`: the lines that the contract would bill now. */
+type Draft = { money: Money; draft?: Record<Side, BillLine[]> };
+type Figures = Record<Side, Sum> & Draft & { month: string };
 
 async function energyOf(meter: Meter, months: string[]): Promise<Record<Side, Sum>> {
   const days = (await Promise.all(months.map((month) => daysOf(meter, month)))).flat();
@@ -34,14 +38,19 @@ async function energyOf(meter: Meter, months: string[]): Promise<Record<Side, Su
   return { used: sum("used"), made: sum("made") };
 }
 
-async function draftOf({ schema }: Meter, month: string): Promise<Money> {
-  if (!isSeller(schema) || !site().desk.includes("bill")) return {};
-  if ([...(await unsettledDays(schema)).keys()].some((day) => day.startsWith(month))) return {};
+async function draftOf({ schema }: Meter, month: string): Promise<Draft> {
+  const none = { money: {} };
+  if (!isSeller(schema) || !site().desk.includes("bill")) return none;
+  if ([...(await unsettledDays(schema)).keys()].some((day) => day.startsWith(month))) return none;
   const options = { contract: nameOf(schema), month, lang: language(), draft: "true" };
   const bill = JSON.parse((await desk("bill", { options })).output || "{}");
   // She cannot draft a producer's invoice, and the sums of no draft are not an estimate of zero.
-  if (bill.notices?.some(({ code }: { code: string }) => code === "uncompared")) return {};
-  return { used: bill.bought_gross_cents, made: bill.sold_gross_cents, isEstimate: true };
+  if (bill.notices?.some(({ code }: { code: string }) => code === "uncompared")) return none;
+  const linesOf = (documents: { lines: BillLine[] }[] = []) => documents.flatMap((it) => it.lines);
+  return {
+    money: { used: bill.bought_gross_cents, made: bill.sold_gross_cents, isEstimate: true },
+    draft: { used: linesOf(bill.bought), made: linesOf(bill.sold) },
+  };
 }
 
 /** The bill of a quarter or year is spread over its months by their shared energy. */
@@ -49,7 +58,7 @@ export async function figuresOf(meter: Meter, month: string, bills: Month[]): Pr
   const energy = await energyOf(meter, [month]);
   if (energy.used.slots + energy.made.slots === 0n) return { month, ...energy, money: {} };
   const bill = bills.find((one) => monthsOfPeriod(one.month).includes(month));
-  if (bill === undefined) return { month, ...energy, money: await draftOf(meter, month) };
+  if (bill === undefined) return { month, ...energy, ...(await draftOf(meter, month)) };
   const months = monthsOfPeriod(bill.month);
   const whole = await energyOf(meter, months);
   function part(side: Side, sum: Amount | undefined): number {
@@ -60,6 +69,14 @@ export async function figuresOf(meter: Meter, month: string, bills: Month[]): Pr
   }
   const money = { used: part("used", bill.bought), made: part("made", bill.sold) };
   return { month, ...energy, money: { ...money, isEstimate: months.length > 1 } };
+}
+
+/** The bill that covers the month, or else the latest before it. */
+export function lastBillUntil(month: string, bills: Month[]): Month | undefined {
+  const startOf = (bill: Month) => monthsOfPeriod(bill.month)[0] ?? "";
+  return bills
+    .toSorted((a, b) => startOf(a).localeCompare(startOf(b)))
+    .findLast((bill) => startOf(bill) <= month);
 }
 
 /** The first of the consecutive hours in which most of her consumption was local. */
@@ -108,27 +125,54 @@ function SupplierPrice({ price, onPrice }: { price: string; onPrice(price: strin
   );
 }
 
+/** Only the contract chooses a price. So hers are those of its draft, or else of her last bill. */
+export function Prices({ draft, bill }: Pick<Draft, "draft"> & { bill: Month | undefined }) {
+  const sides = (["used", "made"] as const).filter((side) => draft?.[side].length);
+  if (draft === undefined || sides.length === 0) {
+    if (bill === undefined) return <p class="hint">{t("my.price.later")}</p>;
+    return (
+      <p>
+        <a href={billLink(bill)}>{t("my.price.billed", { month: periodText(bill.month) })}</a>
+      </p>
+    );
+  }
+  return sides.map((side) => (
+    <details key={side}>
+      <summary>{t(`my.price.${side}`)}</summary>
+      <ul class="my-lines">
+        {draft[side].map((line, at) => (
+          <li key={at}>
+            <div>
+              {itemOf(line)}
+              <p class="hint">{detailOf(line)}</p>
+            </div>
+            <span class="figures">{euros(line.net_cents)}</span>
+          </li>
+        ))}
+      </ul>
+    </details>
+  ));
+}
+
 type Row = { label: string; text(figures: Figures): string; isHeadline?: boolean };
 
 export function rowsOf(side: Side, price: number): Row[] {
-  function euros({ isEstimate }: Money, cents: number): string {
+  function moneyText({ isEstimate }: Money, cents: number): string {
     if (Number.isNaN(cents)) return "–";
-    return (
-      (isEstimate ? "≈\u00a0" : "") + format.amount(new Amount(BigInt(Math.round(cents)), 2, "EUR"))
-    );
+    return (isEstimate ? "≈\u00a0" : "") + euros(Math.round(cents));
   }
   const ifSettled = (sum: Sum, text: string) => (isAllPending(sum) ? "–" : text);
   const local = (sum: Sum) => ifSettled(sum, format.energy(sum.local));
   const share = (sum: Sum) => ifSettled(sum, format.number(localPartOf(sum), { style: "percent" }));
   const saving = ({ used, money }: Figures) =>
-    used.pending ? "–" : euros(money, (wh(used.local) * price) / 10 - Number(money.used));
+    used.pending ? "–" : moneyText(money, (wh(used.local) * price) / 10 - Number(money.used));
   const rows: Row[] = [
     { label: t(`my.${side}`), text: (one) => format.energy(one[side].energy) },
     { label: t(`my.${side}.local`), text: (one) => local(one[side]) },
     { label: t(`my.${side}.share`), text: (one) => share(one[side]), isHeadline: side === "used" },
     {
       label: t(`my.${side}.money`),
-      text: ({ money }) => euros(money, Number(money[side])),
+      text: ({ money }) => moneyText(money, Number(money[side])),
       isHeadline: true,
     },
     ...(side === "used" ? [{ label: t("my.saving"), text: saving, isHeadline: true }] : []),
@@ -144,7 +188,9 @@ export function Summary({ meter, month }: { meter: Meter; month: string }) {
   const [price, setPrice] = useState(browserStorage.getItem(key) ?? ASSUMED_PRICE);
   const load = useLive(async () => {
     const bills = await monthsIn(meter.biller ?? meter.schema, Infinity, step(month, -12));
-    return Promise.all([figuresOf(meter, month, bills), figuresOf(meter, step(month, -1), bills)]);
+    const figures = (one: string) => figuresOf(meter, one, bills);
+    const both = await Promise.all([figures(month), figures(step(month, -1))]);
+    return { both, bill: lastBillUntil(month, bills) };
   }, [meter, month]);
   function remember(value: string): void {
     browserStorage.setItem(key, value);
@@ -154,7 +200,7 @@ export function Summary({ meter, month }: { meter: Meter; month: string }) {
   return (
     <Card title={t("my.summary", { month: format.month(month) })}>
       <Loaded load={load}>
-        {(both) => (
+        {({ both, bill }) => (
           <>
             <div class="my-figures">
               {rows
@@ -179,6 +225,7 @@ export function Summary({ meter, month }: { meter: Meter; month: string }) {
               <p class="hint">{t("my.summary.pending")}</p>
             )}
             {both.some(({ money }) => money.isEstimate) && <p class="hint">{t("my.estimate")}</p>}
+            {isSeller(meter.schema) && <Prices draft={both[0].draft} bill={bill} />}
           </>
         )}
       </Loaded>

@@ -1,4 +1,4 @@
-// A community member's quarter-hours, her part in the key, her prices and her sellers.
+// A community member's quarter-hours, and her part in the key.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -7,7 +7,6 @@ import { coverageOf, keySentences } from "pages/my/allocation";
 import { clockOf, startOf } from "pages/my/calendar";
 import { addUp, mergeDay } from "pages/my/curves";
 import { isAllPending, localPartOf, restOf, sumOf } from "pages/my/metered";
-import { averageOf, offersIn, runsOf, tradesIn } from "pages/my/prices";
 import { loadWords } from "pages/shell/words";
 
 globalThis.fetch = async (name) => new Response(readFileSync(name));
@@ -16,7 +15,6 @@ await loadWords("en");
 const PARIS = { zone: "Europe/Paris" };
 const MIDNIGHT = startOf("2025-10-26", PARIS);
 const wh = (figure) => new Amount(`${figure} Wh`);
-const eur = (figure) => new Amount(`${figure.toFixed(5)} EUR/kWh`);
 const figure = (amount) => amount && Number.parseFloat(`${amount}`);
 
 function curve(meter, energy, local, more = {}) {
@@ -92,65 +90,3 @@ for (const [rounds, ranks, part, sentences] of [
     assert.match(keySentences({ rounds, ranks }, part).join(" "), sentences);
   });
 }
-
-const byTime = { prices: "spot", markup: eur(0.02), lowest: eur(0.01), highest: eur(0.1) };
-
-test("a price by time has its markup, floor and cap", () => {
-  const day = { prices: [0.0854, 0.09, -0.012, 0.0401, 0.0401].map(eur), bands: [0n, 0n, 0n, 0n, 1n] };
-  const runs = runsOf(byTime, day).map(({ from, to, band, price }) => [from, to, band, figure(price)]);
-  assert.deepEqual(runs, [[0, 2, 0, 0.1], [2, 3, 0, 0.01], [3, 4, 0, 0.0601], [4, 5, 1, 0.0601]]);
-});
-
-const [ALWAYS, MAY, JUNE] = ["0001-01-01", "2026-05-01", "2026-06-01"];
-
-function market(seller, more) {
-  const tariff = [
-    { meter: "hers", since: ALWAYS, price: eur(0.08) },
-    { meter: "p1", since: ALWAYS, price: eur(0.13) },
-    { meter: "p1", since: JUNE, price: eur(0.5) },
-    { meter: "q1", since: ALWAYS, price: eur(0.13) },
-  ];
-  const holding = [["hers", "ann"], ["p1", "p"], ["q1", "q"]].map(([meter, owner]) => ({ meter, owner }));
-  const none = { supply: [], meter_price: [], pair_price: [], meter_tax: [], price_bands: [] };
-  const her = { party: "ann", meters: { used: ["flat"], made: ["hers"] } };
-  return { ...her, first: MAY, terms: { seller, energy_price: eur(0.12) }, tariff, holding, ...none, ...more };
-}
-
-const offers = (...args) =>
-  offersIn(market(...args)).map(({ side, parties, price, by_time, excise }) =>
-    [side, parties.join("+"), figure(price) ?? by_time.prices, figure(excise)].filter(Boolean).join(" "),
-  );
-
-test("the community's price applies unless her meter has one, until a row without a price", () => {
-  const own = { meter: "flat", since: "2026-01-01", by_time: byTime };
-  assert.deepEqual(offers("community", { meter_price: [own] }), ["used spot", "made 0.08"]);
-  const meter_price = [own, { meter: "flat", since: MAY }];
-  assert.deepEqual(offers("community", { meter_price }), ["used 0.12", "made 0.08"]);
-});
-
-test("producers with the same price of that month are listed together", () => {
-  assert.deepEqual(offers("producers"), ["used p+q 0.13", "made 0.08"]);
-});
-
-test("a pair's price and a meter's excise apply only while the producers sell", () => {
-  const pair_price = [
-    { meter: "hers", who: "bob", since: MAY, price: eur(0.05) },
-    { meter: "q1", who: "ann", since: MAY, by_time: byTime },
-  ];
-  const rows = { pair_price, meter_tax: [{ meter: "p1", since: MAY, excise: eur(0.03) }] };
-  assert.deepEqual(offers("producers", rows), ["used p 0.13 0.03", "used q spot", "made 0.08", "made bob 0.05"]);
-  assert.deepEqual(offers("community", rows), ["used 0.12", "made 0.08"]);
-});
-
-test("a month's energy is listed by seller, with the average price of each band", () => {
-  const bands = [{ energy: 0n, weighted: eur(0) }, { energy: 3000n, weighted: eur(0.1 * 1000 + 0.15 * 2000) }];
-  const supply = [["ann", "hers", 9], ["ann", "p1", 0], ["ann", "q1", 3, bands]].map(
-    ([who, meter, energy, some = []]) => ({ who, meter, energy: wh(energy), bands: some }),
-  );
-  const pair_price = [{ meter: "q1", who: "ann", since: MAY, by_time: byTime }];
-  const price_bands = [{ name: "spot", names: ["night", "day"] }];
-  const trades = tradesIn(market("producers", { supply, pair_price, price_bands }));
-  const lines = trades.map(({ side, party, energy }) => `${side} ${party} ${figure(energy)}`);
-  assert.deepEqual(lines, ["used ann 9", "used q 3"]);
-  assert.deepEqual([...trades[1].bands].map(([name, band]) => [name, figure(averageOf(band))]), [["day", 0.13333]]);
-});

@@ -13,7 +13,7 @@ import { linesOfOne } from "pages/my/lines";
 import { daysOf } from "pages/my/metered";
 import { monthsIn } from "pages/my/months";
 import { placeOf, sharesOf } from "pages/my/shares";
-import { figuresOf, rowsOf as summaryRows } from "pages/my/summary";
+import { figuresOf, lastBillUntil, Prices, rowsOf as summaryRows } from "pages/my/summary";
 import { draw, drawChild, elementsWith, figuresIn, plotIn, propsWith, textOf } from "./screen.mjs";
 import { eur, schemaWith, signInAs, wh } from "./visitor.mjs";
 
@@ -141,6 +141,17 @@ test("her saving is the supplier's price for the local energy, less what it cost
   assert.equal(shown({ used: 2100, isEstimate: true }).at(-1), "≈ -€1.00");
   assert.equal(shown({}).at(-1), "–");
   assert.equal(shown({ used: 1138 }, { pending: wh(1) }).at(-1), "–");
+});
+
+test("her prices are the draft's lines, or else on her last bill", () => {
+  const bills = ["2026-04", "2025-12", "2026-Q1"].map((month) => ({ contract: "c", month }));
+  const billedUntil = (month) => lastBillUntil(month, bills)?.month;
+  assert.deepEqual(["2025-11", "2026-01", "2026-03", "2026-05"].map(billedUntil), [undefined, "2026-Q1", "2026-Q1", "2026-04"]);
+  const shown = (props) => textOf(draw(Prices, props));
+  const used = [{ kind: "local", band: "Night", mwh: 3_000_000, eur_per_kwh: "0.10000", net_cents: 30 }];
+  assert.match(shown({ draft: { used, made: [] }, bill: bills[0] }), /^What you pay.*Local energy, Night3\.000 kWh × 0\.10 €\/kWh€0\.30$/);
+  assert.equal(shown({ draft: { used: [], made: [] }, bill: bills[0] }), "See your prices on the bill for April 2026");
+  assert.equal(shown({}), "Your prices will be on your bill.");
 });
 
 test("a period's documents are added up for her as a buyer and as a seller", async () => {
