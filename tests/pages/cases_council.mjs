@@ -65,6 +65,7 @@ export async function proposeValue(stage) {
   await expect(changed).toHaveCount(1);
   await expect(changed).toContainText(term);
   await expect(changed.locator(".line > span")).toHaveText([/0,22\s€\/kWh$/, /0,245\s€\/kWh$/]);
+  await expect(other.locator(".deed")).toContainText(term);
   await other.sees("council.origin.policy");
   await expect(other.locator("code, pre").filter({ visible: true })).toHaveCount(0);
   await step(stage, other, "council-sentence");

@@ -138,6 +138,46 @@ async function retention(stage, page) {
   stage.ok("page and command say what a retention period means, and that one no ends it");
 }
 
+/** A retention period stays open until it closes, also with enough votes. */
+async function withdrawal(stage) {
+  const args = ["--arg", "name=history_days", "--arg", "value=4000"];
+  const [first, second] = [await propose(stage, "action", "setting_change", ...args), await propose(stage, "action", "setting_change", ...args)];
+  const page = await stage.staff({ lang: "en", at: `#/council/${first}` });
+  const offer = page.getByRole("radio", { name: page.t("council.withdraw") });
+  async function prepare() {
+    await page.choose("council.vote.for", "energie");
+    await offer.check();
+    await page.upload("council.vote.key", keyFile(stage, "energie"));
+    await page.sees("council.withdraw.signs");
+  }
+  await page.choose("council.vote.for", "social");
+  await expect(offer).toHaveCount(0);
+  await prepare();
+  await stage.audit(page, "council-withdraw");
+  await page.press("event.ledger.withdraw");
+  await page.sees("council.withdraw.done");
+  await page.sees("council.why.withdrawn");
+  assert.equal((await shown(stage, first)).state, "withdrawn");
+  await stage.audit(page, "council-withdrawn");
+
+  await page.go(`#/council/${second}`);
+  await page.sees("council.proposal", { number: second });
+  await prepare();
+  await stage.run("vote", second, "yes", ...key(stage, "social"));
+  await page.press("event.ledger.withdraw");
+  await page.sees("council.withdraw.late");
+  await page.reload();
+  await page.choose("council.vote.for", "energie");
+  await page.sees("council.withdraw.agreed");
+  await expect(offer).toHaveCount(0);
+  await stage.audit(page, "council-agreed");
+  await fill(stage, page, "energie", "no");
+  await page.press("council.vote.send");
+  await page.sees("council.rule.vetoed");
+  await page.context().close();
+  stage.ok("a proposer withdraws her proposal until it has enough votes, and can then only vote no");
+}
+
 async function nodeRefused(stage, page) {
   const threshold = ["--arg", "name=agree_node_add", "--arg", "value=all_but_concerned"];
   const change = await propose(stage, "action", "setting_change", ...threshold);
@@ -179,7 +219,7 @@ async function readAndTry(stage, page, number) {
   await page.sees("council.missing");
   await page.sees(NOTE);
   await stage.audit(page, "council-open");
-  await page.press(page.getByRole("link", { name: /version 2 des règles de «/ }));
+  await page.press(page.getByRole("link", { name: /modifications concernant/ }));
   const read = await stage.json("contract", "show", "--proposal", number, "--text", "--lang", "fr");
   const [fee] = read.changes.items;
   assert.match(`${fee.before} > ${fee.after}`, /^0,005\s€\/kWh > 0,08\s€\/kWh$/);
@@ -256,13 +296,14 @@ export async function council(stage) {
   await liveAMonth(stage);
   const page = await setting(stage);
   await retention(stage, page);
+  await withdrawal(stage);
   await nodeRefused(stage, page);
   const number = await contract(stage);
   await page.go("#/council");
   await page.sees("council.open.none");
   await page.press("council.decided");
   await page.sees("council.why.refused");
-  await expect(page.locator(".deed").first()).toHaveText(/^Version 2 of the rules/);
+  await expect(page.locator(".deed").first()).toHaveText(/: changes to .*fee/i);
   await stage.audit(page, "council-decided");
   await page.go("#/council/99");
   await page.sees("council.none", { number: 99 });

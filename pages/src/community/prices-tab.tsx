@@ -1,6 +1,5 @@
 /** The prices of the whole community: its own terms, schedules, and prices between two members. */
 import { MemberLink, shortDay, withName } from "../jobs/parts";
-import type { DayPrices } from "./day-prices";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Card, Columns, Facts, Table } from "../shell/layout";
@@ -10,6 +9,7 @@ import { titleOf } from "../values/labels";
 import { useActions } from "./actions";
 import { nextFirstIn, todayIn } from "./calendar";
 import { ALWAYS, type Community, rowsOf } from "./contract";
+import type { DayPrices } from "./day-prices";
 import { Timeline } from "./meter-text";
 import { PriceImport } from "./price-import";
 import { type PriceRow, pairPriceText } from "./price-text";

@@ -109,12 +109,19 @@ export function named(prefix: string, name: string): string {
 
 export const isOpen = ({ state }: Proposal): boolean => state === ProposalState.OPEN;
 
-/** Where it stands, or why it has ended as it has. */
-export function standingOf(proposal: Proposal): string {
-  const { state, needed, closesNs, fromNs, endedNs, clause, votes, rule } = proposal;
-  const yes = votes.filter(
+function yesVotesOf({ votes, rule }: Proposal): number {
+  return votes.filter(
     ({ ballot, institution }) => ballot === Ballot.YES && institution !== rule?.notCounted,
   ).length;
+}
+
+/** Then the ledger no longer lets its proposer withdraw it, although voting may still be open. */
+export const hasEnoughVotes = (proposal: Proposal) => yesVotesOf(proposal) >= proposal.needed;
+
+/** Where it stands, or why it has ended as it has. */
+export function standingOf(proposal: Proposal): string {
+  const { state, needed, closesNs, fromNs, endedNs, clause } = proposal;
+  const yes = yesVotesOf(proposal);
   const values = { yes, needed, institution: institutionName(proposal.institution) };
   const time = moment(endedNs || (isOpen(proposal) ? closesNs : fromNs));
   if (proposal.vetoed) return `${t("council.why.vetoed", { time })} ${t("council.rule.vetoed")}`;

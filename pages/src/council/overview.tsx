@@ -10,9 +10,13 @@ import { t } from "../shell/words";
 import { dateOf } from "../values/days";
 import { askMotions, type Motion, standingOf } from "./motion";
 import { serviceName } from "./names";
-import { deedOf, settingChangeOf } from "./sentences";
+import { settingChangeOf } from "./sentences";
 import { State, Tally } from "./tally";
+import { useTitle } from "./title";
 import { pendingVersions } from "./versions";
+
+/** Each title that names a change costs a job, and the list of decisions only grows. */
+const TITLED_MAX = 10;
 
 /** Of those to come the most urgent first, of the others the latest. */
 async function ask(ended: boolean): Promise<Motion[]> {
@@ -22,7 +26,8 @@ async function ask(ended: boolean): Promise<Motion[]> {
     .sort((a, b) => Number(rank(a) - rank(b)));
 }
 
-function Summary({ motion }: { motion: Motion }) {
+function Summary({ motion, namesChange }: { motion: Motion; namesChange: boolean }) {
+  const title = useTitle(motion, namesChange);
   const { proposal } = motion;
   const { number, note } = proposal;
   const institution = institutionName(proposal.institution);
@@ -33,7 +38,7 @@ function Summary({ motion }: { motion: Motion }) {
         <State proposal={proposal} /> {t("council.of", { number, institution })}
       </p>
       <h2 class="deed">
-        <a href={href("council", number)}>{deedOf(motion)}</a>
+        <a href={href("council", number)}>{title}</a>
       </h2>
       {setting && <p>{setting}</p>}
       {note && <blockquote class="note">{note}</blockquote>}
@@ -95,8 +100,12 @@ export function Overview({ ended }: { ended: boolean }) {
             <Card>{t(ended ? "council.decided.none" : "council.open.none")}</Card>
           ) : (
             <div class="motions">
-              {motions.map((motion) => (
-                <Summary key={`${motion.proposal.number}`} motion={motion} />
+              {motions.map((motion, at) => (
+                <Summary
+                  key={`${motion.proposal.number}`}
+                  motion={motion}
+                  namesChange={at < TITLED_MAX}
+                />
               ))}
             </div>
           )

@@ -10,8 +10,9 @@ import { t, UserError } from "../shell/words";
 import { Changes } from "./changes";
 import { askMotions, headingOf, isOpen, type Motion, moment, standingOf } from "./motion";
 import { Rule } from "./rule";
-import { consequenceOf, deedOf, settingChangeOf } from "./sentences";
+import { consequenceOf, settingChangeOf } from "./sentences";
 import { State, Tally } from "./tally";
+import { useTitle } from "./title";
 import { Trial } from "./trial";
 import { type Cast, Counted, VoteForm } from "./vote";
 
@@ -25,6 +26,7 @@ async function ask(number: bigint): Promise<Motion> {
 }
 
 function Standing({ motion }: { motion: Motion }) {
+  const title = useTitle(motion);
   const { proposal } = motion;
   const { openedNs, note, clause, why } = proposal;
   const institution = institutionName(proposal.institution);
@@ -36,7 +38,7 @@ function Standing({ motion }: { motion: Motion }) {
         <p class="hint">
           <State proposal={proposal} /> {t("council.by", { institution, time: moment(openedNs) })}
         </p>
-        <h2 class="deed">{deedOf(motion)}</h2>
+        <h2 class="deed">{title}</h2>
         {setting && <p class="setting-change">{setting}</p>}
         {consequence && <p>{consequence}</p>}
         {note && <blockquote class="note">{note}</blockquote>}

@@ -1,5 +1,6 @@
 /** A proposed contract in the reader's words, as `contract show --text` derives it. */
 import type { ComponentChildren } from "preact";
+import { current } from "../shell/cache";
 import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { Badge, Facts, Notice } from "../shell/layout";
@@ -50,15 +51,19 @@ export interface Reading {
   changes: { compared_with: number; items: Change[]; other_parts: number } | null;
 }
 
-export function useReading({ proposal: { number } }: Motion) {
-  const lang = language();
-  return useLoad(async (): Promise<Reading> => {
+/** A proposal's title and its page share one run of the job. */
+export function askReading({ proposal: { number } }: Motion): Promise<Reading> {
+  const options = { proposal: `${number}`, lang: language() };
+  return current(["reading", options.proposal, options.lang], async () => {
     const nodes = visit().nodes.map(({ name }) => name);
-    const options = { proposal: `${number}`, lang };
     const work = await desk("contract-text", { options }, { nodes });
     if (work.exit !== 0) throw new UserError(t("reading.failed"), { cause: work.messages });
     return JSON.parse(work.output);
-  }, [number, lang]);
+  });
+}
+
+export function useReading(motion: Motion) {
+  return useLoad(() => askReading(motion), [motion.proposal.number, language()]);
 }
 
 function Section(props: { title: string; open?: boolean; children: ComponentChildren }) {

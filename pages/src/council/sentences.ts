@@ -52,11 +52,7 @@ function actionSentence(motion: Motion, part: "do" | "then"): string | undefined
 }
 
 export function deedOf(motion: Motion): string {
-  const heading = headingOf(motion);
-  if (heading) {
-    const values = { ...heading, ...motion.names };
-    return t(heading.replaces ? "council.do.version" : "council.do.contract", values);
-  }
+  if (headingOf(motion)?.replaces === "") return t("council.do.contract", motion.names);
   return actionSentence(motion, "do") ?? t("council.do.other", { action: motion.proposal.action });
 }
 

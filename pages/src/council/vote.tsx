@@ -1,4 +1,4 @@
-/** An institution's vote, signed here with its governance key. */
+/** An institution's vote or withdrawal, signed here with its governance key. */
 
 import { Refused, type Time, WebCryptoSigner } from "concordat";
 import { useState } from "preact/hooks";
@@ -14,14 +14,14 @@ import { Receipt } from "../shell/receipt";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
 import { t, UserError, type Word } from "../shell/words";
-import { askMotions, isOpen, type Motion } from "./motion";
-import { deedOf } from "./sentences";
+import { askMotions, hasEnoughVotes, isOpen, type Motion } from "./motion";
+import { useTitle } from "./title";
 
 const BALLOTS = ["yes", "no", "abstain"] as const;
 
 interface Vote {
   institution: string;
-  ballot: (typeof BALLOTS)[number];
+  ballot: (typeof BALLOTS)[number] | "withdraw";
 }
 
 export interface Cast extends Vote {
@@ -37,6 +37,17 @@ const REFUSALS: Record<string, Word> = {
   QUORUM_AT_RISK: "council.vote.nodes",
 };
 
+/** The ledger's clauses for a proposal that has moved on since the page showed it. */
+const TOO_LATE: Record<string, Word> = {
+  "21.2": "council.vote.over",
+  "22.2": "council.withdraw.late",
+};
+
+function eventOf({ number: proposal }: Motion["proposal"], ballot: Vote["ballot"] | undefined) {
+  if (ballot === "withdraw") return { event: "withdraw", args: { proposal } };
+  return { event: "vote", args: { proposal, vote: ballot } };
+}
+
 /** A vote names the ledger and a number. A recovery may have given that to another proposal. */
 async function sign({ proposal }: Motion, vote: Vote, keys: CryptoKeyPair, notAfter: Time) {
   const { ledger } = visit();
@@ -47,8 +58,8 @@ async function sign({ proposal }: Motion, vote: Vote, keys: CryptoKeyPair, notAf
     throw new UserError(t("council.vote.other"));
   if (!isOpen(now.proposal)) throw new UserError(t("council.vote.over"));
   const signer = await WebCryptoSigner.from(`ledger.${vote.institution}`, keys);
-  const args = { proposal: proposal.number, vote: vote.ballot };
-  return ledger.prepare("ledger", "vote", args, { as: signer.party, signers: [signer], notAfter });
+  const { event, args } = eventOf(proposal, vote.ballot);
+  return ledger.prepare("ledger", event, args, { as: signer.party, signers: [signer], notAfter });
 }
 
 export function explainRefusal(error: unknown, institution: string): unknown {
@@ -59,17 +70,21 @@ export function explainRefusal(error: unknown, institution: string): unknown {
 }
 
 export function VoteForm({ motion, onCast }: { motion: Motion; onCast(cast: Cast): void }) {
-  const { number, votes } = motion.proposal;
+  const { proposal } = motion;
   const { nodes } = site().profile;
-  const names = votes.map((vote) => vote.institution);
+  const names = proposal.votes.map((vote) => vote.institution);
   const own = names.find((name) => name === nodes[0]?.institution) ?? names[0] ?? "";
-  const draft = useDraft<Vote>(["vote", `${number}`, `${motion.proposal.openedNs}`]);
-  const { institution = own, ballot } = draft.edits;
+  const draft = useDraft<Vote>(["vote", `${proposal.number}`, `${proposal.openedNs}`]);
+  const { institution = own, ballot: drafted } = draft.edits;
+  const isProposer = institution === proposal.institution;
+  const mayWithdraw = isProposer && !hasEnoughVotes(proposal);
+  const offered: Vote["ballot"][] = mayWithdraw ? [...BALLOTS, "withdraw"] : [...BALLOTS];
+  const ballot = offered.find((one) => one === drafted);
   const [keys, setKeys] = useState<CryptoKeyPair>();
   const vote = { institution, ballot } as Vote;
-  const facts = { institution, proposal: number, vote: ballot };
+  const { event, args } = eventOf(proposal, ballot);
   const confirmation = useConfirmation({
-    subject: subjectOf({ contract: "ledger", event: "vote" }, facts),
+    subject: subjectOf({ contract: "ledger", event }, { institution, ...args }),
     draft: draft.id,
     validate() {
       if (ballot === undefined) throw new UserError(t("council.vote.no_ballot"));
@@ -80,17 +95,16 @@ export function VoteForm({ motion, onCast }: { motion: Motion; onCast(cast: Cast
     onDone: ({ accepted, position }) => accepted && onCast({ ...vote, position }),
   });
   const { result, isUnderWay } = confirmation;
-  if (
-    result?.is === "recorded" &&
-    result.done.outcomes[0]?.clause === "21.2" &&
-    !result.done.accepted
-  ) {
+  const isRejected = result?.is === "recorded" && !result.done.accepted;
+  const tooLate = isRejected && TOO_LATE[result.done.outcomes[0]?.clause ?? ""];
+  if (tooLate) {
     return (
       <Notice tone="bad" focus>
-        {t("council.vote.over")}
+        {t(tooLate)}
       </Notice>
     );
   }
+  const withdraws = ballot === "withdraw";
   return (
     <Card title={t("council.vote")}>
       <fieldset class="ballot" disabled={isUnderWay}>
@@ -100,28 +114,52 @@ export function VoteForm({ motion, onCast }: { motion: Motion; onCast(cast: Cast
           value={institution}
           onValue={(name) => draft.edit({ institution: name })}
         />
-        <Ballots chosen={ballot} onChoose={(chosen) => draft.edit({ ballot: chosen })} />
+        <Ballots
+          offered={offered}
+          chosen={ballot}
+          onChoose={(one) => draft.edit({ ballot: one })}
+        />
+        {isProposer && !mayWithdraw && <p>{t("council.withdraw.agreed")}</p>}
         <KeyFileField label={t("council.vote.key")} onKeys={setKeys} />
       </fieldset>
-      <p class="hint">{t("council.vote.help")}</p>
-      {ballot && keys && (
-        <Notice tone="info">
-          {t("council.vote.signs", {
-            ...{ institution: institutionName(institution), number },
-            ...{ ballot: t(`council.${ballot}`), deed: deedOf(motion) },
-          })}
-        </Notice>
-      )}
-      <Confirm of={confirmation} label={t("council.vote.send")} />
+      {!withdraws && <p class="hint">{t("council.vote.help")}</p>}
+      <ToSign motion={motion} vote={ballot && keys && vote} />
+      <Confirm
+        of={confirmation}
+        label={t(withdraws ? "event.ledger.withdraw" : "council.vote.send")}
+      />
     </Card>
   );
 }
 
-function Ballots(props: { chosen: string | undefined; onChoose(ballot: Vote["ballot"]): void }) {
+/** It is mounted with the form, so that its title comes from the page's run of the job. */
+function ToSign({ motion, vote }: { motion: Motion; vote: Vote | undefined }) {
+  const deed = useTitle(motion);
+  if (vote === undefined) return null;
+  const { institution, ballot } = vote;
+  const values = {
+    institution: institutionName(institution),
+    number: motion.proposal.number,
+    deed,
+  };
+  if (ballot === "withdraw")
+    return <Notice tone="warn">{t("council.withdraw.signs", values)}</Notice>;
+  return (
+    <Notice tone="info">
+      {t("council.vote.signs", { ...values, ballot: t(`council.${ballot}`) })}
+    </Notice>
+  );
+}
+
+function Ballots(props: {
+  offered: Vote["ballot"][];
+  chosen: string | undefined;
+  onChoose(ballot: Vote["ballot"]): void;
+}) {
   return (
     <fieldset class="ballots">
       <legend>{t("council.vote.question")}</legend>
-      {BALLOTS.map((ballot) => (
+      {props.offered.map((ballot) => (
         <label key={ballot}>
           <input
             type="radio"
@@ -141,7 +179,7 @@ export function Counted({ cast: { institution, ballot, position } }: { cast: Cas
     <>
       <Notice tone="good" focus>
         <strong>
-          {t("council.vote.counted", {
+          {t(ballot === "withdraw" ? "council.withdraw.done" : "council.vote.counted", {
             institution: institutionName(institution),
             ballot: t(`council.${ballot}`),
           })}
