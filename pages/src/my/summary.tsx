@@ -18,7 +18,7 @@ import { euros } from "./euros";
 import type { Meter, Side } from "./holdings";
 import { daysOf, isAllPending, localPartOf, readingsOf, type Sum, sumOf, wh } from "./metered";
 import { billLink, type Month, monthsIn } from "./months";
-import { monthsOfPeriod, periodText } from "./periods";
+import { monthsOfPeriod } from "./periods";
 import { isSeller, nameOf } from "./shapes";
 
 /** In EUR/kWh, until she enters her own. */
@@ -132,10 +132,11 @@ export function Prices({ draft, bill }: Pick<Draft, "draft"> & { bill: Month | u
     if (bill === undefined) return <p class="hint">{t("my.price.later")}</p>;
     return (
       <p>
-        <a href={billLink(bill)}>{t("my.price.billed", { month: periodText(bill.month) })}</a>
+        <a href={billLink(bill)}>{t("my.price.billed")}</a>
       </p>
     );
   }
+  const namesMeters = (side: Side) => new Set(draft[side].flatMap((it) => it.meter ?? [])).size > 1;
   return sides.map((side) => (
     <details key={side}>
       <summary>{t(`my.price.${side}`)}</summary>
@@ -144,6 +145,9 @@ export function Prices({ draft, bill }: Pick<Draft, "draft"> & { bill: Month | u
           <li key={at}>
             <div>
               {itemOf(line)}
+              {line.meter && namesMeters(side) && (
+                <p class="hint">{t("my.meter", { meter: line.meter })}</p>
+              )}
               <p class="hint">{detailOf(line)}</p>
             </div>
             <span class="figures">{euros(line.net_cents)}</span>

@@ -149,8 +149,9 @@ test("her prices are the draft's lines, or else on her last bill", () => {
   assert.deepEqual(["2025-11", "2026-01", "2026-03", "2026-05"].map(billedUntil), [undefined, "2026-Q1", "2026-Q1", "2026-04"]);
   const shown = (props) => textOf(draw(Prices, props));
   const used = [{ kind: "local", band: "Night", mwh: 3_000_000, eur_per_kwh: "0.10000", net_cents: 30 }];
-  assert.match(shown({ draft: { used, made: [] }, bill: bills[0] }), /^What you pay.*Local energy, Night3\.000 kWh × 0\.10 €\/kWh€0\.30$/);
-  assert.equal(shown({ draft: { used: [], made: [] }, bill: bills[0] }), "See your prices on the bill for April 2026");
+  assert.match(shown({ draft: { used, made: [] }, bill: bills[0] }), /^Your prices so far.*Local energy, Night3\.000 kWh × 0\.10 €\/kWh€0\.30$/);
+  const link = draw(Prices, { draft: { used: [], made: [] }, bill: bills[0] });
+  assert.equal(propsWith("href", link).href, "#/my/bills/2026-04/c");
   assert.equal(shown({}), "Your prices will be on your bill.");
 });
 
