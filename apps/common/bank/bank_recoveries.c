@@ -143,7 +143,7 @@ static err find_candidates(struct bank_tables *b, struct candidates *ret)
          at = json_object_iter_next(all, at)) {
         const char *name = arena_text(&b->arena, bytes_text(json_object_iter_key(at)));
         struct law law;
-        e = law_load(&b->session, name, &law);
+        e = law_load_outline(&b->session, name, &law);
         if (failed(e)) {
             e = err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
             continue;

@@ -109,6 +109,7 @@ static err edit_and_report(struct directory_command *c, struct editing *x)
     const struct given *g = c->given;
     TRY(read_options(c, x));
     if (given_has(g, "remove")) {
+        TRY(law_compile(&c->law));
         TRY(open_amounts_warn_if_admitted(&c->law, g->arguments[1], &x->need));
     }
     const struct person_edit_request request = {.law = &c->law,

@@ -62,6 +62,7 @@ static err record_erasure(struct directory_command *c, struct erasure *x)
 
 static err erase(struct directory_command *c, struct erasure *x)
 {
+    TRY(law_compile(&c->law));
     TRY(directory_command_check_party(c, x->who));
     TRY(directory_command_owner(c, x->owner));
     TRY(list_check_owner(&c->law, x->owner));

@@ -211,6 +211,7 @@ static err survey(struct proposal *p)
 {
     struct directory_command *c = p->command;
     char prefix[PARTY_SIZE];
+    TRY(law_compile(&c->law));
     TRY(directory_command_owner(c, p->owner));
     TRY(in_force_find(&c->law, &c->folder, p->owner, &p->list));
     p->list.stored.quick = true;

@@ -67,6 +67,7 @@ static err prune_directory(struct prune_command *p)
 {
     struct directory_command *c = p->command;
     struct retention_floors floors;
+    TRY(law_compile(&c->law));
     TRY(retention_read_floors(&c->law, NULL, &floors));
     TRY(retention_require_floor(&c->law, floors.earliest, true));
     TRY(directory_command_owner(c, p->owner));

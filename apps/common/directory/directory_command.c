@@ -8,7 +8,7 @@
 
 static err open_contract(struct directory_command *c, const char *contract)
 {
-    TRY(law_load(&c->session, contract, &c->law));
+    TRY(law_load_outline(&c->session, contract, &c->law));
     return folder_open(given_value(c->given, "directory"), &c->session, contract, &c->folder);
 }
 

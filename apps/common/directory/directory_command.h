@@ -12,7 +12,7 @@
 struct directory_command {
     const struct given *given;
     struct session session;
-    struct law law;
+    struct law law; /* an outline: call law_compile before reading its tables, accounts or terms */
     struct folder folder;
     int code; /* the exit code, unless the action fails */
 };

@@ -25,7 +25,7 @@ static err has_signed_row(struct session *s, const char *contract, struct folder
 {
     struct law law;
     *ret = false;
-    err e = law_load(s, contract, &law);
+    err e = law_load_outline(s, contract, &law);
     if (failed(e)) {
         return session_is_not_found(s, e) ? err_ok() : e;
     }

@@ -52,7 +52,7 @@ struct registrar {
     const char *officer;
     struct key_expiry expiry;
     uint64_t left; /* of --limit */
-    json_t *roles; /* NULL until it is needed, because reading it compiles every contract */
+    json_t *roles; /* NULL until it is needed, because it fetches every contract */
     json_t *people;
 };
 

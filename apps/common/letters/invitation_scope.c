@@ -6,6 +6,7 @@
 #include "clients/core/contract_fetch.h"
 #include "clients/core/rows.h"
 #include "rules/host/lookup.h"
+#include "rules/model/program.h"
 
 enum { NUMBER_LETTERS_MAX = 4 }; /* the `m`, and those that a member list allows */
 
@@ -77,12 +78,16 @@ static void add_appointed(void *ctx, struct table_row *row)
     }
 }
 
-static err add_roles(const struct law *law, json_t *parties)
+static err add_roles(struct law *law, json_t *parties)
 {
     add_header(law->programs[0], parties);
     add_header(law_today(law), parties);
     for (size_t i = 0; i < sizeof ROLE_TABLES / sizeof *ROLE_TABLES; i++) {
         const struct role_table *role = &ROLE_TABLES[i];
+        if (program_table(law->programs[0], bytes_text(role->table)) == NULL) {
+            continue;
+        }
+        TRY(law_compile(law));
         struct collector collector = {role->field, parties};
         const struct table_scan scan = {.program = law->programs[0],
                                         .table = role->table,
@@ -103,7 +108,7 @@ err invitation_scope_roles(struct session *s, json_t *parties)
     err e = law_list_names(s, contracts);
     for (size_t i = 0; i < json_array_size(contracts) && !failed(e); i++) {
         struct law law;
-        e = law_load(s, json_string_value(json_array_get(contracts, i)), &law);
+        e = law_load_outline(s, json_string_value(json_array_get(contracts, i)), &law);
         if (!failed(e)) {
             e = add_roles(&law, parties);
             law_done(&law);

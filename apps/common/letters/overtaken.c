@@ -258,6 +258,7 @@ err overtaken_add(struct archive *a, const char *directory, bool checks_letters,
     struct law *law = a->request.law;
     json_t *to_correct = json_array();
     json_object_set_new(report, "to_correct", to_correct);
+    TRY(law_compile(law));
     if (!dues_supports(law)) {
         return err_ok();
     }

@@ -103,6 +103,10 @@ static err search_table(struct law *law, const struct table *t,
 
 err counterparties_find(struct law *law, struct counterparties_search *search)
 {
+    if (search->missing == 0) {
+        return err_ok();
+    }
+    TRY(law_compile(law));
     const struct rules_program *p = law->programs[0];
     for (size_t i = 0; i < p->table_count; i++) {
         const struct table *t = p->tables[i];
@@ -162,6 +166,7 @@ static err mark_by_field(struct law *law, const struct table *t, struct bytes fi
 
 err counterparties_among(struct law *law, json_t *parties)
 {
+    TRY(law_compile(law));
     const struct rules_program *p = law->programs[0];
     for (size_t i = 0; i < p->table_count; i++) {
         const struct table *t = p->tables[i];
