@@ -3,28 +3,9 @@ import assert from "node:assert/strict";
 import { choosePerson, rowsOf } from "./cases_steps.mjs";
 import { zoneFarFromMidnight } from "./lab.mjs";
 import { play } from "./stage.mjs";
+import { CONTRACT, nameOf, OFFICE, partyOf, populate } from "./taxpayers.mjs";
 
-const [CONTRACT, OFFICE] = ["taxes.annecy", "annecy.fisc"];
-const EVENTS_PER_REQUEST = 2000;
 const BYTES_MAX = 100_000;
-
-const partyOf = (no) => `annecy.p${no}`;
-const nameOf = (no) => `Zoé ${[...`${no}`.padStart(6, "0")].map((digit) => `${"bcdfghklmn"[digit]}a`).join("")}`;
-
-async function populate(stage, count) {
-  const all = Array.from({ length: count }, (_, no) => no);
-  const list = ["party,name", ...all.map((no) => `${partyOf(no)},${nameOf(no)}`), ""].join("\n");
-  const ledger = await stage.ledger(OFFICE);
-  const base_day = stage.story.new_year;
-  for (let first = 0; first < count; first += EVENTS_PER_REQUEST) {
-    const events = all.slice(first, first + EVENTS_PER_REQUEST).map((no) => {
-      const args = { id: `N-${no}`, payer: partyOf(no), kind: "land", base: "1200 EUR", base_day };
-      return { contract: CONTRACT, event: "assess", args };
-    });
-    await (await ledger.prepareMany(events)).send();
-  }
-  await stage.run("directory", "store", CONTRACT, stage.scratch("people.csv", list), "--merge", "--owner", OFFICE);
-}
 
 /** Counts what the browser receives, with headers, until `work` is done and nothing is loading. */
 async function measure(stage, page, what, work) {
