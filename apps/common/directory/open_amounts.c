@@ -5,6 +5,7 @@
 
 #include "apps/common/directory/registry.h"
 #include "apps/common/retention/hold_events.h"
+#include "base/require.h"
 #include "cli/common/command.h"
 #include "cli/common/submission.h"
 #include "clients/core/rows.h"
@@ -138,6 +139,7 @@ static err search_family(struct balance_search *search, size_t index)
 static err find_balances(const struct law *law, const json_t *parties, json_t *found,
                          json_t *hidden)
 {
+    require(!law->is_outline); /* an outline has no accounts, so all would seem settled */
     if (json_array_size(parties) == 0) {
         return err_ok();
     }

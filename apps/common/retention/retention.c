@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/require.h"
 #include "cli/template/header.h"
 #include "clients/core/rows.h"
 #include "rules/model/civil.h"
@@ -248,6 +249,7 @@ static bool holds_cases(const struct rules_program *program, size_t table)
 
 err retention_read_texts(const struct law *law, struct text_search *search)
 {
+    require(!law->is_outline); /* an outline has no fields, so no row would name anybody */
     const struct rules_program *program = law->programs[0];
     for (size_t i = 0; i < rules_program_facts(program)->table_count; i++) {
         if (!holds_cases(program, i)) {
