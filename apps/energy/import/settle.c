@@ -14,16 +14,18 @@
 #define SETTLE_EVENT "settle_day"
 
 enum {
-    /* What one step of the contract does. */
+    /* What one step of any version of the contract does at least. */
     METERS_PER_COLLECT = 40,
     SLOTS_PER_SHARE = 20,
     METERS_PER_PRICE = 6,
+    METERS_PER_PRICE_MAX = 10, /* from version 4 on */
     DAY_SLOTS_MAX = 100,
     SHARE_STEPS = DAY_SLOTS_MAX / SLOTS_PER_SHARE,
 
     REQUEST_EVENTS_MAX = 256,
-    /* A round takes each day through a stage, or at least two steps of `collect`. More rounds mean
-     * that somebody lists the days again as fast as they are settled. */
+    /* A round takes each day through a stage, two steps of `collect`, or over half of the meters
+     * that lack a price. More rounds mean that somebody lists the days again as fast as they are
+     * settled. */
     ROUNDS_MAX = DAY_SLOTS_MAX,
     DAYS_ARENA = 64 << 20,
 };
@@ -84,13 +86,20 @@ size_t settle_steps_max(enum settle_stage stage, size_t meters)
 }
 
 /* The next round sees what is left, so this need not be a bound. Each event stays in the ledger,
- * also one that does nothing. */
+ * also one that does nothing, so prices get only the steps that the fastest version needs. */
 static size_t steps_in_round(const struct settle_day *d)
 {
-    if (d->stage == SETTLE_COLLECT) {
+    switch (d->stage) {
+    case SETTLE_COLLECT:
         return steps_for(d->meters, METERS_PER_COLLECT) + 1;
+    case SETTLE_SHARE:
+        return SHARE_STEPS;
+    case SETTLE_QUEUE:
+        return 1 + steps_for(d->meters, METERS_PER_PRICE_MAX);
+    case SETTLE_PRICE:
+        break;
     }
-    return d->stage == SETTLE_SHARE ? SHARE_STEPS : settle_steps_max(d->stage, d->meters);
+    return steps_for(d->next < d->meters ? d->meters - d->next : 0, METERS_PER_PRICE_MAX);
 }
 
 /* ---- days ---- */
@@ -105,7 +114,7 @@ struct listing {
 };
 
 /* Adds a day, or moves it back to an earlier stage. */
-static void add_day(struct listing *l, int32_t day, enum settle_stage stage)
+static void add_day_at(struct listing *l, int32_t day, enum settle_stage stage, size_t next)
 {
     struct settle_days *days = &l->days;
     size_t at = days->count;
@@ -117,7 +126,9 @@ static void add_day(struct listing *l, int32_t day, enum settle_stage stage)
     }
     if (at > 0 && days->items[at - 1].day == day) {
         struct settle_day *known = &days->items[at - 1];
-        known->stage = stage < known->stage ? stage : known->stage;
+        if (stage < known->stage) {
+            *known = (struct settle_day){.day = day, .stage = stage, .next = next};
+        }
         return;
     }
     if (days->count == l->capacity) {
@@ -127,15 +138,20 @@ static void add_day(struct listing *l, int32_t day, enum settle_stage stage)
             days->count == 0 ? items : memcpy(items, days->items, days->count * sizeof *items);
     }
     memmove(&days->items[at + 1], &days->items[at], (days->count - at) * sizeof *days->items);
-    days->items[at] = (struct settle_day){.day = day, .stage = stage};
+    days->items[at] = (struct settle_day){.day = day, .stage = stage, .next = next};
     days->count++;
+}
+
+static void add_day(struct listing *l, int32_t day, enum settle_stage stage)
+{
+    add_day_at(l, day, stage, 0);
 }
 
 static void on_unsettled(void *listing, struct table_row *row)
 {
     for (enum settle_stage stage = SETTLE_COLLECT; stage <= SETTLE_PRICE; stage++) {
         if (strcmp(field_text(row, "stage"), STAGES[stage]) == 0) {
-            add_day(listing, field_day(row, "day"), stage);
+            add_day_at(listing, field_day(row, "day"), stage, (size_t)field_int(row, "next"));
             return;
         }
     }

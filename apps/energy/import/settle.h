@@ -35,6 +35,7 @@ struct settle_request settle_request_of(struct law *law);
 struct settle_day {
     int32_t day;
     enum settle_stage stage;
+    size_t next;   /* the first quarter-hour, or place in the queue, that the stage has not done */
     size_t meters; /* at most so many have readings */
 };
 
