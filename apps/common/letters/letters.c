@@ -10,7 +10,12 @@
 
 err letters_write(struct letters *l, const struct letter_kind *kind)
 {
-    l->queue = letter_queue_new(&l->issuing, l->output);
+    l->queue = letter_queue_new(
+        &(struct letter_queue_options){.run = &l->issuing,
+                                       .output = l->output,
+                                       .why = &l->issuing.request.law->session->why,
+                                       .unit = "letters",
+                                       .frees_plans = true});
     const err e = letter_queue_finish(l->queue, kind->write(l));
     l->queue = NULL;
     return e;
@@ -293,6 +298,29 @@ static void note_unaddressed(struct letters *l, const char *party)
     snprintf(names + size, room, "%s%s", size > 0 && fits ? ", " : "", fits ? party : MORE);
 }
 
+static void keep_text(struct arena *a, const char **text)
+{
+    *text = arena_text(a, bytes_text(*text));
+}
+
+/* Moves the letter and its plan into its arena, which the queue takes over. */
+static err enqueue(struct letters *l, const char *name)
+{
+    struct arena *a = &l->arena;
+    const struct queued_letter letter = {.documents = arena_new(a, 1, sizeof(struct document)),
+                                         .count = 1,
+                                         .stem = output_stem(a, name),
+                                         .plan = arena_new(a, 1, sizeof(struct issuing_plan))};
+    *letter.documents = l->document;
+    *letter.plan = l->plan;
+    l->plan = (struct issuing_plan){.action = ISSUING_COPY};
+    keep_text(a, &letter.plan->id.kind);
+    keep_text(a, &letter.plan->id.number);
+    keep_text(a, &letter.plan->id.who);
+    keep_text(a, &letter.plan->id.facts);
+    return letter_queue_add(l->queue, &letter);
+}
+
 err letters_end(struct letters *l, const char *name)
 {
     struct document *d = &l->document;
@@ -301,5 +329,5 @@ err letters_end(struct letters *l, const char *name)
         note_unaddressed(l, lacking->party);
     }
     document_text(d, STYLE_SMALL, d->sender.note);
-    return letter_queue_add(l->queue, &l->plan, d, output_stem(&l->arena, name));
+    return enqueue(l, name);
 }

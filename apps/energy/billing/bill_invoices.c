@@ -295,9 +295,8 @@ int bill_invoices_write(const struct bill_invoices *c, const struct bill_options
         .payments = payments->list,
         .payment_count = payments->count};
     if (!bill_options_need_invoices(options)) { /* an HTML bill contains its invoices */
-        struct errtext why;
-        const err e = invoice_files_issue(&run, &why);
-        return failed(e) ? complain_err(e, &why) : EXIT_DONE;
+        const err e = invoice_files_issue(&run);
+        return failed(e) ? complain_err(e, &c->issuing->request.law->session->why) : EXIT_DONE;
     }
     if (month->organiser == NULL) {
         return complain(EXIT_USAGE,

@@ -3,11 +3,11 @@
 #include <stdio.h>
 
 #include "apps/common/letters/document_output.h"
+#include "apps/common/letters/letter_queue.h"
 #include "apps/energy/billing/invoice_checks.h"
 #include "apps/energy/invoice/letter.h"
 #include "apps/energy/invoice/register.h"
 #include "apps/formats/document/html.h"
-#include "apps/formats/document/pdf.h"
 #include "apps/formats/text/csv.h"
 #include "apps/formats/text/xlsx.h"
 #include "cli/common/command.h"
@@ -18,12 +18,12 @@ enum { FILE_BYTES_MAX = 1 << 30 };
 struct writing {
     const struct bill_options *options;
     const struct invoice_run *run;
-    struct locale locale; /* its arena is reset after each invoice */
+    struct locale locale; /* of the tables */
     struct journal journal;
     struct journal_chart chart;
     struct document_output *output;
     struct buf content;
-    struct errtext why;
+    struct errtext *why;
 };
 
 const char *invoice_file_stem(struct arena *a, const char *period, const struct invoice *in)
@@ -50,7 +50,7 @@ const char *invoice_sales_stem(struct arena *a, const char *period, const struct
 
 static err save(struct writing *w, const char *path)
 {
-    return output_save(path, &w->content, w->options->people, &w->why);
+    return output_save(path, &w->content, w->options->people, w->why);
 }
 
 static void announce(const struct writing *w, const char *path)
@@ -75,87 +75,31 @@ static void make_letter(const struct invoice_run *run, const struct invoice *in,
     document_set_letterhead(ret, letterhead_of(run), !from_issuer || invoice_is_third_party(in));
 }
 
-static err compose(const struct invoice_run *run, size_t index, struct locale locale,
-                   struct document *ret, struct errtext *reterr)
+/* Uses the locale's arena, and leaves it empty. */
+static err queue_invoice(struct letter_queue *queue, const struct invoice_run *run, size_t index,
+                         struct locale locale)
 {
     const struct invoice *in = &run->invoices[index];
-    if (run->issuing == NULL || in->draft) {
-        make_letter(run, in, &locale, ret);
-        return err_ok();
+    struct queued_letter letter = {.documents = arena_new(locale.arena, 1, sizeof(struct document)),
+                                   .count = 1,
+                                   .stem = invoice_file_stem(locale.arena, run->period, in)};
+    if (run->issuing != NULL && !in->draft) {
+        letter.plan = &run->plans[index];
+        locale.language = letter.plan->language;
     }
-    locale.language = run->plans[index].language;
-    make_letter(run, in, &locale, ret);
-    return issuing_complete(run->issuing, &run->plans[index], ret, reterr);
-}
-
-err invoice_files_issue(const struct invoice_run *run, struct errtext *reterr)
-{
-    struct arena arena;
-    struct document d;
-    err e = err_ok();
-    arena_init(&arena, FILE_BYTES_MAX);
-    for (size_t i = 0; i < run->count && !failed(e); i++) {
-        if (run->plans[i].action == ISSUING_ISSUE) {
-            e = compose(run, i, (struct locale){.arena = &arena}, &d, reterr);
-            arena_reset(&arena);
-        }
-    }
-    arena_done(&arena);
-    return e;
-}
-
-static err write_invoice(struct writing *w, size_t index)
-{
-    const struct invoice *in = &w->run->invoices[index];
-    struct arena *a = w->locale.arena;
-    const char *folder = w->options->out;
-    const char *xml = w->options->xml;
-    const char *stem = invoice_file_stem(a, w->run->period, in);
-    struct document d;
-    TRY(compose(w->run, index, w->locale, &d, &w->why));
-    TRY(output_add(w->output, &d, stem));
-    if (folder != NULL && !w->run->only_pdf_in_out) {
-        document_html_begin(&d, &w->content);
-        document_html_add(&d, &w->content);
-        document_html_end(&w->content);
-        TRY(save(w, arena_printf(a, "%s/%s.html", folder, stem)));
-    }
-    if (xml != NULL) {
-        const char *path = arena_printf(a, "%s/%s.xml", xml, stem);
-        TRY(output_keep_previous(path, d.factur_x, &w->why));
-        buf_put_bytes(&w->content, d.factur_x);
-        TRY(save(w, path));
-    }
-    arena_reset(a);
-    return err_ok();
-}
-
-/* As one PDF, in the locale's arena. */
-static err bind_pdf(struct writing *w, const struct document *all, size_t count, struct bytes *ret)
-{
-    const struct pdf_writer *writer = NULL;
-    TRY(pdf_load(&writer, &w->why));
-    struct pdf *pdf = writer->create();
-    for (size_t i = 0; i < count; i++) {
-        (void)writer->add(pdf, &all[i]); /* the originals report a missing font */
-    }
-    const err e = writer->finish(pdf, &w->content, &w->why);
-    writer->destroy(pdf);
-    *ret = arena_copy(w->locale.arena, buf_bytes(&w->content));
-    buf_clear(&w->content);
-    return e;
+    make_letter(run, in, &locale, letter.documents);
+    return letter_queue_add(queue, &letter);
 }
 
 /* Her own file has the overview and the copies that were issued since that day. */
-static err write_sales(struct writing *w, const struct sales *sales, int32_t since)
+static err queue_sales(struct letter_queue *queue, const struct invoice_run *run,
+                       const struct sales *sales, int32_t since, struct locale locale)
 {
-    struct arena *a = w->locale.arena;
-    const char *folder = w->options->out;
-    const char *stem = invoice_sales_stem(a, w->run->period, sales);
+    struct arena *a = locale.arena;
     struct document *all = arena_new(a, sales->count + 1, sizeof *all);
     size_t count = 1;
-    sales_letter(sales, &w->locale, &all[0]);
-    document_set_letterhead(&all[0], letterhead_of(w->run), false);
+    sales_letter(sales, &locale, &all[0]);
+    document_set_letterhead(&all[0], letterhead_of(run), false);
     for (size_t i = 0; i < sales->count; i++) {
         struct invoice copy = sales->copies[i];
         copy.buyer.has_language = false;
@@ -166,20 +110,80 @@ static err write_sales(struct writing *w, const struct sales *sales, int32_t sin
     if (count == 1) {
         return err_ok();
     }
-    if (folder != NULL || w->options->mail != NULL) {
-        TRY(bind_pdf(w, all, count, &all[0].pdf));
+    const struct queued_letter letter = {
+        .documents = all, .count = count, .stem = invoice_sales_stem(a, run->period, sales)};
+    return letter_queue_add(queue, &letter);
+}
+
+err invoice_files_issue(const struct invoice_run *run)
+{
+    struct letter_queue_options options = {
+        .run = run->issuing, .why = &run->issuing->request.law->session->why, .unit = "documents"};
+    struct arena arena;
+    arena_init(&arena, FILE_BYTES_MAX);
+    err e = output_open(&(struct output_paths){0}, &options.output, options.why);
+    struct letter_queue *queue = letter_queue_new(&options);
+    for (size_t i = 0; i < run->count && !failed(e); i++) {
+        if (run->plans[i].action == ISSUING_ISSUE) {
+            e = queue_invoice(queue, run, i, (struct locale){.arena = &arena});
+        }
     }
-    TRY(output_add(w->output, &all[0], stem));
-    if (folder != NULL) {
-        document_html_begin(&all[0], &w->content);
-        for (size_t i = 0; i < count; i++) {
-            document_html_add(&all[i], &w->content);
+    e = letter_queue_finish(queue, e);
+    output_free(options.output);
+    arena_done(&arena);
+    return e;
+}
+
+/* Writes the HTML page and the e-invoice beside the files of the output. */
+static err on_written(void *writing, const struct queued_letter *letter)
+{
+    struct writing *w = writing;
+    const struct document *d = letter->documents;
+    struct arena *a = d->locale.arena;
+    const char *folder = w->options->out;
+    const char *xml = w->options->xml;
+    const bool is_overview = letter->count > 1;
+    if (folder != NULL && !w->run->only_pdf_in_out) {
+        document_html_begin(d, &w->content);
+        for (size_t i = 0; i < letter->count; i++) {
+            document_html_add(&letter->documents[i], &w->content);
         }
         document_html_end(&w->content);
-        TRY(save(w, arena_printf(a, "%s/%s.html", folder, stem)));
+        TRY(save(w, arena_printf(a, "%s/%s.html", folder, letter->stem)));
     }
-    arena_reset(a);
+    if (xml != NULL && !is_overview) {
+        const char *path = arena_printf(a, "%s/%s.xml", xml, letter->stem);
+        TRY(output_keep_previous(path, d->factur_x, w->why));
+        buf_put_bytes(&w->content, d->factur_x);
+        TRY(save(w, path));
+    }
     return err_ok();
+}
+
+static err write_documents(struct writing *w, int32_t since)
+{
+    const struct invoice_run *run = w->run;
+    struct letter_queue *queue =
+        letter_queue_new(&(struct letter_queue_options){.run = run->issuing,
+                                                        .output = w->output,
+                                                        .why = w->why,
+                                                        .unit = "documents",
+                                                        .on_written = on_written,
+                                                        .ctx = w});
+    struct arena arena;
+    const struct locale locale = {w->options->language, &arena};
+    err e = err_ok();
+    arena_init(&arena, FILE_BYTES_MAX);
+    for (size_t i = 0; i < run->count && !failed(e); i++) {
+        if (run->invoices[i].issued >= since) {
+            e = queue_invoice(queue, run, i, locale);
+        }
+    }
+    for (size_t i = 0; i < run->sales_count && !failed(e); i++) {
+        e = queue_sales(queue, run, &run->sales[i], since, locale);
+    }
+    arena_done(&arena);
+    return letter_queue_finish(queue, e);
 }
 
 /* Several sheets are a workbook. The tables in --out cover the whole period, so the invoices of
@@ -198,7 +202,7 @@ static err write_table(struct writing *w, const char *path, const char *suffix,
             continue;
         }
         if (count > 1) {
-            TRY(xlsx_put(&w->locale, sheets, count, &w->content, &w->why));
+            TRY(xlsx_put(&w->locale, sheets, count, &w->content, w->why));
         } else {
             csv_put(&w->locale, sheets, &w->content);
         }
@@ -232,22 +236,15 @@ static err write_all(struct writing *w)
     const char *since = options->issued_since;
     int32_t first = NO_DAY;
     if (since != NULL && civil_day_parse(bytes_text(since), &first) != NUM_OK) {
-        return err_fail(&w->why, ERR_INVALID,
+        return err_fail(w->why, ERR_INVALID,
                         "--issued-since %s: expected a date such as 2026-07-01", since);
     }
     for (size_t i = 0; i < options->accounts.count; i++) {
-        TRY(journal_chart_set(&w->chart, options->accounts.items[i], w->locale.arena, &w->why));
+        TRY(journal_chart_set(&w->chart, options->accounts.items[i], w->locale.arena, w->why));
     }
-    TRY(output_open(&paths, &w->output, &w->why));
-    TRY(output_make_folder(options->xml, &w->why));
-    for (size_t i = 0; i < w->run->count; i++) {
-        if (w->run->invoices[i].issued >= first) {
-            TRY(write_invoice(w, i));
-        }
-    }
-    for (size_t i = 0; i < w->run->sales_count; i++) {
-        TRY(write_sales(w, &w->run->sales[i], first));
-    }
+    TRY(output_open(&paths, &w->output, w->why));
+    TRY(output_make_folder(options->xml, w->why));
+    TRY(write_documents(w, first));
     TRY(output_finish(w->output));
     if (!options->json) {
         const size_t count = output_count(w->output);
@@ -277,7 +274,10 @@ int invoice_files_write(const struct bill_options *options, const struct invoice
         invoice_checks_report_gaps(run->invoices, run->count);
     }
     struct arena arena;
+    struct errtext own_why = {0};
     struct writing w = {.options = options,
+                        .why = run->issuing == NULL ? &own_why
+                                                    : &run->issuing->request.law->session->why,
                         .run = run,
                         .locale = {options->language, &arena},
                         .journal = {.invoices = run->invoices,
@@ -291,7 +291,7 @@ int invoice_files_write(const struct bill_options *options, const struct invoice
     buf_done(&w.content);
     arena_done(&arena);
     if (failed(e)) {
-        return complain_err(e, &w.why);
+        return complain_err(e, w.why);
     }
     return found.wrong ? EXIT_REFUSED : EXIT_DONE;
 }

@@ -26,8 +26,9 @@ const char *invoice_file_stem(struct arena *a, const char *period, const struct 
 /* The same for a producer's overview. */
 const char *invoice_sales_stem(struct arena *a, const char *period, const struct sales *sales);
 
-/* Archives the new invoices without writing them. Fails like issuing_complete. */
-err invoice_files_issue(const struct invoice_run *run, struct errtext *reterr) ERR_MUST_USE;
+/* Archives the new invoices without writing them. Fails like issuing_complete, with the reason in
+ * the session's `why`. */
+err invoice_files_issue(const struct invoice_run *run) ERR_MUST_USE;
 
 /* Reports missing legal details and wrong sums, applies --strict, and writes the files. Returns the
  * exit code. */

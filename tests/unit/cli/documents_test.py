@@ -243,6 +243,18 @@ class Invoices(Documents):
         self.assertEqual(file_of(2, folder="copy").read_bytes(), file_of(2).read_bytes())
         self.assertEqual(len(os.listdir("copy")), 2)
 
+    def test_all_cores_write_the_same_bytes_as_one(self) -> None:
+        many = [invoice(100 + n, "bob", 20, charge(100)) for n in range(60)]  # enough for workers
+        cores, written = os.sched_getaffinity(0), []
+        self.addCleanup(os.sched_setaffinity, 0, cores)
+        for folder, allowed in ("alone", {min(cores)}), ("together", cores):
+            os.sched_setaffinity(0, allowed)
+            bill(many, "--out", folder, "--xml", folder, "--pdf", f"{folder}/all.pdf")
+            written.append({path.name: path.read_bytes() for path in Path(folder).iterdir()
+                            if path.suffix in (".pdf", ".html", ".xml")})
+        self.assertEqual(len(written[0]), 3 * len(many) + 1)
+        self.assertEqual(written[0], written[1])
+
     def test_long_table(self):
         all_pages = pages(file_of(8))
         self.assertEqual(re.findall(r"Item (\d+)", "".join(all_pages)), list(map(str, range(90))))
@@ -369,6 +381,13 @@ class FrenchInvoices(Documents):
 
     def test_complete_details_get_no_warning(self):
         self.assertEqual(self.done.stderr, "")
+
+    def test_a_no_break_space_embeds_no_second_font(self) -> None:
+        path = file_of(11, folder="fr")
+        self.assertIn("\u00a0€", file_of(11, "html", "fr").read_text("utf-8"))
+        self.has(pages(path)[0], "2 469,08 €")
+        fonts = re.findall(r"(?m)^[A-Z]{6}\+(\S+)", run("pdffonts", path).stdout)
+        self.assertEqual(set(Counter(fonts).values()), {1}, fonts)
 
     def test_type_mode_and_treatment(self):
         for number, expected in enumerate([
