@@ -2,20 +2,19 @@
 import argparse
 import json
 import os
-import resource
 import subprocess
 import time
 from collections.abc import Iterator
-from pathlib import Path
 from typing import Any, NamedTuple
 
 import community_data  # type: ignore[import]
+import french
 import harness  # type: ignore[import]
 import measure
 from facts import Trouble
 
 CONTRACT, ORGANISER = community_data.CONTRACT, "pmo.roquefort"
-VARIANTS = ("key", "sellers")
+VARIANTS = ("french", "key", "sellers")
 COMMAND_RUNS = 10
 Figure = dict[str, Any]
 
@@ -53,18 +52,13 @@ def set_up(bench: Any, meters: list[str], variant: str) -> None:
                   f"--arg=parts={json.dumps(parts)}", profile=bench.role(ORGANISER))
 
 
-def children_cpu() -> float:
-    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return usage.ru_utime + usage.ru_stime
-
-
 def command_ms(bench: Any) -> float:
     """The CPU of a command that does little but fetch and compile the contract."""
-    profile, before = bench.role(ORGANISER), children_cpu()
+    profile, before = bench.role(ORGANISER), measure.children_cpu()
     for _ in range(COMMAND_RUNS):
         bench.run("submit", CONTRACT, "admit", "--arg=owner=new.owner", "--arg=meter=new",
                   "--as", ORGANISER, "--dry-run", profile=profile)
-    return round((children_cpu() - before) * 1000 / COMMAND_RUNS, 1)
+    return round((measure.children_cpu() - before) * 1000 / COMMAND_RUNS, 1)
 
 
 def monthly_sums(bench: Any, readings: Readings) -> dict[tuple[str, ...], tuple[str, str]]:
@@ -78,22 +72,12 @@ def monthly_sums(bench: Any, readings: Readings) -> dict[tuple[str, ...], tuple[
     return sums
 
 
-def state_bytes_at_rest(bench: Any) -> float:
-    """The mean size of a node's table files. A node writes out its buffers when it stops."""
-    for name in bench.nodes:
-        bench.kill(name, 15)
-    sizes = [file.stat().st_size for name in bench.nodes
-             for file in Path(bench.lab.path(name, "data", "state")).rglob("*")
-             if file.suffix in (".sst", ".blob")]
-    return sum(sizes) / len(bench.nodes)
-
-
 def timed_import(bench: Any, readings: Readings) -> Figure:
     command = community_data.import_command(bench, readings.path, names=readings.meters)
     measure.check_state(bench)
-    before, own, began = measure.Cost(bench), children_cpu(), time.monotonic()
+    before, own, began = measure.Cost(bench), measure.children_cpu(), time.monotonic()
     done = subprocess.run(command, capture_output=True, text=True, check=False)
-    seconds, own = time.monotonic() - began, children_cpu() - own
+    seconds, own = time.monotonic() - began, measure.children_cpu() - own
     if done.returncode != 0:
         raise Trouble(f"the import failed: {done.stderr[-2000:]}")
     measure.level(bench)
@@ -123,7 +107,8 @@ def measured(folder: str, build: str, args: argparse.Namespace, readings: Readin
                   **timed_import(bench, readings), "elections": bench.facts()["term"] - term,
                   "command_ms": command_ms(bench)}
         sums = monthly_sums(bench, readings)
-        figure["state_bytes_per_reading"] = round(state_bytes_at_rest(bench) / readings.total, 1)
+        state = measure.state_bytes_at_rest(bench)
+        figure["state_bytes_per_reading"] = round(state / readings.total, 1)
         figure["disk_mb"] = [round(size / 1e6, 1) for size in measure.disk_bytes(bench)]
     finally:
         bench.down()
@@ -142,6 +127,8 @@ def compared(ours: Figure, theirs: Figure) -> Figure:
 
 
 def suite_import(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
+    if "french" in args.variants:
+        yield from french.import_figures(outer.folder, args)
     readings = generate(outer.folder, args)
     ours, our_sums = measured(outer.folder, args.build, args, readings, "default")
     yield ours
@@ -152,4 +139,5 @@ def suite_import(outer: Any, args: argparse.Namespace) -> Iterator[Figure]:
         yield theirs
         yield compared(ours, theirs)
     for variant in args.variants:
-        yield measured(outer.folder, args.build, args, readings, variant)[0]
+        if variant != "french":
+            yield measured(outer.folder, args.build, args, readings, variant)[0]

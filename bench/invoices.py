@@ -9,6 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import french
 import harness  # type: ignore[import]
 import measure
 from facts import Trouble
@@ -95,6 +96,8 @@ def month(bench: Any, members: int) -> dict[str, Any]:
 
 
 def suite_invoices(outer: Any, args: argparse.Namespace) -> Iterator[dict[str, object]]:
+    if "french" in args.variants:
+        yield from french.invoice_figures(outer.folder, args)
     figures = []
     for members in args.invoices // 10, args.invoices:
         bench = harness.Bench(args.build, os.path.join(outer.folder, f"invoices{members}"))

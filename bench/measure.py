@@ -2,8 +2,11 @@
 import json
 import os
 import re
+import resource
 import subprocess
 import time
+from pathlib import Path
+from typing import Any
 
 import harness
 from facts import Trouble, read
@@ -161,3 +164,18 @@ class Load:
         if process.wait() != 0 or result is None:
             raise Trouble(f"the load failed: {errors.strip()} {result or ''}")
         return result, costs.get("measuring"), costs.get("measured")
+
+
+def children_cpu() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
+def state_bytes_at_rest(bench: Any) -> float:
+    """The mean size of a node's table files. A node writes out its buffers when it stops."""
+    for name in bench.nodes:
+        bench.kill(name, 15)
+    sizes = [file.stat().st_size for name in bench.nodes
+             for file in Path(bench.lab.path(name, "data", "state")).rglob("*")
+             if file.suffix in (".sst", ".blob")]
+    return sum(sizes) / len(bench.nodes)
