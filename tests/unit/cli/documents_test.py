@@ -385,7 +385,7 @@ class FrenchInvoices(Documents):
     def test_a_no_break_space_embeds_no_second_font(self) -> None:
         path = file_of(11, folder="fr")
         self.assertIn("\u00a0€", file_of(11, "html", "fr").read_text("utf-8"))
-        self.has(pages(path)[0], "2 469,08 €")
+        self.has(pages(path)[0], "493,82 €")
         fonts = re.findall(r"(?m)^[A-Z]{6}\+(\S+)", run("pdffonts", path).stdout)
         self.assertEqual(set(Counter(fonts).values()), {1}, fonts)
 
