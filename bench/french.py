@@ -52,7 +52,7 @@ def contact(number: int) -> dict[str, str]:
 def write_members(path: Path, consumers: range, producers: range) -> None:
     """As in the guide, every other producer has off-peak prices and charges the excise."""
     rows = [contact(9999) | company(9999) | {"Numéro d'adhérent": "PMO", "ICS": "FR72ZZZ123456"}]
-    share = f"{10000 // len(consumers) / 100:.2f}".replace(".", ",")
+    share = f"{10000 // len(consumers) / 100:.2f} %".replace(".", ",")
     for number in consumers:
         rows.append(contact(number) | {
             "PRM": prm(number), "RUM": f"LYON-{number}", "Date du mandat": "15/01/2026",
@@ -129,8 +129,9 @@ class Operation:
 
     def settled_rows(self) -> dict[tuple[str, ...], object]:
         rows: dict[tuple[str, ...], object] = {}
+        auditor = self.bench.auditor(CONTRACT)  # the manager may not read all of them
         for table in SETTLED_TABLES:
-            lines = self.run("row", "list", CONTRACT, table)
+            lines = self.bench.lines("row", "list", CONTRACT, table, profile=auditor)
             if not lines:
                 raise Trouble(f"the import has left the table {table} empty")
             rows |= {(table, *line["key"]): line["row"] for line in lines}
