@@ -58,7 +58,8 @@ def command_ms(bench: Any) -> float:
     for _ in range(COMMAND_RUNS):
         bench.run("submit", CONTRACT, "admit", "--arg=owner=new.owner", "--arg=meter=new",
                   "--as", ORGANISER, "--dry-run", profile=profile)
-    return round((measure.children_cpu() - before) * 1000 / COMMAND_RUNS, 1)
+    spent: float = measure.children_cpu() - before
+    return round(spent * 1000 / COMMAND_RUNS, 1)
 
 
 def monthly_sums(bench: Any, readings: Readings) -> dict[tuple[str, ...], tuple[str, str]]:
