@@ -121,8 +121,8 @@ async function writeOff(stage, page) {
   await shows(page, "community.balance", "owes €40.80");
   await shows(page, "community.overdue", "€31.20");
   await page.getByRole("heading", { name: /^AT0001/ }).waitFor();
-  await row(page, /October 2022 Invoice.*€9\.60/);
-  const invoice = await page.saved(page.getByRole("button", { name: /-0318 \(PDF\)/ }));
+  await row(page, /Invoice .*-0318.*October 2022.*€9\.60/);
+  const invoice = await page.saved(page.getByRole("button", { name: /-0318/ }));
   assert.match(pdfText(invoice), /Anna Huber.*9\.60/s);
   await step(stage, page, "books-person");
   await page.press("community:choice.write_off");
@@ -411,7 +411,7 @@ async function leave(stage, page) {
 
 async function cancel(stage, page) {
   await page.press("community.tab.adjustments");
-  await page.press(page.getByRole("button", { name: /^Cancel.*Hardship/ }));
+  await page.press(page.actionIn(page.getByRole("row", { name: /Hardship/ }), "community.adjust.cancel"));
   await page.sees("Now: owes €34.80. Afterwards: owes €40.80.");
   await page.press("confirm");
   await page.sees("forms.accepted");
@@ -479,7 +479,7 @@ async function firstVersion(stage) {
   await page.press("community.tab.adjustments");
   await page.sees("community.upgrade.adjustments");
   await page.go("#/person/ann");
-  await page.control("member.leave").waitFor();
+  await page.offers("member.leave");
   await step(stage, page, "books-first-version-person");
   stage.ok("version 1 of the contract has books, and names what needs an upgrade");
 }

@@ -51,6 +51,7 @@ async function again(pages, work) {
   for (const page of pages) {
     page.reach = async (target) => {
       const control = page.control(target);
+      await page.unfoldMoreFor(control);
       await control.and(page.locator(":not([aria-disabled=true])")).focus();
       return control;
     };

@@ -41,7 +41,7 @@ const submit = (signers, contract, event, args) => {
 };
 const owed = async () => `${await ledger.balance(CARE, "payable", ELS)}`;
 const rowWith = (page, ...texts) => texts.reduce((rows, hasText) => rows.filter({ hasText }), page.locator("tbody tr"));
-const linkIn = (page, row, key) => row.getByRole("link", { name: page.t(key) }).first();
+const linkIn = (page, row, key) => row.locator("a", { hasText: page.t(key) }).first();
 
 /** Also waits until names have replaced the parties. */
 async function look(page, name) {

@@ -32,7 +32,7 @@ const box = (page, day) => page.getByRole("checkbox", { name: dayName(day), exac
 
 function linkBeside(page, hasText, key) {
   const items = page.locator("li, tr, .care-item").filter({ hasText });
-  return items.getByRole("link", { name: page.t(key) }).first();
+  return items.locator("a", { hasText: page.t(key) }).first();
 }
 
 async function rowsOf(party, contract, table) {
@@ -534,7 +534,7 @@ async function corrections(officers, mother) {
   await first.go(`#/cases/${CARE}`);
   const listed = first.locator("tr").filter({ hasText: dutch(row.from, { dateStyle: "long" }) });
   const paid = listed.filter({ hasText: "Noor" }).filter({ hasText: euros(Number.parseFloat(row.paid)) });
-  await first.press(paid.getByRole("link", { name: first.t("care:event.correct_claim") }));
+  await first.press(first.actionIn(paid, "care:event.correct_claim"));
   await correct(officers, "38-down", { hours: "2:30", reason: "Half uur eerder opgehaald", effect: less });
 
   const now = await balanceOf("avail[B-1041]", OFFICE);

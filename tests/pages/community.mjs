@@ -268,7 +268,7 @@ async function bills(stage, page, data) {
   await page.press("community.bills.make");
   await page.sees("community.bills.not"); // the list has no addresses
   await page.press("community.bills.anyway");
-  const saved = await page.saved(page.getByRole("button", { name: / c01$/ }));
+  const saved = await page.saved(page.getByRole("row", { name: /^c01\b/ }).getByRole("button", { name: page.t("community.bill") }));
   const own = ["--people", data.people, "--lang", page.lang, "--out", stage.scratch("bills")];
   await stage.run("bill", PAGE, MONTH, ...own);
   const amounts = (text) => text.replace(/\s+/g, " ").split(/(?=<)/).filter((part) => /€/.test(part));
@@ -386,8 +386,7 @@ async function register(stage) {
 }
 
 /** Each member is in the twin too, so her page has both communities. */
-const buttonIn = (page, word) =>
-  page.locator(`[data-community="${PAGE}"]`).getByRole("button", { name: page.t(word) });
+const buttonIn = (page, word) => page.actionIn(page.locator(`[data-community="${PAGE}"]`), word);
 
 async function leave(stage, page) {
   await page.go(`#/community/${PAGE}/members`);
@@ -399,7 +398,7 @@ async function leave(stage, page) {
   await page.press("confirm");
   await receiptOf(stage, page, "leave");
   await page.sees("member.has_left");
-  assert.match((await page.saved("member.invoices.page")).name, /-c03\.html$/);
+  assert.match(readFileSync((await page.saved(page.locator(".document > button").first())).path, "utf8"), /<html.*c03/s);
   await stage.audit(page, "community-person");
   await page.go(`#/community/${PAGE}/members`);
   await page.sees("community.has_left");
@@ -459,7 +458,7 @@ async function addMember(stage, page) {
   for (const text of ["adding.admitted", "invite.obstacle.off"]) await page.sees(text);
   await stage.audit(page, "community-admit");
   await page.press("adding.open");
-  await buttonIn(page, "member.leave").waitFor();
+  await buttonIn(page, "member.leave").waitFor({ state: "attached" });
 }
 
 async function smallForms(stage, page) {

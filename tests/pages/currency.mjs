@@ -200,7 +200,6 @@ async function board(stage) {
   await page.press(page.getByRole("link", { name: "Paul Garnier" }));
   await page.sees("108,00");
   await step(stage, page, "currency-member");
-  await page.press("cases.more");
   await page.press("local:event.leave");
   await page.press("confirm");
   await page.locator("[data-receipt]").waitFor();

@@ -61,8 +61,10 @@ async function atOnce(stage, page, other) {
   await save(page);
   await page.locator(".notice.warn").filter({ hasText: /\d{4}/ }).waitFor();
   await page.getByText(page.t("details.versions")).click();
-  await page.getByText(page.t("details.leaving")).click();
+  await page.press("details.remove");
+  await page.sees("details.remove.help");
   await stepFromTop(stage, page, "details");
+  await page.press("shell.cancel");
   stage.ok("an invalid IBAN is marked, and a valid one waits");
 }
 

@@ -50,7 +50,7 @@ async function certify(stage, issuer, name) {
 
 async function certifiedInPage(stage, issuer, visitor) {
   const item = (name) => issuer.locator(".card", { hasText: name });
-  const link = (name, word) => item(name).getByRole("link", { name: issuer.t(word) });
+  const link = (name, word) => issuer.actionIn(item(name), word);
   await issuer.press("documents.certify");
   await issuer.press("documents.certify.send");
   await issuer.sees("documents.no_file");

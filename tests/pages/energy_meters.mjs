@@ -12,7 +12,7 @@ const record = (page, number) => page.locator(".community-meter", { hasText: num
 
 async function open(page, member, number, word) {
   await page.go(`#/person/${CONTRACT}.m${member}`);
-  await record(page, number).getByRole("button", { name: page.t(word), exact: true }).click();
+  await page.press(page.actionIn(record(page, number), word));
 }
 
 async function sign(page) {

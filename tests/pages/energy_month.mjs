@@ -30,6 +30,8 @@ async function layout(stage, page) {
   await expect(bills.locator("tbody tr")).toHaveCount(MEMBERS);
   await expect(bills.getByRole("link", { name: "Léa Martin" })).toHaveAttribute("href", /^#\/person\//);
   await page.sees("community.gaps.none", { count: MEMBERS });
+  await page.control("letters.see").waitFor();
+  await expect(page.locator(".document"), "each invoice stands once").toHaveCount(MEMBERS);
   await expect(page.locator(".community-gaps")).toHaveCount(0);
   await beginsWith(page, page.locator(".totals"), page.locator(".community-next a"));
   await step(stage, page, "month-billed");
@@ -98,8 +100,7 @@ async function post(stage, page) {
   await page.control("letters.mark").waitFor();
   await step(stage, page, "month-letters");
   const rows = page.getByRole("table", { name: page.t("letters.title") }).locator("tbody tr");
-  if (await page.control("letters.all").count()) await page.press("letters.all");
-  const numbers = (await rows.locator("td:nth-of-type(2)").allTextContents()).map((one) => one.trim());
+  const numbers = (await rows.locator(".document").allTextContents()).map((one) => /\w+-\d{4}-\d{4}/.exec(one)[0]);
   const { path } = await page.saved("letters.print");
   const printed = execFileSync("pdftotext", [path, "-"], { encoding: "utf8" });
   const titles = printed.matchAll(/^[A-Z][\w -]+? ((?:FA|AF)-\d{4}-\d{4})$/gm);

@@ -83,7 +83,19 @@ const person = {
     const name = exactly(this.t(target));
     const roles = ["button", "link", "tab", "checkbox", "radio"];
     const summary = this.locator("summary").filter({ hasText: name, visible: true });
-    return roles.reduce((all, role) => all.or(this.getByRole(role, { name })), summary).first();
+    const folded = this.locator(".more-list > *").filter({ hasText: name });
+    return roles.reduce((all, role) => all.or(this.getByRole(role, { name })), summary.or(folded)).first();
+  },
+
+  /** An action of one record, be it the main one or under "More". A row's name may follow its label. */
+  actionIn(record, word) {
+    const label = new RegExp(`^\\s*${pattern(this.t(word))}\\s*(:|$)`);
+    return record.locator(".action-menu :is(a, button)").filter({ hasText: label }).first();
+  },
+
+  /** Waits for a control, which may be under "More". */
+  async offers(target) {
+    await this.control(target).waitFor({ state: "attached" });
   },
 
   field(target) {
@@ -104,9 +116,16 @@ const person = {
     if ((await link.count()) > 0 && (await opener.count()) > 0) await this.press(opener);
   },
 
+  async unfoldMoreFor(control) {
+    await control.waitFor({ state: "attached" });
+    const opener = control.locator("xpath=parent::*[@class='more-list'][@hidden]/preceding-sibling::button[1]");
+    if ((await opener.count()) > 0) await this.press(opener);
+  },
+
   async reach(target) {
     await this.unfoldMenuFor(target);
     const control = this.control(target);
+    await this.unfoldMoreFor(control);
     await control.and(this.locator(":not(:disabled, [aria-disabled=true])")).waitFor();
     // Finding the control costs many times more than a key, so it is not repeated for each.
     for (let count = 0; count < TABS_MAX; ) {

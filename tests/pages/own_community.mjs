@@ -330,7 +330,7 @@ async function nextMonth(stage, first, slots) {
   await first.press("community.tab.members");
   await first.press(first.getByRole("link", { name: "Huber 2", exact: true }));
   const meter = first.locator(".community-meter", { hasText: pointOf("c02") });
-  await first.press(meter.getByRole("button", { name: first.t("member.leave") }));
+  await first.press(first.actionIn(meter, "member.leave"));
   await first.field("arg.last_day").waitFor();
   await german(stage, first, "setup-leave");
   await first.go(`#/community/${CONTRACT}/members`);

@@ -169,11 +169,11 @@ async function bill(stage, page) {
   await page.sees("community.period.closed");
   await page.press("community.bills.make");
   await page.sees("community.bills.documents"); // it takes the focus
-  await row(page, /École.*La communauté.*2,00\s€ 4,66\s€/);
+  await row(page, /École.*La communauté.*2,00\s€$/);
   await step(stage, page, "lyon-invoices");
-  const invoice = await page.saved(page.getByRole("button", { name: /^GR-\d{4}-0041/ }));
+  const invoice = await page.saved(page.getByRole("button", { name: / GR-\d{4}-0041/ }));
   assert.match(execFileSync("pdftotext", [invoice.path, "-"], { encoding: "utf8" }), /Grange.*Accise/s);
-  assert.match((await page.saved("community.sales.pdf")).name, /m8-sales\.pdf$/);
+  assert.match((await page.saved(page.getByRole("button", { name: page.t("member.invoices.sales") }).first())).name, /m8-sales\.pdf$/);
   const archive = unzipSync(readFileSync((await page.saved("community.bills.mail")).path));
   assert.ok(invoice.name in archive, "the archive has the producer's invoice");
   assert.ok(`2022-10-${CONTRACT}.m8-sales.eml` in archive, "the producer gets her overview");
@@ -189,7 +189,7 @@ async function bill(stage, page) {
   assert.ok([0, 1, 2, 3, 4].some((days) => announced.includes(earlier(days))), `${earlier(0)} is the invoice's day, or the next for a bank: ${announced}`);
   await expect(page.getByText(page.t("bank.day.early"))).toHaveCount(0);
   await page.go(`#/community/${CONTRACT}`);
-  stage.ok("coefficients are saved, and the invoices of three sellers request one amount");
+  stage.ok("coefficients are saved, and the invoices of three sellers are collected on their day");
 }
 
 // With 25 %, the school pays Grange 0.78 + 0.18 + 0.19 and Moulin 0.18.
@@ -260,7 +260,7 @@ async function correctPrices(stage, page) {
   await step(stage, page, "lyon-prices");
 
   await open(page, "Moulin");
-  assert.match((await page.saved(page.getByRole("button", { name: /^octobre 2022/ }))).name, /m9-sales\.pdf$/);
+  assert.match((await page.saved(page.getByRole("row", { name: /récapitulatif.*octobre 2022/ }).getByRole("button"))).name, /m9-sales\.pdf$/);
   await page.press("member.taxes");
   await page.enter("arg.since", "01/11/2022");
   await page.enter("community:arg.excise", "0,02");
@@ -299,7 +299,7 @@ async function otherTerms(stage, page) {
   await change(seller.getByRole("button"), { "community:arg.who_sells": "community" }, "01/12/2022");
   await expect(seller.getByRole("cell").first()).toHaveText(/^La communauté/);
   await page.press("community.tab.key");
-  await change(page.getByRole("button", { name: /^Retirer/ }), {});
+  await change(page.actionIn(page.locator("main"), "member.key.withdraw"), {});
   await page.sees("community.key.default");
   await open(page, "École");
   await change("member.price.by_time", {}, "01/12/2022");

@@ -292,7 +292,7 @@ async function writeOff(stage, office, page) {
   await rowsOf(office, "bank:view.bank_entries").getByText("83,34").waitFor();
   await rowsOf(office, "person.history").filter({ hasText: "Surface mesurée" }).waitFor();
   await rowsOf(office, "person.history").filter({ hasText: /Paiement de l’avis.*-83,34/ }).waitFor();
-  await office.locator(".dues-schedule li").last().getByText("454,66").waitFor();
+  await office.locator(".totals").getByText("454,66").waitFor();
   await step(stage, office, "tax-person");
   await office.press(rowsOf(office, "tax:view.notices").getByRole("link", { name: "TF-1001" }));
   await office.press("bank:event.write_off");

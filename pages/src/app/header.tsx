@@ -1,9 +1,9 @@
 /** The institution, the main menu and the account menu. */
 
-import type { RefObject } from "preact";
-import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { leave } from "../entry/leave";
 import { href } from "../shell/address";
+import { useDismissal } from "../shell/dismissal";
 import { Icon } from "../shell/icon";
 import { Brand } from "../shell/institution";
 import { useLoad } from "../shell/load";
@@ -36,38 +36,6 @@ async function findOwnName(party: string, services: Service[]): Promise<void> {
   for (const contract of new Set(services.flatMap(({ contracts = [] }) => contracts))) {
     if ((await partyName(contract, party)) !== party) return;
   }
-}
-
-/** Closes a menu on Escape and on a choice, which return the focus, and when she goes elsewhere. */
-function useDismissal(
-  isOpen: boolean,
-  close: () => void,
-  parts: RefObject<HTMLElement | null>[],
-): void {
-  useLayoutEffect(() => {
-    if (!isOpen) return;
-    const listening = new AbortController();
-    const { signal } = listening;
-    const [opener, menu] = parts.map(({ current }) => current);
-    const isIn = (part: HTMLElement | null | undefined, { target }: Event) =>
-      !!part?.contains(target as Node);
-    const isElsewhere = (event: Event) => !isIn(opener, event) && !isIn(menu, event);
-    function finish(): void {
-      close();
-      opener?.focus();
-    }
-    function onClick(event: Event): void {
-      if (isIn(menu, event) && (event.target as Element).closest("a, button")) finish();
-      else if (isElsewhere(event)) close();
-    }
-    function onKey(event: KeyboardEvent): void {
-      if (event.key === "Escape") finish();
-      else if (event.key === "Tab" && isElsewhere(event)) close();
-    }
-    addEventListener("click", onClick, { signal });
-    addEventListener("keyup", onKey, { signal });
-    return () => listening.abort();
-  }, [isOpen]);
 }
 
 type OnLanguage = { onLanguage(tag: Language): void };

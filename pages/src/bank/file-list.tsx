@@ -1,6 +1,7 @@
 /** The table of a contract's files, newest first. */
 import { useState } from "preact/hooks";
 import { NOTHING, shortDay } from "../jobs/parts";
+import { ActionMenu } from "../shell/action-menu";
 import * as format from "../shell/format";
 import { Badge, Card, Table, type Tone } from "../shell/layout";
 import { FIRST_ROWS } from "../shell/list";
@@ -52,7 +53,7 @@ export function FileActions(props: {
 }) {
   const { of, file, download } = props;
   return (
-    <>
+    <ActionMenu about={file.name}>
       {isDownloadable(of, file) &&
         download.button(file.name, { isNext: file.state === "to_download" })}
       {of.mayOrder && hasAny(file.open) && (
@@ -60,7 +61,7 @@ export function FileActions(props: {
           {t("bank.withdraw")}
         </a>
       )}
-    </>
+    </ActionMenu>
   );
 }
 
@@ -93,12 +94,7 @@ export function FileList({ of }: { of: Bank }) {
     {
       head: t("bank.actions"),
       cell: (file: BankFile) =>
-        of.mayOrder &&
-        hasAny(file.open) && (
-          <div class="bank-file-actions">
-            <FileActions {...{ of, file, download }} />
-          </div>
-        ),
+        of.mayOrder && hasAny(file.open) && <FileActions {...{ of, file, download }} />,
     },
   ];
   const count = load.value?.count ?? 0;

@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import { Form as EventForm } from "../forms/form";
 import { Fold, NOTHING } from "../jobs/parts";
+import { ActionMenu } from "../shell/action-menu";
 import { BackLink } from "../shell/back";
 import { Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
@@ -80,13 +81,15 @@ async function linesOf(of: Bank, file: BankFile, search: string): Promise<Line[]
 
 function OrderActions({ of, file, order }: { of: Bank; file: BankFile; order: Order }) {
   const link = (action: "withdraw" | "book") => (
-    <a href={bankHref(of, "file", file.name, action, order.who)}>{t(`bank.${action}`)}</a>
+    <a class="button" href={bankHref(of, "file", file.name, action, order.who)}>
+      {t(`bank.${action}`)}
+    </a>
   );
   return (
-    <div class="bank-file-actions">
-      {of.mayOrder && link("withdraw")}
+    <ActionMenu about={knownName(order.who, of.name)}>
       {of.mayBook && file.way === "pay" && link("book")}
-    </div>
+      {of.mayOrder && link("withdraw")}
+    </ActionMenu>
   );
 }
 

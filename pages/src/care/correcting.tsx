@@ -2,6 +2,7 @@
 import { Amount, Refused } from "concordat";
 import type { Values } from "../forms/draft";
 import { type Told, written } from "../forms/told";
+import { ActionMenu } from "../shell/action-menu";
 import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { labelKeys } from "../shell/presentation";
@@ -258,11 +259,11 @@ export function OpenReports() {
         all.map(({ id, reason, screens }) => (
           <div class="care-item" key={id}>
             <Grounds label={`${id}:`} text={reason} />
-            <div class="buttons">
+            <ActionMenu about={id}>
               {Object.entries(screens).map(([screen, event]) => (
                 <Go key={screen} to={[screen, id]} text={titleFor(event)} />
               ))}
-            </div>
+            </ActionMenu>
           </div>
         ))
       }

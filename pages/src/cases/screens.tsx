@@ -20,6 +20,7 @@ import {
 } from "../view/content";
 import { factsOf, heading, sentence } from "../view/display";
 import { actionName, type Section } from "../view/format";
+import { offices } from "../view/offices";
 import { NO_ROW, parentOf, resolve } from "../view/route";
 import type { Scope } from "../view/scope";
 import { EventAction } from "./event-action";
@@ -64,7 +65,10 @@ function useSections<T extends { contents: Content[] }>(
     const all = sections.map((one) => contentOf(scope, one, page, listState(one.name)));
     return (await Promise.all(all)).filter((content) => content !== undefined);
   };
-  const load = useLiveLists(() => ask(read));
+  const load = useLiveLists(async () => {
+    const [found, served] = await Promise.all([ask(read), offices()]);
+    return { ...found, isForStaff: served.some(({ contract }) => contract === of.contract) };
+  });
   const hasPayment = load.value?.contents.some(
     ({ transfer, dues }) => transfer ?? (dues?.isOwn && (dues.transfer ?? dues.debit)),
   );
@@ -73,6 +77,7 @@ function useSections<T extends { contents: Content[] }>(
       key={content.section}
       content={content}
       isQuiet={hasPayment}
+      isForStaff={load.value?.isForStaff}
       onChange={load.again}
     />
   ));
@@ -124,7 +129,7 @@ export function RowPage(props: Props) {
   return (
     <Page title={title || of.title()} lead={title && of.title()}>
       <Loaded load={load}>{() => cards}</Loaded>
-      <Buttons buttons={load.value?.buttons ?? []} />
+      <Buttons buttons={load.value?.buttons ?? []} isFolded={load.value?.isForStaff} />
       <BackLink href={parentPage(of, path)} />
     </Page>
   );

@@ -1,9 +1,9 @@
 /** Shows one section. */
 
 import { Amount } from "concordat";
-import type { ComponentChildren } from "preact";
 import { DuesPanel, Schedule } from "../dues/panel";
 import { TransferDetails } from "../dues/transfer";
+import { ActionMenu } from "../shell/action-menu";
 import * as format from "../shell/format";
 import { Card, type Column, Facts, Figure, Table } from "../shell/layout";
 import { extendList, isNarrowed, List } from "../shell/list";
@@ -19,46 +19,29 @@ import { compare, isDay } from "../view/values";
 const BARS: Colour[] = ["sky", "leaf", "grey"];
 const LINES: Colour[] = ["red", "sun"];
 
-export function Buttons({ buttons, primary }: { buttons: Button[]; primary?: boolean }) {
+/** Staff get the first and "More". A resident has few choices, and should see them all. */
+export function Buttons(props: {
+  buttons: Button[];
+  primary?: boolean;
+  isFolded?: boolean;
+  about?: string | undefined;
+}) {
+  const { buttons, primary, isFolded, about } = props;
   if (buttons.length === 0) return null;
-  return (
-    <div class="buttons">
-      {buttons.map(({ label, href }, at) => (
-        <a key={href} href={href} class={primary && at === 0 ? "button primary" : "button"}>
-          {label}
-        </a>
-      ))}
-    </div>
-  );
-}
-
-/** Further buttons, behind one. */
-export function More({ children }: { children: ComponentChildren }) {
-  return (
-    <details class="cases-more">
-      <summary class="button">{t("cases.more")}</summary>
-      <div>{children}</div>
-    </details>
-  );
-}
-
-function RowButtons({ buttons, isNarrow }: { buttons: Button[]; isNarrow?: boolean }) {
-  if (!isNarrow || buttons.length <= 2) return <Buttons buttons={buttons} />;
-  return (
-    <div class="buttons">
-      <Buttons buttons={buttons.slice(0, 1)} />
-      <More>
-        <Buttons buttons={buttons.slice(1)} />
-      </More>
-    </div>
-  );
+  const links = buttons.map(({ label, href }, at) => (
+    <a key={href} href={href} class={primary && at === 0 ? "button primary" : "button"}>
+      {label}
+    </a>
+  ));
+  if (isFolded) return <ActionMenu about={about}>{links}</ActionMenu>;
+  return <div class="buttons">{links}</div>;
 }
 
 const linked = ({ href, text }: Cell) => (href ? <a href={href}>{text}</a> : text || undefined);
 
 /** Columns without any value are left out. The first that is no link to a person opens the row. */
-export function Lines(props: { title: string; lines: Line[]; isNarrow?: boolean }) {
-  const { title, lines, isNarrow } = props;
+export function Lines(props: { title: string; lines: Line[]; isForStaff?: boolean }) {
+  const { title, lines, isForStaff } = props;
   const isPeople = (at: number) => lines.some(({ cells }) => cells[at]?.href);
   const opening = Math.max(lines[0]?.cells.findIndex((_, at) => !isPeople(at)) ?? 0, 0);
   const columns = (lines[0]?.cells ?? []).flatMap(({ label }, at): Column<Line>[] => {
@@ -77,7 +60,9 @@ export function Lines(props: { title: string; lines: Line[]; isNarrow?: boolean 
       : [];
   });
   if (lines.some(({ buttons }) => buttons.length > 0)) {
-    const cell = ({ buttons }: Line) => <RowButtons {...{ buttons, isNarrow }} />;
+    const cell = ({ buttons, cells }: Line) => (
+      <Buttons buttons={buttons} isFolded={isForStaff} about={cells[0]?.text} />
+    );
     columns.push({ head: t("cases.actions"), cell });
   }
   return lines.length > 0 ? <Table caption={title} columns={columns} rows={lines} /> : null;
@@ -144,13 +129,14 @@ export function SectionCard(props: {
   content: Content;
   /** Another card of the page has the main action. */
   isQuiet?: boolean;
-  /** It shares the page's width. */
-  isNarrow?: boolean;
+  isForStaff?: boolean;
   onChange(): void;
 }) {
-  const { content, onChange } = props;
+  const { content, isForStaff, onChange } = props;
   const { title, figures, facts, lines, points, postings, list, section, dues } = content;
   const isEmpty = lines.length + points.length + postings.length === 0;
+  // A section of nothing but buttons is no record: it is itself the menu of its page.
+  const isRecord = !!section.rows || figures.length + facts.length > 0;
   const extend = () => {
     extendList(list.name, list.state);
     onChange();
@@ -168,11 +154,15 @@ export function SectionCard(props: {
       )}
       {facts.length > 0 && <Facts items={facts.map((cell) => [cell.label, linked(cell)])} />}
       {content.transfer && <TransferDetails {...content.transfer} />}
-      <Buttons buttons={content.buttons} primary={!section.rows && !props.isQuiet} />
+      <Buttons
+        buttons={content.buttons}
+        primary={!section.rows && !props.isQuiet}
+        isFolded={isForStaff && isRecord}
+      />
       {points.length > 0 && <Chart {...content} />}
       {section.columns && (
         <List {...list} onChange={onChange}>
-          <Lines title={title} lines={lines} isNarrow={props.isNarrow} />
+          <Lines title={title} lines={lines} isForStaff={isForStaff} />
         </List>
       )}
       {postings.length > 0 && <Postings {...content} />}

@@ -1,6 +1,7 @@
 /** The buttons on a record. Each opens its form in a panel below the record. */
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { ActionMenu, openerOf } from "../shell/action-menu";
 import { t } from "../shell/words";
 
 export interface RecordAction {
@@ -13,15 +14,18 @@ export interface RecordAction {
   form(): ComponentChildren;
 }
 
-function Panel({ action, onClose }: { action: RecordAction; onClose(): void }) {
+type Level = "h2" | "h3";
+
+function Panel(props: { action: RecordAction; level: Level; onClose(): void }) {
+  const { action, level: Heading, onClose } = props;
   const heading = useRef<HTMLHeadingElement>(null);
   useLayoutEffect(() => heading.current?.focus(), []);
   return (
     <div class="community-panel">
       <div class="heading">
-        <h3 ref={heading} tabIndex={-1}>
+        <Heading ref={heading} tabIndex={-1}>
           {action.title}
-        </h3>
+        </Heading>
         <button type="button" onClick={onClose}>
           {t("member.close")}
         </button>
@@ -32,7 +36,7 @@ function Panel({ action, onClose }: { action: RecordAction; onClose(): void }) {
 }
 
 /** `buttons` may be placed many times, and share the one `panel`. Closing it keeps its draft. */
-export function useActions() {
+export function useActions(level: Level = "h3") {
   const [open, setOpen] = useState<{ action: RecordAction; opener: HTMLElement }>();
   const place = useRef<HTMLDivElement>(null);
   function close(): void {
@@ -40,27 +44,35 @@ export function useActions() {
     (open?.opener.isConnected ? open.opener : place.current)?.focus();
     setOpen(undefined);
   }
-  function button(action: RecordAction) {
+  function button(action: RecordAction, kind?: "primary") {
     const isOpen = open?.action.title === action.title;
+    function toggle(pressed: HTMLElement): void {
+      if (isOpen) close();
+      else setOpen({ action, opener: openerOf(pressed) });
+    }
     return (
       <button
         key={action.title}
         type="button"
+        class={kind}
         aria-expanded={isOpen}
-        onClick={({ currentTarget: opener }) => (isOpen ? close() : setOpen({ action, opener }))}
+        onClick={({ currentTarget }) => toggle(currentTarget)}
       >
         {action.label}
         {action.row && <span class="unseen">: {action.row}</span>}
       </button>
     );
   }
+  function buttons(...actions: (RecordAction | false | undefined)[]) {
+    const offered = actions.filter((action) => !!action);
+    return <ActionMenu about={offered[0]?.row}>{offered.map((one) => button(one))}</ActionMenu>;
+  }
   return {
-    buttons: (...actions: (RecordAction | false | undefined)[]) => (
-      <div class="community-actions">{actions.map((action) => action && button(action))}</div>
-    ),
+    button,
+    buttons,
     panel: (
       <div ref={place} tabIndex={-1}>
-        {open && <Panel key={open.action.title} action={open.action} onClose={close} />}
+        {open && <Panel key={open.action.title} action={open.action} level={level} onClose={close} />}
       </div>
     ),
   };

@@ -1,20 +1,23 @@
 /** A period's bills: their table, and the files that the gateway makes of them. */
 import { useState } from "preact/hooks";
 import { stored } from "../directory/list";
+import { inEuros } from "../dues/answer";
 import { filesOf, runAndSeal } from "../jobs/job";
-import { PeopleField, Person, Said, useList } from "../jobs/parts";
+import { PeopleField, Said, useList } from "../jobs/parts";
+import { DocumentList, type ListedDocument } from "../letters/document-list";
 import type { Bill } from "../my/bills";
 import { euros } from "../my/euros";
 import { linesOf } from "../outbox/requests";
+import { ActionMenu } from "../shell/action-menu";
 import { noteChange } from "../shell/cache";
 import { Action, Form, save } from "../shell/controls";
 import type { Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
-import { Card, Notice, Table } from "../shell/layout";
+import { Card, Notice } from "../shell/layout";
 import { type Load, Loaded, useLoad } from "../shell/load";
-import { language, t } from "../shell/words";
+import { language, t, type Word } from "../shell/words";
 import type { Community } from "./contract";
-import { InvoiceFiles, Invoices } from "./invoices";
+import { InvoiceFiles, Invoices, recipientOf } from "./invoices";
 import { withNames } from "./named-findings";
 
 export interface Billing {
@@ -49,67 +52,46 @@ export function useBills(billing: Billing, version: unknown): Listed {
   }, [period, isClosed, hasDrafts, upload, version]);
 }
 
-function SaveFile(props: { work: Work; name: string; label: string; as?: string; of?: string }) {
-  const file = props.work.files.find(({ name }) => name === props.name);
-  if (file === undefined) return null;
-  return (
-    <button type="button" onClick={() => save(props.as ?? file.name, file.content)}>
-      {props.label}
-      {props.of && <span class="unseen"> {props.of}</span>}
-    </button>
-  );
+/** Undefined unless the job has made that file. */
+function saverOf(work: Work | undefined, name: string, savedAs = name) {
+  const file = work?.files.find((one) => one.name === name);
+  return file && (async () => save(savedAs, file.content));
 }
 
 /** The template `solar` has one HTML bill for each member, with all her sellers. */
 function HtmlFiles({ month, work }: { month: string; work: Work }) {
+  const button = (label: Word, run: ReturnType<typeof saverOf>) =>
+    run && (
+      <button type="button" onClick={run}>
+        {t(label)}
+      </button>
+    );
   return (
     <>
       <Notice tone="good" focus>
         <p>{t("community.bills.made", { count: billsIn(work).length })}</p>
       </Notice>
-      <div class="buttons">
-        <SaveFile
-          work={work}
-          name="all.html"
-          label={t("community.bills.all")}
-          as={`${month}.html`}
-        />
-        <SaveFile work={work} name={`${month}.xlsx`} label={t("community.bills.xlsx")} />
-        <SaveFile work={work} name={`${month}.csv`} label={t("community.bills.csv")} />
-      </div>
+      <ActionMenu>
+        {button("community.bills.all", saverOf(work, "all.html", `${month}.html`))}
+        {button("community.bills.xlsx", saverOf(work, `${month}.xlsx`))}
+        {button("community.bills.csv", saverOf(work, `${month}.csv`))}
+      </ActionMenu>
     </>
   );
 }
 
 function HtmlBills({ month, bills, work }: { month: string; bills: Bill[]; work?: Work }) {
-  const sum = (cents: number) => (cents === 0 ? "" : euros(cents));
-  const fileColumn = work && {
-    head: t("community.bill"),
-    cell: ({ party, name }: Bill) => (
-      <SaveFile work={work} name={`${month}-${party}.html`} label={t("community.save")} of={name} />
-    ),
-    figures: true,
-  };
-  return (
-    <Table
-      caption={t("community.bills")}
-      rows={bills}
-      columns={[
-        { head: t("community.member"), cell: (bill) => <Person {...bill} /> },
-        {
-          head: t("community.period.invoiced"),
-          cell: (bill) => sum(bill.bought_gross_cents),
-          figures: true,
-        },
-        {
-          head: t("community.bills.sold"),
-          cell: (bill) => sum(bill.sold_net_cents),
-          figures: true,
-        },
-        ...(fileColumn ? [fileColumn] : []),
-      ]}
-    />
-  );
+  function listedOf(bill: Bill): ListedDocument {
+    const { party, bought_gross_cents: bought, sold_net_cents: sold } = bill;
+    return {
+      title: t("community.bill"),
+      about: sold === 0 ? undefined : t("community.bills.sold", { sum: euros(sold) }),
+      recipient: recipientOf(bill),
+      amount: bought === 0 ? undefined : inEuros(bought),
+      download: saverOf(work, `${month}-${party}.html`),
+    };
+  }
+  return <DocumentList name="bills" title={t("community.bills")} documents={bills.map(listedOf)} />;
 }
 
 export function Bills({ listed, ...billing }: Billing & { listed: Listed }) {
@@ -171,7 +153,7 @@ export function Bills({ listed, ...billing }: Billing & { listed: Listed }) {
       {work && !of.isSeller && <HtmlFiles key={work} month={period} work={work} />}
       <Loaded load={listed}>
         {({ bills, faults }) => (
-          <div class="community-bills">
+          <>
             {faults.length > 0 && (
               <Said tone="warn" title={t("community.bills.remarks")} lines={faults} />
             )}
@@ -180,7 +162,7 @@ export function Bills({ listed, ...billing }: Billing & { listed: Listed }) {
             ) : (
               <HtmlBills month={period} bills={bills} work={work} />
             )}
-          </div>
+          </>
         )}
       </Loaded>
     </Card>

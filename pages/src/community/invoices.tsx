@@ -1,15 +1,18 @@
 /** The documents of the template `community`, also the producers': to print, to e-mail and for the accountant. */
 import { zipSync } from "fflate";
+import { Fragment } from "preact";
 import { useState } from "preact/hooks";
+import { inEuros } from "../dues/answer";
 import { runAndSeal } from "../jobs/job";
 import { Person, Said, shortDay, withName } from "../jobs/parts";
+import { DocumentList, type ListedDocument } from "../letters/document-list";
 import type { Bill } from "../my/bills";
-import { euros } from "../my/euros";
+import { ActionMenu } from "../shell/action-menu";
 import { noteChange } from "../shell/cache";
 import { Action, Choice, save } from "../shell/controls";
 import type { Order, Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
-import { Badge, Notice, Table } from "../shell/layout";
+import { Badge, Notice } from "../shell/layout";
 import { translate } from "../shell/messages";
 import { t, UserError, type Word } from "../shell/words";
 
@@ -89,45 +92,15 @@ async function saveOne(order: Order, party: string, stem: string | undefined): P
   save(file.name, file.content);
 }
 
-/** Each selling producer's overview, with copies of her invoices. */
-function ProducerFiles({ bills, order }: { bills: Bill[]; order: Order }) {
-  const rows = bills.flatMap(({ party, name, sales }) => (sales ? { party, name, ...sales } : []));
-  if (rows.length === 0) return null;
-  return (
-    <>
-      <h3>{t("community.sales")}</h3>
-      <Table
-        caption={t("community.sales")}
-        rows={rows}
-        columns={[
-          { head: t("community.producer"), cell: (row) => <Person {...row} /> },
-          {
-            head: t("community.sales.gross"),
-            cell: (row) => euros(row.gross_cents),
-            figures: true,
-          },
-          {
-            head: t("community.sales.payout"),
-            cell: (row) => euros(row.payout_cents),
-            figures: true,
-          },
-          {
-            head: t("community.sales.file"),
-            cell: ({ party, file }) => (
-              <Action label={t("community.sales.pdf")} run={() => saveOne(order, party, file)} />
-            ),
-          },
-        ]}
-      />
-    </>
-  );
-}
-
 export function rowsOf(bills: Bill[]) {
   return bills.flatMap(({ party, name, bought, sold }) => [
     ...bought.map((one) => ({ ...one, party, name, cents: one.gross_cents })),
     ...sold.map((one) => ({ ...one, party, name, cents: -one.gross_cents })),
   ]);
+}
+
+export function recipientOf({ party, name }: Pick<Bill, "party" | "name">) {
+  return { name: withName(party), link: <Person party={party} name={name} /> };
 }
 
 export function InvoiceFiles({ work, bills, order }: { work: Work; bills: Bill[]; order: Order }) {
@@ -137,88 +110,76 @@ export function InvoiceFiles({ work, bills, order }: { work: Work; bills: Bill[]
     (sales?.documents ?? []).map(({ issued }) => ({ party, issued })),
   );
   const rows = rowsOf(bills);
+  const files = work.files.toSorted((a, b) => a.name.localeCompare(b.name));
+  const toPrint = files.filter(({ name }) => !(name in LABELS));
+  const button = ({ name, content }: Work["files"][number]) => (
+    <button key={name} type="button" onClick={() => save(`${month}-${name}`, content)}>
+      {t(LABELS[name] ?? "community.bills.all")} {/\d+/.exec(name)?.[0]}
+    </button>
+  );
   return (
     <>
       <Notice tone={draft ? "info" : "good"} focus>
         {t(draft ? "community.drafts.files" : "community.bills.documents", { count: rows.length })}
       </Notice>
-      <div class="buttons">
-        {work.files
-          .toSorted((a, b) => a.name.localeCompare(b.name))
-          .map(({ name, content }) => (
-            <button key={name} type="button" onClick={() => save(`${month}-${name}`, content)}>
-              {t(LABELS[name] ?? "community.bills.all")} {/\d+/.exec(name)?.[0]}
-            </button>
-          ))}
-      </div>
+      <ActionMenu>
+        {/* A long run is printed in several files, which together are the main action. */}
+        {toPrint.length > 0 && <Fragment key="print">{toPrint.map(button)}</Fragment>}
+        {files.filter(({ name }) => name in LABELS).map(button)}
+      </ActionMenu>
       {!draft && <Mailing order={order} documents={[...rows, ...copies]} />}
     </>
   );
 }
 
+/** A selling producer's overview, with copies of her invoices. */
+function overviewOf(bill: Bill, order: Order): ListedDocument[] {
+  const { party, sales } = bill;
+  if (!sales) return [];
+  return [
+    {
+      title: t("member.invoices.sales"),
+      recipient: recipientOf(bill),
+      amount: inEuros(-sales.gross_cents),
+      download: () => saveOne(order, party, sales.file),
+    },
+  ];
+}
+
 export function Invoices(props: { bills: Bill[]; order: Order; onReissued(): Promise<void> }) {
   const { bills, order } = props;
-  const draft = order.options?.draft;
   const rows = rowsOf(bills);
-  const sellerColumn = {
-    head: t("community.bills.seller"),
-    cell: ({ seller }: (typeof rows)[0]) =>
-      seller ? withName(seller) : t("community.bills.community"),
-  };
-  const payableColumn = {
-    head: t("community.bills.payable"),
-    cell: ({ settled_with: number, payable_cents: cents = 0 }: (typeof rows)[0]) =>
-      number ? (
-        <small>{t("community.bills.with", { number })}</small>
-      ) : (
-        cents > 0 && <b>{euros(cents)}</b>
-      ),
-    figures: true,
-  };
   const hasSellers = rows.some(({ seller }) => seller);
   async function reissue(party: string): Promise<void> {
     await filesFor("bills", { ...order, options: { ...order.options, reissue: "true" } }, [party]);
     await props.onReissued();
   }
-
+  function listedOf(row: (typeof rows)[number]): ListedDocument {
+    const { party, number, seller, file, archive, cents } = row;
+    const kind = t(cents > 0 ? "my.bill.invoice" : "my.bill.credit_note");
+    const sellerName = seller ? withName(seller) : t("community.bills.community");
+    return {
+      title: number === null ? `${kind} (${t("community.draft")})` : `${kind} ${number}`,
+      about: hasSellers ? sellerName : undefined,
+      notes: archive && archive.revision > 1 && <Badge tone="info">{t("archive.reissued")}</Badge>,
+      recipient: recipientOf(row),
+      due: row.due,
+      amount: inEuros(cents),
+      download: () => saveOne(order, party, file),
+      reissue: archive?.outdated ? () => reissue(party) : undefined,
+    };
+  }
+  const documents = bills.flatMap((bill) => [
+    ...rowsOf([bill]).map(listedOf),
+    ...overviewOf(bill, order),
+  ]);
   return (
     <>
       {rows.some(({ archive }) => archive?.outdated) && (
         <Notice tone="warn">{t("archive.outdated")}</Notice>
       )}
-      <Table
-        caption={t("community.bills")}
-        rows={rows}
-        columns={[
-          { head: t("community.member"), cell: (row) => <Person {...row} /> },
-          ...(hasSellers ? [sellerColumn] : []),
-          {
-            head: t("community.bill"),
-            cell: ({ party, number, file, archive }) => (
-              <>
-                <Action
-                  label={t("my.bill.pdf", { number: number ?? t("community.draft") })}
-                  run={() => saveOne(order, party, file)}
-                />
-                {archive && archive.revision > 1 && (
-                  <Badge tone="info">{t("archive.reissued")}</Badge>
-                )}
-                {archive?.outdated && (
-                  <Action label={t("archive.reissue")} run={() => reissue(party)} />
-                )}
-              </>
-            ),
-          },
-          {
-            head: t("community.pay_by"),
-            cell: ({ due, cents }) => due && cents > 0 && shortDay(due),
-          },
-          { head: t("community.amount"), cell: ({ cents }) => euros(cents), figures: true },
-          ...(hasSellers && !draft ? [payableColumn] : []),
-        ]}
-      />
+      <DocumentList name="bills" title={t("community.bills")} documents={documents} />
       {hasSellers && <p class="hint">{t("community.bills.as_one")}</p>}
-      <ProducerFiles bills={bills} order={order} />
     </>
   );
 }

@@ -1,6 +1,6 @@
 /** A member's account: her balance, what changes it without an invoice, and letters about it. */
 import type { Amount } from "concordat";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import { Form } from "../forms/form";
 import { balanceText, nameOfMember } from "../jobs/parts";
 import { yearsBetween } from "../my/periods";
@@ -8,14 +8,14 @@ import { rowsIn } from "../my/shapes";
 import { Choice } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Facts, Figure } from "../shell/layout";
-import { Incomplete, Loaded, useLive, useLoad } from "../shell/load";
+import { Incomplete, useLive, useLoad } from "../shell/load";
 import { t, type Word } from "../shell/words";
 import { choiceOf } from "../values/labels";
-import { Actions, type RecordAction } from "./actions";
+import type { RecordAction } from "./actions";
 import { AdjustForm, type Adjustment, AdjustmentList } from "./adjustments";
 import { todayIn } from "./calendar";
 import { LetterForm } from "./letters";
-import { type Account, accountOf, type Membership } from "./member-record";
+import type { Account, Membership } from "./member-record";
 import { firstBilledDay, periodChoices } from "./range";
 import { optionsOf, termAction } from "./terms";
 
@@ -29,8 +29,6 @@ export function AccountFigures({ account, note }: { account: Account; note: stri
   return (
     <>
       <Figure label={t("community.balance")} value={balanceText(account.debt)} note={note} />
-      {figure("member.collecting", account.collecting)}
-      {figure("member.paying", account.paying)}
       {figure("community.overdue", account.overdue)}
       {figure("member.deposit", account.deposit)}
     </>
@@ -155,23 +153,16 @@ export function actionsOf(
   ];
 }
 
-/** For the template `community`. The bills of `solar` state the account themselves. */
-export function AccountCard(member: Membership) {
-  const { of, schema, party } = member;
-  const load = useLive(
-    () => Promise.all([accountOf(member), rowsIn<Adjustment>(schema, "adjustment", [party])]),
-    [of.name, party],
-  );
+export function AdjustmentsCard({ of, schema, party }: Membership) {
+  const load = useLive(() => rowsIn<Adjustment>(schema, "adjustment", [party]), [of.name, party]);
+  const rows = load.value ?? [];
+  // After she cancels the last one, the card stays to show the outcome.
+  const hasHadRows = useRef(false);
+  hasHadRows.current ||= rows.length > 0;
+  if (!hasHadRows.current || load.state === "failed") return <Incomplete load={load} />;
   return (
-    <Card title={t("member.account")}>
-      <Loaded load={load}>
-        {([account, adjustments]) => (
-          <>
-            <Actions all={actionsOf(member, account)} />
-            <AdjustmentList of={of} rows={adjustments} isHers />
-          </>
-        )}
-      </Loaded>
+    <Card title={t("community.tab.adjustments")}>
+      <AdjustmentList of={of} rows={rows} isHers />
     </Card>
   );
 }

@@ -24,7 +24,7 @@ import { t } from "../shell/words";
 import { addDays } from "../values/days";
 import { termsOn } from "../view/functions";
 import { Source } from "../view/source";
-import { Actions, useActions } from "./actions";
+import { Actions } from "./actions";
 import { nextFirstIn, todayIn } from "./calendar";
 import { CloseAgain } from "./close-again";
 import { applyingFrom, firstDayOf, type Member, membersOf, ownersOf, rowsOf } from "./contract";
@@ -264,23 +264,21 @@ function MeterRecord(props: MeterProps) {
   );
 }
 
-function Shared({ of, party, meters, numbers, sell }: Records) {
-  const { buttons, panel } = useActions();
-  const [name, number] = [nameOfMember(party), memberNumberOf(party)];
-  const sides = [...new Set(meters.map(({ side }) => side))];
-  const sells = sides.includes("made") && (sell || numbers.prefix !== undefined);
-  const facts: [string, string][] = number ? [[t("member.number"), number]] : [];
-  if (sells) {
-    facts.push(
-      [t("member.series.prefix"), numbers.prefix ?? t("community.series.open")],
-      [t("community.series.next", { year: numbers.year }), `${numbers.next}`],
-    );
-  }
+const sidesOf = ({ meters }: Records) => [...new Set(meters.map(({ side }) => side))];
+
+const sellsHerself = (records: Records) =>
+  sidesOf(records).includes("made") && (records.sell || records.numbers.prefix !== undefined);
+
+/** What changes all her meters at once. */
+export async function membershipActions(member: Membership) {
+  const records = await recordsOf(member);
+  const { of, party, meters, numbers } = records;
+  const name = nameOfMember(party);
   const vat: Term = {
     of,
     event: "set_vat",
     fixed: { who: party },
-    given: { since: nextFirstIn(of), side: sides[0] },
+    given: { since: nextFirstIn(of), side: sidesOf(records)[0] },
   };
   const series = {
     of,
@@ -297,17 +295,27 @@ function Shared({ of, party, meters, numbers, sell }: Records) {
   };
   const leaves =
     meters.filter((meter) => spansOf(meter).length > 0 && !lastDayOf(meter)).length > 1;
-  if (!of.isSeller && facts.length === 0) return null;
+  return [
+    termAction(t("member.vat"), name, vat),
+    sellsHerself(records) && termAction(t("community.series"), name, series),
+    leaves && termAction(t("member.leave.all"), name, leave),
+  ];
+}
+
+function Shared(records: Records) {
+  const { party, numbers } = records;
+  const number = memberNumberOf(party);
+  const facts: [string, string][] = number ? [[t("member.number"), number]] : [];
+  if (sellsHerself(records)) {
+    facts.push(
+      [t("member.series.prefix"), numbers.prefix ?? t("community.series.open")],
+      [t("community.series.next", { year: numbers.year }), `${numbers.next}`],
+    );
+  }
+  if (facts.length === 0) return null;
   return (
     <Card title={t("member.title")}>
-      {facts.length > 0 && <Facts items={facts} />}
-      {of.isSeller &&
-        buttons(
-          termAction(t("member.vat"), name, vat),
-          sells && termAction(t("community.series"), name, series),
-          leaves && termAction(t("member.leave.all"), name, leave),
-        )}
-      {panel}
+      <Facts items={facts} />
     </Card>
   );
 }

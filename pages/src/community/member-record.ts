@@ -6,7 +6,7 @@ import { rowsIn } from "../my/shapes";
 import { current } from "../shell/cache";
 import { headerParties } from "../shell/roles";
 import { visit } from "../shell/visit";
-import { type Community, communitiesOf, type Member, membersOf, total } from "./contract";
+import { type Community, communitiesOf, type Member, membersOf } from "./contract";
 
 export interface Membership {
   of: Community;
@@ -35,28 +35,23 @@ export async function membershipOf(
 export function accountOf(member: Membership) {
   const { of, schema, party } = member;
   async function amountIn(table: string): Promise<Amount> {
-    const rows = await rowsIn<{ amount: Amount }>(schema, table, [party]);
-    return total(
-      rows.map(({ amount }) => amount),
-      "EUR",
-      2,
-    );
+    const [row] = await rowsIn<{ amount: Amount }>(schema, table, [party]);
+    return row?.amount ?? inEuros(0);
   }
   return current(["member's account", of.name, party], async () => {
     const { ledger } = visit();
-    const [balance, deposit, cases, collecting, paying, prepaid, writtenOff] = await Promise.all([
+    const [balance, deposit, cases, collecting, prepaid, writtenOff] = await Promise.all([
       ledger.balance(of.name, "wallet", party),
       of.hasDeposits ? ledger.balance(of.name, "deposits", party) : undefined,
       casesOf(schema, party),
       amountIn("bank_asked"),
-      amountIn("transfer_open"),
       amountIn("prepaid"),
       amountIn("written_off"),
     ]);
     const debt = balance.negate();
     const overdue = cases && inEuros(cases[0]?.overdue_cents ?? 0);
     const isCreditKept = balance.count > 0n && prepaid.add(writtenOff).count > 0n;
-    return { debt, deposit, overdue, collecting, paying, isCreditKept };
+    return { debt, deposit, overdue, collecting, isCreditKept };
   });
 }
 

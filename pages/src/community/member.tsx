@@ -3,10 +3,11 @@ import "./community.css";
 import type { ComponentChildren } from "preact";
 import { Loaded, useLive } from "../shell/load";
 import { type Office, offices } from "../view/offices";
-import { AccountCard, AccountFigures } from "./member-account";
+import type { RecordAction } from "./actions";
+import { AccountFigures, AdjustmentsCard, actionsOf } from "./member-account";
 import { MemberEnergy } from "./member-energy";
-import { MemberInvoices } from "./member-invoices";
-import { MembershipCard, Meters } from "./member-meters";
+import { invoicesOf } from "./member-invoices";
+import { MembershipCard, Meters, membershipActions } from "./member-meters";
 import { accountOf, type Membership, membershipOf } from "./member-record";
 
 type Props = { office: Office; party: string };
@@ -46,15 +47,32 @@ function Figures({ member, note }: { member: Membership; note: string | undefine
   return <Loaded load={load}>{(account) => <AccountFigures {...{ account, note }} />}</Loaded>;
 }
 
+/** The template `solar` has none: its bills state the account themselves. */
+async function actions({ office, party }: Props): Promise<RecordAction[]> {
+  const member = await membershipOf(office.schema, party);
+  if (!member?.of.isSeller) return [];
+  const [account, ofMeters] = await Promise.all([
+    accountOf(member),
+    member.meters.length > 0 ? membershipActions(member) : [],
+  ]);
+  return [...actionsOf(member, account), ...ofMeters].filter((action) => !!action);
+}
+
+async function invoices({ office, party }: Props, most: number) {
+  const member = await membershipOf(office.schema, party);
+  return member ? invoicesOf(member, most) : [];
+}
+
 export const MEMBER_PART = {
   appliesTo: async ({ office, party }: Props) => !!(await membershipOf(office.schema, party)),
   isProof: true,
+  actions,
+  invoices,
   Figures: partOf((member, label) => <Figures member={member} note={label} />),
   Main: cardsOf((member) => (
     <>
-      {member.of.isSeller && <AccountCard {...member} />}
       {member.meters.length > 0 && <Meters {...member} />}
-      <MemberInvoices {...member} />
+      {member.of.hasAdjustments && <AdjustmentsCard {...member} />}
     </>
   )),
   Side: cardsOf(

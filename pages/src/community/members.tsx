@@ -7,6 +7,7 @@ import {
   meterNumberOf,
   nameOfMember,
 } from "../jobs/parts";
+import { ActionMenu } from "../shell/action-menu";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Card, Figure, Totals } from "../shell/layout";
@@ -147,7 +148,7 @@ function List({ rows, general, today }: Listed & { today: string }) {
 /** Beside the community's name. */
 export function MemberActions({ of }: { of: Community }) {
   return (
-    <>
+    <ActionMenu>
       {hasDirectory() && (
         <a class="button primary" href={href("people", "add", of.name)}>
           {t("member.add")}
@@ -159,7 +160,7 @@ export function MemberActions({ of }: { of: Community }) {
       <a class="button" href={href("invitations")}>
         {t("community.invite")}
       </a>
-    </>
+    </ActionMenu>
   );
 }
 

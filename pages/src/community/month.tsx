@@ -140,7 +140,9 @@ function Metered({ of, state, onChange }: { of: Community; state: State; onChang
 /** The checklist reports it if they cannot be listed. */
 function LettersToPost({ of }: { of: Community }) {
   const post = useLive(() => postOf(of.name), [of.name]).value;
-  return post && (post.letters.length > 0 || post.last_posted) ? <ToPost post={post} /> : null;
+  return post && (post.letters.length > 0 || post.last_posted) ? (
+    <ToPost post={post} isBrief />
+  ) : null;
 }
 
 export function Closing({ of, month, state, onDone }: Of & { state: State; onDone(): void }) {

@@ -1,5 +1,6 @@
 /** The card with a person's details in the visitor's own list, where she also edits them. */
 import { useEffect, useRef, useState } from "preact/hooks";
+import { ActionMenu, openerOf } from "../shell/action-menu";
 import { Action, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
@@ -15,7 +16,6 @@ import {
   FieldError,
   findPerson,
   type ListedPerson,
-  type MeterNeed,
   meterNeedOf,
   OlderAccountError,
   removePerson,
@@ -159,48 +159,82 @@ function Versions({ versions }: Pick<ListedPerson, "versions">) {
   );
 }
 
-function Leaving({ contract, person, onDone }: Shown & { onDone(erased: boolean): void }) {
-  const { party, listed } = person;
-  const [asked, setAsked] = useState<MeterNeed & { erases: boolean }>();
-  const erase = () => erasePerson(contract, party).then(() => onDone(true));
-  const remove = () => removePerson(contract, party).then(() => onDone(false));
-  async function ask(erases: boolean): Promise<void> {
-    const need = await meterNeedOf(contract, party);
-    const asks = erases || need.admitted || need.correctable_until;
-    return asks ? setAsked({ ...need, erases }) : remove();
-  }
+/** Asks before she is removed or erased, and says what still needs her details. */
+function Leaving(props: Shown & { erases: boolean; onDone(): void; onCancel(): void }) {
+  const { contract, person, erases } = props;
+  const { party } = person;
+  const load = useLoad(() => meterNeedOf(contract, party), [contract, party]);
+  const leave = () => (erases ? erasePerson : removePerson)(contract, party).then(props.onDone);
   return (
-    <details onToggle={() => setAsked(undefined)}>
-      <summary>{t(listed ? "details.leaving" : "details.erase")}</summary>
-      <p class="hint">
-        {listed && t("details.remove.help")} {t("details.erase.help")}
-      </p>
-      {asked && (
-        <Notice tone={asked.admitted ? "bad" : "warn"} focus>
-          {asked.admitted && <p>{t("details.admitted")}</p>}
-          {asked.correctable_until && (
-            <p>{t("details.correctable", { day: format.day(asked.correctable_until) })}</p>
-          )}
-          {asked.erases && t("details.erase.sure", { name: person.versions[0]?.name ?? party })}
+    <Loaded load={load}>
+      {({ admitted, correctable_until: until }) => (
+        <Notice tone={admitted ? "bad" : "warn"} focus>
+          <p>{t(erases ? "details.erase.help" : "details.remove.help")}</p>
+          {admitted && <p>{t("details.admitted")}</p>}
+          {until && <p>{t("details.correctable", { day: format.day(until) })}</p>}
+          {erases && <p>{t("details.erase.sure", { name: person.versions[0]?.name ?? party })}</p>}
+          <div class="buttons">
+            <Action
+              kind="danger"
+              label={t(erases ? "details.erase.yes" : "details.remove.yes")}
+              run={leave}
+            />
+            <button type="button" onClick={props.onCancel}>
+              {t("shell.cancel")}
+            </button>
+          </div>
         </Notice>
       )}
-      <div class="buttons">
-        {listed && !asked && <Action label={t("details.remove")} run={() => ask(false)} />}
-        {!asked && <Action label={t("details.erase")} run={() => ask(true)} />}
-        {asked && (
-          <Action
-            kind="danger"
-            label={t(asked.erases ? "details.erase.yes" : "details.remove.yes")}
-            run={asked.erases ? erase : remove}
-          />
-        )}
-      </div>
-    </details>
+    </Loaded>
   );
 }
 
-function Record(props: Shown & { onChanged(erased: boolean): void }) {
+function Actions(props: Shown & { onEdit(): void; onChanged(erased: boolean): void }) {
   const { contract, person } = props;
+  const [asked, setAsked] = useState<{ erases: boolean; opener: HTMLElement }>();
+  const isOther = person.party !== visit().party;
+  const leaving = (erases: boolean) => (
+    <button
+      type="button"
+      onClick={({ currentTarget }) => setAsked({ erases, opener: openerOf(currentTarget) })}
+    >
+      {t(erases ? "details.erase" : "details.remove")}
+    </button>
+  );
+  function cancel(): void {
+    asked?.opener.focus();
+    setAsked(undefined);
+  }
+  function finish(): void {
+    props.onChanged(asked?.erases ?? false);
+    setAsked(undefined);
+  }
+  return (
+    <>
+      <ActionMenu>
+        {person.listed && (
+          <button type="button" data-action="edit-details" onClick={props.onEdit}>
+            {t("details.edit")}
+          </button>
+        )}
+        {isOther && person.listed && leaving(false)}
+        {isOther && leaving(true)}
+      </ActionMenu>
+      {asked && (
+        <Leaving
+          key={asked.erases}
+          {...{ contract, person }}
+          erases={asked.erases}
+          onDone={finish}
+          onCancel={cancel}
+        />
+      )}
+    </>
+  );
+}
+
+function Record(props: Shown & { heading: string | undefined; onChanged(erased: boolean): void }) {
+  const { person } = props;
   const [isEditing, setEditing] = useState(false);
   const [saved, setSaved] = useState<Edited>();
   function onSaved(edited: Edited): void {
@@ -212,6 +246,9 @@ function Record(props: Shown & { onChanged(erased: boolean): void }) {
     setSaved(undefined);
     setEditing(true);
   }
+  const facts = factsOf(person).filter(
+    ([column, value]) => column !== "name" || value !== props.heading,
+  );
   if (isEditing) return <Editing {...props} onSaved={onSaved} onCancel={() => setEditing(false)} />;
   return (
     <>
@@ -226,18 +263,13 @@ function Record(props: Shown & { onChanged(erased: boolean): void }) {
           <LostChange lost={person.lost} />
           <div class="directory-facts">
             <Facts
-              items={factsOf(person).map(([column, value]) => [
+              items={facts.map(([column, value]) => [
                 fieldLabel(column),
                 <FieldValue key={column} {...{ column, value }} />,
               ])}
             />
           </div>
           <AccountState account={person.account} />
-          <div class="buttons">
-            <button type="button" data-action="edit-details" onClick={edit}>
-              {t("details.edit")}
-            </button>
-          </div>
         </>
       ) : (
         <Notice tone="info" live="status">
@@ -245,9 +277,7 @@ function Record(props: Shown & { onChanged(erased: boolean): void }) {
         </Notice>
       )}
       {(person.versions.length > 1 || !person.listed) && <Versions versions={person.versions} />}
-      {person.party !== visit().party && (
-        <Leaving {...{ contract, person }} onDone={props.onChanged} />
-      )}
+      <Actions {...props} onEdit={edit} />
     </>
   );
 }
@@ -263,10 +293,12 @@ export function Details(props: {
   contract: string;
   party: string;
   title?: string;
+  /** The page's heading. If that is her name, the card does not repeat it. */
+  heading?: string;
   /** A contract whose card is shown above. If both say the same, this one is folded. */
   below?: string | undefined;
 }) {
-  const { contract, party, below, title = t("details.title") } = props;
+  const { contract, party, below, heading, title = t("details.title") } = props;
   const repeats = useLoad(async () => below && isSameIn([contract, below], party), [below, party]);
   const load = useLoad(() => findPerson(contract, party), [contract, party]);
   const [erased, setErased] = useState("");
@@ -282,7 +314,7 @@ export function Details(props: {
   const onChanged = (isErased: boolean) => (isErased ? setErased(party) : load.again());
   const record = (
     <Loaded load={load}>
-      {(person) => person && <Record key={party} {...{ contract, person, onChanged }} />}
+      {(person) => person && <Record key={party} {...{ contract, person, heading, onChanged }} />}
     </Loaded>
   );
   return (

@@ -2,6 +2,7 @@
 
 import { useState } from "preact/hooks";
 import { Send } from "../outbox/send";
+import { ActionMenu } from "../shell/action-menu";
 import { href } from "../shell/address";
 import { Action, Choice, Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
@@ -39,11 +40,11 @@ function Item({ version }: { version: Version }) {
       </h2>
       <p>{t("documents.summary", { type, no, day: format.day(from) })}</p>
       {stored && <p class="hint">{id}</p>}
-      <div class="buttons">
+      <ActionMenu about={nameOf(version)}>
         {stored && <Action label={t("documents.save")} run={() => saveCertificate(stored)} />}
         {version.isLatest && link("replace")}
         {state !== "revoked" && link("change")}
-      </div>
+      </ActionMenu>
     </Card>
   );
 }

@@ -1,35 +1,19 @@
 /** The letters that wait: one file to print, and the mark that they are posted. */
 import { useState } from "preact/hooks";
-import { shortDay } from "../jobs/parts";
+import { href } from "../shell/address";
 import { noteChange } from "../shell/cache";
 import { Action, save } from "../shell/controls";
 import * as format from "../shell/format";
-import { Badge, Card, Notice, Table } from "../shell/layout";
-import { FIRST_ROWS } from "../shell/list";
-import { Incomplete, useLive } from "../shell/load";
-import { PersonLink } from "../shell/names";
+import { Badge, Card, Notice } from "../shell/layout";
+import { Incomplete, useLive, useLoad } from "../shell/load";
+import { knownName, knownPeople, PersonLink, useNames } from "../shell/names";
 import { t, UserError } from "../shell/words";
+import { DocumentList, type ListedDocument, listedOf } from "./document-list";
 import { renewalOf } from "./due";
 import { type Letter, listWaiting, markPosted, printLetters } from "./jobs";
 import { outdatedOf } from "./outdated";
 import { byPost, countText, type Post } from "./tasks";
 import { writeDue } from "./unwritten";
-
-const KINDS = ["invoice", "notice", "reminder", "statement", "remittance"] as const;
-
-function kindText({ kind }: Letter): string {
-  return t(`letters.kind.${KINDS.find((one) => one === kind) ?? "letter"}`);
-}
-
-/** A statement or an advice has no number, only a name made from its recipient's party. */
-function NumberOf({ number, who, revision }: Letter) {
-  return (
-    <>
-      {number.endsWith(`-${who}`) ? "" : number}{" "}
-      {revision > 1 && <Badge tone="info">{t("archive.reissued")}</Badge>}
-    </>
-  );
-}
 
 function Letters({
   office: { contract },
@@ -37,49 +21,35 @@ function Letters({
   to_correct,
   outdated,
 }: Post & { outdated: string[] }) {
-  const needsStatement = ({ kind, document }: Letter) =>
-    kind === "invoice" && to_correct.some((one) => one.document === document);
-  const [isWhole, setWhole] = useState(false);
-  const dayOf = ({ archived }: Letter) => new Date(archived).toLocaleDateString("sv");
+  useLoad(() => knownPeople(contract), [contract]); // for the list's search
+  useNames();
+  function documentOf(letter: Letter): ListedDocument {
+    const { kind, document, revision, who, mail } = letter;
+    const needsStatement =
+      kind === "invoice" && to_correct.some((one) => one.document === document);
+    return {
+      ...listedOf(letter),
+      recipient: {
+        name: knownName(who, contract),
+        link: <PersonLink contract={contract} party={who} />,
+      },
+      notes: (
+        <>
+          {revision > 1 && <Badge tone="info">{t("archive.reissued")}</Badge>}{" "}
+          {outdated.includes(document) && <Badge tone="warn">{t("letters.outdated")}</Badge>}
+          {needsStatement && <p class="hint">{t("letters.with_statement")}</p>}
+          {mail && <p class="hint">{t(`letters.mail.${mail}`)}</p>}
+        </>
+      ),
+    };
+  }
   return (
-    <>
-      <Table
-        caption={t("letters.title")}
-        rows={isWhole ? letters : letters.slice(0, FIRST_ROWS)}
-        columns={[
-          {
-            head: t("archive.recipient"),
-            cell: ({ who }) => <PersonLink contract={contract} party={who} />,
-          },
-          {
-            head: t("letters.kind"),
-            cell: (letter) => (
-              <>
-                {kindText(letter)}{" "}
-                {outdated.includes(letter.document) && (
-                  <Badge tone="warn">{t("letters.outdated")}</Badge>
-                )}
-                {needsStatement(letter) && <p class="hint">{t("letters.with_statement")}</p>}
-                {letter.mail && <p class="hint">{t(`letters.mail.${letter.mail}`)}</p>}
-              </>
-            ),
-          },
-          { head: t("letters.number"), cell: (letter) => <NumberOf {...letter} /> },
-          { head: t("letters.written"), cell: (letter) => shortDay(dayOf(letter)) },
-        ]}
-      />
-      {letters.length > FIRST_ROWS && (
-        <div class="buttons">
-          <button type="button" aria-expanded={isWhole} onClick={() => setWhole(!isWhole)}>
-            {isWhole ? t("letters.fewer") : t("letters.all", { count: letters.length })}
-          </button>
-        </div>
-      )}
-    </>
+    <DocumentList name="letters" title={t("letters.title")} documents={letters.map(documentOf)} />
   );
 }
 
-export function ToPost({ post }: { post: Post }) {
+/** `isBrief` links to the letters, for a page that lists the same documents already. */
+export function ToPost({ post, isBrief }: { post: Post; isBrief?: boolean }) {
   const { office, letters, last_posted: last } = post;
   const all = byPost(post).map(({ document }) => document);
   const checked = useLive(() => outdatedOf(office, letters), [all.join()]);
@@ -154,7 +124,11 @@ export function ToPost({ post }: { post: Post }) {
               )}
             </Notice>
           )}
-          <Letters {...post} outdated={outdated} />
+          {isBrief ? (
+            <a href={href("letters", office.contract)}>{t("letters.see")}</a>
+          ) : (
+            <Letters {...post} outdated={outdated} />
+          )}
         </>
       )}
       {last && (

@@ -1,26 +1,31 @@
 /** The invoices, notices and letters that the visitor has issued to a person. */
 import { useState } from "preact/hooks";
-import { Action, save } from "../shell/controls";
+import type { Invoice } from "../community/member-invoices";
+import {
+  type Archived,
+  DocumentList,
+  type ListedDocument,
+  listedOf,
+} from "../letters/document-list";
+import { save } from "../shell/controls";
 import { desk, NotManager } from "../shell/desk";
-import * as format from "../shell/format";
-import { Badge, Card, type Column, Notice, Table } from "../shell/layout";
-import { FIRST_ROWS } from "../shell/list";
-import { Loaded, useLoad } from "../shell/load";
+import { Badge, Card, Notice } from "../shell/layout";
+import { FIRST_ROWS, MORE_ROWS } from "../shell/list";
+import { Incomplete, Loaded, useLive, useLoad, Waiting } from "../shell/load";
 import { atThisGateway } from "../shell/names";
 import { headerParties } from "../shell/roles";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
-import { isWord, t, UserError } from "../shell/words";
+import { language, t, UserError } from "../shell/words";
 import type { Office } from "../view/offices";
+import type { OfficeRecord } from "./person-record";
 
-interface Issued {
+interface Issued extends Archived {
   contract: string;
   key: string;
-  kind: string;
-  number: string;
-  revision: number;
-  archived: string;
 }
+
+type Billed = Invoice & { contract: string };
 
 interface Found {
   documents: Issued[];
@@ -62,74 +67,84 @@ async function download({ contract, key }: Issued, who: string): Promise<void> {
   for (const { name, content } of files) save(name, content);
 }
 
-function titleOf({ kind, number }: Issued): string {
-  const word = `person.document.${kind}`;
-  return t(isWord(word) ? word : "person.document.letter", { number });
+async function invoicesIn(records: OfficeRecord[], party: string, most: number): Promise<Billed[]> {
+  const each = records.flatMap(({ office, parts }) =>
+    parts.map(async ({ invoices }) => {
+      const found = (await invoices?.({ office, party }, most)) ?? [];
+      return found.map((one) => ({ ...one, contract: office.contract }));
+    }),
+  );
+  return (await Promise.all(each)).flat();
 }
 
-function Listed({ documents, party }: { documents: Issued[]; party: string }) {
-  const [isWhole, setWhole] = useState(false);
-  const isReplaced = ({ contract, kind, number, revision }: Issued) =>
-    documents.some(
+/** The newest first. An invoice stands once: with the ledger's amount, and the archive's file. */
+export function merged(invoices: Billed[], archive: Issued[], party: string): ListedDocument[] {
+  const isSame = (a: Issued, b: Issued) =>
+    a.contract === b.contract && a.kind === b.kind && a.number === b.number;
+  const isReplaced = (one: Issued) =>
+    archive.some((other) => isSame(one, other) && other.revision > one.revision);
+  const copies = invoices.map(({ contract, archivedAs }) =>
+    archive.find(
       (one) =>
         one.contract === contract &&
-        one.kind === kind &&
-        one.number === number &&
-        one.revision > revision,
-    );
-  const columns: Column<Issued>[] = [
-    {
-      head: t("person.document"),
-      cell: (one) => (
-        <>
-          {titleOf(one)}{" "}
-          {isReplaced(one) && <Badge tone="info">{t("person.document.replaced")}</Badge>}
-        </>
-      ),
-    },
-    {
-      head: t("person.document.issued"),
-      cell: ({ archived }) => format.time(new Date(archived), { dateStyle: "medium" }),
-    },
-    {
-      head: t("cases.actions"),
-      cell: (one) => <Action label={t("person.download")} run={() => download(one, party)} />,
-    },
-  ];
-  const rows = isWhole ? documents : documents.slice(0, FIRST_ROWS);
+        one.kind === "invoice" &&
+        one.number === archivedAs &&
+        !isReplaced(one),
+    ),
+  );
+  const billed = invoices.map((invoice, at): ListedDocument => {
+    const copy = copies[at];
+    return copy ? { ...invoice, download: () => download(copy, party) } : invoice;
+  });
+  const others = archive
+    .filter((one) => !copies.includes(one))
+    .map((one) => ({
+      ...listedOf(one),
+      notes: isReplaced(one) && <Badge tone="info">{t("person.document.replaced")}</Badge>,
+      download: () => download(one, party),
+    }));
+  return [...others, ...billed].sort((a, b) => `${b.issued}`.localeCompare(`${a.issued}`));
+}
+
+export function Documents({ records, party }: { records: OfficeRecord[]; party: string }) {
+  const [all, setAll] = useState(false);
+  const [most, setMost] = useState(FIRST_ROWS);
+  const offices = records.map(({ office }) => office);
+  const archive = useLoad(() => documentsOf(offices, party, all), [party, all]);
+  const billing = records.filter(({ parts }) => parts.some(({ invoices }) => invoices)).length;
+  const billed = useLive(
+    () => invoicesIn(records, party, most + 1),
+    [party, most, billing, language()],
+  );
+  if (billed.state === "loading") return <Waiting />;
+  const { documents: archived = [], complete = true, unreadable = 0 } = archive.value ?? {};
+  const documents = merged(billed.value ?? [], archived, party);
+  const isKnown = archive.state === "ready" && billed.state === "ready";
+  if (isKnown && documents.length + unreadable === 0 && complete && !all) return null;
+  if (documents.length === 0 && archive.state === "loading") return <Waiting />;
   return (
-    <>
-      <Table caption={t("person.documents")} columns={columns} rows={rows} isWide />
-      {rows.length < documents.length && (
-        <button type="button" onClick={() => setWhole(true)}>
+    <Card title={t("person.documents")}>
+      <Incomplete load={billed} />
+      {unreadable > 0 && <Notice tone="warn">{t("person.documents.unreadable")}</Notice>}
+      {documents.length > 0 && (
+        <DocumentList title={t("person.documents")} documents={documents.slice(0, most)} />
+      )}
+      {documents.length > most && (
+        <button type="button" onClick={() => setMost(most + MORE_ROWS)}>
           {t("list.more")}
         </button>
       )}
-    </>
-  );
-}
-
-export function Documents({ offices, party }: { offices: Office[]; party: string }) {
-  const [all, setAll] = useState(false);
-  return (
-    <Loaded load={useLoad(() => documentsOf(offices, party, all), [party, all])}>
-      {({ documents, complete, unreadable }) =>
-        (documents.length + unreadable > 0 || !complete || all) && (
-          <Card title={t("person.documents")}>
-            {unreadable > 0 && <Notice tone="warn">{t("person.documents.unreadable")}</Notice>}
-            {documents.length > 0 && <Listed {...{ documents, party }} />}
-            {documents.length === 0 && all && <p role="status">{t("list.none")}</p>}
-            {!complete && (
-              <>
-                <p class="hint">{t("person.documents.partial")}</p>
-                <button type="button" onClick={() => setAll(true)}>
-                  {t("person.documents.all")}
-                </button>
-              </>
-            )}
-          </Card>
-        )
-      }
-    </Loaded>
+      <Loaded load={archive}>
+        {() => documents.length === 0 && all && <p role="status">{t("list.none")}</p>}
+      </Loaded>
+      {!complete && (
+        <>
+          <p class="hint">{t("person.documents.partial")}</p>
+          <button type="button" onClick={() => setAll(true)}>
+            {t("person.documents.all")}
+          </button>
+        </>
+      )}
+    </Card>
   );
 }

@@ -10,14 +10,19 @@ type Props = { office: Office; party: string };
 
 function OpenCases({ office, party }: Props) {
   const load = useLive(() => casesOf(office.schema, party), [office.contract, party]);
-  const open = load.value?.filter(({ payments }) => payments.length > 0) ?? [];
+  // The ledger's own table on this page has those that are ordered, and her totals have the sum.
+  const open = (load.value ?? [])
+    .map((dues) => ({ ...dues, payments: dues.payments.filter(({ ordered }) => !ordered) }))
+    .filter(({ payments }) => payments.length > 0);
   if (open.length === 0) return <Incomplete load={load} />;
   return (
     <Card title={t("dues.upcoming")}>
       {open.map((dues) => (
         <div key={dues.id}>
           <p class="dues-later">{dues.id === party ? office.title() : dues.id}</p>
-          <Schedule dues={dues} />
+          {dues.payments.map((payment, at) => (
+            <Schedule key={at} dues={{ ...dues, payments: [payment] }} />
+          ))}
         </div>
       ))}
     </Card>

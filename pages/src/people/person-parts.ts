@@ -1,7 +1,9 @@
 /** The parts of a person's page that a presentation file cannot declare. */
 import type { ComponentType } from "preact";
 import { FAILED_ORDERS } from "../bank/person";
+import type { RecordAction } from "../community/actions";
 import { MEMBER_PART } from "../community/member";
+import type { Invoice } from "../community/member-invoices";
 import type { Office } from "../view/offices";
 import { NOT_ADMITTED, ONLINE_ACCOUNT } from "./add-parts";
 import { UPCOMING_PAYMENTS } from "./person-dues";
@@ -18,8 +20,10 @@ export interface PersonPart {
   isProof?: boolean;
   /** `<Figure>`s, after the declared ones. */
   Figures?: ComponentType<PartProps>;
-  /** Buttons beside her name, before the declared ones. */
-  Actions?: ComponentType<PartProps>;
+  /** Beside her name, before the declared ones. */
+  actions?(props: PartProps): Promise<RecordAction[]>;
+  /** The newest `most`, for the list of her documents. */
+  invoices?(props: PartProps, most: number): Promise<Invoice[]>;
   /** What needs attention, across the page and below the figures. */
   Top?: ComponentType<PartProps>;
   /** Cards on the left, before the declared sections. */
@@ -32,7 +36,7 @@ export interface PersonPart {
 export const PERSON_PARTS: PersonPart[] = [
   NOT_ADMITTED,
   FAILED_ORDERS,
-  UPCOMING_PAYMENTS,
   MEMBER_PART,
+  UPCOMING_PAYMENTS,
   ONLINE_ACCOUNT,
 ];

@@ -2,32 +2,27 @@
 import "./person.css";
 import { Errors } from "../cases";
 import { ActionPage, RowPage, useLiveLists } from "../cases/screens";
-import { Buttons, More, SectionCard } from "../cases/section-card";
+import { SectionCard } from "../cases/section-card";
+import { type RecordAction, useActions } from "../community/actions";
 import { Details } from "../directory/details";
+import { ActionMenu } from "../shell/action-menu";
 import { href } from "../shell/address";
 import { Columns, Figure, Notice, Page, Totals } from "../shell/layout";
 import { isNarrowed } from "../shell/list";
-import { Loaded, useLoad } from "../shell/load";
+import { Incomplete, Loaded, useLive, useLoad } from "../shell/load";
 import { isPartyName, partyName, useNames } from "../shell/names";
-import { t } from "../shell/words";
-import type { Content } from "../view/content";
+import { language, t } from "../shell/words";
+import type { Button, Content } from "../view/content";
 import { Documents } from "./person-documents";
 import { History } from "./person-history";
 import { type OfficeRecord, personCase, recordOf } from "./person-record";
-
-/** Beside her name; the others are behind one more. */
-const BUTTONS_SHOWN = 2;
 
 interface Props {
   party: string;
   records: OfficeRecord[];
 }
 
-function Parts({
-  party,
-  records,
-  place,
-}: Props & { place: "Figures" | "Actions" | "Top" | "Main" | "Side" }) {
+function Parts({ party, records, place }: Props & { place: "Figures" | "Top" | "Main" | "Side" }) {
   const shown = records.flatMap(({ office, parts }) =>
     parts.map(
       ({ [place]: Part }, at) =>
@@ -60,36 +55,62 @@ function titled<T>(
   const all = records.flatMap((one) => itemsOf(one).map((item) => ({ item, office: one.office })));
   return all.map(({ item, office }) => {
     const title = titleOf(item);
-    const isShared = all.some((one) => one.office !== office && titleOf(one.item) === title);
-    return { item, title: isShared ? `${title} · ${office.title()}` : title };
+    const rivals = all.filter((one) => one.office !== office && titleOf(one.item) === title);
+    const hasTwin = rivals.some((one) => one.office.title() === office.title());
+    const whose = hasTwin ? office.contract : office.title();
+    return { item, title: rivals.length > 0 ? `${title} · ${whose}` : title };
   });
 }
 
-function Actions(props: Props) {
-  const all = titled(
-    props.records,
-    (one) => ofTop(one).flatMap(({ buttons }) => buttons),
-    ({ label }) => label,
-  ).map(({ item, title }) => ({ ...item, label: title }));
-  const count = all.length > BUTTONS_SHOWN + 1 ? BUTTONS_SHOWN : all.length;
-  return (
-    <>
-      <Parts {...props} place="Actions" />
-      {all.slice(0, count).map(({ label, href }, at) => (
-        <a key={href} href={href} class={at === 0 ? "button primary" : "button"}>
-          {label}
-        </a>
-      ))}
-      {all.length > count && (
-        <More>
-          <Buttons buttons={all.slice(count)} />
-        </More>
-      )}
-    </>
-  );
+/** The parts' forms, by office. Some wait for a job, so the page does not wait for them. */
+async function formsOf({ party, records }: Props): Promise<Map<string, RecordAction[]>> {
+  const each = records.map(async ({ office, parts }) => {
+    const found = await Promise.all(parts.map(({ actions }) => actions?.({ office, party }) ?? []));
+    return [office.contract, found.flat()] as const;
+  });
+  return new Map(await Promise.all(each));
 }
 
-function Records({ onChange, ...props }: Props & { onChange(): void }) {
+/** The actions of all her offices in one menu, and the panel in which their forms open. */
+function usePersonActions({ party, records }: Props) {
+  const { button, panel } = useActions("h2");
+  const acting = records.filter(({ parts }) => parts.some(({ actions }) => actions));
+  const contracts = acting.map(({ office }) => office.contract).join();
+  const forms = useLive(() => formsOf({ party, records: acting }), [party, contracts, language()]);
+  const all = titled<RecordAction | Button>(
+    records,
+    (one) => [
+      ...(forms.value?.get(one.office.contract) ?? []),
+      ...ofTop(one).flatMap(({ buttons }) => buttons),
+    ],
+    ({ label }) => label,
+  );
+  const items = all.map(({ item, title }, at) => {
+    const kind = at === 0 ? "primary" : undefined;
+    if ("form" in item) {
+      const heading = item.title.replace(item.label, () => title);
+      return button({ ...item, label: title, title: heading }, kind);
+    }
+    return (
+      <a key={item.href} href={item.href} class={kind ? "button primary" : "button"}>
+        {title}
+      </a>
+    );
+  });
+  // The main action must not change under her hand.
+  const isKnown = acting.length === 0 || forms.state !== "loading";
+  return {
+    menu: isKnown && items.length > 0 && <ActionMenu>{items}</ActionMenu>,
+    panel: (
+      <>
+        <Incomplete load={forms} />
+        {panel}
+      </>
+    ),
+  };
+}
+
+function Records({ heading, onChange, ...props }: Props & { heading: string; onChange(): void }) {
   const { records } = props;
   const figures = titled(
     records,
@@ -127,27 +148,29 @@ function Records({ onChange, ...props }: Props & { onChange(): void }) {
       <Parts {...props} place="Top" />
       <Columns>
         <div>
+          {lists.map(({ item: contract, title }, at) => (
+            <Details
+              key={contract}
+              {...{ contract, title, heading }}
+              party={props.party}
+              below={at > 0 ? lists[0]?.item : undefined}
+            />
+          ))}
+        </div>
+        <div>
           <Parts {...props} place="Main" />
           {cards.map(({ item, title }) => (
             <SectionCard
               key={item.list.name}
               content={{ ...item, title }}
-              isNarrow
+              isForStaff
               onChange={onChange}
             />
           ))}
-          <Documents offices={records.map(({ office }) => office)} party={props.party} />
+          <Documents {...props} />
           <History entries={records.flatMap(({ history }) => history)} onChange={onChange} />
         </div>
         <div>
-          {lists.map(({ item: contract, title }, at) => (
-            <Details
-              key={contract}
-              {...{ contract, title }}
-              party={props.party}
-              below={at > 0 ? lists[0]?.item : undefined}
-            />
-          ))}
           <Parts {...props} place="Side" />
         </div>
       </Columns>
@@ -168,14 +191,16 @@ function Overview({ party }: { party: string }) {
   const records = load.value;
   const named = records?.find(({ name }) => name);
   const nameOf = useNames(named?.office.contract);
+  const { menu, panel } = usePersonActions({ party, records: records ?? [] });
   if (load.state === "ready" && !records) return <Unknown />;
   // An edit of an unregistered list changes her name, but not the ledger.
   const latest = named ? nameOf(party) : party;
   const title = !records ? t("person.title") : latest === party ? (named?.name ?? party) : latest;
   return (
-    <Page title={title} actions={records && <Actions {...{ party, records }} />}>
+    <Page title={title} actions={menu}>
+      {panel}
       <Loaded load={load}>
-        {() => records && <Records {...{ party, records }} onChange={load.again} />}
+        {() => records && <Records {...{ party, records }} heading={title} onChange={load.again} />}
       </Loaded>
     </Page>
   );

@@ -10,7 +10,7 @@ import { Waiting } from "./load";
 import { locale, t } from "./words";
 
 export const FIRST_ROWS = 10;
-const MORE_ROWS = 50;
+export const MORE_ROWS = 50;
 
 export interface ListState {
   search: string;
@@ -191,6 +191,8 @@ export function LoadedList<T>(props: {
   title: string;
   columns: ListColumn<T>[];
   rows: readonly T[];
+  /** As in Table. */
+  isWide?: boolean;
 }) {
   const { name, title, columns } = props;
   const [, render] = useState({});
@@ -219,6 +221,7 @@ export function LoadedList<T>(props: {
         <Table
           caption={title}
           rows={rows}
+          isWide={props.isWide}
           columns={columns.map((one) => ({
             ...one,
             cell: one.cell ?? ((row: T) => one.text?.(row)),

@@ -8,11 +8,11 @@ import { liesInPast } from "pages/community/changes";
 import { billedFrom } from "pages/community/close-again";
 import { applyingFrom, membersOf, takesPart } from "pages/community/contract";
 import { readingsOf } from "pages/community/gaps";
-import { rowsOf as invoiceRows } from "pages/community/invoices";
+import { Invoices, rowsOf as invoiceRows } from "pages/community/invoices";
 import { KeyTable } from "pages/community/key-table";
 import { actionsOf } from "pages/community/member-account";
 import { SidePlot } from "pages/community/member-energy";
-import { Documents } from "pages/community/member-invoices";
+import { invoiceOf } from "pages/community/member-invoices";
 import { accountOf } from "pages/community/member-record";
 import { Sums as MemberSums } from "pages/community/members";
 import { taxesOf } from "pages/community/meter-taxes";
@@ -22,6 +22,8 @@ import { Holdings } from "pages/community/origin";
 import { dryRun } from "pages/community/period";
 import { openSteps, unbilledSteps } from "pages/community/tasks";
 import { Vat, VatFigure } from "pages/community/vat";
+import { DocumentList } from "pages/letters/document-list";
+import { merged } from "pages/people/person-documents";
 import { draw, drawChild, elementsWith, figuresIn, loadedWith, plotIn, propsWith, tableIn, textOf } from "./screen.mjs";
 import { eur, schemaWith, signInAs, wh } from "./visitor.mjs";
 
@@ -100,10 +102,9 @@ async function account(balance, amounts) {
   return accountOf({ of, schema: schemaWith(...Object.keys(tables)), party: "ann" });
 }
 
-test("a member's debt is the opposite of her balance, and her open orders are added up", async () => {
-  const orders = { bank_asked: ["10.00", "2.50"], transfer_open: ["4.00"] };
-  const { debt, collecting, paying } = await account("-30.00", orders);
-  assert.deepEqual([debt, collecting, paying], ["30.00", "12.50", "4.00"].map(eur));
+test("a member's debt is the opposite of her balance, whatever is being collected", async () => {
+  const { debt, collecting } = await account("-30.00", { bank_asked: ["12.50"] });
+  assert.deepEqual([debt, collecting], ["30.00", "12.50"].map(eur));
 });
 
 test("a credit is kept if she has prepaid, or has paid what was written off", async () => {
@@ -172,16 +173,40 @@ test("in the list of a period's documents, a sale lowers the debt", () => {
   assert.deepEqual(invoiceRows(BILLS).map(({ cents }) => cents), [6491, -262, 1000, -3725, -75]);
 });
 
+test("a period's list states each document's own amount, and none as due", async () => {
+  await signInAs("manager");
+  const document = (number, gross_cents, payable_cents) => ({ number, seller: "eve", gross_cents, payable_cents });
+  const bills = [{ party: "ann", name: "ann", bought: [document("A-1", 6491, 6491), document("A-2", -262, -262)], sold: [] }];
+  const { rows, columns } = propsWith("columns", drawChild("documents", draw(Invoices, { bills, order: {} })));
+  const amounts = rows.map((row) => columns.map(({ cell }) => textOf(cell(row))).filter((text) => text.includes("€")));
+  assert.deepEqual(amounts, [["€64.91"], ["-€2.62"]]);
+});
+
+test("a person's invoice is listed once, beside its replaced copy and her other documents", () => {
+  const archived = (contract, kind, revision) => ({ contract, kind, revision, number: "A-1", archived: "2026-03-02T12:00Z" });
+  const archive = [archived("c", "invoice", 2), archived("c", "invoice", 1), archived("c", "reminder", 1), archived("d", "invoice", 1)];
+  const invoices = ["A-1", "A-2"].map((number) => ({ contract: "c", title: number, archivedAs: number, issued: "2026-03-05" }));
+  assert.deepEqual(merged(invoices, archive, "ann").map(({ title, notes }) => [title, textOf(notes)]), [
+    ["A-1", ""],
+    ["A-2", ""],
+    ["Invoice or credit note A-1", "Replaced"],
+    ["Reminder A-1", ""],
+    ["Invoice or credit note A-1", ""],
+  ]);
+});
+
 test("a month of the template `solar` is the sum of what its payers were billed", async () => {
   await signInAs("manager", { tables: { billed: [{ total: eur("10.00") }, { total: eur("2.50") }] } });
   assert.deepEqual((await billingOf({ of, month: "2026-02" })).sum, eur("12.50"));
 });
 
-test("in a member's documents, her sales lower her debt, and only a debt has a due date", () => {
+test("in a member's documents, her sales lower her debt, and only a debt has a due date", async () => {
+  await signInAs("manager");
   const row = (gross, more) => ({ period: "2026-02-01", due: "2026-03-15", gross: eur(gross), ...more });
   const rows = [row("10.00"), row("-2.00"), row("7.00", { side: "made" }), row("-1.00", { seller: "ann" })];
-  const cells = tableIn(draw(Documents, { member: { of, party: "ann" }, rows }));
-  assert.deepEqual(cells.map(([, , due, amount]) => [amount, due !== "–"]), [
+  const documents = await Promise.all(rows.map((one) => invoiceOf({ of, party: "ann" }, one)));
+  const cells = tableIn(draw(DocumentList, { title: "", documents }));
+  assert.deepEqual(cells.map(([, due, amount]) => [amount, due !== ""]), [
     ["€10.00", true],
     ["-€2.00", false],
     ["-€7.00", false],

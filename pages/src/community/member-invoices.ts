@@ -1,0 +1,133 @@
+/** A member's invoices and credit notes as the ledger has them, also before they are archived. */
+import type { Amount } from "concordat";
+import { filesOf, runAndSeal } from "../jobs/job";
+import { peopleListOf } from "../jobs/parts";
+import type { ListedDocument } from "../letters/document-list";
+import type { Bill } from "../my/bills";
+import { periodOf, periodText } from "../my/periods";
+import { rowsIn } from "../my/shapes";
+import { linesOf } from "../outbox/requests";
+import { save } from "../shell/controls";
+import { loadMessages, translate } from "../shell/messages";
+import { partyName } from "../shell/names";
+import { language, t, UserError } from "../shell/words";
+import type { Membership } from "./member-record";
+
+/** Of `document` in either template, or of `sale_document`. */
+interface Row {
+  period: string;
+  months?: bigint;
+  number?: string;
+  no?: bigint;
+  side?: "made" | "used";
+  producer?: string;
+  payer?: string;
+  seller?: string;
+  issued: string;
+  due: string;
+  gross: Amount;
+}
+
+const billedIn = ({ period, months }: Pick<Row, "period" | "months">) =>
+  periodOf(period, Number(months ?? 1));
+
+/** The tables are keyed by period first, so the node finds her rows by its index. */
+async function documentsOf({ of, schema, party }: Membership, most: number): Promise<Row[]> {
+  const read = (table: string, key: string) =>
+    rowsIn<Row>(schema, table, [], { where: { [key]: party }, descending: true }, most);
+  const all = await Promise.all(
+    of.isSeller
+      ? [read("document", "who"), read("sale_document", "who")]
+      : [read("document", "payer"), read("document", "seller")],
+  );
+  const order = ({ period, issued }: Row) => period + issued;
+  return all
+    .flat()
+    .sort((a, b) => order(b).localeCompare(order(a)))
+    .slice(0, most);
+}
+
+/** One row of each period in which she has sold. Her invoices to the others are one file. */
+async function salesOf({ schema, party }: Membership, most: number): Promise<Row[]> {
+  const periods: Row[] = [];
+  let before: string | undefined;
+  while (periods.length < most) {
+    const newest = { where: { producer: party }, descending: true, before };
+    const [row] = await rowsIn<Row>(schema, "sale_document", [], newest, 1);
+    if (row === undefined) break;
+    periods.push(row);
+    before = row.period;
+  }
+  return periods;
+}
+
+/** `stemOf` finds the file's name in her bill. */
+async function saveFile(
+  member: Membership,
+  month: string,
+  stemOf: (bill: Bill) => string | undefined,
+) {
+  const { of, party } = member;
+  const options = {
+    contract: of.name,
+    month,
+    member: party,
+    lang: language(),
+    "as-issued": "true",
+  };
+  const files = filesOf("people", [await peopleListOf(of.name)]);
+  const [work] = await Promise.all([runAndSeal("bills", { options, files }), loadMessages()]);
+  const [line] = linesOf(work.output);
+  const name = of.isSeller ? `${line && stemOf(JSON.parse(line))}.pdf` : `${month}-${party}.html`;
+  const file = work.files.find((one) => one.name === name);
+  if (file === undefined) {
+    throw new UserError(`${t("community.bills.not")} ${work.findings.map(translate).join(" · ")}`);
+  }
+  save(file.name, file.content);
+}
+
+export interface Invoice extends ListedDocument {
+  /** Its number in the archive, which has no overviews. */
+  archivedAs?: string;
+}
+
+export async function invoiceOf(member: Membership, row: Row): Promise<Invoice> {
+  const { of, party } = member;
+  const isHerSale = row.side === "made" || row.seller === party;
+  const amount = isHerSale ? row.gross.negate() : row.gross;
+  const isInvoice = of.isSeller ? amount.count > 0n : row.gross.count >= 0n;
+  const other = row.producer ?? (isHerSale ? row.payer : row.seller);
+  const about = [periodText(billedIn(row)), other && (await partyName(of.name, other))];
+  const number = row.number ?? `${row.no}`;
+  const stemOf = ({ bought, sold }: Bill) =>
+    [...bought, ...sold].find((one) => one.number === number)?.file;
+  return {
+    title: `${t(isInvoice ? "my.bill.invoice" : "my.bill.credit_note")} ${number}`,
+    about: about.filter(Boolean).join(" · "),
+    issued: row.issued,
+    due: row.due,
+    amount,
+    archivedAs: row.number ?? `${row.seller}-${row.no}`,
+    download: () => saveFile(member, billedIn(row), stemOf),
+  };
+}
+
+function overviewOf(member: Membership, row: Row): Invoice {
+  return {
+    title: t("member.invoices.sales"),
+    about: periodText(billedIn(row)),
+    issued: row.issued,
+    download: () => saveFile(member, billedIn(row), ({ sales }) => sales?.file),
+  };
+}
+
+/** The newest `most` invoices, and as many overviews of her sales. */
+export async function invoicesOf(member: Membership, most: number): Promise<Invoice[]> {
+  const produces = member.meters.some(({ side }) => side === "made");
+  const [rows, sales] = await Promise.all([
+    documentsOf(member, most),
+    produces ? salesOf(member, most) : [],
+  ]);
+  const invoices = await Promise.all(rows.map((row) => invoiceOf(member, row)));
+  return [...invoices, ...sales.map((row) => overviewOf(member, row))];
+}
