@@ -88,7 +88,7 @@ export async function ownContract(stage) {
   await office.press(link(office, "Pay in"));
   await office.enter("arg.amount", "12");
   await submit(office);
-  await office.press(link(office, "Ask"));
+  await office.press(office.locator(".more-list > a", { hasText: "Ask" }));
   await signAndReturn(office);
   await ann.sees("home.due");
   await stage.audit(ann, "tutorial-member");

@@ -17,12 +17,12 @@ function More({ about, children }: { about: string | undefined; children: Compon
         type="button"
         class="more"
         ref={opener}
+        aria-label={about ? `${t("shell.more")}: ${about}` : undefined}
         aria-expanded={isOpen}
         aria-controls={id}
         onClick={() => setOpen(!isOpen)}
       >
         {t("shell.more")}
-        {about && <span class="unseen">: {about}</span>}
       </button>
       <div class="more-list" id={id} ref={list} hidden={!isOpen}>
         {children}
