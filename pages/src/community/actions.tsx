@@ -72,7 +72,9 @@ export function useActions(level: Level = "h3") {
     buttons,
     panel: (
       <div ref={place} tabIndex={-1}>
-        {open && <Panel key={open.action.title} action={open.action} level={level} onClose={close} />}
+        {open && (
+          <Panel key={open.action.title} action={open.action} level={level} onClose={close} />
+        )}
       </div>
     ),
   };
