@@ -309,6 +309,7 @@ async function caseload(north, payer) {
   await expect(north.control("confirm")).toHaveCount(0); // until she gives a reason
   await look(north, "18-changes");
   await north.press(north.getByRole("checkbox", { name: north.t("care.ask.only-new") }));
+  await north.press("community.check_again");
   await expect(rowWith(north, north.t("care.caseload.held"))).toContainText("alleen wat nieuw is");
   const renamed = readFileSync(fileOf("renamed.csv", cells), "utf8").replace("Client number", "Dossier");
   await north.upload("care.caseload.file", stage.scratch("renamed.csv", renamed));
@@ -334,6 +335,7 @@ async function hoursFile(first, second) {
   await first.press("care:event.upload_hours");
   await first.upload("care.upload.file", stage.scratch("visits.csv", `Client number;Date;Duration\n${visits.join("\n")}\n`));
   await first.choose("care.ask.unit", "minutes");
+  await first.press("community.check_again");
   await expect(rowWith(first, "Mia Bos")).toContainText(euros(first, 25));
   await look(first, "20-hours-file");
   await first.press("confirm");
@@ -348,7 +350,7 @@ async function rejectedCorrection(first, second) {
   await first.upload("care.upload.file", stage.scratch("less.csv", `Client number;Date;Minutes\n7;${dayOf(-1, 3)};60\n7;${dayOf(-1, 4)};20\n`));
   await first.press(first.getByRole("checkbox", { name: first.t("care.ask.correct") }));
   await first.enter("care:arg.correct_claim.grounds", "Misread");
-  await first.press("forms.check");
+  await first.press("community.check_again");
   await first.sees("care.upload.correct", { before: euros(first, 25), after: euros(first, 20) });
   await look(first, "22-correct");
   await first.press("confirm");
@@ -381,6 +383,7 @@ async function caregiver() {
   await els.press("community.mapping.confirm");
   await els.choose("community.ask.dates", "dmy");
   await els.choose("care.ask.unit", "minutes");
+  await els.press("community.check_again");
   await expect(rowWith(els, PEOPLE[ANNA])).toContainText(euros(els, 30));
   await look(els, "26-own-hours");
   await els.press("confirm");
@@ -394,6 +397,7 @@ async function waitingHours(officer) {
   await officer.press("care:event.enter_hours");
   await officer.sees("care.upload.found", { count: 0, unchanged: 0 });
   await officer.getByLabel(officer.t("care.waiting_hours.recent")).check();
+  await officer.press("community.check_again");
   await expect(rowWith(officer, PEOPLE[ANNA])).toBeVisible();
   await officer.control("care.upload.sign").waitFor();
   await look(officer, "27-waiting-hours");
@@ -406,7 +410,7 @@ async function signSettings(page, settings, count, shot) {
   await step(stage, page, `desk-${shot}`); // it shows parties beside their names
   await page.press("confirm");
   await page.sees("community.recorded", { count, all: count });
-  await page.press("care.settings.again");
+  await page.press("community.check_again");
 }
 
 async function settings(north) {

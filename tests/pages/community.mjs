@@ -203,6 +203,12 @@ async function importReadings(stage, page, data) {
   await restore();
   stage.ok("reworded messages leave the questions unchanged");
 
+  await page.choose("community.ask.unit", "kWh");
+  await page.press("community.record");
+  await page.sees("community.unchecked");
+  await page.choose("community.ask.unit", "Wh");
+  stage.ok("a preview is not signed beside answers that it was not made with");
+
   assert.deepEqual((await cellsOf(page, "community.preview.odd")).map(([who]) => who), ["c03"]);
   await page.press("community.preview.all");
   const table = (await stage.run(...command(file, PAGE, "--check"))).split("\n");

@@ -196,7 +196,6 @@ async function importReadings(stage, page, slots) {
   await page.press("community.mapping.confirm");
   await page.choose("community.ask.unit", "Wh");
   await page.choose("community.ask.stamped", "start");
-  await page.press("community.taken_for");
   await german(stage, page);
   await page.press("community.check_again");
   await page
@@ -323,6 +322,7 @@ async function nextMonth(stage, first, slots) {
   await first.press("community.tab.import");
   await first.upload("community.files", file);
   await first.press("community.ask.shares");
+  await first.press("community.check_again");
   await first.getByRole("table", { name: first.t("community.to_record") }).waitFor();
   await first.press("community.record");
   await first.sees("community.recorded");
@@ -422,6 +422,7 @@ async function corrections(stage, page) {
     `3;${pointOf("c01")};04.10.2022;`,
   ]);
   await page.press("community.change.remove");
+  await page.press("community.check_again");
   await expect(page.getByRole("cell", { name: "nimmt nicht teil" })).toHaveCount(2);
   await upload("Auszug.csv", [`3;${pointOf("c03")};04.10.2022;31.01.2023`]);
   await expect(page.getByRole("row", { name: /unbefristet.*31.*2023/ })).toHaveCount(1);

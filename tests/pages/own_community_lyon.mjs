@@ -246,14 +246,14 @@ async function earlierTax(stage, page) {
 async function correctPrices(stage, page) {
   await importPrices(stage, page, "0,08");
   await page.enter("community.prices.reason", "--dry-run <b>");
-  await page.press("community.prices.preview");
+  await page.press("community.check_again");
   await page.press("community.prices.record");
   await page.sees("community.close_again");
   const pairs = `producteur;acheteur;prix;depuis\n${prm(8)};2;0,11;01/11/2022\n`;
   await page.upload("community.prices.files", stage.scratch("paires.csv", pairs));
   await page.press("community.prices.preview");
   await page.enter("community.prices.reason", "Voisins");
-  await page.press("community.prices.preview");
+  await page.press("community.check_again");
   await row(page, /Grange.* à Martin.*0,11/);
   await page.press("community.prices.record");
   await page.getByRole("table", { name: page.t("community.pairs") }).getByText("0,11").waitFor();
@@ -277,6 +277,7 @@ async function operatorsShares(stage, page) {
   await page.upload("community.share_files.allocation-files", shares);
   await page.upload("community.files", meterFile(stage, "novembre.csv", "2022-11-04", READINGS));
   await page.press("community.ask.shares");
+  await page.press("community.check_again");
   await row(page, /Martin.* 1 16,000\skWh 12,000\skWh/);
   await step(stage, page, "lyon-shares");
   await page.press("community.record");

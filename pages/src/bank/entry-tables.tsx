@@ -115,6 +115,7 @@ export function Signing(props: {
   job: Booking;
   report: Report;
   decisions: Decision[];
+  check?(): Promise<void>;
   onChanged(): Promise<void> | void;
   onDone(): void;
 }) {
@@ -137,7 +138,7 @@ export function Signing(props: {
             as={visit()}
             job={claimedJob}
             label={t("community.book")}
-            check={claim}
+            check={() => Promise.all([props.check?.(), claim()])}
             // Keeping comes first: if the tab closes in between, no entry is lost.
             onConfirmed={job.keep}
             onChanged={props.onChanged}

@@ -1,8 +1,10 @@
 /** The preview of direct debits or transfers, which are ordered in the ledger before their file. */
+
 import { Amount, type Done } from "concordat";
 import { useState } from "preact/hooks";
 import { Unbilled } from "../community/unbilled";
 import { Fold, money } from "../jobs/parts";
+import { JobResult, type Shown } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import { BackLink } from "../shell/back";
 import { Action, Choice, Field } from "../shell/controls";
@@ -12,7 +14,6 @@ import { Card, Columns, Figure, Notice, Page, Totals } from "../shell/layout";
 import { LoadedList } from "../shell/list";
 import { Loaded, useLoad } from "../shell/load";
 import { knownName, useNames } from "../shell/names";
-import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { DayField } from "../values/day-field";
 import { type Bank, bankHref, type Way } from "./contract";
@@ -21,7 +22,7 @@ import { dueOf, type Proposal } from "./due";
 import { type Export, exportOf, type Planned, preparesOrders, type Report } from "./export";
 import { sumOf } from "./files";
 import { usePeople } from "./list";
-import { Holder, NamedSaid, PayeeAccount, Reason } from "./payees";
+import { Holder, NamedSaid, PayeeAccount, Reason, useNaming } from "./payees";
 
 type Line = { who: string; name?: string; amount: string };
 type Settings = Record<"due" | "text" | "edition", string>;
@@ -103,22 +104,18 @@ export function DayWarning({ way, proposal, due }: { way: Way; proposal: Proposa
 const needsCheck = ({ previous_iban, shared_with }: Planned["orders"][number]) =>
   previous_iban !== undefined || shared_with !== undefined;
 
-interface SigningProps {
+interface SigningProps extends Shown<Export> {
   of: Bank;
   way: Way;
   proposal: Proposal;
   settings: Settings;
-  job: Export;
   report: Report;
-  onChanged(): void;
 }
 
 function Signing(props: SigningProps) {
-  const { of, way, proposal, job, report } = props;
+  const { of, way, proposal, report } = props;
   const { batches } = report;
   const nameOf = useNames(of.name);
-  const orders = of.isByParty ? batches.flatMap((batch) => batch.orders) : [];
-  const names = new Map(orders.map(({ who, name }) => [who, name]));
   const uploadFrom = batches[0]?.upload_from;
   /** The file's page shows what the ledger has recorded. */
   function openFile(answers: Done[]): void {
@@ -140,15 +137,6 @@ function Signing(props: SigningProps) {
         </p>
       )}
       {batches.length > 0 && <DayWarning way={way} proposal={proposal} due={report.due} />}
-      {job.findings.length > 0 && (
-        <NamedSaid
-          of={of}
-          tone="warn"
-          title={t("community.warnings")}
-          lines={job.findings}
-          names={names}
-        />
-      )}
       {report.set_off?.map(({ who, payer, amount, no }) => (
         <p key={`${who} ${no}`}>
           {t("bank.set_off", { name: nameOf(payer ?? who), amount: money(amount) })}
@@ -156,11 +144,9 @@ function Signing(props: SigningProps) {
       ))}
       {uploadFrom && <p>{t("bank.upload_from", { day: format.day(uploadFrom) })}</p>}
       <Recording
-        as={visit()}
-        job={job}
+        {...props.signing}
         label={t(batches.length > 0 ? "community.order" : "bank.set_off.record")}
         isNeeded={preparesOrders}
-        onChanged={props.onChanged}
         onAccepted={openFile}
       />
     </Card>
@@ -261,25 +247,21 @@ export function Preview({ of, way, people, proposal, related }: PreviewProps) {
   }
   const report = typed === settings ? load.value?.report : undefined;
   const orders = report?.batches.flatMap((batch) => batch.orders) ?? [];
-  const signing = (job: Export) =>
-    job.report ? (
-      <Signing
-        {...{ of, way, proposal, settings, job }}
-        report={job.report}
-        onChanged={load.again}
-      />
-    ) : (
-      <NamedSaid of={of} tone="bad" title={t("community.faults")} lines={job.findings} />
-    );
+  const linesOf = useNaming(
+    of,
+    new Map(of.isByParty ? orders.map(({ who, name }) => [who, name]) : []),
+  );
   return (
     <>
       {report && <Figures of={of} way={way} report={report} />}
       <Columns>
         <div>
           {typed === settings ? (
-            <Loaded load={load} waiting={t("shell.working")}>
-              {signing}
-            </Loaded>
+            <JobResult {...{ load, linesOf }}>
+              {(shown) =>
+                report && <Signing {...shown} {...{ of, way, proposal, settings, report }} />
+              }
+            </JobResult>
           ) : (
             <Notice tone="info">{t("bank.preview.outdated")}</Notice>
           )}

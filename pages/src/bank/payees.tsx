@@ -48,31 +48,30 @@ export function Holder(props: { of: Bank; who: string; holder?: string; name?: s
 interface Named {
   of: Pick<Bank, "name">;
   lines: Finding[];
-  /** Serves if the list is not stored. */
-  names?: Map<string, string>;
 }
 
-/** The command's warnings name parties. */
-function useNamed({ of, lines, names }: Named): Finding[] {
+/** The command's warnings name parties. `names` serves if the list is not stored. */
+export function useNaming(of: Named["of"], names?: Map<string, string>) {
   const listedName = useNames(of.name);
   function nameOf(party: string): string {
     const known = /^[a-z]/.test(party) ? listedName(party) : party;
     return known === party ? (names?.get(party) ?? party) : known;
   }
   const named = (text: string) => text.replace(/[\w-]+(?:[.:][\w-]+)+|\bp-\w+/g, nameOf);
-  return lines.map((one) => ({
-    ...one,
-    text: named(one.text),
-    arguments: one.arguments?.map(named),
-  }));
+  return ({ findings }: { findings: Finding[] }): Finding[] =>
+    findings.map((one) => ({
+      ...one,
+      text: named(one.text),
+      arguments: one.arguments?.map(named),
+    }));
 }
 
 export function NamedLines(props: Named) {
-  return <Lines lines={useNamed(props)} />;
+  return <Lines lines={useNaming(props.of)({ findings: props.lines })} />;
 }
 
 export function NamedSaid(props: Named & { tone: Tone; title: string }) {
-  return <Said {...props} lines={useNamed(props)} />;
+  return <Said {...props} lines={useNaming(props.of)({ findings: props.lines })} />;
 }
 
 export function PayeeAccount(props: Payee & { of: Bank }) {

@@ -1,10 +1,12 @@
 /** The bank's statements: their totals, what needs a decision, and what would be booked. */
+
 import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { Columns, useMapping } from "../jobs/mapping";
+import { layoutFor } from "../jobs/mapping";
 import { Fold, money } from "../jobs/parts";
-import { Ambiguities } from "../jobs/questions";
+import { type Options, suggested } from "../jobs/questions";
+import { JobScreen, type Shown } from "../jobs/screen";
 import { Action as Button, Files } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Figure, Notice, Totals } from "../shell/layout";
@@ -21,7 +23,7 @@ import {
 import { type Bank, bankHref } from "./contract";
 import { Decide, type Decision, isBooked, optionsOf } from "./decisions";
 import { About, Bookings, Signing, Unbooked } from "./entry-tables";
-import { NamedSaid } from "./payees";
+import { NamedSaid, useNaming } from "./payees";
 import { Rejections } from "./rejections";
 import { Sharing, useSharing } from "./sharing";
 
@@ -56,19 +58,11 @@ function Sums({ report }: { report: Report }) {
   );
 }
 
-function Remarks({ of, job, report: { notes } }: { of: Bank; job: Booking; report: Report }) {
+function Remarks({ of, report: { notes } }: { of: Bank; report: Report }) {
   const lines = notes.map(({ who, why }) => ({ text: who ? `${who}: ${why}` : why }));
   const tone = notes.every(({ kind }) => kind === "progress") ? "info" : "warn";
-  return (
-    <>
-      {job.findings.length > 0 && (
-        <NamedSaid of={of} tone="warn" title={t("community.warnings")} lines={job.findings} />
-      )}
-      {lines.length > 0 && (
-        <NamedSaid of={of} tone={tone} title={t("community.status_reports")} lines={lines} />
-      )}
-    </>
-  );
+  if (lines.length === 0) return null;
+  return <NamedSaid of={of} tone={tone} title={t("community.status_reports")} lines={lines} />;
 }
 
 type Action = (entry: Unmatched) => ComponentChildren;
@@ -103,7 +97,7 @@ function Earlier({
 }
 
 /** For a statement that has nothing to sign. */
-function Keeping({ job, isDone, onDone }: { job: Booking; isDone: boolean; onDone(): void }) {
+function Keeping({ job, isDone, signing }: Shown<Booking>) {
   if (isDone) {
     return (
       <Notice tone="good" focus>
@@ -118,26 +112,23 @@ function Keeping({ job, isDone, onDone }: { job: Booking; isDone: boolean; onDon
         <Button
           kind="primary"
           label={t("bank.statement.keep")}
-          run={() => job.keep().then(onDone)}
+          run={() => job.keep().then(signing.onDone)}
         />
       </div>
     </Card>
   );
 }
 
-interface PreviewProps {
+interface PreviewProps extends Shown<Booking> {
   account: Account;
-  job: Booking;
-  report: Report;
   decisions: Decision[];
   action: Action;
-  onChanged(): void;
-  onDone(): void;
 }
 
 function Preview(props: PreviewProps) {
-  const { account, job, report, decisions, action } = props;
-  const [isDone, setDone] = useState(false);
+  const { account, job, isDone, decisions, action } = props;
+  const { report } = job;
+  if (report === undefined) return null;
   const titles = {
     left: t("bank.statement.undecided"),
     booked: t("community.to_book"),
@@ -149,15 +140,11 @@ function Preview(props: PreviewProps) {
   // An acceptance books nothing, but a later import must know it.
   const hasNews =
     report.left.length + report.rejections.length + report.reports + decisions.length > 0;
-  function done(): void {
-    setDone(true);
-    props.onDone();
-  }
   return (
     <>
       {report.statements > 0 && <Sums report={report} />}
-      <Remarks of={account.of} job={job} report={report} />
-      {job.requests.length === 0 && hasNews && <Keeping {...{ job, isDone }} onDone={done} />}
+      <Remarks of={account.of} report={report} />
+      {job.requests.length === 0 && hasNews && <Keeping {...props} />}
       {report.left.length > 0 && !isDone && (
         <Card title={titles.left}>
           <p class="hint">{t("bank.statement.undecided.hint")}</p>
@@ -166,7 +153,7 @@ function Preview(props: PreviewProps) {
       )}
       {report.booked.length + report.rejections.length > 0 && (
         <Card title={report.booked.length > 0 ? titles.booked : t("community.rejected")}>
-          <Signing {...props} onDone={done} />
+          <Signing {...props.signing} {...{ account, report, decisions }} />
           <Rejections account={account} rows={report.rejections} />
           <Bookings account={account} name="booked" title={titles.booked} rows={report.booked} />
         </Card>
@@ -232,22 +219,19 @@ interface CheckProps {
 }
 
 function Check({ account, files, onOffer }: CheckProps) {
-  const columns = useMapping("statements", account.of.name);
-  const [answers, setAnswers] = useState<Record<string, string>>({});
   const [decisions, setDecisions] = useState<Decision[]>([]);
   const [deciding, setDeciding] = useState<Unmatched>();
-  const options = { ...columns.options, ...answers };
-  // Other columns or dates give the entries other references.
-  useLayoutEffect(() => {
-    if (decisions.length > 0) setDecisions([]);
-    setDeciding(undefined);
-  }, [answers, columns.confirmed]);
-  const load = useLoad(async () => {
+  const linesOf = useNaming(account.of);
+  async function run(options: Options): Promise<Booking> {
     const job = await runImport(account, { ...options, ...optionsOf(decisions) }, files);
     if (job.report) onOffer([...job.report.other_contracts, ...account.others]);
-    await columns.offer(job);
     return job;
-  }, [decisions, answers, columns.confirmed]);
+  }
+  /** Other columns or dates give the entries other references. */
+  function onReread(): void {
+    setDecisions([]);
+    setDeciding(undefined);
+  }
   function decide(decision: Decision): undefined {
     const others = decisions.filter(({ entry }) => entry.ref !== decision.entry.ref);
     setDecisions([...others, decision]);
@@ -259,56 +243,27 @@ function Check({ account, files, onOffer }: CheckProps) {
       <About entry={entry} />
     </button>
   );
-  if (columns.isOpen) {
-    return (
-      <Card>
-        <Columns state={columns} Heading="h2" />
-      </Card>
-    );
-  }
-  if (deciding) {
-    const cancel = () => setDeciding(undefined);
-    return <Deciding account={account} entry={deciding} run={decide} onCancel={cancel} />;
-  }
+  const form = deciding && (
+    <Deciding
+      account={account}
+      entry={deciding}
+      run={decide}
+      onCancel={() => setDeciding(undefined)}
+    />
+  );
+  const decided = decisions.map(({ entry }) => entry);
   return (
-    <>
-      <Ambiguities
-        options={["dates"]}
-        findings={load.value?.findings}
-        value={answers}
-        onValue={setAnswers}
-      />
-      <Loaded load={load} waiting={t("community.reading")}>
-        {(job) =>
-          job.report ? (
-            <Preview
-              key={job}
-              {...{ account, job, decisions, action }}
-              report={job.report}
-              onChanged={load.again}
-              onDone={() => void columns.saveAnswers(options)}
-            />
-          ) : (
-            <>
-              <NamedSaid
-                of={account.of}
-                tone="bad"
-                title={t("community.faults")}
-                lines={job.findings}
-              />
-              {decisions.length > 0 && (
-                <Decided {...{ account, action }} rows={decisions.map(({ entry }) => entry)} />
-              )}
-            </>
-          )
-        }
-      </Loaded>
-      {columns.mapping && (
-        <Card>
-          <Columns state={columns} Heading="h2" />
-        </Card>
-      )}
-    </>
+    <JobScreen
+      {...{ files, run, linesOf, onReread }}
+      layout={{ ...layoutFor("statements", account.of.name), lasting: ["dates"] }}
+      inputs={[decisions]}
+      questionsOf={({ findings }) => suggested(findings, ["dates"])}
+      whenFaulty={() =>
+        form ?? (decided.length > 0 && <Decided {...{ account, action }} rows={decided} />)
+      }
+    >
+      {(shown) => form ?? <Preview {...shown} {...{ account, decisions, action }} />}
+    </JobScreen>
   );
 }
 
@@ -317,8 +272,7 @@ export function Statements({ of, people }: { of: Bank; people: File }) {
   const [others, setOthers] = useSharing(of.name);
   const [offered, setOffered] = useState<string[]>([]);
   const load = useLoad(async () => others && accountOf(of, people, others), [people, others]);
-  const account = load.value;
-  const key = useMemo(() => ({}), [files, account]);
+  const key = useMemo(() => ({}), [files, load.value]);
   return (
     <>
       <Card>
@@ -330,8 +284,12 @@ export function Statements({ of, people }: { of: Bank; people: File }) {
         />
         <Sharing offered={offered} value={others ?? []} onValue={setOthers} />
       </Card>
-      {files.length > 0 && account && (
-        <Check key={key} account={account} files={files} onOffer={setOffered} />
+      {files.length > 0 && (
+        <Loaded load={load}>
+          {(account) =>
+            account && <Check key={key} account={account} files={files} onOffer={setOffered} />
+          }
+        </Loaded>
       )}
     </>
   );

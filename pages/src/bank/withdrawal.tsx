@@ -1,7 +1,9 @@
 /** Takes back a whole file, or one order, with one review and one signature. */
+
 import { useState } from "preact/hooks";
 import { type Job, runJob } from "../jobs/job";
-import { money } from "../jobs/parts";
+import { money, NOTHING } from "../jobs/parts";
+import { hasFailed, JobResult } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import { insist } from "../outbox/requests";
 import { BackLink } from "../shell/back";
@@ -13,7 +15,7 @@ import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { type Bank, bankHref } from "./contract";
 import { type BankFile, fileNamed, fileNameOf, hasAny } from "./files";
-import { Holder, NamedSaid } from "./payees";
+import { Holder, useNaming } from "./payees";
 
 type Withdrawal = Job<
   { withdrawn: number; sum: string },
@@ -49,6 +51,8 @@ function Review(props: Props) {
   const reason = isTyping ? "" : code;
   const load = useLoad(() => withdrawalOf(props, reason), [reason]);
   const report = load.value?.report;
+  const linesOf = useNaming(of);
+  const unknown = load.state === "loading" ? "…" : NOTHING;
   const count = report?.withdrawn ?? 0;
   const orders = t(`bank.count.${file.way}`, { count, number: format.number(count) });
   return (
@@ -57,8 +61,8 @@ function Review(props: Props) {
         items={[
           who
             ? [t("arg.name"), <Holder key="who" of={of} who={who} />]
-            : [t("bank.orders"), report ? orders : "…"],
-          [t("community.amount"), report ? money(report.sum) : "…"],
+            : [t("bank.orders"), report ? orders : unknown],
+          [t("community.amount"), report ? money(report.sum) : unknown],
           [t("community.day"), format.day(file.due)],
           [t("bank.file"), `${file.name}.xml`],
         ]}
@@ -78,31 +82,20 @@ function Review(props: Props) {
           onValue={(typed) => setCode(typed.replace(/[^a-z0-9]/gi, "").toUpperCase())}
         />
       )}
-      <Loaded load={load} waiting={t("shell.working")}>
-        {(job) => {
-          if (job.exit !== 0)
-            return (
-              <NamedSaid
-                of={props.of}
-                tone="bad"
-                title={t("community.faults")}
-                lines={job.findings}
-              />
-            );
-          if (count === 0) return <p>{t("bank.withdraw.none")}</p>;
-          return (
-            !isTyping && (
-              <Recording
-                as={visit()}
-                job={job}
-                onChanged={load.again}
-                label={t("bank.withdraw.sign")}
-                onDone={() => setDone(true)}
-              />
-            )
-          );
-        }}
-      </Loaded>
+      <JobResult
+        {...{ load, linesOf }}
+        isFaulty={hasFailed}
+        notes={false}
+        onDone={() => setDone(true)}
+      >
+        {({ signing }) =>
+          count === 0 ? (
+            <p>{t("bank.withdraw.none")}</p>
+          ) : (
+            !isTyping && <Recording {...signing} label={t("bank.withdraw.sign")} />
+          )
+        }
+      </JobResult>
       {isDone && (
         <div class="buttons">
           <a class="button primary" href={bankHref(of, file.way)}>

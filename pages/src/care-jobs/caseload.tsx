@@ -1,28 +1,29 @@
 /** A funder's spreadsheet of clients, budgets, agreements and representatives. */
+
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { scheme } from "../care/contracts";
 import { useNameOf } from "../care/names";
 import type { Screen } from "../care/parts";
 import { sum } from "../care/rows";
-import { type Essence, filesOf } from "../jobs/job";
+import { type Essence, filesOf, type Job } from "../jobs/job";
+import { layoutFor } from "../jobs/mapping";
 import { money } from "../jobs/parts";
-import { Ambiguities } from "../jobs/questions";
+import { type Options, type Question, suggested } from "../jobs/questions";
+import { type Found, JobScreen, SaveFiles, type Shown, Upload } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import { type Event, insist } from "../outbox/requests";
-import { Action, Files, save } from "../shell/controls";
+import { Action, save } from "../shell/controls";
 import { desk } from "../shell/desk";
+import { suggests } from "../shell/findings";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { LoadedList } from "../shell/list";
-import { Loaded, useLoad } from "../shell/load";
 import { translateText } from "../shell/messages";
-import { visit } from "../shell/visit";
 import { isWord, t, UserError } from "../shell/words";
 import { titleOf } from "../values/labels";
-import { ChosenColumns, useColumns } from "./columns";
-import { Findings, JobPage, runCareJob } from "./job";
-import { type Answers, Flag, FunderForm, ReasonForm } from "./questions";
+import { JobPage, runCareJob } from "./job";
+import { flag, funderQuestion, reasonQuestion } from "./questions";
 
 const EVENTS = [
   ...["grant", "amend", "set_opening", "refer", "attest", "prolong", "revoke", "note_death"],
@@ -59,6 +60,7 @@ interface Report extends Counts, Record<"granted" | "spent" | "left", string> {
 }
 
 type Args = { amount?: string };
+type Import = Job<Report, Args>;
 
 /** The budgets that she grants must be those that the totals count. */
 export function checkEvents(events: Event<Args>[], report: Report): void {
@@ -78,8 +80,8 @@ export const withoutRandomValues: Essence<Report, Args> = ({ report, events }) =
   }),
 ];
 
-async function importFile(file: File, answers: Answers) {
-  const order = { files: filesOf("list", [file]), options: answers };
+async function importFile(file: File, options: Options) {
+  const order = { files: filesOf("list", [file]), options };
   const job = await runCareJob<Report, Args>("import-caseload", EVENTS, order, withoutRandomValues);
   if (job.report && job.events.length > 0) checkEvents(job.events, job.report);
   return job;
@@ -163,15 +165,10 @@ function Preview({ report }: { report: Report }) {
 }
 
 /** The salts are new in each run, so she must have those of the requests that she signs. */
-function Sign({
-  job,
-  onChanged,
-}: {
-  job: Awaited<ReturnType<typeof importFile>>;
-  onChanged(): void;
-}) {
+function Sign({ job, signing }: Shown<Import>) {
   const [saved, setSaved] = useState<string[]>([]);
   async function checkSaved(): Promise<void> {
+    await signing.check();
     if (job.files.some(({ name }) => !saved.includes(name))) {
       throw new UserError(t("care.caseload.save_first"));
     }
@@ -182,25 +179,12 @@ function Sign({
       {job.files.some(({ name }) => name.endsWith("salts.csv")) && (
         <p>{t("care.caseload.salts")}</p>
       )}
-      <div class="buttons">
-        {job.files.map(({ name, content }) => (
-          <Action
-            key={name}
-            label={t("community.save.file", { name })}
-            run={async () => {
-              save(name, content);
-              setSaved([...saved, name]);
-            }}
-          />
-        ))}
-      </div>
+      <SaveFiles files={job.files} onSaved={(name) => setSaved([...saved, name])} />
       {job.requests.length === 0 ? (
         <Notice tone="info">{t("care.caseload.nothing")}</Notice>
       ) : (
         <Recording
-          as={visit()}
-          job={job}
-          onChanged={onChanged}
+          {...signing}
           label={t("care.caseload.sign")}
           check={checkSaved}
           isNeeded={() => true}
@@ -211,57 +195,18 @@ function Sign({
   );
 }
 
-function Import({ file }: { file: File }) {
-  const [answers, setAnswers] = useState<Answers>({});
-  const { state: columns, offer } = useColumns("caseload");
-  const load = useLoad(async () => {
-    const job = await importFile(file, { ...columns.options, ...answers });
-    await offer(job);
-    return job;
-  }, [answers, columns.confirmed]);
-  const chosen = <ChosenColumns state={columns} job={load.value} />;
-  if (columns.isOpen) return chosen;
-  const { report, exit, findings } = load.value ?? {};
-  const asked = { value: answers, onValue: setAnswers };
+function questionsOf({ exit, report, findings }: Found<Import>, given: Options): Question[] {
+  const hourly = { option: "unit", ticked: "EUR/h", label: t("care.ask.hourly") };
+  const samePeople = { option: "same-person", ticked: "*", label: t("cases.same_people") };
   // Without another cause, the command has stopped at names that are in use elsewhere.
   const isTaken = report !== undefined && exit !== 0 && !report.needs_reason;
-  return (
-    <>
-      {chosen}
-      <Ambiguities {...asked} options={["dates", "decimal"]} findings={findings} />
-      <Flag {...asked} option="unit" yes="EUR/h" label={t("care.ask.hourly")} findings={findings} />
-      <Loaded load={load} waiting={t("community.reading")}>
-        {(job) => (
-          <>
-            <Findings job={job} />
-            {job.report && <Preview report={job.report} />}
-            {job.report?.needs_reason && (
-              <ReasonForm onReason={(reason) => setAnswers({ ...answers, reason })} />
-            )}
-          </>
-        )}
-      </Loaded>
-      <FunderForm {...asked} findings={findings} />
-      <Flag {...asked} option="only-new" label={t("care.ask.only-new")} findings={findings} />
-      <Flag
-        {...asked}
-        option="overwrite"
-        label={t("care.ask.overwrite")}
-        isAsked={!!report?.held_back && !answers["only-new"]}
-      />
-      <Flag
-        {...asked}
-        option="same-person"
-        yes="*"
-        label={t("cases.same_people")}
-        isAsked={isTaken}
-        findings={findings}
-      />
-      {load.value && exit === 0 && (
-        <Sign key={load.value} job={load.value} onChanged={load.again} />
-      )}
-    </>
-  );
+  const mayOverwrite = given.overwrite || (report?.held_back && !given["only-new"]);
+  return [
+    ...(report?.needs_reason ? [reasonQuestion(false)] : []),
+    ...suggested(findings, ["dates", "decimal", hourly, funderQuestion(), flag("only-new")]),
+    ...(mayOverwrite ? [{ ...flag("overwrite"), isOffer: true }] : []),
+    ...(isTaken || suggests(findings, "same-person") ? [samePeople] : []),
+  ];
 }
 
 async function saveBlank(): Promise<void> {
@@ -271,21 +216,31 @@ async function saveBlank(): Promise<void> {
 }
 
 export function Caseload({ standing }: Screen) {
-  const [file, setFile] = useState<File>();
   const title = titleOf({ contract: scheme().care, event: "caseload" });
   return (
     <JobPage {...{ standing, title }} lead={t("care.caseload.lead")} needs="paper">
       <Card>
-        <Files
+        <Upload
           label={t("care.caseload.file")}
           hint={t("care.caseload.file.hint")}
-          onFiles={([one]) => setFile(one)}
-        />
-        {file ? (
-          <Import key={file} file={file} />
-        ) : (
-          <Action label={t("care.caseload.blank")} run={saveBlank} />
-        )}
+          otherwise={<Action label={t("care.caseload.blank")} run={saveBlank} />}
+        >
+          {(file) => (
+            <JobScreen
+              files={[file]}
+              layout={layoutFor("caseload", scheme().care)}
+              run={(options) => importFile(file, options)}
+              questionsOf={questionsOf}
+            >
+              {(shown) => (
+                <>
+                  {shown.job.report && <Preview report={shown.job.report} />}
+                  {shown.job.exit === 0 && <Sign {...shown} />}
+                </>
+              )}
+            </JobScreen>
+          )}
+        </Upload>
       </Card>
     </JobPage>
   );

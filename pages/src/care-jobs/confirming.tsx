@@ -1,16 +1,17 @@
 /** A second officer confirms, or rejects, a whole list of what waits for her. */
+
 import { useState } from "preact/hooks";
 import { scheme } from "../care/contracts";
 import { Go, type Screen } from "../care/parts";
+import type { Job } from "../jobs/job";
+import { JobScreen, SaveFiles, type Shown } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import { Choice } from "../shell/controls";
 import { Card, Notice } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
-import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
 import { titleOf } from "../values/labels";
 import { Amounts, type Args, checkEvents, type Entry, Remarks } from "./entries";
-import { Findings, JobPage, runCareJob, SaveFiles } from "./job";
+import { JobPage, runCareJob } from "./job";
 
 type Report = Record<"entries" | "blocked" | "unproposed", Entry[]> & {
   recalculation_due: boolean;
@@ -40,15 +41,10 @@ async function listOf({ kinds, action }: Wanted) {
   return job;
 }
 
-interface ListsProps extends Wanted {
-  job: Awaited<ReturnType<typeof listOf>>;
-  report: Report;
-  onChanged(): void;
-}
-
-function Lists(props: ListsProps) {
-  const { job, report, action } = props;
-  const [isDone, setDone] = useState(false);
+function Lists(props: Shown<Job<Report, Args>> & Pick<Wanted, "action">) {
+  const { job, signing, isDone, action } = props;
+  const { report } = job;
+  if (report === undefined) return null;
   const title = t(`care.list.${action}.title`);
   return (
     <>
@@ -59,13 +55,7 @@ function Lists(props: ListsProps) {
           <>
             <Amounts name="entries" title={title} entries={report.entries} />
             {action === "drop" && <Notice tone="warn">{t("care.list.drop.effect")}</Notice>}
-            <Recording
-              as={visit()}
-              job={job}
-              label={t(`care.list.${action}`)}
-              onChanged={props.onChanged}
-              onDone={() => setDone(true)}
-            />
+            <Recording {...signing} label={t(`care.list.${action}`)} />
           </>
         )}
         {isDone && report.recalculation_due && (
@@ -90,7 +80,6 @@ function Lists(props: ListsProps) {
 
 function Chosen() {
   const [wanted, setWanted] = useState<Wanted>({ kinds: "all", action: "confirm" });
-  const load = useLoad(() => listOf(wanted), [wanted]);
   return (
     <>
       <Card>
@@ -113,16 +102,9 @@ function Chosen() {
           {t("care.list.reload")}
         </button>
       </Card>
-      <Loaded load={load} waiting={t("shell.working")}>
-        {(job) => (
-          <>
-            <Findings job={job} />
-            {job.report && (
-              <Lists key={job} {...wanted} job={job} report={job.report} onChanged={load.again} />
-            )}
-          </>
-        )}
-      </Loaded>
+      <JobScreen run={() => listOf(wanted)} inputs={[wanted]}>
+        {(shown) => <Lists {...shown} action={wanted.action} />}
+      </JobScreen>
     </>
   );
 }

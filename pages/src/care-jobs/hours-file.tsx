@@ -1,4 +1,5 @@
 /** A file of visits: a caregiver hands it over, and an officer enters it as paper claims. */
+
 import { useState } from "preact/hooks";
 import { scheme } from "../care/contracts";
 import { hours, period, spelled } from "../care/durations";
@@ -6,23 +7,25 @@ import { useNameOf } from "../care/names";
 import { Code, type Screen } from "../care/parts";
 import type { Status } from "../care/rows";
 import { filesOf, type Job } from "../jobs/job";
+import { layoutFor } from "../jobs/mapping";
 import { money } from "../jobs/parts";
+import { type Question, suggested } from "../jobs/questions";
+import { type Found, JobScreen, type Shown, Upload } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import { type Event, insist } from "../outbox/requests";
-import { Files } from "../shell/controls";
+import type { Order } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
 import { LoadedList } from "../shell/list";
-import { Loaded, useLoad } from "../shell/load";
-import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { DayField } from "../values/day-field";
 import { labelOf, titleOf } from "../values/labels";
-import { ChosenColumns, useColumns } from "./columns";
-import { Findings, JobPage, runCareJob } from "./job";
-import { type Answers, Flag, HoursQuestions, ReasonForm } from "./questions";
+import { JobPage, runCareJob } from "./job";
+import { flag, funderQuestion, reasonQuestion } from "./questions";
 
 const EVENTS = ["hand_over", "submit", "withdraw", "correct_claim", "drop_correction"];
+const UNITS = ["minutes", "decimal-hours", "h.mm"] as const;
+const FLAGS = ["allow-overlaps", "allow-after-death", "replace"] as const;
 
 interface Period {
   holder: string;
@@ -147,100 +150,80 @@ function Preview({ report, isOfficer }: { report: Report; isOfficer: boolean }) 
   );
 }
 
-function Result(props: {
-  job: Job<Report, Args>;
-  isOfficer: boolean;
-  maySign: boolean;
-  onChanged(): void;
-}) {
-  const { job, isOfficer } = props;
+type Hours = Job<Report, Args>;
+
+async function runChecked(name: string, order: Order): Promise<Hours> {
+  const job = await runCareJob<Report, Args>(name, EVENTS, order);
+  checkEvents(job.events, job.report?.periods ?? []);
+  return job;
+}
+
+function Result({ job, signing, isOfficer }: Shown<Hours> & { isOfficer: boolean }) {
   return (
     <>
-      <Findings job={job} />
       {job.report && <Preview report={job.report} isOfficer={isOfficer} />}
-      {job.requests.length > 0 && props.maySign && (
-        <>
-          {isOfficer && <p>{t("care.upload.second")}</p>}
-          <Recording
-            as={visit()}
-            job={job}
-            onChanged={props.onChanged}
-            label={t(isOfficer ? "care.upload.sign" : "care.sign.hand_over")}
-          />
-        </>
-      )}
+      {job.requests.length > 0 && isOfficer && <p>{t("care.upload.second")}</p>}
+      <Recording {...signing} label={t(isOfficer ? "care.upload.sign" : "care.sign.hand_over")} />
     </>
   );
+}
+
+function fileQuestions({ findings }: Found<Hours>): Question[] {
+  const choices = UNITS.map((one) => [one, t(`care.ask.unit.${one}`)] as const);
+  const unit = { option: "unit", label: t("care.ask.unit"), choices };
+  const correct = flag("correct");
+  return [
+    ...suggested(findings, ["dates", "decimal", unit, funderQuestion(), ...FLAGS.map(flag)]),
+    // The command takes a correction only together with its reason.
+    ...suggested(findings, [correct]).flatMap(() => [
+      correct,
+      { ...reasonQuestion(true), follows: correct },
+    ]),
+  ];
+}
+
+function waitingQuestions({ findings }: Found<Hours>): Question[] {
+  return [
+    { option: "older-than", ticked: "0", label: t("care.waiting_hours.recent"), isOffer: true },
+    ...suggested(findings, [flag("replace")]),
+  ];
 }
 
 /** The hours that caregivers have handed over, and that no client has filed. */
-function Waiting() {
-  const [answers, setAnswers] = useState<Answers>({});
-  const load = useLoad(async () => {
-    const job = await runCareJob<Report, Args>("enter-timesheets", EVENTS, { options: answers });
-    checkEvents(job.events, job.report?.periods ?? []);
-    return job;
-  }, [answers]);
-  const asked = { findings: load.value?.findings, value: answers, onValue: setAnswers };
-  return (
-    <>
-      <Flag {...asked} option="older-than" yes="0" isAsked label={t("care.waiting_hours.recent")} />
-      <Flag {...asked} option="replace" label={t("care.ask.replace")} />
-      <Loaded load={load} waiting={t("shell.working")}>
-        {(job) => <Result job={job} isOfficer maySign onChanged={load.again} />}
-      </Loaded>
-    </>
-  );
-}
-
-function Import(props: { file: File; received: string; isOfficer: boolean }) {
-  const { file, received, isOfficer } = props;
-  const [answers, setAnswers] = useState<Answers>({});
-  const { state: columns, offer } = useColumns("hours");
-  const load = useLoad(async () => {
-    // The command takes a correction only together with its reason.
-    const { correct, reason, ...others } = answers;
-    const correcting: Answers = correct && reason ? { correct, reason } : {};
-    const options = { ...columns.options, ...others, ...correcting, received };
-    const order = { files: filesOf("list", [file]), options };
-    const job = await runCareJob<Report, Args>("import-hours", EVENTS, order);
-    checkEvents(job.events, job.report?.periods ?? []);
-    await offer(job);
-    return job;
-  }, [answers, received, columns.confirmed]);
-  const asked = { findings: load.value?.findings, value: answers, onValue: setAnswers };
-  const chosen = <ChosenColumns state={columns} job={load.value} />;
-  const needsReason = !!answers.correct && !answers.reason;
-  if (columns.isOpen) return chosen;
-  return (
-    <>
-      {chosen}
-      <HoursQuestions {...asked} />
-      <Flag {...asked} option="correct" label={t("care.ask.correct")} />
-      {answers.correct && <ReasonForm onReason={(reason) => setAnswers({ ...answers, reason })} />}
-      <Loaded load={load} waiting={t("community.reading")}>
-        {(job) => (
-          <Result job={job} isOfficer={isOfficer} maySign={!needsReason} onChanged={load.again} />
-        )}
-      </Loaded>
-    </>
-  );
-}
-
 export function WaitingHours({ standing }: Screen) {
   const title = titleOf({ contract: scheme().care, event: "enter_hours" });
   return (
     <JobPage {...{ standing, title }} lead={t("care.waiting_hours.lead")} needs="officer">
       <Card>
-        <Waiting />
+        <JobScreen
+          run={(options) => runChecked("enter-timesheets", { options })}
+          questionsOf={waitingQuestions}
+        >
+          {(shown) => <Result {...shown} isOfficer />}
+        </JobScreen>
       </Card>
     </JobPage>
   );
 }
 
+function Import(props: { file: File; received: string; isOfficer: boolean }) {
+  const { file, received, isOfficer } = props;
+  const files = filesOf("list", [file]);
+  return (
+    <JobScreen
+      files={[file]}
+      layout={layoutFor("hours", scheme().care)}
+      run={(options) => runChecked("import-hours", { files, options: { ...options, received } })}
+      inputs={[received]}
+      questionsOf={fileQuestions}
+    >
+      {(shown) => <Result {...shown} isOfficer={isOfficer} />}
+    </JobScreen>
+  );
+}
+
 export function HoursFile({ standing }: Screen) {
   const isOfficer = standing.officerOf !== undefined;
-  const [file, setFile] = useState<File>();
   const [received, setReceived] = useState(isOfficer ? standing.today : "");
   const { care } = scheme();
   return (
@@ -260,14 +243,9 @@ export function HoursFile({ standing }: Screen) {
             onValue={setReceived}
           />
         )}
-        <Files
-          label={t("care.upload.file")}
-          hint={t("care.upload.file.hint")}
-          onFiles={([one]) => setFile(one)}
-        />
-        {file && (received || !isOfficer) && (
-          <Import key={file} {...{ file, received, isOfficer }} />
-        )}
+        <Upload label={t("care.upload.file")} hint={t("care.upload.file.hint")}>
+          {(file) => (received || !isOfficer) && <Import {...{ file, received, isOfficer }} />}
+        </Upload>
       </Card>
     </JobPage>
   );

@@ -2,12 +2,10 @@
 import type { ComponentChildren } from "preact";
 import { scheme } from "../care/contracts";
 import type { Screen } from "../care/parts";
-import { type Essence, type Job, runJob } from "../jobs/job";
-import { Said } from "../jobs/parts";
+import { type Essence, runJob } from "../jobs/job";
 import { href } from "../shell/address";
 import { BackLink } from "../shell/back";
-import { save } from "../shell/controls";
-import type { Order, Work } from "../shell/desk";
+import type { Order } from "../shell/desk";
 import { Notice, Page } from "../shell/layout";
 import { loadMessages } from "../shell/messages";
 import { visit } from "../shell/visit";
@@ -48,25 +46,5 @@ export function JobPage(props: {
         <BackLink href={standing.officerOf ? href("care", "decide") : href("care")} />
       </div>
     </Page>
-  );
-}
-
-/** Faults if there is no report, and otherwise warnings. */
-export function Findings({ job: { report, findings } }: { job: Job<unknown, unknown> }) {
-  if (report === undefined)
-    return <Said tone="bad" title={t("community.faults")} lines={findings} />;
-  if (findings.length === 0) return null;
-  return <Said tone="warn" title={t("care.job.notes")} lines={findings} />;
-}
-
-export function SaveFiles({ files }: Pick<Work, "files">) {
-  return (
-    <div class="buttons">
-      {files.map(({ name, content }) => (
-        <button key={name} type="button" onClick={() => save(name, content)}>
-          {t("community.save.file", { name })}
-        </button>
-      ))}
-    </div>
   );
 }

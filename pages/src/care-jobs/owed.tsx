@@ -1,20 +1,20 @@
 /** What each funder owes the payer: all for the payer, and its own for a funder or its officers. */
+
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { scheme } from "../care/contracts";
 import { useNameOf } from "../care/names";
 import type { Screen } from "../care/parts";
 import { money } from "../jobs/parts";
+import { JobScreen, SaveFiles } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import { Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Facts, Figure, Notice } from "../shell/layout";
 import { LoadedList } from "../shell/list";
-import { Loaded, useLoad } from "../shell/load";
-import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
 import { titleOf } from "../values/labels";
-import { Findings, JobPage, runCareJob, SaveFiles } from "./job";
+import { JobPage, runCareJob } from "./job";
 
 const EVENTS = ["charge_budget", "charge_overpayment", "charge_penalty", "charge_recovery"];
 const BANK_PARTS = [
@@ -97,26 +97,18 @@ function BankBalance({ bank }: { bank: Bank }) {
 function Months() {
   const [typed, setTyped] = useState({ from: "", through: "" });
   const [range, setRange] = useState(typed);
-  const load = useLoad(
-    () =>
-      runCareJob<Report, object>("care-report", EVENTS, {
-        options: { ...range, lang: language() },
-      }),
-    [range],
-  );
+  const run = () =>
+    runCareJob<Report, object>("care-report", EVENTS, { options: { ...range, lang: language() } });
   return (
     <>
-      <Loaded load={load} waiting={t("shell.working")}>
-        {(job) => (
+      <JobScreen run={run} inputs={[range]}>
+        {({ job, signing }) => (
           <>
-            <Findings job={job} />
             {job.requests.length > 0 && (
               <Card>
                 <p>{t("care.owed.earlier")}</p>
                 <Recording
-                  as={visit()}
-                  job={job}
-                  onChanged={load.again}
+                  {...signing}
                   label={t("care.owed.earlier.sign")}
                   onAccepted={() => setRange({ ...range })}
                 />
@@ -130,7 +122,7 @@ function Months() {
             <SaveFiles files={job.files} />
           </>
         )}
-      </Loaded>
+      </JobScreen>
       <Card title={t("care.period")}>
         <Form label={t("care.owed.show")} run={async () => setRange({ ...typed })}>
           {(["from", "through"] as const).map((end) => (

@@ -1,21 +1,24 @@
 /** An officer lists the decided claims that changed facts affect, and proposes the list. */
+
 import { useState } from "preact/hooks";
 import { scheme } from "../care/contracts";
 import { Grounds } from "../care/corrected";
 import { spelled } from "../care/durations";
 import { About } from "../care/names";
 import { Go, type Screen } from "../care/parts";
+import type { Job } from "../jobs/job";
+import { Ask } from "../jobs/questions";
+import { JobScreen, SaveFiles, type Shown } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import { insist } from "../outbox/requests";
+import { Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Notice } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
-import { visit } from "../shell/visit";
 import { language, t } from "../shell/words";
 import { titleOf } from "../values/labels";
 import { Amounts, type Args, checkEvents, type Entry, Remarks } from "./entries";
-import { Findings, JobPage, runCareJob, SaveFiles } from "./job";
-import { ReasonForm } from "./questions";
+import { JobPage, runCareJob } from "./job";
+import { reasonQuestion } from "./questions";
 
 type Report = Record<"changes" | "waiting" | "dropped" | "more_minutes" | "not_judged", Entry[]> & {
   judged: number;
@@ -39,16 +42,26 @@ async function recalculate(reason: string, client: string) {
   return job;
 }
 
-function Lists(props: {
-  job: Awaited<ReturnType<typeof recalculate>>;
-  report: Report;
-  reason: string;
-  onReason(reason: string): void;
-  onChanged(): void;
-}) {
-  const { job, reason, onReason } = props;
-  const { changes, waiting, dropped, more_minutes, not_judged, judged } = props.report;
-  const [isProposed, setProposed] = useState(false);
+function ReasonForm({ onReason }: { onReason(reason: string): void }) {
+  const [text, setText] = useState("");
+  const question = reasonQuestion(true);
+  async function run(): Promise<void> {
+    question.check?.(text.trim());
+    onReason(text.trim());
+  }
+  return (
+    <Form label={t("forms.check")} run={run}>
+      <Ask question={question} value={text} onValue={setText} />
+    </Form>
+  );
+}
+
+function Lists(
+  props: Shown<Job<Report, Args>> & { reason: string; onReason(reason: string): void },
+) {
+  const { job, signing, isDone, reason, onReason } = props;
+  if (job.report === undefined) return null;
+  const { changes, waiting, dropped, more_minutes, not_judged, judged } = job.report;
   const counts = { all: format.number(judged), count: format.number(changes.length) };
   const title = t("care.recalculate.changes");
   return (
@@ -65,14 +78,8 @@ function Lists(props: {
           ) : (
             <>
               <Grounds label={t("care.grounds.officer")} text={reason} />
-              <Recording
-                as={visit()}
-                job={job}
-                onChanged={props.onChanged}
-                label={t("care.recalculate.sign")}
-                onDone={() => setProposed(true)}
-              />
-              {isProposed ? (
+              <Recording {...signing} label={t("care.recalculate.sign")} />
+              {isDone ? (
                 <p>{t("care.recalculate.next")}</p>
               ) : (
                 <button type="button" onClick={() => onReason("")}>
@@ -107,24 +114,10 @@ function Lists(props: {
 
 function Check({ client }: { client: string }) {
   const [reason, setReason] = useState("");
-  const load = useLoad(() => recalculate(reason, client), [reason]);
   return (
-    <Loaded load={load} waiting={t("shell.working")}>
-      {(job) => (
-        <>
-          <Findings job={job} />
-          {job.report && (
-            <Lists
-              key={job}
-              {...{ job, reason }}
-              report={job.report}
-              onReason={setReason}
-              onChanged={load.again}
-            />
-          )}
-        </>
-      )}
-    </Loaded>
+    <JobScreen run={() => recalculate(reason, client)} inputs={[reason]}>
+      {(shown) => <Lists {...shown} reason={reason} onReason={setReason} />}
+    </JobScreen>
   );
 }
 

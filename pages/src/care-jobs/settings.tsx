@@ -1,23 +1,24 @@
 /** The scheme's settings file: what differs from the ledger, and the steps that she signs herself. */
+
 import { useState } from "preact/hooks";
 import { scheme } from "../care/contracts";
 import { useNameOf } from "../care/names";
 import type { Screen } from "../care/parts";
 import { filesOf } from "../jobs/job";
-import { money, Said } from "../jobs/parts";
+import { money } from "../jobs/parts";
+import type { Options } from "../jobs/questions";
+import { JobScreen, type Shown } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import { type Event, insist, requestsOf } from "../outbox/requests";
 import { Files } from "../shell/controls";
 import { desk } from "../shell/desk";
 import * as format from "../shell/format";
 import { Card, Notice } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
 import { loadMessages, translateText } from "../shell/messages";
-import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { choiceOf, labelOf, titleOf } from "../values/labels";
 import { JobPage } from "./job";
-import { type Answers, Flag } from "./questions";
+import { flag } from "./questions";
 
 const EVENTS = [
   ...["set_cap", "correct_cap", "set_holiday", "drop_holiday", "admit_funder", "appoint"],
@@ -39,8 +40,7 @@ interface Report {
 
 type Args = Record<string, string>;
 
-async function readPlan(file: File, answers: Answers) {
-  const options = Object.fromEntries(Object.entries(answers).filter(([, value]) => value !== ""));
+async function readPlan(file: File, options: Options) {
   const order = { options, files: filesOf("settings", [file]) };
   const [work] = await Promise.all([desk("care-apply", order), loadMessages()]);
   const report: Report | undefined = work.output.trim() ? JSON.parse(work.output) : undefined;
@@ -53,15 +53,15 @@ async function readPlan(file: File, answers: Answers) {
     const isKnown = [office, mandates, documents].includes(contract) && EVENTS.includes(action);
     insist(isKnown, `${contract} ${action}`);
   }
-  return { report, requests, findings: work.findings };
+  return { exit: work.exit, report, requests, findings: work.findings };
 }
 
 /** She is shown the events themselves, so only these are compared. */
-async function planOf(file: File, answers: Answers) {
-  const plan = await readPlan(file, answers);
+async function planOf(file: File, options: Options) {
+  const plan = await readPlan(file, options);
   const textOf = ({ requests }: typeof plan) =>
     JSON.stringify(requests.map(({ events }) => events));
-  return { ...plan, isCurrent: async () => textOf(await readPlan(file, answers)) === textOf(plan) };
+  return { ...plan, isCurrent: async () => textOf(await readPlan(file, options)) === textOf(plan) };
 }
 
 /** From the event itself, and not from the job's description of it. */
@@ -110,16 +110,14 @@ function OtherSteps({ title, steps }: { title: string; steps: Step[] }) {
   );
 }
 
-function Steps(props: { plan: Awaited<ReturnType<typeof planOf>>; onAgain(): void }) {
-  const { report, requests, findings } = props.plan;
-  if (report === undefined)
-    return <Said tone="bad" title={t("community.faults")} lines={findings} />;
+function Steps({ job, signing }: Shown<Awaited<ReturnType<typeof planOf>>>) {
+  const { report, requests } = job;
+  if (report === undefined) return null;
   const inState = (...states: string[]) =>
     report.steps.filter(({ state }) => states.includes(state));
   const events = requests.flatMap((request) => request.events);
   return (
     <>
-      {findings.length > 0 && <Said tone="warn" title={t("care.job.notes")} lines={findings} />}
       <OtherSteps title={t("care.settings.failed")} steps={inState("failed")} />
       <Card title={t("care.settings.own")}>
         {events.map((event) => (
@@ -130,19 +128,8 @@ function Steps(props: { plan: Awaited<ReturnType<typeof planOf>>; onAgain(): voi
             {t(report.differences === 0 ? "care.settings.same" : "care.settings.none")}
           </Notice>
         ) : (
-          <Recording
-            as={visit()}
-            job={props.plan}
-            onChanged={props.onAgain}
-            label={t("care.settings.sign")}
-            isNeeded={() => true}
-          />
+          <Recording {...signing} label={t("care.settings.sign")} isNeeded={() => true} />
         )}
-        <div class="buttons">
-          <button type="button" onClick={props.onAgain}>
-            {t("care.settings.again")}
-          </button>
-        </div>
       </Card>
       <OtherSteps title={t("care.settings.waiting")} steps={inState("waiting")} />
       <OtherSteps title={t("care.settings.kept")} steps={inState("kept", "unchecked")} />
@@ -150,19 +137,11 @@ function Steps(props: { plan: Awaited<ReturnType<typeof planOf>>; onAgain(): voi
   );
 }
 
-function Plan({ file, answers }: { file: File; answers: Answers }) {
-  const [round, setRound] = useState(0);
-  const load = useLoad(() => planOf(file, answers), [answers, round]);
-  return (
-    <Loaded load={load} waiting={t("community.reading")}>
-      {(plan) => <Steps plan={plan} onAgain={() => setRound(round + 1)} />}
-    </Loaded>
-  );
-}
+const offers = () =>
+  [flag("remove-missing"), flag("correct-rates")].map((one) => ({ ...one, isOffer: true }));
 
 export function SchemeSettings({ standing }: Screen) {
   const [file, setFile] = useState<File>();
-  const [answers, setAnswers] = useState<Answers>({});
   const title = titleOf({ contract: scheme().care, event: "scheme_settings" });
   return (
     <JobPage {...{ standing, title }} lead={t("care.settings.lead")}>
@@ -172,18 +151,17 @@ export function SchemeSettings({ standing }: Screen) {
           hint={t("care.settings.file.hint")}
           onFiles={([one]) => setFile(one)}
         />
-        {(["remove-missing", "correct-rates"] as const).map((option) => (
-          <Flag
-            key={option}
-            option={option}
-            label={t(`care.ask.${option}`)}
-            isAsked
-            value={answers}
-            onValue={setAnswers}
-          />
-        ))}
       </Card>
-      {file && <Plan key={file} file={file} answers={answers} />}
+      {file && (
+        <JobScreen
+          key={file}
+          files={[file]}
+          run={(options) => planOf(file, options)}
+          questionsOf={offers}
+        >
+          {(shown) => <Steps {...shown} />}
+        </JobScreen>
+      )}
     </JobPage>
   );
 }

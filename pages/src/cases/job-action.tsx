@@ -13,7 +13,7 @@ import { actionName, type Input, LIST_IMPORT } from "../view/format";
 import { textOf } from "../view/values";
 import type { ActionProps } from "./event-action";
 import { inputsOf } from "./inputs";
-import { importedArguments, JobResult } from "./job-result";
+import { CaseJob, importedArguments } from "./job-result";
 import { bankAddressOfJob, Moved } from "./moved";
 
 const isFile = ({ type }: Input) => type === "file" || type === "files";
@@ -88,7 +88,7 @@ function JobForm(props: ActionProps & { typed: Shape[]; given: Values }) {
           />
         )}
       </Form>
-      {order && <JobResult key={order} {...props} order={order} />}
+      {order && <CaseJob key={order} {...props} order={order} />}
     </Card>
   );
 }

@@ -1,26 +1,23 @@
-/** Runs a job, asks what it could not decide, and offers its files and requests. */
+/** The preview of a job that a presentation file names: its events as rows, and its files. */
 import type { SchemaField } from "concordat/proto/contracts";
 import { useState } from "preact/hooks";
 import { type Community, signerOf } from "../community/contract";
 import { type Job, runJob } from "../jobs/job";
-import type { Mapping } from "../jobs/mapping";
-import { Said } from "../jobs/parts";
-import { Ambiguities, type Answers, Ask, idOf, optionsOf, questionsOf } from "../jobs/questions";
+import type { Layout, Mapping } from "../jobs/mapping";
+import { meterFileQuestions, type Options, type Question, suggested } from "../jobs/questions";
+import { type Found, JobScreen, SaveFiles, type Shown } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import type { Event } from "../outbox/requests";
-import { Choice, Form, save } from "../shell/controls";
 import type { Order } from "../shell/desk";
-import { suggests } from "../shell/findings";
 import * as format from "../shell/format";
 import { Notice } from "../shell/layout";
 import { FIRST_ROWS } from "../shell/list";
-import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { labelOf } from "../values/labels";
 import type { Line } from "../view/content";
 import { show } from "../view/display";
-import { LIST_IMPORT } from "../view/format";
+import { actionName, LIST_IMPORT } from "../view/format";
 import { type Source, typed } from "../view/source";
 import type { Fields } from "../view/values";
 import type { ActionProps } from "./event-action";
@@ -29,7 +26,8 @@ import { Reissue } from "./reissue";
 import { Lines } from "./section-card";
 import { type SkippedRow, SkippedRows } from "./skipped-rows";
 
-type Options = Record<string, string>;
+const TAKEN_SHOWN_MAX = 200;
+
 type Result = Job<
   {
     skipped?: number;
@@ -79,133 +77,67 @@ function previewOf({ scope: { source }, action }: ActionProps, events: Event<Fie
   return Promise.all(lines).then((lines) => ({ lines, count: rows.length }));
 }
 
-/** Adds the columns whose heading is a field's label. */
-function proposalOf({ scope, action }: ActionProps, { headings, columns }: Mapping) {
-  const where = { contract: scope.source.contract, event: action.signs?.[0] ?? "" };
+type Props = ActionProps & { order: Order };
+type Previewed = Result & Awaited<ReturnType<typeof previewOf>>;
+
+function listLayout({ scope, action }: ActionProps): Layout {
+  const { contract } = scope.source;
+  const where = { contract, event: action.signs?.[0] ?? "" };
+  const fields = ({ columns }: Mapping) =>
+    Object.fromEntries(Object.keys(columns).map((name) => [name, labelOf(where, name)]));
+  return { kind: `list ${where.event} ${actionName(action)}`, contract, fields, isByHeading: true };
+}
+
+/** The command knows a field's name, but not its label. Returns the option that adds those. */
+function columnsByLabel(layout: Layout, mapping: Mapping): string {
   const { compare } = new Intl.Collator(undefined, { sensitivity: "base" });
-  return Object.entries(columns).map(([name, found]) => {
-    const label = labelOf(where, name);
-    const alike = headings.find((one) => compare(one.replace(/\s*[([].*/, ""), label) === 0);
-    return { name, label, found, heading: found || (alike ?? "") };
+  const lines = Object.entries(layout.fields(mapping)).flatMap(([name, label]) => {
+    const alike = mapping.headings.find(
+      (one) => compare(one.replace(/\s*[([].*/, ""), label) === 0,
+    );
+    return alike && !mapping.columns[name] ? `${name}=${alike}` : [];
   });
+  return lines.join("\n");
 }
 
-const columnOption = (columns: { name: string; found: string; heading: string }[]) =>
-  columns.flatMap(({ name, heading }) => (heading ? `${name}=${heading}` : [])).join("\n");
-
-function Columns(
-  props: ActionProps & { job: Result; mapping: Mapping; onAnswer(o: Options): void },
-) {
-  const [columns, setColumns] = useState(proposalOf(props, props.mapping));
-  const options = props.mapping.headings.filter(Boolean).map((one) => [one, one] as const);
-  return (
-    <details open={props.job.report === undefined}>
-      <summary>{t("cases.columns")}</summary>
-      <Form
-        label={t("community.mapping.confirm")}
-        run={async () => props.onAnswer({ column: columnOption(columns) })}
-      >
-        {columns.map((column, at) => (
-          <Choice
-            key={column.name}
-            label={column.label}
-            options={[["", t("community.mapping.none")], ...options]}
-            value={column.heading}
-            onValue={(heading) => setColumns(columns.with(at, { ...column, heading }))}
-          />
-        ))}
-      </Form>
-    </details>
-  );
-}
-
-async function run(props: ActionProps & { order: Order }, answers: Options): Promise<Result> {
+async function run(props: Props, options: Options): Promise<Previewed> {
   const { scope, action, order } = props;
   const of = officeOf(scope.source);
   const job: Result = await runJob(
     { name: action.job ?? "", actions: action.signs ?? [], of, as: visit() },
-    { ...order, options: { ...order.options, ...answers } },
+    { ...order, options: { ...order.options, ...options } },
   );
-  if (action.job !== LIST_IMPORT) return { ...job, mapping: undefined };
-  const columns = job.mapping && !("column" in answers) ? proposalOf(props, job.mapping) : [];
-  const added = columns.filter(({ found, heading }) => found !== heading);
-  return added.length > 0 ? run(props, { ...answers, column: columnOption(added) }) : job;
+  const mayAdd = action.job === LIST_IMPORT && !("column" in options);
+  const column = mayAdd && job.mapping && columnsByLabel(listLayout(props), job.mapping);
+  if (column) return run(props, { ...options, column });
+  return { ...job, ...(await previewOf(props, job.events)) };
 }
 
-function Taken({ names, onAnswer }: { names: string[]; onAnswer(answer: Options): void }) {
-  return (
-    <Form label={t("cases.same_people")} run={async () => onAnswer({ "same-person": "*" })}>
-      <Notice tone="warn" live="status">
-        <p>{t("cases.taken", { count: format.number(names.length) })}</p>
-        <p>{names.slice(0, 200).join(", ")}</p>
-      </Notice>
-    </Form>
-  );
+function takenQuestions({ report }: Found<Result>): Question[] {
+  const names = report?.taken ?? [];
+  if (names.length === 0) return [];
+  const count = format.number(names.length);
+  const why = `${t("cases.taken", { count })} ${names.slice(0, TAKEN_SHOWN_MAX).join(", ")}`;
+  return [{ option: "same-person", ticked: "*", label: t("cases.same_people"), why }];
 }
 
-/** Meters that the files lack, or that the contract does not know. */
-function Meters({
-  job,
-  given,
-  onAnswer,
-}: {
-  job: Result;
-  given: Options;
-  onAnswer(answer: Options): void;
-}) {
-  const [ticked, setTicked] = useState<Answers>({});
-  const questions = questionsOf(job.findings, job.report?.missing ?? []).filter(
-    ({ about }) => about,
-  );
-  async function answer(): Promise<void> {
-    const added = Object.entries(optionsOf(questions, ticked));
-    onAnswer(
-      Object.fromEntries(
-        added.map(([name, lines]) => [name, `${given[name] ?? ""}\n${lines}`.trim()]),
-      ),
-    );
-  }
-  if (job.exit === 0 || questions.length === 0) return null;
-  return (
-    <Form label={t("community.check_again")} run={answer}>
-      {questions.map((question) => (
-        <Ask
-          key={idOf(question)}
-          question={question}
-          value={ticked[idOf(question)] ?? ""}
-          onValue={(value) => setTicked({ ...ticked, [idOf(question)]: value })}
-        />
-      ))}
-    </Form>
-  );
+function questionsOf({ action }: Props, job: Found<Result>): Question[] {
+  const { exit, findings, report } = job;
+  const isMeterFile = exit !== 0 && action.job !== LIST_IMPORT;
+  return [
+    ...(isMeterFile
+      ? meterFileQuestions(findings, report?.missing)
+      : suggested(findings, ["dates", "decimal"])),
+    ...takenQuestions(job),
+  ];
 }
 
-interface OutputProps extends ActionProps {
-  order: Order;
-  job: Result;
-  lines: Line[];
-  count: number;
-  onChanged(): void;
-}
-
-function Output(props: OutputProps) {
-  const { job, lines, count } = props;
-  const [isRecorded, setRecorded] = useState(false);
+function Output(props: Props & Shown<Previewed>) {
+  const { files, requests, report, lines, count } = props.job;
   const { contract } = props.scope.source;
   const people = admitsPeople(contract, props.action) ? props.order.files?.[0]?.file : undefined;
-  const { exit, findings, files, requests, report } = job;
-  // Only an argument without a column can be resolved by --arg.
-  if (job.mapping && suggests(findings, "arg")) {
-    return (
-      <Notice tone="warn" live="status">
-        {t("cases.columns.missing")}
-      </Notice>
-    );
-  }
-  if (exit !== 0) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
   return (
     <>
-      {findings.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={findings} />}
       <Notice tone="info" live="status">
         {count > 0
           ? t("cases.job.rows", { count: format.number(count) })
@@ -215,62 +147,39 @@ function Output(props: OutputProps) {
       <SkippedRows rows={report?.skipped_rows ?? []} />
       <Lines title={t("cases.preview")} lines={lines} />
       {count > lines.length && <p class="hint">{t("cases.job.first", { count: lines.length })}</p>}
-      <Recording
-        as={visit()}
-        job={job}
-        onChanged={props.onChanged}
-        label={t("forms.sign")}
-        onDone={() => setRecorded(true)}
-      />
+      <Recording {...props.signing} label={t("forms.sign")} />
       {people && (
         <ImportedNames
           {...{ contract }}
           file={people}
-          areAdmitted={isRecorded || requests.length === 0}
+          areAdmitted={props.isDone || requests.length === 0}
         />
       )}
-      <div class="buttons">
-        {files.map(({ name, content }) => (
-          <button key={name} type="button" onClick={() => save(name, content)}>
-            {t("community.save.file", { name })}
-          </button>
-        ))}
-      </div>
+      <SaveFiles files={files} />
     </>
   );
 }
 
-export function JobResult(props: ActionProps & { order: Order }) {
-  const [answers, setAnswers] = useState<Options>({});
-  const onAnswer = (more: Options) => setAnswers({ ...answers, ...more });
-  const load = useLoad(async () => {
-    const job = await run(props, answers);
-    return { job, ...(await previewOf(props, job.events)) };
-  }, [answers]);
+export function CaseJob(props: Props) {
+  const [reissued, setReissued] = useState<Options>({});
+  const reissuing = ({ report }: Result) =>
+    !!report?.outdated && <Reissue contract={props.scope.source.contract} onAnswer={setReissued} />;
   return (
-    <>
-      <Ambiguities
-        options={["dates", "decimal", "unit", "stamped", "zone", "step", "steps", "plausible"]}
-        findings={load.value?.job.findings}
-        value={answers}
-        onValue={setAnswers}
-      />
-      <Loaded load={load} waiting={t("shell.working")}>
-        {({ job, ...preview }) => (
-          <>
-            {job.mapping && <Columns {...{ ...props, job, onAnswer }} mapping={job.mapping} />}
-            <Meters job={job} given={answers} onAnswer={onAnswer} />
-            {job.report?.taken?.length ? (
-              <Taken names={job.report.taken} onAnswer={onAnswer} />
-            ) : (
-              <Output key={job} {...props} job={job} {...preview} onChanged={load.again} />
-            )}
-            {!!job.report?.outdated && (
-              <Reissue contract={props.scope.source.contract} onAnswer={onAnswer} />
-            )}
-          </>
-        )}
-      </Loaded>
-    </>
+    <JobScreen
+      files={props.order.files?.map(({ file }) => file) ?? []}
+      layout={props.action.job === LIST_IMPORT ? listLayout(props) : undefined}
+      run={(options) => run(props, { ...options, ...reissued })}
+      inputs={[reissued]}
+      questionsOf={(job) => questionsOf(props, job)}
+      isFaulty={({ exit, report }) => exit !== 0 || !!report?.taken?.length}
+      whenFaulty={reissuing}
+    >
+      {(shown) => (
+        <>
+          <Output {...props} {...shown} />
+          {reissuing(shown.job)}
+        </>
+      )}
+    </JobScreen>
   );
 }

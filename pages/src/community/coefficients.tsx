@@ -1,9 +1,11 @@
 /** A month's allocation coefficients, as files for the grid operator (docs/reference/key-files.md). */
+
 import { zipSync } from "fflate";
 import { useState } from "preact/hooks";
 import { filesOf, type Job, runJob } from "../jobs/job";
-import { Fold, ListField, Said, useList } from "../jobs/parts";
-import { Ask } from "../jobs/questions";
+import { Fold, ListField, useList } from "../jobs/parts";
+import { Ask, questionOf } from "../jobs/questions";
+import { hasFailed, JobScreen } from "../jobs/screen";
 import { Choice, Field, Files, Form, save } from "../shell/controls";
 import { Card, Notice } from "../shell/layout";
 import { visit } from "../shell/visit";
@@ -20,17 +22,13 @@ const LAYOUTS = [
 ] as const;
 
 function Written({ month, job }: { month: string; job: Job<object, object> }) {
-  const { exit, findings, files } = job;
-  if (exit !== 0) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
+  const { files } = job;
   const byName = Object.fromEntries(files.map(({ name, content }) => [name, content]));
   return (
     <>
       <Notice tone="good" focus>
         {t("community.coefficients.made", { count: files.length })}
       </Notice>
-      {findings.length > 0 && (
-        <Said tone="warn" title={t("community.coefficients.remarks")} lines={findings} />
-      )}
       <div class="buttons">
         {files.length > 1 && (
           <button type="button" onClick={() => save(`${month}-keys.zip`, zipSync(byName))}>
@@ -57,11 +55,14 @@ function Writing({ of, month }: { of: Community; month: string }) {
     "allow-gaps": "",
   });
   const [own, setOwn] = useState<File>();
-  const [last, setLast] = useState<{ job: Job<object, object>; options: object }>();
+  const [asked, setAsked] = useState<{ options: object }>();
   const isOwn = options.layout === "own";
   async function run(): Promise<void> {
     if (!points || (isOwn && !own)) throw new UserError(t("community.prices.no_file"));
-    const job = await runJob<object, object>(
+    setAsked({ options });
+  }
+  const write = () =>
+    runJob<object, object>(
       { name: "community-keys", actions: [], of, as: visit() },
       {
         options: {
@@ -73,8 +74,6 @@ function Writing({ of, month }: { of: Community; month: string }) {
         files: [...filesOf("points", [points]), ...filesOf("layout", isOwn ? [own] : [])],
       },
     );
-    setLast({ job, options });
-  }
   const field = (name: keyof typeof options) => ({
     value: options[name],
     onValue: (value: string) => setOptions({ ...options, [name]: value }),
@@ -97,9 +96,18 @@ function Writing({ of, month }: { of: Community; month: string }) {
         {asksForList && (
           <ListField name={list} label={t("community.points")} hint={t("community.points.hint")} />
         )}
-        <Ask question={{ option: "allow-gaps" }} {...field("allow-gaps")} />
+        <Ask question={questionOf("allow-gaps")} {...field("allow-gaps")} />
       </Form>
-      {last?.options === options && <Written key={last} month={month} job={last.job} />}
+      {asked?.options === options && (
+        <JobScreen
+          run={write}
+          inputs={[asked]}
+          isFaulty={hasFailed}
+          notes={t("community.coefficients.remarks")}
+        >
+          {({ job }) => <Written month={month} job={job} />}
+        </JobScreen>
+      )}
     </>
   );
 }

@@ -1,25 +1,22 @@
 /** Importing a member list: what it changes, signing that, and storing the list. */
 
-import { useState } from "preact/hooks";
 import { previewList } from "../directory/store";
 import { filesOf, runJob } from "../jobs/job";
 import {
   adoptMemberList,
   adoptMeterNumbers,
   meterNumberOf,
-  Said,
   Storage,
   shortDay,
   withName,
 } from "../jobs/parts";
-import { Ambiguities } from "../jobs/questions";
+import { type Options, type Question, questionAbout, suggested } from "../jobs/questions";
+import { type Found, JobScreen, type Shown, Upload } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
 import type { Event } from "../outbox/requests";
-import { Action, Files, Form as Questions, save } from "../shell/controls";
+import { Action, save } from "../shell/controls";
 import { desk } from "../shell/desk";
-import { suggests } from "../shell/findings";
 import { Notice, Table } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
 import { knownPeople } from "../shell/names";
 import { orElse } from "../shell/outage";
 import { visit } from "../shell/visit";
@@ -39,7 +36,6 @@ import {
 import { CloseAgain } from "./close-again";
 import { type Community, membersOf, NEVER, ownersOf, takesPart } from "./contract";
 import { plainNotices } from "./list-notices";
-import { SamePerson } from "./names";
 import { ConfirmPast } from "./past-changes";
 import { perKwh } from "./price-text";
 import { termsOf } from "./prices";
@@ -53,18 +49,6 @@ type Report = {
   people?: { party: string; name: string }[];
   meters?: { party: string; meter: string }[];
 };
-
-function Taken({ names, onConfirmed }: { names: string[]; onConfirmed(names: string[]): void }) {
-  const [ticked, setTicked] = useState<string[]>([]);
-  return (
-    <Questions label={t("community.check_again")} run={async () => onConfirmed(ticked)}>
-      <Notice tone="warn" live="status">
-        <p>{t("community.taken")}</p>
-      </Notice>
-      <SamePerson names={names} confirmed={ticked} onConfirmed={setTicked} />
-    </Questions>
-  );
-}
 
 /**
  * What the stored list has and a new one lacks: a count of people, and the numbers of the other
@@ -106,123 +90,88 @@ function countOf(changes: Change[], admitted: ListArgs[]): number {
   return names.filter((name) => !names.some((other) => other.startsWith(`${name}.`))).length;
 }
 
-function Admissions({ of, file, onDone }: { of: Community; file: File; onDone(): void }) {
-  const job = { name: "import-members", actions: LIST_EVENTS, of, as: visit() };
-  const [same, setSame] = useState<string[]>([]);
-  const [answers, setAnswers] = useState<Record<string, string>>({});
-  const load = useLoad(async () => {
-    const options = { ...answers, "same-person": same.join("\n") };
-    const done = await runJob<Report, ListArgs>(job, { files: filesOf("list", [file]), options });
-    checkAmounts(done.report?.changes ?? [], done.events);
-    const people = done.report?.people ?? [];
-    const lost = await droppedBy(of, file, done.report ?? {});
-    if (people.length > 0 && lost.dropped === 0) await adoptMemberList(of.name, file, people);
-    adoptMeterNumbers(done.report?.meters ?? []);
-    return { ...done, ...lost, hasNames: people.some(({ name }) => name) };
-  }, [file, same, answers]);
-  const [isAdmitted, setAdmitted] = useState(false);
-  function finish(): void {
-    onDone();
-    setAdmitted(true);
-  }
+async function planOf(of: Community, file: File, options: Options) {
+  const job = await runJob<Report, ListArgs>(
+    { name: "import-members", actions: LIST_EVENTS, of, as: visit() },
+    { files: filesOf("list", [file]), options },
+  );
+  checkAmounts(job.report?.changes ?? [], job.events);
+  const people = job.report?.people ?? [];
+  const lost = await droppedBy(of, file, job.report ?? {});
+  if (people.length > 0 && lost.dropped === 0) await adoptMemberList(of.name, file, people);
+  adoptMeterNumbers(job.report?.meters ?? []);
+  return { ...job, ...lost, hasNames: people.some(({ name }) => name) };
+}
+
+type Plan = Awaited<ReturnType<typeof planOf>>;
+
+/** Party names are global: one that is in use elsewhere is admitted only once it is confirmed. */
+function questionsOf({ findings, report }: Found<Plan>): Question[] {
+  const remove = { option: "remove-missing", ticked: "true", label: t("community.change.remove") };
+  const why = t("community.taken");
+  return [
+    ...suggested(findings, ["dates", "decimal", { ...remove, isOffer: true }]),
+    ...(report?.taken ?? []).map((name) => ({ ...questionAbout("same-person", name), why })),
+  ];
+}
+
+function Admitted({ rows }: { rows: ListArgs[] }) {
   const side = ({ price }: ListArgs) => t(price ? "community.made" : "community.used");
   const rateColumn = {
     head: t("community.vat.title"),
     cell: ({ vat_rate }: ListArgs) => vat_rate && rateText(vat_rate),
   };
   return (
+    <Table
+      caption={t("community.list.table")}
+      rows={rows}
+      columns={[
+        { head: t("community.member"), cell: (one) => withName(one.meter) },
+        { head: t("community.does"), cell: side },
+        { head: t("community.price"), cell: ({ price }) => price && perKwh(price) },
+        ...(rows.some(({ vat_rate }) => vat_rate) ? [rateColumn] : []),
+        { head: t("community.first_day"), cell: ({ since }) => since && shortDay(since) },
+      ]}
+    />
+  );
+}
+
+function Preview({ of, file, job, signing, isDone }: Shown<Plan> & { of: Community; file: File }) {
+  const { events, dropped, droppedMeters, hasNames } = job;
+  const { changes = [], there = 0 } = job.report ?? {};
+  const admitted = admissionsOf(changes, events);
+  const since = firstDayBilled(changes);
+  return (
     <>
-      <Ambiguities
-        options={["dates", "decimal"]}
-        findings={load.value?.findings}
-        value={answers}
-        onValue={setAnswers}
-      />
-      {suggests(load.value?.findings ?? [], "remove-missing") && (
-        <Action
-          label={t("community.change.remove")}
-          run={async () => setAnswers({ ...answers, "remove-missing": "true" })}
+      <Notice tone="info" live="status">
+        <p>{t("community.list.says", { fresh: countOf(changes, admitted), there })}</p>
+      </Notice>
+      <Changes changes={changes} today={todayIn(of)} />
+      {admitted.length > 0 && <Admitted rows={admitted} />}
+      <TermEvents events={events} />
+      {events.length > 0 && (
+        <ConfirmPast of={of} changes={changes}>
+          <Recording
+            {...signing}
+            label={t(changes.length > 0 ? "community.change.sign" : "community.list.admit")}
+          />
+        </ConfirmPast>
+      )}
+      {isDone && <Unsettled of={of} />}
+      {isDone && since !== undefined && <CloseAgain of={of} since={since} />}
+      {hasNames && dropped > 0 && (
+        <Notice tone="warn">{t("community.list.partial", { count: dropped })}</Notice>
+      )}
+      {hasNames && droppedMeters.length > 0 && (
+        <Notice tone="warn">{t("member.list.lacks", { meters: droppedMeters.join(", ") })}</Notice>
+      )}
+      {hasNames && (isDone || events.length === 0) && (
+        <Storage
+          contract={of.name}
+          file={file}
+          atOnce={isDone && dropped + droppedMeters.length === 0}
         />
       )}
-      <Loaded load={load} waiting={t("community.reading")}>
-        {(plan) => {
-          const { report, findings, events, dropped, droppedMeters, hasNames } = plan;
-          if (!report) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
-          if (report.taken?.length) {
-            return (
-              <Taken names={report.taken} onConfirmed={(more) => setSame([...same, ...more])} />
-            );
-          }
-          const changes = report.changes ?? [];
-          const admitted = admissionsOf(changes, events);
-          const since = firstDayBilled(changes);
-          const notices = plainNotices(findings);
-          return (
-            <>
-              {notices.length > 0 && (
-                <Said tone="warn" title={t("community.warnings")} lines={notices} />
-              )}
-              <Notice tone="info" live="status">
-                <p>
-                  {t("community.list.says", {
-                    fresh: countOf(changes, admitted),
-                    there: report.there,
-                  })}
-                </p>
-              </Notice>
-              <Changes changes={changes} today={todayIn(of)} />
-              {admitted.length > 0 && (
-                <Table
-                  caption={t("community.list.table")}
-                  rows={admitted}
-                  columns={[
-                    { head: t("community.member"), cell: (one) => withName(one.meter) },
-                    { head: t("community.does"), cell: side },
-                    {
-                      head: t("community.price"),
-                      cell: ({ price }) => price && perKwh(price),
-                    },
-                    ...(admitted.some(({ vat_rate }) => vat_rate) ? [rateColumn] : []),
-                    {
-                      head: t("community.first_day"),
-                      cell: ({ since }) => since && shortDay(since),
-                    },
-                  ]}
-                />
-              )}
-              <TermEvents events={events} />
-              {events.length > 0 && (
-                <ConfirmPast of={of} changes={changes}>
-                  <Recording
-                    as={job.as}
-                    job={plan}
-                    onChanged={load.again}
-                    label={t(changes.length > 0 ? "community.change.sign" : "community.list.admit")}
-                    onDone={finish}
-                  />
-                </ConfirmPast>
-              )}
-              {isAdmitted && <Unsettled of={of} />}
-              {isAdmitted && since !== undefined && <CloseAgain of={of} since={since} />}
-              {hasNames && dropped > 0 && (
-                <Notice tone="warn">{t("community.list.partial", { count: dropped })}</Notice>
-              )}
-              {hasNames && droppedMeters.length > 0 && (
-                <Notice tone="warn">
-                  {t("member.list.lacks", { meters: droppedMeters.join(", ") })}
-                </Notice>
-              )}
-              {hasNames && (isAdmitted || events.length === 0) && (
-                <Storage
-                  contract={of.name}
-                  file={file}
-                  atOnce={isAdmitted && dropped + droppedMeters.length === 0}
-                />
-              )}
-            </>
-          );
-        }}
-      </Loaded>
     </>
   );
 }
@@ -248,19 +197,26 @@ async function saveBlankList(of: Community): Promise<void> {
 }
 
 export function MemberImport({ of, onDone }: { of: Community; onDone(): void }) {
-  const [file, setFile] = useState<File>();
   return (
     <>
       <p>{t("community.list.help")}</p>
       <div class="buttons">
         <Action label={t("community.list.blank")} run={() => saveBlankList(of)} />
       </div>
-      <Files
-        label={t("community.list.file")}
-        hint={t("community.list.hint")}
-        onFiles={([one]) => setFile(one)}
-      />
-      {file && <Admissions key={file} of={of} file={file} onDone={onDone} />}
+      <Upload label={t("community.list.file")} hint={t("community.list.hint")}>
+        {(file) => (
+          <JobScreen
+            files={[file]}
+            run={(options) => planOf(of, file, options)}
+            questionsOf={questionsOf}
+            isFaulty={({ report }) => !report || !!report.taken?.length}
+            linesOf={({ report, findings }) => (report ? plainNotices(findings) : findings)}
+            onDone={onDone}
+          >
+            {(shown) => <Preview {...shown} {...{ of, file }} />}
+          </JobScreen>
+        )}
+      </Upload>
     </>
   );
 }

@@ -3,7 +3,8 @@
 import type { Values } from "../forms/draft";
 import { prepareUnsigned, trialOf } from "../forms/trial";
 import { type Job, runJob } from "../jobs/job";
-import { MemberLink, Said, shortDay } from "../jobs/parts";
+import { MemberLink, shortDay } from "../jobs/parts";
+import { JobResult, type Shown } from "../jobs/screen";
 import { euros } from "../my/euros";
 import { monthsOfPeriod, periodOf, periodText } from "../my/periods";
 import { Recording } from "../outbox/recording";
@@ -12,7 +13,7 @@ import { current } from "../shell/cache";
 import { Choice } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Facts, Notice, Table } from "../shell/layout";
-import { type Load, Loaded } from "../shell/load";
+import type { Load } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { todayIn } from "./calendar";
@@ -109,25 +110,15 @@ function invoicedOf(report: Report): [string, string][] {
   ];
 }
 
-function Outcome({
-  job,
-  period,
-  isClosed,
-  onChange,
-}: {
-  job: DryRun;
-  period: string;
-  isClosed: boolean;
-  onChange(): void;
-}) {
-  const { report, findings } = job;
-  if (!report) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
+function Outcome(props: Shown<DryRun> & { period: string; isClosed: boolean; onChange(): void }) {
+  const { period, isClosed, onChange } = props;
+  const { report } = props.job;
+  if (report === undefined) return null;
   // The card of the readings has one month's gaps already.
   const isMonth = monthsOfPeriod(period).length === 1;
   const issues = (report.readings ?? []).filter(({ issue }) => !isMonth || issue !== "gaps");
   return (
     <>
-      {findings.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={findings} />}
       {report.documents === 0 ? (
         <Notice tone={isClosed ? "good" : "info"} live="status">
           {t(isClosed ? "community.period.closed" : "community.period.empty", {
@@ -149,8 +140,7 @@ function Outcome({
             ]}
           />
           <Recording
-            as={visit()}
-            job={job}
+            {...props.signing}
             label={t("community.period.close", { period: periodText(period) })}
             onChanged={onChange}
             onAccepted={onChange}
@@ -172,7 +162,7 @@ export function ClosePeriod(props: {
   /** Loads the whole month again, with its draft bills. */
   onChange(): void;
 }) {
-  const { month, period, isClosed } = props;
+  const { month, period, isClosed, trial } = props;
   const periods = [1, 3, 12].map((months) => periodOf(month, months));
   return (
     <Card title={t("community.closing")}>
@@ -184,15 +174,10 @@ export function ClosePeriod(props: {
           onValue={props.onPeriod}
         />
       )}
-      <Loaded load={props.trial}>
-        {(job) =>
-          job ? (
-            <Outcome {...props} job={job} />
-          ) : (
-            <p>{t(props.isSettled ? "community.period.early" : "community.period.unsettled")}</p>
-          )
-        }
-      </Loaded>
+      {trial.state === "ready" && !trial.value && (
+        <p>{t(props.isSettled ? "community.period.early" : "community.period.unsettled")}</p>
+      )}
+      <JobResult load={trial}>{(shown) => <Outcome {...props} {...shown} />}</JobResult>
     </Card>
   );
 }

@@ -1,13 +1,14 @@
 /** Calendars, price series and prices between members: read by a job, previewed and signed. */
+
 import { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { stored } from "../directory/list";
 import { filesOf, type Job, runJob } from "../jobs/job";
-import { Said, useList } from "../jobs/parts";
-import { Ambiguities } from "../jobs/questions";
+import { useList } from "../jobs/parts";
+import { type Options, type Question, suggested } from "../jobs/questions";
+import { type Found, hasFailed, JobScreen, type Shown } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
-import { Choice, Field, Files, Form } from "../shell/controls";
-import { suggests } from "../shell/findings";
+import { Files, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Notice, Table } from "../shell/layout";
 import { visit } from "../shell/visit";
@@ -34,7 +35,6 @@ type Schedule = {
   bands: string[];
   days: { day: string; prices: string[]; bands: number[] }[];
 };
-type Options = Record<string, string>;
 type PricesJob = Job<Report, TermArgs & Schedule>;
 
 export function priceRange({ days }: Schedule): string {
@@ -84,18 +84,13 @@ function NewSchedules(props: { of: Community; months: Schedule[]; report: Report
   );
 }
 
-function Preview(props: { of: Community; job: PricesJob; onChanged(): Promise<void> }) {
-  const { of, job } = props;
-  const { exit, report, findings, events } = job;
-  const [isDone, setDone] = useState(false);
-  if (exit !== 0 || !report) {
-    return <Said tone="bad" title={t("community.faults")} lines={findings} />;
-  }
+function Preview({ of, job, signing, isDone }: Shown<PricesJob> & { of: Community }) {
+  const { report, events } = job;
+  if (report === undefined) return null;
   const isRecorded = events.every(({ action }) => action === "settle_day");
   const months = events.filter(({ action }) => action === "set_schedule").map(({ args }) => args);
   return (
     <>
-      {findings.length > 0 && <Said tone="warn" title={t("community.warnings")} lines={findings} />}
       {!isDone && <NewSchedules of={of} months={months} report={report} />}
       {!isDone && <TermEvents events={events} />}
       {isRecorded ? (
@@ -103,13 +98,7 @@ function Preview(props: { of: Community; job: PricesJob; onChanged(): Promise<vo
           {t("community.all_there")}
         </Notice>
       ) : (
-        <Recording
-          as={visit()}
-          job={job}
-          onChanged={props.onChanged}
-          label={t("community.prices.record")}
-          onDone={() => setDone(true)}
-        />
+        <Recording {...signing} label={t("community.prices.record")} />
       )}
       {(isDone || isRecorded) && <Unsettled of={of} />}
       {isDone && <CloseAgain of={of} only={report.close_again} />}
@@ -126,34 +115,33 @@ function readPrices(of: Community, files: File[], points: File | undefined, opti
   );
 }
 
+function questionsOf(of: Community, { findings }: Found<PricesJob>): Question[] {
+  function ask(option: "schedule" | "column" | "reason" | "unit" | "zone", values?: string[]) {
+    const choices = values?.map((one) => [one, one] as const);
+    return { option, label: t(`community.prices.${option}`), choices };
+  }
+  const zones = [...new Set([of.zone, "UTC", "+01:00", "+02:00"])];
+  return suggested(findings, [
+    ...[ask("schedule"), ask("column"), ask("reason"), ask("unit", UNITS)],
+    ...["dates", "decimal", "stamped", "step", ask("zone", zones)],
+  ]);
+}
+
 export function PriceImport({ of }: { of: Community }) {
   const [files, setFiles] = useState<File[]>([]);
   const [points] = useList(`${of.name} points`);
-  const [options, setOptions] = useState<Options>({});
-  const [last, setLast] = useState<{ job: PricesJob; files: File[]; options: Options }>();
-  const findings = last?.files === files ? last.job.findings : [];
+  const [range, setRange] = useState({ from: "", through: "" });
+  const [asked, setAsked] = useState<{ files: File[]; range: typeof range }>();
   async function run(): Promise<void> {
     if (files.length === 0) throw new UserError(t("community.prices.no_file"));
-    setLast({ job: await readPrices(of, files, points, options), files, options });
+    setAsked({ files, range });
   }
-  /** Answers about a file must not carry over to the next. */
-  function choose(chosen: File[]): void {
-    const { from = "", through = "" } = options;
-    setFiles(chosen);
-    setOptions({ from, through });
-  }
-  const field = (
-    name: "from" | "through" | "schedule" | "reason" | "column" | "unit" | "zone",
-  ) => ({
-    label: t(`community.prices.${name}`),
-    value: options[name] ?? "",
-    onValue: (value: string) => setOptions({ ...options, [name]: value }),
+  const field = (end: keyof typeof range) => ({
+    label: t(`community.prices.${end}`),
+    hint: t(`community.prices.${end}.hint`),
+    value: range[end],
+    onValue: (day: string) => setRange({ ...range, [end]: day }),
   });
-  const isAsked = (name: string) => name in options || suggests(findings, name);
-  const zones = [...new Set([of.zone, "UTC", "+01:00", "+02:00"])].map(
-    (one) => [one, one] as const,
-  );
-  const units = UNITS.map((unit) => [unit, unit] as const);
   return (
     <>
       <Card title={t("community.prices.import")}>
@@ -162,32 +150,25 @@ export function PriceImport({ of }: { of: Community }) {
             multiple
             label={t("community.prices.files")}
             hint={t("community.prices.files.hint")}
-            onFiles={choose}
+            onFiles={setFiles}
           />
           <div class="community-pairs">
-            <DayField {...field("from")} hint={t("community.prices.from.hint")} />
-            <DayField {...field("through")} hint={t("community.prices.through.hint")} />
+            <DayField {...field("from")} />
+            <DayField {...field("through")} />
           </div>
-          {(["schedule", "column", "reason"] as const).filter(isAsked).map((name) => (
-            <Field key={name} {...field(name)} />
-          ))}
-          {isAsked("unit") && (
-            <Choice {...field("unit")} options={[["", t("community.choose")], ...units]} />
-          )}
-          <Ambiguities
-            options={["dates", "decimal", "stamped", "step"]}
-            findings={findings}
-            value={options}
-            onValue={setOptions}
-          />
-          {isAsked("zone") && (
-            <Choice {...field("zone")} options={[["", t("community.choose")], ...zones]} />
-          )}
         </Form>
       </Card>
-      {last?.files === files && last.options === options && (
+      {asked?.files === files && asked.range === range && (
         <Card title={t("community.preview")}>
-          <Preview key={last} of={of} job={last.job} onChanged={run} />
+          <JobScreen
+            files={files}
+            run={(options) => readPrices(of, files, points, { ...range, ...options })}
+            inputs={[asked]}
+            questionsOf={(job) => questionsOf(of, job)}
+            isFaulty={hasFailed}
+          >
+            {(shown) => <Preview {...shown} of={of} />}
+          </JobScreen>
         </Card>
       )}
     </>

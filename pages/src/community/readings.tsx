@@ -1,19 +1,24 @@
 /** The grid operator's files: read by the desk, looked at, and recorded with its key. */
+
 import { useMemo, useState } from "preact/hooks";
 import { stored } from "../directory/list";
 import { filesOf, runJob } from "../jobs/job";
-import { Columns, useMapping } from "../jobs/mapping";
-import { Fold, hasMeterNumbers, Lines, ListField, Said, useList } from "../jobs/parts";
-import { type Answers, Ask, idOf, optionsOf, type Question, questionsOf } from "../jobs/questions";
+import { layoutFor } from "../jobs/mapping";
+import { Fold, hasMeterNumbers, Lines, ListField, useList } from "../jobs/parts";
+import {
+  Ask,
+  meterFileQuestions,
+  type Options,
+  questionAbout,
+  questionOf,
+} from "../jobs/questions";
+import { type Found, JobScreen, type Shown } from "../jobs/screen";
 import { Recording } from "../outbox/recording";
-import type { Actor } from "../outbox/requests";
 import { href } from "../shell/address";
-import { Command, Files, Form } from "../shell/controls";
-import { namesOf, useDraft } from "../shell/drafts";
+import { Command, Files } from "../shell/controls";
 import { suggests } from "../shell/findings";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { completeMeters } from "./complete-meters";
@@ -45,13 +50,16 @@ function patternsOf(files: File[]): string {
 /** Where a job finds them, and so how its findings name them. */
 const STORED_LISTS = ".lists/";
 
-function isFaulty({ exit, report }: ReadingsJob): boolean {
-  return exit === EXIT_FAULTS || (exit !== 0 && (!report || report.stopped === true));
+/** The answers about a layout, which the next file of the same grid operator needs too. */
+const LASTING = ["unit", "stamped", "dates", "decimal", "zone", "step", "steps"];
+
+function isFaulty({ exit, report }: Found<ReadingsJob>): boolean {
+  return !report || exit === EXIT_FAULTS || (exit !== 0 && report.stopped === true);
 }
 
 async function readFiles(
   of: Community,
-  options: Answers,
+  options: Options,
   files: File[],
   points?: File,
 ): Promise<ReadingsJob> {
@@ -77,7 +85,7 @@ async function readFiles(
 }
 
 /** Nobody is asked about a meter that has its readings already. */
-async function readLacking(of: Community, options: Answers, files: File[], points?: File) {
+async function readLacking(of: Community, options: Options, files: File[], points?: File) {
   const job = await readFiles(of, options, files, points);
   const complete = await completeMeters(of, job.report);
   if (complete.length === 0) return job;
@@ -85,21 +93,7 @@ async function readLacking(of: Community, options: Answers, files: File[], point
   return readFiles(of, { ...options, without }, files, points);
 }
 
-function askedIn(job: ReadingsJob): Question[] {
-  return isFaulty(job) && job.mapping?.confirmed !== false
-    ? questionsOf(job.findings, job.report?.missing ?? [])
-    : [];
-}
-
-function ToRecord(props: {
-  of: Community;
-  as: Actor;
-  job: ReadingsJob;
-  onChanged(): void;
-  onDone(): void;
-}) {
-  const { of, as, job } = props;
-  const [done, setDone] = useState(false);
+function ToRecord({ of, job, signing, isDone }: Shown<ReadingsJob> & { of: Community }) {
   const { fresh, corrections } = quarterHoursOf(job);
   const onlyCorrects = fresh === 0 && corrections > 0;
   const month = job.report?.members.at(-1)?.month ?? "";
@@ -125,17 +119,11 @@ function ToRecord(props: {
         />
       )}
       <Recording
-        as={as}
-        job={job}
-        onChanged={props.onChanged}
+        {...signing}
         label={t(onlyCorrects ? "community.record.corrections" : "community.record")}
-        onDone={() => {
-          setDone(true);
-          props.onDone();
-        }}
       />
-      {done && <Unsettled of={of} />}
-      {done && (
+      {isDone && <Unsettled of={of} />}
+      {isDone && (
         <p>
           <a class="button" href={href("community", of.name, "month", month)}>
             {t("community.to_month", { month: format.month(month) })}
@@ -149,108 +137,58 @@ function ToRecord(props: {
 /** Answers belong to their files: give it those as its key. */
 function Check(props: {
   of: Community;
-  as: Actor;
   files: File[];
   points: File | undefined;
   /** Where the files have the grid operator's shares. */
-  sharing: Answers;
+  sharing: Options;
 }) {
-  const { of, as, files, points, sharing } = props;
-  const [questions, setQuestions] = useState<Question[]>([]);
-  const draft = useDraft<Answers>(["readings", of.name, namesOf(files)]);
-  const answers = draft.edits as Answers;
-  const [given, setGiven] = useState<Answers>({});
-  const isChecked = questions.map(idOf).every((id) => answers[id] === given[id]);
-  const columns = useMapping("readings", of.name, files);
-  const [shares, setShares] = useState("");
-  const options = { shares, ...sharing, ...columns.options, ...optionsOf(questions, given) };
-  const load = useLoad(async () => {
-    const job = await readLacking(of, options, files, points);
+  const { of, files, points, sharing } = props;
+  async function run(options: Options): Promise<ReadingsJob> {
+    const job = await readLacking(of, { ...sharing, ...options }, files, points);
     checkReadings(job);
-    const isRepeated = await columns.offer(job);
-    const fresh = isRepeated ? [] : askedIn(job);
-    setQuestions((before) => [
-      ...new Map([...before, ...fresh].map((one) => [idOf(one), one])).values(),
-    ]);
     return job;
-  }, [given, shares, points, columns.confirmed]);
-  const hasShareFiles = SHARE_FILES.some((option) => sharing[option]);
-  const faulty = load.value !== undefined && isFaulty(load.value);
-  const findings = load.value?.findings ?? [];
-  const asks = load.value && askedIn(load.value).some((question) => !given[idOf(question)]);
-  async function again(): Promise<void> {
-    const asked = questions.map(idOf);
-    setGiven(Object.fromEntries(Object.entries(answers).filter(([id]) => asked.includes(id))));
   }
-  if (columns.isOpen) return <Columns state={columns} />;
-  return (
+  function questionsOf(job: Found<ReadingsJob>) {
+    const hasOwnShares =
+      SHARE_FILES.some((option) => sharing[option]) || job.report?.allocation?.agrees === false;
+    const shares = { ...questionAbout("shares", "operator"), isOffer: true };
+    return [
+      ...(isFaulty(job) ? meterFileQuestions(job.findings, job.report?.missing) : []),
+      ...(of.isSeller && hasOwnShares ? [shares] : []),
+    ];
+  }
+  const linesOf = ({ findings }: ReadingsJob) => withNames(of, findings);
+  const whenFaulty = ({ findings, report }: ReadingsJob) => (
     <>
-      {!faulty && load.value?.report && <Summary report={load.value.report} />}
-      {!faulty && load.value?.report && isChecked && (
-        <ToRecord
-          key={load.value}
-          of={of}
-          as={as}
-          job={load.value}
-          onChanged={load.again}
-          onDone={() => columns.saveAnswers(options)}
-        />
+      {!points && suggests(findings, "points") && (
+        <Notice tone="info">{t("community.points.wanted")}</Notice>
       )}
-      <Columns state={columns} />
-      {faulty && !asks && (
-        <Said tone="bad" title={t("community.faults")} lines={withNames(of, findings)} />
-      )}
-      {asks && (
-        <Notice tone="warn" live="status">
-          <p>{t("community.asks")}</p>
-          <details>
-            <summary>{t("community.taken_for")}</summary>
-            <Lines lines={withNames(of, findings)} />
-          </details>
-        </Notice>
-      )}
-      {faulty && !points && suggests(findings, "points") && (
-        <Notice tone="info">
-          <p>{t("community.points.wanted")}</p>
-        </Notice>
-      )}
-      {questions.length > 0 && (
-        <Form label={t("community.check_again")} run={again}>
-          {questions.map((question) => (
-            <Ask
-              key={idOf(question)}
-              question={question}
-              value={answers[idOf(question)] ?? ""}
-              onValue={(value) => draft.edit({ [idOf(question)]: value })}
-            />
-          ))}
-        </Form>
-      )}
-      <Loaded load={load} waiting={t("community.reading")}>
-        {(job) => (
+      {report && <Preview of={of} report={report} />}
+    </>
+  );
+  return (
+    <JobScreen
+      {...{ files, run, questionsOf, isFaulty, linesOf, whenFaulty }}
+      layout={{ ...layoutFor("readings", of.name), files, lasting: LASTING }}
+      inputs={[points]}
+      notes={false}
+    >
+      {({ job, ...shown }) =>
+        job.report && (
           <>
-            {job.report && <Preview of={of} report={job.report} />}
-            {of.isSeller &&
-              (shares || hasShareFiles || job.report?.allocation?.agrees === false) && (
-                <Ask
-                  question={{ option: "shares", about: "operator" }}
-                  value={shares}
-                  onValue={setShares}
-                />
-              )}
-            {!faulty && job.report && job.findings.length > 0 && (
+            <Summary report={job.report} />
+            <ToRecord {...{ of, job }} {...shown} />
+            <Preview of={of} report={job.report} />
+            {job.findings.length > 0 && (
               <>
                 <h3>{t("community.taken_for")}</h3>
-                <Lines lines={withNames(of, job.findings)} />
+                <Lines lines={linesOf(job)} />
               </>
             )}
-            {!faulty && !job.report && (
-              <Said tone="bad" title={t("community.faults")} lines={withNames(of, job.findings)} />
-            )}
           </>
-        )}
-      </Loaded>
-    </>
+        )
+      }
+    </JobScreen>
   );
 }
 
@@ -263,7 +201,7 @@ export function Readings({ of }: { of: Community }) {
     // A file that is chosen twice counts where it is marked.
     const all = [...metered, ...marked.flatMap(([, some]) => some)];
     const patterns = marked.map(([option, some]) => [option, patternsOf(some)]);
-    const sharing: Answers = { ...Object.fromEntries(patterns), consumption };
+    const sharing: Options = { ...Object.fromEntries(patterns), consumption };
     return { files: [...new Map(all.map((file) => [file.name, file])).values()], sharing };
   }, [metered, separate, consumption]);
   const [drops, setDrops] = useState(0); // empties the fields
@@ -332,7 +270,7 @@ export function Readings({ of }: { of: Community }) {
               </p>
             )}
             <Ask
-              question={{ option: "consumption" }}
+              question={questionOf("consumption")}
               value={consumption}
               onValue={setConsumption}
             />
@@ -341,7 +279,7 @@ export function Readings({ of }: { of: Community }) {
       </Card>
       {metered.length > 0 && (
         <Card title={t("community.preview")}>
-          <Check key={upload} of={of} as={visit()} {...upload} points={points} />
+          <Check key={upload} of={of} {...upload} points={points} />
         </Card>
       )}
     </div>

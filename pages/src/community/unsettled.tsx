@@ -1,7 +1,7 @@
 /** The days whose shares or amounts are not computed yet (community_days.rules), and settling them. */
 
 import { runJob } from "../jobs/job";
-import { Said } from "../jobs/parts";
+import { hasFailed, JobScreen } from "../jobs/screen";
 import { awaitsShares, type Stage } from "../my/curves";
 import { Recording } from "../outbox/recording";
 import * as format from "../shell/format";
@@ -73,32 +73,20 @@ type Props = { of: Community; onDone?(): void };
 
 function Settling({ of, onDone }: Props) {
   const causes = useLive(() => causesOf(of), [of.name]);
-  const load = useLoad(
-    () =>
-      runJob<object, object>(
-        { name: "community-settle", actions: ["settle_day"], of, as: visit() },
-        {},
-      ),
-    [of.name],
-  );
+  const job = { name: "community-settle", actions: ["settle_day"], of, as: visit() };
   return (
     <>
       <Loaded load={causes}>{(rows) => <Causes rows={rows} />}</Loaded>
-      <Loaded load={load}>
-        {(job) =>
-          job.exit !== 0 ? (
-            <Said tone="bad" title={t("community.faults")} lines={job.findings} />
-          ) : (
-            <Recording
-              as={visit()}
-              job={job}
-              label={t("community.unsettled.settle")}
-              onChanged={load.again}
-              onAccepted={onDone}
-            />
-          )
-        }
-      </Loaded>
+      <JobScreen
+        run={() => runJob<object, object>(job, {})}
+        inputs={[of.name]}
+        isFaulty={hasFailed}
+        notes={false}
+      >
+        {({ signing }) => (
+          <Recording {...signing} label={t("community.unsettled.settle")} onAccepted={onDone} />
+        )}
+      </JobScreen>
     </>
   );
 }

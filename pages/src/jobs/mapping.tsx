@@ -1,12 +1,12 @@
 /** The columns of a table in an unknown layout: confirmed once, then kept in this browser. */
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { Action, Choice, Form } from "../shell/controls";
 import { type Finding, suggests } from "../shell/findings";
 import { Facts } from "../shell/layout";
 import { forget, keep, recall } from "../shell/store";
 import { isWord, t } from "../shell/words";
 import { Said } from "./parts";
-import { describeAnswer } from "./questions";
+import { describeAnswer, type Options } from "./questions";
 
 const FIELDS = {
   readings: [
@@ -64,28 +64,42 @@ function labelOf(kind: Kind, field: string): string {
   return isWord(word) ? t(word) : field;
 }
 
-/** Answers about the layout. Those about one file or meter must not carry over to the next. */
-const LASTING = ["unit", "stamped", "dates", "decimal", "zone", "step", "steps"];
-
-const FIRST_LINE_BYTES_MAX = 65_536;
-
-type Options = Record<string, string>;
-
 export interface Mapping {
   headings: string[];
   /** Headings by field. */
   columns: Options;
-  confirmed: boolean;
+  /** False if the job only proposes the columns. */
+  confirmed?: boolean;
+  /** Of earlier files in this layout. */
   answers?: Options;
-  /** The answers that these files need. The others would override what a file says. */
-  reused?: Options;
 }
+
+/** A kind of table whose columns she can choose. */
+export interface Layout {
+  kind: string;
+  contract: string;
+  /** Their labels, by name. */
+  fields(mapping: Mapping): Options;
+  /** The job takes only headings: neither a column's number, nor that a field has no column. */
+  isByHeading?: boolean;
+  /** Answers that are saved with the layout. Those about one file or meter must not carry over. */
+  lasting?: string[];
+  /** With them, answers are also saved for layouts that need no mapping. */
+  files?: File[];
+}
+
+export function layoutFor(kind: Kind, contract: string): Layout {
+  const fields = () => Object.fromEntries(FIELDS[kind].map((one) => [one, labelOf(kind, one)]));
+  return { kind, contract, fields };
+}
+
+const FIRST_LINE_BYTES_MAX = 65_536;
 
 /**
  * Stands for the headings of a layout that needs no mapping: the words of each file's first line,
  * or of a compressed file's name. Digits are left out, as they change from month to month.
  */
-async function layoutOf(files: File[]): Promise<Mapping> {
+async function wordsOf(files: File[]): Promise<Mapping> {
   const words = files.map(async (file) => {
     const start = (await file.slice(0, FIRST_LINE_BYTES_MAX).text()).trimStart();
     const isCompressed = start.startsWith("PK") || start.startsWith("\x1f");
@@ -95,98 +109,123 @@ async function layoutOf(files: File[]): Promise<Mapping> {
   return { headings, columns: {}, confirmed: true };
 }
 
-const hasColumns = ({ columns }: Mapping) => Object.keys(columns).length > 0;
+const hasColumns = (mapping: Mapping | undefined) => Object.keys(mapping?.columns ?? {}).length > 0;
 
-/** With `files`, answers are also saved for layouts that need no mapping. */
-export function useMapping(kind: Kind, contract: string, files?: File[]) {
-  const [mapping, setMapping] = useState<Mapping>();
-  const [doubts, setDoubts] = useState<Finding[]>([]);
-  const fields: readonly string[] = FIELDS[kind];
-  const nameOf = ({ headings }: Mapping) => `mapping/${JSON.stringify([kind, contract, headings])}`;
-  const confirmed = mapping?.confirmed ? mapping : undefined;
-  const column = fields.map((field) => `${field}=${confirmed?.columns[field] ?? ""}`).join("\n");
-  const options: Options = {
-    ...confirmed?.reused,
-    ...(confirmed && hasColumns(confirmed) && { column }),
-  };
-  async function saved(): Promise<Mapping | undefined> {
-    if (mapping || !files) return confirmed;
-    const layout = await layoutOf(files);
-    return (await recall<Mapping>(nameOf(layout))) ?? layout;
-  }
-  /** Applies what is saved for a job's layout, or shows its proposal. True: it must run again. */
-  async function offer(job: {
-    exit: number;
-    findings: Finding[];
-    mapping?: Mapping;
-  }): Promise<boolean> {
-    const { exit, findings, mapping: proposal } = job;
-    if (proposal && !proposal.confirmed && !(mapping && hasColumns(mapping))) {
-      setDoubts(findings.filter((finding) => suggests([finding], "column")));
-      setMapping((await recall<Mapping>(nameOf(proposal))) ?? proposal);
-      return true;
-    }
-    const known = await saved();
-    const needed = Object.entries(known?.answers ?? {}).filter(
-      ([name]) => !(name in options) && suggests(findings, name),
-    );
-    if (!known || exit === 0 || needed.length === 0) return false;
-    setMapping({ ...known, reused: { ...known.reused, ...Object.fromEntries(needed) } });
-    return true;
-  }
-  async function change(next: Mapping): Promise<void> {
-    await (next.confirmed ? keep(nameOf(next), next) : forget(nameOf(next)));
-    setMapping(next.confirmed || hasColumns(next) ? next : undefined);
-  }
-  async function saveAnswers(used: Options): Promise<void> {
-    const lasting = Object.entries(used).filter(([name]) => LASTING.includes(name));
-    const known = await saved();
-    const answers = { ...known?.answers, ...Object.fromEntries(lasting) };
-    if (known) await keep(nameOf(known), { ...known, answers, reused: {} });
-  }
-  const isSaved = async (layout: Mapping) => (await recall(nameOf(layout))) !== undefined;
-  const propose = (found: Mapping) => setMapping({ ...found, confirmed: false });
-  const isOpen = mapping?.confirmed === false;
-  return {
-    kind,
-    mapping,
-    doubts,
-    fields,
-    confirmed,
-    isOpen,
-    options,
-    offer,
-    change,
-    saveAnswers,
-    isSaved,
-    propose,
-  };
+const keyOf = ({ kind, contract }: Layout, { headings }: Mapping) =>
+  `mapping/${JSON.stringify([kind, contract, headings])}`;
+
+interface Run {
+  exit: number;
+  findings: Finding[];
+  mapping?: Mapping | undefined;
 }
 
-type State = ReturnType<typeof useMapping>;
+/** What the runs of one screen have shown about its files. */
+interface Known {
+  found?: Mapping | undefined;
+  saved?: Mapping | undefined;
+  /** The saved answers that these files need. The others would override what a file says. */
+  reused: Options;
+}
 
-function Proposal({ kind, mapping, doubts, fields, change }: State & { mapping: Mapping }) {
-  const [columns, setColumns] = useState(mapping.columns);
-  // An empty or repeated heading is addressed by its number.
-  const choices = mapping.headings.map((heading, index, all) => {
+function optionsFor(layout: Layout, { saved, reused }: Known): Options {
+  if (!saved || !hasColumns(saved)) return reused;
+  const lines = Object.keys(layout.fields(saved))
+    .filter((field) => saved.columns[field] || !layout.isByHeading)
+    .map((field) => `${field}=${saved.columns[field] ?? ""}`);
+  return { ...reused, column: lines.join("\n") };
+}
+
+async function learn(layout: Layout, known: Known, run: Run, given: Options): Promise<void> {
+  if (!hasColumns(known.saved)) {
+    known.found = run.mapping ?? (layout.files && (await wordsOf(layout.files)));
+    known.saved = known.found && (await recall<Mapping>(keyOf(layout, known.found)));
+  }
+  const needed = Object.entries(known.saved?.answers ?? {}).filter(
+    ([option]) => run.exit !== 0 && !(option in given) && suggests(run.findings, option),
+  );
+  known.reused = { ...known.reused, ...Object.fromEntries(needed) };
+}
+
+/** Without a layout, it only passes runs through. `known` is replaced when she changes it. */
+export function useColumns(layout: Layout | undefined, onChange?: () => void) {
+  const [chosen, setChosen] = useState<{ saved?: Mapping }>({});
+  const [edited, setEdited] = useState<Mapping>();
+  const known = useMemo<Known>(() => ({ ...chosen, reused: {} }), [chosen]);
+  /** Runs the job again while this browser knows more about the layout than the job was told. */
+  async function runInLayout<J extends Run>(run: (all: Options) => Promise<J>, given: Options) {
+    if (layout === undefined) return run(given);
+    for (;;) {
+      const told = optionsFor(layout, known);
+      const job = await run({ ...told, ...given });
+      await learn(layout, known, job, given);
+      if (JSON.stringify(told) === JSON.stringify(optionsFor(layout, known))) return job;
+    }
+  }
+  /** The mapping that waits for her confirmation. */
+  function proposalIn(run: Run | undefined): Mapping | undefined {
+    if (edited || !layout || !run || hasColumns(known.saved)) return edited;
+    const isUnclear = run.mapping?.confirmed === false || suggests(run.findings, "column");
+    return isUnclear ? run.mapping : undefined;
+  }
+  function restart(next: typeof chosen): void {
+    setEdited(undefined);
+    setChosen(next);
+    onChange?.();
+  }
+  async function confirm({ headings, columns }: Mapping): Promise<void> {
+    const saved = { headings, columns, confirmed: true };
+    if (layout) await keep(keyOf(layout, saved), saved);
+    restart({ saved });
+  }
+  async function reopen(mapping: Mapping): Promise<void> {
+    if (layout) await forget(keyOf(layout, mapping));
+    if (mapping === known.saved && !hasColumns(mapping)) restart({});
+    else setEdited(mapping);
+  }
+  async function saveAnswers(given: Options): Promise<void> {
+    const mapping = known.saved ?? known.found;
+    if (!layout?.lasting || !mapping) return;
+    const lasting = Object.entries(given).filter(([option]) => layout.lasting?.includes(option));
+    const answers = { ...mapping.answers, ...Object.fromEntries(lasting) };
+    await keep(keyOf(layout, mapping), { ...mapping, answers });
+  }
+  return { known, runInLayout, proposalIn, confirm, reopen, saveAnswers };
+}
+
+/** An empty or repeated heading is addressed by its number. */
+function choicesOf({ isByHeading }: Layout, { headings, columns }: Mapping): [string, string][] {
+  if (isByHeading) return [...new Set(headings.filter(Boolean))].map((one) => [one, one]);
+  return headings.map((heading, index) => {
     const number = `${index + 1}`;
     const isUsable =
-      /^\P{Cc}+$/u.test(heading) && all.indexOf(heading) === all.lastIndexOf(heading);
-    const byNumber = !isUsable || Object.values(mapping.columns).includes(number);
-    return byNumber ? ([number, `${heading} (${number})`] as const) : ([heading, heading] as const);
+      /^\P{Cc}+$/u.test(heading) && headings.indexOf(heading) === headings.lastIndexOf(heading);
+    const byNumber = !isUsable || Object.values(columns).includes(number);
+    return byNumber ? [number, `${heading} (${number})`] : [heading, heading];
   });
+}
+
+export function ColumnsForm(props: {
+  layout: Layout;
+  mapping: Mapping;
+  findings: Finding[];
+  onConfirm(mapping: Mapping): Promise<void>;
+}) {
+  const { layout, mapping } = props;
+  const [columns, setColumns] = useState(mapping.columns);
+  const doubts = props.findings.filter((finding) => suggests([finding], "column"));
   return (
     <Form
       label={t("community.mapping.confirm")}
-      run={() => change({ ...mapping, columns, confirmed: true })}
+      run={() => props.onConfirm({ ...mapping, columns })}
     >
       <Said tone="warn" title={t("community.mapping.new")} lines={doubts} />
       <div class="community-pairs">
-        {fields.map((field) => (
+        {Object.entries(layout.fields(mapping)).map(([field, label]) => (
           <Choice
             key={field}
-            label={labelOf(kind, field)}
-            options={[["", t("community.mapping.none")], ...choices]}
+            label={label}
+            options={[["", t("community.mapping.none")], ...choicesOf(layout, mapping)]}
             value={columns[field] ?? ""}
             onValue={(heading) => setColumns({ ...columns, [field]: heading })}
           />
@@ -196,25 +235,36 @@ function Proposal({ kind, mapping, doubts, fields, change }: State & { mapping: 
   );
 }
 
-/** `Heading`: h2 in a card that has no title. */
-export function Columns({ state, Heading = "h3" }: { state: State; Heading?: "h2" | "h3" }) {
-  const { kind, mapping, fields, change } = state;
-  if (mapping === undefined) return null;
-  if (!mapping.confirmed) return <Proposal {...state} mapping={mapping} />;
-  const { headings, columns, reused = {} } = mapping;
-  const used = fields
-    .filter((field) => columns[field])
-    .map((field): [string, string] => [labelOf(kind, field), `${columns[field]}`]);
-  return (
-    <>
-      <Heading>{t("community.mapping.saved")}</Heading>
-      <Facts items={[...used, ...Object.entries(reused).map(describeAnswer)]} />
+/** How the files were read, and the way to change that. */
+export function ChosenColumns(props: {
+  layout: Layout;
+  known: Known;
+  run: Run;
+  onReopen(mapping: Mapping): Promise<void>;
+}) {
+  const { layout, known, run } = props;
+  const { saved } = known;
+  const reused = Object.entries(known.reused).map(describeAnswer);
+  if (!saved || !(hasColumns(saved) || reused.length > 0)) {
+    const { mapping } = run;
+    if (!mapping) return null;
+    return (
       <div class="buttons">
-        <Action
-          label={t("community.mapping.change")}
-          run={() => change({ headings, columns, confirmed: false })}
-        />
+        <Action label={t("community.mapping.choose")} run={() => props.onReopen(mapping)} />
       </div>
-    </>
+    );
+  }
+  const used = Object.entries(layout.fields(saved))
+    .filter(([field]) => saved.columns[field])
+    .map(([field, label]): [string, string] => [label, `${saved.columns[field]}`]);
+  // An answer about an earlier file may be wrong for this one, and so may a column if the job fails.
+  return (
+    <details class="job-columns" open={reused.length > 0 || run.exit !== 0}>
+      <summary>{t("community.mapping.saved")}</summary>
+      <Facts items={[...used, ...reused]} />
+      <div class="buttons">
+        <Action label={t("community.mapping.change")} run={() => props.onReopen(saved)} />
+      </div>
+    </details>
   );
 }
