@@ -28,7 +28,7 @@ export async function putMotion(stage, clerk, keeper) {
   const restore = await reword(keeper, "import-list");
   await keeper.upload("arg.list", stage.scratch("liste.csv", list));
   await keeper.press("forms.check");
-  await keeper.sees("community.mapping.new");
+  await keeper.sees("cases.columns.missing");
   await restore();
   await keeper.choose("vote:arg.who", "Sociétaire");
   await step(stage, keeper, "vote-columns");

@@ -85,7 +85,8 @@ function listLayout({ scope, action }: ActionProps): Layout {
   const where = { contract, event: action.signs?.[0] ?? "" };
   const fields = ({ columns }: Mapping) =>
     Object.fromEntries(Object.keys(columns).map((name) => [name, labelOf(where, name)]));
-  return { kind: `list ${where.event} ${actionName(action)}`, contract, fields, isByHeading: true };
+  const kind = `list ${where.event} ${actionName(action)}`;
+  return { kind, contract, fields, missing: t("cases.columns.missing"), isByHeading: true };
 }
 
 /** The command knows a field's name, but not its label. Returns the option that adds those. */

@@ -1,7 +1,7 @@
 /** The days whose shares or amounts are not computed yet (community_days.rules), and settling them. */
 
 import { runJob } from "../jobs/job";
-import { hasFailed, JobScreen } from "../jobs/screen";
+import { hasFailed, JobResult } from "../jobs/screen";
 import { awaitsShares, type Stage } from "../my/curves";
 import { Recording } from "../outbox/recording";
 import * as format from "../shell/format";
@@ -74,19 +74,15 @@ type Props = { of: Community; onDone?(): void };
 function Settling({ of, onDone }: Props) {
   const causes = useLive(() => causesOf(of), [of.name]);
   const job = { name: "community-settle", actions: ["settle_day"], of, as: visit() };
+  const load = useLoad(() => runJob<object, object>(job, {}), [of.name]);
   return (
     <>
       <Loaded load={causes}>{(rows) => <Causes rows={rows} />}</Loaded>
-      <JobScreen
-        run={() => runJob<object, object>(job, {})}
-        inputs={[of.name]}
-        isFaulty={hasFailed}
-        notes={false}
-      >
+      <JobResult load={load} isFaulty={hasFailed} notes={false}>
         {({ signing }) => (
           <Recording {...signing} label={t("community.unsettled.settle")} onAccepted={onDone} />
         )}
-      </JobScreen>
+      </JobResult>
     </>
   );
 }

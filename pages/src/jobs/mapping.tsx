@@ -80,6 +80,8 @@ export interface Layout {
   contract: string;
   /** Their labels, by name. */
   fields(mapping: Mapping): Options;
+  /** Says that columns are missing, if the findings would name the fields by their identifiers. */
+  missing?: string;
   /** The job takes only headings: neither a column's number, nor that a field has no column. */
   isByHeading?: boolean;
   /** Answers that are saved with the layout. Those about one file or meter must not carry over. */
@@ -219,7 +221,11 @@ export function ColumnsForm(props: {
       label={t("community.mapping.confirm")}
       run={() => props.onConfirm({ ...mapping, columns })}
     >
-      <Said tone="warn" title={t("community.mapping.new")} lines={doubts} />
+      {layout.missing && doubts.length > 0 ? (
+        <Said tone="warn" title={layout.missing} lines={[]} />
+      ) : (
+        <Said tone="warn" title={t("community.mapping.new")} lines={doubts} />
+      )}
       <div class="community-pairs">
         {Object.entries(layout.fields(mapping)).map(([field, label]) => (
           <Choice

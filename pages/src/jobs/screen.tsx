@@ -85,7 +85,7 @@ function Preview<J extends Run>(
 /** For a job without questions, whose result the screen also needs elsewhere. */
 export function JobResult<J extends Run>(props: ResultProps<J> & { load: Load<J | undefined> }) {
   return (
-    <Loaded load={props.load} waiting={t("shell.working")}>
+    <Loaded load={props.load}>
       {(job) =>
         job && (
           <Fragment key={job}>
