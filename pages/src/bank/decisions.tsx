@@ -7,7 +7,7 @@ import { Message, money, shortDay } from "../jobs/parts";
 import { Choice, Field, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Facts } from "../shell/layout";
-import { gather, useLoad } from "../shell/load";
+import { gather, Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import type { Account, Entry, Unmatched } from "./booking";
@@ -139,7 +139,11 @@ function BatchChoice(props: { account: Account; value: string; onValue(batch: st
       return [batch, `${t(`community.way.${way}`)}, ${shortDay(due)} (${batch})`] as const;
     });
   const options = [["", t("community.choose")] as const, ...batches];
-  return <Choice label={t("bank.entry.batch")} options={options} {...field} />;
+  return (
+    <Loaded load={load}>
+      {() => <Choice label={t("bank.entry.batch")} options={options} {...field} />}
+    </Loaded>
+  );
 }
 
 /** As [kind, text], the likeliest first. A kind that begins with "=" is what `to` gets. */

@@ -1,5 +1,6 @@
 /** The entries that wait to be booked, and the bookings that can be corrected. They need no file. */
 import { useState } from "preact/hooks";
+import { NOTHING } from "../jobs/parts";
 import { BackLink } from "../shell/back";
 import { Card, Figure, Notice } from "../shell/layout";
 import { Incomplete, Loaded, useLive, useLoad } from "../shell/load";
@@ -109,7 +110,7 @@ export function EntryFigures({ of }: { of: Bank }) {
         <Figure
           key={kind}
           label={t(`bank.${kind}`)}
-          value={figures?.[kind].sum ?? "…"}
+          value={figures?.[kind].sum ?? (load.state === "loading" ? "…" : NOTHING)}
           note={
             figures?.[kind].count
               ? t("bank.entry.count", { count: figures[kind].count })

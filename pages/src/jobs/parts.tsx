@@ -11,7 +11,7 @@ import { Files } from "../shell/controls";
 import type { Finding } from "../shell/findings";
 import * as format from "../shell/format";
 import { Notice, type Tone } from "../shell/layout";
-import { useLoad, useUpdates, Waiting } from "../shell/load";
+import { Loaded, useLoad, useUpdates } from "../shell/load";
 import { translate } from "../shell/messages";
 import { hasDirectory, hasNamesake, knownName } from "../shell/names";
 import { t } from "../shell/words";
@@ -240,7 +240,7 @@ export function PeopleField({ name }: { name: string }) {
   const [file] = useList(name);
   const contract = name.replace(/ .*/, "");
   const restoring = useLoad(() => peopleListOf(contract), [contract]);
-  if (!file && restoring.state === "loading") return <Waiting />;
+  if (!file && restoring.state !== "ready") return <Loaded load={restoring}>{() => null}</Loaded>;
   return (
     <>
       {!(file && stored.has(file)) && (
