@@ -28,7 +28,7 @@ ROLES = {"office": ("social", ["office"]), "city": ("ville", ["city", "court", "
 CAREGIVERS = {"gone": "els", "held": "bram", "saver": "bram", "late": "els"}
 IBANS = {who: play_bank.iban("NL", n) for n, who in enumerate(
     ["payer", "els", "bram", *CAREGIVERS, "manager", "member", "producer", "applicant", "mum",
-     "mentor"], 1)}
+     "mentor", "newcomer"], 1)}
 WARDS = {"mum": "held", "mentor": "late"}
 OFFICER = "office"  # has an officer's certificate, and has registered the people
 OFFICERS = OFFICER, "keeper"  # the keeper's only role is that of an archivist
@@ -273,7 +273,7 @@ def work_in_care(scene):
     scene.tell("grid", RECOVERY, "decide", ref="R", yes=True)
     scene.tell("payer", RECOVERY, "bank_received", ref="back", who="els", amount="10 EUR",
                booked=today)
-    scene.store("payer", RECOVERY, ["bram", "mum", "gone", "saver"])
+    scene.store("payer", RECOVERY, ["bram", "mum", "gone", "saver", "newcomer"])
     scene.store("payer", RECOVERY, ["bram", "mum"])
     scene.roles["gone"].run("party", "export", "--no-access-log")
 
@@ -603,6 +603,7 @@ def main():
         work_in_care(scene)
         for year in 2028, 2029, 2030:
             scene.go(date(year, 1, 7))
+        scene.store("payer", CARE, ["bram", "mum", "newcomer"])  # too recent to be erased
         scene.store("payer", CARE, ["bram", "mum"])
         erasure = plan_erasure(scene)
         check(erasure["erase"] != [], "a client has requests of her own")

@@ -72,9 +72,9 @@ static void on_person(void *context, const char *party)
     const struct index_row *row = index_listed(versions);
     const bool listed = row != NULL || registry_entries_listed(&p->list.entries, party) != NULL;
     const bool is_old = registry_day(p->request.law, versions.rows[0].kept_s) < p->request.floor;
-    if (listed && (!is_old || is_named(p, party) || is_shown_to_named(p, row))) {
+    if (!is_old || (listed && (is_named(p, party) || is_shown_to_named(p, row)))) {
         json_object_set_new(p->in_use, party, json_true());
-    } else if (is_old) {
+    } else {
         json_array_append_new(listed               ? p->idle
                               : is_named(p, party) ? p->former
                                                    : p->people,

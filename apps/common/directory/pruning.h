@@ -42,7 +42,7 @@ struct pruning {
     json_t *idle;      /* still listed, although no row names them or whom they represent */
     json_t *former;    /* no longer listed, but a row or a balance names them */
     json_t *hidden;    /* set of the tables with people that the profile does not read in full */
-    json_t *in_use;    /* set of the other listed people */
+    json_t *in_use;    /* set of the other people: listed and needed, or changed since the floor */
     struct expired_documents archived;
     struct expired_entries entries;
     /* Private. */
