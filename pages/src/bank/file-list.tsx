@@ -1,7 +1,7 @@
 /** The table of a contract's files, newest first. */
 import { useState } from "preact/hooks";
 import { NOTHING, shortDay } from "../jobs/parts";
-import { ActionMenu } from "../shell/action-menu";
+import "../shell/action-menu.css";
 import * as format from "../shell/format";
 import { Badge, Card, Table, type Tone } from "../shell/layout";
 import { FIRST_ROWS } from "../shell/list";
@@ -46,6 +46,7 @@ function State({ file }: { file: BankFile }) {
   );
 }
 
+/** A wrong file must be withdrawn before it reaches the bank, so that is not under "More". */
 export function FileActions(props: {
   of: Bank;
   file: BankFile;
@@ -53,7 +54,7 @@ export function FileActions(props: {
 }) {
   const { of, file, download } = props;
   return (
-    <ActionMenu about={file.name}>
+    <div class="action-menu">
       {isDownloadable(of, file) &&
         download.button(file.name, { isNext: file.state === "to_download" })}
       {of.mayOrder && hasAny(file.open) && (
@@ -61,7 +62,7 @@ export function FileActions(props: {
           {t("bank.withdraw")}
         </a>
       )}
-    </ActionMenu>
+    </div>
   );
 }
 

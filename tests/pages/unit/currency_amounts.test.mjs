@@ -12,7 +12,8 @@ import { UserError } from "pages/shell/words";
 import { draw, figuresIn, loadedWith, plotIn, propsWith, tableIn } from "./screen.mjs";
 import { eur, schemaWith, signInAs } from "./visitor.mjs";
 
-const WAY = { schema: schemaWith(), family: "wallet", unit: "EUR", decimals: 2 };
+const PAY = { name: "pay", legalDate: { zone: "Europe/Paris" } };
+const WAY = { schema: { ...schemaWith(), events: [PAY] }, family: "wallet", unit: "EUR", decimals: 2 };
 
 /** Each payment is `[payer, payee, amount, memo, time]`, at the position of its index. */
 function signInAsShop(payments) {

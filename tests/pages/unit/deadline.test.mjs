@@ -33,7 +33,7 @@ test("the last day is in time, and so is one on which a pause began", () => {
 });
 
 const weeks = (json, from) => ({ json, fromOpt: from ? { case: "from", value: Date.parse(from) / 864e5 } : {} });
-const schema = { terms: [{ name: "carer_weeks", values: [weeks("6"), weeks("8", "2027-04-01")] }] };
+const schema = { events: [], terms: [{ name: "carer_weeks", values: [weeks("6"), weeks("8", "2027-04-01")] }] };
 const MARCH = { id: "a", holder: "ann", from: "2027-03-01", until: "2027-03-31" };
 
 test("a changed term applies to the periods that begin on its day or later", () => {
@@ -45,7 +45,7 @@ test("a caregiver is asked for a month's hours from the day after it, for six we
   await signInAs("bob", { tables: { agreement: [MARCH] } });
   async function deadlines(today) {
     const standing = { schema, today, openFrom: {}, takesHours: true };
-    return (await toSend({ scheme: { care: "c", documents: "d" }, standing })).map(({ due }) => due);
+    return (await toSend({ scheme: { care: "c", documents: "d" }, standing })).map(({ due }) => due.day);
   }
   const days = ["2027-03-31", "2027-04-01", "2027-05-12", "2027-05-13"];
   assert.deepEqual(await Promise.all(days.map(deadlines)), [[], ["2027-05-12"], ["2027-05-12"], []]);
