@@ -205,7 +205,7 @@ static err check_orders(const struct law *law, const char *party, json_t *hidden
                                     .on_row = check_order,
                                     .ctx = &search};
     struct rows rows;
-    if (program_table(scan.program, bytes_text(scan.table)) == NULL) {
+    if (!program_has_field(scan.program, scan.table, "batch")) {
         return err_ok();
     }
     const err e = rows_for_each(s, &scan, false, &rows);
