@@ -41,6 +41,14 @@ static err put(struct planner *p, enum setting_kind kind, const char *name, cons
                                  &p->run->session->why);
 }
 
+static err put_term_unless_stated(struct planner *p, const char *name, const char *text)
+{
+    if (template_settings_find(&p->in.settings, SETTING_TERM, name) != NULL) {
+        return err_ok();
+    }
+    return put(p, SETTING_TERM, name, text);
+}
+
 static bool can_read_holds(const struct planner *p)
 {
     const struct contract_template *t = &p->in.from;
@@ -70,9 +78,11 @@ static err put_defaults_of_new(struct planner *p, enum care_contract contract)
     TRY(put(p, SETTING_EFFECTIVE, "", f->effective));
     TRY(put(p, SETTING_USES, CARE_TEMPLATES[CONTRACT_CARE].used_as, f->contracts[CONTRACT_CARE]));
     TRY(put(p, SETTING_USES, HOLDS_CONTRACT, can_read_holds(p) ? HOLDS_CONTRACT : NULL));
-    const bool has_years =
-        template_settings_find(&p->in.settings, SETTING_TERM, "longest_years") != NULL;
-    return put(p, SETTING_TERM, "longest_years", has_years ? NULL : CHILDHOOD_YEARS);
+    if (f->funders->next != NULL) {
+        /* In one shared list, a funder would learn of the others' doubts from its rejections. */
+        TRY(put_term_unless_stated(p, "separate_doubts", "true"));
+    }
+    return put_term_unless_stated(p, "longest_years", CHILDHOOD_YEARS);
 }
 
 static err put_settings(struct planner *p, enum care_contract contract)

@@ -239,7 +239,7 @@ def an_earlier_scheme_is_upgraded(bench):
 
 def one_round_creates_it(bench):
     bench.raise_level()
-    scheme = care_scheme.Scheme(bench, name="voted")
+    scheme = care_scheme.Scheme(bench, name="voted", funders=["north", "south"])
     ours, theirs = (institution(bench, name) for name in bench.nodes[:2])
     result = scheme.apply(profile=ours)
     equal(len(steps(result, "proposed")), 6,
@@ -258,6 +258,9 @@ def one_round_creates_it(bench):
                      lambda proposals: not proposals, 60)
     equal({bench.json("proposal", "show", number)["state"] for number in numbers}, {"executed"},
           "one round of votes deploys all, even last to first")
+    registers = bench.run("contract", "get", scheme.registers).stdout
+    check("term separate_doubts: bool = true" in registers,
+          "a new scheme keeps its funders' doubts apart")
 
 
 def a_later_register_is_connected(bench, scheme):
