@@ -9,6 +9,7 @@ import os
 import re
 import sys
 
+import figures
 import imports
 import indexes
 import layers
@@ -257,6 +258,7 @@ def check_pages(names, root, report):
     for name in pages:
         check_links(name, pages, known, report)
         check_wording(name, pages[name], report)
+    figures.check(pages, report)
     indexes.check({name: strip_examples(text) for name, text in pages.items()}, report)
 
 
