@@ -84,14 +84,14 @@ static err open_pages(struct gateway *g, struct errtext *reterr)
     buf_init(&g->public_profile, SITE_FILE_BYTES_MAX);
     TRY(network_read(g->settings, &g->network, reterr));
     network_put_policy(&g->network, g->settings, &g->policy);
-    TRY(job_queue_new(g, &g->desk, reterr));
+    TRY(job_queue_new(g, &g->jobs, reterr));
     TRY(issuer_open(&g->issuer, g->settings, &g->network, reterr));
     TRY(public_queue_new(g, &g->public_queue, reterr));
     if (g->network.profile != NULL) {
         json_t *jobs = json_array();
         public_table_list(g, jobs);
         for (size_t i = 0; job_table_at(i) != NULL; i++) {
-            if (job_queue_offers(g->desk, job_table_at(i))) {
+            if (job_queue_offers(g->jobs, job_table_at(i))) {
                 json_array_append_new(jobs, json_string(job_table_at(i)->name));
             }
         }
@@ -253,10 +253,10 @@ err gateway_run(struct gateway *g, struct errtext *reterr)
     branding_store(s, &g->network);
     TRY(monitor_new(g, &g->monitor, reterr));
     metrics_listen(g);
-    if (g->desk != NULL) {
+    if (g->jobs != NULL) {
         job_process_sweep();
     }
-    if (g->desk != NULL && !sandbox_available()) {
+    if (g->jobs != NULL && !sandbox_available()) {
         log_warn("Landlock is unavailable, so a faulty job could read this gateway's keys; use "
                  "Linux 5.13 or later with `landlock` in lsm=, or set `desk: none`");
     }
@@ -282,7 +282,7 @@ void gateway_close(struct gateway *g)
     web_free(g->web);
     public_queue_free(g->public_queue);
     issuer_close(&g->issuer);
-    job_queue_free(g->desk);
+    job_queue_free(g->jobs);
     failover_close(&g->failover);
     tokens_close(&g->tokens);
     settings_done(&g->reloaded);

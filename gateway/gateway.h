@@ -34,7 +34,7 @@ struct gateway {
     struct network network;
     struct buf policy;         /* of the pages: a text */
     struct buf public_profile; /* empty: there is none */
-    struct job_queue *desk;    /* NULL: there is none */
+    struct job_queue *jobs;    /* NULL: there is none */
     struct failover failover;
     struct node_trust *trust;
     struct tokens tokens;

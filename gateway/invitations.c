@@ -46,7 +46,7 @@ static uint32_t reserve(struct gateway *g, const char *manager)
     *paid_ns = *paid_ns > now_ns ? *paid_ns : now_ns;
     require(*paid_ns <= now_ns + DAY_NS);
     const uint64_t left = (now_ns + DAY_NS - *paid_ns) / interval_ns(g);
-    const uint32_t count = left < DESK_INVITATIONS_MAX ? (uint32_t)left : DESK_INVITATIONS_MAX;
+    const uint32_t count = left < JOB_INVITATIONS_MAX ? (uint32_t)left : JOB_INVITATIONS_MAX;
     *paid_ns += count * interval_ns(g);
     return count;
 }

@@ -22,7 +22,7 @@ enum task_state { TASK_WAITING, TASK_ASKING, TASK_RUNNING };
 struct job_queue_task {
     struct pool_job job; /* first */
     TAILQ_ENTRY(job_queue_task) link;
-    struct job_queue *desk;
+    struct job_queue *queue;
     struct call *call; /* NULL: it is over, and the command is being ended */
     enum task_state state;
     struct loop_timer deadline;
@@ -113,8 +113,8 @@ bool job_queue_admit(struct call *c, const struct job *job)
     } else if (!rate_limit_know(&g->callers, bytes_text(c->session), &who)) {
         response_refuse(c, 0, REASON_SESSION_ENDED,
                         "that session was not opened through this gateway; open another one here");
-    } else if (objection(g->desk, job, who) != NULL) {
-        response_refuse(c, 0, REASON_DENIED, "%s %s", job->name, objection(g->desk, job, who));
+    } else if (objection(g->jobs, job, who) != NULL) {
+        response_refuse(c, 0, REASON_DENIED, "%s %s", job->name, objection(g->jobs, job, who));
     }
     return !c->ended;
 }
@@ -123,7 +123,7 @@ bool job_queue_admit(struct call *c, const struct job *job)
 
 static void task_free(struct job_queue_task *t)
 {
-    struct job_queue *d = t->desk;
+    struct job_queue *d = t->queue;
     TAILQ_REMOVE(&d->tasks, t, link);
     loop_post(d->gateway->loop, &d->advance);
     invitations_settle(d->gateway, t->grant, t->work.registrar_started, buf_bytes(&t->answer));
@@ -140,7 +140,7 @@ void job_queue_leave(struct job_queue_task *task)
     if (task == NULL) {
         return;
     }
-    loop_timer_stop(task->desk->gateway->loop, &task->deadline);
+    loop_timer_stop(task->queue->gateway->loop, &task->deadline);
     task->call->task = NULL;
     task->call = NULL;
     if (task->state == TASK_RUNNING) {
@@ -252,7 +252,7 @@ static void launch(struct job_queue_task *t)
 {
     log_debug("desk: %s starts", t->work.order.job->name);
     t->state = TASK_RUNNING;
-    require(!failed(pool_submit(t->desk->pool, &t->job)));
+    require(!failed(pool_submit(t->queue->pool, &t->job)));
 }
 
 static void on_vouched(void *ctx, const struct grpc_result *result)
@@ -288,9 +288,9 @@ static struct load count_tasks(const struct job_queue *d, bool with_waiting)
 
 static bool may_start(const struct job_queue_task *t)
 {
-    const struct load running = count_tasks(t->desk, false);
-    return t->state == TASK_WAITING && running.all < DESK_RUNNING_MAX &&
-           (!t->is_small_upload || running.small_uploads < DESK_SMALL_RUNNING_MAX);
+    const struct load running = count_tasks(t->queue, false);
+    return t->state == TASK_WAITING && running.all < JOB_RUNNING_MAX &&
+           (!t->is_small_upload || running.small_uploads < JOB_SMALL_RUNNING_MAX);
 }
 
 /* A node that is behind has not heard of a key that was revoked, and the registrar signs at any
@@ -318,23 +318,22 @@ static void advance(struct loop_task *task)
 
 static bool has_room(struct call *c, const char *party, bool is_small)
 {
-    const struct load load = count_tasks(c->gateway->desk, true);
+    const struct load load = count_tasks(c->gateway->jobs, true);
     size_t own = 0;
-    for (const struct job_queue_task *t = TAILQ_FIRST(&c->gateway->desk->tasks); t != NULL;
+    for (const struct job_queue_task *t = TAILQ_FIRST(&c->gateway->jobs->tasks); t != NULL;
          t = TAILQ_NEXT(t, link)) {
         own += party != NULL && t->party != NULL && strcmp(t->party, party) == 0;
     }
-    if (own >= DESK_TASKS_OF_PARTY_MAX) {
+    if (own >= JOB_TASKS_OF_PARTY_MAX) {
         response_refuse(c, 0, REASON_BUSY, "a party may have %d jobs under way; wait for one",
-                        DESK_TASKS_OF_PARTY_MAX);
-    } else if (load.all >= DESK_TASKS_MAX) {
+                        JOB_TASKS_OF_PARTY_MAX);
+    } else if (load.all >= JOB_TASKS_MAX) {
         response_refuse(c, 0, REASON_BUSY,
-                        "%d jobs are under way here; try later, or another gateway",
-                        DESK_TASKS_MAX);
-    } else if (is_small && load.small_uploads >= DESK_SMALL_TASKS_MAX) {
+                        "%d jobs are under way here; try later, or another gateway", JOB_TASKS_MAX);
+    } else if (is_small && load.small_uploads >= JOB_SMALL_TASKS_MAX) {
         response_refuse(c, 0, REASON_BUSY,
                         "%d uploads are under way here; try later, or another gateway",
-                        DESK_SMALL_TASKS_MAX);
+                        JOB_SMALL_TASKS_MAX);
     }
     return !c->ended;
 }
@@ -358,7 +357,7 @@ static bool take_signature(struct call *c, const struct job *job,
 void job_queue_start(struct call *c, const struct job *job)
 {
     struct gateway *g = c->gateway;
-    struct job_queue *d = g->desk;
+    struct job_queue *d = g->jobs;
     struct rate_limit_session who = {.party = NULL};
     require(c->session == NULL || rate_limit_know(&g->callers, bytes_text(c->session), &who));
     /* No earlier client invites, so these jobs need a signature whatever the setting says. */
@@ -377,7 +376,7 @@ void job_queue_start(struct call *c, const struct job *job)
     t->signature = signature;
     t->session = c->session != NULL ? mem_text(c->session) : NULL;
     t->job = (struct pool_job){.run = run, .done = on_done};
-    t->desk = d;
+    t->queue = d;
     t->call = c;
     t->party = who.party != NULL ? mem_text(who.party) : NULL;
     t->work.order = (struct job_arguments){.job = job,
@@ -404,7 +403,7 @@ void job_queue_start(struct call *c, const struct job *job)
     }
     atomic_init(&t->work.unwanted, false);
     web_take_body(c->exchange, &t->work.body);
-    buf_init(&t->answer, DESK_ANSWER_BYTES_MAX);
+    buf_init(&t->answer, JOB_ANSWER_BYTES_MAX);
     c->task = t;
     TAILQ_INSERT_TAIL(&d->tasks, t, link);
     loop_timer_init(&t->deadline, on_deadline, t);
@@ -436,7 +435,7 @@ err job_queue_new(struct gateway *g, struct job_queue **ret, struct errtext *ret
             .loop = g->loop, .expect_node = true, .pool = g->pool};
         e = failover_open(&g->failover, s, &g->network, d->rights.authorities, node, reterr);
     }
-    e = failed(e) ? e : pool_new(g->loop, DESK_RUNNING_MAX, DESK_TASKS_MAX, &d->pool, reterr);
+    e = failed(e) ? e : pool_new(g->loop, JOB_RUNNING_MAX, JOB_TASKS_MAX, &d->pool, reterr);
     if (failed(e)) {
         job_queue_free(d);
         return e;

@@ -415,7 +415,7 @@ static bool is_upload(void *ctx, const struct web_exchange *x)
     struct bytes session;
     return find_job(g, x, &job) && find_token(g, x, &token) &&
            job_queue_takes_files(
-               g->desk, job, web_header(x, WEB_SESSION, &session) ? &session : NULL, token != NULL);
+               g->jobs, job, web_header(x, WEB_SESSION, &session) ? &session : NULL, token != NULL);
 }
 
 static const struct public_job *find_public_job(const struct gateway *g,
@@ -446,14 +446,14 @@ static void serve_public(struct call *c, const struct public_job *job, enum web_
 }
 
 /* Who may not ask at all hears that, rather than that the body is too long. */
-static void serve_desk(struct call *c, const struct job *job, enum web_trouble trouble)
+static void serve_jobs(struct call *c, const struct job *job, enum web_trouble trouble)
 {
     struct bytes header;
     c->allow = "POST";
     (void)web_header(c->exchange, WEB_CONTENT_TYPE, &header);
     const struct public_job *public_job = find_public_job(c->gateway, c->exchange);
     c->job_name = job != NULL ? job->name : NULL;
-    if (public_job == NULL && !job_queue_offers(c->gateway->desk, job)) {
+    if (public_job == NULL && !job_queue_offers(c->gateway->jobs, job)) {
         response_refuse(c, 404, REASON_MALFORMED,
                         "this gateway offers no such job; /profile.json names those that it does");
     } else if (web_method(c->exchange) != WEB_POST) {
@@ -518,7 +518,7 @@ static void *on_request(void *ctx, struct web_exchange *x, enum web_trouble trou
     c->via = failover_take(&g->failover, &target);
     const struct job *job = NULL;
     if ((trouble == WEB_WHOLE || trouble == WEB_LONG_BODY) && find_job(g, x, &job)) {
-        serve_desk(c, job, trouble);
+        serve_jobs(c, job, trouble);
     } else if (is_whole(c, trouble)) {
         serve(c, target);
     }

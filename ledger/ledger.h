@@ -170,7 +170,8 @@ struct ledger_admission {
     struct ledger_cost cost;
     bool governance;           /* every event is of the reserved contract `ledger` */
     bool key_change;           /* its only event is a `key_change` that would be accepted */
-    bool decree, raises_draft; /* it needs a block of its own, of version 2 (decree.h), */
+    bool is_control,
+        raises_draft;          /* it needs a block of its own, of version 2 (control_block.h), */
     uint32_t raises_to;        /* and raises the level to that; 0: it does not */
     /* OK: what a worker has still to verify before the request may be proposed. */
     uint8_t message[64]; /* what was signed: tag and digest of the body; message_size bytes */

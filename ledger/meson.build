@@ -1,7 +1,7 @@
 ledger_lib = static_library(
   'ledger',
   files(
-    'apply/admit.c', 'apply/apply.c', 'apply/apply_stub.c', 'apply/decree.c', 'apply/explain.c',
+    'apply/admit.c', 'apply/apply.c', 'apply/apply_stub.c', 'apply/control_block.c', 'apply/explain.c',
     'apply/open.c', 'apply/read_observer.c', 'apply/rebuild.c', 'apply/simulate.c',
     'apply/apply_timers.c', 'apply/finish.c', 'apply/retry.c', 'apply/sweep.c',
     'apply/voidblock.c',
@@ -31,7 +31,7 @@ ledger_lib = static_library(
     'tables/postings.c', 'tables/postings_fold.c', 'tables/range.c', 'tables/read_ahead.c', 'tables/read.c',
     'tables/records_fold.c', 'tables/rows.c', 'tables/scan_hints.c',
     'trust/attestations.c', 'trust/chain.c', 'trust/confirmations.c', 'state/recovery_document.c',
-    'trust/charter.c', 'trust/charter_text.c', 'trust/policy.c', 'trust/signer.c',
+    'trust/trust_list.c', 'trust/trust_list_text.c', 'trust/policy.c', 'trust/signer.c',
   ),
   include_directories: root_inc,
   dependencies: [base_dep, crypto_dep, rules_dep, storage_dep, proto_dep],

@@ -10,7 +10,7 @@ enum { STUB_HEAD_SIZE = 32 + 4 };
 
 static void header_encode(const struct block *block, bool stubs, struct buf *buf)
 {
-    const uint16_t version = block->decree ? BLOCK_VERSION_DECREE : BLOCK_VERSION;
+    const uint16_t version = block->is_control ? BLOCK_VERSION_CONTROL : BLOCK_VERSION;
     buf_put_u16(buf, stubs ? BLOCK_VERSION_STUBS : version);
     buf_put_u64(buf, block->height);
     buf_put(buf, block->previous, sizeof(block->previous));
@@ -25,7 +25,7 @@ static err header_decode(struct cursor *c, uint16_t newest, struct block *ret,
     if (cursor_ok(c) && (version < BLOCK_VERSION || version > newest)) {
         return err_wrapf(reterr, err_version(reterr, version, newest), "block");
     }
-    ret->decree = version == BLOCK_VERSION_DECREE;
+    ret->is_control = version == BLOCK_VERSION_CONTROL;
     ret->height = cursor_u64(c);
     cursor_copy(c, ret->previous, sizeof(ret->previous));
     ret->time_ns = cursor_u64(c);
@@ -39,7 +39,7 @@ static err header_decode(struct cursor *c, uint16_t newest, struct block *ret,
     if (ret->envelope_count > EVENTS_MAX) {
         return err_fail(reterr, ERR_LIMIT, "block: %u envelopes", ret->envelope_count);
     }
-    if (ret->decree && ret->envelope_count != 1) {
+    if (ret->is_control && ret->envelope_count != 1) {
         return err_fail(reterr, ERR_INVALID, "block: a decree is one request, not %u",
                         ret->envelope_count);
     }
@@ -102,7 +102,7 @@ static err decode(struct bytes wire, uint16_t newest, struct arena *a, struct bl
 
 err block_decode(struct bytes wire, struct arena *a, struct block **ret, struct errtext *reterr)
 {
-    return decode(wire, BLOCK_VERSION_DECREE, a, ret, reterr);
+    return decode(wire, BLOCK_VERSION_CONTROL, a, ret, reterr);
 }
 
 err block_decode_stored(struct bytes wire, struct arena *a, struct block **ret,
@@ -116,7 +116,7 @@ void block_encode(const struct block *block, struct buf *buf)
     require(block != NULL);
     require(block->height > 0);
     require(block->envelope_count <= EVENTS_MAX);
-    require(!block->decree || block->envelope_count == 1);
+    require(!block->is_control || block->envelope_count == 1);
     header_encode(block, block->stubs != NULL, buf);
     for (uint32_t i = 0; i < block->envelope_count; i++) {
         buf_put_sized(buf, block->envelopes[i]);
@@ -146,7 +146,7 @@ void block_hash(const struct block *block, const uint8_t (*request_hashes)[32], 
 
 void block_put_stub(struct block *block, uint32_t index, struct bytes stub, struct arena *a)
 {
-    require(index < block->envelope_count && !block->decree);
+    require(index < block->envelope_count && !block->is_control);
     require(stub.size >= STUB_HEAD_SIZE);
     struct bytes *envelopes = arena_new(a, block->envelope_count, sizeof(*envelopes));
     uint8_t *stubs = arena_new(a, block->envelope_count, sizeof(*stubs));
@@ -203,7 +203,8 @@ bool block_same(struct bytes one, struct bytes other)
     }
     arena_init(&a, 2 * BLOCK_ARENA_MAX);
     bool same = !failed(block_decode_stored(one, &a, &x, NULL)) &&
-                !failed(block_decode_stored(other, &a, &y, NULL)) && x->decree == y->decree &&
+                !failed(block_decode_stored(other, &a, &y, NULL)) &&
+                x->is_control == y->is_control &&
                 memcmp(one.data + 2, other.data + 2, BLOCK_HEADER_SIZE - 2) == 0;
     for (uint32_t i = 0; same && i < x->envelope_count; i++) {
         same = request_same(x, y, i);

@@ -3,7 +3,7 @@
  *
  *   u16 version | u64 height | 32 previous | u64 time_ns | u32 count | count x { u32 size | bytes }
  *
- * Version 1 is the ordinary one. Version 2 is a *decree* (ledger/apply/decree.h): one request that
+ * Version 1 is the ordinary one. Version 2 is a *decree* (ledger/apply/control_block.h): one request that
  * changes how blocks are judged from then on.
  *
  * Version 3 is an ordinary one as it is *stored* once requests of it were erased, and never stands
@@ -22,14 +22,14 @@
 
 enum {
     BLOCK_VERSION = 1,
-    BLOCK_VERSION_DECREE = 2,
+    BLOCK_VERSION_CONTROL = 2,
     BLOCK_VERSION_STUBS = 3,
     BLOCK_HEADER_SIZE = 2 + 8 + 32 + 8 + 4,
     BLOCK_ENVELOPE_OVERHEAD = 4, /* bytes a block spends on an envelope beside its own */
 };
 
 struct block {
-    bool decree;          /* of version 2, with one envelope */
+    bool is_control;      /* of version 2, with one envelope */
     uint64_t height;      /* 1, 2, ... */
     uint8_t previous[32]; /* hash of the block before; zeros at height 1 */
     uint64_t time_ns;

@@ -66,7 +66,7 @@ static const struct shape_field FIELDS_accounts_reply[] = {
     F_INNER(accounts_reply, at, &SHAPE_at),
     F_LIST(accounts_reply, accounts, account_count, &SHAPE_listed_account),
     F_VALUE(accounts_reply, next_page_token),
-    F_VALUE(accounts_reply, sifted),
+    F_VALUE(accounts_reply, filtered),
 };
 SHAPE_DEFINE(accounts_reply, concordat__v1__accounts_reply__descriptor);
 
@@ -107,7 +107,7 @@ static SHAPE_DEFINE(row, concordat__v1__row__descriptor);
 static const struct shape_field FIELDS_rows_reply[] = {
     F_INNER(rows_reply, at, &SHAPE_at),   F_LIST(rows_reply, rows, row_count, &SHAPE_row),
     F_VALUE(rows_reply, next_page_token), F_VALUE(rows_reply, revision),
-    F_VALUE(rows_reply, sifted),          F_VALUE(rows_reply, sum),
+    F_VALUE(rows_reply, filtered),        F_VALUE(rows_reply, sum),
     F_VALUE(rows_reply, sum_rows),
 };
 SHAPE_DEFINE(rows_reply, concordat__v1__rows_reply__descriptor);
@@ -179,7 +179,7 @@ static const struct shape_field FIELDS_trial_balance_line[] = {
     F_VALUE(trial_balance_line, measure),      F_VALUE(trial_balance_line, accounts),
     F_VALUE(trial_balance_line, debit_quanta), F_VALUE(trial_balance_line, credit_quanta),
     F_VALUE(trial_balance_line, debit),        F_VALUE(trial_balance_line, credit),
-    F_VALUE(trial_balance_line, sum_quanta),   F_VALUE(trial_balance_line, sifted),
+    F_VALUE(trial_balance_line, sum_quanta),   F_VALUE(trial_balance_line, filtered),
 };
 static SHAPE_DEFINE(trial_balance_line, concordat__v1__trial_balance_line__descriptor);
 
@@ -187,7 +187,7 @@ static const struct shape_field FIELDS_trial_balance_reply[] = {
     F_INNER(trial_balance_reply, at, &SHAPE_at),
     F_LIST(trial_balance_reply, lines, line_count, &SHAPE_trial_balance_line),
     F_VALUE(trial_balance_reply, next_page_token),
-    F_VALUE(trial_balance_reply, sifted),
+    F_VALUE(trial_balance_reply, filtered),
     F_VALUE(trial_balance_reply, revision),
 };
 SHAPE_DEFINE(trial_balance_reply, concordat__v1__trial_balance_reply__descriptor);

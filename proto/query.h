@@ -8,7 +8,7 @@
 /* Of reads and watches: which of their fields this build honours. */
 enum {
     READ_REVISION_FILTERS = 1,  /* keys, ranges and the lists of a watch */
-    READ_REVISION_SIFTED = 2,   /* every partial view is marked; digests and chunks in watches */
+    READ_REVISION_FILTERED = 2, /* every partial view is marked; digests and chunks in watches */
     READ_REVISION_REQUESTS = 3, /* requests and named effects in watches */
     READ_REVISION_WHERE = 4,    /* conditions on rows, and sums */
     READ_REVISION = READ_REVISION_WHERE,
@@ -78,7 +78,7 @@ struct accounts_reply {
     struct listed_account *accounts;
     size_t account_count;
     struct bytes next_page_token;
-    bool sifted;
+    bool filtered;
 };
 
 struct rows_request {
@@ -111,7 +111,7 @@ struct rows_reply {
     size_t row_count;
     struct bytes next_page_token;
     uint32_t revision;
-    bool sifted;
+    bool filtered;
     int64_t sum;
     uint64_t sum_rows;
 };
@@ -178,7 +178,7 @@ struct trial_balance_line {
     int64_t debit_quanta, credit_quanta;
     struct bytes debit, credit;
     int64_t sum_quanta;
-    bool sifted;
+    bool filtered;
 };
 
 struct trial_balance_reply {
@@ -186,7 +186,7 @@ struct trial_balance_reply {
     struct trial_balance_line *lines;
     size_t line_count;
     struct bytes next_page_token;
-    bool sifted;
+    bool filtered;
     uint32_t revision;
 };
 

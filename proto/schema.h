@@ -76,7 +76,7 @@ enum schema_signed {
     SCHEMA_BY_INSTITUTION,
     SCHEMA_BY_MAJORITY,
     SCHEMA_BY_VOTE,
-    SCHEMA_BY_DECREE,
+    SCHEMA_BY_CONTROL_BLOCK,
 };
 
 struct schema_signers {

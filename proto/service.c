@@ -149,11 +149,11 @@ static const struct shape_field FIELDS_watch_entry[] = {
     F_VALUE(watch_entry, contract_version),
     F_VALUE(watch_entry, action),
     F_VALUE(watch_entry, end),
-    F_VALUE(watch_entry, sifted),
+    F_VALUE(watch_entry, filtered),
     F_VALUE(watch_entry, party),
     F_VALUE(watch_entry, request_id),
     F_VALUE(watch_entry, args),
-    F_VALUE(watch_entry, request_sifted),
+    F_VALUE(watch_entry, request_filtered),
     F_VALUE(watch_entry, erased),
     F_VALUE(watch_entry, named_effects),
     F_VALUE(watch_entry, outcome_json),
@@ -166,11 +166,11 @@ static const struct shape_field FIELDS_watch_reply[] = {
     F_VALUE(watch_reply, size),
     F_VALUE(watch_reply, revision),
     F_VALUE(watch_reply, digest),
-    F_VALUE(watch_reply, sifted),
+    F_VALUE(watch_reply, filtered),
     F_VALUE(watch_reply, effects_chunk),
     F_VALUE(watch_reply, effects_offset),
     F_VALUE(watch_reply, effects_size),
-    F_VALUE(watch_reply, contracts_sifted),
+    F_VALUE(watch_reply, contracts_filtered),
     F_VALUE(watch_reply, skipped_to),
 };
 SHAPE(watch_reply, concordat__v1__watch_reply__descriptor);
@@ -273,7 +273,7 @@ static const struct shape_field FIELDS_simulated[] = {
     F_VALUE(simulated, effects),
     F_VALUE(simulated, trace),
     F_VALUE(simulated, words),
-    F_VALUE(simulated, sifted),
+    F_VALUE(simulated, filtered),
 };
 SHAPE(simulated, concordat__v1__simulated__descriptor);
 
@@ -302,7 +302,7 @@ static const struct shape_field FIELDS_explain_reply[] = {
     F_VALUE(explain_reply, height),        F_VALUE(explain_reply, time_ns),
     F_VALUE(explain_reply, outcome_json),  F_VALUE(explain_reply, effects),
     F_VALUE(explain_reply, trace),         F_VALUE(explain_reply, recomputed),
-    F_VALUE(explain_reply, words),         F_VALUE(explain_reply, sifted),
+    F_VALUE(explain_reply, words),         F_VALUE(explain_reply, filtered),
     F_VALUE(explain_reply, effects_size),
 };
 SHAPE(explain_reply, concordat__v1__explain_reply__descriptor);
@@ -655,7 +655,7 @@ SHAPE(key_change, concordat__v1__key_change__descriptor);
 static const struct shape_field FIELDS_charter_reply[] = {
     F_INNER(charter_reply, at, &SHAPE_at),
     F_VALUE(charter_reply, height),
-    F_VALUE(charter_reply, charter),
+    F_VALUE(charter_reply, trust_list),
     F_VALUE(charter_reply, receipt),
     F_VALUE(charter_reply, more),
     F_LIST(charter_reply, authorities, authority_count, &SHAPE_authority_shown),

@@ -132,7 +132,7 @@ struct watch_entry {
     uint64_t contract_version;
     struct bytes action;
     enum end end;
-    bool sifted, request_sifted, erased;
+    bool filtered, request_filtered, erased;
     struct bytes party, request_id, args, named_effects, outcome_json;
 };
 
@@ -142,7 +142,7 @@ struct watch_reply {
     uint64_t next_position, size;
     uint32_t revision;
     struct bytes digest; /* of the record before next_position, or empty */
-    bool sifted, contracts_sifted;
+    bool filtered, contracts_filtered;
     struct bytes effects_chunk;
     uint64_t effects_offset, effects_size;
     uint64_t skipped_to;
@@ -221,7 +221,7 @@ struct simulated {
     struct event_outcome outcome;
     bool timer;
     struct bytes outcome_json, effects, trace, words;
-    bool sifted;
+    bool filtered;
 };
 
 struct simulate_reply {
@@ -249,7 +249,7 @@ struct explain_reply {
     struct bytes outcome_json, effects, trace;
     bool recomputed;
     struct bytes words;
-    bool sifted;
+    bool filtered;
     uint64_t effects_size;
 };
 
@@ -592,7 +592,7 @@ struct key_change {
 struct charter_reply {
     struct at at;
     uint64_t height;
-    struct bytes charter, receipt;
+    struct bytes trust_list, receipt;
     bool more;
     struct authority_shown *authorities;
     size_t authority_count;

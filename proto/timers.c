@@ -24,7 +24,7 @@ static const struct shape_field FIELDS_timers_reply[] = {
     F_INNER(timers_reply, at, &SHAPE_at),
     F_LIST(timers_reply, timers, timer_count, &SHAPE_timer_shown),
     F_VALUE(timers_reply, next_page_token),
-    F_VALUE(timers_reply, sifted),
+    F_VALUE(timers_reply, filtered),
     F_VALUE(timers_reply, waiting),
     F_VALUE(timers_reply, sweeping),
     F_VALUE(timers_reply, swept),

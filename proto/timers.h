@@ -27,7 +27,7 @@ struct timers_reply {
     struct timer_shown *timers;
     size_t timer_count;
     struct bytes next_page_token;
-    bool sifted;
+    bool filtered;
     uint64_t waiting, swept;
     bool sweeping;
 };

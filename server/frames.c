@@ -510,26 +510,26 @@ bool frame_signatures_read(struct bytes frame, struct frame_signatures *ret)
     return true;
 }
 
-bool frame_charter_ask_read(struct bytes frame, uint64_t *ret_height)
+bool frame_trust_list_request_read(struct bytes frame, uint64_t *ret_height)
 {
     struct cursor c = cursor_of(frame);
     const uint8_t version = cursor_u8(&c);
     const uint64_t height = cursor_u64(&c);
-    if (version != CHARTER_FRAME_VERSION || !cursor_done(&c)) {
+    if (version != TRUST_LIST_FRAME_VERSION || !cursor_done(&c)) {
         return false;
     }
     *ret_height = height;
     return true;
 }
 
-bool frame_charter_read(struct bytes frame, struct frame_charter *ret)
+bool frame_trust_list_read(struct bytes frame, struct frame_trust_list *ret)
 {
     struct cursor c = cursor_of(frame);
     const uint8_t version = cursor_u8(&c);
-    struct frame_charter f = {.height = cursor_u64(&c)};
-    f.charter = cursor_sized(&c, POLICY_BYTES_MAX);
+    struct frame_trust_list f = {.height = cursor_u64(&c)};
+    f.trust_list = cursor_sized(&c, POLICY_BYTES_MAX);
     f.receipt = cursor_sized(&c, PROOF_BYTES_MAX);
-    if (version != CHARTER_FRAME_VERSION || !cursor_done(&c) || f.charter.size == 0 ||
+    if (version != TRUST_LIST_FRAME_VERSION || !cursor_done(&c) || f.trust_list.size == 0 ||
         f.receipt.size == 0) {
         return false;
     }

@@ -52,8 +52,8 @@ enum frame_type {
     FRAME_ATTESTATION_ASK = 40, /* u8 version, what the sender lacks (heads/attest.h) */
     FRAME_ATTESTATION = 41,     /* u8 version, a signed note */
     FRAME_SIGNATURES = 42,      /* u8 version, sized notes of snapshots (checkpoint/signatures.h) */
-    FRAME_CHARTER_ASK = 43,     /* u8 version, u64 height of the sender's charter */
-    FRAME_CHARTER = 44,         /* u8 version, u64 height, sized charter, sized receipt */
+    FRAME_TRUST_LIST_REQUEST = 43, /* u8 version, u64 height of the sender's charter */
+    FRAME_TRUST_LIST = 44,         /* u8 version, u64 height, sized charter, sized receipt */
 
     FRAME_CLOCK = 50,    /* u8 version, u64 wall clock, u64 ledger time, u64 confirmed time */
     FRAME_BACKUP = 51,   /* u8 version, u64 time and u64 records of the last verified backup */
@@ -299,7 +299,7 @@ bool frame_attestation_ask_read(struct bytes frame, struct frame_attestation_ask
 enum {
     SIGNATURES_FRAME_VERSION = 1,
     SIGNATURES_FRAME_BYTES_MAX = 1 + CHECKPOINTS_TOLD_MAX * (4 + NOTE_BYTES_MAX),
-    CHARTER_FRAME_VERSION = 1,
+    TRUST_LIST_FRAME_VERSION = 1,
 };
 
 struct frame_signatures {
@@ -308,12 +308,12 @@ struct frame_signatures {
 };
 bool frame_signatures_read(struct bytes frame, struct frame_signatures *ret);
 
-bool frame_charter_ask_read(struct bytes frame, uint64_t *ret_height);
+bool frame_trust_list_request_read(struct bytes frame, uint64_t *ret_height);
 
-struct frame_charter {
+struct frame_trust_list {
     uint64_t height;
-    struct bytes charter, receipt; /* not empty, and not parsed */
+    struct bytes trust_list, receipt; /* not empty, and not parsed */
 };
-bool frame_charter_read(struct bytes frame, struct frame_charter *ret);
+bool frame_trust_list_read(struct bytes frame, struct frame_trust_list *ret);
 
 #endif

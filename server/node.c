@@ -38,12 +38,12 @@
 #include "server/request/sequence.h"
 #include "server/request/submit.h"
 #include "server/resume.h"
-#include "server/service/charter.h"
 #include "server/service/decide.h"
 #include "server/service/health.h"
 #include "server/service/indexed.h"
 #include "server/service/query.h"
 #include "server/service/status.h"
+#include "server/service/trust_list.h"
 #include "server/service/watch.h"
 #include "server/services.h"
 #include "server/state_open.h"
@@ -89,11 +89,11 @@ static void on_tree_frame(struct node *n, uint64_t from, uint8_t type, struct by
     case FRAME_SIGNATURES:
         signatures_received(n, from, bytes);
         break;
-    case FRAME_CHARTER_ASK:
-        charter_asked(n, from, bytes);
+    case FRAME_TRUST_LIST_REQUEST:
+        trust_list_on_request(n, from, bytes);
         break;
-    case FRAME_CHARTER:
-        signatures_charter_received(n, from, bytes);
+    case FRAME_TRUST_LIST:
+        signatures_trust_list_received(n, from, bytes);
         break;
     case FRAME_EVIDENCE:
         lies_evidence(n, from, bytes);
@@ -247,7 +247,7 @@ static void on_link(void *ctx, uint64_t id, enum peer_direction direction,
         clocks_greet(n, id);
         disk_turn_second(n); /* first: a node that gossips without it is taken to have no claim */
         gossip_send(n);      /* whoever is connected is known: its release, its height */
-        astray_link(&n->astray, id);
+        abandoned_on_reconnect(&n->abandoned, id);
         lies_link(n, id);
     }
     if (state == PEER_LINK_DOWN && direction == PEER_DIRECTION_OUT) {
@@ -299,7 +299,7 @@ static void each_second(struct loop_timer *timer)
     security_events_second(n);
     reads_sweep(n);
     watch_second(n);
-    looks_second(n);
+    access_log_tick(n);
     indexed_second(n);
     row_index_builder_second(n);
     health_wake(n);
@@ -578,7 +578,7 @@ void node_close(struct node *n)
     scrub_close(n);
     heads_close(n);
     checkpoint_drain(n);
-    looks_close(n);
+    access_log_close(n);
     grpc_server_free(n->grpc);
     metrics_port_close(n);
     peer_links_free(n->links);
@@ -586,7 +586,7 @@ void node_close(struct node *n)
     backups_done(n);
     verify_free(n->verify);
     if (n->loop != NULL) {
-        doubts_done(n);
+        deferred_refusals_done(n);
         reads_done(n);
         submit_done(n);
         host_close(n);
@@ -599,7 +599,7 @@ void node_close(struct node *n)
     loop_signal_free(n->hangup); /* while the node ends it is not heard, and does no harm */
     loop_free(n->loop);
     metrics_done(n);
-    sights_done(&n->sights);
+    contract_views_done(&n->contract_views);
     spill_free(n->spill);
     party_index_close(n);
     sessions_done(&n->sessions);

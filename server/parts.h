@@ -146,9 +146,9 @@ struct node {
         struct ledger_block_facts block;
     } tail;
 
-    struct doubts doubts;
+    struct deferred_refusals deferred_refusals;
     struct outcomes outcomes; /* outcome.c */
-    struct astray astray;
+    struct abandoned_requests abandoned;
     struct ignored *ignored; /* ignored.c; owned */
 
     /* reads.c */
@@ -175,12 +175,12 @@ struct node {
         struct loop_task task;
     } decisions;
 
-    struct sights sights;
+    struct contract_views contract_views;
     struct party_index index;
     struct row_index_builder row_index_builder;
     struct sessions sessions;
     struct security_log security_log;
-    struct looks looks;
+    struct access_log access_log;
 
     /* watch.c */
     struct watcher *watchers;

@@ -66,7 +66,7 @@ static const struct grpc_method METHODS[] = {
      .request_bytes_max = SESSION_MESSAGE_BYTES_MAX},
     {.path = METHOD_LOOKS,
      .kind = GRPC_UNARY,
-     .on_message = looks_call,
+     .on_message = access_log_call,
      .request_bytes_max = SESSION_MESSAGE_BYTES_MAX},
     {.path = METHOD_CHECK_NAMES,
      .kind = GRPC_UNARY,
@@ -240,13 +240,13 @@ static const char *why_stranger(const struct node *n, const struct tls_peer *pee
 static const char *why_no_page(const struct node *n, const struct tls_peer *peer,
                                const struct grpc_call *call)
 {
-    struct pass pass;
+    struct session_token token;
     const char *why = peer == NULL ? NULL : why_stranger(n, peer, "");
-    if (why != NULL || !sessions_find(call, &pass)) {
+    if (why != NULL || !sessions_find(call, &token)) {
         return peer == NULL ? "a client certificate is needed" : why;
     }
-    return pass.kind == PASS_AUDITOR ? sessions_ended(n, &pass)
-                                     : "a client certificate or an auditor's session is needed";
+    return token.kind == TOKEN_AUDITOR ? sessions_ended(n, &token)
+                                       : "a client certificate or an auditor's session is needed";
 }
 
 void services_get(void *ctx, const struct tls_peer *peer, struct bytes path, struct grpc_page *ret)
@@ -282,10 +282,10 @@ static const char *why_not_now(const struct node *n, const char *path)
 }
 
 /* Heights are comparable only within an epoch. */
-static void tell_charter(struct grpc_call *call, const struct node *n)
+static void send_trust_list(struct grpc_call *call, const struct node *n)
 {
     const uint32_t epoch = ledger_epoch(n->ledger).number;
-    const uint64_t height = attest_charter_height(n);
+    const uint64_t height = attest_trust_list_height(n);
     char text[64];
     if (epoch > 1 || height != 0) {
         snprintf(text, sizeof text, "%u.%llu.%zu", epoch, (unsigned long long)height,
@@ -310,9 +310,9 @@ enum grpc_status services_admit(struct grpc_call *call, struct errtext *reterr)
     struct node *n = grpc_call_server_ctx(call);
     const struct tls_peer *peer = grpc_call_peer(call);
     const struct grpc_method *method = grpc_call_method(call);
-    struct pass pass;
+    struct session_token token;
     struct refusal no;
-    const bool session = sessions_find(call, &pass) && !sessions_is_door(method);
+    const bool session = sessions_find(call, &token) && !sessions_is_door(method);
     if (peer == NULL && !session && !sessions_is_door(method)) {
         (void)err_fail(reterr, ERR_DENIED, "a client certificate is needed for calls%s",
                        ledger_level(n->ledger) < LEVEL_2 ? "" : ", or a session (persons.proto)");
@@ -327,20 +327,20 @@ enum grpc_status services_admit(struct grpc_call *call, struct errtext *reterr)
         (void)e;
         return GRPC_UNAVAILABLE;
     }
-    if (why == NULL && session && !sessions_admit(n, &pass, method->path, &no)) {
+    if (why == NULL && session && !sessions_admit(n, &token, method->path, &no)) {
         refusal_mark(call, no.reason, no.retry);
         (void)err_fail(reterr, ERR_DENIED, "%s", no.text);
         return (enum grpc_status)reason_grpc_status(no.reason);
     }
-    if (why == NULL && session && pass.kind == PASS_PERSON &&
-        hosts_exclude_party(n, bytes_text(pass.party))) {
+    if (why == NULL && session && token.kind == TOKEN_PERSON &&
+        hosts_exclude_party(n, bytes_text(token.party))) {
         why = "the institution that registered this party runs no node, and reads nothing of this "
               "ledger; a host's officer must register the party";
     }
     if (why == NULL) {
         tell_change(call, "concordat-authorities", ledger_institutions_height(n->ledger));
         tell_change(call, "concordat-nodes", ledger_nodes_height(n->ledger));
-        tell_charter(call, n);
+        send_trust_list(call, n);
         return GRPC_OK;
     }
     refusal_mark(call, REASON_DENIED, RETRY_NEVER);

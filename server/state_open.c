@@ -33,7 +33,7 @@ err node_open_state(struct node *n, struct errtext *reterr)
     struct kv_options kv = {.layout = n->layout.founded};
     struct ledger_options options = {0};
     const uint32_t mib = n->config.memory_mib != 0 ? n->config.memory_mib : memory_allowed_mib();
-    sights_done(&n->sights);
+    contract_views_done(&n->contract_views);
     party_index_close(n);
     snprintf(path, sizeof path, "%s/state", n->config.data);
     TRY(dir_make(path, reterr));

@@ -1,7 +1,7 @@
 # The checks, for the command line and for tests.
 verify_lib = static_library(
   'verify',
-  files('certificate.c', 'charter.c', 'report.c', 'run.c', 'statement.c', 'verify.c'),
+  files('certificate.c', 'trust_list.c', 'report.c', 'run.c', 'statement.c', 'verify.c'),
   include_directories: root_inc,
   dependencies: [base_dep, crypto_dep, proto_dep],
 )

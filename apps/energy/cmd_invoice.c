@@ -323,7 +323,7 @@ static int bill_as_seller(struct billing *b, struct law *law, err *ret)
                  seller_period_text(&b->texts, seller.period));
     }
     if (!failed(*ret) && seller.partial && !given_has(b->given, "member")) {
-        session_note_sifted(
+        session_note_filtered(
             "bills of other members are missing; the organiser's profile reads all");
     }
     const int code = failed(*ret)

@@ -25,7 +25,8 @@ static const struct {
     [SCHEMA_BY_INSTITUTION] = {"institution", "a governance key of an institution"},
     [SCHEMA_BY_MAJORITY] = {"majority", "governance keys of a majority of institutions"},
     [SCHEMA_BY_VOTE] = {"vote", "nobody: it is proposed, and institutions vote on it"},
-    [SCHEMA_BY_DECREE] = {"decree", "governance keys of a majority, in a request of its own"},
+    [SCHEMA_BY_CONTROL_BLOCK] = {"decree",
+                                 "governance keys of a majority, in a request of its own"},
 };
 
 static const char *const DATED[] = {

@@ -18,8 +18,8 @@ static err merge_file(const char *from, const char *to, const char *name, size_t
     TRY(scratch_join(target, to, name, reterr));
     err e = tree_size(&files, target, &present, reterr);
     TRY(err_is(e, ERR_NOT_FOUND) ? err_ok() : e);
-    buf_init(&content, LOOKS_FILE_BYTES);
-    e = tree_read(&files, source, LOOKS_FILE_BYTES, &content, reterr);
+    buf_init(&content, ACCESS_LOG_FILE_BYTES);
+    e = tree_read(&files, source, ACCESS_LOG_FILE_BYTES, &content, reterr);
     if (!failed(e) && content.size > present) {
         e = dir_make(to, reterr);
         e = failed(e) ? e : tree_replace(&files, to, name, buf_bytes(&content), reterr);

@@ -9,9 +9,9 @@
 #include "ledger/state/tree.h"
 #include "ledger/trust/attestations.h"
 #include "ledger/trust/chain.h"
-#include "ledger/trust/charter.h"
+#include "ledger/trust/trust_list.h"
 #include "proto/genesis.h"
-#include "verify/charter.h"
+#include "verify/trust_list.h"
 
 enum {
     POLICY_ARENA = 1 << 20,
@@ -49,7 +49,7 @@ static err start_at_genesis(struct trust_walk *w, struct errtext *reterr)
     TRY(stored_genesis(w->state, &w->genesis_bytes, reterr));
     genesis_ledger_id(buf_bytes(&w->genesis_bytes), w->ledger_id);
     TRY(genesis_decode(buf_bytes(&w->genesis_bytes), &w->arena, &w->genesis, reterr));
-    return ledger_charter_founded(w->genesis, w->ledger_id, &w->anchor.charter, reterr);
+    return ledger_trust_list_of_genesis(w->genesis, w->ledger_id, &w->anchor.trust_list, reterr);
 }
 
 /* Builds in w->receipt what a node would send to a client for that record. */
@@ -87,24 +87,24 @@ static err follow_key_changes(struct trust_walk *w, const struct attestation *li
     return err_ok();
 }
 
-/* Verifies the next charter as a client would. */
+/* Verifies the next trust list as a client would. */
 static err follow_link(struct trust_walk *w, const struct attestation *link, struct errtext *reterr)
 {
     struct ledger_record record;
     uint64_t position = 0;
     buf_clear(&w->next);
-    TRY(ledger_charter(w->ledger, link->key, &w->next, reterr));
-    TRY(ledger_charter_record(w->ledger, link->key, &position, reterr));
+    TRY(ledger_trust_list(w->ledger, link->key, &w->next, reterr));
+    TRY(ledger_trust_list_record(w->ledger, link->key, &position, reterr));
     TRY(build_receipt(w, link, position, &record, reterr));
-    const struct verify_charter known = {w->anchor.height, buf_bytes(&w->anchor.charter)};
-    const struct verify_charter next = {link->key, buf_bytes(&w->next)};
-    TRY(verify_charter(&known, w->ledger_id, &next, buf_bytes(&w->receipt), reterr));
+    const struct verify_trust_list known = {w->anchor.height, buf_bytes(&w->anchor.trust_list)};
+    const struct verify_trust_list next = {link->key, buf_bytes(&w->next)};
+    TRY(verify_trust_list(&known, w->ledger_id, &next, buf_bytes(&w->receipt), reterr));
     if (chain_epoch_after(w->ledger, w->anchor.epoch).number != 0) {
         TRY(follow_key_changes(w, link, reterr));
     }
     w->anchor.height = next.height;
-    buf_clear(&w->anchor.charter);
-    buf_put_bytes(&w->anchor.charter, next.text);
+    buf_clear(&w->anchor.trust_list);
+    buf_put_bytes(&w->anchor.trust_list, next.text);
     return err_ok();
 }
 
@@ -119,21 +119,21 @@ static err follow_recovery(struct trust_walk *w, uint64_t height, struct errtext
     return e;
 }
 
-/* Stops at the first charter that accepts the note. Going on would prove no more: whoever holds a
+/* Stops at the first trust list that accepts the note. Going on would prove no more: whoever holds a
  * majority of its keys could also forge a history without the later changes. */
 static err walk(struct trust_walk *w, const char *dir, struct bytes note, struct errtext *reterr)
 {
     const struct fileops files = fileops_reading();
     const struct ledger_options options = {0};
     TRY(start_at_genesis(w, reterr));
-    if (!failed(snapshot_trust_policy(buf_bytes(&w->anchor.charter), note, reterr))) {
+    if (!failed(snapshot_trust_policy(buf_bytes(&w->anchor.trust_list), note, reterr))) {
         return err_ok();
     }
     TRY(attestations_read(&files, dir, &w->attestations, reterr));
     TRY(ledger_open(w->state, buf_bytes(&w->genesis_bytes), &options, &w->ledger, reterr));
-    while (failed(snapshot_trust_policy(buf_bytes(&w->anchor.charter), note, reterr))) {
+    while (failed(snapshot_trust_policy(buf_bytes(&w->anchor.trust_list), note, reterr))) {
         const uint64_t change =
-            ledger_charter_changes(w->ledger, w->anchor.height, UINT64_MAX).first;
+            ledger_trust_list_changes(w->ledger, w->anchor.height, UINT64_MAX).first;
         const struct attestation *link =
             change == 0 ? NULL : attestations_find(&w->attestations, ATTESTATION_LINK, change);
         const uint64_t recovery = chain_epoch_after(w->ledger, w->anchor.epoch).height;
@@ -156,7 +156,7 @@ err snapshot_trust_chain(struct kv *state, const char *dir, struct bytes note,
         (struct trust_anchor){.ledger_id = w.ledger_id, .epoch = 1, .key_changes = json_array()};
     arena_init(&w.arena, GENESIS_ARENA);
     buf_init(&w.genesis_bytes, GENESIS_BYTES_MAX);
-    buf_init(&w.anchor.charter, POLICY_BYTES_MAX);
+    buf_init(&w.anchor.trust_list, POLICY_BYTES_MAX);
     buf_init(&w.next, POLICY_BYTES_MAX);
     buf_init(&w.positions, ROW_BYTES_MAX);
     buf_init(&w.record, ROW_BYTES_MAX);
@@ -168,7 +168,7 @@ err snapshot_trust_chain(struct kv *state, const char *dir, struct bytes note,
     buf_done(&w.record);
     buf_done(&w.positions);
     buf_done(&w.next);
-    buf_done(&w.anchor.charter);
+    buf_done(&w.anchor.trust_list);
     buf_done(&w.genesis_bytes);
     arena_done(&w.arena);
     json_decref(w.anchor.key_changes);

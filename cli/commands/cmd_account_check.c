@@ -36,7 +36,7 @@ struct total {
     char contract[TOTAL_NAME_MAX], measure[TOTAL_NAME_MAX];
     int64_t sum;
     struct scale scale;
-    bool sifted; /* the contract has hidden families */
+    bool filtered; /* the contract has hidden families */
 };
 
 struct trial {
@@ -45,7 +45,7 @@ struct trial {
     struct total totals[TOTALS_MAX];
     size_t total_count;
     uint64_t height;
-    bool sifted;
+    bool filtered;
     bool unmarked; /* a node of an older release, which does not say what it hides */
 };
 
@@ -70,7 +70,7 @@ static struct scale scale_of(struct bytes amount, int64_t quanta)
 
 static err add_total(struct trial *t, const struct trial_balance_line *l)
 {
-    struct total one = {.sum = l->sum_quanta, .sifted = l->sifted};
+    struct total one = {.sum = l->sum_quanta, .filtered = l->filtered};
     one.scale = l->debit_quanta != 0 ? scale_of(l->debit, l->debit_quanta)
                                      : scale_of(l->credit, l->credit_quanta);
     snprintf(one.contract, sizeof one.contract, "%.*s", TEXT(l->contract));
@@ -105,14 +105,14 @@ static err trial_page(struct trial *t, bool *ret_more)
     for (size_t i = 0; i < r->line_count; i++) {
         const struct trial_balance_line *l = &r->lines[i];
         TRY(add_total(t, l));
-        json_array_append_new(t->lines, show_sifted(line_json(l), l->sifted));
+        json_array_append_new(t->lines, show_filtered(line_json(l), l->filtered));
         if (!s->given->json) {
             printf("%-24.*s %-14.*s %9llu %20.*s %20.*s\n", TEXT(l->contract), TEXT(l->family),
                    (unsigned long long)l->accounts, TEXT(l->debit), TEXT(l->credit));
         }
     }
-    t->sifted = t->sifted || r->sifted;
-    t->unmarked = t->unmarked || r->revision < READ_REVISION_SIFTED;
+    t->filtered = t->filtered || r->filtered;
+    t->unmarked = t->unmarked || r->revision < READ_REVISION_FILTERED;
     t->height = r->at.height;
     *ret_more = session_next_page(s, r->next_page_token);
     return err_ok();
@@ -124,16 +124,16 @@ static void print_total(const struct total *total)
     const size_t size =
         num_print_decimal(total->sum, total->scale.step, total->scale.decimals, amount);
     printf("%-24s %s accounts in %s sum to %.*s %s%s\n", total->contract,
-           total->sifted ? "the visible" : "all", total->measure, (int)size, amount, total->measure,
-           total->sifted ? " (not checked)" : "");
+           total->filtered ? "the visible" : "all", total->measure, (int)size, amount,
+           total->measure, total->filtered ? " (not checked)" : "");
 }
 
 static void print_verdict(const struct trial *t, bool balanced, size_t checked)
 {
-    const char *verdict = !balanced     ? "NOT BALANCED"
-                          : !t->sifted  ? "balanced"
-                          : checked > 0 ? "the fully visible contracts are balanced"
-                                        : "no contract is fully visible: nothing checked";
+    const char *verdict = !balanced      ? "NOT BALANCED"
+                          : !t->filtered ? "balanced"
+                          : checked > 0  ? "the fully visible contracts are balanced"
+                                         : "no contract is fully visible: nothing checked";
     printf("%s at height %llu\n", verdict, (unsigned long long)t->height);
 }
 
@@ -146,9 +146,9 @@ static bool show_totals(const struct trial *t)
         const struct total *one = &t->totals[i];
         json_t *total = json_pack("{s:s,s:s,s:I}", "contract", one->contract, "measure",
                                   one->measure, "sum", (json_int_t)one->sum);
-        json_array_append_new(totals, show_sifted(total, one->sifted));
-        balanced = balanced && (one->sifted || one->sum == 0);
-        checked += !one->sifted;
+        json_array_append_new(totals, show_filtered(total, one->filtered));
+        balanced = balanced && (one->filtered || one->sum == 0);
+        checked += !one->filtered;
         if (!t->s->given->json) {
             print_total(one);
         }
@@ -156,14 +156,14 @@ static bool show_totals(const struct trial *t)
     if (t->s->given->json) {
         json_t *all = json_pack("{s:I,s:b,s:O,s:O}", "height", (json_int_t)t->height, "balanced",
                                 balanced, "lines", t->lines, "totals", totals);
-        show_json_line(show_sifted(all, t->sifted));
+        show_json_line(show_filtered(all, t->filtered));
     } else {
         print_verdict(t, balanced, checked);
     }
     json_decref(totals);
-    if (t->sifted) {
-        session_note_sifted("some account families are left out; an officer reads all of them at "
-                            "the node of its own institution");
+    if (t->filtered) {
+        session_note_filtered("some account families are left out; an officer reads all of them at "
+                              "the node of its own institution");
     } else if (t->unmarked && !balanced) {
         (void)complain(EXIT_DONE,
                        "this node runs an older release, which leaves out hidden "

@@ -32,11 +32,11 @@ static void print_account(const struct given *g, const struct accounts_reply *pa
         return;
     }
     show_json_line(
-        show_sifted(json_pack("{so sI so so sI sI}", "account", show_text(one->place), "quanta",
-                              (json_int_t)one->quanta, "amount", show_text(one->amount), "measure",
-                              show_text(one->measure), "postings", (json_int_t)one->postings,
-                              "height", (json_int_t)page->at.height),
-                    page->sifted));
+        show_filtered(json_pack("{so sI so so sI sI}", "account", show_text(one->place), "quanta",
+                                (json_int_t)one->quanta, "amount", show_text(one->amount),
+                                "measure", show_text(one->measure), "postings",
+                                (json_int_t)one->postings, "height", (json_int_t)page->at.height),
+                      page->filtered));
 }
 
 static err list_accounts(struct session *s, struct accounts_request *q)
@@ -52,8 +52,8 @@ static err list_accounts(struct session *s, struct accounts_request *q)
             show_plain_output();
             printf("%-44s %20s %9s\n", "ACCOUNT", "BALANCE", "POSTINGS");
         }
-        if (q->page_token.size == 0 && page->sifted) {
-            session_note_sifted("only the accounts that it may read are listed");
+        if (q->page_token.size == 0 && page->filtered) {
+            session_note_filtered("only the accounts that it may read are listed");
         }
         for (size_t i = 0; i < page->account_count; i++) {
             if (is_wanted(s->given, page->accounts[i].quanta)) {

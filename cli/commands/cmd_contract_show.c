@@ -21,7 +21,7 @@
 
 #define TEXT(b) (int)(b).size, (const char *)(b).data
 
-enum { SHOW_ARENA = RULES_SIGHT_ARENA_MAX, READING_ARENA = 1 << 30 };
+enum { SHOW_ARENA = RULES_RIGHTS_ARENA_MAX, READING_ARENA = 1 << 30 };
 
 static const struct option SHOW_OPTIONS[] = {
     {"rights", NULL, "show the read permissions and the read policy", false},

@@ -20,7 +20,7 @@
 
 #define LANGUAGE_OPTION {"lang", "LANG", "output language: en, fr, nl or de; default: en", false}
 
-static const char SIFTED[] = "the trace and the effects that concern others are left out";
+static const char FILTERED[] = "the trace and the effects that concern others are left out";
 
 /* ---- submit --dry-run ---- */
 
@@ -212,8 +212,8 @@ static err ask_simulate(struct simulating *u, bool file, bool *ret_accepted)
     TRY(simulate(u, &r));
     filled_reply_show_simulation(s, r);
     for (size_t i = 0; i < r->event_count; i++) {
-        if (r->events[i].sifted) {
-            session_note_sifted(SIFTED);
+        if (r->events[i].filtered) {
+            session_note_filtered(FILTERED);
             break;
         }
     }
@@ -303,7 +303,7 @@ static void show_explained(const struct explain_reply *r, bool json)
     json_object_set_new(j, "effects", show_parsed(r->effects));
     json_object_set_new(j, "trace", show_parsed(r->trace));
     json_object_set_new(j, "words", show_text(r->words));
-    show_json_line(show_sifted(j, r->sifted));
+    show_json_line(show_filtered(j, r->filtered));
 }
 
 static err ask_explain(struct session *s, const struct explain_request *q,
@@ -330,8 +330,8 @@ static err explain(struct session *s, struct explain_request *q, struct chunks *
         r->effects = buf_bytes(&effects->effects);
     }
     show_explained(r, s->given->json);
-    if (r->sifted) {
-        session_note_sifted("steps and effects that depend on others' data are left out");
+    if (r->filtered) {
+        session_note_filtered("steps and effects that depend on others' data are left out");
     }
     return err_ok();
 }

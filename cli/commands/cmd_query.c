@@ -152,9 +152,9 @@ static err rows_page(struct reading *reading, struct rows_request *q, uint64_t *
         return reading_pass_node(reading);
     }
     reading->passed = 0;
-    if (r->sifted && !reading->sifted) {
-        reading->sifted = true;
-        session_note_sifted("only rows that name one of its parties are listed");
+    if (r->filtered && !reading->filtered) {
+        reading->filtered = true;
+        session_note_filtered("only rows that name one of its parties are listed");
     }
     for (size_t i = 0; i < r->row_count; i++) {
         printf("%.*s\n", TEXT(r->rows[i].json));

@@ -31,9 +31,9 @@ static err write_content(struct session *s, uint64_t position, const char *prefi
     struct record_content c;
     TRY(proofs_content(s, position, &c));
     TRY(proofs_write(arena_printf(&s->arena, "%s.outcome", prefix), c.outcome, &s->why));
-    if (c.sifted) {
-        session_note_sifted("effects that concern others are left out; if there are any, the "
-                            ".effects file does not verify against the receipt");
+    if (c.filtered) {
+        session_note_filtered("effects that concern others are left out; if there are any, the "
+                              ".effects file does not verify against the receipt");
     }
     return proofs_write(arena_printf(&s->arena, "%s.effects", prefix), c.effects, &s->why);
 }
@@ -241,18 +241,18 @@ static const struct option FETCH_POLICY_OPTIONS[] = {
 static int write_verified_policy(struct session *s)
 {
     struct authorities known;
-    struct buf charter;
+    struct buf trust_list;
     const struct learning_ask ask = {.profile = &s->profile,
                                      .node = given_value(s->given, "node"),
                                      .patient = true,
-                                     .charter = &charter};
-    buf_init_in(&charter, &s->arena, POLICY_BYTES_MAX);
+                                     .trust_list = &trust_list};
+    buf_init_in(&trust_list, &s->arena, POLICY_BYTES_MAX);
     authorities_read(s->profile.path, s->profile.ledger_id, &known);
     (void)learning_run(&ask, &known);
     authorities_done(&known);
     const err e =
-        charter.size > 0
-            ? proofs_write(given_value(s->given, "out"), buf_bytes(&charter), &s->why)
+        trust_list.size > 0
+            ? proofs_write(given_value(s->given, "out"), buf_bytes(&trust_list), &s->why)
             : err_fail(&s->why, ERR_DENIED,
                        "no node proves its keys to this profile; check `concordat status`, or omit "
                        "--verified and compare the last line with the published one");

@@ -79,7 +79,7 @@ static int fmt_finish(const struct given *g, struct bytes before, struct bytes a
     return same ? EXIT_DONE : replace_text(path, after);
 }
 
-static void tell_mended(const struct given *g, json_t *mended, bool written)
+static void report_normalized(const struct given *g, json_t *mended, bool written)
 {
     if (g->json && (given_has(g, "write") || given_has(g, "check"))) {
         show_json_line(
@@ -128,7 +128,7 @@ static int fmt_text(const struct given *g, struct law_file *t, struct bytes file
         const bool keep = write && json_array_size(mended) > 0 && looks_like_contract(text);
         errno = 0;
         const int code = keep ? replace_text(g->arguments[0], text) : EXIT_DONE;
-        tell_mended(g, mended, keep && code == EXIT_DONE);
+        report_normalized(g, mended, keep && code == EXIT_DONE);
         rules_program_free(law_text_compile(&t->env, text, g->arguments[0]));
         return code == EXIT_DONE ? EXIT_REFUSED : code;
     }
@@ -149,7 +149,7 @@ static int fmt_text(const struct given *g, struct law_file *t, struct bytes file
             diag.message);
     }
     if (json_array_size(mended) > 0) {
-        tell_mended(g, mended, !given_has(g, "check") && code == EXIT_DONE);
+        report_normalized(g, mended, !given_has(g, "check") && code == EXIT_DONE);
     }
     buf_done(&out);
     return code;

@@ -62,7 +62,7 @@ static void print_json(const struct timer_shown *t, const char *due)
     if (t->refused && t->event.size > 0) {
         json_object_set_new(j, "outcome", show_outcome(&t->outcome));
     }
-    show_json_line(show_sifted(j, t->event.size == 0));
+    show_json_line(show_filtered(j, t->event.size == 0));
 }
 
 static void print_line(const struct timer_shown *t, const char *due)
@@ -121,7 +121,7 @@ static int run_list(const struct given *g)
         more = session_next_page(&s, r->next_page_token);
     }
     if (hidden > 0) {
-        session_note_sifted("the events and arguments of some timers are left out");
+        session_note_filtered("the events and arguments of some timers are left out");
     }
     if (!g->json && hidden > 0) {
         printf(

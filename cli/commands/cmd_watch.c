@@ -48,7 +48,7 @@ struct watching {
     uint8_t digest[32];
     struct chunks chunks;
     json_t *collected;                 /* not NULL: entries go here instead of being printed */
-    bool sifted;                       /* a reply was, and the notice is printed */
+    bool filtered;                     /* a reply was, and the notice is printed */
     bool pruned;                       /* records were skipped */
     bool action_seen[WATCH_ITEMS_MAX]; /* for each action of the filter */
     bool done, heard; /* heard: the node has answered, if only that there is nothing new */
@@ -69,7 +69,7 @@ static json_t *request_json(const struct watch_entry *w)
     return json_pack("{s:o,s:o,s:o,s:b,s:b}", "party", show_text(w->party), "request_id",
                      show_hex(w->request_id), "args",
                      w->args.size > 0 ? show_parsed(w->args) : json_object(), "request_sifted",
-                     w->request_sifted, "erased", w->erased);
+                     w->request_filtered, "erased", w->erased);
 }
 
 static json_t *entry_json(const struct watch_entry *w, const uint8_t digest[32])
@@ -137,9 +137,9 @@ static void on_message(void *ctx, struct bytes message)
     if (failed(w->e)) {
         return;
     }
-    if (r->sifted && !w->sifted) {
-        w->sifted = true;
-        session_note_sifted("records and effects that concern others are left out");
+    if (r->filtered && !w->filtered) {
+        w->filtered = true;
+        session_note_filtered("records and effects that concern others are left out");
     }
     if (r->skipped_to > w->next) {
         w->pruned = true;
@@ -238,7 +238,7 @@ err watch_collect(struct session *s, json_t *records)
                          .asked.skip_pruned = true,
                          .revision = PERSONAL_REVISION,
                          .collected = records,
-                         .sifted = true};
+                         .filtered = true};
     const err e = follow(&w, CLIENT_DEADLINE_NS);
     buf_clear(&s->request);
     if (!w.done) { /* The open stream refers to `w`. */
@@ -335,7 +335,7 @@ static err narrow_to_version(struct watching *w, struct filter *f)
 static int check_postings(const struct watching *w)
 {
     const struct given *g = w->s->given;
-    if (w->sifted && (w->asked.account_count == 0 || w->asked.party_count > 0)) {
+    if (w->filtered && (w->asked.account_count == 0 || w->asked.party_count > 0)) {
         return complain(EXIT_REFUSED,
                         "the list may be incomplete: this profile may not read every event that "
                         "posts, such as timers. Use an auditor's profile with a grant on the whole "

@@ -84,7 +84,7 @@ static json_t *losses_json(const struct rules_program *p, struct bytes text,
 {
     struct arena a;
     json_t *losses = json_array();
-    arena_init(&a, (size_t)2 * RULES_SIGHT_ARENA_MAX);
+    arena_init(&a, (size_t)2 * RULES_RIGHTS_ARENA_MAX);
     const struct rules_rights before = rules_rights_of(p, &a);
     const struct rules_rights after = rules_rights_under(p, text, policy, &a);
     for (size_t i = 0; i < before.viewer_count; i++) {

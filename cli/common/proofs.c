@@ -115,7 +115,7 @@ static void on_record(void *ctx, struct bytes message)
     if (!failed(c->e) && r->entry_count > 0 && r->entries[0].position == c->position) {
         const struct watch_entry *w = &r->entries[0];
         *c->found = (struct record_content){arena_copy(&c->s->arena, w->outcome),
-                                            arena_copy(&c->s->arena, w->effects), w->sifted};
+                                            arena_copy(&c->s->arena, w->effects), w->filtered};
         c->taken = true;
     }
 }

@@ -21,7 +21,7 @@ err proofs_statement(struct session *s, const struct prove_statement_request *q,
 /* What a receipt's hashes stand for, in the session's arena. */
 struct record_content {
     struct bytes outcome, effects;
-    bool sifted; /* effects that concern others are left out */
+    bool filtered; /* effects that concern others are left out */
 };
 
 /* DENIED, NOT_FOUND, TIMEOUT. */

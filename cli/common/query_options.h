@@ -30,7 +30,7 @@ struct reading {
     uint32_t revision;      /* that the request needs */
     size_t passed;          /* nodes that have a lower one */
     struct civil_zone zone; /* of the ledger, once a node was found */
-    bool sifted;            /* an answer was, and the notice is printed */
+    bool filtered;          /* an answer was, and the notice is printed */
 };
 
 /* Makes the next call go to a node of that revision; nothing to do for revision 0. The call may yet

@@ -70,12 +70,12 @@ int request_code(const struct submit_reply *r)
     return request_accepted(r) ? EXIT_DONE : EXIT_REFUSED;
 }
 
-void session_note_sifted(const char *missing)
+void session_note_filtered(const char *missing)
 {
     (void)complain(EXIT_DONE, "partial view (limited to what this profile may read): %s", missing);
 }
 
-void session_warn_sifted(struct bytes place)
+void session_warn_filtered(struct bytes place)
 {
     (void)complain(0,
                    "this profile sees only some rows of '%.*s', so what is said of the ledger may "

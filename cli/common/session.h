@@ -42,9 +42,9 @@ struct submit_reply;
 int request_code(const struct submit_reply *r);
 
 /* The notice on standard error for a sifted answer; `missing` says what it lacks. */
-void session_note_sifted(const char *missing);
+void session_note_filtered(const char *missing);
 
 /* Says that what is computed from this table lacks the rows of others (RowsReply.sifted). */
-void session_warn_sifted(struct bytes place);
+void session_warn_filtered(struct bytes place);
 
 #endif

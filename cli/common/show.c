@@ -103,9 +103,9 @@ void show_reply(const struct submit_reply *r, bool json)
     }
 }
 
-json_t *show_sifted(json_t *object, bool sifted)
+json_t *show_filtered(json_t *object, bool filtered)
 {
-    if (sifted) {
+    if (filtered) {
         json_object_set_new(object, "sifted", json_true());
     }
     return object;
@@ -126,7 +126,7 @@ static json_t *simulated_json(const struct simulated *e)
     json_object_set_new(j, "effects", show_parsed(e->effects));
     json_object_set_new(j, "trace", show_parsed(e->trace));
     json_object_set_new(j, "words", show_text(e->words));
-    return show_sifted(j, e->sifted);
+    return show_filtered(j, e->filtered);
 }
 
 void show_simulation(const struct simulate_reply *r, bool json)

@@ -35,7 +35,7 @@ json_t *show_reply_json(const struct submit_reply *r);
 json_t *show_parsed(struct bytes json);
 
 /* Adds "sifted": true to a partial view, and nothing to a complete one. Returns the object. */
-json_t *show_sifted(json_t *object, bool sifted);
+json_t *show_filtered(json_t *object, bool filtered);
 
 /* The answer to a dry run. */
 void show_simulation(const struct simulate_reply *r, bool json);

@@ -123,7 +123,7 @@ static err read_key(const struct profile *p, struct sign_key **ret, struct errte
 }
 
 /* On failure the client stays as it was. */
-static err connect_anew(struct connection *c)
+static err reconnect(struct connection *c)
 {
     struct client *client = NULL;
     const struct client_options o = {
@@ -136,7 +136,7 @@ static err connect_anew(struct connection *c)
 
 bool connection_renew(struct connection *c, size_t node, struct concordat_error **error)
 {
-    if (failed(connect_anew(c))) {
+    if (failed(reconnect(c))) {
         return ERROR_SET(
             error, CONCORDAT_CERTIFICATE_ERROR,
             "the profile's \"cert\" and \"key\" must be a pair, as `concordat "
@@ -304,7 +304,7 @@ static bool take_nodes(struct connection *c, const struct profile_node *nodes, s
     memcpy(before, p->nodes, sizeof before);
     memcpy(p->nodes, nodes, count * sizeof *nodes);
     p->node_count = count;
-    if (failed(connect_anew(c))) {
+    if (failed(reconnect(c))) {
         memcpy(p->nodes, before, sizeof before);
         p->node_count = before_count;
         return false;

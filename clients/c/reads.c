@@ -133,7 +133,7 @@ struct concordat_rows {
     struct pages pages;
     struct rows_request request;
     struct rows_reply *reply;
-    bool sifted;
+    bool filtered;
 };
 
 static err ask_rows(struct pages *p, struct connection *c, struct page *ret)
@@ -141,7 +141,7 @@ static err ask_rows(struct pages *p, struct connection *c, struct page *ret)
     struct concordat_rows *rows = (struct concordat_rows *)p;
     rows->request.page_token = buf_bytes(&p->token);
     TRY(rows_fetch_page(connection_session(c), &rows->request, &p->arena, &rows->reply));
-    rows->sifted = rows->sifted || rows->reply->sifted;
+    rows->filtered = rows->filtered || rows->reply->filtered;
     *ret =
         (struct page){rows->reply->row_count, rows->reply->next_page_token, rows->reply->revision};
     return err_ok();
@@ -201,7 +201,7 @@ const char *concordat_rows_next(struct concordat_rows *rows, struct concordat_er
 
 bool concordat_rows_sifted(const struct concordat_rows *rows)
 {
-    return rows != NULL && rows->sifted;
+    return rows != NULL && rows->filtered;
 }
 
 void concordat_rows_free(struct concordat_rows *rows)

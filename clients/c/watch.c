@@ -43,7 +43,7 @@ struct concordat_watch {
     uint64_t size;       /* until_now: of the ledger when the watch began */
     uint64_t first;      /* the position at which it began */
     const char *warning; /* in texts, or NULL */
-    bool ended, sifted;
+    bool ended, filtered;
     bool broken;        /* the stream has to be abandoned */
     struct buf inbox;   /* messages, each behind its size */
     struct arena arena; /* of the reply */
@@ -222,7 +222,7 @@ static bool take_message(struct concordat_watch *w, struct concordat_error **err
     if (failed(e)) {
         return err_is(e, ERR_AGAIN) ? abandon(w, 0, error) : fail_unread(w, &why, error);
     }
-    w->sifted = w->sifted || w->reply->sifted;
+    w->filtered = w->filtered || w->reply->filtered;
     if (w->request.skip_pruned && w->reply->skipped_to > w->place.next) {
         w->warning =
             arena_printf(&w->texts, "records before position %llu were pruned, and skipped",
@@ -263,9 +263,9 @@ static bool take_entry(struct concordat_watch *w, struct concordat_error **error
                                         .end = (enum concordat_end)e->end,
                                         .outcome = arena_text(&w->arena, e->outcome),
                                         .effects = arena_text(&w->arena, e->effects),
-                                        .sifted = e->sifted,
+                                        .sifted = e->filtered,
                                         .party = arena_text(&w->arena, e->party),
-                                        .request_sifted = e->request_sifted,
+                                        .request_sifted = e->request_filtered,
                                         .erased = e->erased};
     w->entry.request_id = e->request_id.size == CONCORDAT_ID_SIZE ? e->request_id.data : NULL;
     w->entry.args = e->args.size > 0 ? arena_text(&w->arena, e->args) : "{}";
@@ -484,7 +484,7 @@ bool concordat_watch_ended(const struct concordat_watch *watch)
 
 bool concordat_watch_sifted(const struct concordat_watch *watch)
 {
-    return watch != NULL && watch->sifted;
+    return watch != NULL && watch->filtered;
 }
 
 const char *concordat_watch_warning(const struct concordat_watch *watch)

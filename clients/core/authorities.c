@@ -31,7 +31,7 @@ void authorities_done(struct authorities *a)
 void authorities_set_key_changes(struct authorities *a, json_t *changes)
 {
     json_t *seen = json_object();
-    for (size_t i = 0; i < json_array_size(changes) && a->charter.size > 0; i++) {
+    for (size_t i = 0; i < json_array_size(changes) && a->trust_list.size > 0; i++) {
         char text[NAME_BYTES_MAX + 32];
         const char *action = NULL;
         const char *institution = NULL;
@@ -42,7 +42,7 @@ void authorities_set_key_changes(struct authorities *a, json_t *changes)
             continue;
         }
         (void)snprintf(text, sizeof text, "\n# authority %s ", institution);
-        if (memmem(a->charter.data, a->charter.size, text, strlen(text)) != NULL) {
+        if (memmem(a->trust_list.data, a->trust_list.size, text, strlen(text)) != NULL) {
             (void)snprintf(text, sizeof text, "%lld %s", (long long)height, institution);
             json_object_set_new(seen, text, json_null());
         }
@@ -103,10 +103,10 @@ static void take_file(const json_t *root, struct authorities *ret)
     size_t i;
     const json_t *item;
     const json_t *list = json_object_get(root, "authorities");
-    const char *charter = json_string_value(json_object_get(root, "charter"));
+    const char *trust_list = json_string_value(json_object_get(root, "charter"));
     ret->height = (uint64_t)json_integer_value(json_object_get(root, "height"));
-    if (charter != NULL && strlen(charter) <= POLICY_BYTES_MAX) {
-        ret->charter = arena_copy(&ret->arena, bytes_text(charter));
+    if (trust_list != NULL && strlen(trust_list) <= POLICY_BYTES_MAX) {
+        ret->trust_list = arena_copy(&ret->arena, bytes_text(trust_list));
     }
     const json_int_t epoch = json_integer_value(json_object_get(root, "epoch"));
     ret->epoch = epoch > 1 ? (uint32_t)epoch : 1;
@@ -162,8 +162,8 @@ void authorities_write(const char *profile, const uint8_t ledger_id[32],
     }
     json_t *root = json_pack("{s:o,s:I,s:o}", "ledger_id", show_hex(bytes_of(ledger_id, 32)),
                              "height", (json_int_t)a->height, "authorities", list);
-    if (a->charter.size > 0) {
-        json_object_set_new(root, "charter", show_text(a->charter));
+    if (a->trust_list.size > 0) {
+        json_object_set_new(root, "charter", show_text(a->trust_list));
     }
     json_object_set_new(root, "epoch", json_integer(a->epoch));
     json_object_set(root, "key_changes", a->key_changes);

@@ -13,7 +13,7 @@
  *    "epoch": 1,
  *    "key_changes": [{"height": 99, "action": "key_add", "institution": "ville", "key": "hex"}]}
  *
- * The charter says who takes part after that block (ledger/trust/charter.h): with it the next one
+ * The trust list says who takes part after that block (ledger/trust/trust_list.h): with it the next one
  * is checked. Without it these authorities were not proved. */
 #ifndef CLIENTS_CORE_AUTHORITIES_H
 #define CLIENTS_CORE_AUTHORITIES_H
@@ -31,9 +31,9 @@ struct authority {
 };
 
 struct authorities {
-    uint64_t height;      /* of the block after which they count; 0: the ledger never told them */
-    struct bytes charter; /* empty: they were not proved */
-    uint32_t epoch;       /* of the charter */
+    uint64_t height; /* of the block after which they count; 0: the ledger never told them */
+    struct bytes trust_list; /* empty: they were not proved */
+    uint32_t epoch;          /* of the trust list */
     struct authority *list;
     size_t count;
     struct json_t *key_changes; /* of governance keys (recovery_link.h); owned; may be NULL */
@@ -55,7 +55,7 @@ void authorities_read(const char *profile, const uint8_t ledger_id[32], struct a
 void authorities_write(const char *profile, const uint8_t ledger_id[32],
                        const struct authorities *a);
 
-/* Takes a reference. The charter must be set. */
+/* Takes a reference. The trust list must be set. */
 void authorities_set_key_changes(struct authorities *a, struct json_t *changes);
 
 /* Their epoch and height (revision.h). */

@@ -28,8 +28,8 @@ void changes_note(struct changes *c, const struct grpc_result *r, uint64_t known
     if (lines_split(trailer(r, "concordat-charter"), '.', &number, &rest) &&
         lines_split(rest, '.', &height, &count) && lines_decimal(count, &c->revocations) &&
         lines_decimal(number, &epoch)) {
-        advance(&c->charter, epoch, height);
+        advance(&c->trust_list, epoch, height);
     }
-    advance(&c->charter, epoch, trailer(r, "concordat-authorities"));
+    advance(&c->trust_list, epoch, trailer(r, "concordat-authorities"));
     advance(&c->nodes, epoch, trailer(r, "concordat-nodes"));
 }

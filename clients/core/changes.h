@@ -5,8 +5,8 @@
 #include "net/grpc_client.h"
 
 struct changes {
-    uint64_t charter, nodes; /* revisions (revision.h); 0: none */
-    uint64_t revocations;    /* as counted in authorities.h */
+    uint64_t trust_list, nodes; /* revisions (revision.h); 0: none */
+    uint64_t revocations;       /* as counted in authorities.h */
 };
 
 /* Older nodes do not state their epoch; for them, that of the revision `known` is assumed. */

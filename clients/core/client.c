@@ -632,9 +632,9 @@ void client_trust(struct client *c)
 static bool has_news(const struct client *c)
 {
     const struct authorities *told = &c->trust.told;
-    return c->trust.stranger || c->changes.charter > authorities_revision(told) ||
+    return c->trust.stranger || c->changes.trust_list > authorities_revision(told) ||
            c->changes.revocations > told->revocations ||
-           (told->height > 0 && told->charter.size == 0);
+           (told->height > 0 && told->trust_list.size == 0);
 }
 
 void client_learn(struct client *c, bool changed)
@@ -643,7 +643,7 @@ void client_learn(struct client *c, bool changed)
         .profile = c->profile,
         .node = c->only,
         .first = c->only == NULL ? c->at : 0,
-        .wanted = changed ? authorities_revision(&c->trust.told) + 1 : c->changes.charter,
+        .wanted = changed ? authorities_revision(&c->trust.told) + 1 : c->changes.trust_list,
         .revocations = c->changes.revocations,
         .patient = changed,
     };

@@ -7,7 +7,7 @@
 #include "crypto/sha256.h"
 #include "ledger/state/recovery.h"
 #include "ledger/trust/signer.h"
-#include "verify/charter.h"
+#include "verify/trust_list.h"
 #include "verify/verify.h"
 
 enum { ARENA_BYTES = 2 << 20 };
@@ -85,7 +85,7 @@ err recovery_link_key_change(struct trust_anchor *anchor, const struct key_chang
 {
     struct verify_trust trust = {0};
     struct arena a;
-    TRY(verify_trust(buf_bytes(&anchor->charter), true, &trust, reterr));
+    TRY(verify_trust(buf_bytes(&anchor->trust_list), true, &trust, reterr));
     arena_init(&a, ARENA_BYTES);
     struct verify_receipt *r = arena_new(&a, 1, sizeof *r);
     err e = verify_receipt(&trust, proof->receipt, &a, r, reterr);
@@ -164,17 +164,17 @@ static json_t *with_genesis(json_t *changes, const struct genesis *g)
     return all;
 }
 
-/* Every member has a CA, and a charter lists CAs by institution. */
+/* Every member has a CA, and a trust list lists CAs by institution. */
 static err check_majority(const struct trust_anchor *anchor, const struct genesis *g,
                           const struct envelope *e, size_t *ret_members, struct errtext *reterr)
 {
     json_t *changes = with_genesis(anchor->key_changes, g);
-    struct bytes rest = buf_bytes(&anchor->charter);
+    struct bytes rest = buf_bytes(&anchor->trust_list);
     struct bytes previous = {NULL, 0};
     struct verify_authority ca;
     size_t signers = 0;
     *ret_members = 0;
-    while (verify_charter_authority(&rest, &ca)) {
+    while (verify_trust_list_authority(&rest, &ca)) {
         if (!bytes_equal(ca.institution, previous)) {
             ++*ret_members;
             signers += signed_by(e, changes, ca.institution);
@@ -192,7 +192,7 @@ static err check_majority(const struct trust_anchor *anchor, const struct genesi
                     signers, *ret_members);
 }
 
-/* ---- the provisional charter ---- */
+/* ---- the provisional trust list ---- */
 
 static size_t next_of(const struct signer *list, size_t count, size_t from, struct bytes name)
 {
@@ -242,11 +242,11 @@ static err put_keys(const struct recovery *r, struct bytes origin, size_t member
 }
 
 /* These lines name the members, in case another recovery follows immediately. */
-static void put_authorities(struct bytes charter, struct buf *ret)
+static void put_authorities(struct bytes trust_list, struct buf *ret)
 {
     char hex[2 * SHA256_SIZE + 1];
     struct verify_authority ca;
-    while (verify_charter_authority(&charter, &ca)) {
+    while (verify_trust_list_authority(&trust_list, &ca)) {
         hex_encode(bytes_of(ca.hash, sizeof ca.hash), hex);
         buf_printf(ret, "# authority %.*s %s\n", TEXT(ca.institution), hex);
     }
@@ -270,10 +270,10 @@ static err follow(struct trust_anchor *anchor, const struct genesis *g, struct b
     buf_init_in(&text, a, POLICY_BYTES_MAX);
     /* If the anchor's block was lost, so may be some of its members. */
     TRY(put_keys(&r, g->origin, anchor->height <= r.height ? members : 0, &text, reterr));
-    put_authorities(buf_bytes(&anchor->charter), &text);
+    put_authorities(buf_bytes(&anchor->trust_list), &text);
     policy_seal(&text);
-    buf_clear(&anchor->charter);
-    buf_put_bytes(&anchor->charter, buf_bytes(&text));
+    buf_clear(&anchor->trust_list);
+    buf_put_bytes(&anchor->trust_list, buf_bytes(&text));
     anchor->epoch = r.epoch;
     anchor->height = r.height;
     for (size_t i = json_array_size(anchor->key_changes); i > 0; i--) {

@@ -58,7 +58,7 @@ static err read_page(struct rows *rows)
         return err_ok();
     }
     TRY(e);
-    rows->partial = rows->partial || rows->page->sifted;
+    rows->partial = rows->partial || rows->page->filtered;
     rows->time_ns = rows->page->at.time_ns;
     rows->ledger_size = rows->page->at.size;
     if (rows->partial && rows->query.view == ROWS_ALL) {

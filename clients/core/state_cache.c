@@ -61,7 +61,7 @@ struct mirror {
     struct prefetch *prefetch; /* while set, balances are queued and read as 0 */
     const char *signer;
     err failure;
-    bool sifted;
+    bool filtered;
     bool uses_visible, local; /* see mirror_use_visible */
 };
 
@@ -97,7 +97,7 @@ static err read_rows(struct mirror *m, struct page *page, const struct rows_repl
 }
 
 /* Of the tables that name people, a node refuses only a secret one. Like the hidden rows of any
- * other, its rows count as missing, and the result as sifted. */
+ * other, its rows count as missing, and the result as filtered. */
 static bool is_secret(const struct mirror *m, size_t table, err e)
 {
     const struct table *t = m->program->tables[table];
@@ -118,20 +118,20 @@ static err fetch(struct mirror *m, size_t table, struct bytes from, struct page 
     arena_reset(&page->arena);
     page->table = table;
     page->from = arena_copy(&page->arena, from);
-    struct rows_reply none = {.sifted = true};
+    struct rows_reply none = {.filtered = true};
     const err e = rows_fetch_page(m->session, &q, &page->arena, &r);
     if (is_secret(m, table, e) || (m->uses_visible && session_is_hidden(m->session, e))) {
         r = &none;
     } else {
         TRY(e);
     }
-    m->sifted = m->sifted || r->sifted;
+    m->filtered = m->filtered || r->filtered;
     return read_rows(m, page, r);
 }
 
-bool mirror_sifted(const struct mirror *m)
+bool mirror_filtered(const struct mirror *m)
 {
-    return m->sifted;
+    return m->filtered;
 }
 
 static size_t table_of(const struct mirror *m, struct bytes key)

@@ -32,7 +32,7 @@ void mirror_forget(struct mirror *m);
 struct rules_store *mirror_store(struct mirror *m);
 
 /* Whether it has read a table of which the profile may read only some rows. */
-bool mirror_sifted(const struct mirror *m);
+bool mirror_filtered(const struct mirror *m);
 
 /* Tries a typed event now, signed by those who must: *ret is what the ledger would say, in the
  * arena, which must allow RULES_APPLY_ARENA_MAX. What the store's failures may say.

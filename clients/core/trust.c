@@ -147,7 +147,7 @@ void trust_again(struct trust *t)
     struct errtext why;
     authorities_read(t->profile->path, t->profile->ledger_id, &read);
     if (authorities_revision(&read) > authorities_revision(&t->told) ||
-        (read.charter.size > 0 && t->told.charter.size == 0)) {
+        (read.trust_list.size > 0 && t->told.trust_list.size == 0)) {
         authorities_done(&t->told);
         t->told = read;
     } else {

@@ -5,10 +5,10 @@
 #include "clients/core/client.h"
 #include "clients/core/recovery_link.h"
 #include "crypto/sha256.h"
-#include "ledger/trust/charter.h"
+#include "ledger/trust/trust_list.h"
 #include "proto/genesis.h"
 #include "proto/service.h"
-#include "verify/charter.h"
+#include "verify/trust_list.h"
 
 enum { STEPS_MAX = 1024, LEARNING_ARENA = 64 << 20 };
 #define SOON_NS (UINT64_C(2) * NS_PER_S) /* nobody waits for this for long */
@@ -19,7 +19,7 @@ struct learning {
     const struct profile *profile;
     struct client *client;
     struct arena arena;               /* of its answers */
-    struct trust_anchor anchor;       /* the last charter that was proved */
+    struct trust_anchor anchor;       /* the last trust list that was proved */
     struct genesis *genesis;          /* NULL until it is needed */
     const struct charter_reply *last; /* the present one; NULL: there is no later one than known */
     bool lied;                        /* why says what does not hold */
@@ -75,12 +75,12 @@ static err fetch_genesis(struct learning *l)
     return genesis_decode(r->genesis, &l->arena, &l->genesis, &l->why);
 }
 
-/* The next charter; *ret_more: there are others behind it. */
+/* The next trust list; *ret_more: there are others behind it. */
 static err step(struct learning *l, bool *ret_more)
 {
     const struct charter_request q = {.known_height = l->anchor.height,
                                       .known_epoch = l->anchor.epoch};
-    const struct verify_charter known = {l->anchor.height, buf_bytes(&l->anchor.charter)};
+    const struct verify_trust_list known = {l->anchor.height, buf_bytes(&l->anchor.trust_list)};
     struct charter_reply *r = NULL;
     struct buf message;
     struct bytes answer;
@@ -100,20 +100,20 @@ static err step(struct learning *l, bool *ret_more)
         TRY(fetch_genesis(l));
         return lie(l, recovery_link_follow(&l->anchor, l->genesis, r->recovery, &l->why));
     }
-    const struct verify_charter told = {r->height, r->charter};
-    err e = verify_charter(&known, l->profile->ledger_id, &told, r->receipt, &l->why);
+    const struct verify_trust_list told = {r->height, r->trust_list};
+    err e = verify_trust_list(&known, l->profile->ledger_id, &told, r->receipt, &l->why);
     if (failed(e)) {
         return lie(l, e);
     }
-    buf_clear(&l->anchor.charter);
-    buf_put_bytes(&l->anchor.charter, r->charter);
+    buf_clear(&l->anchor.trust_list);
+    buf_put_bytes(&l->anchor.trust_list, r->trust_list);
     l->anchor.height = r->height;
     l->last = r->more ? NULL : r;
     *ret_more = r->more;
     return err_ok();
 }
 
-/* The certificate that a charter names by its hash. */
+/* The certificate that a trust list names by its hash. */
 static struct bytes certificate_of(const struct charter_reply *r, const uint8_t hash[32])
 {
     uint8_t is[SHA256_SIZE];
@@ -130,14 +130,14 @@ static struct bytes certificate_of(const struct charter_reply *r, const uint8_t 
 static err take(struct learning *l, struct authorities *ret)
 {
     struct verify_authority named;
-    struct bytes rest = buf_bytes(&l->anchor.charter);
+    struct bytes rest = buf_bytes(&l->anchor.trust_list);
     authorities_init(ret);
     ret->height = l->anchor.height;
-    ret->charter = arena_copy(&ret->arena, rest);
+    ret->trust_list = arena_copy(&ret->arena, rest);
     ret->epoch = l->anchor.epoch;
     authorities_set_key_changes(ret, l->anchor.key_changes);
     ret->list = arena_new(&ret->arena, AUTHORITIES_MAX, sizeof *ret->list);
-    while (verify_charter_authority(&rest, &named) && ret->count < AUTHORITIES_MAX) {
+    while (verify_trust_list_authority(&rest, &named) && ret->count < AUTHORITIES_MAX) {
         const struct bytes der = certificate_of(l->last, named.hash);
         if (der.size == 0 || der.size > CERT_BYTES_MAX) {
             return lie(l,
@@ -160,20 +160,21 @@ static err learn(struct learning *l, struct authorities *known)
 {
     struct authorities told = {.height = 0};
     bool more = true;
-    if (known->charter.size > 0) {
+    if (known->trust_list.size > 0) {
         l->anchor.epoch = known->epoch;
         l->anchor.height = known->height;
-        buf_put_bytes(&l->anchor.charter, known->charter);
+        buf_put_bytes(&l->anchor.trust_list, known->trust_list);
         json_array_extend(l->anchor.key_changes, known->key_changes);
     } else {
         TRY(fetch_genesis(l));
-        TRY(ledger_charter_founded(l->genesis, l->profile->ledger_id, &l->anchor.charter, &l->why));
+        TRY(ledger_trust_list_of_genesis(l->genesis, l->profile->ledger_id, &l->anchor.trust_list,
+                                         &l->why));
     }
     for (int i = 0; i < STEPS_MAX && more; i++) {
         TRY(step(l, &more));
     }
     if (l->last == NULL) {
-        if (known->charter.size > 0 && known->epoch == l->anchor.epoch &&
+        if (known->trust_list.size > 0 && known->epoch == l->anchor.epoch &&
             json_array_size(l->anchor.key_changes) > json_array_size(known->key_changes)) {
             authorities_set_key_changes(known, l->anchor.key_changes);
             authorities_write(l->profile->path, l->profile->ledger_id, known);
@@ -205,7 +206,7 @@ static bool ask_node(const struct learning_ask *q, const struct profile_node *no
                                      .anybody = true,
                                      .observer = {go_on, on_result, &l}};
     arena_init(&l.arena, LEARNING_ARENA);
-    buf_init(&l.anchor.charter, POLICY_BYTES_MAX);
+    buf_init(&l.anchor.trust_list, POLICY_BYTES_MAX);
     err e = client_open(&o, &l.client, &l.why);
     e = failed(e) ? e : learn(&l, known);
     if (failed(e) && l.lied && q->profile->host.warn != NULL) {
@@ -213,12 +214,12 @@ static bool ask_node(const struct learning_ask *q, const struct profile_node *no
                         node->name, node->address);
         q->profile->host.warn(l.why.text);
     }
-    if (!failed(e) && q->charter != NULL) {
-        buf_clear(q->charter);
-        buf_put_bytes(q->charter, buf_bytes(&l.anchor.charter));
+    if (!failed(e) && q->trust_list != NULL) {
+        buf_clear(q->trust_list);
+        buf_put_bytes(q->trust_list, buf_bytes(&l.anchor.trust_list));
     }
     client_free(l.client);
-    buf_done(&l.anchor.charter);
+    buf_done(&l.anchor.trust_list);
     json_decref(l.anchor.key_changes);
     arena_done(&l.arena);
     return l.too_late;
@@ -227,14 +228,14 @@ static bool ask_node(const struct learning_ask *q, const struct profile_node *no
 enum learning_end learning_run(const struct learning_ask *ask, struct authorities *known)
 {
     const struct profile *p = ask->profile;
-    const uint64_t before = known->charter.size > 0 ? authorities_revision(known) : 0;
+    const uint64_t before = known->trust_list.size > 0 ? authorities_revision(known) : 0;
     bool enough = false;
     bool too_late = false;
     for (size_t i = 0; i < p->node_count && !enough; i++) {
         const struct profile_node *node = &p->nodes[(ask->first + i) % p->node_count];
         if (ask->node == NULL || strcmp(ask->node, node->name) == 0) {
             too_late = ask_node(ask, node, known) || too_late;
-            enough = known->charter.size > 0 && authorities_revision(known) >= ask->wanted &&
+            enough = known->trust_list.size > 0 && authorities_revision(known) >= ask->wanted &&
                      known->revocations >= ask->revocations &&
                      (authorities_revision(known) > before || ask->wanted > 0);
         }

@@ -1,7 +1,7 @@
 /* Updates the institutions' CA certificates from untrusted nodes:
  *
- *   the charter stored with the profile, or the genesis, whose hash the profile pins
- *     --> a node proves the next charter (verify/charter.h) --> ... --> the current one
+ *   the trust list stored with the profile, or the genesis, whose hash the profile pins
+ *     --> a node proves the next trust list (verify/trust_list.h) --> ... --> the current one
  *     --> the certificates that it lists
  *
  * Every step is verified, so even a node with an unknown issuer is queried, for this purpose only.
@@ -16,12 +16,12 @@
 
 struct learning_ask {
     const struct profile *profile;
-    const char *node;     /* only this one; NULL: any */
-    size_t first;         /* which of the profile's nodes is asked before the others */
-    uint64_t wanted;      /* the revision of a change that is known of; 0: none is */
-    uint64_t revocations; /* that a trusted node has announced */
-    bool patient;         /* waits until a change that was just made is cosigned */
-    struct buf *charter;  /* optional: receives the last charter of a complete chain */
+    const char *node;       /* only this one; NULL: any */
+    size_t first;           /* which of the profile's nodes is asked before the others */
+    uint64_t wanted;        /* the revision of a change that is known of; 0: none is */
+    uint64_t revocations;   /* that a trusted node has announced */
+    bool patient;           /* waits until a change that was just made is cosigned */
+    struct buf *trust_list; /* optional: receives the last trust list of a complete chain */
 };
 
 enum learning_end {

@@ -22,18 +22,18 @@ enum {
     CALLER_SESSIONS_MAX = 16,      /* known by their party: the newest, one for each window */
     CALLERS_PERSONS_MAX = 1 << 17, /* 1 KB each; further ones count by their address */
 
-    DESK_BODY_BYTES_MAX = 64 << 20,    /* 48 MiB of files: 170 members' month, 95 bytes a reading */
-    DESK_BODIES_BYTES_MAX = 128 << 20, /* of all such requests together */
-    DESK_BODY_PATIENCE = 10,           /* times request_s for them */
-    DESK_ANSWER_BYTES_MAX = 32 << 20,  /* as JSON: half of what all answers share */
-    DESK_FILES_MAX = 2000,             /* each way */
-    DESK_MEMORY_MIB = 2048,            /* of a command */
-    DESK_RUNNING_MAX = 4,              /* two long jobs keep nobody from signing up */
-    DESK_TASKS_MAX = 16,               /* that run or wait */
-    DESK_TASKS_OF_PARTY_MAX = 3,       /* one party leaves a place to others */
-    DESK_SMALL_RUNNING_MAX = 2,        /* uploads of non-managers, who may be anybody */
-    DESK_SMALL_TASKS_MAX = 8,          /* of these, that run or wait */
-    DESK_INVITATIONS_MAX = 100,        /* of one job, which takes a request for each */
+    JOB_BODY_BYTES_MAX = 64 << 20,    /* 48 MiB of files: 170 members' month, 95 bytes a reading */
+    JOB_BODIES_BYTES_MAX = 128 << 20, /* of all such requests together */
+    JOB_BODY_TIMEOUT_FACTOR = 10,     /* times request_s for them */
+    JOB_ANSWER_BYTES_MAX = 32 << 20,  /* as JSON: half of what all answers share */
+    JOB_FILES_MAX = 2000,             /* each way */
+    JOB_MEMORY_MIB = 2048,            /* of a command */
+    JOB_RUNNING_MAX = 4,              /* two long jobs keep nobody from signing up */
+    JOB_TASKS_MAX = 16,               /* that run or wait */
+    JOB_TASKS_OF_PARTY_MAX = 3,       /* one party leaves a place to others */
+    JOB_SMALL_RUNNING_MAX = 2,        /* uploads of non-managers, who may be anybody */
+    JOB_SMALL_TASKS_MAX = 8,          /* of these, that run or wait */
+    JOB_INVITATIONS_MAX = 100,        /* of one job, which takes a request for each */
 
     SITE_FILE_BYTES_MAX = 8 << 20, /* a few of them fit into the answers' share */
     SITE_BYTES_MAX = 32 << 20,     /* a folder that was named by mistake is refused */

@@ -180,7 +180,7 @@ void web_exchange_head(struct web_exchange *x, bool cut)
     const struct web_options *o = x->client->options;
     x->has_head = true;
     x->upload = !cut && o->events->is_upload(o->ctx, x);
-    x->body_max = x->upload ? DESK_BODY_BYTES_MAX
+    x->body_max = x->upload ? JOB_BODY_BYTES_MAX
                   : cut     ? WEB_BODY_BYTES_MAX
                             : o->events->body_max(o->ctx, x);
     buf_init(&x->body, x->body_max);
@@ -199,7 +199,7 @@ void web_exchange_data(struct web_exchange *x, struct bytes data)
     size_t *shared = x->upload ? &web->uploads : &web->shared_in;
     if (x->body_size + data.size > x->body_max) {
         hand_in(x, WEB_LONG_BODY);
-    } else if (*shared + more > (x->upload ? DESK_BODIES_BYTES_MAX : WEB_SHARED_IN_BYTES)) {
+    } else if (*shared + more > (x->upload ? JOB_BODIES_BYTES_MAX : WEB_SHARED_IN_BYTES)) {
         hand_in(x, WEB_NO_MEMORY);
     } else if (x->user == NULL) {
         buf_put_bytes(&x->body, data);
@@ -430,7 +430,7 @@ static void look_after(struct web_client *c, uint64_t now_ns)
         return;
     }
     for (struct web_exchange *x = LIST_FIRST(&c->exchanges); x != NULL; x = LIST_NEXT(x, link)) {
-        const uint64_t time_ns = c->options->request_ns * (x->upload ? DESK_BODY_PATIENCE : 1);
+        const uint64_t time_ns = c->options->request_ns * (x->upload ? JOB_BODY_TIMEOUT_FACTOR : 1);
         if (x->has_head && now_ns - x->begun_ns > time_ns) {
             hand_in(x, WEB_TOO_SLOW);
         }

@@ -12,7 +12,7 @@
 #include "gateway/json/json_scan.h"
 
 enum { VALUE_BYTES_MAX = 1000, FILE_NAME_BYTES_MAX = 200, FIXED_WORDS_MAX = 64 };
-enum { VALUES_MAX = DESK_FILES_MAX + 1000 };
+enum { VALUES_MAX = JOB_FILES_MAX + 1000 };
 
 static_assert(2 * VALUES_MAX * (VALUE_BYTES_MAX + 256) < (int)JOB_ARGUMENTS_ARENA_BYTES,
               "each value is kept, and once more as a word");
@@ -243,9 +243,9 @@ static err take_of_file(struct reading *r, struct bytes name)
 static err take_file(struct reading *r)
 {
     struct upload *u = &r->upload;
-    if (++r->files > DESK_FILES_MAX) {
+    if (++r->files > JOB_FILES_MAX) {
         return err_fail(r->reterr, ERR_LIMIT, "a job takes at most %d files; send fewer at once",
-                        DESK_FILES_MAX);
+                        JOB_FILES_MAX);
     }
     buf_clear(&u->content);
     *u = (struct upload){.content = u->content};
@@ -400,7 +400,7 @@ static err attach_labels(struct reading *r, const struct job_input *in)
     static const char NAME[] = ".presentations.json";
     struct errtext ignored;
     struct buf joined;
-    buf_init(&joined, DESK_BODY_BYTES_MAX);
+    buf_init(&joined, JOB_BODY_BYTES_MAX);
     err e = err_ok();
     if (!failed(presentations_join(NULL, r->order->presentations, &joined, &ignored))) {
         e = job_arguments_write_file(r->order->folder, NAME, buf_bytes(&joined), r->reterr);
@@ -494,9 +494,9 @@ static err pass_guard(const struct reading *r)
     for (size_t i = 0; i < r->count; i++) {
         parties += strcmp(r->values[i].input->name, "party") == 0;
     }
-    if (parties > DESK_INVITATIONS_MAX) {
+    if (parties > JOB_INVITATIONS_MAX) {
         return err_fail(r->reterr, ERR_LIMIT, "%s takes at most %d parties; send fewer at once",
-                        o->job->name, DESK_INVITATIONS_MAX);
+                        o->job->name, JOB_INVITATIONS_MAX);
     }
     return o->run_guard == NULL
                ? err_fail(r->reterr, ERR_INVALID, "%s needs a manager's session", o->job->name)
@@ -509,7 +509,7 @@ err job_arguments_read(const struct job_arguments *o, struct bytes body, struct 
     struct json_fault fault = {.line = 0};
     struct reading r = {.order = o, .arena = a, .reterr = reterr};
     r.values = arena_new(a, VALUES_MAX, sizeof *r.values);
-    buf_init(&r.upload.content, DESK_BODY_BYTES_MAX);
+    buf_init(&r.upload.content, JOB_BODY_BYTES_MAX);
     json_scan_init(&r.scan, body, &fault);
     const err e = take_all(&r);
     json_scan_done(&r.scan);

@@ -170,7 +170,7 @@ err directory_return_list(const struct directory_use *d, const char *contract, c
         return err_fail(reterr, ERR_NOT_FOUND, "no such list");
     }
     *ret = arena_printf(d->arena, "out/%s.csv", owner);
-    buf_init(&content, DESK_ANSWER_BYTES_MAX);
+    buf_init(&content, JOB_ANSWER_BYTES_MAX);
     err e = keyfile_read_public(arena_printf(d->arena, "%s/%s/%s.csv", d->root, contract, owner),
                                 &content, reterr);
     if (err_is(e, ERR_LIMIT)) {

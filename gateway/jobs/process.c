@@ -202,13 +202,13 @@ static bool prepare_child(const struct place *p, pid_t parent)
     sigemptyset(&none);
     signal(SIGPIPE, SIG_DFL);
 #ifndef SANITIZED /* whose shadow memory counts */
-    if (!limit(RLIMIT_DATA, (rlim_t)DESK_MEMORY_MIB << 20)) {
+    if (!limit(RLIMIT_DATA, (rlim_t)JOB_MEMORY_MIB << 20)) {
         return false;
     }
 #endif
     if (setsid() < 0 || prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent ||
         !limit(RLIMIT_CORE, 0) ||
-        !limit(RLIMIT_FSIZE, writes ? STAGED_FILE_BYTES_MAX : DESK_BODY_BYTES_MAX) ||
+        !limit(RLIMIT_FSIZE, writes ? STAGED_FILE_BYTES_MAX : JOB_BODY_BYTES_MAX) ||
         fchdir(p->work) != 0 || !redirect(AT_FDCWD, "/dev/null", O_RDONLY, STDIN_FILENO) ||
         !redirect(p->folder, "output", output, STDOUT_FILENO) ||
         !redirect(p->folder, "messages", output, STDERR_FILENO)) {
@@ -269,7 +269,7 @@ static err run(const struct job_process *w, struct place *p, char **argv, int *r
     }
     if (WIFSIGNALED(status)) {
         return err_fail(reterr, ERR_IO, "the command has ended by signal %d; it may use %d MiB",
-                        WTERMSIG(status), DESK_MEMORY_MIB);
+                        WTERMSIG(status), JOB_MEMORY_MIB);
     }
     *ret_exit = WEXITSTATUS(status);
     return *ret_exit != EXIT_NOT_RUN
@@ -320,7 +320,7 @@ static err too_much(struct errtext *reterr)
 {
     return err_fail(reterr, ERR_LIMIT,
                     "the job's answer is over %d MiB, or over %d files; ask for less at once",
-                    DESK_ANSWER_BYTES_MAX >> 20, DESK_FILES_MAX);
+                    JOB_ANSWER_BYTES_MAX >> 20, JOB_FILES_MAX);
 }
 
 enum file_form { AS_BASE64, AS_TEXT };
@@ -328,7 +328,7 @@ enum file_form { AS_BASE64, AS_TEXT };
 static err put_file(const char *path, enum file_form form, struct buf *ret, struct errtext *reterr)
 {
     struct buf content;
-    buf_init(&content, DESK_ANSWER_BYTES_MAX);
+    buf_init(&content, JOB_ANSWER_BYTES_MAX);
     err e = keyfile_read_public(path, &content, reterr);
     if (!failed(e) && form == AS_TEXT) {
         json_put_quoted(ret, buf_bytes(&content));
@@ -348,7 +348,7 @@ static err put_file(const char *path, enum file_form form, struct buf *ret, stru
 static err put_messages(const char *path, bool redact, struct buf *ret, struct errtext *reterr)
 {
     struct buf content;
-    buf_init(&content, DESK_ANSWER_BYTES_MAX);
+    buf_init(&content, JOB_ANSWER_BYTES_MAX);
     const err e = keyfile_read_public(path, &content, reterr);
     if (!failed(e)) {
         job_messages_put(buf_bytes(&content), redact, ret);
@@ -372,7 +372,7 @@ static err put_files(FTS *walk, size_t root_size, struct buf *ret, struct errtex
         if (at->fts_info != FTS_F || at->fts_level == 0) {
             continue;
         }
-        if (++count > DESK_FILES_MAX) {
+        if (++count > JOB_FILES_MAX) {
             return too_much(reterr);
         }
         buf_put_text(ret, count > 1 ? ",{\"name\":" : "{\"name\":");

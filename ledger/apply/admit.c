@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "base/require.h"
-#include "ledger/apply/decree.h"
+#include "ledger/apply/control_block.h"
 #include "ledger/state/govern.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"
@@ -56,12 +56,12 @@ static err try_change(const struct ledger *l, const struct request *request,
         TRY(govern_try_key_change(l, request, reterr));
         ret->key_change = true;
     }
-    ret->decree = decree_asked(body);
-    if (ret->decree && recovery_asked(body)) {
+    ret->is_control = control_block_required(body);
+    if (ret->is_control && recovery_asked(body)) {
         return err_fail(reterr, ERR_DENIED,
                         "a recovery is for new nodes: begin them with `concordat recover start`");
     }
-    if (ret->decree) {
+    if (ret->is_control) {
         TRY(govern_would_accept(l, request, reterr));
         ret->raises_to = govern_raise_asked(&body->events[0], &ret->raises_draft);
     }

@@ -12,14 +12,14 @@
 
 #include "base/require.h"
 #include "crypto/sha256.h"
-#include "ledger/apply/decree.h"
+#include "ledger/apply/control_block.h"
 #include "ledger/state/govern.h"
 #include "ledger/state/grace.h"
 #include "ledger/state/outcome.h"
 #include "ledger/state/record.h"
 #include "ledger/state/state.h"
 #include "ledger/state/timers.h"
-#include "ledger/trust/charter.h"
+#include "ledger/trust/trust_list.h"
 #include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 
@@ -94,15 +94,15 @@ err ledger_apply_begin(struct ledger *l, const struct ledger_input *input, struc
     const struct ledger_block_facts last = facts_of(&l->head);
     TRY(block_check(&last, block, reterr));
     require(!ledger_outdated(l));
-    if (block->decree) {
+    if (block->is_control) {
         bool verified = input->verified != NULL && input->verified[0];
         arena_reset(&ap->envelope_arena);
         ap->day = ledger_day(l, block->height, block->time_ns);
-        TRY(decree_judge(l, block, verified, &ap->envelope_arena, reterr));
+        TRY(control_block_validate(l, block, verified, &ap->envelope_arena, reterr));
     }
     ap->input = *input;
     ap->block = block;
-    ap->decree = block->decree;
+    ap->is_control = block->is_control;
     ap->hashes = arena_new(&ap->arena, block->envelope_count + 1, 32);
     for (uint32_t i = 0; i < block->envelope_count; i++) {
         block_request_hash(block, i, ap->hashes[i]);
@@ -164,10 +164,10 @@ static void run_noted(struct ledger *l, const struct rules_program *program,
 }
 
 /* From level 2 on the ledger's own contract has a text, too: who takes part, behind the record. */
-static void charter_name(struct ledger *l, struct recording *what)
+static void trust_list_name(struct ledger *l, struct recording *what)
 {
     if (level_at_least(l, l->apply.head.height, LEVEL_2)) {
-        charter_hash(l, what->text_hash);
+        trust_list_hash(l, what->text_hash);
     }
 }
 
@@ -205,7 +205,7 @@ void apply_timer(struct ledger *l, const struct timer *timer, struct recording *
     memcpy(ret_what->event_hash, timer->hash, sizeof(ret_what->event_hash));
     if (bytes_equal(timer->contract, bytes_text(GOVERNANCE_CONTRACT))) {
         govern_timer(l, timer, &ap->event_arena, ret);
-        charter_name(l, ret_what);
+        trust_list_name(l, ret_what);
         return;
     }
     if (program == NULL) {
@@ -382,7 +382,7 @@ static void event_record(struct ledger *l, uint32_t index, const struct rules_ou
         memcpy(what.text_hash, rules_program_facts(program)->text_hash, sizeof(what.text_hash));
     }
     if (ap->request.governance) {
-        charter_name(l, &what);
+        trust_list_name(l, &what);
     }
     record_write(l, &what, out, &ap->result.applied[ap->envelope].answer.outcomes[index]);
     if (program != NULL && out->end == RULES_ACCEPTED) {

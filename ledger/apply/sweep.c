@@ -11,7 +11,7 @@
 #include "ledger/tables/range.h"
 #include "ledger/tables/read.h"
 #include "ledger/trust/chain.h"
-#include "ledger/trust/charter.h"
+#include "ledger/trust/trust_list.h"
 
 /* Entries per slice, for 5 to 10 ms. They decide what each block stores: never change them. */
 enum {
@@ -70,16 +70,16 @@ static void keep_record(struct ledger *l, uint64_t position, bool with_effects)
     buf_done(&value);
 }
 
-/* The record that names the charter may be a registration, so its effects are not kept. */
+/* The record that names the trust list may be a registration, so its effects are not kept. */
 static void keep_records(struct ledger *l, uint64_t height)
 {
     struct errtext why;
     struct buf positions;
-    uint64_t charter = 0;
-    const err e = ledger_charter_record(l, height, &charter, &why);
+    uint64_t trust_list = 0;
+    const err e = ledger_trust_list_record(l, height, &trust_list, &why);
     if (!err_is(e, ERR_NOT_FOUND)) {
         must(e, &why);
-        keep_record(l, charter, false);
+        keep_record(l, trust_list, false);
     }
     buf_init(&positions, ROW_BYTES_MAX);
     must(chain_block_key_changes(l, height, &positions, &why), &why);

@@ -58,7 +58,7 @@ static const struct action_form ACTIONS[] = {
     {"measure_add", ACTION_MEASURE_ADD, BY_MAJORITY, LEVEL_2, govern_measure_add, ARG(LINE), 0},
     {"name_assign", ACTION_NAME_ASSIGN, BY_MAJORITY, LEVEL_2, govern_name_assign,
      ARG(PARTY) | ARG(INSTITUTION), 0},
-    {"sight_grant", ACTION_SIGHT_GRANT, BY_MAJORITY, LEVEL_2, govern_sight_grant,
+    {"sight_grant", ACTION_SIGHT_GRANT, BY_MAJORITY, LEVEL_2, govern_read_grant,
      ARG(PARTY) | ARG(CONTRACT) | ARG(PLACE) | ARG(UNTIL), 0},
     {"erase", ACTION_ERASE, BY_MAJORITY, LEVEL_2, govern_erase, ARG(POSITION), 0},
     {"erase_list", ACTION_ERASE_LIST, BY_MAJORITY, LEVEL_3, govern_erase_list, ARG(POSITIONS), 0},
@@ -72,8 +72,8 @@ static const struct action_form ACTIONS[] = {
      ARG(EVENT)},
     {"keys_restore", ACTION_KEYS_RESTORE, BY_VOTE, LEVEL_2, govern_keys_restore,
      ARG(INSTITUTION) | ARG(KEY), 0},
-    {"level_raise", ACTION_LEVEL_RAISE, BY_DECREE, LEVEL_1, raise, ARG(LEVEL), ARG(DRAFT)},
-    {"recover", ACTION_RECOVER, BY_DECREE, LEVEL_1, govern_recover,
+    {"level_raise", ACTION_LEVEL_RAISE, BY_CONTROL_BLOCK, LEVEL_1, raise, ARG(LEVEL), ARG(DRAFT)},
+    {"recover", ACTION_RECOVER, BY_CONTROL_BLOCK, LEVEL_1, govern_recover,
      ARG(EPOCH) | ARG(HEIGHT) | ARG(BASE) | ARG(NODES), ARG(AUTHORITIES)},
     {"propose", ACTION_PROPOSE, BY_INSTITUTION, LEVEL_2, govern_propose,
      ARG(ACTION) | ARG(ARGS) | ARG(CLOSES), ARG(FROM) | ARG(NOTE) | ARG(TRIAL) | ARG(AFTER)},
@@ -179,10 +179,10 @@ enum govern_action deed_action(struct bytes name)
     return ACTION_NONE;
 }
 
-bool govern_is_decree(struct bytes action)
+bool govern_needs_control_block(struct bytes action)
 {
     const struct action_form *form = form_of(deed_action(action));
-    return form != NULL && form->authority == BY_DECREE;
+    return form != NULL && form->authority == BY_CONTROL_BLOCK;
 }
 
 int64_t govern_cost(struct bytes action)
@@ -459,7 +459,7 @@ static bool authorised(struct deed *d, enum authority by)
                     "propose`");
         return false;
     case BY_MAJORITY:
-    case BY_DECREE:
+    case BY_CONTROL_BLOCK:
         break;
     }
     return majority_authorised(d);
@@ -489,10 +489,10 @@ static void raise(struct deed *d)
 }
 
 /* Arguments, signers and date. */
-static void event_check(struct deed *d, const struct event *event, bool decree)
+static void event_check(struct deed *d, const struct event *event, bool is_control)
 {
     const struct action_form *form = form_of(d->action);
-    if (form == NULL || (form->authority == BY_DECREE) != decree ||
+    if (form == NULL || (form->authority == BY_CONTROL_BLOCK) != is_control ||
         !level_at_least(d->l, d->l->apply.head.height, form->level)) {
         deed_reject(d, "0.1", "event: '%.*s' is not declared", (int)event->action.size,
                     (const char *)event->action.data);
@@ -570,7 +570,7 @@ bool deed_take(struct deed *d, struct bytes action, struct bytes args)
     const char *name = (const char *)action.data;
     if (form == NULL || !level_at_least(d->l, next_height(d->l), form->level)) {
         deed_reject(d, "0.1", "args.action: '%.*s' is not declared", size, name);
-    } else if (form->authority == BY_DECREE) {
+    } else if (form->authority == BY_CONTROL_BLOCK) {
         deed_reject(d, "20.1",
                     "'%.*s' needs a block of its own, so institutions sign it in a request that "
                     "goes round",
@@ -631,7 +631,7 @@ void govern_apply(struct ledger *l, const struct request *request, const struct 
                      .agreed = governance_signers(l, request),
                      .action = deed_action(event->action)};
     buf_init(&d.effects, EFFECTS_BYTES_MAX);
-    event_check(&d, event, l->apply.decree);
+    event_check(&d, event, l->apply.is_control);
     if (d.clause == NULL) {
         deed_decide(&d);
     }

@@ -13,7 +13,7 @@ static struct deed_quorum quorum_of(const struct ledger *l, const struct event *
     const struct action_form *forms = deed_action_forms(&count);
     for (const struct action_form *form = forms; form < forms + count; form++) {
         if (form->action == d.action && form->level <= ledger_level(l) &&
-            (form->authority == BY_MAJORITY || form->authority == BY_DECREE) &&
+            (form->authority == BY_MAJORITY || form->authority == BY_CONTROL_BLOCK) &&
             bytes_equal(event->contract, bytes_text(GOVERNANCE_CONTRACT)) &&
             deed_arguments(&d, event->args)) {
             return deed_quorum(&d);

@@ -149,7 +149,7 @@ void govern_timer_abandon(struct deed *d);
 void govern_schedule_slice(struct deed *d, const char *action, struct bytes args);
 
 /* govern_grants.c */
-void govern_sight_grant(struct deed *d);
+void govern_read_grant(struct deed *d);
 
 /* govern_recover.c: likewise, of the decree `recover`. */
 void govern_recover(struct deed *d);

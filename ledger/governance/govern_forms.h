@@ -107,10 +107,10 @@ enum govern_arg {
 enum authority {
     BY_MAJORITY,
     BY_OFFICER,
-    BY_PARTY,       /* the one on whose behalf it is */
-    BY_INSTITUTION, /* a governance key of the one concerned */
-    BY_VOTE,        /* a majority, by a proposal alone */
-    BY_DECREE,      /* a majority, in a decree; elsewhere it is no action */
+    BY_PARTY,         /* the one on whose behalf it is */
+    BY_INSTITUTION,   /* a governance key of the one concerned */
+    BY_VOTE,          /* a majority, by a proposal alone */
+    BY_CONTROL_BLOCK, /* a majority, in a control block; elsewhere it is no action */
 };
 
 /* Below its level an action is none. `decide` rejects or makes the changes; that of a majority's

@@ -49,7 +49,7 @@ static void until_check(struct deed *d, struct ledger_grant *grant, int32_t toda
 }
 
 /* ["sight_grant","27",0,"rekenkamer","care.office","sample","2027-06-30"] */
-void govern_sight_grant(struct deed *d)
+void govern_read_grant(struct deed *d)
 {
     struct ledger *l = d->l;
     const int32_t today = ledger_day(l, l->apply.head.height, l->apply.head.time_ns);

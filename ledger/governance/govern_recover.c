@@ -1,4 +1,4 @@
-/* The decree that begins an epoch: all nodes are exchanged at once. */
+/* The control block that begins an epoch: all nodes are exchanged at once. */
 #include <string.h>
 
 #include "base/require.h"

@@ -57,8 +57,8 @@ static enum schema_signed signers_of(enum authority authority)
         return SCHEMA_BY_INSTITUTION;
     case BY_VOTE:
         return SCHEMA_BY_VOTE;
-    case BY_DECREE:
-        return SCHEMA_BY_DECREE;
+    case BY_CONTROL_BLOCK:
+        return SCHEMA_BY_CONTROL_BLOCK;
     case BY_MAJORITY:
         break;
     }

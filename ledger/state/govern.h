@@ -60,7 +60,7 @@
  *   prune {height, position, time: int}      any institution has 14 days to object (level 4;
  *                                            ledger/state/history.h)
  *
- * In a decree alone (ledger/apply/decree.h); elsewhere they are no actions:
+ * In a decree alone (ledger/apply/control_block.h); elsewhere they are no actions:
  *   level_raise {level: int [, draft: bool]}     governance keys of a majority of institutions
  *   recover {epoch, height: int, base, nodes: octets}    likewise (ledger/state/recovery.h)
  *
@@ -89,7 +89,7 @@
  * it has it already; erase: 29.1 no such record, 29.2 of no contract's event, 29.3 erased already,
  * 29.4 too large, 29.5 its effects do not tell all, 29.6 too many in one block; timers: 30.1 none
  * is kept there, 30.2 other institutions run the contract. The contract's version is 1; its text is
- * the charter, from level 2 on (ledger/trust/charter.h). */
+ * the charter, from level 2 on (ledger/trust/trust_list.h). */
 #ifndef LEDGER_GOVERN_H
 #define LEDGER_GOVERN_H
 
@@ -103,7 +103,7 @@ int64_t govern_cost(struct bytes action);
 enum rules_arg_kind govern_arg_kind(struct bytes name);
 
 /* Whether an action stands in decrees alone. */
-bool govern_is_decree(struct bytes action);
+bool govern_needs_control_block(struct bytes action);
 
 /* Whether the one action of a request would be accepted, signatures apart: DENIED with the reason.
  * Changes nothing. */

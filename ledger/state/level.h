@@ -1,7 +1,7 @@
 /* Levels: what apply decides is a function of the blocks and of the level in force, never of the
  * build. Level 1 is that of the first release, and never changes.
  *
- *   genesis (its level) --> blocks --> a decree raises the level --> blocks, judged by the new one
+ *   genesis (its level) --> blocks --> a control block raises the level --> blocks, judged by the new one
  *
  * LEVELS lists what this build knows. Code that decides anything asks level_at_least, so that the
  * old behaviour stands beside the new one, in one place for each change. Of a ledger whose level is

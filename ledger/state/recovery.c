@@ -48,7 +48,7 @@ void recovery_block(const struct ledger *l, struct bytes document, struct buf *r
 {
     require(l != NULL);
     struct block block = {
-        .decree = true,
+        .is_control = true,
         .height = l->head.height + 1,
         .time_ns = l->head.time_ns + 1, /* no clock: all who do this make the same block */
         .envelopes = &document,

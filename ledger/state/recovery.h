@@ -2,15 +2,15 @@
  * with new nodes alone. Each recovery begins an *epoch* of the ledger; the first one is that of the
  * genesis.
  *
- *   base: the last block that is left --> its decree `recover` --> blocks of the new nodes
+ *   base: the last block that is left --> its control block `recover` --> blocks of the new nodes
  *
- * The document that the institutions sign is the decree's envelope. Block, node ids and effects
+ * The document that the institutions sign is the control block's envelope. Block, node ids and effects
  * follow from base and document alone, so each institution computes the same bytes from its own
  * copy of the base. A document belongs to one epoch, and node ids to theirs: a node of a document
  * that a later one replaces has an id that nobody else will ever have.
  *
  * Stored under "epoch" of FAMILY_META once there was a recovery: u8 version, u32 epoch, u64 height
- * of its decree, u64 records before it. */
+ * of its control block, u64 records before it. */
 #ifndef LEDGER_STATE_RECOVERY_H
 #define LEDGER_STATE_RECOVERY_H
 
@@ -31,7 +31,7 @@ static_assert((int)NODES_EVER_MAX < (int)EPOCH_NODE_IDS, "epochs share no ids");
 
 struct ledger_epoch {
     uint32_t number; /* 1: there was no recovery */
-    uint64_t height; /* of its decree; 0 in epoch 1 */
+    uint64_t height; /* of its control block; 0 in epoch 1 */
     uint64_t size;   /* records before it */
 };
 struct ledger_epoch ledger_epoch(const struct ledger *l);

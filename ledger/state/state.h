@@ -59,7 +59,7 @@ struct apply {
     enum apply_phase phase;
     struct ledger_input input;
     struct block *block;
-    bool decree;             /* the block is one */
+    bool is_control;         /* the block is one */
     uint8_t (*hashes)[32];   /* request hash of each envelope */
     struct ledger_head head; /* growing */
     struct ledger_cost cost; /* of the requests so far */
@@ -123,7 +123,7 @@ struct ledger {
     struct {
         bool known; /* unless who takes part has changed since */
         uint8_t hash[32];
-    } charter;
+    } trust_list;
     struct tiles *tiles; /* owned: the tree over the records */
     struct rules_store store;
     struct inputs inputs;

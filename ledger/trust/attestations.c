@@ -15,8 +15,8 @@
 #include "ledger/state/stored.h"
 #include "ledger/state/tree.h"
 #include "ledger/trust/chain.h"
-#include "ledger/trust/charter.h"
 #include "ledger/trust/confirmations.h"
+#include "ledger/trust/trust_list.h"
 #include "storage/smallfile.h"
 
 enum {
@@ -25,7 +25,7 @@ enum {
     FRAME_BYTES = 1 + 4,
     LIST_STEP = 256,
     POLICY_ARENA = 2 << 20,
-    MISSES_MAX = 4,       /* older charters share even fewer keys with a tree head */
+    MISSES_MAX = 4,       /* older trust lists share even fewer keys with a tree head */
     HEADS_TRIED_MAX = 16, /* after each change */
 };
 
@@ -107,11 +107,11 @@ void attestations_follow(struct attestations *a, const struct ledger *l)
     struct ledger_erasures erased = {NULL, 0};
     struct errtext why;
     uint64_t size = 0;
-    uint64_t height = ledger_charter_changes(l, a->charter_height, UINT64_MAX).first;
+    uint64_t height = ledger_trust_list_changes(l, a->trust_list_height, UINT64_MAX).first;
     while (height != 0 && !failed(ledger_size_at(l, height, &size, &why))) {
         find_or_add(a, ATTESTATION_LINK, height)->size = size;
-        a->charter_height = height;
-        height = ledger_charter_changes(l, height, UINT64_MAX).first;
+        a->trust_list_height = height;
+        height = ledger_trust_list_changes(l, height, UINT64_MAX).first;
     }
     if (ledger_erased_height(l) > a->erased_height &&
         !failed(erasures_since(l->kv, a->erased_height, &erased, &why))) {
@@ -142,14 +142,14 @@ static bool is_link(const struct ledger *l, uint64_t height, const struct note *
                     struct arena *a)
 {
     const uint64_t epoch = chain_epoch_at(l, height).height;
-    const uint64_t previous = ledger_charter_changes(l, epoch, height - 1).last;
+    const uint64_t previous = ledger_trust_list_changes(l, epoch, height - 1).last;
     struct policy *policy = NULL;
     struct checkpoint head;
     struct errtext why;
     struct buf text;
     arena_reset(a);
     buf_init_in(&text, a, POLICY_BYTES_MAX);
-    return !failed(ledger_charter(l, previous != 0 ? previous : epoch, &text, &why)) &&
+    return !failed(ledger_trust_list(l, previous != 0 ? previous : epoch, &text, &why)) &&
            !failed(policy_parse(buf_bytes(&text), a, &policy, &why)) &&
            !failed(policy_check(policy, note, &head, &why));
 }

@@ -1,6 +1,6 @@
 /* Attestations: signed notes that must outlive their signers and cannot be recomputed from blocks.
  *
- *   link      for each charter change, a tree head that covers it and that the previous charter
+ *   link      for each trust list change, a tree head that covers it and that the previous trust list
  *             accepts. Links form the chain of trust from the genesis to the current keys
  *   erasure   for each erased request, its certificate with the confirmations collected so far
  *
@@ -38,10 +38,10 @@ struct attestation {
 struct attestations {
     struct attestation *list; /* ascending by kind and key, so links come first */
     size_t count, link_count;
-    size_t bytes;                           /* of the encoded entries */
-    uint64_t charter_height, erased_height; /* the list has entries up to these */
-    bool changed;                           /* a note was stored; the owner clears this */
-    bool full;                              /* a valid note did not fit */
+    size_t bytes;                              /* of the encoded entries */
+    uint64_t trust_list_height, erased_height; /* the list has entries up to these */
+    bool changed;                              /* a note was stored; the owner clears this */
+    bool full;                                 /* a valid note did not fit */
 };
 
 void attestations_done(struct attestations *a);

@@ -9,7 +9,7 @@
 #include "ledger/state/state.h"
 #include "ledger/state/stored.h"
 #include "ledger/state/tree.h"
-#include "ledger/trust/charter.h"
+#include "ledger/trust/trust_list.h"
 
 enum { LATEST_KEYS = 128 }; /* their revocations fit one reply for seven institutions */
 
@@ -54,7 +54,7 @@ err chain_recovery_document(const struct ledger *l, uint64_t height, struct aren
     buf_init_in(&wire, a, STORED_BLOCK_BYTES_MAX);
     TRY(stored_block(l->kv, height, &wire, reterr));
     TRY(block_decode_stored(buf_bytes(&wire), a, &block, reterr));
-    if (!block->decree) {
+    if (!block->is_control) {
         return err_fail(reterr, ERR_CORRUPT, "block %llu is not a recovery block",
                         (unsigned long long)height);
     }
@@ -127,8 +127,8 @@ static void take_earlier(uint64_t *first, uint64_t height, uint64_t after)
 uint64_t chain_next_change(const struct ledger *l, uint64_t after)
 {
     const struct head_keys *keys = l->nodes.head_keys;
-    uint64_t first = ledger_charter_changes(l, after, UINT64_MAX).first;
-    for (size_t i = 0; i < keys->count; i++) { /* level 1 has these, and no charters */
+    uint64_t first = ledger_trust_list_changes(l, after, UINT64_MAX).first;
+    for (size_t i = 0; i < keys->count; i++) { /* level 1 has these, and no trust lists */
         take_earlier(&first, keys->list[i].from, after);
         take_earlier(&first, keys->list[i].until, after);
     }

@@ -1,4 +1,4 @@
-/* What the chain of trust needs from the state besides charters: recovery documents, and the
+/* What the chain of trust needs from the state besides trust lists: recovery documents, and the
  * changes of the governance keys that sign them. Loop thread only. */
 #ifndef LEDGER_TRUST_CHAIN_H
 #define LEDGER_TRUST_CHAIN_H

@@ -201,42 +201,42 @@ enum {
 
 /* ---- server: requests, blocks and reads under way in one node ---- */
 enum {
-    VERIFY_JOBS_MAX = 8192,           /* signature jobs queued: under a second of two workers */
-    INFLIGHT_MAX = 16384,             /* requests without an answer yet: seconds of work */
-    INFLIGHT_BYTES_MAX = 64 << 20,    /* their envelopes: what a node may hold for clients */
-    DOUBTS_BYTES_MAX = INFLIGHT_BYTES_MAX / 8, /* refused, and judged again (doubts.h) */
+    VERIFY_JOBS_MAX = 8192,        /* signature jobs queued: under a second of two workers */
+    INFLIGHT_MAX = 16384,          /* requests without an answer yet: seconds of work */
+    INFLIGHT_BYTES_MAX = 64 << 20, /* their envelopes: what a node may hold for clients */
+    DEFERRED_REFUSALS_BYTES_MAX = INFLIGHT_BYTES_MAX / 8, /* refused, and judged again (doubts.h) */
     INFLIGHT_SOURCE_MAX = INFLIGHT_MAX / 8, /* of one client, or through one other node: seven
                                        hostile ones leave room for the others */
     INFLIGHT_SOURCE_BYTES_MAX = INFLIGHT_BYTES_MAX / 8,
     INFLIGHT_SOURCE_NAME_MAX = 2 * NAME_BYTES_MAX + 16,
     INFLIGHT_PARTY_MAX = INFLIGHT_MAX / 8, /* verified and not answered, of one party */
-    GOVERNANCE_FIRST_MAX = 64,        /* of a block, while business waits: no officer stops it */
-    BLOCK_REQUESTS_WANTED = 512,      /* a block takes no more: whoever comes next waits for four
+    GOVERNANCE_FIRST_MAX = 64,   /* of a block, while business waits: no officer stops it */
+    BLOCK_REQUESTS_WANTED = 512, /* a block takes no more: whoever comes next waits for four
                                        blocks at most, and larger ones are hardly cheaper */
-    BLOCK_EVENTS_WANTED = 1024,       /* likewise: what a block changes goes into the state in one
+    BLOCK_EVENTS_WANTED = 1024,  /* likewise: what a block changes goes into the state in one
                                        piece, some 10 us an event, and heartbeats wait so long */
-    BLOCKS_PROPOSED_MAX = 4,          /* proposed and not applied here: more adds only latency */
-    SEQUENCE_REQUESTS_MAX = 256,      /* of SubmitSequence: half a block, so others still fit */
-    COMMIT_TELL_MS = 2,               /* a commit waits for the next block to take it along: one
+    BLOCKS_PROPOSED_MAX = 4,     /* proposed and not applied here: more adds only latency */
+    SEQUENCE_REQUESTS_MAX = 256, /* of SubmitSequence: half a block, so others still fit */
+    COMMIT_TELL_MS = 2,          /* a commit waits for the next block to take it along: one
                                        whole millisecond at least, enough for a client nearby */
-    APPLY_STEP_EVENTS = 1,            /* between two looks at the clock: an event may take 40 ms */
+    APPLY_STEP_EVENTS = 1,       /* between two looks at the clock: an event may take 40 ms */
     ARCHIVE_ANSWER_BYTES_MAX = 1 << 20, /* of blocks, and one block more: a page holds both */
-    ARCHIVE_BLOCKS_MAX = 256,     /* small ones */
-    ARCHIVE_HEADS_MAX = 256,      /* of some KiB each */
-    QUERY_BYTES_MAX = 16 << 10,       /* names, a key and a page token; many may wait at once */
-    BALANCES_MAX = 256,               /* accounts of one call: read in one piece, some 1 ms */
-    WATCH_ITEMS_MAX = 64,             /* of one list of a filter: each record meets them all */
+    ARCHIVE_BLOCKS_MAX = 256,           /* small ones */
+    ARCHIVE_HEADS_MAX = 256,            /* of some KiB each */
+    QUERY_BYTES_MAX = 16 << 10,         /* names, a key and a page token; many may wait at once */
+    BALANCES_MAX = 256,                 /* accounts of one call: read in one piece, some 1 ms */
+    WATCH_ITEMS_MAX = 64,               /* of one list of a filter: each record meets them all */
     SIMULATE_BYTES_MAX = (1 << 20) + (16 << 10), /* an envelope, and who else is assumed to sign */
-    DECISIONS_MAX = 32,               /* dry runs and explanations that wait, most for 1 ms */
-    READS_MAX = 16384,                /* queries that wait for a confirmed term or their turn */
-    ARENA_SLACK = 8192,               /* rounding of what an arena holds besides its main content */
-    CHAIN_ENTRIES_MAX = 32,           /* blocks kept in memory to be applied; more are read back */
-    ALARMS_RAISED_MAX = 64,           /* (code, node) pairs: four of each node of the table */
-    ALARMS_TOLD_MAX = 32,             /* to the other nodes, each second: more say nothing new */
-    GARBLED_FRAMES_ALARM = 3,         /* malformed frames of one node: no accident any more */
-    LEADERS_KEPT = 16,                /* terms whose leader is remembered, to name it in alarms */
-    CATCH_UP_BLOCKS = 64,             /* a node further behind says so instead of answering */
-    DIGESTS_KEPT = 8192,              /* by height, to compare with what others said a second ago */
+    DECISIONS_MAX = 32,       /* dry runs and explanations that wait, most for 1 ms */
+    READS_MAX = 16384,        /* queries that wait for a confirmed term or their turn */
+    ARENA_SLACK = 8192,       /* rounding of what an arena holds besides its main content */
+    CHAIN_ENTRIES_MAX = 32,   /* blocks kept in memory to be applied; more are read back */
+    ALARMS_RAISED_MAX = 64,   /* (code, node) pairs: four of each node of the table */
+    ALARMS_TOLD_MAX = 32,     /* to the other nodes, each second: more say nothing new */
+    GARBLED_FRAMES_ALARM = 3, /* malformed frames of one node: no accident any more */
+    LEADERS_KEPT = 16,        /* terms whose leader is remembered, to name it in alarms */
+    CATCH_UP_BLOCKS = 64,     /* a node further behind says so instead of answering */
+    DIGESTS_KEPT = 8192,      /* by height, to compare with what others said a second ago */
 };
 #define APPLY_SLICE_NS (UINT64_C(5) * 1000000)       /* then the loop turns: heartbeats go first */
 /* Long reads while somebody writes (server/service/read_scheduler.h). A request waits for some six
@@ -351,23 +351,24 @@ enum {
     SESSION_MESSAGE_BYTES_MAX = 1024, /* what a stranger may send: names, a key, a signature */
     SESSION_ARENA_MAX = 2 << 20,      /* to decode that, with UNPACK_BYTES_EXTRA */
     SESSION_OPENS_PER_S = 1000,       /* of strangers: 40 us each, a 25th of the loop's time */
-    LOOKS_DAYS = 366,                 /* who asks once a year misses nothing */
-    LOOKS_MIB = 256,                  /* some four million notes */
-    LOOK_BYTES_MAX = 14 + 4 * 256,    /* one note, as stored; some 70 as a rule */
-    LOOKS_TRAIL_PARTIES_MAX = 4096,   /* in an hour: no clerk looks at so many */
-    LOOKS_KNOWN_MAX = 32768,          /* remembered as noted: some MiB, freed in a millisecond */
-    LOOKS_ITEM_BYTES_MAX = 256,       /* the name of an account that is remembered so */
-    LOOKS_WAITING_BYTES_MAX = 2 << 20, /* of one write: three quarters hold the longest trail */
-    LOOKS_JOBS_MAX = 16,              /* writes and questions that wait for a slow disk */
-    LOOKS_FILE_BYTES = 4 << 20,       /* read whole, and removed whole */
-    LOOKS_SCAN_BYTES = 16 << 20,      /* for one page: some 30 ms of a thread */
-    LOOKS_ARENA_MAX = 4 << 20,        /* a page of the longest notes */
+    ACCESS_LOG_DAYS = 366,            /* who asks once a year misses nothing */
+    ACCESS_LOG_MIB = 256,             /* some four million notes */
+    ACCESS_ENTRY_BYTES_MAX = 14 + 4 * 256, /* one note, as stored; some 70 as a rule */
+    ACCESS_LOG_TRAIL_PARTIES_MAX = 4096,   /* in an hour: no clerk looks at so many */
+    ACCESS_LOG_KNOWN_MAX = 32768,    /* remembered as noted: some MiB, freed in a millisecond */
+    ACCESS_LOG_ITEM_BYTES_MAX = 256, /* the name of an account that is remembered so */
+    ACCESS_LOG_WAITING_BYTES_MAX = 2
+                                   << 20, /* of one write: three quarters hold the longest trail */
+    ACCESS_LOG_JOBS_MAX = 16,             /* writes and questions that wait for a slow disk */
+    ACCESS_LOG_FILE_BYTES = 4 << 20,      /* read whole, and removed whole */
+    ACCESS_LOG_SCAN_BYTES = 16 << 20,     /* for one page: some 30 ms of a thread */
+    ACCESS_LOG_ARENA_MAX = 4 << 20,       /* a page of the longest notes */
 };
 #define SESSION_CHALLENGE_NS (UINT64_C(60) * 1000000000) /* to type a passphrase */
-#define LOOKS_REPEAT_NS (UINT64_C(3600) * 1000000000)    /* the same look is noted once in it */
-#define LOOKS_DAY_NS (UINT64_C(86400) * 1000000000)      /* the notes of one file span no more */
-static_assert(LOOKS_WAITING_BYTES_MAX < LOOKS_FILE_BYTES, "a write fits a file");
-static_assert(LOOKS_FILE_BYTES <= LOOKS_SCAN_BYTES, "each page gets on");
+#define ACCESS_LOG_REPEAT_NS (UINT64_C(3600) * 1000000000) /* the same look is noted once in it */
+#define ACCESS_LOG_DAY_NS (UINT64_C(86400) * 1000000000)   /* the notes of one file span no more */
+static_assert(ACCESS_LOG_WAITING_BYTES_MAX < ACCESS_LOG_FILE_BYTES, "a write fits a file");
+static_assert(ACCESS_LOG_FILE_BYTES <= ACCESS_LOG_SCAN_BYTES, "each page gets on");
 
 /* ---- descriptors of a node ---- */
 enum {

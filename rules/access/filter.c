@@ -15,7 +15,7 @@ enum { SEEN_ARENA = 32 << 20 }; /* of one effect or row, read */
 bool rules_filter_allows_table(const struct rules_book *b, size_t table,
                                const struct rules_reader *who)
 {
-    const struct rules_rights *s = b->sight;
+    const struct rules_rights *s = b->rights;
     for (size_t i = 0; i < s->viewer_count; i++) {
         if (s->viewers[i].tables[table] && who->owns(who->ctx, s->viewers[i].party)) {
             return true;
@@ -27,7 +27,7 @@ bool rules_filter_allows_table(const struct rules_book *b, size_t table,
 bool rules_filter_allows_family(const struct rules_book *b, size_t family,
                                 const struct rules_reader *who)
 {
-    const struct rules_rights *s = b->sight;
+    const struct rules_rights *s = b->rights;
     for (size_t i = 0; i < s->viewer_count; i++) {
         if (s->viewers[i].families[family] && who->owns(who->ctx, s->viewers[i].party)) {
             return true;
@@ -39,7 +39,7 @@ bool rules_filter_allows_family(const struct rules_book *b, size_t family,
 bool rules_filter_allows_event(const struct rules_book *b, size_t event,
                                const struct rules_reader *who)
 {
-    const struct rules_rights *s = b->sight;
+    const struct rules_rights *s = b->rights;
     for (size_t i = 0; i < s->viewer_count; i++) {
         if (s->viewers[i].events[event] && who->owns(who->ctx, s->viewers[i].party)) {
             return true;
@@ -111,11 +111,11 @@ static void find_own(void *ctx, struct bytes party)
 
 bool rules_filter_is_secret(const struct rules_book *b, const struct rules_subject *subject)
 {
-    if (b->sight->table_secret == NULL || subject->kind != RULES_SUBJECT_TABLE) {
+    if (b->rights->table_secret == NULL || subject->kind != RULES_SUBJECT_TABLE) {
         return false;
     }
     const struct table *t = program_table(b->program, subject->name);
-    return t != NULL && b->sight->table_secret[t->index];
+    return t != NULL && b->rights->table_secret[t->index];
 }
 
 bool rules_filter_owns(const struct rules_book *b, const struct rules_item *item,

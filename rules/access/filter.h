@@ -18,7 +18,7 @@ struct rules_reader {
 /* A contract, and what its text says of it. */
 struct rules_book {
     const struct rules_program *program;
-    const struct rules_rights *sight;
+    const struct rules_rights *rights;
     const struct rules_policy *policy; /* NULL: none */
 };
 

@@ -12,7 +12,7 @@
 
 #include "rules/rules.h"
 
-enum { RULES_SIGHT_ARENA_MAX = 8 << 20 }; /* at RULES_DECLS_MAX names */
+enum { RULES_RIGHTS_ARENA_MAX = 8 << 20 }; /* at RULES_DECLS_MAX names */
 
 struct rules_viewer {
     struct bytes name, party; /* as the text declares it: office = "zorgkantoor.midden" */

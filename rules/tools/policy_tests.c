@@ -140,10 +140,10 @@ void rules_policy_test_run(const struct rules_policy *policy, size_t index, int6
 {
     require(policy != NULL);
     struct arena arena;
-    arena_init(&arena, RULES_SIGHT_ARENA_MAX);
+    arena_init(&arena, RULES_RIGHTS_ARENA_MAX);
     const struct rules_rights rights =
         rules_rights_under(policy->program, bytes_text(""), policy, &arena);
-    const struct policy_test test = {policy, {.program = policy->program, .sight = &rights}};
+    const struct policy_test test = {policy, {.program = policy->program, .rights = &rights}};
     test_run_with(policy->program, index, &(struct test_assertions){check_assertion, &test}, steps,
                   ret);
     arena_done(&arena);

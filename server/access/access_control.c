@@ -10,10 +10,10 @@
 
 static const char LEDGER[] = "ledger"; /* the contract by which institutions decide */
 
-struct sight sight_of(struct grpc_call *call)
+struct principal principal_of(struct grpc_call *call)
 {
-    struct sight s = {.node = grpc_call_server_ctx(call)};
-    if (!sessions_find(call, &s.pass)) {
+    struct principal s = {.node = grpc_call_server_ctx(call)};
+    if (!sessions_find(call, &s.token)) {
         const struct identity *who = &grpc_call_peer(call)->identity;
         s.officer = who->kind == IDENTITY_OFFICER;
         s.given = grpc_call_peer(call)->parties;
@@ -23,14 +23,14 @@ struct sight sight_of(struct grpc_call *call)
     return s;
 }
 
-const char *sight_name(const struct sight *s)
+const char *principal_name(const struct principal *s)
 {
-    return s->pass.kind == PASS_NONE ? s->institution : s->pass.party;
+    return s->token.kind == TOKEN_NONE ? s->institution : s->token.party;
 }
 
-bool sight_ended(const struct sight *s, struct refusal *ret)
+bool principal_session_ended(const struct principal *s, struct refusal *ret)
 {
-    const char *why = s->pass.kind == PASS_NONE ? NULL : sessions_ended(s->node, &s->pass);
+    const char *why = s->token.kind == TOKEN_NONE ? NULL : sessions_ended(s->node, &s->token);
     if (why != NULL) {
         *ret = refusal_of(REASON_SESSION_ENDED, "%s", why);
     }
@@ -38,77 +38,77 @@ bool sight_ended(const struct sight *s, struct refusal *ret)
 }
 
 /* Books are open to institutions alone. */
-bool sight_open(const struct sight *s)
+bool access_is_unrestricted(const struct principal *s)
 {
-    return s->pass.kind == PASS_NONE && !ledger_closed_books(s->node->ledger);
+    return s->token.kind == TOKEN_NONE && !ledger_closed_books(s->node->ledger);
 }
 
-static bool is_home(const struct sight *s)
+static bool is_home(const struct principal *s)
 {
     const struct ledger_node *self = node_row(s->node, s->node->id);
     return self != NULL && bytes_equal(self->institution, bytes_text(s->institution));
 }
 
-bool sight_listed(const struct sight *s)
+bool principal_lists_parties(const struct principal *s)
 {
-    return s->pass.kind != PASS_NONE || ledger_strict_reads(s->node->ledger);
+    return s->token.kind != TOKEN_NONE || ledger_strict_reads(s->node->ledger);
 }
 
-bool sight_all(const struct sight *s)
+bool access_may_read_all(const struct principal *s)
 {
-    return sight_open(s) || (s->officer && !sight_listed(s) && is_home(s));
+    return access_is_unrestricted(s) || (s->officer && !principal_lists_parties(s) && is_home(s));
 }
 
-bool sight_registered(const struct sight *s, struct bytes party)
+bool principal_has_registered(const struct principal *s, struct bytes party)
 {
     struct ledger_party found;
-    return s->pass.kind == PASS_NONE && ledger_party_find(s->node->ledger, party, &found) &&
+    return s->token.kind == TOKEN_NONE && ledger_party_find(s->node->ledger, party, &found) &&
            bytes_equal(found.institution, bytes_text(s->institution));
 }
 
-bool sight_owns(const struct sight *s, struct bytes party)
+bool principal_reads_as(const struct principal *s, struct bytes party)
 {
-    if (s->pass.kind != PASS_NONE) {
-        return s->pass.kind == PASS_PERSON && bytes_equal(party, bytes_text(s->pass.party));
+    if (s->token.kind != TOKEN_NONE) {
+        return s->token.kind == TOKEN_PERSON && bytes_equal(party, bytes_text(s->token.party));
     }
-    bool given = !sight_listed(s);
+    bool given = !principal_lists_parties(s);
     for (size_t i = 0; !given && i < s->given.count; i++) {
         given = bytes_equal(party, s->given.names[i]);
     }
-    return given && sight_registered(s, party);
+    return given && principal_has_registered(s, party);
 }
 
-size_t sight_parties(const struct sight *s, struct bytes ret[IDENTITY_PARTIES_MAX])
+size_t principal_parties(const struct principal *s, struct bytes ret[IDENTITY_PARTIES_MAX])
 {
     size_t count = 0;
-    if (s->pass.kind == PASS_PERSON) {
-        ret[count++] = bytes_text(s->pass.party);
+    if (s->token.kind == TOKEN_PERSON) {
+        ret[count++] = bytes_text(s->token.party);
     }
     for (size_t i = 0; i < s->given.count; i++) {
-        if (sight_registered(s, s->given.names[i])) {
+        if (principal_has_registered(s, s->given.names[i])) {
             ret[count++] = s->given.names[i];
         }
     }
     return count;
 }
 
-bool sight_granted(const struct sight *s, struct bytes contract, struct bytes place)
+bool principal_has_grant(const struct principal *s, struct bytes contract, struct bytes place)
 {
     const struct ledger *l = s->node->ledger;
     const uint64_t now_ns = clock_wall_ns(&s->node->clock);
     struct ledger_grant_query q = {.contract = contract, .place = place};
-    if (s->pass.kind != PASS_NONE) {
-        q.holder = bytes_text(s->pass.party);
-        return s->pass.kind == PASS_AUDITOR && ledger_granted(l, &q, now_ns);
+    if (s->token.kind != TOKEN_NONE) {
+        q.holder = bytes_text(s->token.party);
+        return s->token.kind == TOKEN_AUDITOR && ledger_granted(l, &q, now_ns);
     }
-    if (!sight_listed(s)) {
+    if (!principal_lists_parties(s)) {
         q.holder = bytes_text(s->institution);
         q.institution = true;
         return ledger_granted(l, &q, now_ns);
     }
     for (size_t i = 0; i < s->given.count; i++) {
         q.holder = s->given.names[i];
-        if (ledger_granted(l, &q, now_ns) && sight_registered(s, q.holder)) {
+        if (ledger_granted(l, &q, now_ns) && principal_has_registered(s, q.holder)) {
             return true;
         }
     }
@@ -117,13 +117,13 @@ bool sight_granted(const struct sight *s, struct bytes contract, struct bytes pl
 
 /* ---- accounts ---- */
 
-static struct refusal of_others(const struct sight *s, const char *what)
+static struct refusal of_others(const struct principal *s, const char *what)
 {
-    if (s->pass.kind != PASS_NONE) {
-        return refusal_of(REASON_OTHERS_DATA, "%s others; %s sees what %s", what, s->pass.party,
-                          s->pass.kind == PASS_PERSON ? "concerns that party" : "was granted");
+    if (s->token.kind != TOKEN_NONE) {
+        return refusal_of(REASON_OTHERS_DATA, "%s others; %s sees what %s", what, s->token.party,
+                          s->token.kind == TOKEN_PERSON ? "concerns that party" : "was granted");
     }
-    if (sight_listed(s)) {
+    if (principal_lists_parties(s)) {
         return refusal_of(
             REASON_OTHERS_DATA,
             "%s no party of this certificate; under strict reads it must name a "
@@ -164,57 +164,58 @@ static bool sees_account(const struct contract_view *a, struct bytes place, bool
     return sees;
 }
 
-void sight_account(const struct sight *s, const struct ledger_place *place, enum look_kind kind,
-                   struct refusal *no)
+void access_authorize_account(const struct principal *s, const struct ledger_place *place,
+                              enum access_kind kind, struct refusal *no)
 {
     struct contract_view a;
-    if (sight_open(s) || !view_open(s, place->contract, &a)) {
+    if (access_is_unrestricted(s) || !view_open(s, place->contract, &a)) {
         return;
     }
-    if (sight_all(s) || sees_account(&a, place->place, true)) {
-        sight_note_account(&a, kind, place->place);
+    if (access_may_read_all(s) || sees_account(&a, place->place, true)) {
+        access_note_account(&a, kind, place->place);
     } else {
         *no = of_others(s, "this account concerns");
     }
 }
 
-void sight_account_check(const struct sight *s, const struct ledger_place *place,
-                         struct refusal *no)
+void access_check_account(const struct principal *s, const struct ledger_place *place,
+                          struct refusal *no)
 {
     struct contract_view a;
-    if (!sight_all(s) && view_open(s, place->contract, &a) &&
+    if (!access_may_read_all(s) && view_open(s, place->contract, &a) &&
         !sees_account(&a, place->place, true)) {
         *no = of_others(s, "this account concerns");
     }
 }
 
-bool sight_account_readable(const struct sight *s, struct bytes contract, struct bytes account)
+bool access_may_read_account(const struct principal *s, struct bytes contract, struct bytes account)
 {
     struct contract_view a;
-    return sight_all(s) || (view_open(s, contract, &a) && sees_account(&a, account, false));
+    return access_may_read_all(s) ||
+           (view_open(s, contract, &a) && sees_account(&a, account, false));
 }
 
-bool sight_family(const struct sight *s, struct bytes contract, struct bytes family)
+bool access_may_read_family(const struct principal *s, struct bytes contract, struct bytes family)
 {
     struct contract_view a;
-    return sight_all(s) || (view_open(s, contract, &a) && sees_family(&a, family));
+    return access_may_read_all(s) || (view_open(s, contract, &a) && sees_family(&a, family));
 }
 
 /* ---- rows ---- */
 
-void sight_table(const struct sight *s, const struct ledger_place *place, bool *ret_whole,
-                 struct refusal *no)
+void access_authorize_table(const struct principal *s, const struct ledger_place *place,
+                            bool *ret_whole, struct refusal *no)
 {
     struct contract_view a;
     struct rules_subject table;
     *ret_whole = true;
-    if (sight_all(s) || !view_open_table(s, place, &a, &table)) {
+    if (access_may_read_all(s) || !view_open_table(s, place, &a, &table)) {
         return; /* The query reports what is wrong with the place. */
     }
     /* Without strict reads, a grant for a contract includes the tables that it uses, unless they
      * are secret. */
     if (!ledger_strict_reads(s->node->ledger) && !rules_filter_is_secret(&a.book, &table) &&
-        sight_granted(s, place->contract, table.name)) {
+        principal_has_grant(s, place->contract, table.name)) {
         return;
     }
     const enum rules_reach reach = view_reach(&a, &table);
@@ -228,16 +229,16 @@ void sight_table(const struct sight *s, const struct ledger_place *place, bool *
     }
 }
 
-struct bytes sight_row_hint(const struct sight *s, const struct ledger_place *place)
+struct bytes access_row_hint(const struct principal *s, const struct ledger_place *place)
 {
     struct contract_view a;
     struct rules_subject table;
-    const bool only_own = s->pass.kind == PASS_PERSON && view_open_table(s, place, &a, &table) &&
+    const bool only_own = s->token.kind == TOKEN_PERSON && view_open_table(s, place, &a, &table) &&
                           view_policy_reach(&a, &table) == RULES_REACH_NONE;
-    return bytes_text(only_own ? s->pass.party : "");
+    return bytes_text(only_own ? s->token.party : "");
 }
 
-bool sight_row(const struct sight *s, struct bytes key, struct bytes row)
+bool access_may_read_row(const struct principal *s, struct bytes key, struct bytes row)
 {
     struct contract_view a;
     struct rules_item item;
@@ -251,7 +252,7 @@ bool sight_row(const struct sight *s, struct bytes key, struct bytes row)
 /* ---- decisions ---- */
 
 /* What institutions decide concerns all of them; whom one of them registers, itself. */
-bool sight_public_action(struct bytes action)
+bool access_is_public_action(struct bytes action)
 {
     static const char *const OWN[] = {"party_", "key_", "certificate_"};
     for (size_t i = 0; i < sizeof OWN / sizeof *OWN; i++) {
@@ -262,15 +263,15 @@ bool sight_public_action(struct bytes action)
     return true;
 }
 
-bool sight_decision(const struct sight *s, struct bytes contract, struct bytes action)
+bool access_may_read_decision(const struct principal *s, struct bytes contract, struct bytes action)
 {
     struct contract_view a;
     size_t i = 0;
-    if (sight_all(s)) {
+    if (access_may_read_all(s)) {
         return true;
     }
     if (bytes_equal(contract, bytes_text(LEDGER))) {
-        return sight_public_action(action);
+        return access_is_public_action(action);
     }
     if (!view_open(s, contract, &a)) {
         return false;
@@ -280,52 +281,53 @@ bool sight_decision(const struct sight *s, struct bytes contract, struct bytes a
         i++;
     }
     return (i < count && rules_filter_allows_event(&a.book, i, &a.who)) ||
-           sight_granted(s, contract, bytes_text(GRANT_WHOLE));
+           principal_has_grant(s, contract, bytes_text(GRANT_WHOLE));
 }
 
-bool sight_cosigner(const struct sight *s, struct bytes contract, struct bytes action)
+bool principal_is_cosigner(const struct principal *s, struct bytes contract, struct bytes action)
 {
     struct contract_view a;
     const struct rules_event_facts *event =
         view_open(s, contract, &a) ? rules_program_event_find(a.contract.program, action) : NULL;
     for (size_t i = 0; event != NULL && event->signer_count > 1 && i < event->signer_count; i++) {
-        if (sight_owns(s, event->signers[i])) {
-            return sight_decision(s, contract, action);
+        if (principal_reads_as(s, event->signers[i])) {
+            return access_may_read_decision(s, contract, action);
         }
     }
     return false;
 }
 
-bool sight_trace(const struct sight *s, struct bytes contract, struct bytes action)
+bool access_may_read_trace(const struct principal *s, struct bytes contract, struct bytes action)
 {
-    return sight_open(s) ? is_home(s) : sight_decision(s, contract, action);
+    return access_is_unrestricted(s) ? is_home(s) : access_may_read_decision(s, contract, action);
 }
 
-bool sight_argument(const struct sight *s, const struct sight_event *event, struct bytes name,
-                    enum look_kind kind)
+bool access_may_read_argument(const struct principal *s, const struct access_event *event,
+                              struct bytes name, enum access_kind kind)
 {
     const struct rules_item item = {.subject = {RULES_SUBJECT_ARGUMENT, event->action, name},
                                     .stored = event->args};
     struct contract_view a;
-    if (sight_owns(s, event->on_behalf) || sight_trace(s, event->contract, event->action)) {
+    if (principal_reads_as(s, event->on_behalf) ||
+        access_may_read_trace(s, event->contract, event->action)) {
         return true;
     }
     if (!view_open(s, event->contract, &a) || !rules_filter_allows(&a.book, &item, &a.who)) {
         return false;
     }
-    sight_note_item(&a, kind, &item);
+    access_note_item(&a, kind, &item);
     return true;
 }
 
-bool sight_backtest(const struct sight *s, struct bytes contract)
+bool access_may_backtest(const struct principal *s, struct bytes contract)
 {
     struct contract_view a;
     return !view_open(s, contract, &a) || !view_sensitive(&a) ||
-           sight_granted(s, contract, bytes_text(GRANT_WHOLE));
+           principal_has_grant(s, contract, bytes_text(GRANT_WHOLE));
 }
 
-struct bytes sight_effects(const struct sight *s, struct bytes contract, struct bytes effects,
-                           struct arena *arena)
+struct bytes access_readable_effects(const struct principal *s, struct bytes contract,
+                                     struct bytes effects, struct arena *arena)
 {
     struct bytes kept = bytes_of(NULL, 0);
     struct contract_view a;
@@ -345,54 +347,54 @@ struct bytes sight_effects(const struct sight *s, struct bytes contract, struct 
     return kept;
 }
 
-bool sight_registrations(const struct sight *s)
+bool access_may_read_registrations(const struct principal *s)
 {
-    return s->pass.kind == PASS_NONE && (s->officer || !sight_listed(s));
+    return s->token.kind == TOKEN_NONE && (s->officer || !principal_lists_parties(s));
 }
 
 /* ["party_add","2",0,party,institution,key] and ["certificate_revoke","13",0,institution,hash] */
-static struct bytes own_registration(const struct sight *s, const struct ledger_record *r)
+static struct bytes own_registration(const struct principal *s, const struct ledger_record *r)
 {
     const bool certificate = bytes_has_prefix(r->outcome.action, bytes_text("certificate_"));
     struct bytes parties[IDENTITY_PARTIES_MAX];
     bool own =
-        (s->officer || !sight_listed(s)) &&
+        (s->officer || !principal_lists_parties(s)) &&
         rules_filter_effect_names(r->effects_json, certificate ? 3 : 4, bytes_text(s->institution));
-    for (size_t i = certificate ? 0 : sight_parties(s, parties); !own && i > 0; i--) {
+    for (size_t i = certificate ? 0 : principal_parties(s, parties); !own && i > 0; i--) {
         own = rules_filter_effect_names(r->effects_json, 3, parties[i - 1]);
     }
     return own ? r->effects_json : bytes_of(NULL, 0);
 }
 
-bool sight_record(const struct sight *s, const struct ledger_record *r, struct arena *a,
-                  struct bytes *ret_effects)
+bool access_may_read_record(const struct principal *s, const struct ledger_record *r,
+                            struct arena *a, struct bytes *ret_effects)
 {
-    const struct bytes seen = sight_decision(s, r->record.contract, r->outcome.action)
-                                  ? r->effects_json
-                              : bytes_equal(r->record.contract, bytes_text(LEDGER))
-                                  ? own_registration(s, r)
-                                  : sight_effects(s, r->record.contract, r->effects_json, a);
+    const struct bytes seen =
+        access_may_read_decision(s, r->record.contract, r->outcome.action) ? r->effects_json
+        : bytes_equal(r->record.contract, bytes_text(LEDGER))
+            ? own_registration(s, r)
+            : access_readable_effects(s, r->record.contract, r->effects_json, a);
     if (ret_effects != NULL) {
         *ret_effects = seen;
     }
     return seen.size > 0;
 }
 
-static bool is_own_request(const struct sight *s, struct bytes on_behalf, bool governance)
+static bool is_own_request(const struct principal *s, struct bytes on_behalf, bool governance)
 {
-    return sight_all(s) || sight_owns(s, on_behalf) ||
-           (governance && name_party_reserved(on_behalf) && sight_registered(s, on_behalf));
+    return access_may_read_all(s) || principal_reads_as(s, on_behalf) ||
+           (governance && name_party_reserved(on_behalf) && principal_has_registered(s, on_behalf));
 }
 
-void sight_request(const struct sight *s, struct bytes on_behalf, bool governance,
-                   struct refusal *no)
+void access_authorize_request(const struct principal *s, struct bytes on_behalf, bool governance,
+                              struct refusal *no)
 {
     if (!is_own_request(s, on_behalf, governance)) {
         *no = of_others(s, "this request was signed by");
     }
 }
 
-static bool is_request_granted(const struct sight *s, struct bytes on_behalf, struct bytes id)
+static bool is_request_granted(const struct principal *s, struct bytes on_behalf, struct bytes id)
 {
     struct ledger_request_id request = {.party = on_behalf};
     struct ledger_request_state state;
@@ -406,31 +408,31 @@ static bool is_request_granted(const struct sight *s, struct bytes on_behalf, st
     bool all = !failed(ledger_query_request(s->node->ledger, &request, &a, &state, &why)) &&
                state.found == LEDGER_FOUND_ANSWER;
     for (size_t i = 0; all && i < state.answer.outcome_count; i++) {
-        all = sight_granted(s, state.answer.outcomes[i].contract, bytes_text(GRANT_WHOLE));
+        all = principal_has_grant(s, state.answer.outcomes[i].contract, bytes_text(GRANT_WHOLE));
     }
     arena_done(&a);
     return all;
 }
 
-void sight_answer(const struct sight *s, struct bytes on_behalf, struct bytes request_id,
-                  struct refusal *no)
+void access_authorize_outcome(const struct principal *s, struct bytes on_behalf,
+                              struct bytes request_id, struct refusal *no)
 {
     if (!is_own_request(s, on_behalf, true) && !is_request_granted(s, on_behalf, request_id)) {
         *no = of_others(s, "this request was signed by");
-    } else if (s->pass.kind != PASS_PERSON && on_behalf.size > 0) {
-        sight_note_party(s, LOOK_REQUEST, on_behalf);
+    } else if (s->token.kind != TOKEN_PERSON && on_behalf.size > 0) {
+        access_note_party(s, ACCESS_REQUEST, on_behalf);
     }
 }
 
-bool sight_blocks(const struct sight *s)
+bool access_may_read_blocks(const struct principal *s)
 {
-    if (sight_open(s)) {
+    if (access_is_unrestricted(s)) {
         return s->officer || is_home(s);
     }
-    const bool sees =
-        sight_all(s) || sight_granted(s, bytes_text(LEDGER), bytes_text(GRANT_BLOCKS));
+    const bool sees = access_may_read_all(s) ||
+                      principal_has_grant(s, bytes_text(LEDGER), bytes_text(GRANT_BLOCKS));
     if (sees) {
-        sight_note_party(s, LOOK_BLOCKS, bytes_text(""));
+        access_note_party(s, ACCESS_BLOCKS, bytes_text(""));
     }
     return sees;
 }

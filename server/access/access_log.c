@@ -19,7 +19,7 @@ static uint64_t kept_days(const struct node *n)
 
 static void begin(struct node *n)
 {
-    struct looks *l = &n->looks;
+    struct access_log *l = &n->access_log;
     if (l->begun) {
         return;
     }
@@ -27,13 +27,13 @@ static void begin(struct node *n)
     access_log_dedup_init(&l->trails, n->clock, seed);
     l->store = (struct access_log_store){.files = fileops_system(),
                                          .data = n->config.data,
-                                         .kept_ns = kept_days(n) * LOOKS_DAY_NS,
+                                         .kept_ns = kept_days(n) * ACCESS_LOG_DAY_NS,
                                          .bytes_max = (uint64_t)n->config.looks_mib << 20};
-    l->forget_ns = loop_now_ns(n->loop) + LOOKS_REPEAT_NS;
+    l->forget_ns = loop_now_ns(n->loop) + ACCESS_LOG_REPEAT_NS;
     l->begun = true;
 }
 
-static void tell_failure(struct looks *l, const struct errtext *why)
+static void tell_failure(struct access_log *l, const struct errtext *why)
 {
     if (!l->failing) {
         log_error("cannot maintain the access log; check the disk: %s", why->text);
@@ -44,9 +44,9 @@ static void tell_failure(struct looks *l, const struct errtext *why)
 /* False: the caller still owns the job. */
 static bool submit(struct node *n, struct pool_job *job, size_t jobs_max)
 {
-    struct looks *l = &n->looks;
+    struct access_log *l = &n->access_log;
     struct errtext why;
-    if (l->pool == NULL && failed(pool_new(n->loop, 1, LOOKS_JOBS_MAX, &l->pool, &why))) {
+    if (l->pool == NULL && failed(pool_new(n->loop, 1, ACCESS_LOG_JOBS_MAX, &l->pool, &why))) {
         tell_failure(l, &why);
         return false;
     }
@@ -57,7 +57,7 @@ static bool submit(struct node *n, struct pool_job *job, size_t jobs_max)
 
 struct writing {
     struct pool_job job; /* first */
-    struct looks *looks;
+    struct access_log *log;
     struct buf notes; /* owned; empty: old files are removed, no more */
     uint64_t now_ns, kept_ns;
     err written, trimmed;
@@ -67,7 +67,7 @@ struct writing {
 static void write_run(struct pool_job *job)
 {
     struct writing *w = (struct writing *)job;
-    struct access_log_store *s = &w->looks->store;
+    struct access_log_store *s = &w->log->store;
     const uint64_t file = s->file;
     s->kept_ns = w->kept_ns;
     if (w->notes.size > 0) {
@@ -81,7 +81,7 @@ static void write_run(struct pool_job *job)
 static void write_done(struct pool_job *job)
 {
     struct writing *w = (struct writing *)job;
-    struct looks *l = w->looks;
+    struct access_log *l = w->log;
     l->trails.lost = l->trails.lost || failed(w->written);
     if (failed(w->written) || failed(w->trimmed)) {
         tell_failure(l, &w->why);
@@ -97,11 +97,11 @@ static bool write_start(struct node *n, struct buf notes)
 {
     struct writing *w = mem_new(1, sizeof *w);
     *w = (struct writing){.job = {.run = write_run, .done = write_done},
-                          .looks = &n->looks,
+                          .log = &n->access_log,
                           .notes = notes,
                           .now_ns = clocks_earliest(n),
-                          .kept_ns = kept_days(n) * LOOKS_DAY_NS};
-    if (!submit(n, &w->job, LOOKS_JOBS_MAX)) {
+                          .kept_ns = kept_days(n) * ACCESS_LOG_DAY_NS};
+    if (!submit(n, &w->job, ACCESS_LOG_JOBS_MAX)) {
         free(w);
         return false;
     }
@@ -112,7 +112,7 @@ static bool write_start(struct node *n, struct buf notes)
  * of it, entries wait in memory, and those that do not fit there are marked as lost. */
 static bool may_write(struct node *n, size_t size)
 {
-    struct looks *l = &n->looks;
+    struct access_log *l = &n->access_log;
     const uint64_t share = ((uint64_t)(n->config.disk_low_mib - n->config.disk_stop_mib) << 20) / 4;
     if (n->disk_level == DISK_ROOM) {
         l->written_while_low = 0;
@@ -128,10 +128,10 @@ static bool may_write(struct node *n, size_t size)
 
 static void flush(struct node *n)
 {
-    struct access_log_dedup *t = &n->looks.trails;
-    if (t->lost && t->notes.size + LOOK_BYTES_MAX <= LOOKS_WAITING_BYTES_MAX) {
+    struct access_log_dedup *t = &n->access_log.trails;
+    if (t->lost && t->notes.size + ACCESS_ENTRY_BYTES_MAX <= ACCESS_LOG_WAITING_BYTES_MAX) {
         const struct look lost = {.time_ns = clock_wall_ns(&n->clock),
-                                  .kind = bytes_text(LOOK_LOST)};
+                                  .kind = bytes_text(ACCESS_LOST)};
         struct access_log_form form;
         access_log_store_form(&lost, &form);
         access_log_store_note(bytes_text(""), &form, &t->notes);
@@ -139,25 +139,25 @@ static void flush(struct node *n)
         t->lost = false;
     }
     if (t->notes.size > 0 && may_write(n, t->notes.size) && write_start(n, t->notes)) {
-        buf_init(&t->notes, LOOKS_WAITING_BYTES_MAX);
+        buf_init(&t->notes, ACCESS_LOG_WAITING_BYTES_MAX);
     }
 }
 
-struct trail *looks_trail(struct node *n, const struct access_log_dedup_name *name)
+struct trail *access_log_trail(struct node *n, const struct access_log_dedup_name *name)
 {
     if (n->config.looks_days == 0) {
         return NULL;
     }
     begin(n);
-    if (n->looks.trails.notes.size > LOOKS_WAITING_BYTES_MAX / 4) {
+    if (n->access_log.trails.notes.size > ACCESS_LOG_WAITING_BYTES_MAX / 4) {
         flush(n);
     }
-    return access_log_dedup_find(&n->looks.trails, name);
+    return access_log_dedup_find(&n->access_log.trails, name);
 }
 
-void looks_second(struct node *n)
+void access_log_tick(struct node *n)
 {
-    struct looks *l = &n->looks;
+    struct access_log *l = &n->access_log;
     const uint64_t now_ns = loop_now_ns(n->loop);
     if (n->config.looks_days == 0 || ledger_level(n->ledger) < LEVEL_2) {
         return;
@@ -166,23 +166,23 @@ void looks_second(struct node *n)
     flush(n);
     if (now_ns >= l->forget_ns) {
         access_log_dedup_forget(&l->trails);
-        l->forget_ns = now_ns + LOOKS_REPEAT_NS;
+        l->forget_ns = now_ns + ACCESS_LOG_REPEAT_NS;
     }
     if (now_ns >= l->trim_ns && write_start(n, (struct buf){.size = 0})) {
-        l->trim_ns = now_ns + LOOKS_REPEAT_NS;
+        l->trim_ns = now_ns + ACCESS_LOG_REPEAT_NS;
     }
 }
 
-void looks_close(struct node *n)
+void access_log_close(struct node *n)
 {
-    struct looks *l = &n->looks;
+    struct access_log *l = &n->access_log;
     if (l->pool != NULL) {
         pool_drain(l->pool);
     }
     flush(n);
     pool_free(l->pool);
     access_log_dedup_done(&l->trails);
-    *l = (struct looks){.begun = false};
+    *l = (struct access_log){.begun = false};
 }
 
 /* ---- Persons.Looks ---- */
@@ -202,7 +202,8 @@ struct asking {
 static void ask_run(struct pool_job *job)
 {
     struct asking *a = (struct asking *)job;
-    a->e = access_log_store_read(&a->node->looks.store, &a->query, &a->arena, &a->reply, &a->why);
+    a->e =
+        access_log_store_read(&a->node->access_log.store, &a->query, &a->arena, &a->reply, &a->why);
 }
 
 static void ask_answer(struct asking *a, struct grpc_call *call)
@@ -238,7 +239,7 @@ static void ask_done(struct pool_job *job)
 }
 
 /* Half of the thread's queue is kept for writing. */
-static err ask_start(struct asking *a, const struct pass *who, struct bytes message)
+static err ask_start(struct asking *a, const struct session_token *who, struct bytes message)
 {
     struct node *n = a->node;
     struct looks_request *q = NULL;
@@ -247,18 +248,18 @@ static err ask_start(struct asking *a, const struct pass *who, struct bytes mess
                                          q->page_token, clock_wall_ns(&n->clock)};
     begin(n);
     flush(n);
-    return submit(n, &a->job, LOOKS_JOBS_MAX / 2)
+    return submit(n, &a->job, ACCESS_LOG_JOBS_MAX / 2)
                ? err_ok()
                : err_fail(&a->why, ERR_AGAIN, "too many concurrent access log queries; try later");
 }
 
-void looks_call(struct grpc_call *call, struct bytes message)
+void access_log_call(struct grpc_call *call, struct bytes message)
 {
-    const struct sight who = sight_of(call);
+    const struct principal who = principal_of(call);
     struct refusal no =
         refusal_of(REASON_DENIED, "only the person concerned may read the access log: use a "
                                   "person's profile (`concordat party write-profile`)");
-    if (who.pass.kind != PASS_PERSON || sight_ended(&who, &no)) {
+    if (who.token.kind != TOKEN_PERSON || principal_session_ended(&who, &no)) {
         refusal_send(call, &no);
         return;
     }
@@ -267,8 +268,8 @@ void looks_call(struct grpc_call *call, struct bytes message)
                          .node = who.node,
                          .ref = grpc_call_ref_of(call),
                          .open_books = !ledger_closed_books(who.node->ledger)};
-    arena_init(&a->arena, LOOKS_ARENA_MAX);
-    const err e = ask_start(a, &who.pass, message);
+    arena_init(&a->arena, ACCESS_LOG_ARENA_MAX);
+    const err e = ask_start(a, &who.token, message);
     if (failed(e)) {
         a->e = e;
         ask_done(&a->job);

@@ -15,7 +15,7 @@
 
 struct node;
 
-struct looks {
+struct access_log {
     bool begun;
     struct access_log_dedup trails;
     struct pool *pool;             /* owned; one thread, so jobs keep their order; NULL: none yet */
@@ -27,15 +27,15 @@ struct looks {
 };
 
 /* As access_log_dedup_find; NULL also when this node makes no notes. */
-struct trail *looks_trail(struct node *n, const struct access_log_dedup_name *name);
+struct trail *access_log_trail(struct node *n, const struct access_log_dedup_name *name);
 
 /* Has new notes written, and old ones removed. */
-void looks_second(struct node *n);
+void access_log_tick(struct node *n);
 
 /* Writes what waits, and frees. Before the gRPC server is freed. */
-void looks_close(struct node *n);
+void access_log_close(struct node *n);
 
 /* Persons.Looks. */
-void looks_call(struct grpc_call *call, struct bytes message);
+void access_log_call(struct grpc_call *call, struct bytes message);
 
 #endif

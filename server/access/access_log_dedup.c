@@ -10,14 +10,14 @@
 enum { KEY_SIZE = 1 + 4 * (NAME_BYTES_MAX + 1) };
 
 static const char *const KINDS[] = {
-    [LOOK_BALANCE] = "balance",
-    [LOOK_STATEMENT] = "statement",
-    [LOOK_ROWS] = "rows",
-    [LOOK_RECORDS] = "records",
-    [LOOK_EXPLANATION] = "explanation",
-    [LOOK_SIMULATION] = "simulation",
-    [LOOK_REQUEST] = "request",
-    [LOOK_BLOCKS] = "blocks",
+    [ACCESS_BALANCE] = "balance",
+    [ACCESS_STATEMENT] = "statement",
+    [ACCESS_ROWS] = "rows",
+    [ACCESS_RECORDS] = "records",
+    [ACCESS_EXPLANATION] = "explanation",
+    [ACCESS_SIMULATION] = "simulation",
+    [ACCESS_REQUEST] = "request",
+    [ACCESS_BLOCKS] = "blocks",
 };
 
 /* u8 kind | reader | 00 | contract | 00 */
@@ -43,16 +43,17 @@ struct access_log_dedup_known {
     uint32_t hash, at, size; /* of the name, in `names` */
 };
 
-enum { SLOTS = 2 * LOOKS_KNOWN_MAX, PROBES = 128 };
-static_assert(LOOKS_TRAIL_PARTIES_MAX < LOOKS_KNOWN_MAX / 4, "the table stays half empty");
+enum { SLOTS = 2 * ACCESS_LOG_KNOWN_MAX, PROBES = 128 };
+static_assert(ACCESS_LOG_TRAIL_PARTIES_MAX < ACCESS_LOG_KNOWN_MAX / 4,
+              "the table stays half empty");
 
 void access_log_dedup_init(struct access_log_dedup *t, struct clock clock,
                            const uint64_t map_seed[2])
 {
     *t = (struct access_log_dedup){.clock = clock};
     map_init(&t->all, map_seed[0], map_seed[1]);
-    buf_init(&t->names, (size_t)SLOTS * LOOKS_ITEM_BYTES_MAX);
-    buf_init(&t->notes, LOOKS_WAITING_BYTES_MAX);
+    buf_init(&t->names, (size_t)SLOTS * ACCESS_LOG_ITEM_BYTES_MAX);
+    buf_init(&t->notes, ACCESS_LOG_WAITING_BYTES_MAX);
 }
 
 void access_log_dedup_forget(struct access_log_dedup *t)
@@ -124,7 +125,7 @@ struct trail *access_log_dedup_find(struct access_log_dedup *t,
     key_add(&k, bytes_text(name->role), '/');
     key_add(&k, bytes_text(name->name), '\0');
     key_add(&k, name->contract, '\0');
-    if (t->known >= LOOKS_KNOWN_MAX) {
+    if (t->known >= ACCESS_LOG_KNOWN_MAX) {
         access_log_dedup_forget(t);
     }
     if (t->last == NULL || t->last->key.size != k.size ||
@@ -161,7 +162,7 @@ static bool knows(struct access_log_dedup *t, uint32_t number, struct bytes name
 void access_log_dedup_note(struct trail *trail, struct bytes party)
 {
     struct access_log_dedup *t = trail->of;
-    const bool room = t->notes.size + LOOK_BYTES_MAX <= LOOKS_WAITING_BYTES_MAX;
+    const bool room = t->notes.size + ACCESS_ENTRY_BYTES_MAX <= ACCESS_LOG_WAITING_BYTES_MAX;
     if (trail->everybody || party.size > NAME_BYTES_MAX ||
         (party.size > 0 && knows(t, trail->number, party, room))) {
         return;
@@ -173,14 +174,14 @@ void access_log_dedup_note(struct trail *trail, struct bytes party)
     if (trail->look.time_ns == 0) {
         trail->look.time_ns = clock_wall_ns(&t->clock);
     }
-    trail->everybody = party.size == 0 || trail->parties++ == LOOKS_TRAIL_PARTIES_MAX;
+    trail->everybody = party.size == 0 || trail->parties++ == ACCESS_LOG_TRAIL_PARTIES_MAX;
     access_log_store_note(trail->everybody ? bytes_text("") : party, &trail->look, &t->notes);
 }
 
 bool access_log_dedup_repeats(struct trail *trail, struct bytes item)
 {
     struct access_log_dedup *t = trail->of;
-    const bool room = t->known < LOOKS_KNOWN_MAX / 2; /* The rest is for parties. */
-    return trail->everybody || (item.size > 0 && item.size <= LOOKS_ITEM_BYTES_MAX &&
+    const bool room = t->known < ACCESS_LOG_KNOWN_MAX / 2; /* The rest is for parties. */
+    return trail->everybody || (item.size > 0 && item.size <= ACCESS_LOG_ITEM_BYTES_MAX &&
                                 knows(t, trail->number + 1, item, room));
 }

@@ -1,5 +1,5 @@
 /* Deduplicates access log entries. A *trail* covers one reader, kind and contract within the hour,
- * and logs each party once. Past LOOKS_TRAIL_PARTIES_MAX parties it ends with one entry for all
+ * and logs each party once. Past ACCESS_LOG_TRAIL_PARTIES_MAX parties it ends with one entry for all
  * parties, which bounds the cost of a billing run. Eviction can duplicate an entry but never omits
  * one. Single-threaded. */
 #ifndef SERVER_ACCESS_ACCESS_LOG_DEDUP_H
@@ -10,15 +10,15 @@
 #include "base/limits.h"
 #include "base/map.h"
 
-enum look_kind {
-    LOOK_BALANCE,
-    LOOK_STATEMENT,
-    LOOK_ROWS,
-    LOOK_RECORDS,
-    LOOK_EXPLANATION,
-    LOOK_SIMULATION,
-    LOOK_REQUEST,
-    LOOK_BLOCKS,
+enum access_kind {
+    ACCESS_BALANCE,
+    ACCESS_STATEMENT,
+    ACCESS_ROWS,
+    ACCESS_RECORDS,
+    ACCESS_EXPLANATION,
+    ACCESS_SIMULATION,
+    ACCESS_REQUEST,
+    ACCESS_BLOCKS,
 };
 
 /* Who was shown what; names have at most NAME_BYTES_MAX. */
@@ -26,7 +26,7 @@ struct access_log_dedup_name {
     const char *institution; /* "": none */
     const char *role;        /* "client", "officer", "person", "auditor" */
     const char *name;
-    enum look_kind kind;
+    enum access_kind kind;
     struct bytes contract;
 };
 

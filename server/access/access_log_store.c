@@ -45,7 +45,7 @@ void access_log_store_form(const struct look *look, struct access_log_form *ret)
 
 void access_log_store_note(struct bytes party, const struct access_log_form *look, struct buf *ret)
 {
-    uint8_t *head = buf_room(ret, LOOK_BYTES_MAX);
+    uint8_t *head = buf_room(ret, ACCESS_ENTRY_BYTES_MAX);
     require(head != NULL);
     uint8_t *note = head + NOTE_HEAD;
     const uint64_t time = htobe64(look->time_ns);
@@ -166,9 +166,9 @@ err access_log_store_append(struct access_log_store *s, struct bytes notes, stru
     struct look first;
     const bool sound = note_read(&c, &party, &first);
     require(sound);
-    require(notes.size <= LOOKS_WAITING_BYTES_MAX);
-    const bool goes_on = s->size > 0 && s->size + notes.size <= LOOKS_FILE_BYTES &&
-                         first.time_ns >= s->file && first.time_ns - s->file < LOOKS_DAY_NS;
+    require(notes.size <= ACCESS_LOG_WAITING_BYTES_MAX);
+    const bool goes_on = s->size > 0 && s->size + notes.size <= ACCESS_LOG_FILE_BYTES &&
+                         first.time_ns >= s->file && first.time_ns - s->file < ACCESS_LOG_DAY_NS;
     err e = goes_on ? err_ok() : begin_file(s, first.time_ns, reterr);
     e = failed(e) ? e : write_at_end(s, notes, reterr);
     if (failed(e)) {
@@ -190,7 +190,8 @@ static err trim_file(struct access_log_store *s, uint64_t file, uint64_t now_ns,
     f->close(f->ctx, fd);
     TRY(outcome(size, path, reterr));
     *total += (uint64_t)size;
-    if (*total <= s->bytes_max && (now_ns < file || now_ns - file < s->kept_ns + LOOKS_DAY_NS)) {
+    if (*total <= s->bytes_max &&
+        (now_ns < file || now_ns - file < s->kept_ns + ACCESS_LOG_DAY_NS)) {
         return err_ok();
     }
     s->size = file == s->file ? 0 : s->size;
@@ -235,7 +236,7 @@ static void keep(struct reading *r, struct look look)
 static bool scan(struct reading *r, struct bytes content)
 {
     struct cursor c = cursor_of(content);
-    struct look lost = {r->file, bytes_text(""), bytes_text(LOOK_LOST), bytes_text(""), true};
+    struct look lost = {r->file, bytes_text(""), bytes_text(ACCESS_LOST), bytes_text(""), true};
     bool sound = bytes_equal(cursor_bytes(&c, MARK_SIZE), bytes_text(MARK));
     for (uint64_t found = 0; !sound || cursor_left(&c) > 0;) {
         struct bytes party;
@@ -263,7 +264,7 @@ static err read_files(const struct access_log_store *s, const struct listing *l,
     size_t scanned = 0;
     bool full = false;
     err e = err_ok();
-    buf_init(&content, LOOKS_FILE_BYTES);
+    buf_init(&content, ACCESS_LOG_FILE_BYTES);
     for (size_t i = 0; i < l->count && !failed(e) && !full; i++) {
         if (l->files[i] < r->file) {
             continue;
@@ -274,7 +275,7 @@ static err read_files(const struct access_log_store *s, const struct listing *l,
         buf_clear(&content);
         e = smallfile_read(&s->files, path, &content, reterr);
         scanned += content.size;
-        full = !failed(e) && (scanned > LOOKS_SCAN_BYTES || !scan(r, buf_bytes(&content)));
+        full = !failed(e) && (scanned > ACCESS_LOG_SCAN_BYTES || !scan(r, buf_bytes(&content)));
     }
     buf_done(&content);
     if (full) {

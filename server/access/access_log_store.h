@@ -5,7 +5,7 @@
  *   entry   u16 size | u32 CRC-32C of the next size bytes | u64 time | party | reader | kind |
  *           contract; each string is a u8 size and its bytes; an empty party means all
  *
- * The file is rotated at startup, after a failed write, after a day and at LOOKS_FILE_BYTES, so
+ * The file is rotated at startup, after a failed write, after a day and at ACCESS_LOG_FILE_BYTES, so
  * nothing follows a torn entry. Blocking I/O; one thread at a time. */
 #ifndef SERVER_ACCESS_ACCESS_LOG_STORE_H
 #define SERVER_ACCESS_ACCESS_LOG_STORE_H
@@ -14,7 +14,7 @@
 #include "proto/persons.h"
 #include "storage/fileops.h"
 
-#define LOOK_LOST "lost" /* a kind: notes are missing */
+#define ACCESS_LOST "lost" /* a kind: notes are missing */
 
 /* The caller sets the first four, and zeroes the rest. Nothing is owned or kept open. */
 struct access_log_store {
@@ -34,10 +34,10 @@ struct access_log_form {
 /* Any thread, as the next. */
 void access_log_store_form(const struct look *look, struct access_log_form *ret);
 
-/* Appends a note about a party of at most 255 bytes; ret has room for LOOK_BYTES_MAX. */
+/* Appends a note about a party of at most 255 bytes; ret has room for ACCESS_ENTRY_BYTES_MAX. */
 void access_log_store_note(struct bytes party, const struct access_log_form *look, struct buf *ret);
 
-/* Writes one or more such notes, at most LOOKS_WAITING_BYTES_MAX, durably. IO. */
+/* Writes one or more such notes, at most ACCESS_LOG_WAITING_BYTES_MAX, durably. IO. */
 err access_log_store_append(struct access_log_store *s, struct bytes notes,
                             struct errtext *reterr) ERR_MUST_USE;
 
@@ -50,8 +50,8 @@ struct access_log_query {
     uint64_t now_ns;
 };
 
-/* A page of the notes about that party and about everybody, in an arena of LOOKS_ARENA_MAX: sets
- * looks, token and since_ns. What cannot be read of a file is told as LOOK_LOST. INVALID: the
+/* A page of the notes about that party and about everybody, in an arena of ACCESS_LOG_ARENA_MAX: sets
+ * looks, token and since_ns. What cannot be read of a file is told as ACCESS_LOST. INVALID: the
  * token; IO. */
 err access_log_store_read(const struct access_log_store *s, const struct access_log_query *q,
                           struct arena *a, struct looks_reply *ret,

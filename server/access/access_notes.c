@@ -8,43 +8,45 @@
 #include "server/access/contract_view.h"
 #include "server/parts.h"
 
-static struct trail *trail_of(const struct sight *s, enum look_kind kind, struct bytes contract)
+static struct trail *trail_of(const struct principal *s, enum access_kind kind,
+                              struct bytes contract)
 {
     struct access_log_dedup_name name = {s->institution, s->officer ? "officer" : "client", s->name,
                                          kind, contract};
-    if (s->pass.kind != PASS_NONE) {
-        name.role = s->pass.kind == PASS_AUDITOR ? "auditor" : "person";
-        name.name = s->pass.party;
+    if (s->token.kind != TOKEN_NONE) {
+        name.role = s->token.kind == TOKEN_AUDITOR ? "auditor" : "person";
+        name.name = s->token.party;
     }
-    return looks_trail(s->node, &name);
+    return access_log_trail(s->node, &name);
 }
 
 /* A person whom the contract does not name infers only her own file, even if others occur in it. */
 static bool reads_others(const struct contract_view *v)
 {
-    bool others = v->s->pass.kind != PASS_PERSON;
-    for (size_t i = 0; !others && i < v->book.sight->viewer_count; i++) {
-        others = sight_owns(v->s, v->book.sight->viewers[i].party);
+    bool others = v->s->token.kind != TOKEN_PERSON;
+    for (size_t i = 0; !others && i < v->book.rights->viewer_count; i++) {
+        others = principal_reads_as(v->s, v->book.rights->viewers[i].party);
     }
     return others;
 }
 
 /* NULL: nothing is to be logged, except what the policy opens. */
-static struct trail *trail_in(const struct contract_view *v, enum look_kind kind)
+static struct trail *trail_in(const struct contract_view *v, enum access_kind kind)
 {
     return reads_others(v) ? trail_of(v->s, kind, v->contract.name) : NULL;
 }
 
 struct noting {
-    const struct sight *s;
+    const struct principal *s;
     struct trail *trail;
 };
 
 static void note_party(void *ctx, struct bytes party)
 {
     const struct noting *n = ctx;
-    const struct pass *own = &n->s->pass;
-    if (party.size > 0 && (own->kind == PASS_NONE || !bytes_equal(party, bytes_text(own->party)))) {
+    const struct session_token *own = &n->s->token;
+    if (party.size > 0 &&
+        (own->kind == TOKEN_NONE || !bytes_equal(party, bytes_text(own->party)))) {
         access_log_dedup_note(n->trail, party);
     }
 }
@@ -55,9 +57,9 @@ static void note_any(void *trail, struct bytes party)
     access_log_dedup_note(trail, party);
 }
 
-void sight_note_party(const struct sight *s, enum look_kind kind, struct bytes party)
+void access_note_party(const struct principal *s, enum access_kind kind, struct bytes party)
 {
-    struct noting n = {s, sight_open(s) ? NULL : trail_of(s, kind, bytes_text(""))};
+    struct noting n = {s, access_is_unrestricted(s) ? NULL : trail_of(s, kind, bytes_text(""))};
     if (n.trail != NULL && party.size == 0) {
         note_any(n.trail, party);
     } else if (n.trail != NULL) {
@@ -81,7 +83,7 @@ static bool note_and_go_on(const void *ctx, struct bytes party)
 }
 
 /* The parties in an item and, if `lookups`, those that the policy finds from it. */
-static void note_owners(const struct contract_view *v, enum look_kind kind,
+static void note_owners(const struct contract_view *v, enum access_kind kind,
                         const struct rules_item *item, bool lookups)
 {
     struct noting n = {v->s, trail_of(v->s, kind, v->contract.name)};
@@ -96,14 +98,14 @@ static void note_owners(const struct contract_view *v, enum look_kind kind,
 }
 
 struct own_search {
-    const struct sight *s;
+    const struct principal *s;
     bool found;
 };
 
 static void find_own(void *ctx, struct bytes party)
 {
     struct own_search *search = ctx;
-    search->found = search->found || sight_owns(search->s, party);
+    search->found = search->found || principal_reads_as(search->s, party);
 }
 
 static bool is_own_file(const struct contract_view *v, const struct rules_item *item)
@@ -115,11 +117,11 @@ static bool is_own_file(const struct contract_view *v, const struct rules_item *
     return search.found;
 }
 
-void sight_note_item(const struct contract_view *v, enum look_kind kind,
-                     const struct rules_item *item)
+void access_note_item(const struct contract_view *v, enum access_kind kind,
+                      const struct rules_item *item)
 {
     struct buf holder;
-    if (sight_open(v->s) || is_secret(v, &item->subject)) {
+    if (access_is_unrestricted(v->s) || is_secret(v, &item->subject)) {
         return;
     }
     buf_init(&holder, NAME_BYTES_MAX);
@@ -156,7 +158,7 @@ static bool needs_items(const struct contract_view *v, struct bytes name)
 
 /* ---- responses ---- */
 
-void sight_note_account(const struct contract_view *v, enum look_kind kind, struct bytes place)
+void access_note_account(const struct contract_view *v, enum access_kind kind, struct bytes place)
 {
     struct trail *trail = v->book.policy == NULL ? trail_in(v, kind) : NULL;
     struct errtext why;
@@ -172,7 +174,7 @@ void sight_note_account(const struct contract_view *v, enum look_kind kind, stru
             .subject.name = rules_program_family(v->book.program, family)->name,
             .key = buf_bytes(&key),
         };
-        sight_note_item(v, kind, &item);
+        access_note_item(v, kind, &item);
     }
     buf_done(&key);
 }
@@ -185,25 +187,25 @@ static void note_row_items(const struct contract_view *v, const struct rules_sub
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     for (size_t i = 0; i < count; i++) {
         if (rules_item_parse_row(rows[i], &a, &item)) {
-            sight_note_item(v, LOOK_ROWS, &item);
+            access_note_item(v, ACCESS_ROWS, &item);
         }
         arena_reset(&a);
     }
     arena_done(&a);
 }
 
-void sight_note_rows(const struct sight *s, const struct ledger_place *place,
-                     const struct bytes *rows, size_t count)
+void access_note_rows(const struct principal *s, const struct ledger_place *place,
+                      const struct bytes *rows, size_t count)
 {
     struct contract_view v;
     struct rules_subject subject;
-    if (sight_open(s) || !view_open_table(s, place, &v, &subject)) {
+    if (access_is_unrestricted(s) || !view_open_table(s, place, &v, &subject)) {
         return;
     }
     const size_t table = rules_declared_find(v.book.program, subject.name).index;
-    struct noting n = {s, v.book.sight->table_bears[table] ? trail_in(&v, LOOK_ROWS) : NULL};
+    struct noting n = {s, v.book.rights->table_bears[table] ? trail_in(&v, ACCESS_ROWS) : NULL};
     if (n.trail != NULL) {
-        const struct rules_owners each = s->pass.kind == PASS_NONE
+        const struct rules_owners each = s->token.kind == TOKEN_NONE
                                              ? (struct rules_owners){note_any, n.trail, NULL}
                                              : (struct rules_owners){note_party, &n, NULL};
         rules_owners_scan_rows(v.book.program, table, rows, count, &each);
@@ -215,23 +217,23 @@ void sight_note_rows(const struct sight *s, const struct ledger_place *place,
 
 struct effect_notes {
     struct contract_view view;
-    enum look_kind kind;
+    enum access_kind kind;
 };
 
 static void note_effect_item(void *ctx, const struct rules_item *item)
 {
     const struct effect_notes *notes = ctx;
-    sight_note_item(&notes->view, notes->kind, item);
+    access_note_item(&notes->view, notes->kind, item);
 }
 
-void sight_note_entries(const struct sight *s, enum look_kind kind,
-                        const struct watch_entry *entries, size_t count)
+void access_note_entries(const struct principal *s, enum access_kind kind,
+                         const struct watch_entry *entries, size_t count)
 {
     struct noting n = {s, NULL};
     const struct rules_owners each = {note_party, &n, NULL};
     struct effect_notes notes = {.kind = kind};
     bool by_item = false;
-    if (sight_open(s)) {
+    if (access_is_unrestricted(s)) {
         return;
     }
     for (size_t i = 0; i < count; i++) {
@@ -243,16 +245,17 @@ void sight_note_entries(const struct sight *s, enum look_kind kind,
         if (by_item) {
             rules_filter_each_item(entries[i].effects, &notes, note_effect_item);
         } else if (n.trail != NULL) {
-            rules_owners_scan_effects(notes.view.book.program, notes.view.book.sight->table_secret,
+            rules_owners_scan_effects(notes.view.book.program, notes.view.book.rights->table_secret,
                                       entries[i].effects, &each);
         }
     }
 }
 
-void sight_note_effects(const struct sight *s, enum look_kind kind, struct bytes contract,
-                        struct bytes effects)
+void access_note_effects(const struct principal *s, enum access_kind kind, struct bytes contract,
+                         struct bytes effects)
 {
-    sight_note_entries(s, kind, &(struct watch_entry){.contract = contract, .effects = effects}, 1);
+    access_note_entries(s, kind, &(struct watch_entry){.contract = contract, .effects = effects},
+                        1);
 }
 
 /* ---- texts ---- */
@@ -295,11 +298,11 @@ static void note_strings(struct word_search *search, struct bytes json)
 }
 
 /* False: nothing of this event is logged. */
-static bool word_search_begin(const struct sight *s, enum look_kind kind, struct bytes contract,
-                              struct bytes action, struct word_search *ret)
+static bool word_search_begin(const struct principal *s, enum access_kind kind,
+                              struct bytes contract, struct bytes action, struct word_search *ret)
 {
     struct contract_view v;
-    if (sight_open(s) || !view_open(s, contract, &v) || view_event_secret(&v, action)) {
+    if (access_is_unrestricted(s) || !view_open(s, contract, &v) || view_event_secret(&v, action)) {
         return false;
     }
     ret->noting = (struct noting){s, trail_in(&v, kind)};
@@ -308,8 +311,8 @@ static bool word_search_begin(const struct sight *s, enum look_kind kind, struct
     return ret->noting.trail != NULL;
 }
 
-void sight_note_text(const struct sight *s, enum look_kind kind, struct bytes contract,
-                     struct bytes action, struct bytes text)
+void access_note_text(const struct principal *s, enum access_kind kind, struct bytes contract,
+                      struct bytes action, struct bytes text)
 {
     struct word_search search;
     if (text.size > 0 && word_search_begin(s, kind, contract, action, &search)) {
@@ -318,8 +321,8 @@ void sight_note_text(const struct sight *s, enum look_kind kind, struct bytes co
     }
 }
 
-void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes contract,
-                      struct bytes action, struct bytes json)
+void access_note_trace(const struct principal *s, enum access_kind kind, struct bytes contract,
+                       struct bytes action, struct bytes json)
 {
     struct word_search search;
     if (json.size > 0 && word_search_begin(s, kind, contract, action, &search)) {
@@ -330,13 +333,13 @@ void sight_note_trace(const struct sight *s, enum look_kind kind, struct bytes c
 
 /* ---- dry runs ---- */
 
-void sight_note_dry_run(const struct sight *s, const struct ledger_read *read)
+void access_note_dry_run(const struct principal *s, const struct ledger_read *read)
 {
     struct contract_view v;
     struct rules_item item;
-    if (!sight_open(s) && view_open_key(s, read->key, &v, &item)) {
+    if (!access_is_unrestricted(s) && view_open_key(s, read->key, &v, &item)) {
         item.stored = read->row;
-        note_owners(&v, LOOK_SIMULATION, &item,
+        note_owners(&v, ACCESS_SIMULATION, &item,
                     read->kind != LEDGER_READ_RANGE && read->kind != LEDGER_READ_COUNT);
     }
 }

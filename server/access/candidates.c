@@ -17,7 +17,7 @@ enum {
 
 /* The trees are sets. */
 struct search {
-    const struct sight *who;
+    const struct principal *who;
     struct arena arena;
     struct tree own;     /* the caller's parties */
     struct tree holders; /* the same, and those it may represent in the current contract */
@@ -47,13 +47,13 @@ static void add_all(struct search *s, struct tree *set, const struct tree *from)
     }
 }
 
-static void search_init(struct search *s, const struct sight *who)
+static void search_init(struct search *s, const struct principal *who)
 {
     struct bytes parties[IDENTITY_PARTIES_MAX];
     *s = (struct search){.who = who};
     arena_init(&s->arena, LEDGER_QUERY_ARENA_MAX);
     s->keys = arena_room(&s->arena, VALUES_MAX, sizeof *s->keys);
-    for (size_t i = sight_parties(who, parties); i > 0; i--) {
+    for (size_t i = principal_parties(who, parties); i > 0; i--) {
         add_value(s, &s->own, parties[i - 1]);
     }
     add_all(s, &s->values, &s->own);
@@ -102,7 +102,7 @@ static void add_predecessors(struct search *s, const struct tree *holders, struc
 {
     const struct node *node = s->who->node;
     for (const struct tree_node *n = tree_first(holders); n != NULL; n = n->next) {
-        successors_each_former(node->ledger, sights_today(node), n->key, &(struct collector){s, to},
+        successors_each_former(node->ledger, access_today(node), n->key, &(struct collector){s, to},
                                collect);
     }
 }
@@ -175,13 +175,13 @@ static size_t route_count(const struct contract_view *v)
     return v->book.policy == NULL ? 0 : rules_policy_facts(v->book.policy)->route_count;
 }
 
-enum candidates_end candidates_rows(const struct sight *who, const struct ledger_place *place,
+enum candidates_end candidates_rows(const struct principal *who, const struct ledger_place *place,
                                     const struct kv_range *range, struct index_matches *matches)
 {
     struct contract_view v;
     struct rules_subject table;
     struct search s;
-    if (!sight_listed(who) || !view_open_table(who, place, &v, &table) ||
+    if (!principal_lists_parties(who) || !view_open_table(who, place, &v, &table) ||
         view_reach(&v, &table) > RULES_REACH_INDEXED) {
         return CANDIDATES_SCAN;
     }
@@ -230,7 +230,7 @@ static void add_contract(struct search *s, struct bytes name)
     if (s->scan || !view_open(s->who, name, &v)) {
         return;
     }
-    if (sight_granted(s->who, name, bytes_text(GRANT_WHOLE))) {
+    if (principal_has_grant(s->who, name, bytes_text(GRANT_WHOLE))) {
         add_term(s, name, bytes_text(""));
         return;
     }
@@ -287,25 +287,26 @@ static void add_readable(struct search *s, const struct wanted_records *wanted)
 /* Whoever reads an event whole also reads its tables, so her own candidates are most of the
  * contract's records, at a seek per table and page. A person's are few, unlike an action's.
  * The index has no terms for governance actions. */
-static bool actions_are_fewer(const struct sight *who, const struct wanted_records *wanted)
+static bool actions_are_fewer(const struct principal *who, const struct wanted_records *wanted)
 {
     if (wanted->contract_count != 1 ||
         bytes_equal(wanted->contracts[0], bytes_text(GOVERNANCE_CONTRACT))) {
         return false;
     }
     for (size_t i = 0; i < wanted->action_count; i++) {
-        if (sight_decision(who, wanted->contracts[0], wanted->actions[i])) {
+        if (access_may_read_decision(who, wanted->contracts[0], wanted->actions[i])) {
             return true;
         }
     }
     return false;
 }
 
-enum candidates_end candidates_records(const struct sight *who, const struct wanted_records *wanted,
-                                       uint64_t from, struct index_matches *matches)
+enum candidates_end candidates_records(const struct principal *who,
+                                       const struct wanted_records *wanted, uint64_t from,
+                                       struct index_matches *matches)
 {
     struct search s;
-    if (!sight_listed(who)) {
+    if (!principal_lists_parties(who)) {
         return CANDIDATES_SCAN;
     }
     if (!party_index_ready(who->node) || !row_lookup_ready(who->node->ledger)) {

@@ -19,7 +19,7 @@ enum candidates_end {
 };
 
 /* The first keys within a range of the place's table. */
-enum candidates_end candidates_rows(const struct sight *who, const struct ledger_place *place,
+enum candidates_end candidates_rows(const struct principal *who, const struct ledger_place *place,
                                     const struct kv_range *range, struct index_matches *matches);
 
 /* An empty list stands for all. */
@@ -29,7 +29,8 @@ struct wanted_records {
 };
 
 /* The first positions from `from` on. They suffice for the wanted records. */
-enum candidates_end candidates_records(const struct sight *who, const struct wanted_records *wanted,
-                                       uint64_t from, struct index_matches *matches);
+enum candidates_end candidates_records(const struct principal *who,
+                                       const struct wanted_records *wanted, uint64_t from,
+                                       struct index_matches *matches);
 
 #endif

@@ -41,7 +41,7 @@ static void cached_free(struct cached_rights *cached)
     }
 }
 
-void sights_done(struct sights *s)
+void contract_views_done(struct contract_views *s)
 {
     size_t at = 0;
     struct bytes name;
@@ -51,7 +51,7 @@ void sights_done(struct sights *s)
     }
     map_done(&s->contracts);
     ledger_committed_free(s->state);
-    *s = (struct sights){.state = NULL};
+    *s = (struct contract_views){.state = NULL};
 }
 
 /* Compiles a version's policy, if it has a valid one, and returns the rights under it. If the
@@ -102,8 +102,9 @@ static struct rules_viewer renumber(struct rules_viewer viewer, const struct rul
     const struct rules_viewer *role = NULL;
     bool *tables = arena_new(a, facts->table_count + 1, sizeof *tables);
     bool *families = arena_new(a, facts->family_count + 1, sizeof *families);
-    for (size_t i = 0; i < to->sight->viewer_count; i++) {
-        role = bytes_equal(to->sight->viewers[i].name, viewer.name) ? &to->sight->viewers[i] : role;
+    for (size_t i = 0; i < to->rights->viewer_count; i++) {
+        role =
+            bytes_equal(to->rights->viewers[i].name, viewer.name) ? &to->rights->viewers[i] : role;
     }
     for (size_t i = 0; i < facts->table_count; i++) {
         const struct rules_declared old =
@@ -127,8 +128,8 @@ static void renumber_secrets(const struct rules_book *from, const struct rules_p
                              struct rules_rights *rights, struct arena *a)
 {
     const size_t count = rules_program_facts(to)->table_count;
-    rights->event_secret = from->sight->event_secret;
-    if (from->sight->table_secret == NULL && rights->table_secret == NULL) {
+    rights->event_secret = from->rights->event_secret;
+    if (from->rights->table_secret == NULL && rights->table_secret == NULL) {
         return;
     }
     bool *secret = arena_new(a, count + 1, sizeof *secret);
@@ -139,8 +140,8 @@ static void renumber_secrets(const struct rules_book *from, const struct rules_p
         const bool kept = old.prefix.size > 0 && old.subject.kind == RULES_SUBJECT_TABLE;
         secret[i] = kept ? rules_filter_is_secret(from, &old.subject)
                          : rights->table_secret != NULL && rights->table_secret[i];
-        bears[i] =
-            !secret[i] && (rights->table_bears[i] || (kept && from->sight->table_bears[old.index]));
+        bears[i] = !secret[i] &&
+                   (rights->table_bears[i] || (kept && from->rights->table_bears[old.index]));
     }
     rights->table_secret = secret;
     rights->table_bears = bears;
@@ -189,7 +190,7 @@ static const struct cached_rights *rights_of(struct node *n, const struct contra
                                              const struct ledger_contract *newest)
 {
     const struct ledger_contract *c = &in_force->is;
-    struct cached_rights *first = map_get(&n->sights.contracts, c->name);
+    struct cached_rights *first = map_get(&n->contract_views.contracts, c->name);
     if (first != NULL && first->newest != newest->version) {
         cached_free(first);
         first = NULL;
@@ -203,8 +204,8 @@ static const struct cached_rights *rights_of(struct node *n, const struct contra
         *cached =
             (struct cached_rights){.next = first, .version = c->version, .newest = newest->version};
         /* Two versions, the renumbered copy, and the policies' sources. */
-        arena_init(&cached->arena, (size_t)4 * RULES_SIGHT_ARENA_MAX);
-        (void)map_put(&n->sights.contracts, c->name, cached);
+        arena_init(&cached->arena, (size_t)4 * RULES_RIGHTS_ARENA_MAX);
+        (void)map_put(&n->contract_views.contracts, c->name, cached);
     }
     if (!is_current(cached, n->ledger, in_force)) {
         cached->compilation = in_force->compilations;
@@ -224,7 +225,7 @@ static uint64_t read_time_ns(const struct node *n)
     return wall_ns > block_ns ? wall_ns : block_ns;
 }
 
-int32_t sights_today(const struct node *n)
+int32_t access_today(const struct node *n)
 {
     return ledger_day(n->ledger, ledger_head(n->ledger).height + 1, read_time_ns(n));
 }
@@ -232,38 +233,38 @@ int32_t sights_today(const struct node *n)
 static bool owns(const void *ctx, struct bytes party)
 {
     const struct contract_view *v = ctx;
-    return sight_owns(v->s, party);
+    return principal_reads_as(v->s, party);
 }
 
 static bool granted(const void *ctx, struct bytes place)
 {
     const struct contract_view *v = ctx;
-    return sight_granted(v->s, v->contract.name, place);
+    return principal_has_grant(v->s, v->contract.name, place);
 }
 
 static void open_reader(struct contract_view *v, int32_t today)
 {
     struct node *n = v->s->node;
-    if (n->sights.state == NULL) {
-        n->sights.state = ledger_committed_new(n->ledger);
+    if (n->contract_views.state == NULL) {
+        n->contract_views.state = ledger_committed_new(n->ledger);
     }
     v->reader = (struct rules_policy_reader){
-        .store = ledger_committed_policy_store(n->sights.state, today),
+        .store = ledger_committed_policy_store(n->contract_views.state, today),
         .now = rules_time_of_ns(read_time_ns(n)),
         .parties = v->parties,
-        .party_count = sight_parties(v->s, v->parties),
-        .owns = sight_listed(v->s) ? NULL : owns,
+        .party_count = principal_parties(v->s, v->parties),
+        .owns = principal_lists_parties(v->s) ? NULL : owns,
         .ctx = v,
     };
 }
 
-bool view_open(const struct sight *s, struct bytes contract, struct contract_view *ret)
+bool view_open(const struct principal *s, struct bytes contract, struct contract_view *ret)
 {
     struct ledger_contract newest;
     if (!ledger_contract_find(s->node->ledger, contract, 0, &newest)) {
         return false;
     }
-    const int32_t today = sights_today(s->node);
+    const int32_t today = access_today(s->node);
     const struct contract_entry *in_force =
         ledger_contract_in_force(s->node->ledger, contract, today);
     require(in_force != NULL);
@@ -283,7 +284,7 @@ static struct bytes up_to_zero(struct bytes key, size_t from)
     return bytes_of(key.data + from, strnlen((const char *)key.data + from, key.size - from));
 }
 
-bool view_open_key(const struct sight *s, struct bytes key, struct contract_view *ret,
+bool view_open_key(const struct principal *s, struct bytes key, struct contract_view *ret,
                    struct rules_item *ret_item)
 {
     const struct bytes contract = up_to_zero(key, 0);
@@ -296,7 +297,7 @@ bool view_open_key(const struct sight *s, struct bytes key, struct contract_view
     return found.prefix.size > 0;
 }
 
-bool view_open_table(const struct sight *s, const struct ledger_place *place,
+bool view_open_table(const struct principal *s, const struct ledger_place *place,
                      struct contract_view *ret, struct rules_subject *ret_table)
 {
     struct ledger_contract named;
@@ -329,24 +330,24 @@ enum rules_reach view_reach(const struct contract_view *v, const struct rules_su
         return RULES_REACH_ALL;
     }
     const enum rules_reach reach = view_policy_reach(v, subject);
-    if (reach != RULES_REACH_ALL && v->s->pass.kind == PASS_AUDITOR) {
+    if (reach != RULES_REACH_ALL && v->s->token.kind == TOKEN_AUDITOR) {
         return reach == RULES_REACH_SCAN ? reach : RULES_REACH_NONE; /* it reads as no party */
     }
     const size_t index = rules_declared_find(v->book.program, subject->name).index;
-    const bool bears = subject->kind == RULES_SUBJECT_TABLE && v->book.sight->table_bears[index];
+    const bool bears = subject->kind == RULES_SUBJECT_TABLE && v->book.rights->table_bears[index];
     return reach == RULES_REACH_NONE && bears ? RULES_REACH_INDEXED : reach;
 }
 
 bool view_sensitive(const struct contract_view *v)
 {
-    return (v->book.sight->table_secret != NULL ||
+    return (v->book.rights->table_secret != NULL ||
             (v->book.policy != NULL && rules_policy_facts(v->book.policy)->sensitive)) &&
            ledger_strict_reads(v->s->node->ledger);
 }
 
 bool view_event_secret(const struct contract_view *v, struct bytes action)
 {
-    const struct rules_rights *rights = v->book.sight;
+    const struct rules_rights *rights = v->book.rights;
     if (rights->table_secret == NULL) {
         return false;
     }
@@ -360,6 +361,6 @@ bool view_event_secret(const struct contract_view *v, struct bytes action)
 
 bool view_keeps_secret(const struct contract_view *v, const struct rules_subject *table)
 {
-    return rules_filter_is_secret(&v->book, table) && !sight_all(v->s) &&
+    return rules_filter_is_secret(&v->book, table) && !access_may_read_all(v->s) &&
            view_reach(v, table) != RULES_REACH_ALL;
 }

@@ -8,7 +8,7 @@
 
 /* Refers to itself, so it must not be copied. Valid until the next block. */
 struct contract_view {
-    const struct sight *s;
+    const struct principal *s;
     struct ledger_contract contract; /* in force; the book's event rights use its indexes */
     struct rules_book book;
     struct rules_reader who;
@@ -17,15 +17,15 @@ struct contract_view {
 };
 
 /* False: there is no such contract. */
-bool view_open(const struct sight *s, struct bytes contract, struct contract_view *ret);
+bool view_open(const struct principal *s, struct bytes contract, struct contract_view *ret);
 
 /* Opens the contract that owns a stored key or key prefix, and describes the key as an item.
  * False: it is an issuance account, or unknown. */
-bool view_open_key(const struct sight *s, struct bytes key, struct contract_view *ret,
+bool view_open_key(const struct principal *s, struct bytes key, struct contract_view *ret,
                    struct rules_item *ret_item);
 
 /* The same for the table of a place; the item has no key. False: the place is invalid. */
-bool view_open_table(const struct sight *s, const struct ledger_place *place,
+bool view_open_table(const struct principal *s, const struct ledger_place *place,
                      struct contract_view *ret, struct rules_subject *ret_table);
 
 /* How much the policy opens to the caller. */

@@ -21,7 +21,7 @@ static bool is_any_party(const void *ctx, struct bytes party)
 static bool is_own_or_represented(const void *ctx, struct bytes party)
 {
     const struct contract_view *v = ctx;
-    return sight_owns(v->s, party) ||
+    return principal_reads_as(v->s, party) ||
            (v->book.policy != NULL && rules_policy_represents(v->book.policy, &v->reader, party));
 }
 
@@ -64,7 +64,7 @@ static bool sees_read(const struct contract_view *v, const struct rules_item *it
 }
 
 /* False: no expression gets this value. */
-static bool open_read(const struct sight *who, const struct ledger_read *read,
+static bool open_read(const struct principal *who, const struct ledger_read *read,
                       struct contract_view *ret, struct rules_item *ret_item)
 {
     if (read->kind == LEDGER_READ_COUNT || !view_open_key(who, read->key, ret, ret_item)) {
@@ -85,7 +85,7 @@ static bool is_public(const struct contract_view *v, const struct rules_subject 
     return rules_policy_reach(v->book.policy, subject, &nobody) == RULES_REACH_ALL;
 }
 
-void inputs_probe_add(const struct sight *who, const struct ledger_read *read,
+void inputs_probe_add(const struct principal *who, const struct ledger_read *read,
                       struct inputs_probe *probe)
 {
     struct contract_view v;
@@ -108,15 +108,16 @@ void inputs_probe_add(const struct sight *who, const struct ledger_read *read,
 
 /* ---- explanations ---- */
 
-bool inputs_concern(const struct sight *who, const struct ledger_explanation *x, struct arena *a)
+bool inputs_concern(const struct principal *who, const struct ledger_explanation *x,
+                    struct arena *a)
 {
     struct contract_view v;
     return view_open(who, x->record.record.contract, &v) && v.book.policy != NULL &&
-           !sight_open(who) && sight_record(who, &x->record, a, NULL);
+           !access_is_unrestricted(who) && access_may_read_record(who, &x->record, a, NULL);
 }
 
 struct judging {
-    const struct sight *who;
+    const struct principal *who;
     const struct rules_program *program; /* the version that decided */
     struct rules_secrets secrets;
 };
@@ -134,7 +135,7 @@ static void judge_read(void *ctx, const struct ledger_read *read)
         read->kind == LEDGER_READ_BALANCE ? &j->secrets.families[index] : &j->secrets.tables[index];
     *hidden = *hidden || view_keeps_secret(&v, &item.subject) || !sees_read(&v, &item, read->kind);
     if (!*hidden && read->kind != LEDGER_READ_RANGE) {
-        sight_note_item(&v, LOOK_EXPLANATION, &item);
+        access_note_item(&v, ACCESS_EXPLANATION, &item);
     }
 }
 
@@ -165,15 +166,16 @@ static void judge_arguments(struct judging *j, const struct ledger_explanation *
                             const struct rules_event_facts *declared)
 {
     const struct record *record = &x->record.record;
-    const struct sight_event event = {record->contract, declared->name, x->args, x->on_behalf};
+    const struct access_event event = {record->contract, declared->name, x->args, x->on_behalf};
     for (uint32_t i = 0; i < declared->arg_count; i++) {
         const struct bytes name = rules_argument_name(j->program, declared->name, i);
-        j->secrets.arguments[i] = !sight_argument(j->who, &event, name, LOOK_EXPLANATION);
+        j->secrets.arguments[i] =
+            !access_may_read_argument(j->who, &event, name, ACCESS_EXPLANATION);
     }
     j->secrets.signer = true;
 }
 
-void inputs_filter_decision(const struct sight *who, const struct ledger_explanation *x,
+void inputs_filter_decision(const struct principal *who, const struct ledger_explanation *x,
                             bool signer, struct arena *a, struct rules_decision *decision)
 {
     const struct rules_program *p = x->program;

@@ -8,11 +8,12 @@
 
 /* Whether the decision concerns the caller, although it did not sign: the contract has a read
  * policy, and the caller sees one of the effects. */
-bool inputs_concern(const struct sight *who, const struct ledger_explanation *x, struct arena *a);
+bool inputs_concern(const struct principal *who, const struct ledger_explanation *x,
+                    struct arena *a);
 
 /* Reduces `trace` and `missing` to what follows from data that the caller may read, in the arena,
  * and logs those data. `signer`: the caller signed the request. */
-void inputs_filter_decision(const struct sight *who, const struct ledger_explanation *x,
+void inputs_filter_decision(const struct principal *who, const struct ledger_explanation *x,
                             bool signer, struct arena *a, struct rules_decision *decision);
 
 /* What one event of a dry run has read. */
@@ -23,7 +24,7 @@ struct inputs_probe {
     bool related;   /* data that the caller may read and the public may not */
 };
 
-void inputs_probe_add(const struct sight *who, const struct ledger_read *read,
+void inputs_probe_add(const struct principal *who, const struct ledger_read *read,
                       struct inputs_probe *probe);
 
 #endif

@@ -20,7 +20,7 @@ struct search {
 static bool mark(const void *ctx, struct bytes party)
 {
     const struct search *x = ctx;
-    const struct rules_rights *rights = x->view.book.sight;
+    const struct rules_rights *rights = x->view.book.rights;
     bool in_header = false;
     for (size_t i = 0; i < rights->viewer_count; i++) {
         in_header |= bytes_equal(party, rights->viewers[i].party);
@@ -80,7 +80,7 @@ static void on_item(void *ctx, const struct rules_item *item)
     }
 }
 
-struct involvement involvement_of(const struct sight *s, const struct ledger_record *r,
+struct involvement involvement_of(const struct principal *s, const struct ledger_record *r,
                                   struct bytes party)
 {
     unsigned item = 0;

@@ -15,7 +15,7 @@ struct involvement {
 };
 
 /* Considers all effects, including those that the caller may not read. */
-struct involvement involvement_of(const struct sight *s, const struct ledger_record *r,
+struct involvement involvement_of(const struct principal *s, const struct ledger_record *r,
                                   struct bytes party);
 
 #endif

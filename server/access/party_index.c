@@ -241,7 +241,7 @@ static err add_record(struct adding *x, const struct ledger_record *r, struct er
         TRY(add_signer(x, reterr));
     }
     if (bytes_equal(contract, bytes_text(GOVERNANCE_CONTRACT))) {
-        if (sight_public_action(r->outcome.action)) {
+        if (access_is_public_action(r->outcome.action)) {
             add_term(x, contract, bytes_text(PARTY_INDEX_PUBLIC));
         } else {
             add_values(x, r->effects_json);

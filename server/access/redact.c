@@ -20,11 +20,12 @@ static struct bytes before_last(struct bytes text, const char *word)
     return bytes_text("");
 }
 
-static bool reveals_balance(const struct sight *who, const struct ledger_outcome *outcome)
+static bool reveals_balance(const struct principal *who, const struct ledger_outcome *outcome)
 {
     return outcome->end == LEDGER_REJECTED &&
            bytes_equal(outcome->clause, bytes_text(LIMIT_CLAUSE)) &&
-           !sight_account_readable(who, outcome->contract, before_last(outcome->text, LIMIT_WORDS));
+           !access_may_read_account(who, outcome->contract,
+                                    before_last(outcome->text, LIMIT_WORDS));
 }
 
 /* The canonical outcome ends with its members "why" and "spent". */
@@ -56,7 +57,7 @@ static void mark_dependents(const struct ledger_simulation *simulation, struct i
     }
 }
 
-void redact_simulation(const struct sight *who, struct ledger_simulation *simulation,
+void redact_simulation(const struct principal *who, struct ledger_simulation *simulation,
                        struct inputs_probe *probes, struct arena *arena)
 {
     size_t kept = 0;
@@ -69,9 +70,10 @@ void redact_simulation(const struct sight *who, struct ledger_simulation *simula
         if (probes[i].secret) {
             event.effects_json = event.trace_json = event.missing = bytes_text("");
         }
-        if (!sight_decision(who, outcome->contract, outcome->action)) {
+        if (!access_may_read_decision(who, outcome->contract, outcome->action)) {
             if (!requested &&
-                sight_effects(who, outcome->contract, event.effects_json, arena).size == 0) {
+                access_readable_effects(who, outcome->contract, event.effects_json, arena).size ==
+                    0) {
                 continue;
             }
             if (reveals_balance(who, outcome)) {

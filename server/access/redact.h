@@ -10,7 +10,7 @@
  * everybody's. Replaces a rejection that states the balance of an account that it may not read.
  * Leaves only the outcome, without its step count, of an event that may depend on a secret table.
  * `probes` has an item for each event, also afterwards; `secret` then marks these events. */
-void redact_simulation(const struct sight *who, struct ledger_simulation *simulation,
+void redact_simulation(const struct principal *who, struct ledger_simulation *simulation,
                        struct inputs_probe *probes, struct arena *arena);
 
 #endif

@@ -10,14 +10,14 @@
 #include "server/parts.h"
 
 /* Spares ledgers below level 5 the lookups. */
-static bool may_exist(const struct sight *s)
+static bool may_exist(const struct principal *s)
 {
     return ledger_level(s->node->ledger) >= LEVEL_5;
 }
 
 /* ---- tables and events ---- */
 
-bool secrets_table(const struct sight *s, const struct ledger_place *place)
+bool secrets_table(const struct principal *s, const struct ledger_place *place)
 {
     struct contract_view v;
     struct rules_subject table;
@@ -25,34 +25,34 @@ bool secrets_table(const struct sight *s, const struct ledger_place *place)
            rules_filter_is_secret(&v.book, &table);
 }
 
-const bool *secrets_tables(const struct sight *s, struct bytes contract)
+const bool *secrets_tables(const struct principal *s, struct bytes contract)
 {
     struct contract_view v;
-    return may_exist(s) && view_open(s, contract, &v) ? v.book.sight->table_secret : NULL;
+    return may_exist(s) && view_open(s, contract, &v) ? v.book.rights->table_secret : NULL;
 }
 
-bool secrets_kept_in(const struct sight *s, struct bytes key)
+bool secrets_kept_in(const struct principal *s, struct bytes key)
 {
     struct contract_view v;
     struct rules_item item;
     return may_exist(s) && view_open_key(s, key, &v, &item) && view_keeps_secret(&v, &item.subject);
 }
 
-bool secrets_kept_by(const struct sight *s, struct bytes contract, struct bytes action)
+bool secrets_kept_by(const struct principal *s, struct bytes contract, struct bytes action)
 {
     struct contract_view v;
     return may_exist(s) && view_open(s, contract, &v) && view_event_secret(&v, action) &&
-           !sight_decision(s, contract, action);
+           !access_may_read_decision(s, contract, action);
 }
 
-bool secrets_keeper(const struct sight *s, struct bytes contract, struct bytes action)
+bool secrets_keeper(const struct principal *s, struct bytes contract, struct bytes action)
 {
     struct contract_view v;
     if (!secrets_kept_by(s, contract, action) || !view_open(s, contract, &v)) {
         return false;
     }
-    for (size_t i = 0; i < v.book.sight->viewer_count; i++) {
-        if (sight_owns(s, v.book.sight->viewers[i].party)) {
+    for (size_t i = 0; i < v.book.rights->viewer_count; i++) {
+        if (principal_reads_as(s, v.book.rights->viewers[i].party)) {
             return true;
         }
     }
@@ -63,7 +63,7 @@ bool secrets_keeper(const struct sight *s, struct bytes contract, struct bytes a
 
 /* Marks the kept tables of a version, with those that it uses, and nothing else. False: it has
  * none, or not that event. */
-static bool find_kept(const struct sight *s, const struct rules_program *p, struct bytes action,
+static bool find_kept(const struct principal *s, const struct rules_program *p, struct bytes action,
                       struct arena *a, struct rules_secrets *ret)
 {
     const struct rules_facts *facts = rules_program_facts(p);
@@ -105,7 +105,7 @@ struct bytes secrets_without_steps(struct bytes outcome_json, struct arena *a)
 }
 
 /* The same reason can then come after different numbers of steps. */
-static bool failed_on_secret(const struct sight *s, const struct ledger_record *r)
+static bool failed_on_secret(const struct principal *s, const struct ledger_record *r)
 {
     const struct ledger_outcome *o = &r->outcome;
     struct ledger_contract version;
@@ -123,16 +123,17 @@ static bool failed_on_secret(const struct sight *s, const struct ledger_record *
     return depends;
 }
 
-struct bytes secrets_outcome(const struct sight *s, const struct ledger_record *r, struct arena *a)
+struct bytes secrets_outcome(const struct principal *s, const struct ledger_record *r,
+                             struct arena *a)
 {
     const bool hidden =
-        may_exist(s) && !sight_all(s) &&
+        may_exist(s) && !access_may_read_all(s) &&
         (secrets_kept_by(s, r->record.contract, r->outcome.action) || failed_on_secret(s, r));
     return hidden ? secrets_without_steps(r->outcome_json, a) : r->outcome_json;
 }
 
 struct read_search {
-    const struct sight *s;
+    const struct principal *s;
     bool found;
 };
 
@@ -142,7 +143,7 @@ static void find_read(void *ctx, const struct ledger_read *read)
     search->found = search->found || secrets_kept_in(search->s, read->key);
 }
 
-static bool may_have_read(const struct sight *s, const struct ledger_explanation *x,
+static bool may_have_read(const struct principal *s, const struct ledger_explanation *x,
                           struct arena *scratch)
 {
     struct read_search search = {s, false};
@@ -150,7 +151,7 @@ static bool may_have_read(const struct sight *s, const struct ledger_explanation
     return !ledger_explain_reads(s->node->ledger, x, &observer, scratch) || search.found;
 }
 
-bool secrets_filter_decision(const struct sight *s, const struct ledger_explanation *x,
+bool secrets_filter_decision(const struct principal *s, const struct ledger_explanation *x,
                              struct arena *a, struct rules_decision *decision)
 {
     const struct bytes action = x->record.outcome.action;
@@ -158,7 +159,7 @@ bool secrets_filter_decision(const struct sight *s, const struct ledger_explanat
     struct arena scratch;
     struct buf trace;
     bool filtered = false;
-    if (x->program == NULL || !may_exist(s) || sight_all(s)) {
+    if (x->program == NULL || !may_exist(s) || access_may_read_all(s)) {
         return false;
     }
     arena_init(&scratch, LEDGER_QUERY_ARENA_MAX);

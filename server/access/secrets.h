@@ -10,32 +10,33 @@
 #include "server/access/access_control.h"
 
 /* Whether the place is in a secret table, whoever asks. */
-bool secrets_table(const struct sight *s, const struct ledger_place *place);
+bool secrets_table(const struct principal *s, const struct ledger_place *place);
 
 /* The same by index in the contract's newest version; NULL: it has none. Valid until the next
  * block. */
-const bool *secrets_tables(const struct sight *s, struct bytes contract);
+const bool *secrets_tables(const struct principal *s, struct bytes contract);
 
 /* Whether a stored key or key prefix is of a table that is kept from the caller. */
-bool secrets_kept_in(const struct sight *s, struct bytes key);
+bool secrets_kept_in(const struct principal *s, struct bytes key);
 
 /* Whether the event touches a secret table of its own contract, and the caller does not read its
  * decisions in full. */
-bool secrets_kept_by(const struct sight *s, struct bytes contract, struct bytes action);
+bool secrets_kept_by(const struct principal *s, struct bytes contract, struct bytes action);
 
 /* The same, and the caller reads as a party of that contract's header. */
-bool secrets_keeper(const struct sight *s, struct bytes contract, struct bytes action);
+bool secrets_keeper(const struct principal *s, struct bytes contract, struct bytes action);
 
 /* A canonical outcome without its member "spent", in the arena; empty if that is full. */
 struct bytes secrets_without_steps(struct bytes outcome_json, struct arena *a);
 
 /* A record's outcome as the caller sees it. It has no step count if secrets_kept_by holds, or if
  * the statement that rejected it depends on a kept table. */
-struct bytes secrets_outcome(const struct sight *s, const struct ledger_record *r, struct arena *a);
+struct bytes secrets_outcome(const struct principal *s, const struct ledger_record *r,
+                             struct arena *a);
 
 /* For a caller who reads the whole trace otherwise: if the decision has read a kept table, removes
  * from `trace` and `missing` what depends on it, in the arena, and returns true. */
-bool secrets_filter_decision(const struct sight *s, const struct ledger_explanation *x,
+bool secrets_filter_decision(const struct principal *s, const struct ledger_explanation *x,
                              struct arena *a, struct rules_decision *decision);
 
 #endif

@@ -64,7 +64,7 @@ void security_note_refusal(const struct grpc_call *call, enum reason reason)
     const struct grpc_method *method = grpc_call_method(call);
     const struct tls_peer *peer = grpc_call_peer(call);
     char identity[IDENTITY_TEXT_SIZE] = "";
-    struct pass pass;
+    struct session_token token;
     if (!reason_is_denial(reason) || method == NULL || sessions_is_door(method)) {
         return;
     }
@@ -72,7 +72,7 @@ void security_note_refusal(const struct grpc_call *call, enum reason reason)
         snprintf(identity, sizeof identity, "%s/%s", peer->identity.institution,
                  peer->identity.name);
     }
-    const struct bytes who = bytes_text(sessions_find(call, &pass) ? pass.party : identity);
+    const struct bytes who = bytes_text(sessions_find(call, &token) ? token.party : identity);
     if (!is_service(call, who)) {
         write_line(call, SECURITY_DENIED,
                    (struct security_line){.who = who,

@@ -10,24 +10,25 @@
 #include "base/limits.h"
 #include "crypto/hmac.h"
 
-enum pass_kind { PASS_NONE, PASS_CHALLENGE, PASS_PERSON, PASS_AUDITOR };
+enum session_token_kind { TOKEN_NONE, TOKEN_CHALLENGE, TOKEN_PERSON, TOKEN_AUDITOR };
 
 enum {
-    PASS_BYTES_MAX = 1 + 8 + 4 + NAME_BYTES_MAX + SHA256_SIZE,
-    PASS_TEXT_SIZE = (PASS_BYTES_MAX + 2) / 3 * 4 + 1,
+    SESSION_TOKEN_BYTES_MAX = 1 + 8 + 4 + NAME_BYTES_MAX + SHA256_SIZE,
+    SESSION_TOKEN_TEXT_SIZE = (SESSION_TOKEN_BYTES_MAX + 2) / 3 * 4 + 1,
 };
 
-struct pass {
-    enum pass_kind kind;
+struct session_token {
+    enum session_token_kind kind;
     uint32_t key;                   /* index among the party's keys, which only grow */
     uint64_t since_ns;              /* loop time of the challenge */
     char party[NAME_BYTES_MAX + 1]; /* "" in a challenge */
 };
 
 /* Its text, with a NUL. */
-void pass_print(const struct pass *p, const struct hmac *key, char ret[PASS_TEXT_SIZE]);
+void session_token_print(const struct session_token *p, const struct hmac *key,
+                         char ret[SESSION_TOKEN_TEXT_SIZE]);
 
-/* False, and nothing is written: pass_print did not make it with this key. */
-bool pass_parse(struct bytes text, const struct hmac *key, struct pass *ret);
+/* False, and nothing is written: session_token_print did not make it with this key. */
+bool session_token_parse(struct bytes text, const struct hmac *key, struct session_token *ret);
 
 #endif

@@ -101,15 +101,15 @@ static const struct hmac *own_key(struct sessions *s)
 
 /* ---- a session that is shown ---- */
 
-bool sessions_find(const struct grpc_call *call, struct pass *ret)
+bool sessions_find(const struct grpc_call *call, struct session_token *ret)
 {
     struct bytes text;
     if (failed(grpc_call_metadata(call, SESSION_METADATA, &text))) {
         return false;
     }
     struct node *n = grpc_call_server_ctx(call);
-    if (!pass_parse(text, own_key(&n->sessions), ret) || ret->kind == PASS_CHALLENGE) {
-        *ret = (struct pass){.kind = PASS_PERSON};
+    if (!session_token_parse(text, own_key(&n->sessions), ret) || ret->kind == TOKEN_CHALLENGE) {
+        *ret = (struct session_token){.kind = TOKEN_PERSON};
     }
     return true;
 }
@@ -120,12 +120,12 @@ static bool is_appointed(const struct node *n, struct bytes party)
 }
 
 /* Counted from the challenge, so that the same signature shown again gains no time. */
-static uint64_t end_ns(const struct node *n, const struct pass *p)
+static uint64_t end_ns(const struct node *n, const struct session_token *p)
 {
     return p->since_ns + (uint64_t)n->config.session_s * NS_PER_S;
 }
 
-static struct bytes closed_key(const struct pass *p, uint8_t ret[CLOSED_KEY_SIZE])
+static struct bytes closed_key(const struct session_token *p, uint8_t ret[CLOSED_KEY_SIZE])
 {
     const size_t size = strlen(p->party);
     memcpy(ret, &p->key, sizeof p->key);
@@ -133,7 +133,7 @@ static struct bytes closed_key(const struct pass *p, uint8_t ret[CLOSED_KEY_SIZE
     return bytes_of(ret, sizeof p->key + size);
 }
 
-static bool is_closed(const struct node *n, const struct pass *p)
+static bool is_closed(const struct node *n, const struct session_token *p)
 {
     uint8_t key[CLOSED_KEY_SIZE];
     const uint64_t *closed_ns = map_get(&n->sessions.closed, closed_key(p, key));
@@ -145,7 +145,7 @@ static bool has_expired(const struct node *n, const struct ledger_key *key)
     return key_attributes_expired(&key->attributes, clock_wall_ns(&n->clock));
 }
 
-const char *sessions_ended(const struct node *n, const struct pass *p)
+const char *sessions_ended(const struct node *n, const struct session_token *p)
 {
     struct ledger_party party;
     if (!ledger_party_find(n->ledger, bytes_text(p->party), &party) || p->key >= party.key_count) {
@@ -163,13 +163,13 @@ const char *sessions_ended(const struct node *n, const struct pass *p)
     if (is_closed(n, p)) {
         return "the session was closed by signing out; open another one";
     }
-    return p->kind == PASS_AUDITOR && !is_appointed(n, party.name)
+    return p->kind == TOKEN_AUDITOR && !is_appointed(n, party.name)
                ? "the party's last grant has ended; the institutions vote on another (sight_grant)"
                : NULL;
 }
 
 /* Of a session that has not ended. */
-static unsigned kind_of(const struct node *n, const struct pass *p)
+static unsigned kind_of(const struct node *n, const struct session_token *p)
 {
     struct ledger_party party;
     const bool found = ledger_party_find(n->ledger, bytes_text(p->party), &party);
@@ -177,10 +177,10 @@ static unsigned kind_of(const struct node *n, const struct pass *p)
     if (party.keys[p->key].attributes.purpose == KEY_PURPOSE_INVITATION) {
         return INVITATION;
     }
-    return p->kind == PASS_AUDITOR ? AUDITOR : PERSON;
+    return p->kind == TOKEN_AUDITOR ? AUDITOR : PERSON;
 }
 
-bool sessions_admit(const struct node *n, const struct pass *p, const char *path,
+bool sessions_admit(const struct node *n, const struct session_token *p, const char *path,
                     struct refusal *ret)
 {
     const char *ended = sessions_ended(n, p);
@@ -214,8 +214,9 @@ bool sessions_is_door(const struct grpc_method *method)
 void sessions_challenge_call(struct grpc_call *call, struct bytes message)
 {
     struct node *n = grpc_call_server_ctx(call);
-    const struct pass challenge = {.kind = PASS_CHALLENGE, .since_ns = loop_now_ns(n->loop)};
-    char text[PASS_TEXT_SIZE];
+    const struct session_token challenge = {.kind = TOKEN_CHALLENGE,
+                                            .since_ns = loop_now_ns(n->loop)};
+    char text[SESSION_TOKEN_TEXT_SIZE];
     struct buf reply;
     (void)message; /* It has no fields. */
     if (ledger_level(n->ledger) < LEVEL_2) {
@@ -225,7 +226,7 @@ void sessions_challenge_call(struct grpc_call *call, struct bytes message)
         refusal_send(call, &no);
         return;
     }
-    pass_print(&challenge, own_key(&n->sessions), text);
+    session_token_print(&challenge, own_key(&n->sessions), text);
     buf_init(&reply, SESSION_MESSAGE_BYTES_MAX);
     challenge_reply_encode(&(struct challenge_reply){bytes_text(text)}, &reply);
     grpc_call_reply(call, buf_bytes(&reply));
@@ -271,7 +272,8 @@ static struct bytes party_of(const struct node *n, const struct open_request *q)
 }
 
 /* A name that nobody has and a name with other keys get the same answer. */
-static struct refusal take_party(const struct node *n, const struct open_request *q, struct pass *p)
+static struct refusal take_party(const struct node *n, const struct open_request *q,
+                                 struct session_token *p)
 {
     struct ledger_party party = {.key_count = 0};
     const struct bytes name = party_of(n, q);
@@ -300,7 +302,7 @@ static struct refusal take_party(const struct node *n, const struct open_request
             REASON_DENIED,
             "this party has no grant at present; the institutions vote on one (sight_grant)");
     }
-    p->kind = q->auditor ? PASS_AUDITOR : PASS_PERSON;
+    p->kind = q->auditor ? TOKEN_AUDITOR : TOKEN_PERSON;
     p->key = i;
     memcpy(p->party, name.data, name.size);
     if (is_closed(n, p)) { /* or a recorded request would open the session again */
@@ -311,11 +313,12 @@ static struct refusal take_party(const struct node *n, const struct open_request
 }
 
 /* The signature comes before the party: only who has a key learns whose it is. */
-static struct refusal judge(struct node *n, const struct open_request *q, struct pass *p)
+static struct refusal judge(struct node *n, const struct open_request *q, struct session_token *p)
 {
     const uint64_t now_ns = loop_now_ns(n->loop);
-    if (!pass_parse(q->challenge, own_key(&n->sessions), p) || p->kind != PASS_CHALLENGE ||
-        now_ns - p->since_ns > SESSION_CHALLENGE_NS || now_ns >= end_ns(n, p)) {
+    if (!session_token_parse(q->challenge, own_key(&n->sessions), p) ||
+        p->kind != TOKEN_CHALLENGE || now_ns - p->since_ns > SESSION_CHALLENGE_NS ||
+        now_ns >= end_ns(n, p)) {
         return refusal_of(REASON_SESSION_ENDED,
                           "the challenge is too old, or not this node's; ask for another one");
     }
@@ -338,11 +341,11 @@ static bool has_time_for_stranger(struct sessions *s, uint64_t now_ns)
     return s->checked++ < SESSION_OPENS_PER_S;
 }
 
-static void answer_opened(struct node *n, struct grpc_call *call, const struct pass *p)
+static void answer_opened(struct node *n, struct grpc_call *call, const struct session_token *p)
 {
-    char text[PASS_TEXT_SIZE];
+    char text[SESSION_TOKEN_TEXT_SIZE];
     struct buf reply;
-    pass_print(p, own_key(&n->sessions), text);
+    session_token_print(p, own_key(&n->sessions), text);
     const struct open_reply r = {
         bytes_text(text), (end_ns(n, p) - loop_now_ns(n->loop)) / NS_PER_MS, bytes_text(p->party)};
     buf_init(&reply, SESSION_MESSAGE_BYTES_MAX);
@@ -369,7 +372,7 @@ void sessions_open_call(struct grpc_call *call, struct bytes message)
 {
     struct node *n = grpc_call_server_ctx(call);
     struct open_request *q = NULL;
-    struct pass p = {.kind = PASS_NONE};
+    struct session_token p = {.kind = TOKEN_NONE};
     struct refusal no;
     struct errtext why;
     struct arena a;
@@ -397,7 +400,7 @@ void sessions_close_call(struct grpc_call *call, struct bytes message)
 {
     struct node *n = grpc_call_server_ctx(call);
     uint8_t key[CLOSED_KEY_SIZE];
-    struct pass p;
+    struct session_token p;
     (void)message; /* It has no fields. */
     if (!sessions_find(call, &p)) {
         const struct refusal no =

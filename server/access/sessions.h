@@ -35,13 +35,13 @@ void sessions_second(struct node *n);
 
 /* Whether the call has a session. One that this node did not make is a person's without a name,
  * which has ended. */
-bool sessions_find(const struct grpc_call *call, struct pass *ret);
+bool sessions_find(const struct grpc_call *call, struct session_token *ret);
 
 /* Why the session counts no more, as static text; NULL: it counts. */
-const char *sessions_ended(const struct node *n, const struct pass *p);
+const char *sessions_ended(const struct node *n, const struct session_token *p);
 
 /* Whether the session counts and opens that method; else *ret says why not. */
-bool sessions_admit(const struct node *n, const struct pass *p, const char *path,
+bool sessions_admit(const struct node *n, const struct session_token *p, const char *path,
                     struct refusal *ret);
 
 #endif

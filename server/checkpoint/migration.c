@@ -143,7 +143,7 @@ static void give_up(struct node *n, const char *why)
     }
 }
 
-void layout_begin_anew(struct node *n)
+void layout_restart(struct node *n)
 {
     if (n->config.file != NULL && is_wanted(n)) {
         n->layout.made = false;

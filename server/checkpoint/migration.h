@@ -24,7 +24,7 @@ void layout_init(struct node *n);
 /* Once a second: begins, looks after the process, exchanges the state. */
 void layout_second(struct node *n);
 /* Removes what was made so far, which holds something that was erased since. */
-void layout_begin_anew(struct node *n);
+void layout_restart(struct node *n);
 /* Ends the process. */
 void layout_done(struct node *n);
 

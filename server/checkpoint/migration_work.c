@@ -169,8 +169,8 @@ static err read_stands(const char *state, uint64_t *ret_height, uint64_t *ret_ap
     return e;
 }
 
-/* Heads were signed since the second state was made. A client that has an older charter may be
- * convinced by these alone (server/service/charter.c). */
+/* Heads were signed since the second state was made. A client that has an older trust list may be
+ * convinced by these alone (server/service/trust_list.c). */
 static err carry_heads(const char *state, const char *made, struct errtext *reterr)
 {
     struct kv *from = NULL;

@@ -156,7 +156,7 @@ static void measure_begin(struct node *n)
         return;
     }
     if (j->height != p->measured_height) {
-        layout_begin_anew(n);
+        layout_restart(n);
     }
     p->phase = PURGE_MEASURE;
 }

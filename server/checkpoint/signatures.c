@@ -9,12 +9,12 @@
 #include "base/require.h"
 #include "crypto/snapshot_note.h"
 #include "server/checkpoint/checkpoint_work.h"
-#include "server/checkpoint/trusted_charter.h"
+#include "server/checkpoint/trust_chain.h"
 #include "server/host.h"
 #include "server/parts.h"
 #include "storage/tree.h"
 
-#define RETRY_NS NS_PER_S /* after a failed write or an unanswered request for a charter */
+#define RETRY_NS NS_PER_S /* after a failed write or an unanswered request for a trust list */
 
 /* The last SIGNATURES frames exchanged with a peer. Its signatures may arrive before this node has
  * the snapshot or knows the keys, so the received frame is kept. */
@@ -31,8 +31,8 @@ struct signatures {
     uint64_t write_ns; /* no write starts before this */
     /* For the download that awaits confirmation: */
     uint64_t generation;
-    struct trusted_charter *charter; /* owned; may be NULL */
-    uint64_t ask_ns;                 /* when to ask for the next charter */
+    struct trust_chain *trust_list; /* owned; may be NULL */
+    uint64_t ask_ns;                /* when to ask for the next trust list */
 };
 
 /* ---- keys ---- */
@@ -59,7 +59,7 @@ static bool key_of_node(const struct node *n, const struct ledger_node *row,
 /* Includes removed nodes, whose signatures still count for the snapshots of their time. */
 static bool find_key(const struct node *n, const struct note_signature *line, struct note_key *ret)
 {
-    const struct trusted_charter *charter = n->checkpoints.signatures->charter;
+    const struct trust_chain *trust_list = n->checkpoints.signatures->trust_list;
     size_t count = 0;
     const struct ledger_node *ever = ledger_nodes_ever(n->ledger, &count);
     for (size_t i = 0; i < n->members.count; i++) {
@@ -72,7 +72,7 @@ static bool find_key(const struct node *n, const struct note_signature *line, st
             return true;
         }
     }
-    const struct note_key *key = charter == NULL ? NULL : trusted_charter_key(charter, line);
+    const struct note_key *key = trust_list == NULL ? NULL : trust_chain_key(trust_list, line);
     if (key != NULL) {
         *ret = *key;
     }
@@ -281,48 +281,48 @@ void signatures_link_changed(struct node *n, uint64_t peer)
 
 /* ---- the download ---- */
 
-static void ask_for_charter(struct node *n)
+static void request_trust_list(struct node *n)
 {
     struct signatures *s = n->checkpoints.signatures;
     uint64_t peers[NODES_MAX];
     const size_t count = peer_ids(n->links, peers);
     struct buf frame;
     buf_init(&frame, 1 + sizeof(uint64_t));
-    buf_put_u8(&frame, CHARTER_FRAME_VERSION);
-    buf_put_u64(&frame, trusted_charter_height(s->charter));
+    buf_put_u8(&frame, TRUST_LIST_FRAME_VERSION);
+    buf_put_u64(&frame, trust_chain_height(s->trust_list));
     const struct bytes part = buf_bytes(&frame);
     for (size_t i = 0; i < count; i++) {
-        const err e = peer_send(n->links, peers[i], FRAME_CHARTER_ASK, &part, 1);
+        const err e = peer_send(n->links, peers[i], FRAME_TRUST_LIST_REQUEST, &part, 1);
         (void)e; /* retried */
     }
     buf_done(&frame);
     s->ask_ns = loop_now_ns(n->loop) + RETRY_NS;
 }
 
-static void set_charter(struct node *n, struct trusted_charter *charter)
+static void set_trust_list(struct node *n, struct trust_chain *trust_list)
 {
     struct signatures *s = n->checkpoints.signatures;
-    trusted_charter_free(s->charter);
-    s->charter = charter;
+    trust_chain_free(s->trust_list);
+    s->trust_list = trust_list;
     s->ask_ns = 0;
     merge_again(s);
 }
 
-void signatures_charter_received(struct node *n, uint64_t from, struct bytes frame)
+void signatures_trust_list_received(struct node *n, uint64_t from, struct bytes frame)
 {
-    const struct trusted_charter *known = n->checkpoints.signatures->charter;
-    struct frame_charter offered;
-    if (!frame_charter_read(frame, &offered)) {
+    const struct trust_chain *known = n->checkpoints.signatures->trust_list;
+    struct frame_trust_list offered;
+    if (!frame_trust_list_read(frame, &offered)) {
         host_frame_refused(n, from, "a malformed charter");
         return;
     }
     if (known == NULL || n->checkpoints.fetch.phase != FETCH_AGREE) {
         return;
     }
-    struct trusted_charter *next = trusted_charter_next(known, ledger_id(n->ledger), &offered);
+    struct trust_chain *next = trust_chain_next(known, ledger_id(n->ledger), &offered);
     if (next != NULL) {
         log_info("verified the change of keys or members in block %" PRIu64, offered.height);
-        set_charter(n, next);
+        set_trust_list(n, next);
         loop_post(n->loop, &n->checkpoints.fetch.task);
     }
 }
@@ -336,10 +336,10 @@ static void follow_download(struct node *n)
         s->generation = f->generation;
         buf_clear(&f->note);
         /* An operator's node table supersedes the keys in this node's state. */
-        set_charter(n, n->members.bootstrap.count > 0 ? NULL : trusted_charter_new(n->ledger));
+        set_trust_list(n, n->members.bootstrap.count > 0 ? NULL : trust_chain_new(n->ledger));
     }
-    if (s->charter != NULL && loop_now_ns(n->loop) >= s->ask_ns) {
-        ask_for_charter(n);
+    if (s->trust_list != NULL && loop_now_ns(n->loop) >= s->ask_ns) {
+        request_trust_list(n);
     }
 }
 
@@ -359,7 +359,7 @@ static bool has_signed(const struct node *n, const struct note *note, uint64_t n
 bool signatures_confirm(const struct node *n, const struct checkpoint_id *id,
                         const uint64_t voters[], size_t voter_count, size_t needed)
 {
-    const struct trusted_charter *charter = n->checkpoints.signatures->charter;
+    const struct trust_chain *trust_list = n->checkpoints.signatures->trust_list;
     const struct fetch *f = &n->checkpoints.fetch;
     struct note note;
     size_t votes = 0;
@@ -375,7 +375,7 @@ bool signatures_confirm(const struct node *n, const struct checkpoint_id *id,
         votes += checkpoint_has(n, voters[i], id) || has_signed(n, &note, voters[i]);
     }
     return votes >= needed ||
-           (charter != NULL && trusted_charter_accepts(charter, buf_bytes(&f->note)));
+           (trust_list != NULL && trust_chain_accepts(trust_list, buf_bytes(&f->note)));
 }
 
 /* ---- files ---- */
@@ -515,7 +515,7 @@ void signatures_close(struct node *n)
         buf_done(&s->exchanges[i].sent);
         buf_done(&s->exchanges[i].received);
     }
-    trusted_charter_free(s->charter);
+    trust_chain_free(s->trust_list);
     buf_done(&n->checkpoints.fetch.note);
     free(s);
     n->checkpoints.signatures = NULL;

@@ -42,10 +42,10 @@ void signatures_link_changed(struct node *n, uint64_t peer);
 
 /* Frames SIGNATURES and CHARTER. */
 void signatures_received(struct node *n, uint64_t from, struct bytes frame);
-void signatures_charter_received(struct node *n, uint64_t from, struct bytes frame);
+void signatures_trust_list_received(struct node *n, uint64_t from, struct bytes frame);
 
 /* Whether signatures confirm the downloaded snapshot: either `needed` of these voters have signed
- * or reported it, or a majority of the institutions in a verified charter has signed it. */
+ * or reported it, or a majority of the institutions in a verified trust list has signed it. */
 bool signatures_confirm(const struct node *n, const struct checkpoint_id *id,
                         const uint64_t voters[], size_t voter_count, size_t needed);
 

@@ -9,8 +9,8 @@
 #include "base/mem.h"
 #include "ledger/state/tree.h"
 #include "ledger/trust/chain.h"
-#include "ledger/trust/charter.h"
 #include "ledger/trust/confirmations.h"
+#include "ledger/trust/trust_list.h"
 #include "server/checkpoint/checkpoint_work.h"
 #include "server/parts.h"
 #include "storage/smallfile.h"
@@ -135,7 +135,7 @@ static void offer_signed(struct node *n, const struct heads_head *head)
     buf_done(&note);
 }
 
-/* A tree head is complete with the first majority. The previous charter may need other or more
+/* A tree head is complete with the first majority. The previous trust list may need other or more
  * signatures, for example after an institution has left. */
 void attest_heads_changed(struct node *n)
 {
@@ -198,7 +198,7 @@ struct bytes attest_head_from(const struct node *n, uint64_t size)
     return found;
 }
 
-uint64_t attest_charter_height(const struct node *n)
+uint64_t attest_trust_list_height(const struct node *n)
 {
     const struct attestations *all = &n->heads.attest->all;
     for (size_t i = all->link_count; i > 0; i--) {
@@ -210,9 +210,9 @@ uint64_t attest_charter_height(const struct node *n)
     return 0;
 }
 
-uint64_t attest_charter_size(const struct node *n)
+uint64_t attest_trust_list_size(const struct node *n)
 {
-    const uint64_t height = ledger_charter_changes(n->ledger, 0, UINT64_MAX).last;
+    const uint64_t height = ledger_trust_list_changes(n->ledger, 0, UINT64_MAX).last;
     struct errtext why;
     uint64_t size = 0;
     return height == 0 || failed(ledger_size_at(n->ledger, height, &size, &why)) ? 0 : size;

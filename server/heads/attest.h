@@ -39,11 +39,11 @@ struct bytes attest_note(const struct node *n, enum attestation_kind kind, uint6
 /* The link with the smallest tree size from `size` on; likewise. */
 struct bytes attest_head_from(const struct node *n, uint64_t size);
 
-/* The height of the latest charter change that a signed tree head covers; 0: none. */
-uint64_t attest_charter_height(const struct node *n);
+/* The height of the latest trust list change that a signed tree head covers; 0: none. */
+uint64_t attest_trust_list_height(const struct node *n);
 
-/* The tree size after the latest change of the charter, cosigned or not; 0: none. */
-uint64_t attest_charter_size(const struct node *n);
+/* The tree size after the latest change of the trust list, cosigned or not; 0: none. */
+uint64_t attest_trust_list_size(const struct node *n);
 
 /* chain_revocations, cached for the last height. */
 size_t attest_revocations(const struct node *n, uint64_t height);

@@ -85,7 +85,7 @@ static void read_table(struct node *n)
     }
     heads_plan_signers(&h->plan, rows, signers, (uint32_t)institutions);
     free(rows);
-    h->plan.charter_size = attest_charter_size(n);
+    h->plan.trust_list_size = attest_trust_list_size(n);
 }
 
 /* ---- notes ---- */

@@ -273,9 +273,9 @@ uint64_t heads_plan_sign(const struct heads_plan *p, uint64_t now_ns, uint64_t *
         return p->reached;
     }
     /* Only the previous keys can prove a new charter, and they may be gone within an interval. */
-    if (p->charter_size > p->signed_size && p->charter_size <= p->reached &&
-        p->charter_size >= p->complete) {
-        return p->charter_size;
+    if (p->trust_list_size > p->signed_size && p->trust_list_size <= p->reached &&
+        p->trust_list_size >= p->complete) {
+        return p->trust_list_size;
     }
     if (p->leader == p->self) {
         return propose(p, now_ns, ret_again_ns);

@@ -60,7 +60,7 @@ struct heads_plan {
     uint64_t signed_ns;    /* when that began; 0: not since the start */
     uint64_t complete;     /* the largest complete size */
     uint64_t uncovered_ns; /* since when the tree is larger than what the leader proposed; 0: not */
-    uint64_t charter_size; /* the records up to the latest change of the charter; 0: none */
+    uint64_t trust_list_size; /* the records up to the latest change of the charter; 0: none */
     uint32_t patience;
     bool contradicted; /* what this node has reached is signed at once, whoever leads */
     bool signing;      /* the mark of signed_size is being written */

@@ -28,7 +28,7 @@ uint32_t levels_known_by(const struct node *n, uint64_t id);
 /* Whether that node can judge the ledger's next block. */
 bool levels_suit(const struct node *n, uint64_t id);
 
-/* For a leader, before a decree enters the log: true, or the refusal. */
+/* For a leader, before a control block enters the log: true, or the refusal. */
 bool levels_admit(struct node *n, const struct ledger_admission *a, struct refusal *ret);
 
 /* Once a second. */

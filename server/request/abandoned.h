@@ -17,25 +17,26 @@
 
 struct inflight;
 
-enum { ASTRAY_MAX = 1024 }; /* the oldest goes first */
+enum { ABANDONED_MAX = 1024 }; /* the oldest goes first */
 
-struct astray {
-    struct astray_request {
+struct abandoned_requests {
+    struct abandoned_request {
         uint64_t token; /* 0: free */
         uint64_t to, until_ns;
         uint8_t key[NAME_BYTES_MAX + 1 + 16]; /* party, 00, request id */
         size_t key_size;
-    } list[ASTRAY_MAX];
+    } list[ABANDONED_MAX];
     size_t next;
 };
 
 /* This one is given up; nothing if it was not forwarded. */
-void astray_add(struct astray *a, const struct inflight *r, uint64_t now_ns);
+void abandoned_add(struct abandoned_requests *a, const struct inflight *r, uint64_t now_ns);
 
 /* The other node has answered the token, or has reconnected. */
-void astray_answered(struct astray *a, uint64_t token);
-void astray_link(struct astray *a, uint64_t to);
+void abandoned_on_answer(struct abandoned_requests *a, uint64_t token);
+void abandoned_on_reconnect(struct abandoned_requests *a, uint64_t to);
 
-bool astray_has(const struct astray *a, struct bytes party, const uint8_t id[16], uint64_t now_ns);
+bool abandoned_contains(const struct abandoned_requests *a, struct bytes party,
+                        const uint8_t id[16], uint64_t now_ns);
 
 #endif

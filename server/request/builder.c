@@ -46,7 +46,7 @@ static struct inflight *take_for_block(struct node *n, const struct timer_backlo
     queue_begin(&n->queue);
     for (struct inflight *r; (r = next_ready(n, backlog, &skips_left)) != NULL; count++) {
         size_t more = r->envelope_size + BLOCK_ENVELOPE_OVERHEAD;
-        bool alone = r->decree || (first != NULL && first->decree);
+        bool alone = r->is_control || (first != NULL && first->is_control);
         bool room = !alone && count < BLOCK_REQUESTS_WANTED && bytes + more <= BLOCK_BYTES_MAX &&
                     ledger_cost_add(n->ledger, &sum, &r->cost) && sum.events <= BLOCK_EVENTS_WANTED;
         if (count > 0 && !room) {
@@ -103,7 +103,7 @@ static enum consensus_answer propose(struct node *n, uint64_t stamp, struct infl
         memcpy(hashes[i], r->request_hash, 32);
     }
     struct block block = {
-        .decree = first != NULL && first->decree,
+        .is_control = first != NULL && first->is_control,
         .height = n->tail.block.height + 1,
         .time_ns = stamp,
         .envelopes = envelopes,
@@ -131,19 +131,19 @@ static enum consensus_answer propose(struct node *n, uint64_t stamp, struct infl
     return answer;
 }
 
-/* A decree that is not accepted is no block at all, so what admission found is not enough: another
- * decree, or a copy of this one that an earlier leader proposed, may stand before it, and a node
+/* A control block that is not accepted is no block at all, so what admission found is not enough: another
+ * control block, or a copy of this one that an earlier leader proposed, may stand before it, and a node
  * may have gone back to an older release. It waits until all before it is applied, and is judged as
  * the very next block. True: it waits, or was answered. */
-static bool decree_holds(struct node *n, uint64_t stamp)
+static bool control_block_is_valid(struct node *n, uint64_t stamp)
 {
     struct arena a;
     struct ledger_admission again;
     struct refusal no;
     queue_begin(&n->queue);
     struct inflight *r = queue_peek(&n->queue);
-    if (r == NULL || !r->decree || n->chain.count > 0) {
-        return r != NULL && r->decree;
+    if (r == NULL || !r->is_control || n->chain.count > 0) {
+        return r != NULL && r->is_control;
     }
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     ledger_admit(n->ledger, bytes_of(r->envelope, r->envelope_size), stamp, &a, &again);
@@ -204,8 +204,9 @@ static bool choose(struct node *n, uint64_t stamp, bool timers_due, struct infli
     const bool timer_blocks = ledger_timer_blocks(n->ledger);
     const bool behind = ledger_timers_behind(n->ledger, stamp);
     const bool draining = n->timer_blocks.draining;
-    if (((draining || (behind && !timer_blocks)) && n->chain.count > 0) || decree_holds(n, stamp)) {
-        return false; /* A backlog of timers goes block by block; a decree waits for all others. */
+    if (((draining || (behind && !timer_blocks)) && n->chain.count > 0) ||
+        control_block_is_valid(n, stamp)) {
+        return false; /* A backlog of timers goes block by block; a control block waits for all others. */
     }
     const bool for_timers = timers_due && !(behind && timer_blocks_yield(n));
     if (!draining && (n->purge.marker_wanted || (for_timers && timer_blocks))) {

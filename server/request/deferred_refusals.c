@@ -8,17 +8,17 @@
 #include "server/request/submit.h"
 #include "server/service/reads.h"
 
-struct doubt {
+struct deferred_refusal {
     struct read_wait wait; /* first */
     struct waiter waiter;  /* the call's user pointer, if a client waits */
     struct node *node;
-    struct doubt *next, **at;
+    struct deferred_refusal *next, **at;
     struct refusal refusal;
     size_t size;
     uint8_t envelope[];
 };
 
-bool doubts_about(enum reason reason)
+bool refusal_may_be_stale(enum reason reason)
 {
     switch (reason) {
     case REASON_UNKNOWN_KEY:
@@ -36,26 +36,27 @@ bool doubts_about(enum reason reason)
     }
 }
 
-static void forget(struct doubt *d)
+static void forget(struct deferred_refusal *d)
 {
     *d->at = d->next;
     if (d->next != NULL) {
         d->next->at = d->at;
     }
-    d->node->doubts.bytes -= d->size;
+    d->node->deferred_refusals.bytes -= d->size;
     free(d);
 }
 
 static void client_gone(struct waiter *w)
 {
-    struct doubt *d = (struct doubt *)((char *)w - offsetof(struct doubt, waiter));
+    struct deferred_refusal *d =
+        (struct deferred_refusal *)((char *)w - offsetof(struct deferred_refusal, waiter));
     reads_cancel(d->node, &d->wait);
     forget(d);
 }
 
 static void read_ready(struct read_wait *w, const struct refusal *unread)
 {
-    struct doubt *d = (struct doubt *)w;
+    struct deferred_refusal *d = (struct deferred_refusal *)w;
     struct node *n = d->node;
     struct grpc_call *call = d->waiter.peer == 0 ? grpc_server_find(n->grpc, d->waiter.call) : NULL;
     if (call != NULL) {
@@ -71,21 +72,22 @@ static void read_ready(struct read_wait *w, const struct refusal *unread)
     forget(d);
 }
 
-bool doubts_hold(struct node *n, struct bytes envelope, struct waiter w, struct refusal *refusal)
+bool deferred_refusals_add(struct node *n, struct bytes envelope, struct waiter w,
+                           struct refusal *refusal)
 {
-    struct doubts *held = &n->doubts;
-    if (held->bytes + envelope.size > DOUBTS_BYTES_MAX) {
+    struct deferred_refusals *held = &n->deferred_refusals;
+    if (held->bytes + envelope.size > DEFERRED_REFUSALS_BYTES_MAX) {
         *refusal = refusal_of(REASON_BUSY, "too many requests are waiting for revalidation");
         return false;
     }
-    struct doubt *d = mem_new(1, sizeof *d + envelope.size);
-    *d = (struct doubt){.wait.on_ready = read_ready,
-                        .waiter = w,
-                        .node = n,
-                        .next = held->first,
-                        .at = &held->first,
-                        .refusal = *refusal,
-                        .size = envelope.size};
+    struct deferred_refusal *d = mem_new(1, sizeof *d + envelope.size);
+    *d = (struct deferred_refusal){.wait.on_ready = read_ready,
+                                   .waiter = w,
+                                   .node = n,
+                                   .next = held->first,
+                                   .at = &held->first,
+                                   .refusal = *refusal,
+                                   .size = envelope.size};
     d->waiter.forget = client_gone;
     memcpy(d->envelope, envelope.data, envelope.size);
     if (d->next != NULL) {
@@ -101,10 +103,10 @@ bool doubts_hold(struct node *n, struct bytes envelope, struct waiter w, struct 
     return true;
 }
 
-void doubts_done(struct node *n)
+void deferred_refusals_done(struct node *n)
 {
-    while (n->doubts.first != NULL) {
-        struct doubt *d = n->doubts.first;
+    while (n->deferred_refusals.first != NULL) {
+        struct deferred_refusal *d = n->deferred_refusals.first;
         require(d->waiter.peer != 0);
         reads_cancel(n, &d->wait);
         forget(d);

@@ -11,21 +11,22 @@
 #include "server/request/inflight.h"
 
 struct node;
-struct doubt;
+struct deferred_refusal;
 
-struct doubts {
-    struct doubt *first;
+struct deferred_refusals {
+    struct deferred_refusal *first;
     size_t bytes; /* of their envelopes */
 };
 
 /* Whether a later state may judge a request otherwise that is refused for this reason. */
-bool doubts_about(enum reason reason);
+bool refusal_may_be_stale(enum reason reason);
 
 /* Holds a request that was refused, until it can be judged for good. False, and the refusal says
  * that there is no room: too many are held. */
-bool doubts_hold(struct node *n, struct bytes envelope, struct waiter w, struct refusal *refusal);
+bool deferred_refusals_add(struct node *n, struct bytes envelope, struct waiter w,
+                           struct refusal *refusal);
 
 /* Forgets those that other nodes brought; the calls of clients are gone already. */
-void doubts_done(struct node *n);
+void deferred_refusals_done(struct node *n);
 
 #endif

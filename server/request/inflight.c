@@ -143,7 +143,7 @@ struct inflight *inflight_add(struct inflight_table *t, const struct inflight_ne
         .envelope_size = n->envelope.size,
         .cost = n->cost,
         .governance = n->governance,
-        .decree = n->decree,
+        .is_control = n->is_control,
         .since_ns = n->now_ns,
         .token = ++t->token_last,
         .prev = t->newest,

@@ -57,7 +57,7 @@ struct inflight {
     bool changes_nodes;           /* its action is about the node table */
     struct waiter *waiters;       /* owned */
     bool governance;              /* goes before business */
-    bool decree;                  /* needs a block of its own */
+    bool is_control;              /* needs a block of its own */
     struct queue_party *party;    /* queue.h: QUEUED, PROPOSED */
     struct inflight_source *source;
     uint64_t quota_events; /* person_quota.h: those counted as undecided */
@@ -88,7 +88,7 @@ struct inflight_new {
     struct bytes party, envelope;
     const uint8_t *request_id, *request_hash; /* 16, 32 bytes */
     struct bytes source; /* who brought it: at most INFLIGHT_SOURCE_NAME_MAX bytes */
-    bool governance, decree;
+    bool governance, is_control;
     struct ledger_cost cost;
     enum inflight_state state; /* VERIFYING or FORWARDED */
     uint64_t now_ns;

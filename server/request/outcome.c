@@ -24,7 +24,7 @@ struct outcome {
     struct grpc_call_ref ref;
     struct arena arena;
     struct get_outcome_request *request; /* in the arena */
-    struct sight who;
+    struct principal who;
     uint64_t since_ns;
 
     struct outcome *next, **prev;    /* prev NULL: not in the list */
@@ -71,7 +71,7 @@ static void refuse(struct outcome *o, const struct refusal *no)
 static bool under_way(const struct node *n, struct bytes party, const uint8_t id[16])
 {
     return inflight_find(&n->inflight, party, id) != NULL ||
-           astray_has(&n->astray, party, id, loop_now_ns(n->loop));
+           abandoned_contains(&n->abandoned, party, id, loop_now_ns(n->loop));
 }
 
 static void read_again(struct outcome *o)
@@ -236,8 +236,8 @@ static void look(struct outcome *o, struct grpc_call *call)
     struct ledger_answer found;
     struct errtext why = {""};
     struct arena a;
-    if (!sight_ended(&o->who, &no)) {
-        sight_answer(&o->who, q->party, bytes_of(q->request_id, sizeof id.id), &no);
+    if (!principal_session_ended(&o->who, &no)) {
+        access_authorize_outcome(&o->who, q->party, bytes_of(q->request_id, sizeof id.id), &no);
     }
     if (no.reason != REASON_NONE) {
         refuse(o, &no);
@@ -284,7 +284,7 @@ void outcome_call(struct grpc_call *call, struct bytes message)
     struct outcome *o = mem_new(1, sizeof *o);
     o->node = n;
     o->ref = grpc_call_ref_of(call);
-    o->who = sight_of(call);
+    o->who = principal_of(call);
     o->wait.on_ready = read_ready;
     o->since_ns = loop_now_ns(n->loop);
     loop_timer_init(&o->timer, on_timer, o);

@@ -137,7 +137,7 @@ static bool may_follow(struct accepted *all, const struct ledger_admission *a, s
 {
     const struct node *n = all->node;
     all->bytes += size + BLOCK_ENVELOPE_OVERHEAD;
-    return a->end == LEDGER_ADMIT_OK && !a->governance && !a->decree &&
+    return a->end == LEDGER_ADMIT_OK && !a->governance && !a->is_control &&
            (all->count == 0 || bytes_equal(a->on_behalf, inflight_party(all->requests[0]))) &&
            inflight_find(&n->inflight, a->on_behalf, a->request_id) == NULL &&
            BLOCK_HEADER_SIZE + all->bytes <= BLOCK_BYTES_MAX &&

@@ -276,7 +276,7 @@ struct inflight *submit_track(struct node *n, const struct ledger_admission *a,
     struct inflight_new new = {
         .source = source_of(n, w, room),
         .governance = is_governance(a),
-        .decree = a->decree,
+        .is_control = a->is_control,
         .party = a->on_behalf,
         .envelope = envelope,
         .request_id = a->request_id,
@@ -438,8 +438,8 @@ void submit_judge(struct node *n, struct bytes envelope, struct waiter w, bool w
     if (w.match_events) {
         match_retry(n, envelope, &a, &admission);
     }
-    if (!admit(n, envelope, w, &admission, &no) &&
-        (whole || !doubts_about(no.reason) || !doubts_hold(n, envelope, w, &no))) {
+    if (!admit(n, envelope, w, &admission, &no) && (whole || !refusal_may_be_stale(no.reason) ||
+                                                    !deferred_refusals_add(n, envelope, w, &no))) {
         submit_refuse_waiter(n, &w, &no);
     }
     arena_done(&a);
@@ -522,7 +522,7 @@ void submit_refused(struct node *n, uint64_t from, struct bytes frame)
         host_frame_refused(n, from, "a malformed refusal");
         return;
     }
-    astray_answered(&n->astray, f.token);
+    abandoned_on_answer(&n->abandoned, f.token);
     struct inflight *r = inflight_find_token(&n->inflight, f.token);
     if (r == NULL || r->forwarded_to != from) {
         return;
@@ -539,7 +539,7 @@ void submit_refused(struct node *n, uint64_t from, struct bytes frame)
 static void end_unknown(struct node *n, struct inflight *r, const char *why)
 {
     struct refusal no = unknown_outcome(why);
-    astray_add(&n->astray, r, loop_now_ns(n->loop));
+    abandoned_add(&n->abandoned, r, loop_now_ns(n->loop));
     submit_refuse(n, r, &no);
 }
 

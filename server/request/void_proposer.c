@@ -4,7 +4,7 @@
 #include "proto/block.h"
 #include "server/parts.h"
 
-enum form { FORM_MALFORMED, FORM_ORDINARY, FORM_DECREE };
+enum form { FORM_MALFORMED, FORM_ORDINARY, FORM_CONTROL_BLOCK };
 
 static enum form form_of(struct bytes wire)
 {
@@ -14,15 +14,15 @@ static enum form form_of(struct bytes wire)
     arena_init(&a, BLOCK_ARENA_MAX + ARENA_SLACK);
     enum form form = FORM_MALFORMED;
     if (!failed(block_decode(wire, &a, &block, &why))) {
-        form = block->decree ? FORM_DECREE : FORM_ORDINARY;
+        form = block->is_control ? FORM_CONTROL_BLOCK : FORM_ORDINARY;
     }
     arena_done(&a);
     return form;
 }
 
-/* Whether a decree may have been unapplied when the entry at this index was proposed. A leader
+/* Whether a control block may have been unapplied when the entry at this index was proposed. A leader
  * proposes only while fewer than BLOCKS_PROPOSED_MAX commands are. */
-static bool may_follow_decree(struct node *n, uint64_t index)
+static bool may_follow_control_block(struct node *n, uint64_t index)
 {
     bool may = false;
     struct buf wire;
@@ -35,7 +35,7 @@ static bool may_follow_decree(struct node *n, uint64_t index)
         if (!may && info.type == ENTRY_COMMAND) {
             commands++;
             may = failed(logstore_read(n->log, index, &wire, &why)) ||
-                  form_of(buf_bytes(&wire)) == FORM_DECREE;
+                  form_of(buf_bytes(&wire)) == FORM_CONTROL_BLOCK;
         }
     }
     buf_done(&wire);
@@ -50,7 +50,8 @@ void void_proposer_judge(struct node *n)
         return;
     }
     const enum form form = form_of(entry_bytes(n->applying.entry));
-    if (form == FORM_MALFORMED || (form == FORM_ORDINARY && !may_follow_decree(n, b->index))) {
+    if (form == FORM_MALFORMED ||
+        (form == FORM_ORDINARY && !may_follow_control_block(n, b->index))) {
         peer_refuse_for_a_while(n, b->proposer, "proposed a void block");
     }
 }

@@ -7,7 +7,7 @@ enum { PIECE_ACCOUNTS = 32 }; /* some 0.1 ms */
 
 struct accounts_reading {
     const struct accounts_request *q;
-    const struct sight *who;
+    const struct principal *who;
     struct accounts_reply reply;
     size_t limit;
     struct buf from;
@@ -36,12 +36,12 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     struct accounts_reading *r = request;
     (void)no;
     r->who = who;
-    r->reply.sifted = !sight_family(who, r->q->contract, r->q->family);
+    r->reply.filtered = !access_may_read_family(who, r->q->contract, r->q->family);
 }
 
 static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
@@ -55,7 +55,7 @@ static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
     arena_reset(&r->scratch);
     TRY(ledger_query_accounts(n->ledger, &query, &r->scratch, &page, reterr));
     for (size_t i = 0; i < page.count; i++) {
-        if (!sight_account_readable(r->who, query.contract, page.accounts[i].exact.place)) {
+        if (!access_may_read_account(r->who, query.contract, page.accounts[i].exact.place)) {
             continue;
         }
         if (r->reply.account_count == r->limit) {
@@ -79,7 +79,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     for (struct listed_account *one = r.accounts; one < r.accounts + r.account_count; one++) {
         const struct ledger_place place = {read->q->contract, one->place};
         struct ledger_balance b = {0};
-        sight_account(read->who, &place, LOOK_BALANCE, no);
+        access_authorize_account(read->who, &place, ACCESS_BALANCE, no);
         if (no->reason == REASON_NONE) {
             TRY(query_or_refuse(ledger_query_balance(n->ledger, &place, a, &b, reterr), no,
                                 reterr));

@@ -68,10 +68,10 @@ static err decode_blocks(struct bytes wire, struct arena *a, void **ret, bool *r
     return err_ok();
 }
 
-static void permit_blocks(const struct sight *who, void *request, struct refusal *no)
+static void permit_blocks(const struct principal *who, void *request, struct refusal *no)
 {
     (void)request;
-    if (sight_blocks(who)) {
+    if (access_may_read_blocks(who)) {
         return;
     }
     if (ledger_strict_reads(who->node->ledger)) {

@@ -8,7 +8,7 @@
 
 struct trial {
     const struct trial_request *q;
-    const struct sight *who;
+    const struct principal *who;
     struct bytes month;
     struct ledger_backtest *preview; /* owned; NULL: it has not begun */
 };
@@ -27,7 +27,7 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
 }
 
 /* The contract is known only once the text is compiled. */
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     struct trial *t = request;
     (void)no;
@@ -68,7 +68,7 @@ static err begin(struct node *n, struct trial *t, struct arena *a, struct errtex
     t->month = t->q->month.size > 0 ? t->q->month : found.list[0].trial;
     const struct ledger_backtest_query query = {text, t->month, t->q->loss};
     TRY(ledger_backtest_new(n->ledger, &query, &t->preview, reterr));
-    if (!sight_backtest(t->who, ledger_backtest_contract(t->preview))) {
+    if (!access_may_backtest(t->who, ledger_backtest_contract(t->preview))) {
         return err_fail(reterr, ERR_DENIED,
                         "the contract holds sensitive data: under strict reads a backtest needs a "
                         "grant for all of it (sight_grant, place=*)");

@@ -8,7 +8,7 @@ enum { ACCOUNT_BYTES = 512 }; /* on average: contract, family and five keys of 6
 
 struct balances_reading {
     const struct balances_request *q;
-    const struct sight *who;
+    const struct principal *who;
     struct balances_reply reply;
     struct refusal no; /* of the whole call */
 };
@@ -45,7 +45,7 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     struct balances_reading *r = request;
     (void)no;
@@ -72,7 +72,7 @@ static err read_one(struct balances_reading *r, size_t index, struct arena *a,
     struct account_balance *to = &r->reply.balances[index];
     struct refusal no = {.reason = REASON_NONE};
     struct ledger_balance b = {0};
-    sight_account_check(r->who, &place, &no);
+    access_check_account(r->who, &place, &no);
     if (no.reason == REASON_NONE) {
         err e = ledger_query_balance(r->who->node->ledger, &place, a, &b, reterr);
         TRY(query_or_refuse(e, &no, reterr));
@@ -107,7 +107,7 @@ static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
     for (size_t i = 0; i < count && r->no.reason == REASON_NONE; i++) {
         const struct ledger_place place = {r->q->accounts[i].contract, r->q->accounts[i].place};
         if (r->reply.balances[i].has_quanta) {
-            sight_account(r->who, &place, LOOK_BALANCE, &r->no);
+            access_authorize_account(r->who, &place, ACCESS_BALANCE, &r->no);
         }
     }
     return err_ok();

@@ -10,7 +10,7 @@
 
 struct classifying {
     struct classify_request *q;
-    const struct sight *who;
+    const struct principal *who;
     struct classify_reply reply;
     /* The request in progress: its unread records, and what the others have shown. */
     uint64_t next, end;
@@ -33,17 +33,17 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     struct classifying *c = request;
     const struct bytes party = c->q->party;
     c->who = who;
-    if (!sight_all(who) && !sight_owns(who, party) &&
-        !(who->officer && sight_registered(who, party))) {
+    if (!access_may_read_all(who) && !principal_reads_as(who, party) &&
+        !(who->officer && principal_has_registered(who, party))) {
         *no = refusal_of(REASON_OTHERS_DATA, "this needs the party's own key, or an officer's "
                                              "certificate of the institution that registered it");
     } else if (party.size > 0) {
-        sight_note_party(who, LOOK_REQUEST, party);
+        access_note_party(who, ACCESS_REQUEST, party);
     }
 }
 

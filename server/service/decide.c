@@ -30,7 +30,7 @@ struct decide {
     struct arena arena; /* request and answer */
     enum decide_state state;
     struct decide *next; /* QUEUED */
-    struct sight who;
+    struct principal who;
     bool has_language;
     enum rules_language language;
     const struct simulate_request *simulate; /* one of the two */
@@ -135,22 +135,23 @@ static void answer_simulated(struct decide *d, const struct ledger_simulation *s
             .timer = from->timer,
             .outcome_json = from->outcome_json,
         };
-        events[i].sifted =
-            d->probes[i].secret ||
-            (!is_governance(contract) && !sight_decision(&d->who, contract, from->outcome.action));
+        events[i].filtered = d->probes[i].secret ||
+                             (!is_governance(contract) &&
+                              !access_may_read_decision(&d->who, contract, from->outcome.action));
         if (from->trace_json.size == 0 || is_governance(contract)) {
             continue;
         }
-        if (!events[i].sifted) {
+        if (!events[i].filtered) {
             events[i].effects = from->effects_json;
             events[i].trace = trace_of(from->trace_json);
             events[i].words = words_of(d, from->program, &all);
-            sight_note_trace(&d->who, LOOK_SIMULATION, contract, from->outcome.action,
-                             from->trace_json);
+            access_note_trace(&d->who, ACCESS_SIMULATION, contract, from->outcome.action,
+                              from->trace_json);
         } else {
-            events[i].effects = sight_effects(&d->who, contract, from->effects_json, &d->arena);
+            events[i].effects =
+                access_readable_effects(&d->who, contract, from->effects_json, &d->arena);
         }
-        sight_note_effects(&d->who, LOOK_SIMULATION, contract, events[i].effects);
+        access_note_effects(&d->who, ACCESS_SIMULATION, contract, events[i].effects);
         fit_details(&events[i], &room);
     }
     simulate_reply_encode(&r, reply);
@@ -164,8 +165,8 @@ static void note_named(const struct decide *d, const struct body *body)
         size_t at = 0;
         bool more = false;
         while (!failed(rules_args_next(body->events[i].args, &at, &arg, &more)) && more) {
-            sight_note_text(&d->who, LOOK_SIMULATION, body->events[i].contract,
-                            body->events[i].action, arg.bytes);
+            access_note_text(&d->who, ACCESS_SIMULATION, body->events[i].contract,
+                             body->events[i].action, arg.bytes);
         }
     }
 }
@@ -187,7 +188,7 @@ static bool is_joint(const struct body *body)
 static bool is_cosigner(const struct decide *d, const struct body *body)
 {
     for (size_t i = 0; i < body->event_count; i++) {
-        if (!sight_cosigner(&d->who, body->events[i].contract, body->events[i].action)) {
+        if (!principal_is_cosigner(&d->who, body->events[i].contract, body->events[i].action)) {
             return false;
         }
     }
@@ -201,7 +202,7 @@ static void permit_simulate(struct decide *d, struct refusal *no)
     struct envelope *envelope = NULL;
     struct body body = {.event_count = 0};
     struct errtext why;
-    if (sight_all(&d->who) && !ledger_closed_books(d->node->ledger)) {
+    if (access_may_read_all(&d->who) && !ledger_closed_books(d->node->ledger)) {
         return;
     }
     if (q->envelope.size > 0 && !failed(envelope_decode(q->envelope, &d->arena, &envelope, &why))) {
@@ -210,7 +211,7 @@ static void permit_simulate(struct decide *d, struct refusal *no)
         return; /* as the ledger will say */
     }
     const bool governance = body.event_count > 0 && is_governance(body.events[0].contract);
-    if (governance && d->who.pass.kind != PASS_NONE) {
+    if (governance && d->who.token.kind != TOKEN_NONE) {
         *no = refusal_of(REASON_OTHERS_DATA, "actions of 'ledger' are tried by institutions");
         return;
     }
@@ -222,15 +223,16 @@ static void permit_simulate(struct decide *d, struct refusal *no)
         return;
     }
     if (body.event_count > 0) {
-        sight_request(&d->who, body.on_behalf, governance, no);
+        access_authorize_request(&d->who, body.on_behalf, governance, no);
     }
     for (size_t i = 0; i < q->signer_count && no->reason == REASON_NONE; i++) {
-        sight_request(&d->who, q->signers[i].party, governance, no);
+        access_authorize_request(&d->who, q->signers[i].party, governance, no);
     }
     /* A dry run believes a signature unchecked. */
     for (size_t i = 0; envelope != NULL && i < envelope->signature_count; i++) {
         const uint8_t *key_id = envelope->signatures[i].key_id;
-        sight_request(&d->who, ledger_key_party(d->node->ledger, key_id), governance, no);
+        access_authorize_request(&d->who, ledger_key_party(d->node->ledger, key_id), governance,
+                                 no);
     }
     if (no->reason == REASON_NONE) {
         note_named(d, &body);
@@ -240,7 +242,7 @@ static void permit_simulate(struct decide *d, struct refusal *no)
 static void log_read(void *ctx, size_t index, const struct ledger_read *read)
 {
     struct decide *d = ctx;
-    sight_note_dry_run(&d->who, read);
+    access_note_dry_run(&d->who, read);
     inputs_probe_add(&d->who, read, &d->probes[index]);
 }
 
@@ -250,7 +252,7 @@ static bool probes_others(const struct decide *d, const struct ledger_simulation
     for (size_t i = 0; i < s->count; i++) {
         const struct ledger_outcome *o = &s->events[i].outcome;
         if (o->end != LEDGER_ACCEPTED && d->probes[i].sensitive && !d->probes[i].related &&
-            !sight_decision(&d->who, o->contract, o->action)) {
+            !access_may_read_decision(&d->who, o->contract, o->action)) {
             return true;
         }
     }
@@ -309,7 +311,7 @@ static err run_simulate(struct decide *d, struct buf *reply, struct refusal *no)
 static bool has_signed(const struct decide *d, const struct ledger_explanation *x)
 {
     size_t i = 0;
-    while (i < x->signer_count && !sight_owns(&d->who, x->signers[i])) {
+    while (i < x->signer_count && !principal_reads_as(&d->who, x->signers[i])) {
         i++;
     }
     return i < x->signer_count;
@@ -318,7 +320,7 @@ static bool has_signed(const struct decide *d, const struct ledger_explanation *
 static bool may_see(struct decide *d, const struct ledger_explanation *x)
 {
     return has_signed(d, x) ||
-           sight_trace(&d->who, x->record.record.contract, x->record.outcome.action) ||
+           access_may_read_trace(&d->who, x->record.record.contract, x->record.outcome.action) ||
            inputs_concern(&d->who, x, &d->arena);
 }
 
@@ -382,21 +384,22 @@ static void answer_explained(struct decide *d, const struct ledger_explanation *
     const struct bytes contract = x->record.record.contract;
     const struct bytes action = x->record.outcome.action;
     const bool signer = has_signed(d, x);
-    if ((signer && !sight_listed(&d->who) && !secrets_kept_by(&d->who, contract, action)) ||
-        sight_trace(&d->who, contract, action)) {
-        r.sifted = secrets_filter_decision(&d->who, x, &d->arena, &all);
-        r.trace = r.sifted ? bytes_of(NULL, 0) : r.trace;
+    if ((signer && !principal_lists_parties(&d->who) &&
+         !secrets_kept_by(&d->who, contract, action)) ||
+        access_may_read_trace(&d->who, contract, action)) {
+        r.filtered = secrets_filter_decision(&d->who, x, &d->arena, &all);
+        r.trace = r.filtered ? bytes_of(NULL, 0) : r.trace;
         r.words = words_of(d, x->program, &all);
-        sight_note_trace(&d->who, LOOK_EXPLANATION, contract, action, all.trace);
+        access_note_trace(&d->who, ACCESS_EXPLANATION, contract, action, all.trace);
     } else { /* It concerns the caller, but the whole trace shows what others have. */
-        r.sifted = true;
+        r.filtered = true;
         r.trace = bytes_of(NULL, 0);
-        r.effects = sight_effects(&d->who, contract, r.effects, &d->arena);
+        r.effects = access_readable_effects(&d->who, contract, r.effects, &d->arena);
         all.effects = r.effects.size > 0 ? r.effects : bytes_text("null");
         inputs_filter_decision(&d->who, x, signer, &d->arena, &all);
         r.words = words_of(d, x->program, &all);
     }
-    sight_note_effects(&d->who, LOOK_EXPLANATION, contract, r.effects);
+    access_note_effects(&d->who, ACCESS_EXPLANATION, contract, r.effects);
     if (d->explain->chunks) {
         cut_effects(d->explain, &r);
     }
@@ -437,8 +440,8 @@ static err run_explain(struct decide *d, struct buf *reply, struct refusal *no,
 static void hide_refusal(const struct decide *d, struct refusal *no)
 {
     if (no->reason != REASON_NONE && no->reason != REASON_SESSION_ENDED && d->explain != NULL &&
-        !d->explain->has_position && sight_listed(&d->who)) {
-        sight_request(&d->who, d->explain->party, true, no);
+        !d->explain->has_position && principal_lists_parties(&d->who)) {
+        access_authorize_request(&d->who, d->explain->party, true, no);
     }
 }
 
@@ -458,9 +461,9 @@ static void answer(struct decide *d, struct grpc_call *call)
     struct errtext why = {""};
     struct refusal no = {.reason = REASON_NONE};
     buf_init(&reply, GRPC_MESSAGE_BYTES_MAX);
-    err e = sight_ended(&d->who, &no) ? err_ok()
-            : d->simulate != NULL     ? run_simulate(d, &reply, &no)
-                                      : run_explain(d, &reply, &no, &why);
+    err e = principal_session_ended(&d->who, &no) ? err_ok()
+            : d->simulate != NULL                 ? run_simulate(d, &reply, &no)
+                                                  : run_explain(d, &reply, &no, &why);
     hide_refusal(d, &no);
     if (failed(e)) {
         refusal_send_failed(call, e, &why);
@@ -598,7 +601,7 @@ void decide_call(struct grpc_call *call, struct bytes message)
     d->node = n;
     d->ref = grpc_call_ref_of(call);
     d->wait.on_ready = read_ready;
-    d->who = sight_of(call);
+    d->who = principal_of(call);
     arena_init(&d->arena, LEDGER_QUERY_ARENA_MAX);
     err e = strcmp(grpc_call_method(call)->path, METHOD_SIMULATE) == 0
                 ? check_simulate(d, message, &local, &why)

@@ -41,7 +41,7 @@ struct candidate {
 };
 
 struct departing {
-    const struct sight *who;
+    const struct principal *who;
     struct arena *arena;
     uint8_t last[3 * NAME_BYTES_MAX]; /* the name that was listed last, which may be another's */
     size_t last_size, piece_left;
@@ -74,11 +74,11 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     struct departing *d = request;
     d->who = who;
-    if (!sight_registrations(who)) {
+    if (!access_may_read_registrations(who)) {
         *no = refusal_of(REASON_OTHERS_DATA, "this needs an officer's certificate");
     }
 }
@@ -139,7 +139,7 @@ static err list_parties(const struct node *n, struct departing *d, struct errtex
 /* ---- rows and balances ---- */
 
 struct search {
-    const struct sight *who;
+    const struct principal *who;
     struct bytes name;
     struct arena *arena;
     bool found;

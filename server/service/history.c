@@ -10,11 +10,11 @@ static struct cut_shown show(const struct history_cut *cut)
     return (struct cut_shown){cut->height, cut->position, cut->posting, cut->time_ns};
 }
 
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     struct history_request *q = request;
     (void)no;
-    q->space = q->space && who->pass.kind == PASS_NONE;
+    q->space = q->space && who->token.kind == TOKEN_NONE;
 }
 
 static void report_space(struct node *n, const struct history_cut *preview, struct history_reply *r)

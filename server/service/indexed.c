@@ -36,7 +36,8 @@ void indexed_second(struct node *n)
 
 static bool may_help(const struct indexed_read *read)
 {
-    return !read->scan && read->who->node->config.index_mib > 0 && sight_listed(read->who);
+    return !read->scan && read->who->node->config.index_mib > 0 &&
+           principal_lists_parties(read->who);
 }
 
 /* One more than a page, to know where the next one begins. */

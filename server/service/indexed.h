@@ -11,7 +11,7 @@ void indexed_init(struct node *n);
 void indexed_second(struct node *n);
 
 struct indexed_read {
-    const struct sight *who;
+    const struct principal *who;
     struct wanted_records records;
     const struct row_search *search; /* of rows */
     bool scan;                       /* the index has proved useless for this read */

@@ -36,10 +36,11 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     const struct keys_request *q = request;
-    if (!sight_all(who) && !sight_owns(who, q->party) && !sight_registered(who, q->party)) {
+    if (!access_may_read_all(who) && !principal_reads_as(who, q->party) &&
+        !principal_has_registered(who, q->party)) {
         *no = refusal_of(REASON_OTHERS_DATA,
                          "keys are shown only to their party and its institution");
     }
@@ -102,7 +103,7 @@ const struct query_kind KEYS_KIND = {
 enum { PAGE_PARTIES = 500, PIECE_PARTIES = 200 };
 
 struct listing {
-    const struct sight *who;
+    const struct principal *who;
     struct arena *arena;
     uint64_t now_ns;
     uint8_t last[3 * NAME_BYTES_MAX]; /* the name that was read last, which may be another's */
@@ -129,18 +130,19 @@ static err decode_listing(struct bytes wire, struct arena *a, void **ret, bool *
     return err_ok();
 }
 
-static void permit_listing(const struct sight *who, void *request, struct refusal *no)
+static void permit_listing(const struct principal *who, void *request, struct refusal *no)
 {
     struct listing *l = request;
     (void)no;
     l->who = who;
-    l->reply.partial = !sight_all(who) && !sight_registrations(who);
+    l->reply.partial = !access_may_read_all(who) && !access_may_read_registrations(who);
 }
 
 static bool is_listed(const struct listing *l, const struct ledger_party *party)
 {
-    return sight_all(l->who) || (bytes_equal(party->institution, bytes_text(l->who->institution)) &&
-                                 (!l->reply.partial || sight_owns(l->who, party->name)));
+    return access_may_read_all(l->who) ||
+           (bytes_equal(party->institution, bytes_text(l->who->institution)) &&
+            (!l->reply.partial || principal_reads_as(l->who, party->name)));
 }
 
 static void add_party(struct listing *l, const struct ledger_party *party)

@@ -16,7 +16,7 @@ struct scope {
 };
 
 struct checking {
-    const struct sight *who;
+    const struct principal *who;
     struct check_names_request *q;
     struct scope *scopes; /* the own ones first */
     size_t scope_count, own_count;
@@ -49,7 +49,7 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
 static const struct rules_program *in_force(const struct node *n, struct bytes contract)
 {
     const struct contract_entry *found =
-        ledger_contract_in_force(n->ledger, contract, sights_today(n));
+        ledger_contract_in_force(n->ledger, contract, access_today(n));
     return found == NULL ? NULL : found->is.program;
 }
 
@@ -66,13 +66,13 @@ static const struct rules_event_facts *find_event(const struct node *n,
     return event != NULL ? event : rules_program_event_find(newest.program, q->action);
 }
 
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     struct checking *c = request;
     c->who = who;
     if (find_event(who->node, c->q) == NULL) {
         *no = refusal_of(REASON_NOT_FOUND, "there is no such contract, or it has no such event");
-    } else if (!sight_decision(who, c->q->contract, c->q->action) &&
+    } else if (!access_may_read_decision(who, c->q->contract, c->q->action) &&
                !secrets_keeper(who, c->q->contract, c->q->action)) {
         *no = refusal_of(REASON_OTHERS_DATA,
                          "only a caller who may read this event in full can check names for it");
@@ -160,18 +160,18 @@ static err make_scopes(const struct node *n, struct checking *c, struct arena *a
 /* ---- searching ---- */
 
 /* A match in an own contract clears a name, so it would reveal who is in that very table. */
-static bool may_read(const struct sight *who, const struct ledger_place *place, bool account)
+static bool may_read(const struct principal *who, const struct ledger_place *place, bool account)
 {
     struct refusal no;
     bool whole = false;
     if (account) {
-        return sight_account_readable(who, place->contract, place->place);
+        return access_may_read_account(who, place->contract, place->place);
     }
-    sight_table(who, place, &whole, &no);
+    access_authorize_table(who, place, &whole, &no);
     return whole;
 }
 
-static err search(const struct sight *who, const struct scope *in, struct bytes name,
+static err search(const struct principal *who, const struct scope *in, struct bytes name,
                   struct arena *a, bool *ret, struct errtext *reterr)
 {
     const struct ledger *l = who->node->ledger;

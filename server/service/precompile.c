@@ -23,7 +23,7 @@ bool precompile_next(const struct node *n, struct precompile *p)
     if (p->done < p->count) {
         const struct bytes name = p->names[p->done++];
         (void)ledger_contract_find(n->ledger, name, 0, &newest);
-        (void)ledger_contract_in_force(n->ledger, name, sights_today(n));
+        (void)ledger_contract_in_force(n->ledger, name, access_today(n));
     }
     return p->done < p->count;
 }

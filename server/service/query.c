@@ -38,7 +38,7 @@ struct query {
     struct arena arena;
     bool large; /* counts towards LARGE_MAX */
     void *request;
-    struct sight who;
+    struct principal who;
     struct marks_wait *marks; /* owned; NULL for most kinds, as it is larger than all the rest */
     err failure;              /* of its pieces */
     struct errtext why;
@@ -90,7 +90,7 @@ err query_or_refuse(err e, struct refusal *no, const struct errtext *why)
     return e;
 }
 
-void query_everybody(const struct sight *who, void *request, struct refusal *no)
+void query_everybody(const struct principal *who, void *request, struct refusal *no)
 {
     (void)who;
     (void)request;
@@ -139,11 +139,11 @@ static err serve_balance(struct node *n, const void *request, struct arena *a, s
     return err_ok();
 }
 
-static void permit_balance(const struct sight *who, void *request, struct refusal *no)
+static void permit_balance(const struct principal *who, void *request, struct refusal *no)
 {
     const struct balance_request *q = request;
     const struct ledger_place place = {q->account.contract, q->account.place};
-    sight_account(who, &place, LOOK_BALANCE, no);
+    access_authorize_account(who, &place, ACCESS_BALANCE, no);
 }
 
 /* ---- statements ---- */
@@ -177,10 +177,10 @@ static err decode_statement(struct bytes wire, struct arena *a, void **ret, bool
     return err_ok();
 }
 
-static void permit_statement(const struct sight *who, void *request, struct refusal *no)
+static void permit_statement(const struct principal *who, void *request, struct refusal *no)
 {
     const struct statement_reading *r = request;
-    sight_account(who, &r->query.place, LOOK_STATEMENT, no);
+    access_authorize_account(who, &r->query.place, ACCESS_STATEMENT, no);
 }
 
 static err piece_statement(struct node *n, void *request, struct arena *a, bool *ret_more,
@@ -415,7 +415,7 @@ static const struct query_kind *find_kind(const char *path)
     kind = kind == NULL ? kind_in(&PROPOSALS_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&TRIAL_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&TIMERS_KIND, 1, path) : kind;
-    kind = kind == NULL ? kind_in(&CHARTER_KIND, 1, path) : kind;
+    kind = kind == NULL ? kind_in(&TRUST_LIST_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&CHECK_NAMES_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&CLASSIFY_KIND, 1, path) : kind;
     kind = kind == NULL ? kind_in(&DEPARTED_KIND, 1, path) : kind;
@@ -575,7 +575,7 @@ static void read_ready(struct read_wait *w, const struct refusal *refusal)
     struct grpc_call *call = grpc_server_find(q->node->grpc, q->ref);
     struct refusal no = {.reason = REASON_NONE};
     if (refusal == NULL) {
-        if (!sight_ended(&q->who, &no)) {
+        if (!principal_session_ended(&q->who, &no)) {
             q->kind->permit(&q->who, q->request, &no);
         }
         refusal = no.reason == REASON_NONE ? NULL : &no;
@@ -609,7 +609,7 @@ void query_call(struct grpc_call *call, struct bytes message)
     q->node = n;
     q->kind = find_kind(grpc_call_method(call)->path);
     q->ref = grpc_call_ref_of(call);
-    q->who = sight_of(call);
+    q->who = principal_of(call);
     q->wait.on_ready = read_ready;
     arena_init(&q->arena, LEDGER_QUERY_ARENA_MAX);
     const size_t most = q->kind->bytes_max > 0 ? q->kind->bytes_max : QUERY_BYTES_MAX;

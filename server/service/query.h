@@ -24,7 +24,7 @@ struct query_kind {
                   struct errtext *reterr);
     /* Refuses what the caller may not see, or notes in the request what is left out for it: who
      * lives as long. query_everybody: there is no secret in it. */
-    void (*permit)(const struct sight *who, void *request, struct refusal *no);
+    void (*permit)(const struct principal *who, void *request, struct refusal *no);
     err (*serve)(struct node *n, const void *request, struct arena *a, struct buf *reply,
                  struct refusal *no, struct errtext *reterr);
     /* NULL, or called before all else, in turns with other long reads (read_scheduler.h), until
@@ -57,7 +57,7 @@ void query_init(struct node *n);
 void query_call(struct grpc_call *call, struct bytes message);
 void query_cancel(struct grpc_call *call);
 
-void query_everybody(const struct sight *who, void *request, struct refusal *no);
+void query_everybody(const struct principal *who, void *request, struct refusal *no);
 
 /* The place that a request names: in JSON, in the arena, if its keys stand beside the name. */
 struct bytes query_place(struct bytes place, const struct bytes *keys, size_t key_count,
@@ -99,8 +99,8 @@ extern const struct query_kind PROPOSALS_KIND, TRIAL_KIND;
 /* Those of accounts.c and trial_balance.c. */
 extern const struct query_kind ACCOUNTS_KIND, TRIAL_BALANCE_KIND;
 
-/* That of charter.c. */
-extern const struct query_kind CHARTER_KIND;
+/* That of trust_list.c. */
+extern const struct query_kind TRUST_LIST_KIND;
 
 /* Those of keys.c, names.c, classify.c and departed.c. */
 extern const struct query_kind KEYS_KIND, PARTIES_KIND, CHECK_NAMES_KIND, CLASSIFY_KIND,

@@ -58,22 +58,22 @@ static err make_receipt(struct node *n, uint64_t position, struct arena *a, stru
 /* ---- GetReceipt ---- */
 
 /* Of its own parties' requests, and of what it sees anything of. */
-static void permit_get_receipt(const struct sight *who, void *request, struct refusal *no)
+static void permit_get_receipt(const struct principal *who, void *request, struct refusal *no)
 {
     const struct get_receipt_request *q = request;
     const struct ledger_records_query query = {.from = q->position, .limit = 1};
     struct ledger_records found;
     struct errtext why;
     struct arena a;
-    if (q->party.size > 0 || sight_all(who)) {
-        sight_answer(who, q->party, q->request_id, no);
+    if (q->party.size > 0 || access_may_read_all(who)) {
+        access_authorize_outcome(who, q->party, q->request_id, no);
         return;
     }
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     if (!failed(ledger_query_records(who->node->ledger, &query, &a, &found, &why)) &&
-        found.count == 1 && !sight_record(who, &found.records[0], &a, NULL)) {
+        found.count == 1 && !access_may_read_record(who, &found.records[0], &a, NULL)) {
         *no = refusal_of(REASON_OTHERS_DATA, "record %llu concerns no party of %s",
-                         (unsigned long long)q->position, sight_name(who));
+                         (unsigned long long)q->position, principal_name(who));
     }
     arena_done(&a);
 }

@@ -69,9 +69,9 @@ static struct reflection *state_of(struct grpc_call *call)
 void reflection_call(struct grpc_call *call, struct bytes message)
 {
     struct reflection *r = state_of(call);
-    struct pass pass;
+    struct session_token token;
     const char *ended =
-        sessions_find(call, &pass) ? sessions_ended(grpc_call_server_ctx(call), &pass) : NULL;
+        sessions_find(call, &token) ? sessions_ended(grpc_call_server_ctx(call), &token) : NULL;
     buf_put_sized(&r->waiting, message);
     if (ended != NULL) {
         refuse(call, refusal_of(REASON_SESSION_ENDED, "%s", ended));

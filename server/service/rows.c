@@ -1,5 +1,5 @@
 /* Query.Rows. A token is the key of the next row, and a page that is not the last says that there
- * is one. So for a caller who sees only some rows the table is sifted until the next row that it
+ * is one. So for a caller who sees only some rows the table is filtered until the next row that it
  * sees: neither tokens nor the number of pages tell of the others. Conditions are tested in the
  * same way, and only on rows that the caller sees. */
 #include "ledger/query/pages.h"
@@ -14,14 +14,14 @@ enum {
 };
 
 struct rows_reading {
-    const struct sight *who;
+    const struct principal *who;
     struct ledger_rows_query query;
-    struct ledger_rows rows; /* the page, or what is being sifted */
+    struct ledger_rows rows; /* the page, or what is being filtered */
     struct rows_reply reply;
     struct indexed_read indexed;
     struct row_search search;
     bool begun, whole;
-    struct arena sieve; /* of what is being sifted */
+    struct arena sieve; /* of what is being filtered */
     struct buf from;    /* its first key */
     struct bytes *kept; /* the page that is left of it */
     size_t limit, bytes;
@@ -51,11 +51,11 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return row_search_take(&r->search, q, r->query.place, reterr);
 }
 
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     struct rows_reading *r = request;
     r->who = r->indexed.who = who;
-    sight_table(who, &r->query.place, &r->whole, no);
+    access_authorize_table(who, &r->query.place, &r->whole, no);
 }
 
 /* Whether the page is a plain range of the table. */
@@ -90,10 +90,10 @@ static err sieve_begin(struct node *n, struct rows_reading *r, struct arena *a,
 }
 
 /* One piece: until the sieve is empty, or PIECE_ROWS were printed or had their rights checked. */
-static err sift(struct node *n, struct rows_reading *r, struct arena *a, bool *ret_more,
-                struct errtext *reterr)
+static err filter_rows(struct node *n, struct rows_reading *r, struct arena *a, bool *ret_more,
+                       struct errtext *reterr)
 {
-    const struct bytes name = r->whole ? bytes_text("") : sight_row_hint(r->who, &r->query.place);
+    const struct bytes name = r->whole ? bytes_text("") : access_row_hint(r->who, &r->query.place);
     struct bytes key;
     struct bytes row;
     bool left;
@@ -103,7 +103,7 @@ static err sift(struct node *n, struct rows_reading *r, struct arena *a, bool *r
             *ret_more = r->rows.token.size > 0;
             return *ret_more ? sieve_fill(n, r, r->rows.token, reterr) : err_ok();
         }
-        if ((!r->whole && !sight_row(r->who, key, row)) ||
+        if ((!r->whole && !access_may_read_row(r->who, key, row)) ||
             !row_search_matches(&r->search, key, row)) {
             r->rows.count++;
             continue;
@@ -140,7 +140,7 @@ static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
     if (r->begun) {
         return takes_all(r) ? ledger_query_rows_more(n->ledger, &r->query, PIECE_ROWS, a, &r->rows,
                                                      ret_more, reterr)
-                            : sift(n, r, a, ret_more, reterr);
+                            : filter_rows(n, r, a, ret_more, reterr);
     }
     r->begun = true;
     query_at(n, &r->reply.at);
@@ -160,7 +160,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
         r.next_page_token = read->rows.token;
         r.row_count = read->rows.count;
     }
-    r.sifted = !read->whole;
+    r.filtered = !read->whole;
     r.rows = arena_try(a, r.row_count + 1, sizeof *r.rows);
     if (r.rows == NULL) {
         *no = refusal_of(REASON_TOO_LARGE, "the rows are too large; ask for a smaller page");
@@ -169,7 +169,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     for (size_t i = 0; i < r.row_count; i++) {
         r.rows[i].json = json[i];
     }
-    sight_note_rows(read->who, &read->query.place, json, r.row_count);
+    access_note_rows(read->who, &read->query.place, json, r.row_count);
     rows_reply_encode(&r, reply);
     return err_ok();
 }

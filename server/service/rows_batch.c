@@ -11,7 +11,7 @@ enum {
 
 struct rows_batch {
     const struct rows_batch_request *q;
-    const struct sight *who;
+    const struct principal *who;
     size_t next;
     struct buf replies;
     void *current;      /* the request that ROWS_KIND is reading, or NULL */
@@ -35,7 +35,7 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     struct rows_batch *b = request;
     (void)no;

@@ -113,7 +113,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
                  struct refusal *no, struct errtext *reterr)
 {
     const struct schema_request *q = request;
-    const int32_t today = sights_today(n);
+    const int32_t today = access_today(n);
     struct schema_reply r;
     (void)reterr;
     if (q->has_legal_date && q->version != 0) {

@@ -45,11 +45,11 @@ static err decode_proving(struct bytes wire, struct arena *a, void **ret, bool *
     return err_ok();
 }
 
-static void permit_proving(const struct sight *who, void *request, struct refusal *no)
+static void permit_proving(const struct principal *who, void *request, struct refusal *no)
 {
     const struct proving *p = request;
     const struct ledger_place place = {p->q->account.contract, p->q->account.place};
-    sight_account(who, &place, LOOK_STATEMENT, no);
+    access_authorize_account(who, &place, ACCESS_STATEMENT, no);
 }
 
 static bool token_read(struct bytes token, struct proving *ret)

@@ -9,7 +9,7 @@
 
 struct timers_reading {
     const struct timers_request *q;
-    const struct sight *who;
+    const struct principal *who;
 };
 
 QUERY_DECODE(timers_request)
@@ -25,14 +25,14 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     struct timers_reading *r = request;
     (void)no;
     r->who = who;
 }
 
-static struct timer_shown shown_to(const struct sight *who, const struct ledger_timer *t,
+static struct timer_shown shown_to(const struct principal *who, const struct ledger_timer *t,
                                    struct arena *a)
 {
     struct timer_shown shown = {
@@ -43,12 +43,12 @@ static struct timer_shown shown_to(const struct sight *who, const struct ledger_
         .refused = t->refused,
         .outcome.position = t->outcome.position,
     };
-    if (sight_decision(who, t->contract, t->event)) {
+    if (access_may_read_decision(who, t->contract, t->event)) {
         shown.event = t->event;
         shown.args_json = t->args_json;
         shown.outcome = t->refused ? services_outcome(&t->outcome, a) : shown.outcome;
-        sight_note_trace(who, LOOK_RECORDS, t->contract, t->event, t->args_json);
-        sight_note_text(who, LOOK_RECORDS, t->contract, t->event, t->outcome.text);
+        access_note_trace(who, ACCESS_RECORDS, t->contract, t->event, t->args_json);
+        access_note_text(who, ACCESS_RECORDS, t->contract, t->event, t->outcome.text);
     }
     return shown;
 }
@@ -73,7 +73,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
                              .swept = brake.swept};
     for (size_t i = 0; i < page.count; i++) {
         r.timers[i] = shown_to(read->who, &page.list[i], a);
-        r.sifted = r.sifted || r.timers[i].event.size == 0;
+        r.filtered = r.filtered || r.timers[i].event.size == 0;
     }
     query_at(n, &r.at);
     timers_reply_encode(&r, reply);

@@ -5,7 +5,7 @@
 
 struct trial_reading {
     const struct trial_balance_request *q;
-    const struct sight *who;
+    const struct principal *who;
     struct precompile contracts;
 };
 
@@ -22,7 +22,7 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
-static void permit(const struct sight *who, void *request, struct refusal *no)
+static void permit(const struct principal *who, void *request, struct refusal *no)
 {
     struct trial_reading *r = request;
     (void)no;
@@ -57,19 +57,19 @@ static struct trial_balance_line line_of(const struct ledger_trial_line *l)
 }
 
 /* Appends the visible lines of the contract that starts at `from`; returns where the next does. */
-static size_t add_contract(const struct sight *who, const struct ledger_trial *trial, size_t from,
-                           struct trial_balance_reply *r)
+static size_t add_contract(const struct principal *who, const struct ledger_trial *trial,
+                           size_t from, struct trial_balance_reply *r)
 {
     const struct bytes contract = trial->lines[from].contract;
     const size_t first = r->line_count;
     size_t end = from;
     for (; end < trial->count && bytes_equal(trial->lines[end].contract, contract); end++) {
-        if (sight_family(who, contract, trial->lines[end].family)) {
+        if (access_may_read_family(who, contract, trial->lines[end].family)) {
             r->lines[r->line_count++] = line_of(&trial->lines[end]);
         }
     }
     for (size_t i = first; i < r->line_count; i++) {
-        r->lines[i].sifted = r->line_count - first < end - from;
+        r->lines[i].filtered = r->line_count - first < end - from;
     }
     return end;
 }
@@ -88,7 +88,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     for (size_t i = 0; i < trial.count;) {
         i = add_contract(read->who, &trial, i, &r);
     }
-    r.sifted = r.line_count < trial.count;
+    r.filtered = r.line_count < trial.count;
     struct query_page page = query_page_of(read->q->page_token, read->q->page_size, r.line_count);
     r.lines += page.from;
     r.line_count = page.count;

@@ -42,14 +42,14 @@ struct watcher {
     bool doubts;     /* the caller's digest is not verified yet */
     bool has_digest; /* of the record before `told` */
     uint8_t digest[32];
-    bool sifted, contracts_sifted; /* since the last message */
+    bool filtered, contracts_filtered; /* since the last message */
     bool chunks, requests, named_effects, omit_effects, skip_pruned;
     uint64_t skipped_to;
     size_t step_bytes; /* of the records that the current step has worked on */
     bool hides_next;   /* the step has stopped where the caller may not know of a record */
     struct origin_cursor origins; /* released after each page */
     uint64_t offset;              /* bytes of the next entry's effects that the caller has */
-    struct sight who;
+    struct principal who;
     struct indexed_read indexed;
 };
 
@@ -113,12 +113,12 @@ static err complete_entry(struct watcher *w, const struct ledger_record *r, bool
                           struct errtext *reterr)
 {
     const struct origin *origin = NULL;
-    const bool readable = whole || sight_record(&w->who, r, a, &entry->effects);
+    const bool readable = whole || access_may_read_record(&w->who, r, a, &entry->effects);
     if (!readable) {
         entry->effects = bytes_text("[]");
     }
     /* Readable governance records are whole. */
-    entry->sifted = !whole && (entry->kind != RECORD_GOVERNANCE || !readable);
+    entry->filtered = !whole && (entry->kind != RECORD_GOVERNANCE || !readable);
     const bool matches =
         (readable || w->requests) && watch_filter_effects(&w->filter, &w->who, entry);
     w->step_bytes += r->outcome_json.size + r->effects_json.size;
@@ -126,8 +126,8 @@ static err complete_entry(struct watcher *w, const struct ledger_record *r, bool
         TRY(find_origin(w, &r->record, &origin, reterr));
     }
     *ret_wanted =
-        matches &&
-        (readable || (origin != NULL && sight_owns(&w->who, origin->envelope->body.on_behalf)));
+        matches && (readable || (origin != NULL &&
+                                 principal_reads_as(&w->who, origin->envelope->body.on_behalf)));
     if (w->omit_effects) {
         entry->effects = bytes_text("[]");
     }
@@ -148,7 +148,7 @@ static err take_seen(struct watcher *w, const struct ledger_records *found, uint
                      struct arena *a, struct watch_reply *reply, struct errtext *reterr)
 {
     size_t size = 0;
-    const bool all = sight_all(&w->who);
+    const bool all = access_may_read_all(&w->who);
     const struct ledger_record *judged = NULL;
     bool whole = all; /* decided once for a run of the same event */
     reply->entries = arena_new(a, found->count, sizeof *reply->entries);
@@ -168,13 +168,13 @@ static err take_seen(struct watcher *w, const struct ledger_records *found, uint
         }
         if (!all && (judged == NULL || !bytes_equal(r->record.contract, judged->record.contract) ||
                      !bytes_equal(r->outcome.action, judged->outcome.action))) {
-            whole = sight_decision(&w->who, r->record.contract, r->outcome.action);
+            whole = access_may_read_decision(&w->who, r->record.contract, r->outcome.action);
             judged = r;
         }
-        w->sifted = w->sifted || !whole;
+        w->filtered = w->filtered || !whole;
         /* Anybody can record a rejection of an undeclared event, which nobody reads whole. */
-        w->contracts_sifted |= !whole && entry->end == END_ACCEPTED &&
-                               !bytes_equal(entry->contract, bytes_text(GOVERNANCE_CONTRACT));
+        w->contracts_filtered |= !whole && entry->end == END_ACCEPTED &&
+                                 !bytes_equal(entry->contract, bytes_text(GOVERNANCE_CONTRACT));
         bool wanted = false;
         TRY(complete_entry(w, r, whole, a, entry, &wanted, reterr));
         if (!wanted) {
@@ -187,7 +187,7 @@ static err take_seen(struct watcher *w, const struct ledger_records *found, uint
         }
         reply->entry_count++;
     }
-    sight_note_entries(&w->who, LOOK_RECORDS, reply->entries, reply->entry_count);
+    access_note_entries(&w->who, ACCESS_RECORDS, reply->entries, reply->entry_count);
     return err_ok();
 }
 
@@ -251,7 +251,8 @@ static err add_digest(const struct watcher *w, const struct ledger_records *page
         return err_ok();
     }
     TRY(find_record(w->who.node, page, next - 1, a, &record, reterr));
-    if (!record->salted && next != reply->size && next != w->until && !sight_all(&w->who)) {
+    if (!record->salted && next != reply->size && next != w->until &&
+        !access_may_read_all(&w->who)) {
         if (reply->entry_count == 0) {
             reply->next_position = w->told;
             return err_ok();
@@ -332,7 +333,7 @@ static bool send_reply(struct watcher *w, struct grpc_call *call, const struct w
         w->told = reply->next_position;
         w->offset = reply->entry_count > 0 ? 0 : reply->effects_offset + reply->effects_chunk.size;
         w->first_sent = true;
-        w->sifted = w->contracts_sifted = false;
+        w->filtered = w->contracts_filtered = false;
         w->has_digest = reply->digest.size > 0;
         memmove(w->digest, reply->digest.data, reply->digest.size);
     }
@@ -384,9 +385,10 @@ static bool send_page(struct watcher *w, struct grpc_call *call, uint64_t end, s
     if (failed(add_digest(w, &found, a, &reply, &why))) {
         return end_broken(w, call, &why);
     }
-    reply.sifted = w->sifted || watch_filter_sifted(&w->filter, &w->who, true, a);
-    reply.contracts_sifted =
-        w->contracts_sifted || (reply.sifted && watch_filter_sifted(&w->filter, &w->who, false, a));
+    reply.filtered = w->filtered || watch_filter_filtered(&w->filter, &w->who, true, a);
+    reply.contracts_filtered =
+        w->contracts_filtered ||
+        (reply.filtered && watch_filter_filtered(&w->filter, &w->who, false, a));
     return send_reply(w, call, &reply, next);
 }
 
@@ -458,7 +460,7 @@ static bool advance(struct node *n, struct watcher *w, struct grpc_call *call)
 {
     const struct grpc_call_ref ref = w->ref;
     struct refusal no;
-    if (sight_ended(&w->who, &no)) {
+    if (principal_session_ended(&w->who, &no)) {
         (void)end_refused(w, call, no);
         return true;
     }
@@ -601,7 +603,7 @@ void watch_call(struct grpc_call *call, struct bytes message)
                           .next = n->watchers,
                           .prev = &n->watchers,
                           .ref = grpc_call_ref_of(call),
-                          .who = sight_of(call)};
+                          .who = principal_of(call)};
     if (w->next != NULL) {
         w->next->prev = &w->next;
     }
@@ -641,7 +643,7 @@ void watch_wake(struct node *n)
 void watch_second(struct node *n)
 {
     const struct watcher *w = n->watchers;
-    while (w != NULL && w->who.pass.kind == PASS_NONE) {
+    while (w != NULL && w->who.token.kind == TOKEN_NONE) {
         w = w->next;
     }
     if (w != NULL) {

@@ -18,7 +18,7 @@ static const struct rules_program *program_of(const struct watch_entry *entry,
 }
 
 /* The members of the arguments' JSON object that the read policy opens; empty if there are none. */
-static struct bytes readable_args(const struct sight *who, const struct sight_event *event,
+static struct bytes readable_args(const struct principal *who, const struct access_event *event,
                                   struct bytes json, struct arena *a)
 {
     struct bytes rest = bytes_of(json.data + 1, json.size - 2);
@@ -27,7 +27,8 @@ static struct bytes readable_args(const struct sight *who, const struct sight_ev
     for (struct bytes m = json_next_item(&rest); m.size > 0; m = json_next_item(&rest)) {
         const uint8_t *name = m.data + 1;
         const uint8_t *quote = memchr(name, '"', m.size - 1);
-        if (sight_argument(who, event, bytes_of(name, (size_t)(quote - name)), LOOK_RECORDS)) {
+        if (access_may_read_argument(who, event, bytes_of(name, (size_t)(quote - name)),
+                                     ACCESS_RECORDS)) {
             buf_put_u8(&kept, kept.size == 0 ? '{' : ',');
             buf_put_bytes(&kept, m);
         }
@@ -38,7 +39,7 @@ static struct bytes readable_args(const struct sight *who, const struct sight_ev
     return copy;
 }
 
-void watch_entry_add_request(struct watch_entry *entry, const struct sight *who,
+void watch_entry_add_request(struct watch_entry *entry, const struct principal *who,
                              const struct origin *origin, struct arena *a)
 {
     const struct body *body = &origin->envelope->body;
@@ -47,26 +48,26 @@ void watch_entry_add_request(struct watch_entry *entry, const struct sight *who,
     if (entry->erased) {
         return;
     }
-    entry->request_sifted =
-        !sight_trace(who, entry->contract, entry->action) && !sight_owns(who, body->on_behalf);
-    if (!entry->request_sifted) {
+    entry->request_filtered = !access_may_read_trace(who, entry->contract, entry->action) &&
+                              !principal_reads_as(who, body->on_behalf);
+    if (!entry->request_filtered) {
         entry->party = arena_copy(a, body->on_behalf);
         entry->request_id = arena_copy(a, bytes_of(body->request_id, sizeof body->request_id));
     } else if (entry->end != END_ACCEPTED) {
         return; /* A policy opens nothing of an attempt. */
     }
-    const struct sight_event event = {entry->contract, entry->action,
-                                      body->events[entry->event_index].args, body->on_behalf};
+    const struct access_event event = {entry->contract, entry->action,
+                                       body->events[entry->event_index].args, body->on_behalf};
     struct buf args;
     buf_init(&args, WATCH_ARGS_BYTES_MAX);
     if (program != NULL && rules_args_to_json(program, entry->action, event.args, &args) &&
         !args.overflow) {
-        entry->args = entry->request_sifted ? readable_args(who, &event, buf_bytes(&args), a)
-                                            : arena_copy(a, buf_bytes(&args));
+        entry->args = entry->request_filtered ? readable_args(who, &event, buf_bytes(&args), a)
+                                              : arena_copy(a, buf_bytes(&args));
     }
     buf_done(&args);
-    sight_note_text(who, LOOK_RECORDS, entry->contract, entry->action, entry->party);
-    sight_note_trace(who, LOOK_RECORDS, entry->contract, entry->action, entry->args);
+    access_note_text(who, ACCESS_RECORDS, entry->contract, entry->action, entry->party);
+    access_note_trace(who, ACCESS_RECORDS, entry->contract, entry->action, entry->args);
 }
 
 void watch_entry_add_names(struct watch_entry *entry, const struct ledger *l, struct arena *a)

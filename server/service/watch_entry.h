@@ -13,7 +13,7 @@ enum {
 };
 
 /* Adds what the caller may read of the entry's request, copied into the arena, and logs that. */
-void watch_entry_add_request(struct watch_entry *entry, const struct sight *who,
+void watch_entry_add_request(struct watch_entry *entry, const struct principal *who,
                              const struct origin *origin, struct arena *a);
 
 /* Names the entry's effects, which must be those that the caller may read. */

@@ -122,18 +122,19 @@ void watch_filter_done(struct watch_filter *f)
     arena_done(&f->arena);
 }
 
-bool watch_filter_permit(const struct watch_filter *f, const struct sight *who, struct refusal *no)
+bool watch_filter_permit(const struct watch_filter *f, const struct principal *who,
+                         struct refusal *no)
 {
     for (size_t i = 0; i < f->account_count; i++) {
         struct refusal one = {.reason = REASON_NONE};
-        sight_account_check(who, &f->accounts[i].place, &one);
+        access_check_account(who, &f->accounts[i].place, &one);
         if (one.reason != REASON_NONE) {
             *no = refusal_of(one.reason, "accounts[%zu]: %s", i, one.text);
             return false;
         }
     }
     for (size_t i = 0; i < f->account_count; i++) {
-        sight_account(who, &f->accounts[i].place, LOOK_RECORDS, no);
+        access_authorize_account(who, &f->accounts[i].place, ACCESS_RECORDS, no);
     }
     return true;
 }
@@ -227,24 +228,26 @@ err watch_filter_check_names(const struct watch_filter *f, const struct ledger *
     return err_ok();
 }
 
-struct filtered_sight {
+struct filtered_access {
     const struct watch_filter *filter;
-    const struct sight *who;
+    const struct principal *who;
     bool governance;
 };
 
 static bool is_hidden(const void *ctx, struct bytes contract, struct bytes action)
 {
-    const struct filtered_sight *s = ctx;
+    const struct filtered_access *s = ctx;
     return (s->governance || !bytes_equal(contract, bytes_text(GOVERNANCE_CONTRACT))) &&
-           wants(s->filter, contract, action) && !sight_decision(s->who, contract, action);
+           wants(s->filter, contract, action) &&
+           !access_may_read_decision(s->who, contract, action);
 }
 
-bool watch_filter_sifted(const struct watch_filter *f, const struct sight *who, bool governance,
-                         struct arena *a)
+bool watch_filter_filtered(const struct watch_filter *f, const struct principal *who,
+                           bool governance, struct arena *a)
 {
-    return !sight_all(who) && any_action(who->node->ledger, sights_today(who->node), is_hidden,
-                                         &(struct filtered_sight){f, who, governance}, a);
+    return !access_may_read_all(who) &&
+           any_action(who->node->ledger, access_today(who->node), is_hidden,
+                      &(struct filtered_access){f, who, governance}, a);
 }
 
 struct finding {
@@ -258,7 +261,7 @@ static void find_party(void *ctx, struct bytes party)
     finding->found = finding->found || names_hold(finding->parties, party);
 }
 
-bool watch_filter_effects(const struct watch_filter *f, const struct sight *who,
+bool watch_filter_effects(const struct watch_filter *f, const struct principal *who,
                           const struct watch_entry *entry)
 {
     const struct ledger *l = who->node->ledger;

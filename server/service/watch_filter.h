@@ -40,17 +40,18 @@ err watch_filter_check_names(const struct watch_filter *f, const struct ledger *
 /* Whether the filter admits an action whose records the caller does not see whole. It depends on
  * contracts and read rights, not on what was recorded. governance: whether the contract "ledger"
  * counts. The arena is scratch space. */
-bool watch_filter_sifted(const struct watch_filter *f, const struct sight *who, bool governance,
-                         struct arena *a);
+bool watch_filter_filtered(const struct watch_filter *f, const struct principal *who,
+                           bool governance, struct arena *a);
 
 /* False, with *no: the caller would see only some postings of an account. Else all are noted. */
-bool watch_filter_permit(const struct watch_filter *f, const struct sight *who, struct refusal *no);
+bool watch_filter_permit(const struct watch_filter *f, const struct principal *who,
+                         struct refusal *no);
 
 /* Whether contract, action and end are wanted. */
 bool watch_filter_event(const struct watch_filter *f, const struct watch_entry *entry);
 
 /* Whether the effects are, which must be those that the caller sees. */
-bool watch_filter_effects(const struct watch_filter *f, const struct sight *who,
+bool watch_filter_effects(const struct watch_filter *f, const struct principal *who,
                           const struct watch_entry *entry);
 
 #endif

@@ -22,14 +22,14 @@ void __wrap_charter_reply_encode(const struct charter_reply *r, struct buf *buf)
         return;
     }
     buf_init(&text, POLICY_BYTES_MAX);
-    buf_put(&text, r->charter.data, r->charter.size - seal);
+    buf_put(&text, r->trust_list.data, r->trust_list.size - seal);
     uint8_t *first = memmem(text.data, text.size, WORD, sizeof WORD - 1);
     require(first != NULL);
     first = memchr(first + 1, '\n', text.size - (size_t)(first + 1 - text.data));
     require(first != NULL);
     memcpy(text.data + text.size - 65, first - 64, 64);
     policy_seal(&text);
-    false_reply.charter = buf_bytes(&text);
+    false_reply.trust_list = buf_bytes(&text);
     __real_charter_reply_encode(&false_reply, buf);
     buf_done(&text);
 }

@@ -113,7 +113,7 @@ static void raise_level(struct stage *s, int64_t level)
     rules_args_put_int(&args, "level", level);
     struct plan plan = of_majority(s, "level_raise", buf_bytes(&args));
     struct bytes envelope = world_envelope(w, &plan);
-    struct block block = {.decree = true,
+    struct block block = {.is_control = true,
                           .height = w->head.height + 1,
                           .time_ns = w->time_ns + SECOND_NS,
                           .envelopes = &envelope,

@@ -53,7 +53,7 @@ err funder_books_balances(const struct law *law, const char *family, bool is_who
             return !is_whole && err_is(e, ERR_DENIED) ? err_ok() : e;
         }
         TRY(accounts_reply_decode(answer, &s->arena, &r, &s->why));
-        if (r->sifted && is_whole) {
+        if (r->filtered && is_whole) {
             return err_fail(
                 &s->why, ERR_DENIED,
                 "this profile cannot read all accounts %s of %s; use the payer's profile", family,

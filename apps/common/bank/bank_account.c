@@ -165,7 +165,7 @@ static err read_known(struct bank_account *a, size_t index, bool all)
     TRY(forward(a, index, bank_tables_read_known(b, holders_of(a, index), all)));
     c->known = b->known;
     c->known_count = b->known_count;
-    c->recorded = b->sifted || b->has_closed_table ? NULL : &b->recorded;
+    c->recorded = b->filtered || b->has_closed_table ? NULL : &b->recorded;
     return err_ok();
 }
 

@@ -79,7 +79,7 @@ err bank_documents_read(struct bank_tables *b, bool all, struct bank_documents *
     TRY(b->schema.who_is_party ? read_invoices(b, all, ret) : err_ok());
     const err e = b->schema.who_is_party ? bank_tables_each_row(b, "recovery", take_recovery, ret)
                                          : bank_window_each_unpaid_bill(b, take_bill, ret);
-    for (size_t i = 0; i < ret->count && b->sifted; i++) {
+    for (size_t i = 0; i < ret->count && b->filtered; i++) {
         ret->list[i].holder = NULL; /* she may have another bill, which is hidden */
     }
     return err_is(e, ERR_DENIED) ? err_ok() : e;

@@ -435,7 +435,7 @@ static err write_one_batch(struct bank_export *x)
 static bool may_miss_somebody(const struct bank_export *x)
 {
     const struct bank_tables *b = x->tables;
-    return b->sifted && (!b->schema.who_is_party || (b->knows_all && !x->options->json));
+    return b->filtered && (!b->schema.who_is_party || (b->knows_all && !x->options->json));
 }
 
 static err export_all(struct bank_export *x)
@@ -468,8 +468,8 @@ static err export_all(struct bank_export *x)
     TRY(open_related(x));
     bank_export_find_paid_unbooked(x);
     if (may_miss_somebody(x)) {
-        session_note_sifted("accounts are examined only if the list of people or a visible row "
-                            "names them; make sure that the list is complete");
+        session_note_filtered("accounts are examined only if the list of people or a visible row "
+                              "names them; make sure that the list is complete");
     }
     TRY(check_names(b, "except", &x->options->except));
     TRY(check_names(b, "release", &x->options->release));

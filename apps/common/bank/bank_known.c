@@ -120,7 +120,7 @@ static err read_accounts(struct bank_tables *b, struct bytes family, struct sear
         accounts_request_encode(&q, &session->request);
         TRY(session_ask(session, METHOD_ACCOUNTS, &answer));
         TRY(accounts_reply_decode(answer, &session->arena, &r, &session->why));
-        if (r->sifted) {
+        if (r->filtered) {
             return err_fail(&session->why, ERR_DENIED, "some accounts are hidden");
         }
         for (size_t i = 0; i < r->account_count; i++) {

@@ -115,11 +115,11 @@ static err read_table(struct lowered *l, const char *table, bank_tables_on_row *
                       bool *ret_hidden)
 {
     struct bank_tables *b = l->tables;
-    const bool was_sifted = b->sifted;
-    b->sifted = false;
+    const bool was_filtered = b->filtered;
+    b->filtered = false;
     const err e = bank_tables_each_row(b, table, take, l);
-    *ret_hidden = *ret_hidden || b->sifted || err_is(e, ERR_DENIED);
-    b->sifted = was_sifted;
+    *ret_hidden = *ret_hidden || b->filtered || err_is(e, ERR_DENIED);
+    b->filtered = was_filtered;
     return err_is(e, ERR_DENIED) ? err_ok() : e;
 }
 

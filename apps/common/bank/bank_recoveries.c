@@ -240,11 +240,11 @@ static err note_sent(struct bank_tables *b, void *ctx, const json_t *key, const 
 static err read_all(struct bank_recoveries *r, struct bank_tables *b, const char *table,
                     bank_tables_on_row *take, void *ctx)
 {
-    const bool was_sifted = b->sifted;
-    b->sifted = false;
+    const bool was_filtered = b->filtered;
+    b->filtered = false;
     const err e = bank_tables_each_row(b, table, take, ctx);
-    const bool partly = b->sifted;
-    b->sifted = was_sifted;
+    const bool partly = b->filtered;
+    b->filtered = was_filtered;
     if (partly || err_is(e, ERR_DENIED)) {
         return err_fail(&r->other->session.why, ERR_DENIED, "this profile may not read %s of %s",
                         table, b->law.name);
@@ -290,10 +290,10 @@ static err try_debits(struct bank_export *x, struct mirror *mirror, json_t *whom
         .args = bank_export_order_arguments(x, "trial", true, whom)};
     struct rules_out out = {0};
     TRY(try_event(mirror, order, a, &out));
-    if (out.end != RULES_ACCEPTED || mirror_sifted(mirror)) {
+    if (out.end != RULES_ACCEPTED || mirror_filtered(mirror)) {
         return err_fail(&recovery->session.why, ERR_DENIED, "%s",
-                        mirror_sifted(mirror) ? "this profile reads only some of the debts"
-                                              : arena_text(a, out.why));
+                        mirror_filtered(mirror) ? "this profile reads only some of the debts"
+                                                : arena_text(a, out.why));
     }
     for (size_t i = 0; i < out.row_count; i++) {
         struct match_order debit;

@@ -54,7 +54,7 @@ err bank_tables_query(struct bank_tables *b, struct rows_request request, bank_t
         e = take(b, ctx, rows.row.keys, rows.row.fields);
     }
     TRY(rows_close(&rows));
-    b->sifted = b->sifted || rows.partial;
+    b->filtered = b->filtered || rows.partial;
     return e;
 }
 

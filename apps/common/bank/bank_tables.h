@@ -78,7 +78,7 @@ struct bank_tables {
     bool knows_floor;
     bool reads_visible;    /* see bank_visible.h */
     bool knows_all;        /* otherwise `known` has only the current ones */
-    bool sifted;           /* `known` may lack names from rows that the profile may not read */
+    bool filtered;         /* `known` may lack names from rows that the profile may not read */
     bool has_closed_table; /* or from a whole table */
     struct map recorded;   /* those of `known` whom the tables name */
 };

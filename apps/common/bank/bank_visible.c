@@ -153,9 +153,9 @@ static err identify(struct bank_tables *b, struct archive *archive, struct match
     if (bank_tables_batch(b, o->batch)->has_issued_ids) {
         return err_ok();
     }
-    b->sifted = false;
+    b->filtered = false;
     TRY(query_key(b, "bank_item", o->part, count_order, &counting));
-    if (!b->sifted) {
+    if (!b->filtered) {
         o->no += counting.place;
         o->id = arena_printf(&b->arena, "%s-%u", o->batch, o->no);
         return err_ok();

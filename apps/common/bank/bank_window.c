@@ -63,7 +63,7 @@ static err look_up(struct bank_tables *b, struct rows_request *requests, size_t 
     for (size_t i = 0; i < count; i++) {
         const struct rows_reply *one = i < r->reply_count ? &r->replies[i] : NULL;
         const bool complete =
-            one != NULL && one->revision != 0 && !one->sifted && one->next_page_token.size == 0;
+            one != NULL && one->revision != 0 && !one->filtered && one->next_page_token.size == 0;
         TRY(complete ? take_rows(b, one, take, ctx) : bank_tables_query(b, requests[i], take, ctx));
     }
     return err_ok();
@@ -88,7 +88,7 @@ static err read_sum(struct bank_tables *b, uint64_t *ret_rows)
         return err_fail(&s->why, ERR_TIMEOUT,
                         "a node of an earlier release has taken over; run the command again");
     }
-    if (r->sifted) {
+    if (r->filtered) {
         return err_fail(&s->why, ERR_DENIED,
                         "this profile may read only some rows of %s/bank_entry; use one of the "
                         "party that signs the bank events, or of its institution",

@@ -100,7 +100,7 @@ static err scan_family(const struct balance_search *search)
         }
         TRY(e);
         TRY(accounts_reply_decode(answer, &s->arena, &reply, &s->why));
-        if (reply->sifted) {
+        if (reply->filtered) {
             note_hidden(search);
         }
         for (size_t i = 0; i < reply->account_count; i++) {

@@ -234,7 +234,7 @@ static err write_all(struct writer *w, struct arena *a)
                         l->contract, l->kind);
     }
     if (all.partial && l->to.count == 0) {
-        session_note_sifted("the letters to others are missing; " DOC_READERS_HINT);
+        session_note_filtered("the letters to others are missing; " DOC_READERS_HINT);
     }
     err e = err_ok();
     for (w->head = all.first; w->head != NULL && !failed(e); w->head = w->head->next) {

@@ -12,7 +12,7 @@ static void add_entry(void *ctx, const struct watch_entry *entry)
 {
     struct history_reader *r = ctx;
     const bool accepted = entry->end == END_ACCEPTED;
-    r->history->hidden |= accepted && entry->request_sifted;
+    r->history->hidden |= accepted && entry->request_filtered;
     r->history->erased |= accepted && entry->erased;
     for (size_t i = 0; i < r->parties->count; i++) {
         if (bytes_equal(entry->party, r->parties->names[i]) &&

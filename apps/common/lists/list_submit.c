@@ -93,7 +93,7 @@ err list_import_effects(struct list_import *m, struct import_row *rows, size_t c
             json_t *effects =
                 json_loadb((const char *)event->effects.data, event->effects.size, 0, NULL);
             const bool withheld =
-                effects == NULL || (event->sifted && json_array_size(effects) == 0);
+                effects == NULL || (event->filtered && json_array_size(effects) == 0);
             json_array_append(ret, withheld || event->outcome.end != END_ACCEPTED ? json_null()
                                                                                   : effects);
             json_decref(effects);

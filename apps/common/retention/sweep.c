@@ -140,7 +140,7 @@ static err read_pass(const struct law *law, const char *table, struct pass *ret)
     return rows_for_each(law->session, &scan, false, &rows);
 }
 
-static bool is_same_pass(const struct pass *a, const struct pass *b)
+static bool is_same_token(const struct pass *a, const struct pass *b)
 {
     return a->exists && a->deletes == b->deletes && a->before == b->before &&
            a->governed_from == b->governed_from;
@@ -228,13 +228,13 @@ static err send_pass(struct sweep *s, struct swept_table *t, struct progress *pr
     const struct pass wanted = {
         .deletes = r->deletes, .before = t->before, .governed_from = r->governed_from};
     TRY(read_pass(r->law, t->name, &t->last));
-    t->was_resumed = is_same_pass(&t->last, &wanted) && !t->last.done;
+    t->was_resumed = is_same_token(&t->last, &wanted) && !t->last.done;
     t->deleted_before = t->was_resumed && r->deletes ? t->last.due : 0;
     bool restart = !t->was_resumed;
     for (uint32_t events = 1; t->restarts <= RESTARTS_MAX;) {
         TRY(send_events(s, t, &wanted, restart, restart ? 1 : events));
         TRY(read_pass(r->law, t->name, &t->last));
-        restart = !is_same_pass(&t->last, &wanted);
+        restart = !is_same_token(&t->last, &wanted);
         if (restart) { /* its counts are not ours */
             t->last = (struct pass){.exists = false};
             t->deleted_before = 0;

@@ -209,7 +209,7 @@ static err read_members(struct fetch *f, bool named)
         if (named ? one->wanted : may_see(f, one)) {
             e = read_accounts(f, one);
             one->wanted = !failed(e);
-            f->source.sifted = f->source.sifted || session_is_hidden(f->source.session, e);
+            f->source.filtered = f->source.filtered || session_is_hidden(f->source.session, e);
             e = !named && session_is_hidden(f->source.session, e) ? err_ok() : e;
             e = failed(e) ? err_wrapf(&f->source.session->why, e, "the account of %s", one->party)
                           : e;
@@ -264,7 +264,7 @@ static void on_order(void *ctx, struct table_row *row)
 /* The dates of open direct debits. A household cannot read batches, and its bill is still whole. */
 static err read_debits(struct bill_source *s)
 {
-    const bool sifted = s->sifted;
+    const bool filtered = s->filtered;
     bool any = false;
     struct debit_dates dates = {.month = s->month};
     for (size_t i = 0; i < s->month->member_count; i++) {
@@ -281,7 +281,7 @@ static err read_debits(struct bill_source *s)
             s, &(struct table_scan){s->newest, "bank_item", NULL, ROWS_OPTIONAL, on_order, &dates});
     }
     map_done(&dates.by_batch);
-    s->sifted = sifted;
+    s->filtered = filtered;
     return e;
 }
 
@@ -331,9 +331,9 @@ static err read_month(struct fetch *f)
         TRY(source_read(s, &(struct table_scan){s->newest, f->books->documents, NULL, ROWS_OPTIONAL,
                                                 on_charge, m}));
     }
-    if (s->sifted && !named) {
-        session_note_sifted("bills and figures of other members may be missing; the organiser's "
-                            "profile reads the whole month");
+    if (s->filtered && !named) {
+        session_note_filtered("bills and figures of other members may be missing; the organiser's "
+                              "profile reads the whole month");
     }
     const uint64_t now_ns = clock_system().wall_ns(NULL); /* an idle ledger's time stands still */
     m->today = day_of(s, now_ns > s->time_ns ? now_ns : s->time_ns);

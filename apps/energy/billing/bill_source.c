@@ -44,7 +44,7 @@ err source_read(struct bill_source *s, const struct table_scan *scan)
 {
     struct rows rows;
     TRY(rows_for_each(s->session, scan, s->local, &rows));
-    s->sifted = s->sifted || rows.partial;
+    s->filtered = s->filtered || rows.partial;
     if (rows.time_ns != 0) {
         s->time_ns = rows.time_ns;
         s->month->records = rows.ledger_size;

@@ -20,7 +20,7 @@ struct bill_source {
     struct map clauses; /* by number, in the month's arena */
     uint64_t time_ns;   /* of the last answer */
     bool local;         /* a follower may answer */
-    bool sifted;        /* rows or accounts were hidden from the reader */
+    bool filtered;      /* rows or accounts were hidden from the reader */
 };
 
 /* INVALID: no such table, or a row is not as needed. DENIED, TIMEOUT. */

@@ -212,7 +212,7 @@ static int show(struct output *o)
                         o->law->name, r->number != NULL ? r->number : o->period);
     }
     if (o->heads.partial && options->members.count == 0 && r->number == NULL) {
-        session_note_sifted("the invoices of others are missing; " DOC_READERS_HINT);
+        session_note_filtered("the invoices of others are missing; " DOC_READERS_HINT);
     }
     if (options->journal != NULL && o->heads.has_letters) {
         complain(EXIT_DONE, "warning: the journal has no letters; if they grant or claim money, "

@@ -587,7 +587,7 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
     const char *organiser = source_party(&ret->source, "organiser");
     const char *supplier = source_party(&ret->source, "supplier");
     ret->organiser = organiser == NULL ? "" : organiser;
-    ret->partial = ret->source.sifted;
+    ret->partial = ret->source.filtered;
     if (supplier != NULL && !ret->partial) {
         (void)add_member(ret, supplier);
     }

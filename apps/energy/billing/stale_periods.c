@@ -93,7 +93,7 @@ static void on_record(void *ctx, const struct watch_entry *entry)
     struct search *s = ctx;
     const bool lasts = is_among(entry->action, FROM_A_DAY);
     int32_t day = day_in(entry->args, FIRST_DAYS);
-    if (day == NO_DAY && !entry->request_sifted && !entry->erased) {
+    if (day == NO_DAY && !entry->request_filtered && !entry->erased) {
         day = day_in(entry->outcome, LEGAL);
     }
     for (struct billed *b = s->periods; b < s->periods + s->count; b++) {
@@ -176,7 +176,7 @@ static err try_solar(struct law *law, struct seller_period period, bool *ret)
     struct law_event event = {.action = bytes_text("close"), .json = bytes_text(args)};
     err e = law_type_event(law, &event, &a);
     e = failed(e) ? e : mirror_try(mirror, law, &event, &a, &out);
-    const bool is_valid = !failed(e) && out.end == RULES_ACCEPTED && !mirror_sifted(mirror);
+    const bool is_valid = !failed(e) && out.end == RULES_ACCEPTED && !mirror_filtered(mirror);
     for (size_t i = 0; is_valid && i < out.row_count; i++) {
         const struct bytes table = rules_program_table(event.program, out.rows[i].table)->name;
         *ret |= bytes_equal(table, bytes_text("document"));

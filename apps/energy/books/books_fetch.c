@@ -316,7 +316,7 @@ static err read_rows(struct fetch *f, const char *table, const char *prefix,
     const struct table_scan scan = {
         f->source.newest, table, prefix, whole ? ROWS_VISIBLE : ROWS_OPTIONAL, on_row, f};
     const err e = source_read(&f->source, &scan);
-    if (whole && (f->source.sifted || session_is_hidden(f->law->session, e))) {
+    if (whole && (f->source.filtered || session_is_hidden(f->law->session, e))) {
         return fail_partial(f);
     }
     return e;
@@ -522,7 +522,7 @@ static err fetch_once(struct fetch *f)
     struct books *b = &f->books;
     TRY(read_tables(f));
     TRY(make_invoices(f));
-    b->partial = f->source.sifted;
+    b->partial = f->source.filtered;
     b->today = books_today(f->law);
     b->entries = journal_entries(&f->journal, f->arena);
     distribute_entries(f);

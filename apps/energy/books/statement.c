@@ -314,7 +314,7 @@ static err write_selected(struct letters *l, struct bill_month *month)
         return err_fail(&l->session.why, ERR_INVALID, "%s has not begun yet", period_name);
     }
     if (b.partial && l->to.count == 0) {
-        session_note_sifted(
+        session_note_filtered(
             "letters to other members are missing; the organiser's profile reads all");
     }
     const int64_t smallest_debt =

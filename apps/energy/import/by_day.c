@@ -68,7 +68,7 @@ err by_day_enter(struct by_day *d, int32_t day)
     }
     if (err_is(e, ERR_DENIED)) {
         if (!d->has_warned) {
-            session_warn_sifted(bytes_text("day_curve"));
+            session_warn_filtered(bytes_text("day_curve"));
         }
         d->has_warned = true;
         return err_ok();

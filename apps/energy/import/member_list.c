@@ -123,7 +123,8 @@ static bool lacks_more_than_days(const struct list_import *m, const json_t *argu
 
 /* In a table of those that consume, p01 would be a mistake, if an argument that makes it a producer
  * is left out. */
-static bool is_astray(struct list_import *m, const struct rules_out *out, const json_t *arguments)
+static bool is_abandoned(struct list_import *m, const struct rules_out *out,
+                         const json_t *arguments)
 {
     const struct intake *list;
     const char *name;
@@ -242,7 +243,7 @@ static err compare_row(struct list_import *m, struct mirror *mirror, struct impo
     }
     if (!accepted && rejections == MEMBER_REPORT_REJECTIONS) {
         member_list_reject(m, row, &out);
-    } else if (accepted && is_astray(m, &out, row->args)) {
+    } else if (accepted && is_abandoned(m, &out, row->args)) {
         find_fault(&m->findings, &row->at, bytes_of(NULL, 0),
                    "a point that produces would be admitted among those that consume; fill in "
                    "what the contract wants of producers");
@@ -442,9 +443,9 @@ err member_list_compare(struct list_import *m, enum member_rejections rejections
         e = compare_row(m, mirror, &m->rows[i], rejections, &a);
         arena_reset(&a);
     }
-    if (mirror_sifted(mirror)) {
-        session_note_sifted("existing members may be taken for new ones; use the profile of the "
-                            "party that admits members");
+    if (mirror_filtered(mirror)) {
+        session_note_filtered("existing members may be taken for new ones; use the profile of the "
+                              "party that admits members");
     }
     arena_done(&a);
     mirror_free(mirror);

@@ -207,7 +207,7 @@ err member_trial_parameter(struct member_trial *t, const struct rules_program *p
 
 err member_trial_check_complete(const struct member_trial *t)
 {
-    if (mirror_sifted(t->recorded)) {
+    if (mirror_filtered(t->recorded)) {
         return err_fail(&t->import->session->why, ERR_DENIED,
                         "this profile does not read all members; use that of %s", "the organiser");
     }

@@ -41,7 +41,7 @@ static err read_table(struct session *s, const char *contract, const struct inta
     }
     TRY(rows_close(&rows));
     if (rows.partial) {
-        session_warn_sifted(from->place);
+        session_warn_filtered(from->place);
     }
     if (ret->count > ROSTER_MAX) {
         return err_fail(&s->why, ERR_LIMIT, "more than %d meters in %.*s", ROSTER_MAX,

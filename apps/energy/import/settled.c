@@ -67,7 +67,7 @@ static err next_row(struct settled *s, struct walk *w)
 {
     w->ended = !rows_next(&w->rows);
     if (w->rows.partial && !s->warned) {
-        session_warn_sifted(bytes_text(w->place));
+        session_warn_filtered(bytes_text(w->place));
         s->warned = true;
     }
     return w->ended ? rows_close(&w->rows) : err_ok();

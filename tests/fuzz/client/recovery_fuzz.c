@@ -4,7 +4,7 @@
 
 #include "base/require.h"
 #include "clients/core/recovery_link.h"
-#include "ledger/trust/charter.h"
+#include "ledger/trust/trust_list.h"
 #include "rules/rules.h"
 #include "tests/unit/ledger/world.h"
 
@@ -50,9 +50,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct genesis *g = NULL;
     struct errtext why;
     arena_reset(&world.arena);
-    buf_init_in(&anchor.charter, &world.arena, POLICY_BYTES_MAX);
+    buf_init_in(&anchor.trust_list, &world.arena, POLICY_BYTES_MAX);
     require(!failed(genesis_decode(buf_bytes(&world.genesis), &world.arena, &g, &why)));
-    require(!failed(ledger_charter_founded(g, anchor.ledger_id, &anchor.charter, &why)));
+    require(!failed(ledger_trust_list_of_genesis(g, anchor.ledger_id, &anchor.trust_list, &why)));
     require(failed(recovery_link_key_change(&anchor, &change, &why)));
     require(failed(recovery_link_follow(&anchor, g, input, &why)));
     const err e = recovery_link_follow(&anchor, g, signed_document(input), &why);

@@ -40,7 +40,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 static void about_signed_snapshots(struct bytes frame)
 {
     struct frame_signatures signatures;
-    struct frame_charter charter;
+    struct frame_trust_list trust_list;
     uint64_t height = 0;
     if (frame_signatures_read(frame, &signatures)) {
         size_t size = 1;
@@ -49,11 +49,11 @@ static void about_signed_snapshots(struct bytes frame)
         }
         require(size == frame.size);
     }
-    if (frame_charter_ask_read(frame, &height)) {
+    if (frame_trust_list_request_read(frame, &height)) {
         require(frame.size == 9);
     }
-    if (frame_charter_read(frame, &charter)) {
-        require(frame.size == 17 + charter.charter.size + charter.receipt.size);
+    if (frame_trust_list_read(frame, &trust_list)) {
+        require(frame.size == 17 + trust_list.trust_list.size + trust_list.receipt.size);
     }
 }
 

@@ -217,7 +217,7 @@ void council_raise(struct world *w, uint32_t level)
     plan.signers[plan.signer_count++] = KEY_GOVERN_VILLE;
     struct bytes envelope = world_envelope(w, &plan);
     w->time_ns += 1000000000;
-    struct block block = {.decree = true,
+    struct block block = {.is_control = true,
                           .height = w->head.height + 1,
                           .time_ns = w->time_ns,
                           .envelopes = &envelope,

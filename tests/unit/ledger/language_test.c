@@ -58,7 +58,7 @@ static void raise_level(struct world *w)
     rules_args_put_int(&out, "level", 2);
     const struct plan plan = of_majority("level_raise", arena_copy(&w->arena, buf_bytes(&out)));
     struct bytes envelope = world_envelope(w, &plan);
-    struct block block = {.decree = true,
+    struct block block = {.is_control = true,
                           .height = w->head.height + 1,
                           .time_ns = w->time_ns + 1000000000,
                           .envelopes = &envelope,

@@ -237,9 +237,9 @@ static void test_rights_look_through_definitions(void **state)
                "require ok(me)"));
     struct arena a;
     arena_init(&a, 1 << 16);
-    const struct rules_rights sight = rules_rights_of(law.program, &a);
-    assert_false(sight.viewers[0].tables[0] || sight.viewers[0].tables[1]);
-    assert_true(sight.viewers[1].tables[0] && sight.viewers[1].tables[1]);
+    const struct rules_rights rights = rules_rights_of(law.program, &a);
+    assert_false(rights.viewers[0].tables[0] || rights.viewers[0].tables[1]);
+    assert_true(rights.viewers[1].tables[0] && rights.viewers[1].tables[1]);
     arena_done(&a);
     law_done(&law);
 #undef ANYONE

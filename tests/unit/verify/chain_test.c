@@ -14,8 +14,8 @@
 #include "ledger/tables/families.h"
 #include "ledger/trust/attestations.h"
 #include "ledger/trust/chain.h"
-#include "ledger/trust/charter.h"
 #include "ledger/trust/confirmations.h"
+#include "ledger/trust/trust_list.h"
 #include "rules/rules.h"
 #include "world.h"
 
@@ -214,9 +214,10 @@ static void a_recovery_needs_a_majority_of_valid_keys(void **state)
     struct genesis *g = NULL;
     struct errtext why;
     uint8_t key[SIGN_PUBLIC_SIZE];
-    buf_init_in(&anchor.charter, &w->arena, POLICY_BYTES_MAX);
+    buf_init_in(&anchor.trust_list, &w->arena, POLICY_BYTES_MAX);
     assert_false(failed(genesis_decode(buf_bytes(&w->genesis), &w->arena, &g, &why)));
-    assert_false(failed(ledger_charter_founded(g, anchor.ledger_id, &anchor.charter, &why)));
+    assert_false(
+        failed(ledger_trust_list_of_genesis(g, anchor.ledger_id, &anchor.trust_list, &why)));
     assert_true(failed(recovery_link_follow(&anchor, g, document(w, 2, 1), &why)));
     for (size_t i = 0; i < good.size; i++) {
         assert_true(failed(recovery_link_follow(&anchor, g, flipped(w, good, i), &why)));
@@ -245,14 +246,15 @@ static void a_recovery_needs_three_of_four_institutions(void **state)
         .ledger_id = ledger_id(w->ledger), .epoch = 1, .key_changes = json_array()};
     struct genesis *g = NULL;
     struct errtext why;
-    buf_init_in(&anchor.charter, &w->arena, POLICY_BYTES_MAX);
+    buf_init_in(&anchor.trust_list, &w->arena, POLICY_BYTES_MAX);
     assert_false(failed(genesis_decode(buf_bytes(&w->genesis), &w->arena, &g, &why)));
-    assert_false(failed(ledger_charter_founded(g, anchor.ledger_id, &anchor.charter, &why)));
-    buf_printf(&anchor.charter, "# authority water %064d\n", 0);
+    assert_false(
+        failed(ledger_trust_list_of_genesis(g, anchor.ledger_id, &anchor.trust_list, &why)));
+    buf_printf(&anchor.trust_list, "# authority water %064d\n", 0);
     assert_true(err_is(recovery_link_follow(&anchor, g, document(w, 2, 2), &why), ERR_DENIED));
     assert_non_null(strstr(why.text, "only 2 of 4"));
     assert_false(failed(recovery_link_follow(&anchor, g, document(w, 2, 3), &why)));
-    assert_non_null(strstr(world_text(w, buf_bytes(&anchor.charter)), "group majority 3 "));
+    assert_non_null(strstr(world_text(w, buf_bytes(&anchor.trust_list)), "group majority 3 "));
     json_decref(anchor.key_changes);
 }
 

@@ -40,7 +40,7 @@ foreach name, times : {
 endforeach
 
 # What a ledger proves, judged from outside.
-foreach name : ['chain', 'charter', 'ledger']
+foreach name : ['chain', 'ledger', 'trust_list']
   test(
     'verify_' + name,
     executable(

@@ -126,14 +126,14 @@ static void most_files(void **state)
     struct errtext said;
     struct buf body;
     buf_init(&body, 1 << 20);
-    for (int count = DESK_FILES_MAX; count <= DESK_FILES_MAX + 1; count++) {
+    for (int count = JOB_FILES_MAX; count <= JOB_FILES_MAX + 1; count++) {
         buf_clear(&body);
         for (int i = 0; i < count; i++) {
             buf_printf(&body, "%s" FILE_OF("%d", "meter"), i == 0 ? "{\"files\":[" : ",", i);
         }
         buf_put_text(&body, "]}");
         assert_true(err_is(read_order(buf_bytes(&body), &said),
-                           count > DESK_FILES_MAX ? ERR_LIMIT : ERR_OK));
+                           count > JOB_FILES_MAX ? ERR_LIMIT : ERR_OK));
     }
     buf_done(&body);
 }

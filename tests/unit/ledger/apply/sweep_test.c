@@ -16,7 +16,7 @@
 #include "ledger/state/tree.h"
 #include "ledger/tables/families.h"
 #include "ledger/trust/chain.h"
-#include "ledger/trust/charter.h"
+#include "ledger/trust/trust_list.h"
 #include "rules/rules.h"
 
 #define DAY_NS (UINT64_C(86400) * 1000000000)
@@ -394,7 +394,7 @@ static void test_the_chain_of_trust_is_kept(void **state)
 {
     struct buf before;
     struct buf after;
-    uint64_t charter[2];
+    uint64_t trust_list[2];
     (void)state;
     agree("setting_change", period("400"));
     struct plan plan = council_majority("key_add", world_args_key(&w, "ledger.ville", MARKED_KEY));
@@ -403,7 +403,7 @@ static void test_the_chain_of_trust_is_kept(void **state)
     buf_init_in(&before, &w.arena, 256);
     buf_init_in(&after, &w.arena, 256);
     assert_false(failed(chain_key_changes(w.ledger, change, &before, NULL)));
-    assert_false(failed(ledger_charter_record(w.ledger, change, &charter[0], NULL)));
+    assert_false(failed(ledger_trust_list_record(w.ledger, change, &trust_list[0], NULL)));
     for (int year = 0; year < 2; year++) {
         open_account(year == 0 ? "ann" : "bob");
         const struct ledger_head old = w.head;
@@ -411,9 +411,9 @@ static void test_the_chain_of_trust_is_kept(void **state)
         prune(old);
         buf_clear(&after);
         assert_false(failed(chain_key_changes(twin.ledger, change, &after, NULL)));
-        assert_false(failed(ledger_charter_record(twin.ledger, change, &charter[1], NULL)));
+        assert_false(failed(ledger_trust_list_record(twin.ledger, change, &trust_list[1], NULL)));
         assert_true(before.size > 0 && bytes_equal(buf_bytes(&before), buf_bytes(&after)));
-        assert_int_equal(charter[0], charter[1]);
+        assert_int_equal(trust_list[0], trust_list[1]);
     }
 }
 

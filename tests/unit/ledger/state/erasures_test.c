@@ -351,12 +351,12 @@ static void raise_level(struct world *w)
 {
     const struct plan plan = of_majority("level_raise", number_args(w, "level", 2));
     const struct bytes wire = world_envelope(w, &plan);
-    struct buf decree;
-    buf_init_in(&decree, &w->arena, BLOCK_BYTES_MAX);
-    buf_put_bytes(&decree, world_block(w, &wire, 1));
-    decree.data[1] = BLOCK_VERSION_DECREE;
+    struct buf is_control;
+    buf_init_in(&is_control, &w->arena, BLOCK_BYTES_MAX);
+    buf_put_bytes(&is_control, world_block(w, &wire, 1));
+    is_control.data[1] = BLOCK_VERSION_CONTROL;
     assert_int_equal(ledger_erased_height(w->ledger), 0);
-    (void)world_apply_block(w, buf_bytes(&decree));
+    (void)world_apply_block(w, buf_bytes(&is_control));
 }
 
 static void test_a_random_history(void **state)

@@ -47,7 +47,7 @@ static struct plan raise_plan(struct world *w, uint8_t id, int64_t level, size_t
 static struct bytes decree_of(struct world *w, struct bytes envelope)
 {
     struct block block = {
-        .decree = true,
+        .is_control = true,
         .height = w->head.height + 1,
         .time_ns = w->time_ns + 1000000000,
         .envelopes = &envelope,
@@ -107,7 +107,7 @@ static void test_decree_needs_its_threshold(void **state)
     ((uint8_t *)(uintptr_t)forged.data)[forged.size - 1] ^= 1;
     assert_void(w, forged, "false signature");
     assert_false(world_admit(w, world_envelope(w, &good)).end != LEDGER_ADMIT_OK);
-    assert_true(world_admit(w, world_envelope(w, &good)).decree);
+    assert_true(world_admit(w, world_envelope(w, &good)).is_control);
     struct ledger_admission no = world_admit(w, world_envelope(w, &one));
     assert_int_equal(no.end, LEDGER_ADMIT_REFUSED);
     assert_int_equal(no.refusal.reason, REASON_CHANGE_REFUSED);

@@ -31,7 +31,7 @@ static const char TEXT[] =
 struct asker {
     struct law law;
     struct arena arena;
-    struct rules_rights sight;
+    struct rules_rights rights;
     struct rules_book book;
     const char *granted; /* a place, or NULL */
     const char *self;    /* the only party of theirs */
@@ -54,9 +54,9 @@ static int up(void **state)
 {
     static struct asker a;
     a = (struct asker){.law = law_compile(TEXT), .who = {owns, granted, &a, NULL}};
-    arena_init(&a.arena, RULES_SIGHT_ARENA_MAX);
-    a.sight = rules_rights_of(a.law.program, &a.arena);
-    a.book = (struct rules_book){a.law.program, &a.sight, NULL};
+    arena_init(&a.arena, RULES_RIGHTS_ARENA_MAX);
+    a.rights = rules_rights_of(a.law.program, &a.arena);
+    a.book = (struct rules_book){a.law.program, &a.rights, NULL};
     *state = &a;
     return 0;
 }

@@ -12,7 +12,8 @@
 #include "base/mem.h"
 #include "server/access/access_log_dedup.h"
 
-static const struct access_log_dedup_name CLERK = {"ville", "client", "desk", LOOK_ROWS, {NULL, 0}};
+static const struct access_log_dedup_name CLERK = {
+    "ville", "client", "desk", ACCESS_ROWS, {NULL, 0}};
 
 static int set_up(void **state)
 {
@@ -47,7 +48,7 @@ static void the_same_look_is_noted_once(void **state)
     names[1].institution = "social";
     names[2].role = "officer";
     names[3].name = "door";
-    names[4].kind = LOOK_BALANCE;
+    names[4].kind = ACCESS_BALANCE;
     names[5].contract = bytes_text("care");
     for (size_t i = 0; i < 12; i++) {
         assert_int_equal(is_noted(*state, &names[i % 6], 1), i < 6);
@@ -66,10 +67,10 @@ static void the_same_look_is_noted_once(void **state)
 static void a_long_trail_ends_in_everybody(void **state)
 {
     struct access_log_dedup *t = *state;
-    for (unsigned i = 0; i <= LOOKS_TRAIL_PARTIES_MAX; i++) {
+    for (unsigned i = 0; i <= ACCESS_LOG_TRAIL_PARTIES_MAX; i++) {
         buf_clear(&t->notes);
         assert_true(is_noted(t, &CLERK, i));
-        assert_int_equal(t->notes.data[14] == 0, i == LOOKS_TRAIL_PARTIES_MAX); /* no party */
+        assert_int_equal(t->notes.data[14] == 0, i == ACCESS_LOG_TRAIL_PARTIES_MAX); /* no party */
     }
     assert_null(access_log_dedup_find(t, &CLERK));
 }
@@ -80,11 +81,11 @@ static void memory_is_bounded_and_a_loss_is_told(void **state)
     struct access_log_dedup_name name = CLERK;
     char reader[16];
     name.name = reader;
-    for (unsigned i = 0; i < 4 * LOOKS_KNOWN_MAX; i++) {
+    for (unsigned i = 0; i < 4 * ACCESS_LOG_KNOWN_MAX; i++) {
         snprintf(reader, sizeof reader, "r%u", i / 100);
         const bool noted = is_noted(t, &name, i);
         assert_int_equal(noted, !t->lost);
-        assert_true(t->known <= LOOKS_KNOWN_MAX + 1);
+        assert_true(t->known <= ACCESS_LOG_KNOWN_MAX + 1);
     }
     assert_true(t->lost);
     assert_false(t->notes.overflow);

@@ -14,7 +14,7 @@
 #include "server/access/access_log_store.h"
 #include "storage/dir.h"
 
-#define DAY(n) ((20000 + (n)) * LOOKS_DAY_NS)
+#define DAY(n) ((20000 + (n)) * ACCESS_LOG_DAY_NS)
 
 struct world {
     char dir[32];
@@ -28,7 +28,7 @@ static int set_up(void **state)
     struct world *w = *state = mem_new(1, sizeof *w);
     snprintf(w->dir, sizeof w->dir, "/tmp/concordat-looks-XXXXXX");
     w->store =
-        (struct access_log_store){fileops_system(), w->dir, 10 * LOOKS_DAY_NS, 64 << 20, 0, 0};
+        (struct access_log_store){fileops_system(), w->dir, 10 * ACCESS_LOG_DAY_NS, 64 << 20, 0, 0};
     return mkdtemp(w->dir) == NULL;
 }
 
@@ -43,7 +43,7 @@ static int tear_down(void **state)
 static bool add(struct world *w, const char *party, uint64_t time_ns, size_t notes)
 {
     struct buf b;
-    buf_init(&b, LOOKS_WAITING_BYTES_MAX);
+    buf_init(&b, ACCESS_LOG_WAITING_BYTES_MAX);
     for (size_t i = 0; i < notes; i++) {
         const struct look look = {time_ns + i, bytes_text("ville/client/desk"), bytes_text("rows"),
                                   bytes_text("care.office"), false};
@@ -64,11 +64,11 @@ static size_t count(struct world *w, uint64_t now_ns)
     struct arena a;
     uint64_t last_ns = 0;
     size_t all = 0;
-    arena_init(&a, LOOKS_ARENA_MAX);
+    arena_init(&a, ACCESS_LOG_ARENA_MAX);
     for (w->pages = w->lost = 0; w->pages == 0 || q.token.size > 0; w->pages++) {
         assert_false(failed(access_log_store_read(&w->store, &q, &a, &r, NULL)));
         for (size_t i = 0; i < r.look_count; i++) {
-            const bool lost = bytes_equal(r.looks[i].kind, bytes_text(LOOK_LOST));
+            const bool lost = bytes_equal(r.looks[i].kind, bytes_text(ACCESS_LOST));
             assert_true(lost || r.looks[i].time_ns > last_ns);
             last_ns = r.looks[i].time_ns;
             w->lost += lost;

@@ -10,16 +10,16 @@
 
 static void names_of_all_lengths_come_back(void **state)
 {
-    struct pass p = {PASS_AUDITOR, 7, UINT64_MAX - 1, ""};
-    char text[PASS_TEXT_SIZE];
-    struct pass back;
+    struct session_token p = {TOKEN_AUDITOR, 7, UINT64_MAX - 1, ""};
+    char text[SESSION_TOKEN_TEXT_SIZE];
+    struct session_token back;
     struct hmac key;
     (void)state;
     hmac_init(&key, bytes_text("one start"));
     for (size_t size = 0; size <= NAME_BYTES_MAX; size++) {
         memset(p.party, 'a', size);
-        pass_print(&p, &key, text);
-        assert_true(pass_parse(bytes_text(text), &key, &back));
+        session_token_print(&p, &key, text);
+        assert_true(session_token_parse(bytes_text(text), &key, &back));
         assert_true(back.kind == p.kind && back.key == p.key && back.since_ns == p.since_ns);
         assert_string_equal(back.party, p.party);
     }
@@ -27,24 +27,24 @@ static void names_of_all_lengths_come_back(void **state)
 
 static void nothing_else_is_taken(void **state)
 {
-    char text[2 * PASS_TEXT_SIZE];
-    struct pass back;
+    char text[2 * SESSION_TOKEN_TEXT_SIZE];
+    struct session_token back;
     struct hmac key;
     (void)state;
     hmac_init(&key, bytes_text("one start"));
-    pass_print(&(struct pass){PASS_PERSON, 0, 5, "lea"}, &key, text);
+    session_token_print(&(struct session_token){TOKEN_PERSON, 0, 5, "lea"}, &key, text);
     const size_t size = strlen(text);
     memset(text + size, 'A', sizeof text - size);
     for (size_t i = 0; i <= sizeof text; i++) {
-        assert_int_equal(pass_parse(bytes_of(text, i), &key, &back), i == size);
+        assert_int_equal(session_token_parse(bytes_of(text, i), &key, &back), i == size);
     }
     for (size_t i = 0; i < size; i++) {
         text[i] ^= 1;
-        assert_false(pass_parse(bytes_of(text, size), &key, &back));
+        assert_false(session_token_parse(bytes_of(text, size), &key, &back));
         text[i] ^= 1;
     }
     hmac_init(&key, bytes_text("the next"));
-    assert_false(pass_parse(bytes_of(text, size), &key, &back));
+    assert_false(session_token_parse(bytes_of(text, size), &key, &back));
 }
 
 int main(void)

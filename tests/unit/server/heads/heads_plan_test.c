@@ -102,7 +102,7 @@ static void test_leader_signs_at_once_then_each_interval(void **state)
     assert_int_equal(again(&p, START + 100 * INTERVAL), UINT64_MAX); /* idle: nothing more */
 }
 
-static void test_all_sign_a_new_charter_at_once(void **state)
+static void test_all_sign_a_new_trust_list_at_once(void **state)
 {
     (void)state;
     for (uint64_t self = 1; self <= 3; self++) {
@@ -112,7 +112,7 @@ static void test_all_sign_a_new_charter_at_once(void **state)
         sign(&p, 5, START);
         heads_plan_reached(&p, 9, START);
         assert_int_equal(ask(&p, START + MS), 0);
-        p.charter_size = 7;
+        p.trust_list_size = 7;
         assert_int_equal(ask(&p, START + MS), 7);
         sign(&p, 7, START + MS);
         assert_int_equal(ask(&p, START + 2 * MS), 0);
@@ -461,7 +461,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_leader_signs_at_once_then_each_interval),
-        cmocka_unit_test(test_all_sign_a_new_charter_at_once),
+        cmocka_unit_test(test_all_sign_a_new_trust_list_at_once),
         cmocka_unit_test(test_leader_is_patient),
         cmocka_unit_test(test_follower_signs_the_leaders_sizes),
         cmocka_unit_test(test_others_are_not_signed_for_while_the_leader_speaks),

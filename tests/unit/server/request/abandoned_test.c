@@ -26,40 +26,40 @@ static struct inflight given_up(uint64_t token, uint64_t to)
                              .key_size = sizeof key};
 }
 
-static bool has(const struct astray *a, uint64_t now)
+static bool has(const struct abandoned_requests *a, uint64_t now)
 {
-    return astray_has(a, bytes_text("anna"), ID, now);
+    return abandoned_contains(a, bytes_text("anna"), ID, now);
 }
 
 static void test_until_it_cannot_arrive(void **state)
 {
-    static struct astray a;
+    static struct abandoned_requests a;
     static const uint8_t OTHER[16] = {8};
     struct inflight r = given_up(5, 2);
     (void)state;
     assert_false(has(&a, NOW));
-    astray_add(&a, &r, NOW);
+    abandoned_add(&a, &r, NOW);
     assert_true(has(&a, NOW + PEER_SILENCE_NS - 1));
     assert_false(has(&a, NOW + PEER_SILENCE_NS));
-    assert_false(astray_has(&a, bytes_text("anna"), OTHER, NOW));
-    assert_false(astray_has(&a, bytes_text("ann"), ID, NOW));
-    astray_answered(&a, 6);
-    astray_link(&a, 3);
+    assert_false(abandoned_contains(&a, bytes_text("anna"), OTHER, NOW));
+    assert_false(abandoned_contains(&a, bytes_text("ann"), ID, NOW));
+    abandoned_on_answer(&a, 6);
+    abandoned_on_reconnect(&a, 3);
     assert_true(has(&a, NOW));
-    astray_answered(&a, 5);
+    abandoned_on_answer(&a, 5);
     assert_false(has(&a, NOW));
-    astray_add(&a, &r, NOW);
-    astray_link(&a, 2);
+    abandoned_add(&a, &r, NOW);
+    abandoned_on_reconnect(&a, 2);
     assert_false(has(&a, NOW));
 }
 
 static void test_only_what_was_forwarded(void **state)
 {
-    static struct astray a;
+    static struct abandoned_requests a;
     struct inflight r = given_up(5, 2);
     (void)state;
     r.state = INFLIGHT_PROPOSED;
-    astray_add(&a, &r, NOW);
+    abandoned_add(&a, &r, NOW);
     assert_false(has(&a, NOW));
 }
 

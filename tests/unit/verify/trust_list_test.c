@@ -1,4 +1,4 @@
-/* From one charter of a real ledger to the next, as a client sees it: proved, or refused with the
+/* From one trust list of a real ledger to the next, as a client sees it: proved, or refused with the
  * reason. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -14,10 +14,10 @@
 #include "crypto/sha256.h"
 #include "ledger/state/level.h"
 #include "ledger/state/tree.h"
-#include "ledger/trust/charter.h"
+#include "ledger/trust/trust_list.h"
 #include "proto/genesis.h"
 #include "rules/rules.h"
-#include "verify/charter.h"
+#include "verify/trust_list.h"
 #include "verify/verify.h"
 #include "world.h"
 
@@ -105,23 +105,23 @@ static void exchange_key(struct world *w, unsigned node)
 /* ---- what is told ---- */
 
 struct told {
-    struct verify_charter charter;
+    struct verify_trust_list trust_list;
     struct bytes receipt;
 };
 
-/* The present charter, under a head that the first nodes have signed. */
+/* The present trust list, under a head that the first nodes have signed. */
 static struct told tell(struct world *w, unsigned nodes)
 {
-    const uint64_t height = ledger_charter_changes(w->ledger, 0, UINT64_MAX).last;
+    const uint64_t height = ledger_trust_list_changes(w->ledger, 0, UINT64_MAX).last;
     struct ledger_records_query q = {.limit = 1};
     struct ledger_records found;
     struct merkle_proof path;
     struct buf text;
     buf_init(&text, PROOF_BYTES_MAX);
-    assert_false(failed(ledger_charter(w->ledger, height, &text, NULL)));
-    struct told t = {.charter = {height, arena_copy(&w->arena, buf_bytes(&text))}};
+    assert_false(failed(ledger_trust_list(w->ledger, height, &text, NULL)));
+    struct told t = {.trust_list = {height, arena_copy(&w->arena, buf_bytes(&text))}};
     buf_clear(&text);
-    assert_false(failed(ledger_charter_record(w->ledger, height, &q.from, NULL)));
+    assert_false(failed(ledger_trust_list_record(w->ledger, height, &q.from, NULL)));
     assert_false(failed(ledger_query_records(w->ledger, &q, &w->arena, &found, NULL)));
     assert_false(failed(ledger_tree_inclusion(w->ledger, q.from, w->head.position, &path, NULL)));
     struct proof proof = {.extra = found.records[0].bytes,
@@ -136,34 +136,34 @@ static struct told tell(struct world *w, unsigned nodes)
 }
 
 /* What follows from the founding document. */
-static struct verify_charter founded(struct world *w)
+static struct verify_trust_list founded(struct world *w)
 {
     struct genesis *g = NULL;
     struct buf text;
     buf_init(&text, POLICY_BYTES_MAX);
     assert_false(failed(genesis_decode(buf_bytes(&w->genesis), &w->arena, &g, NULL)));
-    assert_false(failed(ledger_charter_founded(g, ledger_id(w->ledger), &text, NULL)));
-    const struct verify_charter c = {0, arena_copy(&w->arena, buf_bytes(&text))};
+    assert_false(failed(ledger_trust_list_of_genesis(g, ledger_id(w->ledger), &text, NULL)));
+    const struct verify_trust_list c = {0, arena_copy(&w->arena, buf_bytes(&text))};
     buf_done(&text);
     return c;
 }
 
 /* words NULL: it is proved. */
-static void judge(struct world *w, const struct verify_charter *known, const struct told *t,
+static void judge(struct world *w, const struct verify_trust_list *known, const struct told *t,
                   const char *words)
 {
     struct errtext why = {""};
-    err e = verify_charter(known, ledger_id(w->ledger), &t->charter, t->receipt, &why);
+    err e = verify_trust_list(known, ledger_id(w->ledger), &t->trust_list, t->receipt, &why);
     if (failed(e) != (words != NULL) || (words != NULL && strstr(why.text, words) == NULL)) {
         fail_msg("'%s', and not '%s'", why.text, words == NULL ? "" : words);
     }
 }
 
-static bool names(struct bytes charter, const uint8_t hash[32])
+static bool names(struct bytes trust_list, const uint8_t hash[32])
 {
     struct verify_authority a;
     bool found = false;
-    while (verify_charter_authority(&charter, &a)) {
+    while (verify_trust_list_authority(&trust_list, &a)) {
         found = found || (bytes_equal(a.institution, bytes_text("ville")) &&
                           memcmp(a.hash, hash, sizeof a.hash) == 0);
     }
@@ -175,14 +175,14 @@ static bool names(struct bytes charter, const uint8_t hash[32])
 static void one_step_does_while_a_majority_of_keys_is_there(void **state)
 {
     struct world *w = *state;
-    const struct verify_charter first = founded(w);
+    const struct verify_trust_list first = founded(w);
     uint8_t hash[32];
     for (int i = 0; i < 3; i++) {
         add_authority(w, hash);
         assert_false(names(first.text, hash));
         const struct told t = tell(w, 2);
         judge(w, &first, &t, NULL);
-        assert_true(names(t.charter.text, hash));
+        assert_true(names(t.trust_list.text, hash));
     }
     exchange_key(w, 1);
     const struct told t = tell(w, 3);
@@ -192,13 +192,13 @@ static void one_step_does_while_a_majority_of_keys_is_there(void **state)
 static void a_chain_leads_over_exchanged_keys(void **state)
 {
     struct world *w = *state;
-    struct verify_charter known = founded(w);
-    const struct verify_charter first = known;
+    struct verify_trust_list known = founded(w);
+    const struct verify_trust_list first = known;
     for (unsigned node = 1; node <= 3; node++) {
         exchange_key(w, node);
         const struct told t = tell(w, 3);
         judge(w, &known, &t, NULL);
-        known = t.charter;
+        known = t.trust_list;
     }
     const struct told last = tell(w, 3);
     judge(w, &first, &last, "no log of the policy has signed"); /* with a gap */
@@ -213,17 +213,17 @@ static void a_ledger_says_the_same_after_a_restart(void **state)
     const struct told before = tell(w, 3);
     world_restart(w);
     const struct told after = tell(w, 3);
-    assert_true(bytes_equal(before.charter.text, after.charter.text));
+    assert_true(bytes_equal(before.trust_list.text, after.trust_list.text));
     add_authority(w, hash);
     const struct told next = tell(w, 3);
-    judge(w, &before.charter, &next, NULL);
+    judge(w, &before.trust_list, &next, NULL);
 }
 
-/* Whoever writes a charter can seal it, and nobody else has signed that one. */
-static void a_forged_charter_is_refused(void **state)
+/* Whoever writes a trust list can seal it, and nobody else has signed that one. */
+static void a_forged_trust_list_is_refused(void **state)
 {
     struct world *w = *state;
-    const struct verify_charter first = founded(w);
+    const struct verify_trust_list first = founded(w);
     uint8_t hash[32];
     char hex[65];
     struct buf text;
@@ -231,15 +231,15 @@ static void a_forged_charter_is_refused(void **state)
     struct told t = tell(w, 3);
     hex_encode(bytes_of(hash, sizeof hash), hex);
     buf_init(&text, POLICY_BYTES_MAX);
-    buf_put_bytes(&text, t.charter.text);
+    buf_put_bytes(&text, t.trust_list.text);
     uint8_t *at = memmem(text.data, text.size, hex, 64);
     assert_non_null(at);
     at[0] = at[0] == '0' ? '1' : '0';
-    t.charter.text = buf_bytes(&text);
+    t.trust_list.text = buf_bytes(&text);
     judge(w, &first, &t, "it was altered");
     text.size -= strlen("# sha256 \n") + 64;
     policy_seal(&text);
-    t.charter.text = buf_bytes(&text);
+    t.trust_list.text = buf_bytes(&text);
     judge(w, &first, &t, "was altered: the ledger has");
     buf_done(&text);
 }
@@ -247,23 +247,23 @@ static void a_forged_charter_is_refused(void **state)
 static void what_is_old_is_refused(void **state)
 {
     struct world *w = *state;
-    const struct verify_charter first = founded(w);
+    const struct verify_trust_list first = founded(w);
     uint8_t hash[32];
     add_authority(w, hash);
     const struct told old = tell(w, 3);
     add_authority(w, hash);
     const struct told t = tell(w, 3);
     judge(w, &first, &old, NULL);
-    judge(w, &t.charter, &old, "is known already");
-    judge(w, &t.charter, &t, "is known already");
-    const struct told later = {{t.charter.height + 1, old.charter.text}, old.receipt};
-    judge(w, &t.charter, &later, "the proof is of block");
+    judge(w, &t.trust_list, &old, "is known already");
+    judge(w, &t.trust_list, &t, "is known already");
+    const struct told later = {{t.trust_list.height + 1, old.trust_list.text}, old.receipt};
+    judge(w, &t.trust_list, &later, "the proof is of block");
 }
 
 static void who_speaks_for_too_few_is_refused(void **state)
 {
     struct world *w = *state;
-    const struct verify_charter first = founded(w);
+    const struct verify_trust_list first = founded(w);
     uint8_t hash[32];
     add_authority(w, hash);
     const struct told t = tell(w, 1);
@@ -273,26 +273,26 @@ static void who_speaks_for_too_few_is_refused(void **state)
 static void another_ledger_is_refused(void **state)
 {
     struct world *w = *state;
-    const struct verify_charter first = founded(w);
+    const struct verify_trust_list first = founded(w);
     uint8_t id[32] = {7};
     uint8_t hash[32];
     struct errtext why = {""};
     add_authority(w, hash);
     const struct told t = tell(w, 3);
-    err e = verify_charter(&first, id, &t.charter, t.receipt, &why);
+    err e = verify_trust_list(&first, id, &t.trust_list, t.receipt, &why);
     assert_true(err_is(e, ERR_DENIED));
     assert_non_null(strstr(why.text, "of another ledger"));
 }
 
 /* Level 1 is what it was: its records name no text. */
-static void level_1_has_no_charter(void **state)
+static void level_1_has_no_trust_list(void **state)
 {
     struct world *w = found(1);
     uint64_t position = 0;
     (void)state;
     exchange_key(w, 1);
-    assert_true(
-        err_is(ledger_charter_record(w->ledger, w->head.height, &position, NULL), ERR_NOT_FOUND));
+    assert_true(err_is(ledger_trust_list_record(w->ledger, w->head.height, &position, NULL),
+                       ERR_NOT_FOUND));
     world_close(w);
 }
 
@@ -302,11 +302,11 @@ int main(void)
         cmocka_unit_test_setup_teardown(one_step_does_while_a_majority_of_keys_is_there, up, down),
         cmocka_unit_test_setup_teardown(a_chain_leads_over_exchanged_keys, up, down),
         cmocka_unit_test_setup_teardown(a_ledger_says_the_same_after_a_restart, up, down),
-        cmocka_unit_test_setup_teardown(a_forged_charter_is_refused, up, down),
+        cmocka_unit_test_setup_teardown(a_forged_trust_list_is_refused, up, down),
         cmocka_unit_test_setup_teardown(what_is_old_is_refused, up, down),
         cmocka_unit_test_setup_teardown(who_speaks_for_too_few_is_refused, up, down),
         cmocka_unit_test_setup_teardown(another_ledger_is_refused, up, down),
-        cmocka_unit_test(level_1_has_no_charter),
+        cmocka_unit_test(level_1_has_no_trust_list),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-#include "ledger/trust/charter.h"
+#include "ledger/trust/trust_list.h"
 
 #include "base/require.h"
 #include "crypto/policy.h"
@@ -8,7 +8,7 @@
 #include "ledger/state/state.h"
 #include "ledger/state/tree.h"
 #include "ledger/trust/chain.h"
-#include "ledger/trust/charter_text.h"
+#include "ledger/trust/trust_list_text.h"
 
 /* ---- from the state ---- */
 
@@ -17,7 +17,7 @@ static bool in_force(uint64_t from, uint64_t until, uint64_t height)
     return from <= height && (until == 0 || until > height);
 }
 
-static void take_signers(const struct ledger *l, uint64_t height, struct charter *c)
+static void take_signers(const struct ledger *l, uint64_t height, struct trust_list *c)
 {
     const struct head_keys *keys = l->nodes.head_keys;
     unsigned number = 0;
@@ -36,7 +36,7 @@ static void take_signers(const struct ledger *l, uint64_t height, struct charter
     }
 }
 
-static void take_members(const struct ledger *l, uint64_t height, struct charter *c)
+static void take_members(const struct ledger *l, uint64_t height, struct trust_list *c)
 {
     const struct institutions *t = &l->institutions;
     for (size_t i = 0; i < t->count && c->member_count < INSTITUTIONS_MAX; i++) {
@@ -55,40 +55,41 @@ static void take_members(const struct ledger *l, uint64_t height, struct charter
     }
 }
 
-static void take_state(const struct ledger *l, uint64_t height, struct charter *ret)
+static void take_state(const struct ledger *l, uint64_t height, struct trust_list *ret)
 {
-    *ret = (struct charter){.origin = ledger_origin(l),
-                            .id = ledger_id(l),
-                            .named_from = ledger_level_size(l, LEVEL_2)};
+    *ret = (struct trust_list){.origin = ledger_origin(l),
+                               .id = ledger_id(l),
+                               .named_from = ledger_level_size(l, LEVEL_2)};
     take_signers(l, height, ret);
     take_members(l, height, ret);
 }
 
-err ledger_charter(const struct ledger *l, uint64_t height, struct buf *ret, struct errtext *reterr)
+err ledger_trust_list(const struct ledger *l, uint64_t height, struct buf *ret,
+                      struct errtext *reterr)
 {
-    struct charter c;
+    struct trust_list c;
     require(l != NULL);
     require(height <= l->head.height);
     take_state(l, height, &c);
-    return charter_sealed_put(&c, ret, reterr);
+    return trust_list_sealed_put(&c, ret, reterr);
 }
 
-void charter_hash(struct ledger *l, uint8_t ret[32])
+void trust_list_hash(struct ledger *l, uint8_t ret[32])
 {
-    struct charter c;
+    struct trust_list c;
     struct errtext why;
     struct buf text;
-    if (!l->charter.known || l->nodes.changed || l->institutions.changed) {
+    if (!l->trust_list.known || l->nodes.changed || l->institutions.changed) {
         take_state(l, l->apply.head.height, &c);
         buf_init(&text, POLICY_BYTES_MAX);
-        memset(l->charter.hash, 0, sizeof(l->charter.hash));
-        if (!failed(charter_text_put(&c, &text, &why))) { /* else there is none to be named */
-            sha256(text.data, text.size, l->charter.hash);
+        memset(l->trust_list.hash, 0, sizeof(l->trust_list.hash));
+        if (!failed(trust_list_text_put(&c, &text, &why))) { /* else there is none to be named */
+            sha256(text.data, text.size, l->trust_list.hash);
         }
-        l->charter.known = true;
+        l->trust_list.known = true;
         buf_done(&text);
     }
-    memcpy(ret, l->charter.hash, sizeof(l->charter.hash));
+    memcpy(ret, l->trust_list.hash, sizeof(l->trust_list.hash));
 }
 
 /* ---- when it changed ---- */
@@ -96,7 +97,7 @@ void charter_hash(struct ledger *l, uint8_t ret[32])
 struct search {
     const struct ledger *l;
     uint64_t after, until;
-    struct ledger_charter_changes found;
+    struct ledger_trust_list_changes found;
 };
 
 static void see(struct search *s, uint64_t height)
@@ -108,8 +109,8 @@ static void see(struct search *s, uint64_t height)
     s->found.first = s->found.first == 0 || height < s->found.first ? height : s->found.first;
 }
 
-struct ledger_charter_changes ledger_charter_changes(const struct ledger *l, uint64_t after,
-                                                     uint64_t until)
+struct ledger_trust_list_changes ledger_trust_list_changes(const struct ledger *l, uint64_t after,
+                                                           uint64_t until)
 {
     require(l != NULL);
     const struct head_keys *keys = l->nodes.head_keys;
@@ -136,7 +137,7 @@ struct ledger_charter_changes ledger_charter_changes(const struct ledger *l, uin
     return s.found;
 }
 
-/* Whether the record at a position names a charter. A pruned block keeps the last such. */
+/* Whether the record at a position names a trust list. A pruned block keeps the last such. */
 static err look(const struct ledger *l, uint64_t position, bool *ret_names, struct errtext *reterr)
 {
     static const uint8_t NONE[32]; /* below level 2 */
@@ -151,8 +152,8 @@ static err look(const struct ledger *l, uint64_t position, bool *ret_names, stru
     return err_is(e, ERR_PRUNED) ? err_ok() : e;
 }
 
-err ledger_charter_record(const struct ledger *l, uint64_t height, uint64_t *ret,
-                          struct errtext *reterr)
+err ledger_trust_list_record(const struct ledger *l, uint64_t height, uint64_t *ret,
+                             struct errtext *reterr)
 {
     uint64_t first = 0;
     uint64_t at = 0;

@@ -1,15 +1,15 @@
-#include "ledger/apply/decree.h"
+#include "ledger/apply/control_block.h"
 
 #include "base/require.h"
 #include "ledger/state/govern.h"
 #include "ledger/state/record.h"
 
-bool decree_asked(const struct body *body)
+bool control_block_required(const struct body *body)
 {
     require(body != NULL);
     return body->event_count == 1 &&
            bytes_equal(body->events[0].contract, bytes_text(GOVERNANCE_CONTRACT)) &&
-           govern_is_decree(body->events[0].action);
+           govern_needs_control_block(body->events[0].action);
 }
 
 /* Each request is answered once; a second copy would be void within the block. */
@@ -28,11 +28,11 @@ static err unanswered(const struct ledger *l, const struct body *body, struct er
     return err_fail(reterr, ERR_CONFLICT, "a decree whose request was answered already");
 }
 
-err decree_judge(struct ledger *l, const struct block *block, bool verified, struct arena *a,
-                 struct errtext *reterr)
+err control_block_validate(struct ledger *l, const struct block *block, bool verified,
+                           struct arena *a, struct errtext *reterr)
 {
     require(l != NULL);
-    require(block->decree);
+    require(block->is_control);
     const struct request_input input = {block->envelopes[0], block->height, block->time_ns, NULL};
     struct request request;
     struct ledger_refusal no;
@@ -41,7 +41,7 @@ err decree_judge(struct ledger *l, const struct block *block, bool verified, str
         request_check(l, &input, &request, &no) != REASON_NONE) {
         return err_fail(reterr, ERR_DENIED, "a decree that may not enter: %s", no.text);
     }
-    if (!decree_asked(&request.envelope->body)) {
+    if (!control_block_required(&request.envelope->body)) {
         return err_fail(reterr, ERR_INVALID, "a decree without an action of its kind");
     }
     if (recovery_asked(&request.envelope->body) && block->time_ns != l->head.time_ns + 1) {

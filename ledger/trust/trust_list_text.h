@@ -1,7 +1,7 @@
-/* The text of a charter (charter.h) from those who take part. It knows no state, so that clients
+/* The text of a trust list (trust_list.h) from those who take part. It knows no state, so that clients
  * link it without the database. */
-#ifndef LEDGER_TRUST_CHARTER_TEXT_H
-#define LEDGER_TRUST_CHARTER_TEXT_H
+#ifndef LEDGER_TRUST_TRUST_LIST_TEXT_H
+#define LEDGER_TRUST_TRUST_LIST_TEXT_H
 
 #include "base/limits.h"
 #include "crypto/sha256.h"
@@ -14,7 +14,7 @@ struct member {
     size_t count;
 };
 
-struct charter {
+struct trust_list {
     struct bytes origin;
     const uint8_t *id;
     uint64_t named_from; /* heads of this size or more name the ledger; UINT64_MAX: none does */
@@ -24,9 +24,10 @@ struct charter {
     size_t member_count;
 };
 
-/* Append it, without and with its seal. UNSUPPORTED, LIMIT: as ledger_charter. */
-err charter_text_put(const struct charter *c, struct buf *ret, struct errtext *reterr) ERR_MUST_USE;
-err charter_sealed_put(const struct charter *c, struct buf *ret,
-                       struct errtext *reterr) ERR_MUST_USE;
+/* Append it, without and with its seal. UNSUPPORTED, LIMIT: as ledger_trust_list. */
+err trust_list_text_put(const struct trust_list *c, struct buf *ret,
+                        struct errtext *reterr) ERR_MUST_USE;
+err trust_list_sealed_put(const struct trust_list *c, struct buf *ret,
+                          struct errtext *reterr) ERR_MUST_USE;
 
 #endif

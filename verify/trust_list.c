@@ -1,4 +1,4 @@
-#include "verify/charter.h"
+#include "verify/trust_list.h"
 
 #include "base/hex.h"
 #include "base/require.h"
@@ -7,9 +7,10 @@
 
 enum { RECEIPT_ARENA = 1 << 20 };
 
-/* Whether a proved record of that ledger names the charter that was told. */
+/* Whether a proved record of that ledger names the trust list that was told. */
 static err check_record(const struct verify_receipt *r, const uint8_t ledger_id[32],
-                        const struct verify_charter *told, const char *seal, struct errtext *reterr)
+                        const struct verify_trust_list *told, const char *seal,
+                        struct errtext *reterr)
 {
     const struct checkpoint *c = &r->head.checkpoint;
     char named[2 * SHA256_SIZE + 1];
@@ -33,8 +34,9 @@ static err check_record(const struct verify_receipt *r, const uint8_t ledger_id[
                           (unsigned long long)told->height, named, seal);
 }
 
-err verify_charter(const struct verify_charter *known, const uint8_t ledger_id[32],
-                   const struct verify_charter *told, struct bytes receipt, struct errtext *reterr)
+err verify_trust_list(const struct verify_trust_list *known, const uint8_t ledger_id[32],
+                      const struct verify_trust_list *told, struct bytes receipt,
+                      struct errtext *reterr)
 {
     struct verify_trust before = {0};
     struct verify_trust after = {0};
@@ -68,7 +70,7 @@ static struct bytes next_word(struct bytes *line)
     return word;
 }
 
-bool verify_charter_authority(struct bytes *rest, struct verify_authority *ret)
+bool verify_trust_list_authority(struct bytes *rest, struct verify_authority *ret)
 {
     const uint8_t *end = NULL;
     while (rest->size > 0 && (end = memchr(rest->data, '\n', rest->size)) != NULL) {

@@ -1,16 +1,16 @@
-#include "ledger/trust/charter_text.h"
+#include "ledger/trust/trust_list_text.h"
 
 #include "base/hex.h"
 #include "base/require.h"
 #include "crypto/policy.h"
 #include "ledger/state/level.h"
-#include "ledger/trust/charter.h"
+#include "ledger/trust/trust_list.h"
 #include "proto/genesis.h"
 
 /* ---- the text ---- */
 
 /* A group for each institution that has keys, and the majority of all. */
-static err groups_put(const struct charter *c, struct buf *ret, struct errtext *reterr)
+static err groups_put(const struct trust_list *c, struct buf *ret, struct errtext *reterr)
 {
     const size_t needed = c->member_count / 2 + 1;
     size_t listed = 0;
@@ -46,7 +46,7 @@ static err groups_put(const struct charter *c, struct buf *ret, struct errtext *
                                        listed, c->member_count, needed);
 }
 
-err charter_text_put(const struct charter *c, struct buf *ret, struct errtext *reterr)
+err trust_list_text_put(const struct trust_list *c, struct buf *ret, struct errtext *reterr)
 {
     char hex[2 * SHA256_SIZE + 1];
     TRY(signers_put(c->origin, c->signers, c->signer_count, ret, reterr));
@@ -68,11 +68,11 @@ err charter_text_put(const struct charter *c, struct buf *ret, struct errtext *r
                          : err_ok();
 }
 
-err charter_sealed_put(const struct charter *c, struct buf *ret, struct errtext *reterr)
+err trust_list_sealed_put(const struct trust_list *c, struct buf *ret, struct errtext *reterr)
 {
     struct buf text;
     buf_init(&text, POLICY_BYTES_MAX);
-    err e = charter_text_put(c, &text, reterr);
+    err e = trust_list_text_put(c, &text, reterr);
     if (!failed(e)) {
         policy_seal(&text);
         buf_put_bytes(ret, buf_bytes(&text));
@@ -86,7 +86,7 @@ err charter_sealed_put(const struct charter *c, struct buf *ret, struct errtext 
 
 /* ---- from the founding document ---- */
 
-static void take_node(const struct node_entry *node, struct charter *c)
+static void take_node(const struct node_entry *node, struct trust_list *c)
 {
     static const uint8_t NONE[32];
     const uint8_t *const keys[] = {node->head_key, node->next_head_key};
@@ -100,14 +100,14 @@ static void take_node(const struct node_entry *node, struct charter *c)
     }
 }
 
-err ledger_charter_founded(const struct genesis *g, const uint8_t id[32], struct buf *ret,
-                           struct errtext *reterr)
+err ledger_trust_list_of_genesis(const struct genesis *g, const uint8_t id[32], struct buf *ret,
+                                 struct errtext *reterr)
 {
     require(g != NULL);
-    struct charter c = {.origin = g->origin,
-                        .id = id,
-                        .named_from = g->level >= LEVEL_2 ? 0 : UINT64_MAX,
-                        .member_count = g->institution_count};
+    struct trust_list c = {.origin = g->origin,
+                           .id = id,
+                           .named_from = g->level >= LEVEL_2 ? 0 : UINT64_MAX,
+                           .member_count = g->institution_count};
     for (uint32_t i = 0; i < g->node_count; i++) {
         take_node(&g->nodes[i], &c);
     }
@@ -119,5 +119,5 @@ err ledger_charter_founded(const struct genesis *g, const uint8_t id[32], struct
             sha256(from->ca_certs[k].data, from->ca_certs[k].size, m->authorities[m->count++]);
         }
     }
-    return charter_sealed_put(&c, ret, reterr);
+    return trust_list_sealed_put(&c, ret, reterr);
 }

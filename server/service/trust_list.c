@@ -1,12 +1,12 @@
-/* Operator.Charter: who takes part, proved to whoever has an earlier charter
- * (ledger/trust/charter.h).
+/* Operator.Charter: who takes part, proved to whoever has an earlier trust list
+ * (ledger/trust/trust_list.h).
  *
- *   the charter that the caller has --> the newest checkpoint that it accepts --> the last change
+ *   the trust list that the caller has --> the newest checkpoint that it accepts --> the last change
  *     below that --> its record's receipt
  *
- * If the caller's charter does not accept the newest tree head, the reply uses the link of the next
+ * If the caller's trust list does not accept the newest tree head, the reply uses the link of the next
  * change (ledger/trust/attestations.h), or the next recovery document. The caller asks again. */
-#include "server/service/charter.h"
+#include "server/service/trust_list.h"
 
 #include <string.h>
 
@@ -15,7 +15,7 @@
 #include "ledger/state/institutions.h"
 #include "ledger/state/tree.h"
 #include "ledger/trust/chain.h"
-#include "ledger/trust/charter.h"
+#include "ledger/trust/trust_list.h"
 #include "server/heads/attest.h"
 #include "server/parts.h"
 #include "server/service/query.h"
@@ -31,7 +31,7 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
-/* A tree head that covers a change and that the charter of block `known` accepts; size 0: none. */
+/* A tree head that covers a change and that the trust list of block `known` accepts; size 0: none. */
 static struct receipts_head find_head(const struct node *n, uint64_t known, uint64_t change,
                                       struct arena *a)
 {
@@ -39,13 +39,13 @@ static struct receipts_head find_head(const struct node *n, uint64_t known, uint
                                   attest_note(n, ATTESTATION_LINK, change)};
     struct policy *policy = NULL;
     struct errtext why;
-    struct buf charter;
+    struct buf trust_list;
     uint64_t needed = 0;
-    buf_init_in(&charter, a, POLICY_BYTES_MAX);
+    buf_init_in(&trust_list, a, POLICY_BYTES_MAX);
     const bool readable = change != 0 &&
                           !failed(ledger_size_at(n->ledger, change, &needed, &why)) &&
-                          !failed(ledger_charter(n->ledger, known, &charter, &why)) &&
-                          !failed(heads_policy_read(buf_bytes(&charter), a, &policy, &why));
+                          !failed(ledger_trust_list(n->ledger, known, &trust_list, &why)) &&
+                          !failed(heads_policy_read(buf_bytes(&trust_list), a, &policy, &why));
     for (size_t i = 0; i < 2 && readable; i++) {
         const uint64_t size = attestations_head_size(notes[i]);
         if (size >= needed && size <= ledger_head(n->ledger).position &&
@@ -62,8 +62,8 @@ static err last_change(const struct node *n, uint64_t after, uint64_t size, uint
 {
     uint64_t covered = UINT64_MAX;
     *ret = ledger_head(n->ledger).height;
-    for (*ret = ledger_charter_changes(n->ledger, after, *ret).last; *ret != 0;
-         *ret = ledger_charter_changes(n->ledger, after, *ret - 1).last) {
+    for (*ret = ledger_trust_list_changes(n->ledger, after, *ret).last; *ret != 0;
+         *ret = ledger_trust_list_changes(n->ledger, after, *ret - 1).last) {
         TRY(ledger_size_at(n->ledger, *ret, &covered, reterr));
         if (covered <= size) {
             break;
@@ -90,19 +90,19 @@ static void put_authorities(const struct node *n, struct arena *a, struct charte
     }
 }
 
-/* Fills in the charter of block r->height and its receipt under that tree head. */
+/* Fills in the trust list of block r->height and its receipt under that tree head. */
 static err put_proof(struct node *n, const struct receipts_head *head, struct charter_reply *r,
                      struct arena *a, struct errtext *reterr)
 {
     uint64_t position = 0;
-    struct buf charter;
+    struct buf trust_list;
     struct buf receipt;
-    buf_init_in(&charter, a, POLICY_BYTES_MAX);
+    buf_init_in(&trust_list, a, POLICY_BYTES_MAX);
     buf_init_in(&receipt, a, PROOF_BYTES_MAX);
-    TRY(ledger_charter_record(n->ledger, r->height, &position, reterr));
-    TRY(ledger_charter(n->ledger, r->height, &charter, reterr));
+    TRY(ledger_trust_list_record(n->ledger, r->height, &position, reterr));
+    TRY(ledger_trust_list(n->ledger, r->height, &trust_list, reterr));
     TRY(receipts_put(n, position, head, a, &receipt, reterr));
-    r->charter = buf_bytes(&charter);
+    r->trust_list = buf_bytes(&trust_list);
     r->receipt = buf_bytes(&receipt);
     return err_ok();
 }
@@ -116,7 +116,7 @@ static err prove(struct node *n, const struct receipts_head *head, uint64_t know
         return err_ok();
     }
     TRY(put_proof(n, head, r, a, reterr));
-    r->more = ledger_charter_changes(n->ledger, r->height, UINT64_MAX).last != 0;
+    r->more = ledger_trust_list_changes(n->ledger, r->height, UINT64_MAX).last != 0;
     if (!r->more) {
         put_authorities(n, a, r);
     }
@@ -151,32 +151,32 @@ static err prove_key_changes(struct node *n, const struct receipts_head *head, u
 
 /* Where the caller stands in this ledger's history. */
 struct standing {
-    uint64_t charter;  /* the block whose keys it trusts */
-    uint64_t change;   /* the next one in its epoch; 0: none */
-    uint64_t recovery; /* the block that ended its epoch; 0: none, or it cannot follow one */
-    bool lost;         /* that recovery has discarded the block that it knows */
+    uint64_t trust_list; /* the block whose keys it trusts */
+    uint64_t change;     /* the next one in its epoch; 0: none */
+    uint64_t recovery;   /* the block that ended its epoch; 0: none, or it cannot follow one */
+    bool lost;           /* that recovery has discarded the block that it knows */
 };
 
 static struct standing standing_of(const struct ledger *l, const struct charter_request *q)
 {
-    struct standing s = {.charter = q->known_height};
+    struct standing s = {.trust_list = q->known_height};
     if (q->known_epoch != 0) {
         const struct chain_epoch own = chain_epoch_after(l, q->known_epoch - 1);
         s.recovery = chain_epoch_after(l, q->known_epoch).height;
-        s.lost = own.number != q->known_epoch || (s.recovery != 0 && s.charter >= s.recovery);
-        s.charter = own.height > s.charter ? own.height : s.charter;
+        s.lost = own.number != q->known_epoch || (s.recovery != 0 && s.trust_list >= s.recovery);
+        s.trust_list = own.height > s.trust_list ? own.height : s.trust_list;
     }
     const uint64_t until = s.recovery == 0 ? UINT64_MAX : s.recovery - 1;
-    s.change = s.lost ? 0 : ledger_charter_changes(l, q->known_height, until).first;
+    s.change = s.lost ? 0 : ledger_trust_list_changes(l, q->known_height, until).first;
     return s;
 }
 
-/* For a caller that gets no later charter: the key changes up to its own. */
+/* For a caller that gets no later trust list: the key changes up to its own. */
 static err prove_known_keys(struct node *n, const struct standing *s, struct charter_reply *r,
                             struct arena *a, struct errtext *reterr)
 {
-    const struct receipts_head head = find_head(n, s->charter, s->lost ? 0 : s->charter, a);
-    return head.size == 0 ? err_ok() : prove_key_changes(n, &head, s->charter, r, a, reterr);
+    const struct receipts_head head = find_head(n, s->trust_list, s->lost ? 0 : s->trust_list, a);
+    return head.size == 0 ? err_ok() : prove_key_changes(n, &head, s->trust_list, r, a, reterr);
 }
 
 static err refuse(const struct node *n, const struct standing *s, struct refusal *no,
@@ -193,7 +193,7 @@ static err refuse(const struct node *n, const struct standing *s, struct refusal
         *no = refusal_of(REASON_NOT_FOUND,
                          "this node has no later tree head that a majority of the keys in the "
                          "charter of block %llu has signed; ask another node",
-                         (unsigned long long)s->charter);
+                         (unsigned long long)s->trust_list);
     }
     return err_ok();
 }
@@ -203,7 +203,7 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
 {
     const struct charter_request *q = request;
     const struct standing s = standing_of(n->ledger, q);
-    const struct receipts_head head = find_head(n, s.charter, s.change, a);
+    const struct receipts_head head = find_head(n, s.trust_list, s.change, a);
     struct charter_reply r = {.height = 0};
     if (head.size > 0) {
         const err e = prove(n, &head, q->known_height, &r, a, reterr);
@@ -229,34 +229,35 @@ static err serve(struct node *n, const void *request, struct arena *a, struct bu
     return err_ok();
 }
 
-const struct query_kind CHARTER_KIND = {
+const struct query_kind TRUST_LIST_KIND = {
     .path = METHOD_CHARTER,
     .decode = decode,
     .permit = query_everybody,
     .serve = serve,
 };
 
-/* Skips no change, because any charter may be the one whose keys signed the peer's snapshot. */
-void charter_asked(struct node *n, uint64_t from, struct bytes frame)
+/* Skips no change, because any trust list may be the one whose keys signed the peer's snapshot. */
+void trust_list_on_request(struct node *n, uint64_t from, struct bytes frame)
 {
     uint64_t known = 0;
     struct errtext why;
     struct arena a;
-    if (!frame_charter_ask_read(frame, &known) || heads_too_many(n, from)) {
+    if (!frame_trust_list_request_read(frame, &known) || heads_too_many(n, from)) {
         return;
     }
     arena_init(&a, LEDGER_QUERY_ARENA_MAX);
-    struct charter_reply r = {.height = ledger_charter_changes(n->ledger, known, UINT64_MAX).first};
+    struct charter_reply r = {.height =
+                                  ledger_trust_list_changes(n->ledger, known, UINT64_MAX).first};
     const struct receipts_head head = find_head(n, known, r.height, &a);
     if (head.size > 0 && !failed(put_proof(n, &head, &r, &a, &why))) {
         struct buf reply;
         buf_init_in(&reply, &a, PEER_FRAME_BYTES_MAX);
-        buf_put_u8(&reply, CHARTER_FRAME_VERSION);
+        buf_put_u8(&reply, TRUST_LIST_FRAME_VERSION);
         buf_put_u64(&reply, r.height);
-        buf_put_sized(&reply, r.charter);
+        buf_put_sized(&reply, r.trust_list);
         buf_put_sized(&reply, r.receipt);
         const struct bytes part = buf_bytes(&reply);
-        const err e = peer_send(n->links, from, FRAME_CHARTER, &part, 1);
+        const err e = peer_send(n->links, from, FRAME_TRUST_LIST, &part, 1);
         (void)e; /* the peer asks again */
     }
     arena_done(&a);
