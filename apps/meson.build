@@ -1,3 +1,8 @@
+expat_dep = dependency('expat', version: '>= 2.5')
+sqlite_dep = dependency('sqlite3', version: '>= 3.40')
+utf8proc_dep = dependency('libutf8proc')
+zip_dep = dependency('libzip', version: '>= 1.7')
+
 subdir('formats')
 
 # Each application is a library that links the shared office code, and no other application.

@@ -1,5 +1,5 @@
 # genesis/connectivity.c reads a node's configuration (server/).
-cli_deps = [apps_deps, audit_dep, backup_dep, server_dep]
+cli_deps = [cli_governance_dep, audit_dep, backup_dep, server_dep]
 cli_lib = static_library(
   'cli',
   files(
@@ -18,12 +18,12 @@ cli_lib = static_library(
     'commands/cmd_contract_check.c', 'commands/cmd_contract_new.c',
     'commands/cmd_contract_expand.c', 'commands/cmd_contract_restore.c',
     'commands/cmd_contract_schema.c', 'commands/cmd_contract_show.c', 'commands/cmd_contract_try.c',
-    'commands/cmd_bank_export.c',
-    'commands/cmd_decide.c', 'commands/cmd_directory_verify.c', 'commands/cmd_doctor.c',
+    
+    'commands/cmd_decide.c',  'commands/cmd_doctor.c',
     'commands/cmd_document.c', 'commands/cmd_erasure.c', 'commands/cmd_erasure_new.c',
     'commands/cmd_founding.c', 'commands/cmd_founding_check.c', 'commands/cmd_genesis.c',
     'commands/cmd_history.c', 'commands/cmd_institution.c', 'commands/cmd_keygen.c',
-    'commands/cmd_ledger_settings.c', 'commands/cmd_letter.c', 'commands/cmd_node.c',
+    'commands/cmd_ledger_settings.c',  'commands/cmd_node.c',
     'commands/cmd_node_delete_data.c', 'commands/cmd_node_update_profile.c', 'doctor/removal.c',
     'commands/cmd_node_keygen.c', 'commands/cmd_node_list.c', 'commands/cmd_party.c',
     'commands/cmd_party_export.c', 'commands/cmd_party_list.c', 'commands/cmd_party_profile.c',
@@ -32,7 +32,7 @@ cli_lib = static_library(
     'commands/cmd_rules.c', 'commands/cmd_rules_tools.c', 'commands/cmd_sign.c',
     'commands/cmd_status.c', 'commands/cmd_submit.c', 'commands/cmd_timer.c',
     'commands/cmd_contract_pause.c',
-    'commands/cmd_upgrade.c', 'commands/cmd_watch.c', 'commands/command_table.c',
+    'commands/cmd_upgrade.c', 'commands/cmd_watch.c', 
     'commands/erase_party.c', 'commands/personal_data.c', 'commands/posting_list.c',
     'commands/propose.c', 'doctor/backups.c',
     'commands/status_installation.c', 'doctor/gateway_survey.c', 'doctor/verdict.c',
@@ -52,11 +52,38 @@ cli_lib = static_library(
   c_args: cli_args,
   dependencies: cli_deps,
 )
-cli_dep = declare_dependency(
+cli_ledger_dep = declare_dependency(
   link_with: cli_lib,
   include_directories: root_inc,
   dependencies: cli_deps,
 )
+
+# The two builds of the command differ only in their table of commands.
+cli_alone_dep = declare_dependency(
+  link_with: static_library(
+    'cli_alone',
+    'command_table.c',
+    c_args: '-DLEDGER_ALONE',
+    dependencies: cli_ledger_dep,
+  ),
+  dependencies: cli_ledger_dep,
+)
+cli_dep = cli_alone_dep
+cli_modules = []  # loaded at run time
+if get_option('applications')
+  subdir('applications')
+  cli_dep = declare_dependency(
+    link_with: static_library(
+      'cli_applications',
+      'command_table.c',
+      cli_applications_sources,
+      dependencies: [cli_ledger_dep, apps_deps],
+    ),
+    dependencies: [cli_ledger_dep, apps_deps],
+  )
+  cli_modules += pdf_module
+endif
+
 # The command loads RocksDB when it first opens a store.
 lazy_rocksdb = custom_target(
   input: [concordatd, storage_sources],
@@ -76,9 +103,17 @@ concordat = executable(
   'main.c',
   lazy_rocksdb,
   link_args: concordat_link_args,
-  c_args: cli_args,
-  link_with: cli_lib,
-  link_depends: pdf_module,  # loaded at run time
-  dependencies: cli_deps,
+  link_depends: cli_modules,
+  dependencies: cli_dep,
   install: true,
 )
+if get_option('tests') and get_option('applications')
+  # Links only while the ledger's commands use nothing of apps/.
+  concordat_alone = executable(
+    'concordat-alone',
+    'main.c',
+    lazy_rocksdb,
+    link_args: concordat_link_args,
+    dependencies: cli_alone_dep,
+  )
+endif

@@ -6,6 +6,9 @@ test('runner_selftest', python, args: files('runner/selftest.py'), suite: 'tidy'
 
 subdir('tidy')
 subdir('unit')
+if not get_option('applications')
+  subdir_done()  # the other tests use the applications' commands and libraries
+endif
 subdir('vectors')
 subdir('reference')
 subdir('history')

@@ -1,4 +1,4 @@
-/* The commands of secret ballots; cli/commands/command_table.c lists them. */
+/* The commands of secret ballots; cli/command_table.c lists them. */
 #ifndef APPS_BALLOT_COMMANDS_H
 #define APPS_BALLOT_COMMANDS_H
 

@@ -1,4 +1,4 @@
-/* The commands of care schemes; cli/commands/command_table.c lists them. */
+/* The commands of care schemes; cli/command_table.c lists them. */
 #ifndef APPS_CARE_COMMANDS_H
 #define APPS_CARE_COMMANDS_H
 

@@ -1,4 +1,4 @@
-/* The commands of the shared office code; cli/commands/command_table.c lists them. */
+/* The commands of the shared office code; cli/command_table.c lists them. */
 #ifndef APPS_COMMON_COMMANDS_H
 #define APPS_COMMON_COMMANDS_H
 

@@ -19,6 +19,7 @@
 #include "cli/common/i18n.h"
 #include "cli/common/law.h"
 #include "cli/common/show.h"
+#include "input/plain_text.h"
 #include "rules/model/civil.h"
 
 enum { TEXTS_MAX = 1 << 30 };
@@ -132,7 +133,7 @@ static uint32_t tell_notices(struct billing *b)
             if (n != NULL) {
                 first = first == NULL ? n : first;
                 alike = alike && n->first == first->first && n->second == first->second;
-                name_list_add(&parties, locale_plain(&b->texts, b->month.members[i]->party),
+                name_list_add(&parties, plain_text(&b->texts, b->month.members[i]->party),
                               &b->texts);
             }
         }
@@ -168,7 +169,7 @@ static bool tell_missing(struct billing *b)
         struct name_list parties = {0};
         for (size_t i = 0; i < b->month.member_count; i++) {
             if (lacks(b->month.members[i], mention)) {
-                name_list_add(&parties, locale_plain(&b->texts, b->month.members[i]->party),
+                name_list_add(&parties, plain_text(&b->texts, b->month.members[i]->party),
                               &b->texts);
             }
         }

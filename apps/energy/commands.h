@@ -1,4 +1,4 @@
-/* The commands of energy communities; cli/commands/command_table.c lists them. */
+/* The commands of energy communities; cli/command_table.c lists them. */
 #ifndef APPS_ENERGY_COMMANDS_H
 #define APPS_ENERGY_COMMANDS_H
 

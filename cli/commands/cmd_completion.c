@@ -42,6 +42,7 @@ static const struct {
 };
 
 struct completing {
+    const struct command_table *table;
     const char *const *words;
     size_t count;        /* before the cursor's */
     const char *current; /* what she has typed of that one */
@@ -68,16 +69,17 @@ static void offer_names(const struct completing *c)
             snprintf(before + strlen(before), sizeof before - strlen(before), "%s ", c->words[i]);
         }
     }
-    for (const struct noun *n = COMMAND_TABLE.nouns; n->name != NULL && before[0] == '\0'; n++) {
+    for (const struct noun *n = c->table->nouns; n->name != NULL && before[0] == '\0'; n++) {
         offer(c, "", bytes_text(n->name), n->summary);
     }
     struct bytes last = {0};
-    for (size_t i = 0; COMMANDS[i] != NULL && before[0] != '\0'; i++) {
-        if (strncmp(COMMANDS[i]->name, before, strlen(before)) == 0) {
-            const char *rest = COMMANDS[i]->name + strlen(before);
+    for (size_t i = 0; c->table->commands[i] != NULL && before[0] != '\0'; i++) {
+        const struct command *command = c->table->commands[i];
+        if (command_is_built(command) && strncmp(command->name, before, strlen(before)) == 0) {
+            const char *rest = command->name + strlen(before);
             const struct bytes word = bytes_of(rest, strcspn(rest, " "));
             if (!bytes_equal(word, last)) {
-                offer(c, "", word, rest[word.size] == '\0' ? COMMANDS[i]->summary : "");
+                offer(c, "", word, rest[word.size] == '\0' ? command->summary : "");
             }
             last = word;
         }
@@ -176,7 +178,7 @@ static bool wants_contract(const struct completing *c, const struct command *com
 /* No output leaves it to the shell, which offers files. */
 static void print_next(const struct completing *c)
 {
-    const struct command *command = command_find(&COMMAND_TABLE, c->words, c->count);
+    const struct command *command = command_find(c->table, c->words, c->count);
     const char *last = c->count > 0 ? c->words[c->count - 1] : "";
     const struct option *pending = strncmp(last, "--", 2) == 0
                                        ? command_option(command ? command : &COMPLETION, last + 2)
@@ -197,7 +199,7 @@ static int run(const struct given *g)
 {
     if (given_has(g, "next")) {
         const size_t count = g->argument_count - 1;
-        print_next(&(struct completing){g->arguments, count, g->arguments[count]});
+        print_next(&(struct completing){g->table, g->arguments, count, g->arguments[count]});
         return EXIT_DONE;
     }
     for (size_t i = 0; i < sizeof SHELLS / sizeof *SHELLS && g->argument_count == 1; i++) {

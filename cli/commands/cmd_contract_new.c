@@ -3,8 +3,8 @@
 
 #include <stdio.h>
 
-#include "apps/common/retention/hold_seats.h"
 #include "base/limits.h"
+#include "cli/common/applications.h"
 #include "cli/common/policy_file.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
@@ -196,8 +196,9 @@ static err write_steps(const struct given *g, struct session *s, struct template
     if (!failed(e)) {
         report(g, in, outputs, count);
     }
-    if (!failed(e) && s != NULL && !given_has(g, "replaces")) {
-        hold_seats_offer(g, s, outputs[0].built.compiled.program, out);
+    const struct applications *apps = applications_of(g);
+    if (!failed(e) && apps != NULL && s != NULL && !given_has(g, "replaces")) {
+        apps->offer_hold_roles(g, s, outputs[0].built.compiled.program, out);
     }
     for (size_t i = 0; i < count; i++) {
         template_close(&outputs[i].built.compiled);

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "apps/common/directory/folder.h"
 #include "base/lab.h"
+#include "cli/common/applications.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/doctor/doctor.h"
@@ -89,10 +89,11 @@ static const char *node_profile(struct doctor *d, const char *node_config, const
 
 static const char *own_directory(struct doctor *d, const struct profile *p)
 {
-    char path[PATH_MAX];
-    return folder_default_directory(p, path) && may_exist(path)
-               ? arena_text(&d->arena, bytes_text(path))
-               : NULL;
+    if (d->applications == NULL) {
+        return NULL;
+    }
+    const char *path = d->applications->profile_directory(d, p);
+    return path != NULL && may_exist(path) ? path : NULL;
 }
 
 static void check_ledger(const struct given *g, struct doctor *d)
@@ -175,7 +176,8 @@ static void print_findings(const json_t *findings)
 
 static void check_instance(const struct given *g, const char *instance, json_t *all)
 {
-    struct doctor d = {.findings = json_array(), .instance = instance};
+    struct doctor d = {
+        .applications = applications_of(g), .findings = json_array(), .instance = instance};
     arena_init(&d.arena, ARENA_BYTES_MAX);
     check_ledger(g, &d);
     bool has_service = false;
@@ -187,7 +189,9 @@ static void check_instance(const struct given *g, const char *instance, json_t *
             has_service = true;
         }
     }
-    doctor_check_own_directory(&d);
+    if (!d.has_gateway_directory && d.own_directory != NULL) {
+        d.applications->check_directory(&d, d.own_directory);
+    }
     for (size_t i = 0; instance[0] != '\0' && i < json_array_size(d.findings); i++) {
         json_object_set_new(json_array_get(d.findings, i), "instance",
                             show_text(bytes_text(instance)));

@@ -3,8 +3,8 @@
 
 #include <inttypes.h>
 
-#include "apps/common/retention/hold_list.h"
 #include "cli/commands/propose.h"
+#include "cli/common/applications.h"
 #include "cli/common/show.h"
 #include "cli/governance/history.h"
 
@@ -94,7 +94,10 @@ static const struct option PRUNE_OPTIONS[] = {
 static err prune_args(struct session *s, const char **ret_action, struct buf *args)
 {
     TRY(history_prune_args(s, ret_action, args));
-    hold_warn_of_pruning(s);
+    const struct applications *apps = applications_of(s->given);
+    if (apps != NULL) {
+        apps->warn_of_holds(s);
+    }
     return err_ok();
 }
 

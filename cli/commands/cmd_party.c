@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "apps/common/directory/open_amounts.h"
+#include "cli/common/applications.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
@@ -159,8 +159,8 @@ static int run_party_close(const struct given *g)
     buf_init_in(&args, &s.profile.arena, ARGS_BYTES_MAX);
     rules_args_put_text(&args, "party", bytes_text(g->arguments[0]));
     const err e = govern_act(&s, "party_close", &args, &code);
-    if (!failed(e) && code == EXIT_DONE &&
-        failed(open_amounts_warn_of_balances(&s, g->arguments[0]))) {
+    if (!failed(e) && code == EXIT_DONE && applications_of(g) != NULL &&
+        failed(applications_of(g)->warn_of_balances(&s, g->arguments[0]))) {
         complain(EXIT_DONE, "warning: her balances could not be checked: %s", s.why.text);
     }
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);

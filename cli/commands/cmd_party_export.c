@@ -7,9 +7,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "apps/common/directory/folder.h"
-#include "apps/common/directory/personal_files.h"
 #include "cli/commands/personal_data.h"
+#include "cli/common/applications.h"
 #include "clients/core/contract_fetch.h"
 #include "clients/core/rows.h"
 #include "crypto/keyfile.h"
@@ -48,8 +47,9 @@ static int on_text(const char *text, size_t size, void *buf)
 }
 
 /* Takes the reference to `fields`. */
-static void put_line(struct exporting *x, const char *type, json_t *fields)
+static void put_line(void *ctx, const char *type, json_t *fields)
 {
+    struct exporting *x = ctx;
     json_t *line = json_pack("{ss}", "type", type);
     json_object_update_new(line, fields);
     (void)json_dump_callback(line, on_text, &x->text, JSON_COMPACT);
@@ -59,8 +59,9 @@ static void put_line(struct exporting *x, const char *type, json_t *fields)
                         json_integer(json_integer_value(json_object_get(x->counts, type)) + 1));
 }
 
-static void put_omission(struct exporting *x, const char *what, const char *text)
+static void put_omission(void *ctx, const char *what, const char *text)
 {
+    struct exporting *x = ctx;
     put_line(x, "not_included", json_pack("{ss ss}", "what", what, "text", text));
     json_array_append_new(x->omissions, json_string(text));
 }
@@ -387,47 +388,6 @@ static void put_access_log(struct exporting *x)
     json_decref(nodes);
 }
 
-static void put_lines(struct exporting *x, const char *type, const json_t *lines)
-{
-    for (size_t i = 0; i < json_array_size(lines); i++) {
-        put_line(x, type, json_incref(json_array_get(lines, i)));
-    }
-}
-
-static void put_directory(struct exporting *x)
-{
-    struct bank_identity identity = bank_identity_new();
-    const struct personal_search search = {.directory = given_value(x->s->given, "directory"),
-                                           .party = x->s->profile.party,
-                                           .identity = &identity,
-                                           .with_content = true};
-    struct personal_files files = personal_files_collect(x->s, &search);
-    put_lines(x, "list_row", files.rows);
-    put_lines(x, "file_row", files.file_rows);
-    put_lines(x, "meter_edit", files.meter_edits);
-    put_lines(x, "document", files.documents);
-    put_lines(x, "bank_entry", files.bank_entries);
-    if (json_array_size(files.lists) > 0) {
-        put_omission(x, "shared_files",
-                     "Bank files, other people's rows and documents, and the further sheets of a "
-                     "stored workbook, which may mention you. Ask the institution.");
-    }
-    if (json_array_size(files.doubtful_entries) > 0) {
-        put_omission(x, "bank_entries",
-                     "Unbooked bank entries that may be yours or somebody else's, such as those "
-                     "from another account with a name like yours. Ask the institution.");
-    }
-    if (files.incomplete) {
-        put_omission(x, "directory",
-                     "Some stored lists or documents, which are unreadable or too large. Ask the "
-                     "institution.");
-    }
-    personal_files_done(&files);
-    bank_identity_done(&identity);
-}
-
-/* ---- the command ---- */
-
 static err write_export(struct exporting *x, const char *path)
 {
     struct session *s = x->s;
@@ -442,7 +402,14 @@ static err write_export(struct exporting *x, const char *path)
     TRY(level >= LEVEL_4 ? search_if_pruned(x) : err_ok());
     TRY(put_each(x, x->tables, put_table));
     TRY(put_each(x, x->accounts, put_account));
-    put_directory(x);
+    const struct applications *apps = applications_of(x->s->given);
+    if (apps != NULL) {
+        apps->export_personal_files(x->s, &(struct export_lines){put_line, put_omission, x});
+    } else {
+        put_omission(x, "directory",
+                     "Stored lists and documents, which a build of the ledger alone cannot read. "
+                     "Ask the institution.");
+    }
     put_access_log(x);
     for (size_t i = 0; i < sizeof OMISSIONS / sizeof *OMISSIONS; i++) {
         put_omission(x, OMISSIONS[i].what, OMISSIONS[i].text);

@@ -6,9 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "apps/common/retention/hold_list.h"
 #include "base/hex.h"
-#include "cli/commands/contract_changes.h"
+#include "cli/common/applications.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/backtest.h"
@@ -172,8 +171,9 @@ static err show(struct session *s, uint64_t number, const struct reader *reader)
     proposal_print(p, reader);
     if (bytes_equal(p->action, bytes_text("contract_deploy"))) {
         static const char *const TAGS[RULES_LANGUAGES] = {"en", "fr", "nl", "de"};
-        if (json_is_integer(json_object_get(difference.json, "replaces"))) {
-            contract_print_changes(s, p, reader);
+        const struct applications *apps = applications_of(s->given);
+        if (apps != NULL && json_is_integer(json_object_get(difference.json, "replaces"))) {
+            apps->print_contract_changes(s, p, reader);
         }
         printf("\n%s\n  concordat contract show --proposal %llu --text --lang %s\n",
                words_text(reader->language, WORD_READING), (unsigned long long)number,
@@ -498,8 +498,8 @@ static int send_votes(const struct given *g, struct own_vote vote, const uint64_
             margin_change_warn_vote(&s, numbers[i]);
             e = history_check_vote(&s, numbers[i], &prunes);
         }
-        if (prunes && !failed(e)) {
-            hold_warn_of_pruning(&s);
+        if (prunes && !failed(e) && applications_of(g) != NULL) {
+            applications_of(g)->warn_of_holds(&s);
         }
         e = failed(e) ? e : proposal_send_as(&s, &signers, "vote", &args, numbers[i], &outcome);
         buf_done(&args);

@@ -7,9 +7,11 @@
 
 #include "base/hex.h"
 #include "cli/commands/personal_data.h"
+#include "cli/common/applications.h"
 #include "cli/common/filled_reply.h"
 #include "cli/common/proofs.h"
 #include "cli/common/query_options.h"
+#include "cli/common/replacement.h"
 #include "cli/common/show.h"
 #include "clients/core/conditions.h"
 #include "rules/model/place.h"
@@ -175,8 +177,9 @@ static err check_replaced_table(struct session *s, const struct rows_request *q,
                                           .name = bytes_of(q->place.data, size),
                                           .answer = found ? REPLACEMENT_ANSWER_FOUND
                                                           : REPLACEMENT_ANSWER_EMPTY};
-    for (size_t i = 0; REPLACEMENTS[i] != NULL; i++) {
-        TRY(replacement_check(s, REPLACEMENTS[i], &read));
+    const struct applications *apps = applications_of(s->given);
+    for (size_t i = 0; apps != NULL && apps->replacements[i] != NULL; i++) {
+        TRY(replacement_check(s, apps->replacements[i], &read));
     }
     return err_ok();
 }

@@ -8,7 +8,9 @@
 #include "base/hex.h"
 #include "cli/commands/personal_data.h"
 #include "cli/commands/posting_list.h"
+#include "cli/common/applications.h"
 #include "cli/common/query_options.h"
+#include "cli/common/replacement.h"
 #include "cli/common/show.h"
 #include "clients/core/contract_fetch.h"
 #include "proto/chunks.h"
@@ -382,7 +384,11 @@ static err check_replaced_action(struct watching *w, const struct replaced_form 
 static err check_replaced_actions(struct watching *w)
 {
     const struct given *g = w->s->given;
-    for (const struct replaced_form *const *r = REPLACEMENTS; *r != NULL; r++) {
+    const struct applications *apps = applications_of(g);
+    if (apps == NULL) {
+        return err_ok();
+    }
+    for (const struct replaced_form *const *r = apps->replacements; *r != NULL; r++) {
         if (is_action_given(g, (*r)->new_event)) {
             continue;
         }

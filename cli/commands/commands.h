@@ -3,16 +3,9 @@
 #define CLI_COMMANDS_H
 
 #include "cli/common/command.h"
-#include "cli/common/replacement.h"
-
-/* All commands, ended by NULL. */
-extern const struct command *const COMMANDS[];
 
 /* The commands and their nouns, for command_main. */
 extern const struct command_table COMMAND_TABLE;
-
-/* The applications' tables and events that a term replaces, ended by NULL. */
-extern const struct replaced_form *const REPLACEMENTS[];
 
 extern const struct command KEYGEN_INSTITUTION, NODE_KEYGEN, CERTIFICATE_NEW, KEYGEN_PARTY,
     CERTIFICATE_SIGN, CA_KEYGEN;
@@ -40,7 +33,7 @@ extern const struct command RECEIPT_GET, RECEIPT_VERIFY, RECEIPT_SHOW, POLICY, S
 extern const struct command CONSISTENCY_GET, CONSISTENCY_VERIFY;
 extern const struct command BALANCE, ROWS, STATEMENT, ACCOUNT_CHECK, OUTCOME, WATCH, STATUS;
 extern const struct command DOCTOR, CERTIFICATE_RENEW;
-extern const struct command ACCOUNT_COMPARE, BANK_EXPORT, LETTER_WRITE;
+extern const struct command ACCOUNT_COMPARE;
 extern const struct command AUDIT, EXPORT, UPGRADE_STATUS, UPGRADE_RAISE;
 extern const struct command RECOVERY_PLAN, RECOVERY_PROPOSE, RECOVERY_SIGN, RECOVERY_START;
 extern const struct command BACKUP_NEW, BACKUP_VERIFY, BACKUP_LIST, BACKUP_DECRYPT;
@@ -54,8 +47,6 @@ extern const struct command RULES_RUN;
 extern const struct command CONTRACT_PAUSE, CONTRACT_RESUME, TIMER_CANCEL;
 extern const struct command RULES_FMT, RULES_MUTATE, RULES_EXPLAIN, CONTRACT_TRY, CONTRACT_EXPAND;
 extern const struct command COMPLETION;
-
-extern const struct command DIRECTORY_VERIFY;
 
 extern const struct command ACCOUNT_LIST;
 

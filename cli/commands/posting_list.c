@@ -3,9 +3,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "apps/formats/text/csv.h"
 #include "base/limits.h"
 #include "cli/common/show.h"
+#include "input/csv_cell.h"
 #include "rules/model/program.h"
 
 /* `posting` counts within a record. With `position`, it tells equal postings apart. */

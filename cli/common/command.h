@@ -30,6 +30,7 @@ struct option {
 
 /* What stood on the command line. */
 struct given {
+    const struct command_table *table;
     const struct command *command;
     const char *arguments[ARGUMENTS_MAX];
     size_t argument_count;
@@ -63,7 +64,14 @@ struct noun {
 struct command_table {
     const struct command *const *commands; /* ended by NULL */
     const struct noun *nouns;              /* ended by a NULL name */
+    const struct applications *applications; /* NULL in a build of the ledger alone */
 };
+
+/* A build of the ledger alone knows only the names of the applications' commands. */
+static inline bool command_is_built(const struct command *c)
+{
+    return c->run != NULL;
+}
 
 /* The value of an option, or NULL; the last one counts. */
 const char *given_value(const struct given *g, const char *name);

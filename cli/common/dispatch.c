@@ -9,6 +9,7 @@
 #include "base/require.h"
 #include "base/version.h"
 #include "cli/common/alias.h"
+#include "cli/common/applications.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/help.h"
 #include "cli/common/passphrase.h"
@@ -110,7 +111,8 @@ const struct command *command_find(const struct command_table *table, const char
                                    size_t count)
 {
     const struct heading h = heading_of(words, count);
-    return find(table, &h).command;
+    const struct command *c = find(table, &h).command;
+    return c != NULL && command_is_built(c) ? c : NULL;
 }
 
 static const char *nearest_command(const struct command_table *table, const struct heading *h)
@@ -271,10 +273,13 @@ static bool is_json(const char *word)
     return strcmp(word, "--json") == 0;
 }
 
-static int run_match(const struct heading *h, struct match m)
+static int run_match(const struct command_table *table, const struct heading *h, struct match m)
 {
     const struct command *c = m.command;
-    struct given g = {.command = c};
+    if (!command_is_built(c)) {
+        return complain_of_missing_applications(c->name);
+    }
+    struct given g = {.table = table, .command = c};
     int code = parse(&g, h, m.words);
     if (code == EXIT_DONE && m.alias != NULL && m.alias->implied != NULL) {
         code = add_value(&g, command_option(c, m.alias->implied), "");
@@ -319,6 +324,8 @@ static int help_on(const struct command_table *table, const struct heading *h)
     } else if ((c == NULL || is_noun(table, h->line[h->at[0]])) &&
                help_print_group(table, join_words(h, h->count, words), stdout)) {
         return EXIT_DONE;
+    } else if (c != NULL && !command_is_built(c)) {
+        return complain_of_missing_applications(c->name);
     } else if (c != NULL) {
         help_print_command(c);
     } else {
@@ -360,7 +367,7 @@ static int run(const struct command_table *table, const char *const *line, size_
         help_print_group(table, first, stdout)) {
         return EXIT_DONE;
     }
-    return run_match(&h, m);
+    return run_match(table, &h, m);
 }
 
 /* What was printed must have arrived, or a full disk would pass for success. A reader that has seen

@@ -79,9 +79,12 @@ static bool alias_begins_with(const struct command *c, const char *words)
     return false;
 }
 
+static const char NOT_BUILT[] = "(not in a build of the ledger alone)";
+
 static void print_summary(const struct command *c, FILE *to)
 {
-    fprintf(to, "  %-25s  %.*s\n", c->name, (int)strcspn(c->summary, "\n"), c->summary);
+    const char *summary = command_is_built(c) ? c->summary : NOT_BUILT;
+    fprintf(to, "  %-25s  %.*s\n", c->name, (int)strcspn(summary, "\n"), summary);
 }
 
 /* An earlier group, such as `rules`, lists today's names of its commands. */
@@ -108,6 +111,21 @@ bool help_print_group(const struct command_table *table, const char *words, FILE
     return any;
 }
 
+static bool belongs_to(const struct command *c, const struct noun *noun)
+{
+    return begins_with(c, noun->name) || strcmp(c->name, noun->name) == 0;
+}
+
+static bool has_built_command(const struct command_table *table, const struct noun *noun)
+{
+    for (size_t i = 0; table->commands[i] != NULL; i++) {
+        if (belongs_to(table->commands[i], noun) && command_is_built(table->commands[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void help_print_overview(const struct command_table *table)
 {
     puts("usage: concordat NOUN VERB [arguments] [--profile FILE] [--json]");
@@ -115,7 +133,9 @@ void help_print_overview(const struct command_table *table)
         if (noun->heading != NULL) {
             printf("\n%s:\n", noun->heading);
         }
-        printf("  %-12s  %s\n", noun->name, noun->summary);
+        if (has_built_command(table, noun)) {
+            printf("  %-12s  %s\n", noun->name, noun->summary);
+        }
     }
     puts("\n`concordat NOUN --help` lists a noun's verbs. `concordat help all` lists every\n"
          "command, the global options and the exit codes.");
@@ -135,7 +155,7 @@ void help_print_all(const struct command_table *table)
         }
         for (size_t i = 0; table->commands[i] != NULL; i++) {
             const struct command *c = table->commands[i];
-            if (begins_with(c, noun->name) || strcmp(c->name, noun->name) == 0) {
+            if (belongs_to(c, noun) && command_is_built(c)) {
                 print_summary(c, stdout);
             }
         }

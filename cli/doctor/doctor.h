@@ -3,10 +3,14 @@
 #ifndef CLI_DOCTOR_DOCTOR_H
 #define CLI_DOCTOR_DOCTOR_H
 
+#include "cli/common/applications.h"
 #include "clients/core/diagnosis.h"
 #include "server/config/config.h"
 
+enum { HOUR_S = 3600 };
+
 struct doctor {
+    const struct applications *applications; /* NULL in a build of the ledger alone */
     json_t *findings;
     struct arena arena;
     const char *instance;      /* "": the first ledger, or files that the user has named */
@@ -37,10 +41,9 @@ void doctor_check_backups(struct doctor *d, const struct config *c);
 
 /* This machine's gateway, with its proxy, sign-up and directory. */
 void doctor_check_gateway(struct doctor *d, const char *config);
-void doctor_check_directory(struct doctor *d, const char *directory);
 
-/* The directory of the user's profile, unless a gateway has one. Call it after the gateway. */
-void doctor_check_own_directory(struct doctor *d);
+/* Reports it if the systemd timer of an installed service is stopped. */
+void doctor_check_timer(struct doctor *d, const char *service);
 
 void doctor_check_mail(struct doctor *d, const char *config);
 

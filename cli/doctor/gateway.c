@@ -164,7 +164,10 @@ void doctor_check_gateway(struct doctor *d, const char *config)
     }
     check_sign_up(d, report);
     if (json_object_get(report, "directory") != NULL) {
-        doctor_check_directory(d, diagnosis_text(report, "directory"));
+        d->has_gateway_directory = true;
+        if (d->applications != NULL) {
+            d->applications->check_directory(d, diagnosis_text(report, "directory"));
+        }
     } else if (!is_valid) {
         diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_SKIPPED,
                       "correct the gateway's settings first",

@@ -1,7 +1,7 @@
 input_dep = declare_dependency(
   link_with: static_library(
     'input',
-    files('findings.c', 'iban.c', 'message.c'),
+    files('csv_cell.c', 'findings.c', 'iban.c', 'message.c', 'plain_text.c'),
     dependencies: base_dep,
   ),
   dependencies: base_dep,

@@ -27,9 +27,9 @@ LAYERS = [
     ["cli"],
 ]
 
-# The ledger does not depend on its applications, whatever their row. Only these folders join them.
+# The ledger does not depend on its applications, whatever their row. Only these places join them.
 APPS = "apps/"
-USERS_OF_APPS = ("cli/commands/", "cli/doctor/")
+USERS_OF_APPS = ("cli/applications/", "cli/command_table.c")
 
 # Lowest first; "." is the component's own folder. A folder may use those before it.
 SUBFOLDERS = {
@@ -43,7 +43,7 @@ SUBFOLDERS = {
     "apps/care": [".", "caseload", "apply", "corrections", "hours", "report"],
     "apps/energy": ["meter", "prices", "bill", "invoice", "import", "keys", "billing", "books",
                     "."],
-    "cli": ["genesis", "recovery", "authoring", "doctor", "commands", "."],
+    "cli": ["genesis", "recovery", "authoring", "doctor", "commands", "applications", "."],
     "gateway": ["json", "http", "jobs", "."],
 }
 

@@ -7,7 +7,7 @@ import tempfile
 
 TIDY = os.path.join(os.path.dirname(os.path.abspath(__file__)), "tidy.py")
 PARTS = '#include "server/parts.h"\n'
-BOUNDARY = "only cli/commands/ and cli/doctor/ use apps/"
+BOUNDARY = "only cli/applications/ and cli/command_table.c use apps/"
 CLEAN = {
     "lib/base/x.h": "int x_get(void);\n",
     "lib/base/x.c": '#include "base/x.h"\n\nint x_get(void)\n{\n    return 1;\n}\n'
@@ -21,8 +21,8 @@ CLEAN = {
     "server/node.c": PARTS + "void node_run(void)\n{\n    heads_seen(node_run);\n}\n",
     "cli/commands/w.c": "const struct command WATCH = {0};\nstatic int x_get(void)\n{\n}\n",
     "cli/common/s.c": "int s(void)\n{\n    return WATCH; /* an enumerator */\n}\n",
-    "cli/doctor/d.c": '#include "apps/tax/t.h"\nint d(void)\n{\n    return tax_due();\n}\n',
-    "cli/meson.build": "files('commands/w.c', 'common/s.c', 'doctor/d.c')\n",
+    "cli/applications/d.c": '#include "apps/tax/t.h"\nint d(void)\n{\n    return tax_due();\n}\n',
+    "cli/meson.build": "files('commands/w.c', 'common/s.c', 'applications/d.c')\n",
     "apps/tax/t.h": "int tax_due(void);\n",
     "apps/tax/t.c": '#include "apps/tax/t.h"\nint tax_due(void)\n{\n}\n',
     "apps/tax/meson.build": "files('t.c')\n",
@@ -70,7 +70,8 @@ FAULTS = {
     **{f"{user} uses {used}": (f"{user}/m.c", f'#include "{used}/h.h"\n', BOUNDARY)
        for user, used in [("gateway", "apps/formats/bank"), ("cli/common", "apps/formats/table"),
                           ("clients/core", "apps/formats/text"), ("cli/genesis", "apps/common"),
-                          ("server", "apps/formats/table"), ("cli", "apps/energy")]},
+                          ("server", "apps/formats/table"), ("cli", "apps/energy"),
+                          ("cli/commands", "apps/care"), ("cli/doctor", "apps/common")]},
     "call across the boundary": ("cli/genesis/m.c",
                                  "int tax_due(void);\nint m(void)\n{\n    return tax_due();\n}\n",
                                  f"may not use tax_due of apps/tax/t.c: {BOUNDARY}"),

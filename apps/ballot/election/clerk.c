@@ -7,6 +7,7 @@
 #include "apps/formats/text/locale.h"
 #include "base/name.h"
 #include "cli/common/findings_report.h"
+#include "input/plain_text.h"
 #include "proto/persons.h"
 #include "rules/host/lookup.h"
 #include "rules/tools/contract_zone.h"
@@ -107,7 +108,7 @@ static size_t warn_of_costs(struct election *e, const json_t *args)
         const json_t *option = json_array_get(options, i);
         if (row_integer(option, "cost") > row_integer(args, "budget")) {
             complain(EXIT_DONE, "warning: '%s' costs more than the whole budget, so it cannot win",
-                     locale_plain(&e->arena, row_string(option, "name")));
+                     plain_text(&e->arena, row_string(option, "name")));
             warnings++;
         }
     }

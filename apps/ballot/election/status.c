@@ -8,6 +8,7 @@
 #include "base/hex.h"
 #include "cli/common/recent_recovery.h"
 #include "cli/common/show.h"
+#include "input/plain_text.h"
 
 err election_list(struct election *e, json_t *all)
 {
@@ -192,7 +193,7 @@ static err add_tasks(struct election *e, json_t *tasks)
 
 static const char *plain(struct election *e, const json_t *row, const char *name)
 {
-    return locale_plain(&e->arena, row_string(row, name));
+    return plain_text(&e->arena, row_string(row, name));
 }
 
 static const char *amount(struct election *e, int64_t count)
@@ -205,7 +206,7 @@ static const char *amount(struct election *e, int64_t count)
 
 static const char *plain_name(struct election *e, const json_t *option)
 {
-    return locale_plain(&e->arena, ballot_option_name(option));
+    return plain_text(&e->arena, ballot_option_name(option));
 }
 
 static const char *outcome_of(const struct election *e, const json_t *option)

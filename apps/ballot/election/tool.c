@@ -10,6 +10,7 @@
 
 #include "apps/formats/text/locale.h"
 #include "crypto/keyfile.h"
+#include "input/plain_text.h"
 #include "storage/dir.h"
 
 #define HOW_TO_INSTALL                                                                             \
@@ -88,7 +89,7 @@ err tool_run(struct tool *t, const char *arguments, const char *input)
     }
     TRY(tool_read(t, "errors", &errors));
     return err_fail(e->why, ERR_DENIED, "`belenios-tool %s` failed: %s", arguments,
-                    locale_plain(&e->arena, errors));
+                    plain_text(&e->arena, errors));
 }
 
 /* A minor release may not read another's keys. */
@@ -105,7 +106,7 @@ static err check_version(struct tool *t)
     if (recorded[0] != '\0' && strcmp(recorded, t->version) != 0) {
         return err_fail(e->why, ERR_UNSUPPORTED,
                         "%s uses belenios-tool %s, not %s; set BELENIOS_TOOL to that version",
-                        e->id, locale_plain(&e->arena, recorded), t->version);
+                        e->id, plain_text(&e->arena, recorded), t->version);
     }
     return err_ok();
 }

@@ -13,12 +13,12 @@
 #include "apps/care/caseload/files.h"
 #include "apps/care/caseload/numbering.h"
 #include "apps/care/caseload/recorded.h"
-#include "apps/formats/text/csv.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/rows.h"
 #include "crypto/keyfile.h"
+#include "input/csv_cell.h"
 
 enum { EXPORT_BYTES_MAX = 1 << 30 };
 

@@ -2,11 +2,11 @@
 
 #include <stdlib.h>
 
-#include "apps/formats/text/csv.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
+#include "input/csv_cell.h"
 
 #define COMMITMENT_TAG "concordat/caseload/v1\n"
 #define PLAN_ARENA ((size_t)4 << 30)

@@ -10,10 +10,8 @@
 
 #include <jansson.h>
 
+#include "cli/common/applications.h"
 #include "storage/folder.h"
-
-#define DIRECTORY_OPTION                                                                           \
-    {"directory", "DIR", "stored lists and archive; default: `directory` beside the profile", false}
 
 /* No contract's name begins with it. */
 #define FOLDER_LEDGER_PREFIX "@"

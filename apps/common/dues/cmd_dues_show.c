@@ -10,6 +10,7 @@
 #include "base/name.h"
 #include "cli/common/show.h"
 #include "cli/governance/pauses.h"
+#include "input/plain_text.h"
 #include "rules/host/lookup.h"
 
 enum { IBAN_END = 4 };
@@ -207,7 +208,7 @@ static void print_text(struct showing *s, struct dues_cases cases)
         printf("%s has no bill in %s\n", s->party, s->tables.law.name);
     }
     for (const struct dues_case *c = cases.list; c < cases.list + cases.count; c++) {
-        const char *id = locale_plain(&s->tables.arena, c->id);
+        const char *id = plain_text(&s->tables.arena, c->id);
         if (c->open == 0) {
             printf("%s: owes nothing\n", id);
         } else {

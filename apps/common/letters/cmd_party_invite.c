@@ -11,7 +11,6 @@
 #include "apps/common/letters/invitation.h"
 #include "apps/common/letters/invitation_key.h"
 #include "apps/common/people/contacts.h"
-#include "apps/formats/text/csv.h"
 #include "base/mem.h"
 #include "base/name.h"
 #include "base/progress.h"
@@ -21,6 +20,7 @@
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/key_options.h"
+#include "input/csv_cell.h"
 
 enum { KEYS_NEEDED = 2 }; /* the code's, and then the browser's beside it */
 

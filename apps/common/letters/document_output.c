@@ -21,6 +21,7 @@
 #include "base/require.h"
 #include "cli/common/command.h"
 #include "crypto/keyfile.h"
+#include "input/plain_text.h"
 
 enum { CONTENT_BYTES_MAX = 1 << 30 };
 
@@ -214,7 +215,7 @@ const struct letterhead *output_load_letterhead(struct document_output *o, const
 static void note_file(struct document_output *o, const char *path)
 {
     if (path != NULL) {
-        json_array_append_new(o->files, json_string(locale_plain(&o->arena, path)));
+        json_array_append_new(o->files, json_string(plain_text(&o->arena, path)));
     }
 }
 

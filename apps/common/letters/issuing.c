@@ -12,6 +12,7 @@
 #include "base/require.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/unsigned.h"
+#include "input/plain_text.h"
 #include "rules/host/lookup.h"
 #include "rules/tools/contract_zone.h"
 
@@ -228,8 +229,7 @@ void issuing_done(struct issuing *run)
 static void note(struct issuing *run, enum issuing_notice notice, const struct issuing_plan *plan)
 {
     if (run->archive.as_issuer || notice == ISSUING_FOREIGN) {
-        name_list_add(&run->notices[notice], locale_plain(&run->arena, plan->id.number),
-                      &run->arena);
+        name_list_add(&run->notices[notice], plain_text(&run->arena, plan->id.number), &run->arena);
     }
 }
 
@@ -263,7 +263,7 @@ err issuing_find(struct issuing *run, const struct archive_id *id, struct issuin
     const struct errtext cause = *why;
     if (!run->archive.as_issuer) {
         complain(EXIT_DONE, "%s: the original is not available here; ask %s for it",
-                 locale_plain(&run->arena, id->number), run->issuer);
+                 plain_text(&run->arena, id->number), run->issuer);
     } else if (run->request.writes && ret->entry.state == ARCHIVE_FOREIGN) {
         /* --reissue would mark her first document as a replacement. */
         return err_fail(why, ERR_CONFLICT, "%s", cause.text);

@@ -2,6 +2,7 @@
 
 #include "cli/template/modules.h"
 #include "crypto/keyfile.h"
+#include "input/plain_text.h"
 #include "rules/explain/placeholders.h"
 #include "rules/model/program.h"
 
@@ -123,8 +124,8 @@ const char *labels_phrase_filled(const struct labels *labels, const struct local
                                  int32_t day)
 {
     const char *phrase = labels_phrase(labels, locale, arena_text(locale->arena, source));
-    return locale_plain(locale->arena, rules_filled(bytes_text(phrase), program, day,
-                                                    locale->language, locale->arena));
+    return plain_text(locale->arena, rules_filled(bytes_text(phrase), program, day,
+                                                  locale->language, locale->arena));
 }
 
 const char *labels_find(const struct labels *labels, const struct locale *locale, const char *key)

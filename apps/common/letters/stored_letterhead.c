@@ -8,6 +8,7 @@
 #include "cli/common/profile_options.h"
 #include "clients/core/profile.h"
 #include "crypto/keyfile.h"
+#include "input/plain_text.h"
 
 enum {
     LOGO_BYTES_MAX = 8 << 20, /* as much as a gateway serves */
@@ -79,7 +80,7 @@ static err take_member(const char *key, const char *text, struct arena *a, struc
     }
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         if (strcmp(key, texts[i].key) == 0) {
-            *texts[i].text = contact_join_lines(a, locale_plain(a, text), ", ");
+            *texts[i].text = contact_join_lines(a, plain_text(a, text), ", ");
             return err_ok();
         }
     }
@@ -96,7 +97,7 @@ static err take_members(const char *path, json_t *file, struct arena *a, struct 
         const char *key = json_object_iter_key(at);
         const err e = take_member(key, json_string_value(json_object_iter_value(at)), a, l, reterr);
         if (failed(e)) {
-            result = err_wrapf(reterr, e, "%s: '%s' is left out", path, locale_plain(a, key));
+            result = err_wrapf(reterr, e, "%s: '%s' is left out", path, plain_text(a, key));
         } else {
             l->branded = l->branded || strcmp(key, "website") != 0;
         }

@@ -3,8 +3,8 @@
 #include <string.h>
 #include <strings.h>
 
-#include "apps/formats/text/csv.h"
 #include "base/require.h"
+#include "input/csv_cell.h"
 #include "input/iban.h"
 
 static const char SEPARATORS[] = PEOPLE_READER_SEPARATORS;

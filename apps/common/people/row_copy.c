@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "apps/formats/text/csv.h"
+#include "input/csv_cell.h"
 
 enum { PERCENT_SHIFT = 2, NUMBER_TEXT_SIZE = 64 };
 

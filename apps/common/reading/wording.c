@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "cli/common/i18n.h"
+#include "input/plain_text.h"
 #include "rules/explain/placeholders.h"
 
 READING_ROWS(CATALOG_DEFINE)
@@ -151,8 +152,8 @@ static const char *string_text(const struct reading_subject *c, struct bytes nam
     if (text[0] == '\0') {
         return locale_word(c->locale, READING_EMPTY);
     }
-    return locale_plain(c->locale->arena, type->word_count > 0 ? choice_text(c, name, text)
-                                                               : words_in(c, name, text));
+    return plain_text(c->locale->arena,
+                      type->word_count > 0 ? choice_text(c, name, text) : words_in(c, name, text));
 }
 
 const char *reading_value(const struct reading_subject *c, struct bytes name,
@@ -169,7 +170,7 @@ const char *reading_value(const struct reading_subject *c, struct bytes name,
         return string_text(c, name, type, json_string_value(value));
     }
     char *dumped = json_dumps(value, JSON_ENCODE_ANY);
-    const char *text = locale_plain(c->locale->arena, dumped == NULL ? "" : dumped);
+    const char *text = plain_text(c->locale->arena, dumped == NULL ? "" : dumped);
     free(dumped);
     return text;
 }

@@ -5,6 +5,7 @@
 #include "apps/formats/bank/sepa.h"
 #include "apps/formats/text/name_list.h"
 #include "cli/common/command.h"
+#include "input/plain_text.h"
 
 enum { TEXT_BYTES_MAX = 1 << 30 };
 
@@ -160,7 +161,7 @@ static void note_gap(struct remedy **list, struct profile_gap gap, struct arena 
     }
     struct parties *p = &(*list)->parties;
     if (map_put(&p->seen, bytes_text(gap.where), p) == NULL) {
-        name_list_add(&p->names, locale_plain(a, gap.where), a);
+        name_list_add(&p->names, plain_text(a, gap.where), a);
     }
 }
 

@@ -1,5 +1,7 @@
 #include "apps/energy/books/books_tables.h"
 
+#include "input/plain_text.h"
+
 #include <stdio.h>
 
 static const struct sheet_column VAT[] = {
@@ -157,7 +159,7 @@ static void print_balances(const struct books_report *r, struct arena *a)
     printf("\n%-*s %12s %12s %12s  NAME\n", width, "OWED BY (-: OWED TO)", "AT START", "AT END",
            "OVERDUE");
     for (const struct books_balance *b = r->balances; b < r->balances + r->balance_count; b++) {
-        const char *name = b->party->name == NULL ? "" : locale_plain(a, b->party->name);
+        const char *name = b->party->name == NULL ? "" : plain_text(a, b->party->name);
         printf("%-*s %12s %12s %12s  %.*s\n", width, b->party->party, eur(a, b->opening.owed),
                eur(a, b->closing.owed), eur(a, b->closing.overdue), (int)strcspn(name, "\n"), name);
         total.opening.owed += b->opening.owed;

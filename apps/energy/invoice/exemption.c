@@ -1,5 +1,7 @@
 #include "apps/energy/invoice/exemption.h"
 
+#include "input/plain_text.h"
+
 #include <ctype.h>
 #include <strings.h>
 
@@ -156,7 +158,7 @@ const char *exemption_of_line(const struct locale *locale, const struct invoice 
 {
     struct arena *a = locale->arena;
     if (l->exemption != NULL) {
-        return contact_join_lines(a, locale_plain(a, l->exemption), " ");
+        return contact_join_lines(a, plain_text(a, l->exemption), " ");
     }
     const char *note = contact_clean(a, &in->seller).note;
     const char *claim = in->reasons_by_line ? select_sentences(a, note, true) : "";

@@ -3,6 +3,7 @@
 #include "apps/energy/bill/mandatory.h"
 #include "apps/energy/invoice/exemption.h"
 #include "apps/formats/bank/sepa.h"
+#include "input/plain_text.h"
 
 enum { RATE_ONE = 1000000 }; /* 100 % */
 enum { POSTCODE_DIGITS_MIN = 4 };
@@ -213,11 +214,11 @@ const char *invoice_line_name(const struct locale *locale, const struct invoice_
     if (l->producer != NULL) {
         text = SAID(locale, SAY_FEE_ON, l->producer);
     }
-    const char *name = contact_join_lines(locale->arena, locale_plain(locale->arena, text), " ");
+    const char *name = contact_join_lines(locale->arena, plain_text(locale->arena, text), " ");
     name = name[0] == '\0' ? locale_word(locale, NAMES[l->item]) : name;
     if (l->band != NULL) {
         name = SAID(locale, l->average ? SAY_BAND_AVERAGE : SAY_BAND, name,
-                    contact_join_lines(locale->arena, locale_plain(locale->arena, l->band), " "));
+                    contact_join_lines(locale->arena, plain_text(locale->arena, l->band), " "));
     }
     return l->billed_before ? SAID(locale, SAY_UNDONE, name) : name;
 }

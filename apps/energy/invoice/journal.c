@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/require.h"
+#include "input/plain_text.h"
 
 static const struct {
     const char *key;
@@ -129,7 +130,7 @@ const char *journal_entry_text(const struct locale *locale, const struct journal
     if (strcmp(entry->adjustment->reason, MEMBER_LIST_REASON) == 0) {
         return locale_word(locale, KINDS[entry->kind].name);
     }
-    const char *reason = locale_plain(locale->arena, entry->adjustment->reason);
+    const char *reason = plain_text(locale->arena, entry->adjustment->reason);
     return SAID(locale, LABEL_PAIR, locale_word(locale, KINDS[entry->kind].name),
                 contact_join_lines(locale->arena, reason, " "));
 }

@@ -5,6 +5,7 @@
 #include "apps/formats/bank/sepa.h"
 #include "apps/formats/list/list.h"
 #include "apps/formats/text/locale.h"
+#include "input/plain_text.h"
 
 /* Folded names and the vehicle codes of old postal addresses. Other countries need their code. */
 static const struct {
@@ -43,7 +44,7 @@ const char *contact_join_lines(struct arena *a, const char *text, const char *se
 
 static const char *clean(struct arena *a, const char *text, const char *line_break)
 {
-    return text == NULL ? "" : contact_join_lines(a, locale_plain(a, text), line_break);
+    return text == NULL ? "" : contact_join_lines(a, plain_text(a, text), line_break);
 }
 
 struct contact contact_clean(struct arena *a, const struct contact *c)

@@ -3,6 +3,7 @@
 #include <qrencode.h>
 
 #include "base/require.h"
+#include "input/plain_text.h"
 
 static const char *const PHRASES[PHRASE_COUNT][RULES_LANGUAGES] = {PHRASE_ROWS(CATALOG_TEXTS)};
 
@@ -19,7 +20,7 @@ const char *document_phrase_with(const struct document *d, enum phrase p, const 
 
 static const char *plain(const struct document *d, const char *text)
 {
-    return text == NULL ? "" : locale_plain(d->locale.arena, text);
+    return text == NULL ? "" : plain_text(d->locale.arena, text);
 }
 
 static const char *labelled(const struct document *d, const char *label, const char *value)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "apps/formats/bank/sepa.h"
+#include "input/plain_text.h"
 
 enum { RF_HEAD_SIZE = 4, IBAN_SHOWN = 4 };
 
@@ -17,7 +18,7 @@ static bool is_creditor_reference(const char *compact)
 /* Cut between characters. Letters stay as they are, because banks verify the payee's name. */
 static const char *epc_field(struct arena *a, const char *text, size_t size_max)
 {
-    const char *line = contact_join_lines(a, locale_plain(a, text), " ");
+    const char *line = contact_join_lines(a, plain_text(a, text), " ");
     size_t size = strnlen(line, size_max);
     while (((uint8_t)line[size] & 0xc0) == 0x80) {
         size--;

@@ -6,8 +6,8 @@
 
 #include "apps/formats/table/number.h"
 #include "apps/formats/table/table_file.h"
-#include "apps/formats/text/csv.h"
 #include "base/mem.h"
+#include "input/csv_cell.h"
 
 enum { ROWS_STEP = 1024, ALLOCATION_OVERHEAD = 16 };
 

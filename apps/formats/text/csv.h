@@ -6,16 +6,7 @@
 #include "apps/formats/text/spreadsheet.h"
 #include "base/buf.h"
 
-/* A text that a spreadsheet would take for a formula gets an apostrophe before it. */
+/* Text cells are written as input/csv_cell.h describes. */
 void csv_put(const struct locale *locale, const struct sheet *s, struct buf *out);
-
-/* One such cell, without control characters, and in quotes if it needs them. */
-void csv_put_text(struct arena *a, const char *given, struct buf *out);
-
-/* One such cell with every byte of the text, always in quotes. */
-void csv_put_quoted(struct bytes text, struct buf *out);
-
-/* Removes the apostrophe that these functions add, and no other. */
-struct bytes csv_original_text(struct bytes cell);
 
 #endif

@@ -58,8 +58,4 @@ const char *locale_day(const struct locale *locale, int32_t day);
 const char *locale_date(const struct locale *locale, int32_t day);
 const char *locale_month(const struct locale *locale, int32_t day);
 
-/* Somebody else's text without what is invisible, steers a device or turns the order of what
- * follows; line feeds stay. In the arena. */
-const char *locale_plain(struct arena *a, const char *text);
-
 #endif

@@ -1,6 +1,7 @@
 #include "apps/formats/text/markup.h"
 
 #include "base/require.h"
+#include "input/plain_text.h"
 
 static void put_escaped(struct buf *out, const char *text)
 {
@@ -21,7 +22,7 @@ void markup_put(const struct markup *k, const char *form, const char *const *tex
     for (const char *sign; (sign = strchr(form, '@')) != NULL; form = sign + 1) {
         require(*texts != NULL);
         buf_put(k->out, form, (size_t)(sign - form));
-        put_escaped(k->out, locale_plain(k->locale.arena, *texts++));
+        put_escaped(k->out, plain_text(k->locale.arena, *texts++));
     }
     require(*texts == NULL);
     buf_put_text(k->out, form);

@@ -10,7 +10,7 @@ struct markup {
     struct buf *out;
 };
 
-/* Appends the form, with the next text for each '@': plain (locale_plain) and escaped, so that it
+/* Appends the form, with the next text for each '@': plain (plain_text) and escaped, so that it
  * can stand between tags or in double quotes. There are as many texts as signs. */
 void markup_put(const struct markup *k, const char *form, const char *const *texts);
 #define PUT(k, form, ...) markup_put(k, form, (const char *const[]){__VA_ARGS__, NULL})

@@ -6,6 +6,7 @@
 #include "apps/formats/text/markup.h"
 #include "base/require.h"
 #include "base/utf8.h"
+#include "input/plain_text.h"
 
 #define XML "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n"
 #define SCHEMAS "http://schemas.openxmlformats.org/"
@@ -59,7 +60,7 @@ static void put_styles(struct buf *out)
 /* _x000D_ would be read as a character (ECMA-376 part 1, 22.9.2.19), so its sign is spelled so. */
 static void put_text(const struct markup *k, const char *given)
 {
-    const char *text = locale_plain(k->locale.arena, given);
+    const char *text = plain_text(k->locale.arena, given);
     buf_put_text(k->out, " t=\"inlineStr\"><is><t xml:space=\"preserve\">");
     for (const char *sign; (sign = strstr(text, "_x")) != NULL; text = sign + 1) {
         const bool escape = strspn(sign + 2, "0123456789abcdefABCDEF") == 4 && sign[6] == '_';

@@ -4,6 +4,7 @@
 #include "apps/formats/document/payment.h"
 #include "base/require.h"
 #include "base/utf8.h"
+#include "input/plain_text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -32,7 +33,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         {.cents = 1, .day = NO_DAY, .method = PAYMENT_DEBIT, .reference = text}};
     document_init(&d, &(struct locale){RULES_ENGLISH, &a}, &from, &to);
     struct letterhead letterhead = LETTERHEAD_PLAIN;
-    letterhead.name = locale_plain(&a, text);
+    letterhead.name = plain_text(&a, text);
     letterhead.branded = true;
     (void)palette_parse(text, &letterhead.colours);
     document_set_letterhead(&d, &letterhead, false);

@@ -1,11 +1,14 @@
-foreach path : [
-  'billing/people',
+cli_tests = [
   'commands/command_table',
   'common/pipeline', 'common/query_options',
   'doctor/findings',
   'governance/proposal_diff', 'governance/release',
   'template/restore',
 ]
+if get_option('applications')
+  cli_tests += 'billing/people'
+endif
+foreach path : cli_tests
   name = path.split('/')[-1]
   test(
     'cli_' + name,
@@ -31,16 +34,34 @@ test(
   timeout: 300,
 )
 test(
-  'cli_reading_version',
+  'cli_contract_sources',
   find_program('python3'),
-  args: [files('reading_version_test.py'), concordat],
+  args: [files('contract_sources_test.py'), concordat],
   suite: 'unit',
   timeout: 300,
 )
 test(
-  'cli_contract_sources',
+  'cli_founding',
   find_program('python3'),
-  args: [files('contract_sources_test.py'), concordat],
+  args: [files('founding_test.py'), concordat],
+  suite: 'unit',
+  timeout: 300, # over a hundred commands, some of which derive keys from passphrases
+)
+
+if not get_option('applications')
+  subdir_done()
+endif
+test(
+  'cli_ledger_alone',
+  find_program('python3'),
+  args: [files('ledger_alone_test.py'), concordat, concordat_alone],
+  suite: 'unit',
+  timeout: 300,
+)
+test(
+  'cli_reading_version',
+  find_program('python3'),
+  args: [files('reading_version_test.py'), concordat],
   suite: 'unit',
   timeout: 300,
 )
@@ -63,13 +84,6 @@ test(
   args: [files('readings_test.py'), concordat],
   suite: 'unit',
   timeout: 300,
-)
-test(
-  'cli_founding',
-  find_program('python3'),
-  args: [files('founding_test.py'), concordat],
-  suite: 'unit',
-  timeout: 300, # over a hundred commands, some of which derive keys from passphrases
 )
 test(
   'cli_conventions',

@@ -89,16 +89,6 @@ test(
   suite: 'unit',
 )
 test(
-  'rules_intake',
-  executable(
-    'rules_intake_test',
-    'host/intake_test.c',
-    dependencies: [energy_app_dep, cmocka_dep],
-  ),
-  args: meson.project_source_root() / 'contracts',
-  suite: 'unit',
-)
-test(
   'rules_explain',
   executable(
     'rules_explain_test',
@@ -129,3 +119,15 @@ test(
   ),
   suite: 'unit',
 )
+if get_option('applications')
+  test(
+    'rules_intake',
+    executable(
+      'rules_intake_test',
+      'host/intake_test.c',
+      dependencies: [energy_app_dep, cmocka_dep],
+    ),
+    args: meson.project_source_root() / 'contracts',
+    suite: 'unit',
+  )
+endif

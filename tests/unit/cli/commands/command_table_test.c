@@ -37,14 +37,17 @@ static void wrong_use_is_two(void **state)
     assert_int_equal(call("outcome", "a", "12", NULL), EXIT_USAGE);
     assert_int_equal(call("rules", "check", "/nowhere/x.rules", NULL), EXIT_USAGE);
     assert_int_equal(call("version", NULL, NULL, NULL), EXIT_DONE);
-    assert_int_equal(call("import", "readings", "--help", NULL), EXIT_DONE);
+    assert_int_equal(call("rules", "check", "--help", NULL), EXIT_DONE);
 }
 
 static void every_command_explains_itself(void **state)
 {
     (void)state;
-    for (size_t i = 0; COMMANDS[i] != NULL; i++) {
-        const struct command *c = COMMANDS[i];
+    for (size_t i = 0; COMMAND_TABLE.commands[i] != NULL; i++) {
+        const struct command *c = COMMAND_TABLE.commands[i];
+        if (COMMAND_TABLE.applications == NULL && !command_is_built(c)) {
+            continue;
+        }
         assert_non_null(c->run);
         assert_non_null(strstr(c->examples, c->name));
         assert_true(c->summary[0] >= 'A' && c->summary[0] <= 'Z');

@@ -1,6 +1,7 @@
 /* Each language's way to write numbers and days, and the table of words. */
 #include "apps/energy/bill/text.h"
 
+#include "input/plain_text.h"
 #include "tests/unit/apps/energy/bill/sample.h"
 
 #define BLANK "\u00a0"
@@ -99,9 +100,8 @@ static void a_line_is_computed_in_words(void **state)
 
 static void texts_of_others_lose_what_misleads(void **state)
 {
-    assert_string_equal(locale_plain(*state, "a\x1b[2J\tb\r\nc\u200bé\xef\xbf\xbf."),
-                        "a [2J b\ncé.");
-    assert_string_equal(locale_plain(*state, "a\xe9"), "a?");
+    assert_string_equal(plain_text(*state, "a\x1b[2J\tb\r\nc\u200bé\xef\xbf\xbf."), "a [2J b\ncé.");
+    assert_string_equal(plain_text(*state, "a\xe9"), "a?");
 }
 
 int main(void)

@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "apps/formats/text/csv.h"
+#include "input/csv_cell.h"
 #include "tests/unit/apps/energy/meter/try.h"
 #include "tests/unit/apps/formats/list/sample.h"
 #include "tests/unit/findings_print.h"

@@ -1,5 +1,5 @@
 /* concordat directory verify: lists, archive and backup of one contract, or a single file. */
-#include "cli/commands/commands.h"
+#include "cli/applications/applications.h"
 
 #include <stdio.h>
 

@@ -1,5 +1,5 @@
 /* concordat bank export: the shared command, with what an application knows about its amounts. */
-#include "cli/commands/commands.h"
+#include "cli/applications/applications.h"
 
 #include "apps/common/commands.h"
 #include "apps/energy/billing/stale_periods.h"

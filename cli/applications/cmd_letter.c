@@ -1,6 +1,6 @@
 /* concordat letter write: form letters as PDF, HTML or e-mail. */
 #include "apps/common/directory/stored_file.h"
-#include "cli/commands/commands.h"
+#include "cli/applications/applications.h"
 
 #include <stdio.h>
 
