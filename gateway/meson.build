@@ -16,26 +16,8 @@ gateway_json_dep = declare_dependency(
   dependencies: [proto_dep, jansson_dep],
 )
 
-# Debian 12 has no llhttp library, but packages its C source (node-llhttp).
-llhttp_dep = cc.find_library('llhttp', has_headers: 'llhttp.h', required: false)
-if not llhttp_dep.found()
-  llhttp_source = '/usr/share/llhttp'
-  if not import('fs').is_dir(llhttp_source)
-    error('The gateway needs llhttp (libllhttp-dev or node-llhttp). Run deploy/setup.')
-  endif
-  llhttp_include = '-isystem/usr/share/include/llhttp'
-  llhttp_dep = declare_dependency(
-    compile_args: llhttp_include,
-    link_with: static_library(
-      'llhttp',
-      llhttp_source / 'api.c', llhttp_source / 'http.c', llhttp_source / 'llhttp.c',
-      c_args: [llhttp_include, '-w', '-DLLHTTP_STRICT_MODE=1'],
-    ),
-  )
-endif
-
 gateway_deps = [
-  gateway_json_dep, net_dep, storage_dep, version_dep, config_file_dep, llhttp_dep, dependency('zlib'),
+  gateway_json_dep, net_dep, storage_dep, version_dep, config_file_dep, dependency('zlib'),
   client_dep, input_dep,
 ]
 gateway_lib = static_library(

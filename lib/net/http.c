@@ -2,7 +2,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
-#include <strings.h>
+#include <string.h>
 
 #include "base/clock.h"
 #include "base/limits.h"
@@ -17,7 +17,7 @@ struct session {
     struct conn *conn;           /* owned by itself */
     struct buf in;               /* what was received and not answered */
     size_t head;                 /* of it: the request that waits for its answer; 0: none */
-    struct loop_timer patience;
+    struct loop_timer timeout;
 };
 
 struct http_server {
@@ -50,103 +50,6 @@ static void move(struct session *ring, struct session *s)
 {
     leave(s);
     enter(ring, s);
-}
-
-/* ---- heads: RFC 9112 ---- */
-
-static struct bytes trim(struct bytes text)
-{
-    while (text.size > 0 && (text.data[0] == ' ' || text.data[0] == '\t')) {
-        text = bytes_of(text.data + 1, text.size - 1);
-    }
-    while (text.size > 0 && (text.data[text.size - 1] == ' ' || text.data[text.size - 1] == '\t')) {
-        text.size--;
-    }
-    return text;
-}
-
-/* What stands before the mark; *text goes on behind it. Without the mark: everything. */
-static struct bytes cut(struct bytes *text, const char *mark)
-{
-    const size_t size = strlen(mark);
-    size_t at = 0;
-    while (at + size <= text->size && memcmp(text->data + at, mark, size) != 0) {
-        at++;
-    }
-    bool found = at + size <= text->size;
-    struct bytes before = bytes_of(text->data, found ? at : text->size);
-    size_t used = found ? at + size : text->size;
-    *text = bytes_of(text->data + used, text->size - used);
-    return before;
-}
-
-static bool is_word(struct bytes text, const char *word)
-{
-    return text.size == strlen(word) &&
-           (text.size == 0 || strncasecmp((const char *)text.data, word, text.size) == 0);
-}
-
-struct fields {
-    struct bytes accept, connection, length;
-    bool host, coded;
-};
-
-static bool read_fields(struct bytes text, struct fields *ret)
-{
-    while (text.size > 0) {
-        struct bytes value = cut(&text, "\r\n");
-        if (value.size == 0) {
-            return true;
-        }
-        bool named = memchr(value.data, ':', value.size) != NULL;
-        struct bytes name = cut(&value, ":");
-        if (!named || name.size == 0 || trim(name).size != name.size) {
-            return false; /* also a folded line, which RFC 9112 5.2 lets a server refuse */
-        }
-        value = trim(value);
-        if (is_word(name, "host")) {
-            ret->host = true;
-        } else if (is_word(name, "accept")) {
-            ret->accept = value;
-        } else if (is_word(name, "connection")) {
-            ret->connection = value;
-        } else if (is_word(name, "content-length")) {
-            ret->length = value;
-        } else if (is_word(name, "transfer-encoding")) {
-            ret->coded = true;
-        }
-    }
-    return true;
-}
-
-unsigned http_head_read(struct bytes head, struct http_request *ret)
-{
-    struct fields f = {.host = false};
-    struct bytes line = cut(&head, "\r\n");
-    struct bytes method = cut(&line, " ");
-    struct bytes target = cut(&line, " ");
-    *ret = (struct http_request){.last = true};
-    if (method.size == 0 || target.size == 0 || !bytes_has_prefix(line, bytes_text("HTTP/"))) {
-        return 400;
-    }
-    bool newer = bytes_equal(line, bytes_text("HTTP/1.1"));
-    if (!newer && !bytes_equal(line, bytes_text("HTTP/1.0"))) {
-        return 505;
-    }
-    if (!read_fields(head, &f) || (newer && !f.host)) {
-        return 400;
-    }
-    if (!bytes_equal(method, bytes_text("GET"))) {
-        return 405;
-    }
-    if (f.coded || (f.length.size > 0 && !is_word(f.length, "0"))) {
-        return 413;
-    }
-    ret->path = cut(&target, "?");
-    ret->query = target;
-    ret->accept = f.accept;
-    ret->last = !newer || is_word(f.connection, "close");
-    return 0;
 }
 
 /* ---- answers ---- */
@@ -244,18 +147,14 @@ static void arm_turn(struct http_server *server)
 
 /* Is there a whole request, or more than one may be? Then it has a turn, and nothing more is read
  * until it is over. */
-static void look(struct session *s)
+static void queue_if_complete(struct session *s)
 {
-    struct bytes rest = buf_bytes(&s->in);
-    struct bytes head = rest;
-    (void)cut(&rest, "\r\n\r\n");
-    size_t size = s->in.size - rest.size;
-    bool whole = size >= 4 && memcmp(head.data + size - 4, "\r\n\r\n", 4) == 0;
-    if (!whole && !s->in.overflow) {
+    const uint8_t *end = s->in.size == 0 ? NULL : memmem(s->in.data, s->in.size, "\r\n\r\n", 4);
+    if (end == NULL && !s->in.overflow) {
         return;
     }
-    s->head = whole ? size : SIZE_MAX;
-    loop_timer_stop(s->server->options.loop, &s->patience);
+    s->head = end != NULL ? (size_t)(end - s->in.data) + 4 : SIZE_MAX;
+    loop_timer_stop(s->server->options.loop, &s->timeout);
     conn_read_pause(s->conn);
     move(&s->server->asking, s);
     arm_turn(s->server);
@@ -274,16 +173,16 @@ static void on_turn(struct loop_timer *timer)
         answer(s);
         buf_consume(&s->in, s->head < s->in.size ? s->head : s->in.size);
         s->head = 0;
-        loop_timer_start(server->options.loop, &s->patience, HTTP_IDLE_NS, 0);
+        loop_timer_start(server->options.loop, &s->timeout, HTTP_IDLE_NS, 0);
         conn_read_resume(s->conn);
         if (conn_is_open(s->conn)) {
-            look(s);
+            queue_if_complete(s);
         }
     }
     arm_turn(server);
 }
 
-static void on_patience(struct loop_timer *timer)
+static void on_timeout(struct loop_timer *timer)
 {
     struct session *s = timer->ctx;
     conn_abort(s->conn, "no request came in time");
@@ -299,17 +198,17 @@ static void on_data(struct conn *conn, void *ctx, struct bytes data)
 {
     struct session *s = ctx;
     if (s->in.size == 0) {
-        loop_timer_start(s->server->options.loop, &s->patience, HTTP_REQUEST_NS, 0);
+        loop_timer_start(s->server->options.loop, &s->timeout, HTTP_REQUEST_NS, 0);
     }
     buf_put_bytes(&s->in, data);
     if (s->head == 0) {
-        look(s);
+        queue_if_complete(s);
     }
 }
 
 static void forget(struct session *s)
 {
-    loop_timer_stop(s->server->options.loop, &s->patience);
+    loop_timer_stop(s->server->options.loop, &s->timeout);
     leave(s);
     s->server->count--;
     buf_done(&s->in);
@@ -337,8 +236,8 @@ static bool on_accept(void *ctx, struct conn *conn)
     s->server = server;
     s->conn = conn;
     buf_init(&s->in, HTTP_HEAD_BYTES_MAX);
-    loop_timer_init(&s->patience, on_patience, s);
-    loop_timer_start(server->options.loop, &s->patience, HTTP_REQUEST_NS, 0);
+    loop_timer_init(&s->timeout, on_timeout, s);
+    loop_timer_start(server->options.loop, &s->timeout, HTTP_REQUEST_NS, 0);
     enter(&server->silent, s);
     server->count++;
     conn_set_events(conn, &EVENTS, s);

@@ -32,7 +32,7 @@ FOREIGN = {
     r"protobuf-c/.*": ["proto/"],
     r".*\.pb-c\.h": ["proto/"],
     r"yaml\.h": ["lib/config/", "cli/template/settings_reader.h"],
-    r"llhttp\.h": ["gateway/http/http1_parser.c"],
+    r"llhttp\.h": ["gateway/http/http1_parser.c", "lib/net/http_head.c"],
     r"zlib\.h": ["gateway/http/gzip.c"],
     r"histedit\.h": ["cli/common/prompt.c"],
     r"jansson\.h": ["apps/", "cli/", "clients/", "gateway/", "tests/"],
