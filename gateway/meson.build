@@ -1,3 +1,38 @@
+gateway_sources = files(
+  'ballot_jobs.c',
+  'branding.c',
+  'call.c',
+  'credential.c',
+  'credentials.c',
+  'doctor.c',
+  'failover.c',
+  'gateway.c',
+  'invitations.c',
+  'issuer.c',
+  'job_profiles.c',
+  'job_queue.c',
+  'managers.c',
+  'metrics.c',
+  'monitor.c',
+  'network.c',
+  'node_trust.c',
+  'public_queue.c',
+  'public_table.c',
+  'rate_limit.c',
+  'response.c',
+  'route.c',
+  'security_events.c',
+  'settings.c',
+  'site.c',
+  'status.c',
+  'tls_files.c',
+  'tokens.c',
+  'upstream.c',
+  'watch.c',
+)
+subdir('http')
+subdir('jobs')
+
 openapi = custom_target(
   output: ['openapi.json', 'openapi_text.c'],
   input: descriptor_tables[1],
@@ -22,18 +57,7 @@ gateway_deps = [
 ]
 gateway_lib = static_library(
   'gateway',
-  files(
-    'credential.c', 'issuer.c', 'public_queue.c', 'public_table.c',
-    'call.c', 'gateway.c', 'job_profiles.c', 'job_queue.c', 'network.c', 'rate_limit.c',
-    'credentials.c', 'doctor.c', 'managers.c', 'metrics.c', 'monitor.c', 'security_events.c',
-    'failover.c', 'invitations.c', 'status.c', 'tls_files.c', 'tokens.c',
-    'node_trust.c', 'response.c', 'route.c', 'settings.c', 'site.c', 'upstream.c', 'watch.c',
-    'jobs/presentations.c',
-    'http/gzip.c',
-    'http/http1_parser.c', 'http/proxies.c', 'http/web.c', 'http/web_http1.c', 'http/web_http2.c',
-    'ballot_jobs.c', 'branding.c', 'jobs/arguments.c', 'jobs/directory.c', 'jobs/messages.c',
-    'jobs/process.c', 'jobs/rights.c', 'jobs/sandbox.c', 'jobs/signature.c', 'jobs/table.c',
-  ),
+  gateway_sources,
   c_args: [
     '-DINSTALLED_COMMAND="@0@"'.format(get_option('prefix') / get_option('bindir') / 'concordat'),
     pdf_module_args,

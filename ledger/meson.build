@@ -1,38 +1,14 @@
+ledger_sources = []
+subdir('apply')
+subdir('governance')
+subdir('query')
+subdir('state')
+subdir('tables')
+subdir('trust')
+
 ledger_lib = static_library(
   'ledger',
-  files(
-    'apply/admit.c', 'apply/apply.c', 'apply/apply_stub.c', 'apply/control_block.c', 'apply/explain.c',
-    'apply/open.c', 'apply/read_observer.c', 'apply/rebuild.c', 'apply/simulate.c',
-    'apply/apply_timers.c', 'apply/finish.c', 'apply/retry.c', 'apply/sweep.c',
-    'apply/voidblock.c',
-    'governance/govern.c', 'governance/govern_contracts.c', 'governance/govern_erase_list.c',
-    'governance/govern_approval.c', 'governance/govern_erase.c', 'governance/govern_grants.c',
-    'governance/govern_institutions.c', 'governance/govern_names.c', 'governance/govern_nodes.c',
-    'governance/govern_key_change.c', 'governance/govern_keys.c',
-    'governance/govern_parties.c', 'governance/govern_proposals.c', 'governance/govern_recover.c',
-    'governance/govern_restore.c', 'governance/govern_schema.c', 'governance/govern_settings.c',
-    'governance/voting_rule.c',
-    'governance/govern_brakes.c', 'governance/govern_prune.c',
-    'governance/govern_timers.c', 'governance/proposals.c', 'governance/request.c',
-    'query/backtest.c', 'query/backtest_groups.c', 'query/committed.c',
-    'query/examine.c', 'query/history_check.c', 'query/origin.c',
-    'query/prove.c', 'query/query.c', 'query/query_list.c', 'query/schema.c',
-    'query/party_list.c', 'query/row_lookup.c', 'query/successors.c', 'query/trial.c',
-    'state/contracts.c', 'state/days.c', 'state/dedup.c', 'state/erasures.c', 'state/grants.c',
-    'state/headkeys.c', 'state/identity.c', 'state/institutions.c', 'state/level.c',
-    'state/measures.c', 'state/names.c', 'state/nodes.c', 'state/outcome.c', 'state/parties.c',
-    'state/capacity.c', 'state/read_policies.c', 'state/timer_queues.c',
-    'state/brakes.c', 'state/grace.c', 'state/timer_backlog.c', 'state/timer_growth.c',
-    'state/record.c', 'state/recovery.c', 'state/revoked.c', 'state/settings.c', 'state/store.c',
-    'state/stored.c', 'state/stub.c', 'state/tiles.c', 'state/timers.c', 'state/timers_list.c',
-    'state/row_entries.c', 'state/row_index.c',
-    'state/closed.c', 'state/history.c', 'state/tree.c', 'tables/openings.c',
-    'tables/accounts.c', 'tables/accounts_load.c', 'tables/families.c', 'tables/inputs.c',
-    'tables/postings.c', 'tables/postings_fold.c', 'tables/range.c', 'tables/read_ahead.c', 'tables/read.c',
-    'tables/records_fold.c', 'tables/rows.c', 'tables/scan_hints.c',
-    'trust/attestations.c', 'trust/chain.c', 'trust/confirmations.c', 'state/recovery_document.c',
-    'trust/trust_list.c', 'trust/trust_list_text.c', 'trust/policy.c', 'trust/signer.c',
-  ),
+  ledger_sources,
   include_directories: root_inc,
   dependencies: [base_dep, crypto_dep, rules_dep, storage_dep, proto_dep],
   c_args: hot_args,

@@ -1,40 +1,17 @@
+rules_sources = []
+subdir('access')
+subdir('eval')
+subdir('explain')
+subdir('host')
+subdir('model')
+subdir('modules')
+subdir('syntax')
+subdir('tools')
+subdir('typecheck')
+
 rules_lib = static_library(
   'rules',
-  files(
-    'access/filter.c', 'access/owners.c', 'access/owners_scan.c', 'access/rights.c',
-    'access/subjects.c', 'access/trace_filter.c',
-    'access/policy_check.c', 'access/policy_compile.c', 'access/policy_eval.c',
-    'access/policy_language.c',
-    'eval/adopt.c', 'eval/apply.c', 'eval/apportion.c', 'eval/clear.c', 'eval/cost.c',
-    'eval/eval.c', 'eval/eval_call.c', 'eval/exec.c', 'eval/exec_effect.c', 'eval/machine.c',
-    'eval/missing.c', 'eval/overlay.c', 'eval/specialize.c',
-    'explain/explain.c', 'explain/explain_amount.c', 'explain/explain_words.c',
-    'explain/placeholders.c', 'tools/event_summary.c',
-    'host/compiler.c', 'host/event_shape.c', 'host/lookup.c',
-    'host/named_effects.c', 'host/query.c', 'host/row_filter.c', 'host/row_texts.c',
-    'model/args.c', 'model/args_print.c', 'model/canon.c', 'model/civil.c', 'model/digits.c',
-    'model/input.c', 'model/json.c', 'model/num.c', 'model/order.c', 'model/place.c',
-    'model/program.c', 'model/span.c', 'model/unit.c', 'model/unit_name.c', 'model/value.c',
-    'model/zones.c',
-    'modules/arguments.c', 'modules/condition.c', 'modules/expand.c', 'modules/include.c',
-    'modules/keep.c', 'modules/keep_events.c', 'modules/keep_read.c', 'modules/needs.c',
-    'modules/outline.c',
-    'modules/notice.c', 'modules/pieces.c', 'modules/procedure.c', 'modules/read.c',
-    'modules/scope.c', 'modules/write.c',
-    'syntax/compile.c', 'syntax/confusables.c', 'syntax/diagnostics.c', 'syntax/lex.c',
-    'syntax/remedies.c', 'syntax/roles.c', 'syntax/tokenize.c', 'tools/contract_zone.c',
-    'syntax/parse_decl.c', 'syntax/parse_expr.c', 'syntax/parse_hint.c', 'syntax/parse_stmt.c',
-    'syntax/parse_type.c',
-    'tools/advice.c', 'tools/format.c', 'tools/implication.c', 'tools/interactive.c',
-    'tools/grace_risk.c', 'tools/retention.c', 'tools/table_end.c', 'tools/timer_chains.c',
-    'tools/quotients.c',
-    'tools/lint.c', 'tools/memory.c', 'tools/mutate.c', 'tools/normalize.c', 'tools/reach.c',
-    'tools/run.c',
-    'tools/policy_tests.c', 'tools/test_file.c', 'tools/test_run.c',
-    'typecheck/authority.c', 'typecheck/check.c', 'typecheck/check_call.c',
-    'typecheck/check_define.c', 'typecheck/check_expr.c', 'typecheck/check_ops.c',
-    'typecheck/check_first.c', 'typecheck/check_stmt.c', 'typecheck/presence.c',
-  ),
+  rules_sources,
   custom_target(input: 'explain/words.tsv', output: 'explain_catalog.h', command: catalog_command),
   include_directories: root_inc,
   dependencies: base_dep,

@@ -1,49 +1,21 @@
+care_app_sources = files(
+  'mapping.c',
+  'mapping_report.c',
+  'remittance.c',
+  'scheme.c',
+  'stored_names.c',
+)
+subdir('apply')
+subdir('caseload')
+subdir('corrections')
+subdir('hours')
+
 subdir('report')
 care_app_deps = [office_dep]
 care_app_dep = declare_dependency(
   link_with: static_library(
     'care_app',
-    files(
-      'caseload/caseload.c',
-      'caseload/cells.c',
-      'caseload/cmd_export_caseload.c',
-      'caseload/cmd_import_caseload.c',
-      'caseload/fact.c',
-      'caseload/files.c',
-      'caseload/headings.c',
-      'caseload/layout.c',
-      'caseload/names.c',
-      'caseload/numbering.c',
-      'caseload/paid_days.c',
-      'caseload/plan.c',
-      'caseload/plan_agreement.c',
-      'caseload/plan_budget.c',
-      'caseload/plan_mandate.c',
-      'caseload/recorded.c',
-      'caseload/report.c',
-      'caseload/send.c',
-      'corrections/casebook.c',
-      'corrections/cmd_care_confirm.c',
-      'corrections/cmd_care_recalculate.c',
-      'corrections/confirmation.c',
-      'corrections/entry.c',
-      'corrections/listing.c',
-      'corrections/recalculation.c',
-      'corrections/shared_days.c',
-      'corrections/tasks.c',
-      'corrections/timesheets.c',
-      'apply/change.c', 'apply/cmd_care_apply.c', 'apply/cmd_care_new.c', 'apply/deployment.c',
-      'apply/describe.c', 'apply/people.c', 'apply/registers.c', 'apply/roles.c', 'apply/run.c',
-      'apply/scheme_file.c', 'apply/staff.c', 'apply/versions.c',
-      'hours/cases.c', 'hours/cmd_import_hours.c', 'hours/handover.c', 'hours/headings.c',
-      'hours/lateness.c', 'hours/match.c', 'hours/repeats.c',
-      'hours/names.c', 'hours/plan.c', 'hours/report.c', 'hours/requests.c', 'hours/unread.c',
-      'hours/visits.c', 'hours/waiting.c',
-      'remittance.c',
-      'mapping.c', 'mapping_report.c',
-      'scheme.c',
-      'stored_names.c',
-    ),
+    care_app_sources,
     care_report_sources,
     dependencies: care_app_deps,
   ),

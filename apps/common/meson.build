@@ -1,79 +1,26 @@
+office_sources = files(
+  'paused.c',
+)
+subdir('archive')
+subdir('bank/export')
+subdir('bank/orders')
+subdir('bank/statements')
+subdir('bank/tables')
+subdir('directory')
+subdir('dues')
+subdir('letters')
+subdir('lists')
+subdir('people')
+subdir('retention')
+subdir('yearly')
+
 subdir('reading')
 subdir('schedule')
 office_deps = [cli_governance_dep, document_dep, sqlite_dep, utf8proc_dep]
 office_dep = declare_dependency(
   link_with: static_library(
     'office',
-    files(
-      'paused.c',
-      'archive/archive.c', 'archive/audit.c', 'archive/record.c', 'archive/seals.c', 'archive/series.c',
-      'bank/bank_advances.c', 'bank/funders.c', 'bank/bank_visible.c',
-      'dues/cmd_dues_show.c', 'dues/dues.c', 'dues/dues_account.c', 'dues/dues_bank.c',
-      'dues/dues_bills.c', 'dues/dues_plan.c',
-      'bank/bank_due.c', 'bank/bank_export.c', 'bank/bank_holders.c', 'bank/bank_mapping.c',
-      'bank/bank_export_files.c', 'bank/bank_export_report.c', 'bank/bank_file.c',
-      'bank/bank_history.c', 'bank/bank_invoices.c', 'bank/bank_obstacle.c', 'bank/bank_plans.c',
-      'bank/bank_related.c', 'directory/planned_accounts.c', 'directory/pruned_people.c',
-      'bank/bank_verify.c', 'bank/bank_export_obstacles.c', 'bank/bank_mandate.c',
-      'bank/bank_proposal.c', 'bank/bank_totals.c', 'bank/cmd_bank_list_due.c',
-      'bank/cmd_bank_list_files.c',
-      'bank/bank_export_trial.c', 'bank/bank_set_off.c', 'bank/bank_recoveries.c',
-      'bank/bank_lowered.c',
-      'bank/bank_known.c', 'bank/bank_rows.c', 'bank/bank_window.c', 'bank/bank_mentions.c',
-      'bank/bank_schema.c', 'bank/bank_tables.c', 'bank/cmd_bank_export.c', 'bank/cmd_bank_import.c',
-      'bank/bank_account.c', 'bank/bank_documents.c', 'bank/bank_options.c',
-      'bank/bank_floor.c', 'bank/bank_late.c', 'bank/bank_old_ids.c',
-      'bank/bank_excess.c', 'bank/bank_failed_debits.c', 'bank/bank_origins.c',
-      'bank/bank_rejections.c', 'bank/bank_repeated.c', 'bank/bank_report.c',
-      'bank/bank_returns.c', 'bank/bank_unsettled.c', 'bank/cmd_bank_list_waiting.c',
-      'bank/cmd_bank_withdraw.c', 'bank/bank_files.c', 'bank/bank_kept.c', 'bank/bank_status.c',
-      'directory/kept_entries.c', 'directory/cmd_directory_split.c',
-      'letters/cmd_directory_documents.c',
-      'letters/cmd_letter_letterhead.c', 'letters/stored_letterhead.c',
-      'directory/backup_age.c', 'directory/cmd_directory_owner.c',
-      'directory/folder.c', 'directory/folder_ledger.c',
-      'letters/details.c', 'letters/issuing.c', 'letters/letter_queue.c',
-      'letters/cmd_party_invite.c', 'letters/document_output.c', 'letters/invitation.c',
-      'archive/sent.c', 'letters/cmd_letter_post.c', 'letters/overtaken.c',
-      'letters/doc_letters.c', 'letters/doc_tables.c', 'letters/labels.c',
-      'letters/invitation_key.c', 'letters/letters.c', 'lists/list_history.c',
-      'lists/list_corrected.c', 'lists/list_doubts.c',
-      'lists/list_import.c', 'lists/list_import_options.c',
-      'letters/cmd_party_register.c', 'letters/invitation_scope.c',
-      'directory/cmd_directory_listed.c', 'directory/cmd_directory_propose.c',
-      'lists/list_replaced.c', 'lists/list_submit.c',
-      'lists/list_recorded.c', 'lists/list_names.c', 'lists/list_command.c',
-      'lists/cmd_request_import.c', 'lists/list_meters.c',
-      'directory/cmd_directory_accounts.c', 'directory/cmd_directory_check.c',
-      'directory/cmd_directory_forget.c', 'directory/cmd_directory_names.c',
-      'directory/cmd_directory_store.c', 'directory/commitment.c', 'directory/directory_command.c',
-      'directory/issuer_list.c', 'directory/list_changes.c', 'directory/list_in_force.c',
-      'directory/lost_change.c', 'directory/bank_identity.c', 'directory/file_rows.c',
-      'directory/list_index.c', 'directory/list_store.c', 'directory/list_verify.c',
-      'directory/office_term.c', 'directory/returning_owner.c',
-      'directory/personal_files.c', 'directory/registry.c', 'directory/registry_writer.c',
-      'directory/stored_list.c', 'directory/open_amounts.c', 'people/row_copy.c',
-      'people/people_merge.c', 'people/people_table.c', 'directory/edited_table.c',
-      'directory/cmd_directory_edit.c', 'directory/cmd_directory_show.c', 'directory/index_db.c',
-      'directory/list_adoption.c', 'directory/list_edits.c', 'directory/list_index_edits.c',
-      'directory/edit_values.c', 'directory/person_edit.c', 'directory/stored_file.c',
-      'directory/cmd_directory_prune.c',
-      'retention/cmd_row_forget.c', 'retention/forget.c', 'retention/retention.c',
-      'retention/floors.c', 'retention/offline.c', 'retention/sweep.c',
-      'directory/expired_bank_notes.c', 'directory/expired_documents.c', 'directory/pruning.c',
-      'yearly/cmd_retention_run.c', 'yearly/files_step.c', 'yearly/history_step.c',
-      'yearly/holds_step.c', 'yearly/report.c', 'yearly/rows_step.c', 'yearly/survey.c',
-      'yearly/floors_step.c', 'yearly/parties_step.c', 'yearly/yearly.c',
-      'yearly/agreements_step.c',
-      'schedule/cmd_retention_schedule.c', 'schedule/schedule.c',
-      'schedule/schedule_document.c',
-      'reading/changes.c', 'reading/example.c', 'reading/print.c', 'reading/reading.c',
-      'reading/scope.c', 'reading/wording.c',
-      'retention/hold_events.c', 'retention/hold_list.c', 'retention/hold_register.c',
-      'retention/hold_seats.c', 'retention/hold_seats_offer.c',
-      'retention/cmd_retention_hold.c', 'retention/cmd_retention_holds.c', 'retention/hold_check.c',
-      'people/contacts.c', 'people/counterparties.c', 'people/name_words.c', 'people/people.c', 'people/people_parts.c',
-    ),
+    office_sources,
     reading_catalog,
     schedule_catalog,
     dependencies: office_deps,

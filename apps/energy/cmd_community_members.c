@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-#include "apps/common/bank/bank_holders.h"
+#include "apps/common/bank/tables/bank_holders.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/issuer_list.h"
 #include "apps/common/directory/list_store.h"

@@ -4,7 +4,7 @@
 #include <stdio.h>
 
 #include "apps/common/archive/archive.h"
-#include "apps/common/bank/bank_verify.h"
+#include "apps/common/bank/orders/bank_verify.h"
 #include "apps/common/directory/backup_age.h"
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_verify.h"

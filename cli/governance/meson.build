@@ -21,3 +21,7 @@ cli_governance_dep = declare_dependency(
   ),
   dependencies: cli_governance_deps,
 )
+cli_sources += files(
+  'history.c',
+  'key_options.c',
+)

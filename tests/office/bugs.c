@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "apps/common/bank/bank_schema.h"
+#include "apps/common/bank/tables/bank_schema.h"
 #include "apps/common/lists/list_import.h"
 #include "apps/energy/import/settle.h"
 #include "apps/energy/prices/schedule.h"

@@ -37,13 +37,16 @@ SUBFOLDERS = {
               "modules"],
     "ledger": [".", "tables", "state", "query", "trust", "governance", "apply"],
     "server": ["members", "checkpoint", "heads", "access", "service", "request"],
-    "apps/common": [".", "people", "retention", "archive", "directory", "lists", "bank", "dues",
+    "apps/common": [".", "people", "retention", "archive", "directory", "lists",
+                    "bank/tables", "bank/orders", "bank/statements", "bank/export", "dues",
                     "letters", "schedule", "reading", "yearly"],
     "apps/ballot": ["format", "election", "."],
     "apps/care": [".", "caseload", "apply", "corrections", "hours", "report"],
     "apps/energy": ["meter", "prices", "bill", "invoice", "import", "keys", "billing", "books",
                     "."],
-    "cli": ["genesis", "recovery", "authoring", "doctor", "commands", "applications", "."],
+    "cli": ["genesis", "recovery", "authoring", "doctor", "commands", "commands/setup",
+            "commands/cluster", "commands/governance", "commands/contracts", "commands/records",
+            "commands/parties", "applications", "."],
     "gateway": ["json", "http", "jobs", "."],
 }
 

@@ -63,7 +63,7 @@ FAULTS = {
                          ("cli/common", "cli/commands"), ("gateway/http", "gateway"),
                          ("clients/core", "cli/common"), ("clients/c", "cli/common"),
                          ("apps/tax", "apps/care"), ("apps/care", "apps/tax"),
-                         ("apps/common/bank", "apps/energy"), ("cli/governance", "apps/common"),
+                         ("apps/common/dues", "apps/energy"), ("cli/governance", "apps/common"),
                          ("apps/formats/list", "apps/energy"), ("gateway", "apps/ballot"),
                          ("apps/energy", "cli/commands"), ("cli", "gateway"),
                          ("cli/backup", "cli/common"), ("lib/base", "tests/unit")]},

@@ -1,7 +1,7 @@
 #include "apps/care/caseload/numbering.h"
 
 #include "apps/care/caseload/names.h"
-#include "apps/common/bank/funders.h"
+#include "apps/common/bank/tables/funders.h"
 
 err numbering_read(const struct law *care, const char *funder, struct arena *a,
                    struct numbering *ret)

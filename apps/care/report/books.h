@@ -3,7 +3,7 @@
 #ifndef APPS_CARE_REPORT_BOOKS_H
 #define APPS_CARE_REPORT_BOOKS_H
 
-#include "apps/common/bank/funders.h"
+#include "apps/common/bank/tables/funders.h"
 #include "clients/core/rows.h"
 
 enum { FUNDER_BOOKS_CONTRACTS_MAX = 8 };

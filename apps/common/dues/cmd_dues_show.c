@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "apps/common/bank/bank_options.h"
+#include "apps/common/bank/tables/bank_options.h"
 #include "apps/common/dues/dues.h"
 #include "apps/common/people/contacts.h"
 #include "base/name.h"

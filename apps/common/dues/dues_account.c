@@ -1,6 +1,6 @@
 /* The dues of a contract that keeps accounts by party. As in `bank export`, the contract itself
  * says what it would order: its bank_order is tried for her. */
-#include "apps/common/bank/bank_export.h"
+#include "apps/common/bank/export/bank_export.h"
 #include "apps/common/dues/dues_run.h"
 #include "base/limits.h"
 #include "base/require.h"

@@ -1,7 +1,7 @@
 /* Her open orders, and what `bank export` would do with a new one. */
-#include "apps/common/bank/bank_due.h"
-#include "apps/common/bank/bank_obstacle.h"
-#include "apps/common/bank/bank_visible.h"
+#include "apps/common/bank/orders/bank_visible.h"
+#include "apps/common/bank/tables/bank_due.h"
+#include "apps/common/bank/tables/bank_obstacle.h"
 #include "apps/common/dues/dues_run.h"
 #include "input/figures.h"
 

@@ -1,6 +1,6 @@
 /* The dues of a contract made from the template `tax`, which keeps debts by bill and credit by
  * payer. Its bank_order gives only the amount of one day, so the instalments are read instead. */
-#include "apps/common/bank/bank_due.h"
+#include "apps/common/bank/tables/bank_due.h"
 #include "apps/common/dues/dues_run.h"
 #include "base/limits.h"
 #include "base/require.h"

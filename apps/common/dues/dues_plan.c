@@ -1,6 +1,6 @@
 #include "apps/common/dues/dues_plan.h"
 
-#include "apps/common/bank/bank_due.h"
+#include "apps/common/bank/tables/bank_due.h"
 #include "base/require.h"
 
 void dues_append(struct dues_case *c, struct payment p, struct arena *a)

@@ -2,8 +2,8 @@
 #ifndef APPS_COMMON_DUES_DUES_RUN_H
 #define APPS_COMMON_DUES_DUES_RUN_H
 
-#include "apps/common/bank/bank_invoices.h"
-#include "apps/common/bank/bank_related.h"
+#include "apps/common/bank/statements/bank_related.h"
+#include "apps/common/bank/tables/bank_invoices.h"
 #include "apps/common/dues/dues_plan.h"
 
 struct dues {

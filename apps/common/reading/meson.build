@@ -3,3 +3,11 @@ reading_catalog = custom_target(
   output: 'reading_catalog.h',
   command: catalog_command,
 )
+office_sources += files(
+  'changes.c',
+  'example.c',
+  'print.c',
+  'reading.c',
+  'scope.c',
+  'wording.c',
+)

@@ -3,3 +3,8 @@ schedule_catalog = custom_target(
   output: 'schedule_catalog.h',
   command: catalog_command,
 )
+office_sources += files(
+  'cmd_retention_schedule.c',
+  'schedule.c',
+  'schedule_document.c',
+)

@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "apps/common/archive/series.h"
-#include "apps/common/bank/bank_due.h"
+#include "apps/common/bank/tables/bank_due.h"
 #include "apps/common/letters/details.h"
 #include "apps/energy/billing/invoice_checks.h"
 #include "apps/energy/invoice/profile.h"

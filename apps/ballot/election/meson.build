@@ -1,0 +1,15 @@
+ballot_app_sources += files(
+  'archive.c',
+  'board.c',
+  'box.c',
+  'ceremony.c',
+  'clerk.c',
+  'count.c',
+  'election.c',
+  'paper.c',
+  'registrar.c',
+  'serve.c',
+  'status.c',
+  'ties.c',
+  'tool.c',
+)

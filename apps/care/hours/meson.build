@@ -1,0 +1,16 @@
+care_app_sources += files(
+  'cases.c',
+  'cmd_import_hours.c',
+  'handover.c',
+  'headings.c',
+  'lateness.c',
+  'match.c',
+  'names.c',
+  'plan.c',
+  'repeats.c',
+  'report.c',
+  'requests.c',
+  'unread.c',
+  'visits.c',
+  'waiting.c',
+)

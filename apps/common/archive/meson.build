@@ -1,0 +1,8 @@
+office_sources += files(
+  'archive.c',
+  'audit.c',
+  'record.c',
+  'seals.c',
+  'sent.c',
+  'series.c',
+)

@@ -1,0 +1,187 @@
+/* concordat bank list-waiting: the entries that are not booked, and the rejected orders that are
+ * not settled. It changes nothing. */
+#include "apps/common/commands.h"
+
+#include <stdio.h>
+
+#include "apps/common/bank/export/bank_lowered.h"
+#include "apps/common/bank/export/bank_unsettled.h"
+#include "apps/common/bank/statements/bank_excess.h"
+#include "apps/common/bank/statements/bank_report.h"
+#include "apps/common/bank/tables/bank_options.h"
+#include "apps/formats/bank/returns.h"
+#include "base/clock.h"
+#include "cli/common/show.h"
+#include "rules/host/lookup.h"
+
+static const struct option OPTIONS[] = {
+    BANK_LIST_OPTIONS,
+    {"no-holds", NULL, "do not say who is on hold; this needs no people list", false},
+    REGISTRY_OPTION,
+    SESSION_OPTIONS,
+    {NULL, NULL, NULL, false},
+};
+
+static const char *field(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+    return text == NULL ? "" : text;
+}
+
+static const char *next_step(const json_t *rejection)
+{
+    const char *state = field(rejection, "state");
+    if (strcmp(state, "open") == 0) {
+        return "the order is still open; the party that orders withdraws it with `bank import`";
+    }
+    if (strcmp(state, "booked") == 0) {
+        return "it is booked; import the statement on which the bank takes it back";
+    }
+    if (strcmp(state, "ordered") == 0) {
+        return "it is ordered again";
+    }
+    if (json_is_true(json_object_get(rejection, "held"))) {
+        return "on hold; store a new account or mandate, or export with --release";
+    }
+    const json_t *obstacle = json_object_get(rejection, "obstacle");
+    return obstacle != NULL ? field(obstacle, "why") : "it is due again";
+}
+
+static void print_rejection(const json_t *one)
+{
+    const char *code = field(one, "return_code");
+    const char *meaning = return_code_meaning(code);
+    printf("%s %16s  REJECTED    %s, %s, reason %s%s%s\n    %s\n", field(one, "due"),
+           field(one, "open"), field(one, "order"), field(one, "who"),
+           code[0] == '\0' ? "unknown" : code, meaning == NULL ? "" : ": ",
+           meaning == NULL ? "" : meaning, next_step(one));
+}
+
+static void print_stopped(const json_t *stopped)
+{
+    for (size_t i = 0; i < json_array_size(stopped); i++) {
+        const json_t *one = json_array_get(stopped, i);
+        printf("%10s %16s  STOPPED     claim %s\n"
+               "    a review has found this too much; it waits until officers correct the claim\n",
+               "", field(one, "amount"), field(one, "claim"));
+    }
+}
+
+static void print_lowered(const struct bank_tables *b, const json_t *lowered)
+{
+    for (size_t i = 0; i < json_array_size(lowered); i++) {
+        const json_t *one = json_array_get(lowered, i);
+        printf("%s %16s  TOO HIGH    %s, %s, whose claim was lowered\n"
+               "    unless the bank has the file and cannot stop it: concordat bank withdraw %s %s "
+               "%s\n",
+               field(one, "due"), field(one, "amount"), field(one, "order"), field(one, "who"),
+               b->law.name, field(one, "batch"), field(one, "who"));
+    }
+}
+
+static void print_report(struct bank_tables *b, const json_t *entries, const json_t *rejections,
+                         const json_t *excess)
+{
+    for (size_t i = 0; i < json_array_size(excess); i++) {
+        const json_t *one = json_array_get(excess, i);
+        printf("%s %16s  TOO HIGH    %s, %s, who now owes %s\n"
+               "    unless the bank has the file and cannot stop it: concordat bank withdraw %s\n",
+               field(one, "due"), field(one, "amount"), field(one, "order"), field(one, "who"),
+               field(one, "owed"), bank_excess_withdrawal(b, one));
+    }
+    bank_report_print_unbooked(entries, "NOT BOOKED");
+    for (size_t i = 0; i < json_array_size(rejections); i++) {
+        print_rejection(json_array_get(rejections, i));
+    }
+    printf("%zu not booked, %zu rejected or returned and not settled\n", json_array_size(entries),
+           json_array_size(rejections));
+}
+
+/* A payment of the failed order's own day does not count against it, but her debt shows it. */
+static void drop_paid(json_t *rejections, const json_t *excess)
+{
+    for (size_t k = 0; k < json_array_size(excess); k++) {
+        const json_t *order = json_array_get(excess, k);
+        int64_t owed = 0;
+        if (!bank_tables_cents(json_object_get(order, "owed"), &owed) || owed > 0) {
+            continue;
+        }
+        for (size_t i = json_array_size(rejections); i-- > 0;) {
+            const json_t *one = json_array_get(rejections, i);
+            if (strcmp(field(one, "who"), field(order, "who")) == 0 &&
+                strcmp(field(one, "way"), "collect") == 0 &&
+                strcmp(field(one, "state"), "ordered") == 0) {
+                json_array_remove(rejections, i);
+            }
+        }
+    }
+}
+
+static err list_waiting(struct bank_tables *b, json_t *entries, json_t *rejections,
+                        json_t **ret_excess)
+{
+    const struct rules_time now = rules_time_of_ns(clock_system().wall_ns(NULL));
+    int32_t today = 0;
+    (void)rules_day_in_zone(now, "Europe/Berlin", &today); /* TARGET's clock */
+    TRY(bank_window_set(b, today - BANK_WINDOW_DAYS));
+    const err e = bank_tables_read_bookings(b);
+    TRY(err_is(e, ERR_DENIED) ? err_ok() : e); /* another party may book the statements */
+    TRY(bank_tables_may_sign(b, "bank_paid") ? bank_kept_list(b, entries) : err_ok());
+    TRY(bank_unsettled_list(b, today, rejections));
+    *ret_excess = bank_excess_list(b, today);
+    drop_paid(rejections, *ret_excess);
+    return err_ok();
+}
+
+static int run(const struct given *g)
+{
+    struct bank_tables b;
+    struct bank_settings settings = bank_options_settings(g);
+    settings.needs_people = !given_has(g, "no-holds");
+    const int code = bank_options_open(g, settings, &b);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    json_t *entries = json_array();
+    json_t *rejections = json_array();
+    json_t *excess = NULL;
+    json_t *stopped = json_array();
+    json_t *lowered = json_array();
+    err e = list_waiting(&b, entries, rejections, &excess);
+    e = failed(e) ? e : bank_lowered_list_stopped(&b, stopped);
+    if (!failed(e) && failed(bank_lowered_list_ordered(&b, NULL, lowered))) {
+        complain(EXIT_DONE, "warning: could not check the transfers for lowered claims: %s",
+                 b.session.why.text);
+    }
+    if (!failed(e) && g->json) {
+        show_json_line(json_pack("{s:O,s:O,s:O,s:O,s:O}", "entries", entries, "rejections",
+                                 rejections, "excess_orders", excess, "stopped", stopped,
+                                 "lowered_orders", lowered));
+    } else if (!failed(e)) {
+        print_stopped(stopped);
+        print_lowered(&b, lowered);
+        print_report(&b, entries, rejections, excess);
+    }
+    json_decref(lowered);
+    json_decref(stopped);
+    json_decref(excess);
+    json_decref(entries);
+    json_decref(rejections);
+    return bank_tables_close(&b, e, EXIT_DONE);
+}
+
+const struct command BANK_LIST_WAITING = {
+    "bank list-waiting",
+    "CONTRACT",
+    1,
+    1,
+    "List unbooked entries and unsettled rejections\n\n"
+    "The entries are those that imports have kept; decide on them with `bank import`.\n"
+    "An order that the bank rejected or returned in the last 14 months is listed until\n"
+    "its amount is paid, written off or no longer due. So is a coming direct debit that\n"
+    "takes more than is now owed, and what a review has stopped of a care claim.\n"
+    "Nothing is changed.",
+    OPTIONS,
+    "  concordat bank list-waiting solar.roq\n"
+    "  concordat bank list-waiting city.tax --no-holds --json\n",
+    run};

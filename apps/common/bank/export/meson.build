@@ -1,0 +1,15 @@
+office_sources += files(
+  'bank_export.c',
+  'bank_export_files.c',
+  'bank_export_obstacles.c',
+  'bank_export_report.c',
+  'bank_export_trial.c',
+  'bank_lowered.c',
+  'bank_proposal.c',
+  'bank_recoveries.c',
+  'bank_set_off.c',
+  'bank_unsettled.c',
+  'cmd_bank_export.c',
+  'cmd_bank_list_due.c',
+  'cmd_bank_list_waiting.c',
+)

@@ -1,0 +1,12 @@
+/* The entries of an import that count on a later day, because the books are closed. */
+#ifndef APPS_COMMON_BANK_STATEMENTS_BANK_LATE_H
+#define APPS_COMMON_BANK_STATEMENTS_BANK_LATE_H
+
+#include "apps/common/bank/statements/bank_account.h"
+
+/* Names them on standard error, and returns a new list of {ref, counts_on}. `events` has one for
+ * each step of the match. */
+json_t *bank_late_report(const struct bank_account *account, const struct match *m,
+                         const struct bank_tables_event *events);
+
+#endif

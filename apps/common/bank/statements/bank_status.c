@@ -1,0 +1,206 @@
+#include "apps/common/bank/statements/bank_status.h"
+
+#include <stdio.h>
+
+#include "apps/common/bank/orders/bank_rejections.h"
+#include "apps/formats/bank/match_steps.h"
+#include "cli/common/show.h"
+
+static struct bank_tables *contract_of(const struct bank_status *s, const struct match_order *o)
+{
+    return &s->account->tables[match_contract_of(s->match, o->who)];
+}
+
+static bool withdraws(const struct bank_status *s, size_t index)
+{
+    return s->was_open[index] &&
+           bank_tables_may_sign(contract_of(s, &s->match->orders[index]), "bank_withdraw");
+}
+
+void bank_status_apply(struct bank_account *a, struct match *m, struct bank_status *ret)
+{
+    struct arena *arena = &a->tables->arena;
+    *ret = (struct bank_status){
+        .account = a,
+        .match = m,
+        .was_open = arena_new(arena, m->order_count + 1, sizeof(bool)),
+        .events = arena_new(arena, m->order_count + 1, sizeof(struct bank_tables_event *))};
+    status_match_run(m->camt, m->orders, m->order_count, m->latest_floor, &ret->reports);
+    for (size_t i = 0; i < m->order_count; i++) {
+        struct match_order *o = &m->orders[i];
+        if (o->rejection != NULL && o->state == MATCH_OPEN) {
+            o->state = MATCH_WITHDRAWN;
+            ret->was_open[i] = true;
+            ret->event_count += withdraws(ret, i);
+        }
+    }
+}
+
+void bank_status_store(const struct bank_status *s)
+{
+    size_t first = 0;
+    for (size_t i = 0; i < s->account->count && s->reports.report_count > 0; i++) {
+        struct bank_tables *b = &s->account->tables[i];
+        bank_rejections_store_reports(b, s->match->orders + first, s->reports.contradicted + first,
+                                      b->order_count);
+        first += b->order_count;
+    }
+}
+
+void bank_status_withdrawals(struct bank_status *s, struct bank_tables_event *ret)
+{
+    for (size_t i = 0; i < s->match->order_count; i++) {
+        const struct match_order *o = &s->match->orders[i];
+        if (withdraws(s, i)) {
+            *ret = bank_rejections_withdrawal(contract_of(s, o), o, match_bare(s->match, o->who));
+            s->events[i] = ret++;
+        }
+    }
+}
+
+/* ---- the report ---- */
+
+struct standing {
+    const char *state;
+    const char *why; /* NULL: nobody needs to act */
+    bool is_news;    /* it is reported even without a report in this import */
+};
+
+static struct standing standing_of(const struct bank_status *s, size_t index)
+{
+    const struct match_order *o = &s->match->orders[index];
+    struct bank_tables *b = contract_of(s, o);
+    const struct bank_tables_event *event = s->events[index];
+    if (withdraws(s, index) && (event == NULL || event->refusal == NULL)) {
+        return (struct standing){"withdrawn", NULL, true};
+    }
+    if (s->was_open[index]) {
+        const char *command = bank_rejections_command(b, o, match_bare(s->match, o->who));
+        const char *why = event != NULL
+                              ? arena_printf(&b->arena, "its withdrawal was %s; try again: %s",
+                                             event->refusal, command)
+                              : arena_printf(&b->arena, "only %s can withdraw it; run: %s",
+                                             bank_tables_signer(b, "bank_withdraw"), command);
+        return (struct standing){"open", why, true};
+    }
+    if (o->state == MATCH_WITHDRAWN) {
+        return (struct standing){"withdrawn_before", NULL, false};
+    }
+    const struct match_booking *booking = match_booked(s->match, o->ref);
+    if (booking != NULL && booking->undone) {
+        return (struct standing){"returned", NULL, false};
+    }
+    /* Without its booking, it may have been returned long ago. */
+    const char *why =
+        "it is booked, but was not paid; import the statement on which the bank takes "
+        "it back";
+    return (struct standing){"booked", booking != NULL ? why : NULL, booking != NULL};
+}
+
+static bool add_rejections(const struct bank_status *s, bool everything, json_t *list)
+{
+    bool done = true;
+    for (size_t i = 0; i < s->match->order_count; i++) {
+        const struct match_order *o = &s->match->orders[i];
+        const struct status_item *item = s->reports.rejected_by[i];
+        if (o->rejection == NULL) {
+            continue;
+        }
+        const struct standing standing = standing_of(s, i);
+        if (item == NULL && !standing.is_news) {
+            continue;
+        }
+        done = done && (standing.why == NULL || (item == NULL && !everything));
+        json_array_append_new(list, json_pack("{s:s,s:s,s:s,s:s,s:s,s:o,s:s,s:s*}", "order", o->id,
+                                              "batch", o->batch, "who", o->who, "amount",
+                                              bank_tables_amount(s->account->tables, o->cents),
+                                              "return_code", o->rejection, "text",
+                                              show_text(bytes_text(item == NULL ? "" : item->text)),
+                                              "state", standing.state, "why", standing.why));
+    }
+    return done;
+}
+
+/* An archive of statements may hold reports on other users of the account. */
+static bool add_notes(const struct bank_status *s, json_t *list)
+{
+    static const char *const KINDS[] = {
+        [STATUS_NOTE_PROGRESS] = "progress",    [STATUS_NOTE_REJECTED] = "rejected",
+        [STATUS_NOTE_PAYEE] = "payee",          [STATUS_NOTE_FOREIGN] = "unknown",
+        [STATUS_NOTE_EXPIRED] = "before_floor", [STATUS_NOTE_UNCLEAR] = "unclear"};
+    bool done = true;
+    for (size_t i = 0; i < s->reports.note_count; i++) {
+        const struct status_note *n = &s->reports.notes[i];
+        done = done && n->kind != STATUS_NOTE_UNCLEAR &&
+               (n->kind != STATUS_NOTE_FOREIGN || camt_read_count(s->match->camt) > 0);
+        json_array_append_new(list, json_pack("{s:s,s:o,s:s*,s:s*,s:o}", "kind", KINDS[n->kind],
+                                              "file", show_text(bytes_text(n->file)), "order",
+                                              n->order == NULL ? NULL : n->order->id, "who",
+                                              n->order == NULL ? NULL : n->order->who, "why",
+                                              show_text(bytes_text(n->why))));
+    }
+    return done;
+}
+
+bool bank_status_report(const struct bank_status *s, bool everything, json_t *report)
+{
+    json_t *rejections = json_array();
+    json_t *notes = json_array();
+    const bool settled = add_rejections(s, everything, rejections);
+    const bool clear = add_notes(s, notes);
+    json_object_update_new(report, json_pack("{s:I,s:o,s:o}", "reports",
+                                             (json_int_t)s->reports.report_count, "rejections",
+                                             rejections, "notes", notes));
+    return settled && clear;
+}
+
+static const char *field(const json_t *object, const char *name)
+{
+    const char *text = json_string_value(json_object_get(object, name));
+    return text == NULL ? "" : text;
+}
+
+static const char *outcome_text(const json_t *rejection, bool dry)
+{
+    const char *state = field(rejection, "state");
+    if (json_object_get(rejection, "why") != NULL) {
+        return field(rejection, "why");
+    }
+    if (strcmp(state, "withdrawn") == 0) {
+        return dry ? "it would be withdrawn" : "it is withdrawn, and its amount is due again";
+    }
+    return strcmp(state, "returned") == 0 ? "the bank has taken it back"
+           : strcmp(state, "booked") == 0 ? "it is booked; a statement will take it back"
+                                          : "it was withdrawn before";
+}
+
+void bank_status_print(const json_t *report)
+{
+    const json_t *rejections = json_object_get(report, "rejections");
+    const json_t *notes = json_object_get(report, "notes");
+    if (json_integer_value(json_object_get(report, "reports")) > 0 &&
+        json_array_size(notes) + json_array_size(rejections) == 0) {
+        puts("the status reports reject nothing");
+    }
+    for (size_t i = 0; i < json_array_size(notes); i++) {
+        const json_t *note = json_array_get(notes, i);
+        const char *kind = field(note, "kind");
+        const bool is_unapplied = strcmp(kind, "unclear") == 0 || strcmp(kind, "unknown") == 0 ||
+                                  strcmp(kind, "before_floor") == 0;
+        printf("%s: %s%s%s%s\n", field(note, "file"), is_unapplied ? "NOT APPLIED: " : "",
+               field(note, "who"), field(note, "who")[0] == '\0' ? "" : ": ", field(note, "why"));
+    }
+    for (size_t i = 0; i < json_array_size(rejections); i++) {
+        const json_t *one = json_array_get(rejections, i);
+        printf("%10s %16s  %-9s %-20s %s, reason %s%s%s\n    %s\n", "", field(one, "amount"),
+               "REJECTED", field(one, "who"), field(one, "order"), field(one, "return_code"),
+               field(one, "text")[0] == '\0' ? "" : ", ", field(one, "text"),
+               outcome_text(one, json_is_true(json_object_get(report, "dry_run"))));
+    }
+}
+
+void bank_status_done(struct bank_status *s)
+{
+    status_match_done(&s->reports);
+    *s = (struct bank_status){0};
+}

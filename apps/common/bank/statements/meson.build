@@ -1,0 +1,16 @@
+office_sources += files(
+  'bank_account.c',
+  'bank_excess.c',
+  'bank_failed_debits.c',
+  'bank_files.c',
+  'bank_kept.c',
+  'bank_late.c',
+  'bank_mapping.c',
+  'bank_mentions.c',
+  'bank_origins.c',
+  'bank_related.c',
+  'bank_repeated.c',
+  'bank_report.c',
+  'bank_status.c',
+  'cmd_bank_import.c',
+)

@@ -1,0 +1,199 @@
+#include "apps/common/bank/tables/bank_holders.h"
+
+#include <stdlib.h>
+
+#include "base/mem.h"
+#include "base/name.h"
+#include "base/require.h"
+#include "cli/common/command.h"
+#include "cli/common/findings_report.h"
+#include "rules/rules.h"
+
+enum { SHARERS_MAX = 5 };
+
+static void fault(struct findings *f, const struct person *p, enum people_column c, const char *why)
+{
+    const char *cell = p->cells[c][0] == '\0' ? p->cells[PEOPLE_PARTY] : p->cells[c];
+    /* With the party in the text each row is told, not the first of each kind. */
+    find_fault(f, &p->at, bytes_text(cell), "%s (%s)", why, p->cells[PEOPLE_PARTY]);
+}
+
+static void take(struct findings *f, const struct person *p, enum people_column c,
+                 const char *(*read)(const char *, char[SEPA_ID_SIZE]), char *ret)
+{
+    const char *why = p->cells[c][0] == '\0' ? NULL : read(p->cells[c], ret);
+    if (why != NULL) {
+        fault(f, p, c, why);
+    }
+}
+
+/* `losses` is NULL, or gets a notice if part of the text is lost. */
+static void take_text(struct findings *losses, const struct person *p, enum people_column c,
+                      char *ret, size_t size)
+{
+    if (!sepa_text(p->cells[c], ret, size) && losses != NULL) {
+        find_notice(losses, &p->at, bytes_text(p->cells[c]),
+                    "bank files have only '%s' for %s, which the bank may reject; use Latin "
+                    "letters and at most %zu characters",
+                    ret, p->cells[PEOPLE_PARTY], size - 1);
+    }
+}
+
+static void take_address(struct findings *f, struct findings *losses, const struct person *p,
+                         struct sepa_holder *h)
+{
+    char country[SEPA_ID_SIZE];
+    const bool has_street = p->cells[PEOPLE_STREET][0] != '\0';
+    take_text(losses, p, has_street ? PEOPLE_STREET : PEOPLE_ADDRESS, h->street, sizeof h->street);
+    take_text(losses, p, PEOPLE_POSTCODE, h->postcode, sizeof h->postcode);
+    take_text(losses, p, PEOPLE_CITY, h->city, sizeof h->city);
+    iban_compact(p->cells[PEOPLE_COUNTRY], country);
+    if (h->city[0] == '\0' || strlen(country) != 2 ||
+        strspn(country, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != 2) {
+        fault(f, p, PEOPLE_IBAN,
+              "for an account outside the European Economic Area banks want the holder's city "
+              "and country, as CH");
+        return;
+    }
+    memcpy(h->country, country, sizeof h->country);
+}
+
+static void take_person(struct findings *f, struct findings *losses, const struct person *p,
+                        struct sepa_holder *h)
+{
+    size_t faults = f->fault_count;
+    h->party = p->cells[PEOPLE_PARTY];
+    h->person = p->cells[PEOPLE_NAME];
+    if (!name_party_valid(bytes_text(h->party))) {
+        fault(f, p, PEOPLE_PARTY, "no name of a party, which has a-z 0-9 . _ : - and no blank");
+    }
+    if (p->cells[PEOPLE_IBAN][0] == '\0') {
+        return;
+    }
+    take(f, p, PEOPLE_IBAN, iban_parse, h->iban);
+    if (f->fault_count == faults && !iban_in_eea(h->iban)) {
+        take_address(f, losses, p, h);
+    }
+    take(f, p, PEOPLE_BIC, sepa_bic, h->bic);
+    take(f, p, PEOPLE_CREDITOR, sepa_creditor, h->creditor);
+    take(f, p, PEOPLE_MANDATE, sepa_mandate, h->mandate);
+    const bool has_holder = p->cells[PEOPLE_HOLDER][0] != '\0';
+    take_text(losses, p, has_holder ? PEOPLE_HOLDER : PEOPLE_NAME, h->name, sizeof h->name);
+    if (h->name[0] == '\0') {
+        fault(f, p, PEOPLE_NAME, "an IBAN needs its holder's name, in Latin letters");
+    }
+    if (h->mandate[0] != '\0' &&
+        !rules_day_parse(bytes_text(p->cells[PEOPLE_SIGNED]), &h->signed_day)) {
+        fault(f, p, PEOPLE_SIGNED,
+              "a mandate needs the day on which it was signed, as 2026-07-31, in a column "
+              "'signed'");
+    } else if (h->mandate[0] != '\0') {
+        people_check_mandate_day(p, f);
+    }
+}
+
+struct sepa_holder holders_account(const struct person *person)
+{
+    struct sepa_holder account = {0};
+    struct findings unused = {0};
+    take_person(&unused, NULL, person, &account);
+    findings_done(&unused);
+    return account;
+}
+
+void holders_warn_of_lost_text(const struct holders *h, const char *party)
+{
+    const struct person *person = people_find(&h->source.people, party);
+    struct sepa_holder unused = {0};
+    struct findings f = {0};
+    require(person != NULL);
+    take_person(&f, &f, person, &unused);
+    (void)findings_report(&f); /* holders_load has refused faults */
+}
+
+bool holders_with_address(const struct holders *h, const struct sepa_holder *account,
+                          struct sepa_holder *ret)
+{
+    const struct person *person = people_find(&h->source.people, account->party);
+    struct findings unused = {0};
+    require(person != NULL);
+    *ret = *account;
+    take_address(&unused, NULL, person, ret);
+    findings_done(&unused);
+    return ret->country[0] != '\0';
+}
+
+void holders_check(const struct people *people, struct findings *f)
+{
+    char unused[SEPA_ID_SIZE];
+    for (size_t i = 0; i < people->count; i++) {
+        take(f, &people->list[i], PEOPLE_IBAN, iban_parse, unused);
+        take(f, &people->list[i], PEOPLE_BIC, sepa_bic, unused);
+        take(f, &people->list[i], PEOPLE_CREDITOR, sepa_creditor, unused);
+        take(f, &people->list[i], PEOPLE_MANDATE, sepa_mandate, unused);
+    }
+    people_check_mandates(people, f);
+}
+
+static struct bytes text_of(const json_t *object, const char *name)
+{
+    return session_text(json_string_value(json_object_get(object, name)));
+}
+
+static void index_by(const json_t *list, const char *key, struct map *ret)
+{
+    map_init(ret, 0, 0);
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        json_t *one = json_array_get(list, i);
+        (void)map_put(ret, text_of(one, key), one);
+    }
+}
+
+int holders_load(const struct issuer_list_request *request, struct holders *ret)
+{
+    const int code = issuer_list_load(request, &ret->source);
+    if (code != EXIT_DONE || !ret->source.found) {
+        return code;
+    }
+    const struct people *people = &ret->source.people;
+    struct findings f = {0};
+    ret->list = mem_new(people->count + 1, sizeof *ret->list);
+    if (!people->has[PEOPLE_IBAN]) {
+        find_fault(&f, &(struct place){.file = ret->source.path}, bytes_of(NULL, 0),
+                   "no column 'iban'");
+    }
+    for (size_t i = 0; i < people->count; i++) {
+        take_person(&f, NULL, &people->list[i], &ret->list[i]);
+    }
+    index_by(ret->source.shared, "iban", &ret->sharers);
+    return findings_report(&f) ? EXIT_DONE : EXIT_USAGE;
+}
+
+json_t *holders_sharing(const struct holders *h, const struct sepa_holder *account)
+{
+    const json_t *parties =
+        json_object_get(map_get(&h->sharers, bytes_text(account->iban)), "parties");
+    json_t *others = parties == NULL ? NULL : json_array();
+    for (size_t i = 0; i < json_array_size(parties) && json_array_size(others) < SHARERS_MAX; i++) {
+        json_t *party = json_array_get(parties, i);
+        if (strcmp(json_string_value(party), account->party) != 0) {
+            json_array_append(others, party);
+        }
+    }
+    return others;
+}
+
+const struct sepa_holder *holders_find(const struct holders *h, const char *party)
+{
+    const struct person *p = people_find(&h->source.people, party);
+    const struct sepa_holder *found = p == NULL ? NULL : &h->list[p - h->source.people.list];
+    return found != NULL && found->iban[0] != '\0' ? found : NULL;
+}
+
+void holders_done(struct holders *h)
+{
+    free(h->list);
+    map_done(&h->sharers);
+    issuer_list_done(&h->source);
+    *h = (struct holders){0};
+}

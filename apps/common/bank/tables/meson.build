@@ -1,0 +1,18 @@
+office_sources += files(
+  'bank_advances.c',
+  'bank_documents.c',
+  'bank_due.c',
+  'bank_floor.c',
+  'bank_holders.c',
+  'bank_invoices.c',
+  'bank_known.c',
+  'bank_obstacle.c',
+  'bank_options.c',
+  'bank_plans.c',
+  'bank_rows.c',
+  'bank_schema.c',
+  'bank_tables.c',
+  'bank_totals.c',
+  'bank_window.c',
+  'funders.c',
+)

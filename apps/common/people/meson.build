@@ -1,0 +1,10 @@
+office_sources += files(
+  'contacts.c',
+  'counterparties.c',
+  'name_words.c',
+  'people.c',
+  'people_merge.c',
+  'people_parts.c',
+  'people_table.c',
+  'row_copy.c',
+)

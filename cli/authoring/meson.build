@@ -1,0 +1,17 @@
+cli_sources += files(
+  'add_bank.c',
+  'add_bank_retention.c',
+  'add_retention.c',
+  'addition.c',
+  'normalize.c',
+  'repl.c',
+  'repl_parse.c',
+  'sandbox.c',
+  'sandbox_save.c',
+  'sandbox_show.c',
+  'schema_show.c',
+  'stubs.c',
+  'stubs_python.c',
+  'stubs_typescript.c',
+  'version_diff.c',
+)

@@ -1,0 +1,16 @@
+cli_sources += files(
+  'cmd_backup.c',
+  'cmd_backup_verify.c',
+  'cmd_clock.c',
+  'cmd_doctor.c',
+  'cmd_node.c',
+  'cmd_node_delete_data.c',
+  'cmd_node_list.c',
+  'cmd_node_update_profile.c',
+  'cmd_recovery.c',
+  'cmd_recovery_start.c',
+  'cmd_status.c',
+  'cmd_upgrade.c',
+  'status_installation.c',
+  'status_ledgers.c',
+)

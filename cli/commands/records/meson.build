@@ -1,0 +1,15 @@
+cli_sources += files(
+  'cmd_account_check.c',
+  'cmd_account_compare.c',
+  'cmd_account_list.c',
+  'cmd_audit.c',
+  'cmd_decide.c',
+  'cmd_document.c',
+  'cmd_query.c',
+  'cmd_receipt.c',
+  'cmd_sign.c',
+  'cmd_submit.c',
+  'cmd_watch.c',
+  'personal_data.c',
+  'posting_list.c',
+)

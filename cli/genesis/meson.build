@@ -1,0 +1,15 @@
+cli_sources += files(
+  'certificates.c',
+  'connectivity.c',
+  'current_ca.c',
+  'found_files.c',
+  'found_genesis.c',
+  'found_keys.c',
+  'founder.c',
+  'genesis_file.c',
+  'genesis_layout.c',
+  'genesis_level.c',
+  'genesis_show.c',
+  'genesis_sign.c',
+  'genesis_spec.c',
+)

@@ -1,0 +1,16 @@
+ledger_sources += files(
+  'admit.c',
+  'apply.c',
+  'apply_stub.c',
+  'apply_timers.c',
+  'control_block.c',
+  'explain.c',
+  'finish.c',
+  'open.c',
+  'read_observer.c',
+  'rebuild.c',
+  'retry.c',
+  'simulate.c',
+  'sweep.c',
+  'voidblock.c',
+)

@@ -1,0 +1,16 @@
+ledger_sources += files(
+  'backtest.c',
+  'backtest_groups.c',
+  'committed.c',
+  'examine.c',
+  'history_check.c',
+  'origin.c',
+  'party_list.c',
+  'prove.c',
+  'query.c',
+  'query_list.c',
+  'row_lookup.c',
+  'schema.c',
+  'successors.c',
+  'trial.c',
+)

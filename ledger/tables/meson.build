@@ -1,0 +1,15 @@
+ledger_sources += files(
+  'accounts.c',
+  'accounts_load.c',
+  'families.c',
+  'inputs.c',
+  'openings.c',
+  'postings.c',
+  'postings_fold.c',
+  'range.c',
+  'read.c',
+  'read_ahead.c',
+  'records_fold.c',
+  'rows.c',
+  'scan_hints.c',
+)

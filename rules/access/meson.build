@@ -1,0 +1,12 @@
+rules_sources += files(
+  'filter.c',
+  'owners.c',
+  'owners_scan.c',
+  'policy_check.c',
+  'policy_compile.c',
+  'policy_eval.c',
+  'policy_language.c',
+  'rights.c',
+  'subjects.c',
+  'trace_filter.c',
+)

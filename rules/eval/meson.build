@@ -1,0 +1,15 @@
+rules_sources += files(
+  'adopt.c',
+  'apply.c',
+  'apportion.c',
+  'clear.c',
+  'cost.c',
+  'eval.c',
+  'eval_call.c',
+  'exec.c',
+  'exec_effect.c',
+  'machine.c',
+  'missing.c',
+  'overlay.c',
+  'specialize.c',
+)

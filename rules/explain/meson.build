@@ -1,0 +1,6 @@
+rules_sources += files(
+  'explain.c',
+  'explain_amount.c',
+  'explain_words.c',
+  'placeholders.c',
+)

@@ -1,0 +1,18 @@
+rules_sources += files(
+  'args.c',
+  'args_print.c',
+  'canon.c',
+  'civil.c',
+  'digits.c',
+  'input.c',
+  'json.c',
+  'num.c',
+  'order.c',
+  'place.c',
+  'program.c',
+  'span.c',
+  'unit.c',
+  'unit_name.c',
+  'value.c',
+  'zones.c',
+)

@@ -1,0 +1,17 @@
+rules_sources += files(
+  'arguments.c',
+  'condition.c',
+  'expand.c',
+  'include.c',
+  'keep.c',
+  'keep_events.c',
+  'keep_read.c',
+  'needs.c',
+  'notice.c',
+  'outline.c',
+  'pieces.c',
+  'procedure.c',
+  'read.c',
+  'scope.c',
+  'write.c',
+)

@@ -1,0 +1,18 @@
+server_sources += files(
+  'access_control.c',
+  'access_log.c',
+  'access_log_dedup.c',
+  'access_log_store.c',
+  'access_notes.c',
+  'candidates.c',
+  'contract_view.c',
+  'inputs.c',
+  'involvement.c',
+  'party_index.c',
+  'party_index_terms.c',
+  'redact.c',
+  'secrets.c',
+  'security_events.c',
+  'session_token.c',
+  'sessions.c',
+)

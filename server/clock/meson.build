@@ -1,0 +1,6 @@
+server_sources += files(
+  'clocks.c',
+  'future_blocks.c',
+  'ledger_time.c',
+  'peer_clock.c',
+)

@@ -1,0 +1,16 @@
+server_sources += files(
+  'bootstrap.c',
+  'disks.c',
+  'handover.c',
+  'hosts.c',
+  'identity.c',
+  'leadership.c',
+  'levels.c',
+  'lookup.c',
+  'members.c',
+  'plan.c',
+  'refused_peers.c',
+  'rollback_guard.c',
+  'step_down.c',
+  'tables.c',
+)

@@ -1,0 +1,16 @@
+server_sources += files(
+  'addresses.c',
+  'alarms.c',
+  'backup_age.c',
+  'clock_skew.c',
+  'disk_probe.c',
+  'expiry.c',
+  'mesh.c',
+  'metrics.c',
+  'metrics_port.c',
+  'pace.c',
+  'progress.c',
+  'prometheus.c',
+  'recent.c',
+  'systemd.c',
+)

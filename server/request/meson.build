@@ -1,0 +1,16 @@
+server_sources += files(
+  'abandoned.c',
+  'apply.c',
+  'builder.c',
+  'deferred_refusals.c',
+  'ignored.c',
+  'inflight.c',
+  'outcome.c',
+  'person_quota.c',
+  'queue.c',
+  'sequence.c',
+  'submit.c',
+  'timer_blocks.c',
+  'verify.c',
+  'void_proposer.c',
+)
