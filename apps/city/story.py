@@ -98,7 +98,7 @@ def bill_energy(story: Story, zone: ZoneInfo) -> None:
     path = story.folder / "readings.csv"
     readings.generate(path, zone, consumers=2, producers=1)
     source: list[str | Path] = [path, f"--zone={zone}"]
-    survey = readings.survey(story.cli, source, quiet=True)
+    survey = readings.survey(story.cli, source)
     month = datetime.fromtimestamp(survey.starts[0], zone).date()
     story.register(energy.MANAGER)
     story.deploy("community", effective=month)

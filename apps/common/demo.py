@@ -4,6 +4,7 @@ A story is a module apps/NAME/story.py that ends with `main(set_up, __doc__)`. I
 lists are in apps/NAME/demo. Browser tests start from the same program, with --json.
 """
 import argparse
+import ast
 import contextlib
 import copy
 import datetime
@@ -197,9 +198,18 @@ class Story:
         self.roles[role] = {"address": f"{self.url(institution)}/{page}", "hint": hint}
 
 
+def list_stories() -> str:
+    lines = ["all stories, as deploy/demo STORY [--help]; the default is energy:"]
+    for path in sorted(ROOT.glob("apps/*/story.py")):
+        summary = ast.get_docstring(ast.parse(path.read_bytes())) or ""
+        lines.append(f"  {path.parent.name:10} " + summary.partition("\n")[0])
+    return "\n".join(lines)
+
+
 def parse_arguments(name: str, description: str | None,
                     add_options: AddOptions | None) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog=f"deploy/demo {name}", description=description,
+                                     epilog=list_stories(),
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
     if add_options:
         add_options(parser)

@@ -85,8 +85,7 @@ class Community:
             "--points", self.people, "--profile", story.folder / f"as-{MANAGER}/profile.json"]
         days = math.ceil(len(self.survey.starts) / QUARTER_HOURS_PER_DAY)
         with log.open("w", encoding="utf-8") as file:
-            if not readings.import_and_kill_leader(command, story.folder, days, story.detail, file,
-                                                   unit="days"):
+            if not readings.import_and_kill_leader(command, story.folder, days, story.detail, file):
                 raise Failure(f"the import failed:\n{log.read_text(encoding='utf-8')}")
         height, digest = readings.wait_for_agreement(story.cli, story.folder)
         story.detail(f"all three nodes agree: height {height}, digest {digest[:16]}")
@@ -186,7 +185,7 @@ def set_up(story: Story) -> None:
                         for value in getattr(story.args, name))]
     if story.zone_override:
         source.append(f"--zone={story.zone_override}")
-    survey = readings.survey(story.cli, source, quiet=True)
+    survey = readings.survey(story.cli, source)
     days = sorted({datetime.fromtimestamp(start, zone).date() for start in survey.starts})
     months = sorted({day.replace(day=1) for day in days})
 

@@ -82,14 +82,12 @@ class Survey:
     starts: list[int]  # of the intervals, in Unix seconds; sorted
 
 
-def survey(cli: str | Path, arguments: Sequence[str | Path], quiet: bool = False) -> Survey:
-    """What `concordat community import readings` finds in the files. `quiet` hides its notices."""
+def survey(cli: str | Path, arguments: Sequence[str | Path]) -> Survey:
+    """What `concordat community import readings` finds in the files."""
     done = subprocess.run([cli, "community", "import", "readings", *arguments, "--print"],
-                          text=True,
-                          stdout=subprocess.PIPE, stderr=subprocess.PIPE if quiet else None)
+                          capture_output=True, text=True)
     if done.returncode != 0:
-        reason = f":\n{done.stderr.rstrip()}" if quiet else "; see above"
-        raise Failure(f"the files cannot be read as they are{reason}")
+        raise Failure(f"the files cannot be read as they are:\n{done.stderr.rstrip()}")
     rows = list(csv.DictReader(done.stdout.splitlines()))
     names = sorted({row["point"] for row in rows})
     points = [name for name in names if re.fullmatch(r"[cp][0-9]{1,7}", name)]
@@ -114,9 +112,8 @@ def progress(cli: str | Path, lab: Path) -> tuple[int, str | None]:
     return status.get("size", 0), next(leaders, None)
 
 
-def import_and_kill_leader(command: Sequence[str | Path], lab: Path, events: int,
-                           say: Callable[[str], None], log: IO[str] | None = None,
-                           unit: str = "slots") -> bool:
+def import_and_kill_leader(command: Sequence[str | Path], lab: Path, days: int,
+                           say: Callable[[str], None], log: IO[str]) -> bool:
     """Kills the leader a quarter into the import, and restarts it. True if the import succeeds."""
     begin, _ = progress(command[0], lab)
     process = subprocess.Popen(command, stdout=log, stderr=log)
@@ -124,8 +121,8 @@ def import_and_kill_leader(command: Sequence[str | Path], lab: Path, events: int
         while process.poll() is None:
             time.sleep(0.1)
             size, leader = progress(command[0], lab)
-            if leader and size - begin > events // 4 and process.poll() is None:
-                say(f"{size - begin} of {events} {unit} are recorded; now the leader dies: "
+            if leader and size - begin > days // 4 and process.poll() is None:
+                say(f"{size - begin} of {days} days are recorded; now the leader dies: "
                     f"kill -9 {leader}")
                 execute(ROOT / "deploy/lab", "kill", leader, "--dir", lab)
                 time.sleep(DOWNTIME_SECONDS)

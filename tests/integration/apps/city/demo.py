@@ -1,28 +1,22 @@
-"""Runs deploy/demo, which bills last month's readings, and then `deploy/demo city`."""
+"""Checks what plain `deploy/demo` starts, and runs `deploy/demo city`."""
 import json
-import re
-import shutil
 import subprocess
 import sys
-from datetime import date, timedelta
 from pathlib import Path
 
 import harness
 from harness import check, equal
 
 
-def check_results(bench, lab, done):
-    month = re.search(r"slots of 34 points, (\d{4}-\d\d)-01 00:00", done.stdout)[1]
-    check(f"The bill of household c01 for {month}" in done.stdout, f"it closes and bills {month}")
-    gateways = [node["gateway"] for node in json.loads((lab / "profile.json").read_text())["nodes"]]
-    check(all("//localhost:" in url for url in gateways), "its addresses allow passkeys")
-    people = f"--people={lab}/ville/gateway/directory/solar.roquefort/pmo.roquefort.csv"
-    profile = f"{lab}/profile.json"
-    bench.run("invoice", "write", "solar.roquefort", month, people, "--strict", profile=profile)
-    export = bench.json("bank", "export", "solar.roquefort", people, "--dry-run", "--only=collect",
-                        f"--due={date.today() + timedelta(30)}", profile=profile)
-    equal(len(export["batches"][0]["orders"]), 29,
-          "the stored list suffices for compliant bills, and to debit households and supplier")
+def check_default():
+    """The help needs no set-up, and shows which program plain `deploy/demo` starts."""
+    text = subprocess.run([f"{harness.ROOT}/deploy/demo", "--help"], stdout=subprocess.PIPE,
+                          text=True, check=True).stdout
+    check(text.startswith("usage: deploy/demo energy"), "the default story is energy")
+    for option in "--data FILE [FILE ...]", "--keep", "--build BUILD", "--no-build":
+        check(f"[{option}]" in text or f"| {option}]" in text, f"it has the released {option}")
+    for story in Path(harness.ROOT, "deploy/stories").glob("*.py"):
+        check(f"\n  {story.stem} " in text, f"its help lists {story.stem}")
 
 
 def check_city(bench):
@@ -35,6 +29,8 @@ def check_city(bench):
           ["resident", "caregiver", "care officer", "second officer", "payer", "tax office",
            "controller", "treasurer", "shop", "board"],
           "each role has a hint")
+    check(all("//localhost:" in entry["address"] for entry in story["roles"].values()),
+          "its addresses allow passkeys")
     resident, contracts = story["resident"], story["contracts"]
 
     def read(*arguments):
@@ -60,16 +56,7 @@ def check_city(bench):
 
 
 def main(bench, _args):
-    done = subprocess.run([sys.executable, f"{harness.ROOT}/deploy/demo.py", "--no-build",
-                           "--build", bench.build, "--keep"], stdout=subprocess.PIPE, text=True)
-    print(done.stdout)
-    check(done.returncode == 0, f"the demo exits with {done.returncode}")
-    lab = Path(re.search(r"lab down --dir (\S+) &&", done.stdout)[1])
-    try:
-        check_results(bench, lab, done)
-    finally:
-        subprocess.run([f"{harness.ROOT}/deploy/lab", "down", "--dir", lab], check=True)
-        shutil.rmtree(lab.parent)
+    check_default()
     check_city(bench)
 
 

@@ -3,16 +3,18 @@
 generated  the demo's own; the guide to bank files then continues on its ledger
 day        one day of more households than a batch of debits holds, with real meter IDs
 lyon       those of the French operation of --lyon
-real       a real community, whose shares must equal those of plain `deploy/demo`
+real       a real community, whose shares must equal those that the test computes
 """
+import collections
 import csv
 import json
 import re
-import shutil
 import subprocess
 import sys
+from datetime import datetime
 from pathlib import Path
 from xml.etree import ElementTree
+from zoneinfo import ZoneInfo
 
 import guide
 import harness
@@ -20,6 +22,7 @@ from harness import check, equal
 from invoice_office import text_of
 
 SCREEN_LINES = 32
+QUARTER_HOURS_PER_MONTH = 31 * 96
 # For the guide: the bank carries out the demo's debits and the files that it is given.
 BANK = """bank_executes() { PYTHONPATH=$ROOT/tests/lib python3 -B -c '
 import csv, sys, play_bank
@@ -30,17 +33,13 @@ bank.write("statement.xml")' DD*.xml "$@"; }
 """
 
 
-def demo(bench, program, *options):
-    done = subprocess.run([sys.executable, f"{harness.ROOT}/deploy/{program}", "--no-build",
-                           "--build", bench.build, "--keep", *options], text=True,
-                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    check(done.returncode == 0, f"{program} succeeds:\n{done.stdout[-4000:]}")
-    return done.stdout
-
-
 def energy(bench, *options):
-    output = demo(bench, "stories/energy.py", "--dir", bench.lab.folder, "--lab-option=--no-pages",
-                  *options)
+    done = subprocess.run([sys.executable, f"{harness.ROOT}/deploy/stories/energy.py", "--no-build",
+                           "--build", bench.build, "--keep", "--dir", bench.lab.folder,
+                           "--lab-option=--no-pages", *options], text=True,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+    output = done.stdout
+    check(done.returncode == 0, f"the demo succeeds:\n{output[-4000:]}")
     check(len(output.splitlines()) <= SCREEN_LINES, "the output fits one screen")
     return output
 
@@ -116,6 +115,23 @@ def shares(all_bills, points):
             for side in ("used", "made") if party in points and bill[side]}
 
 
+def exact_shares(data, month):
+    """Each meter's unrounded share in mWh: in proportion to its reading, on its side."""
+    totals = collections.defaultdict(float)
+    with open(data, encoding="utf-8") as file:
+        for row in csv.DictReader(file):
+            if f"{datetime.fromtimestamp(int(row['ts']), ZoneInfo('Europe/Paris')):%Y-%m}" != month:
+                continue
+            sides = [{point: float(wh) for point, wh in row.items()
+                      if re.fullmatch(prefix + r"\d\d", point) and wh and float(wh)}
+                     for prefix in "cp"]
+            shared = min(sum(side.values()) for side in sides)
+            for side in sides:
+                for point, wh in side.items():
+                    totals[point] += 1000 * shared * wh / sum(side.values())
+    return totals
+
+
 def real(bench):
     data = harness.real_readings()
     output = energy(bench, "--data", data)
@@ -124,25 +140,22 @@ def real(bench):
     with open(f"{bench.lab.folder}/documents/members.csv", encoding="utf-8") as file:
         points = {f"solar.roq.m{row['member number']}": row["meter"]
                   for row in csv.DictReader(file) if row["meter"]}
-    plain = Path(re.search(r"lab down --dir (\S+) &&", demo(bench, "demo.py", "--data", data))[1])
-    try:
-        billed = 0
-        for month in ("2022-10", "2022-11", "2022-12"):
-            ours = bills(bench, month)
-            theirs = bills(bench, month, "solar.roquefort", f"{plain}/profile.json")
-            equal(shares(ours, points), shares(theirs, {p: p for p in points.values()}),
-                  f"both demos give each meter the same mWh in {month}")
-            billed += sum(line["mwh"] for bill in ours.values() for invoice in bill["bought"]
-                          for line in invoice["lines"] if line["kind"] == "local")
-            small = [bill["used"]["local_mwh"] for bill in ours.values()
-                     if bill["used"] and not bill["bought"]]
-            check(all(mwh * 14 < 500_000 for mwh in small),
-                  "only shares below half a cent, at 14 cents per kWh, get no invoice")
-            billed += sum(small)
-        equal(billed, 1_344_526_500, "the shares add up to all energy that could be shared")
-    finally:
-        subprocess.run([f"{harness.ROOT}/deploy/lab", "down", "--dir", plain], check=True)
-        shutil.rmtree(plain.parent)
+    billed = 0
+    for month in ("2022-10", "2022-11", "2022-12"):
+        ours = bills(bench, month)
+        recorded = shares(ours, points)
+        exact = exact_shares(data, month)
+        check(all(abs(recorded.get(point, 0) - exact[point]) < QUARTER_HOURS_PER_MONTH
+                  for point in points.values()),
+              f"in {month}, each meter's share is exact to 1 mWh per quarter-hour")
+        billed += sum(line["mwh"] for bill in ours.values() for invoice in bill["bought"]
+                      for line in invoice["lines"] if line["kind"] == "local")
+        small = [bill["used"]["local_mwh"] for bill in ours.values()
+                 if bill["used"] and not bill["bought"]]
+        check(all(mwh * 14 < 500_000 for mwh in small),
+              "only shares below half a cent, at 14 cents per kWh, get no invoice")
+        billed += sum(small)
+    equal(billed, 1_344_526_500, "the shares add up to all energy that could be shared")
 
 
 def fields(invoice, path):
