@@ -419,7 +419,7 @@ static void print_next_steps(struct setup *s)
     if (has_key) {
         printf("  export CONCORDAT_PROFILE=%s\n", path_of(s, "profile", "json"));
     }
-    printf("  concordat community import members %s --contract %s --register\n", list, contract);
+    printf("  concordat community import members %s %s --register\n", contract, list);
     printf("Add --checker PARTY if a second person may confirm changed bank accounts; you cannot\n"
            "appoint one yourself later. The web UI sees the list and the invoices only in the\n"
            "gateway's directory: set CONCORDAT_DIRECTORY to it, or store the list and issue\n"
@@ -427,15 +427,16 @@ static void print_next_steps(struct setup *s)
     printf("  concordat community import readings %s FILE... --points %s --as %s\n", contract, list,
            template_settings_text(&s->input.settings, SETTING_PARTY, "grid"));
     if (!s->is_solar) {
-        printf("  concordat invoice write %s YYYY-MM --people %s --draft\n", contract, list);
-        printf("  concordat community close %s YYYY-MM\n", contract);
+        printf("  concordat invoice write %s YYYY-MM --draft\n", contract);
+        printf("  concordat community close %s YYYY-MM --strict\n", contract);
     } else {
         printf("  concordat submit %s close --as %s --arg period=YYYY-MM-01\n", contract,
                s->manager);
     }
-    printf("  concordat invoice write %s YYYY-MM --people %s --out bills%s\n", contract, list,
+    printf("  concordat invoice write %s YYYY-MM --out bills%s --strict\n", contract,
            s->country->language_option);
-    printf("  concordat bank export %s --people %s --due DATE --out bank\n", contract, list);
+    printf("  concordat bank export %s --due DATE --as-announced --only collect --out bank\n",
+           contract);
 }
 
 static void add_warning(json_t *warnings, const char *text)
