@@ -231,7 +231,7 @@ const struct command COMMUNITY_WRITE_KEYS = {
     "The delivered layouts are not confirmed by a grid operator. Have the first file\n"
     "checked, and adapt a copy of the layout if needed.",
     OPTIONS,
-    "  concordat community write-keys solar.roq 2027-03 --out keys --points members.csv\n"
+    "  concordat community write-keys solar.roq 2027-03 --out keys\n"
     "  concordat community write-keys solar.roq 2027-03 --out keys --layout fr-operation \\\n"
     "      --operation ACC00000001\n",
     run};

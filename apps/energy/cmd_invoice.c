@@ -445,18 +445,16 @@ const struct command INVOICE_WRITE = {
     "Write a period's invoices, credit notes and journal\n\n"
     "CONTRACT is an energy community, or any that has the table doc_head. PERIOD is a\n"
     "month (2026-07); except for the solar templates, also a quarter (2026-Q3) or a\n"
-    "year. Amounts come from the ledger, names from --people. Without an output option,\n"
-    "prints one line (or JSON object) per member or document. Reports missing invoice\n"
+    "year. Amounts come from the ledger, names from the people list. Without an output\n"
+    "option, prints one line (or JSON object) per member or document. Reports missing\n"
     "details and whether the period is not yet billed or was corrected since. Exits\n"
     "with 1 if a ledger amount does not match the quantities behind it.\n\n"
     "A complete invoice is archived when it is first written. Reprints keep its details,\n"
     "whatever the list says by then; --reissue corrects a wrong address.",
     OPTIONS,
     "  concordat invoice write solar.roq 2026-07\n"
-    "  concordat invoice write solar.roq 2026-Q3 --people members.csv --draft --pdf "
-    "draft.pdf\n"
-    "  concordat invoice write solar.roq 2026-07 --people people.csv --lang fr --out bills "
-    "--strict\n"
+    "  concordat invoice write solar.roq 2026-Q3 --draft --pdf draft.pdf\n"
+    "  concordat invoice write solar.roq 2026-07 --lang fr --out bills --strict\n"
     "  concordat invoice write solar.roq 2026-07 --member solar.roq.m1 --reissue --out corrected\n"
     "  concordat invoice write heat.nord 2026 --presentation heat.ui.json --out invoices\n",
     run_bill};

@@ -27,8 +27,8 @@ const struct command BANK_EXPORT = {
     "or on hold after a return or rejection are listed and keep their balance.",
     BANK_EXPORT_OPTIONS,
     "  due=$(date -d '+14 days' +%F)\n"
-    "  concordat bank export solar.roq --people people.csv --due $due --dry-run\n"
-    "  concordat bank export solar.roq --people people.csv --due $due --out bank \\\n"
+    "  concordat bank export solar.roq --due $due --as-announced --dry-run\n"
+    "  concordat bank export solar.roq --due $due --as-announced --out bank \\\n"
     "      --only collect --text 'Electricite juillet'\n"
     "  concordat bank export solar.roq --batch DD260817-1-3FA9C1 --out bank\n",
     run};

@@ -254,8 +254,8 @@ const struct command LETTER_WRITE = {
     2,
     3,
     "Write form letters as PDF, HTML or e-mail\n\n"
-    "Names and addresses come from --people. Without an output option, only counts the\n"
-    "letters. After every 1,000 letters, --pdf continues in a new file (NAME-2.pdf).\n"
+    "Names and addresses come from the people list. Without an output option, only counts\n"
+    "the letters. After every 1,000 letters, --pdf continues in a new file (NAME-2.pdf).\n"
     "Complete letters are archived, except invitations, and reprints keep their details.\n\n"
     "  tax-notice CONTRACT [WHICH]  a YEAR, bill:NUMBER, or those issued since a DATE\n"
     "  tax-reminder CONTRACT [WHICH]  the same, for reminders that are still unpaid\n"
@@ -264,7 +264,7 @@ const struct command LETTER_WRITE = {
     "  invitation CODES [CONTRACT]  from the file that `party invite-all` wrote\n"
     "  KIND CONTRACT [WHICH]        from the table doc_head: a YEAR, a number, or since a DATE",
     OPTIONS,
-    "  concordat letter write tax-notice city.tax 2027 --people people.csv --pdf notices.pdf\n"
+    "  concordat letter write tax-notice city.tax 2027 --pdf notices.pdf\n"
     "  concordat letter write statement solar.roq --overdue --mail reminders\n"
     "  concordat letter write invitation codes.csv --people people.csv --pdf letters.pdf\n",
     run};

@@ -291,5 +291,5 @@ const struct command DUES_SHOW = {
     "The people list tells whether she pays by direct debit. Nothing is changed.",
     OPTIONS,
     "  concordat dues show taxes.annecy annecy.c1002\n"
-    "  concordat dues show solar.roq solar.roq.m1 --people people.csv --json\n",
+    "  concordat dues show solar.roq solar.roq.m1 --json\n",
     run};

@@ -506,14 +506,14 @@ const struct command BANK_IMPORT = {
     "A credit undoes a payout only if it has the full amount, or the bank marks it as\n"
     "a return and states the charges. Confirm other returns with --assign REF=ORDER.",
     OPTIONS,
-    "  concordat bank import solar.roq august.xml --people people.csv --fees roq.office\n"
-    "  concordat bank import solar.roq august.xml --people people.csv \\\n"
+    "  concordat bank import solar.roq august.xml --fees roq.office\n"
+    "  concordat bank import solar.roq august.xml \\\n"
     "      --assign 2026081700042=solar.roq.m1 --skip 2026082000007\n"
     "  concordat bank import solar.roq --assign 2026081700042=solar.roq.m1\n"
-    "  concordat bank import solar.roq august.csv --people people.csv \\\n"
+    "  concordat bank import solar.roq august.csv \\\n"
     "      --column text=Details --save-mapping bank.yaml --dry-run\n"
-    "  concordat bank import solar.roq august.sta --people people.csv \\\n"
+    "  concordat bank import solar.roq august.sta \\\n"
     "      --split 2026081700042=solar.roq.m1:12.50 --split 2026081700042=solar.roq.m2:30\n"
-    "  concordat bank import care.pgb august.xml --with care.recovery --people people.csv \\\n"
+    "  concordat bank import care.pgb august.xml --with care.recovery \\\n"
     "      --fees @fees --assign 2026080300001=@funding --assign 2026081700042=care.recovery/els\n",
     run};
