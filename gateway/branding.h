@@ -15,7 +15,7 @@ struct json_t *branding_json(const struct settings *s);
 err branding_open(const struct settings *s, struct site *site, struct errtext *reterr) ERR_MUST_USE;
 
 /* Stores them in the directory as the institution's letterhead, where jobs, commands and the mail
- * service read them (docs/reference/letterhead.md). A failure is only logged. */
+ * service read them (docs/reference/documents.md). A failure is only logged. */
 void branding_store(const struct settings *s, const struct network *n);
 
 #endif

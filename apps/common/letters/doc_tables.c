@@ -117,7 +117,7 @@ static err check_tables(const struct law *law)
         const struct table *t = table_of(law, c->table);
         if (t != NULL && !fits(t, c)) {
             return err_fail(&law->session->why, ERR_INVALID,
-                            "%s: the table %s needs `%s`; see docs/reference/document-tables.md",
+                            "%s: the table %s needs `%s`; see docs/reference/documents.md",
                             law->name, c->table, c->declaration);
         }
     }

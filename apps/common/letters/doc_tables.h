@@ -1,5 +1,5 @@
 /* Reads the documents of any contract that has the tables doc_head and doc_line
- * (docs/reference/document-tables.md). */
+ * (docs/reference/documents.md). */
 #ifndef APPS_COMMON_LETTERS_DOC_TABLES_H
 #define APPS_COMMON_LETTERS_DOC_TABLES_H
 

@@ -1,4 +1,4 @@
-/* Reads a letterhead from its folder (docs/reference/letterhead.md). */
+/* Reads a letterhead from its folder (docs/reference/documents.md). */
 #ifndef APPS_COMMON_LETTERS_STORED_LETTERHEAD_H
 #define APPS_COMMON_LETTERS_STORED_LETTERHEAD_H
 

@@ -1,4 +1,4 @@
-/* How an issuer's documents and e-mails look (docs/reference/letterhead.md). */
+/* How an issuer's documents and e-mails look (docs/reference/documents.md). */
 #ifndef APPS_FORMATS_DOCUMENT_LETTERHEAD_H
 #define APPS_FORMATS_DOCUMENT_LETTERHEAD_H
 

@@ -334,7 +334,7 @@ def check_hidden_supply(town: Community, bills: Json, profiles: Json) -> None:
                                   profile=profiles[party]).stdout)
 
     check('"supply"' in watched("p01"), "by default, a producer's watch has each buyer's steps")
-    manual = Path(harness.ROOT, "docs/reference/contracts/energy.md").read_text("utf-8")
+    manual = Path(harness.ROOT, "docs/reference/older-ledgers.md").read_text("utf-8")
     [statements] = re.findall(r"(?m)^    secret .*\n(?:    .*\n)+", manual)
     policy = Path(town.path(SOLAR + ".access"))
     policy.write_text("access 3 for version 1\n" + statements, "utf-8")
