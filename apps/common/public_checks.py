@@ -1,4 +1,4 @@
-"""Sets up public checks of cards or documents, as docs/how-to/operate/public-checks.md does."""
+"""Sets up public checks of cards or documents, as docs/how-to/operate/gateway.md does."""
 import datetime
 from collections.abc import Sequence
 

@@ -373,7 +373,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ with $labels.node }}{{ . }}: {{ end }}timer-refused: a contract's timer was rejected or faulted, so its work was not done; the ledger keeps it until it is retried or abandoned"
-          remedy: "`concordat timer list --refused` shows the cause; fund the account or, after a fault, deploy corrected rules for the timer's legal date; only then run `concordat timer retry CONTRACT POSITION --as OFFICER` (docs/how-to/govern/retry-timers.md)"
+          remedy: "`concordat timer list --refused` shows the cause; fund the account or, after a fault, deploy corrected rules for the timer's legal date; only then run `concordat timer retry CONTRACT POSITION --as OFFICER` (docs/how-to/govern/stop-a-faulty-contract.md#retry-a-failed-timer)"
       - alert: ConcordatTimersMultiply
         expr: "max by (job, alarm, institution, node) (concordat_alarm{alarm='timers-multiply'}) == 1"
         for: 0s

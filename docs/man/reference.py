@@ -168,8 +168,9 @@ def cli(build: Path) -> list[str]:
 
 def configuration(build: Path) -> list[str]:
     blocks = ["# Configuration", prose("""
-        A node and a gateway each read one YAML file; clients use a [profile](profile.md). Paths are
-        relative to the file. A path that begins with `${CREDENTIALS_DIRECTORY}/` names a
+        A node and a gateway each read one YAML file; clients use a
+        [profile](clients.md#client-profile). Paths are relative to the file. A path that begins
+        with `${CREDENTIALS_DIRECTORY}/` names a
         [systemd credential](../how-to/operate/systemd.md). Brackets give a number's range.""")]
     for manual, (program, role, _) in pages.KEYS_PAGES.items():
         keys = pages.parse_keys(output(build, program, "--example-config"))

@@ -216,7 +216,8 @@
       "until it is retried or abandoned",                                                          \
       "`concordat timer list --refused` shows the cause; fund the account or, after a fault, "     \
       "deploy corrected rules for the timer's legal date; only then run `concordat timer retry "   \
-      "CONTRACT POSITION --as OFFICER` (docs/how-to/govern/retry-timers.md)")                      \
+      "CONTRACT POSITION --as OFFICER` "                                                           \
+      "(docs/how-to/govern/stop-a-faulty-contract.md#retry-a-failed-timer)")                       \
     X(TIMERS_MULTIPLY, "timers-multiply", FIGURES,                                                 \
       "each timer of an event schedules several more of its kind, which will fill the disks",      \
       "pause the contract, correct it and cancel its timers "                                      \

@@ -315,13 +315,13 @@ def survive_mistakes(town):
 def add_services(town):
     anna = town.operators["ville"]
     (anna.home / "founding/proxy/client.secret").write_text("a-secret-of-the-test\n")
-    anna.edit(next(blocks("staff-sign-in", "yaml"))[1])
-    anna.must(next(blocks("staff-sign-in", "sh"))[1])
+    anna.edit(next(blocks("protect-sign-in", "yaml"))[1])
+    anna.must(next(blocks("protect-sign-in", "sh"))[1])
     check("anna" in town.visit("signIn", "7f3c9a1e"), "a staff member signs in and sees the nodes")
 
     anna.edit(next(text for _, text in blocks("gateway", "yaml") if text.startswith("tokens")))
-    anna.edit(next(blocks("public-checks", "yaml"))[1] + "  managers: [roq.office]\n"
-              "  institution_name: Ville de Roquefort\n")
+    checks = next(text for _, text in blocks("gateway", "yaml") if "check_documents" in text)
+    anna.edit(checks + "  managers: [roq.office]\n  institution_name: Ville de Roquefort\n")
     anna.must("concordat-configure; "
               "concordat key list ville.public --profile founding/officer.json")
 

@@ -193,7 +193,7 @@ def main():
         assert size <= DEPLOYMENT_BYTES_MAX, \
             f"{path.name} with its policy is {size - DEPLOYMENT_BYTES_MAX} bytes too large"
     check_conditions()
-    guide = read(ROOT / "docs/how-to/govern/write-a-read-policy.md")
+    guide = read(ROOT / "docs/how-to/govern/create-a-contract.md")
     check_policy("the guide", read("tax.rules"), re.search(r"```access\n(.*?)```", guide, re.S)[1])
     assert len(mandate_definitions("care.rules")) == 4
     for name in "care-recovery.rules", "care-office.access", "documents.access":

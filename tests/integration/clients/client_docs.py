@@ -28,7 +28,7 @@ except ImportError as error:
 CLIENTS = os.path.join(harness.ROOT, "tests", "clients")
 
 # In the order in which their examples build on each other.
-PAGES = ("reference/python.md", "reference/typescript.md", "reference/c.md",
+PAGES = ("reference/python.md", "reference/typescript.md",
          "how-to/use/submit-exactly-once.md", "reference/clients.md",
          "how-to/use/watch-the-ledger.md", "how-to/use/mirror-into-sql.md",
          "how-to/use/send-many-transfers.md")

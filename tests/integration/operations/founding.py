@@ -1,4 +1,4 @@
-"""Three people found a ledger by the commands of go-live.md and install-by-hand.md. Each has a
+"""Three people found a ledger by the commands of go-live.md and install.md. Each has a
 folder of their own, the test carries the mail, and what belongs to a whole machine (root, systemd,
 /etc, ports) is replaced."""
 import json
@@ -27,7 +27,8 @@ def steps():
     one's, or of all three."""
     guides = pathlib.Path(harness.ROOT, "docs/how-to/operate")
     founding = (guides / "go-live.md").read_text(encoding="utf-8").partition("\n## 4.")[0]
-    page = founding + "\n## " + (guides / "install-by-hand.md").read_text(encoding="utf-8")
+    install = (guides / "install.md").read_text(encoding="utf-8")
+    page = founding + install[install.index("\n## Install by hand"):]
     who, is_command = list(PEOPLE.values()), False
     for line in re.sub(r"\\\n +", "", page).split("\n"):
         name = re.match(r"(Anna|Bruno|Chloé|All three)\b", line)

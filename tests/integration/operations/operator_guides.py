@@ -9,10 +9,15 @@ ADDRESSES = [rf"ledger\.{name}\.example:{port}"
 
 
 def main(bench, args):
-    """Runs the commands of --page, with its hosts on loopback and its paths in a test folder."""
+    """Runs the commands of --page, with its hosts on loopback and its paths in a test folder.
+
+    A page with two procedures ends the first with `exit`; --start is the heading of the second."""
     ports = harness.lab_module.free_ports(len(ADDRESSES), 0)
     replace = [(address, f"127.0.0.1:{port}") for address, port in zip(ADDRESSES, ports)]
     replace += [(r"ledger\.\w+\.example", "127.0.0.1"), (r" /(etc|var|mnt)/", r" $HOME/\1/")]
+    if args.start:
+        # The earlier lines become blank, so that a failure still names the page's line.
+        replace.append((rf"(?s)\A.*?(?=\n## {args.start}\n)", lambda m: "\n" * m[0].count("\n")))
     setup = ('. "$ROOT/tests/integration/operations/operator_guides.sh"\n'
              f'found {" ".join(map(str, ports))} >/dev/null')
     try:
@@ -25,4 +30,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, page="operate/backup-restore")
+    harness.main(main, page="operate/backup-restore", start="")

@@ -58,7 +58,7 @@ test(
 )
 
 # The state in another layout. With the data directory of a stopped node:
-# docs/internals/long-tests.md.
+# docs/internals/testing.md.
 test(
   'server_layout',
   executable(

@@ -1,7 +1,7 @@
 /* A state gets another layout: killed at random moments while it is made again, and cut off at each
  * step while it takes the other one's place. By hand, on the data directory of a stopped node:
  *
- *   server_layout_test DATA [KILLS [SEED]]     docs/internals/long-tests.md */
+ *   server_layout_test DATA [KILLS [SEED]]     docs/internals/testing.md */
 #include <setjmp.h>
 #include <signal.h>
 #include <stdarg.h>
