@@ -3,7 +3,7 @@
     from concordat import Ledger
 
     with Ledger("profile.json", as_="pmo.roquefort") as ledger:
-        done = ledger.submit("solar.roquefort", "admit", meter="c01")
+        done = ledger.submit("solar.community", "admit", owner="m1", meter="c01")
 """
 import pkgutil
 

@@ -95,8 +95,8 @@ def examples(bench, page):
     prints(in_c, "./first")
     prints(example(page, "python", "page.py"), PYTHON, "page.py")
     prints(example(page, "js", "page.mjs"), "node", "page.mjs")
-    members = [row["key"][0] for row in bench.lines("row", "list", "solar.roquefort", "member")]
-    check({"c01", "c02", "c03"} <= set(members), "the command finds each language's first event")
+    members = [row["key"][0] for row in bench.lines("row", "list", "solar.community", "member")]
+    check({"m1", "m2", "m3"} <= set(members), "the command finds each language's first event")
 
 
 # ---- wrong steps ----
@@ -217,7 +217,7 @@ def main(bench, _args):
     page = "\n".join(texts)
     bench.build = os.path.abspath(bench.build)
     bench.up(3)
-    for name in ("solar", "transfer"):
+    for name in ("community", "transfer"):
         bench.run("contract", "deploy", os.path.join(harness.ROOT, "contracts", name + ".rules"))
     lists = os.path.join(harness.ROOT, "docs", "examples", "transfer-lists.rules")
     [event] = re.findall(r"^```rules\n(.*?)^```", texts[-1], re.S | re.M)
