@@ -1,4 +1,4 @@
-"""Deploys and uses the tutorial's contract with the commands of deploy-a-contract.md."""
+"""Follows deploy-a-contract.md and upgrade-a-contract.md with the tutorial's contract."""
 import os
 import re
 import shlex
@@ -26,7 +26,10 @@ def main(bench, _args):
     Path(bench.folder, "purse.rules").write_text("\n".join(parts), encoding="utf-8")
     up = '"$ROOT"/deploy/lab up --build ' + shlex.quote(os.path.abspath(bench.build))
     rejected = (r"concordat .* take_out .*", r"\g<0> || [ $? = 1 ]")  # the page checks the reason
-    guide.run(bench, "tutorials/deploy-a-contract.md", [("deploy/lab up", up), rejected], SETUP)
+    upgrade = Path(harness.ROOT, "docs/tutorials/upgrade-a-contract.md").read_text(encoding="utf-8")
+    then_upgrade = (r"\Z", lambda _end: upgrade)  # it continues in the same shell
+    guide.run(bench, "tutorials/deploy-a-contract.md",
+              [("deploy/lab up", up), rejected, then_upgrade], SETUP)
 
 
 if __name__ == "__main__":
