@@ -37,7 +37,7 @@ interface Action {
   annex: Annex;
 }
 
-/** docs/reference/reading-version.md */
+/** docs/reference/presentation.md */
 export interface Reading {
   title: string;
   roles: Fact[];

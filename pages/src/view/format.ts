@@ -79,7 +79,7 @@ export interface Section {
   plot?: { x: string; y: string[]; lines?: string[] };
 }
 
-/** An item of `person` (docs/reference/person-page.md). */
+/** An item of `person` (docs/reference/presentation.md). */
 export interface PersonSection extends Section {
   extends?: string;
   happened?: Expression;

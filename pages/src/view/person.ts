@@ -1,4 +1,4 @@
-/** Combines the `person` sections of a contract's files (docs/reference/person-page.md). */
+/** Combines the `person` sections of a contract's files (docs/reference/presentation.md). */
 import { type Expression, isOnlyText, type PersonSection, type Section } from "./format";
 
 /** The keys of `own` replace those of `base`, but their `let` add up. */
