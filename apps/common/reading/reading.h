@@ -1,4 +1,4 @@
-/* The reading version of a contract, for those who vote on it (docs/reference/reading-version.md).
+/* The reading version of a contract, for those who vote on it (docs/reference/presentation.md).
  *
  *     reading_make > JSON > reading_print, or pages/src/council/reading.tsx */
 #ifndef APPS_COMMON_READING_READING_H

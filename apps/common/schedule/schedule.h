@@ -1,4 +1,4 @@
-/* The retention schedule of a ledger (docs/reference/retention-schedule.md).
+/* The retention schedule of a ledger (docs/reference/contracts/retention.md).
  *
  *     schedule_read > JSON > schedule_document > text, HTML, PDF */
 #ifndef APPS_COMMON_SCHEDULE_SCHEDULE_H
