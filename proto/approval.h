@@ -1,4 +1,5 @@
-/* Approval of operator.proto. The ledger fills it in, and cannot include service.h. */
+/* The message Approval of operator.proto. It has its own header because the ledger fills it in, and
+ * cannot include service.h. */
 #ifndef PROTO_APPROVAL_H
 #define PROTO_APPROVAL_H
 

@@ -1,4 +1,4 @@
-/* The state of the ledger that an answer speaks of: At of concordat/v1/ledger.proto. */
+/* The state of the ledger that a reply reflects: the message At of concordat/v1/ledger.proto. */
 #ifndef PROTO_AT_H
 #define PROTO_AT_H
 

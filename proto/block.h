@@ -3,8 +3,8 @@
  *
  *   u16 version | u64 height | 32 previous | u64 time_ns | u32 count | count x { u32 size | bytes }
  *
- * Version 1 is the ordinary one. Version 2 is a *decree* (ledger/apply/control_block.h): one request that
- * changes how blocks are judged from then on.
+ * Version 1 is the ordinary one. Version 2 is a *control block* (ledger/apply/control_block.h): one
+ * request that changes how blocks are judged from then on.
  *
  * Version 3 is an ordinary one as it is *stored* once requests of it were erased, and never stands
  * in a log: count x u8 follow, 1 for each that is a *stub*. A stub begins with the hash (32) and

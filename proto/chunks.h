@@ -14,7 +14,8 @@ void chunks_init(struct chunks *c);
 void chunks_done(struct chunks *c);
 
 /* Appends the part that starts at `offset` of `size` bytes; offset 0 starts over.
- * AGAIN: it does not continue the parts held, so request the record again. INVALID, LIMIT. */
+ * Fails with AGAIN if it does not continue the parts held; request the record again. Other errors
+ * are INVALID and LIMIT. */
 err chunks_add(struct chunks *c, struct bytes part, uint64_t offset, uint64_t size,
                struct errtext *reterr) ERR_MUST_USE;
 

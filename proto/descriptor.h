@@ -1,6 +1,6 @@
-/* What the .proto files say, as static tables that proto/descriptor.py makes at build time: a new
- * field or method is known here without further code. Names are full and have no leading dot
- * ("concordat.v1.At"). Any thread. */
+/* Descriptors of the .proto files, as static tables that proto/descriptor.py generates at build
+ * time, so a new field or method is known here without further code. Names are full and have no
+ * leading dot ("concordat.v1.At"). Any thread. */
 #ifndef PROTO_DESCRIPTOR_H
 #define PROTO_DESCRIPTOR_H
 
@@ -74,7 +74,7 @@ extern const char *const descriptor_services[];
 extern const size_t descriptor_message_count, descriptor_method_count, descriptor_file_count,
     descriptor_service_count;
 
-/* Each answers NULL when there is none. */
+/* These return NULL if the name is unknown. */
 const struct descriptor_message *descriptor_find_message(struct bytes name);
 const struct descriptor_method *descriptor_find_method(struct bytes path);
 const struct descriptor_file *descriptor_find_file(struct bytes name);

@@ -9,7 +9,7 @@
 /* Appends the contract list, annexes included. */
 void genesis_contracts_encode(const struct genesis *g, struct buf *buf);
 
-/* Moves the annexes of a decoded and checked contract list to their fields. INVALID. */
+/* Moves the annexes of a decoded and checked contract list to their fields. Fails with INVALID. */
 err genesis_annexes_extract(struct genesis *g, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -13,7 +13,8 @@ enum key_purpose {
     KEY_PURPOSES,
 };
 
-/* Governance records cannot be erased, so a label is one of these words and never a person's. */
+/* Governance records cannot be erased, so a label is one of these words and never free text, which
+ * could be personal data. */
 #define KEY_LABELS_TEXT "android, iphone, ipad, chromebook, linux, mac or windows"
 #define KEY_PURPOSES_TEXT "invitation, browser, passkey or paper"
 
@@ -29,7 +30,7 @@ struct key_attributes {
 const char *key_purpose_name(enum key_purpose purpose);
 const char *key_label_name(uint8_t label);
 
-/* None if the name is unknown. */
+/* These return KEY_PURPOSE_NONE and 0 for an unknown name. */
 enum key_purpose key_purpose_parse(struct bytes name);
 uint8_t key_label_parse(struct bytes name);
 

@@ -1,5 +1,5 @@
-/* The messages of concordat/v1/persons.proto, as proto/service.h has the others, and the text that
- * a party signs to open a session. Pure; any thread. */
+/* The messages of concordat/v1/persons.proto as plain structs, and the text that a party signs to
+ * open a session. Pure; any thread. */
 #ifndef PROTO_PERSONS_H
 #define PROTO_PERSONS_H
 
@@ -160,7 +160,7 @@ struct classify_reply {
 PERSONS_MESSAGES(PERSONS_DECLARE)
 #undef PERSONS_DECLARE
 
-/* Appends what the request's signature is over. */
+/* Appends the text that the request's signature covers. */
 void open_request_text(const struct open_request *q, const uint8_t ledger_id[32], struct buf *ret);
 
 /* Names a node by the public key of its certificate (DER SubjectPublicKeyInfo). */

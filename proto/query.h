@@ -5,7 +5,7 @@
 #include "base/bytes.h"
 #include "proto/at.h"
 
-/* Of reads and watches: which of their fields this build honours. */
+/* The revisions of reads and watches. READ_REVISION is the highest that this build supports. */
 enum {
     READ_REVISION_FILTERS = 1,  /* keys, ranges and the lists of a watch */
     READ_REVISION_FILTERED = 2, /* every partial view is marked; digests and chunks in watches */

@@ -5,8 +5,9 @@
 #include "base/buf.h"
 #include "base/err.h"
 
-/* Appends the ServerReflectionResponse to a ServerReflectionRequest; a name that is not known gets
- * one too. ret has room for all files. INVALID: it is no request, or asks nothing. Any thread. */
+/* Appends the ServerReflectionResponse to a ServerReflectionRequest, also for an unknown name.
+ * `ret` must have room for all files. Fails with INVALID if the request is malformed or asks
+ * nothing. Any thread. */
 err reflection_answer(struct bytes question, struct buf *ret) ERR_MUST_USE;
 
 #endif

@@ -1,6 +1,6 @@
-/* The messages of Contracts.Schema, as proto/service.h has the others. The reply is only encoded:
- * a type holds the type of its items, and no decoder here follows a message that holds itself. Who
- * needs a schema in C makes it from the text (ledger/query/schema.h). Pure; any thread. */
+/* The messages of Contracts.Schema as plain structs. The reply has no decoder, because SchemaType
+ * is recursive and the codec does not decode recursive messages. C code that needs a schema builds
+ * it from the contract's text (ledger/query/schema.h). Pure; any thread. */
 #ifndef PROTO_SCHEMA_H
 #define PROTO_SCHEMA_H
 

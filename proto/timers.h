@@ -1,4 +1,4 @@
-/* The messages of Query.Timers, as proto/service.h has the others. Pure; any thread. */
+/* The messages of Query.Timers as plain structs. Pure; any thread. */
 #ifndef PROTO_TIMERS_H
 #define PROTO_TIMERS_H
 
