@@ -1,4 +1,4 @@
-/* For arenas that are filled once and then live long. */
+/* Page-backed allocation, for arenas that are filled once and then live long. */
 #ifndef BASE_ARENA_PAGES_H
 #define BASE_ARENA_PAGES_H
 

@@ -1,5 +1,6 @@
 /* A lab is a test ledger of `deploy/lab` or a demo. It needs no backups, and its processes are no
- * systemd units. Its origin tells, since that also reaches the gateways' jobs and the web UI. */
+ * systemd units. It is recognized by its origin, which also reaches the gateways' jobs and the web
+ * UI. */
 #ifndef BASE_LAB_H
 #define BASE_LAB_H
 

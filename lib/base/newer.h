@@ -1,5 +1,6 @@
-/* What to say of stored bytes that are sound and of another version than this build knows: never
- * that they are damaged, which would have a person replace what the next release reads. */
+/* The error for stored data that is intact but has a format version that this build does not know.
+ * It must never be reported as damage, or an operator would replace data that a newer release can
+ * read. */
 #ifndef BASE_NEWER_H
 #define BASE_NEWER_H
 
@@ -7,7 +8,7 @@
 
 #include "base/err.h"
 
-/* UNSUPPORTED, with the release to start. */
+/* Returns UNSUPPORTED, with a message that says which release to start. */
 err err_version(struct errtext *reterr, uint32_t version, uint32_t known);
 
 #endif

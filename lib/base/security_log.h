@@ -36,11 +36,13 @@ struct security_line {
 
 enum { SECURITY_LINE_SIZE = 1280 };
 
-/* The line for the caller to log. False: the log is off, or this second's lines are used up. */
+/* Formats the line for the caller to log. Returns false if the log is off, or if this second's
+ * limit is reached. */
 bool security_log_line(struct security_log *log, enum security_event event,
                        struct security_line line, char ret[SECURITY_LINE_SIZE]);
 
-/* Call it once a second to renew the limits. True: lines were omitted, and `ret` counts them. */
+/* Call it once a second to renew the limits. Returns true if lines were omitted; `ret` then has a
+ * line that counts them. */
 bool security_log_second(struct security_log *log, char ret[SECURITY_LINE_SIZE]);
 
 #endif

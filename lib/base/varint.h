@@ -1,5 +1,5 @@
-/* Numbers in as few octets as they need: seven bits each, the least significant first, and the top
- * bit set in all but the last (Protobuf encoding guide, "Base 128 Varints"). */
+/* Variable-length integers: seven bits per byte, the least significant first, and the top bit set
+ * in all but the last (Protobuf encoding guide, "Base 128 Varints"). */
 #ifndef BASE_VARINT_H
 #define BASE_VARINT_H
 
@@ -16,7 +16,7 @@ static inline void varint_put(struct buf *b, uint64_t v)
     buf_put_u8(b, (uint8_t)v);
 }
 
-/* The tenth octet may only hold the top bit; more would be cut off silently, and differently by
+/* The tenth byte may only hold the top bit; more would be cut off silently, and differently by
  * different readers. */
 static inline uint64_t varint_read(struct cursor *c)
 {

@@ -1,7 +1,7 @@
-/* Whether octets are the certificate of an authority (a CA), by their form alone: X.509 version 3
- * in DER (RFC 5280), whose basic constraints say CA. What a ledger decides may not depend on the
- * release of a library, so this reader is our own, and strict. Signature, key, names and times are
- * not looked at: who registers a useless certificate is not let in with it. */
+/* Checks the syntax of a CA certificate: X.509 version 3 in DER (RFC 5280), with basic constraints
+ * that say CA. A ledger's decisions must not depend on a library's version, so this is the
+ * project's own strict parser. It does not check the signature, key, names or times; a useless
+ * certificate can be registered, but authenticates nobody. */
 #ifndef CRYPTO_CA_FORM_H
 #define CRYPTO_CA_FORM_H
 

@@ -18,11 +18,12 @@ struct cert_proof_use {
     int64_t now_s;
 };
 
-/* Appends the proof for these PEM files. NOT_FOUND, IO, DENIED, INVALID, LIMIT. */
+/* Appends the proof for these PEM files. Fails with NOT_FOUND, IO, DENIED, INVALID or LIMIT. */
 err cert_proof_make(const char *cert_path, const char *key_path, struct cert_proof_use use,
                     struct buf *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* Whose it is, if its chain ends in a CA of the PEM text. INVALID: it is no proof; DENIED. */
+/* Verifies a proof, whose chain must end in one of the CAs, and returns the holder's identity.
+ * Fails with INVALID if it is malformed, or with DENIED. */
 err cert_proof_check(struct bytes proof, struct bytes cas_pem, struct cert_proof_use use,
                      struct identity *ret, struct errtext *reterr) ERR_MUST_USE;
 

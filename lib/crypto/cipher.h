@@ -1,5 +1,5 @@
-/* A file encrypted piece by piece: libsodium's secretstream (XChaCha20-Poly1305). A piece that was
- * changed, moved, left out or taken from a file of another name does not open.
+/* Encrypts a file in pieces with libsodium's secretstream (XChaCha20-Poly1305). Decryption fails if
+ * a piece was changed, reordered, omitted or taken from a file of another name.
  *
  *   head | piece ... | last piece        each CIPHER_EXTRA_SIZE longer than what it holds
  *
@@ -14,24 +14,25 @@ enum { CIPHER_HEAD_SIZE = 24, CIPHER_EXTRA_SIZE = 17 };
 
 struct cipher_key {
     uint8_t secret[32]; /* its owner wipes it */
-    char id[17];        /* hexadecimal: tells keys apart, and nothing of them */
+    char id[17];        /* hexadecimal; identifies the key without revealing it */
 };
 
-/* From a secret file of 64 hexadecimal digits; blanks and line ends do not count. INVALID, and
- * what keyfile_read_secret says. */
+/* Reads a key from a secret file of 64 hexadecimal digits, ignoring spaces and line ends. Fails
+ * with INVALID, or as keyfile_read_secret does. */
 err cipher_key_read(const char *path, struct cipher_key *ret, struct errtext *reterr) ERR_MUST_USE;
 
 struct cipher;
 
-/* To write a file, which begins with ret_head, or to read one. The name outlives the cipher. */
+/* These start to encrypt a file, which must begin with ret_head, and to decrypt one. The name must
+ * outlive the cipher. */
 struct cipher *cipher_writer(const struct cipher_key *key, const char *name,
                              uint8_t ret_head[CIPHER_HEAD_SIZE]);
 struct cipher *cipher_reader(const struct cipher_key *key, const char *name,
                              const uint8_t head[CIPHER_HEAD_SIZE]);
 void cipher_free(struct cipher *c); /* accepts NULL */
 
-/* The next piece; ret has room for it. False: it does not open, or is the last one or not against
- * what was said. */
+/* These process the next piece, for which `ret` must have room. Decryption returns false if the
+ * piece is not authentic, or if `last` is wrong for it. */
 void cipher_encrypt(struct cipher *c, struct bytes plain, bool last, uint8_t *ret);
 bool cipher_decrypt(struct cipher *c, struct bytes piece, bool last, uint8_t *ret);
 

@@ -1,5 +1,5 @@
 /* The certificate of an erasure: a signed note (crypto/note.h) with this text, and a cosignature of
- * each node that has the content on its disk no more. The time of a cosignature says since when.
+ * each node that has deleted the content from its disk. The time of a cosignature says since when.
  *
  *     concordat erasure 1
  *     ledger 5f3c...                                   its id
@@ -8,8 +8,7 @@
  *     decided 23 1798165200                            the record of that, Unix seconds
  *     node concordat.example/roquefort/ville/1         each that took part then
  *
- * The second line is no number, so no signature under it stands for a head of the tree. Any
- * thread. */
+ * The second line is not a number, so a signature cannot be reused for a tree head. Any thread. */
 #ifndef CRYPTO_ERASURE_H
 #define CRYPTO_ERASURE_H
 
@@ -22,7 +21,7 @@ struct erasure_certificate {
     uint64_t position, events, decided_position, decided_s;
     struct erasure_node {
         struct bytes name;    /* of its key as a witness */
-        uint64_t confirmed_s; /* 0: it has not */
+        uint64_t confirmed_s; /* 0 if it has not confirmed */
     } nodes[NODES_MAX];
     size_t node_count;
 };
@@ -30,12 +29,14 @@ struct erasure_certificate {
 /* Appends the text. */
 void erasure_text_put(const struct erasure_certificate *c, struct buf *ret);
 
-/* Reads a text; names are views, and nobody has confirmed. INVALID. */
+/* Parses a text without its signatures. Names are views, and no node is marked as confirmed.
+ * Fails with INVALID. */
 err erasure_text_parse(struct bytes text, struct erasure_certificate *ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
-/* Reads a whole note, and finds who has confirmed by a key of the policy. INVALID: it is none.
- * DENIED: of another ledger, or a signature is forged. */
+/* Parses a whole note, and marks the nodes that have confirmed it with a key of the policy. Fails
+ * with INVALID if it is malformed, and with DENIED if it is from another ledger or a signature is
+ * forged. */
 err erasure_check(const struct policy *p, struct bytes wire, struct erasure_certificate *ret,
                   struct errtext *reterr) ERR_MUST_USE;
 

@@ -8,7 +8,7 @@
  * (RFC 8032, section 5.1.5). Apply depends on the result. Any thread. */
 bool public_key_valid(const uint8_t key[SIGN_PUBLIC_SIZE]);
 
-/* The same with a message for users. INVALID. */
+/* The same with a message for users. Fails with INVALID. */
 err public_key_check(const uint8_t key[SIGN_PUBLIC_SIZE], struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -1,5 +1,5 @@
-/* Memory for private keys that core dumps leave out: people keep dumps and pass them on. It is
- * libcrypto's, so the keys of TLS lie there, too. Any thread. */
+/* Memory for private keys, which is excluded from core dumps because people keep and share those.
+ * It is libcrypto's secure heap, so it also holds the TLS keys. Any thread. */
 #ifndef CRYPTO_SECRET_H
 #define CRYPTO_SECRET_H
 
@@ -7,20 +7,21 @@
 
 #include "base/bytes.h"
 
-/* Once, at the start of a process, before anything else of libcrypto. Without it all this is
- * plain memory, which does for tests. */
+/* Call it once at the start of a process, before any other use of libcrypto. Without it, these
+ * functions use ordinary memory, which suffices for tests. */
 void secret_start(void);
 
-/* Zeroed; wiped and freed by secret_free, which accepts NULL. */
+/* Returns zeroed memory. secret_free wipes and frees it, and accepts NULL. */
 void *secret_new(size_t size);
 void secret_free(void *secret, size_t size);
 
-/* Around the reading of a key: libcrypto leaves copies of it in memory that it frees, and on the
- * stack. Whatever this thread frees there meanwhile is wiped, and so is the stack in the end. */
+/* Call these around the reading of a key, because libcrypto leaves copies in freed memory and on
+ * the stack. Whatever libcrypto frees on this thread in between is wiped, and so is the stack at
+ * the end. */
 void secret_wipe_begin(void);
 void secret_wipe_end(void);
 
-/* A copy, whose data secret_free takes. */
+/* Returns a copy in secret memory. Free its data with secret_free. */
 struct bytes secret_copy(struct bytes content);
 
 #endif

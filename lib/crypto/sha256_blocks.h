@@ -1,5 +1,5 @@
-/* The compression function of SHA-256 over whole blocks of 64 octets, for crypto/sha256.c. The
- * state is the eight words of FIPS 180-4. Any thread. */
+/* The compression function of SHA-256 over whole blocks of 64 bytes, for crypto/sha256.c. The state
+ * is the eight words of FIPS 180-4. Any thread. */
 #ifndef CRYPTO_SHA256_BLOCKS_H
 #define CRYPTO_SHA256_BLOCKS_H
 
@@ -13,12 +13,13 @@ void sha256_blocks_both(uint32_t first[8], const uint8_t *first_blocks, uint32_t
                         const uint8_t *second_blocks, size_t count);
 
 #if defined(__x86_64__)
-/* What that does on a processor with AVX-512VL but without the SHA extensions. */
+/* The implementation of sha256_blocks_both for processors with AVX-512VL but without the SHA
+ * extensions. */
 void sha256_blocks_lanes(uint32_t first[8], const uint8_t *first_blocks, uint32_t second[8],
                          const uint8_t *second_blocks, size_t count);
 #endif
 
-/* What both do otherwise without those extensions: OpenSSL's code. */
+/* The fallback for both functions without the SHA extensions, which calls OpenSSL. */
 void sha256_blocks_portable(uint32_t state[8], const uint8_t *blocks, size_t count);
 
 #endif

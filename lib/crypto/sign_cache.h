@@ -1,5 +1,5 @@
-/* sign_check, faster for keys that sign often: it keeps their tables (crypto/sign_table.h). What it
- * has seen changes its speed, never a verdict. */
+/* A faster sign_check for keys that sign often, which caches their precomputed tables
+ * (crypto/sign_table.h). The cache affects only the speed, never the result. */
 #ifndef CRYPTO_SIGN_CACHE_H
 #define CRYPTO_SIGN_CACHE_H
 

@@ -14,8 +14,8 @@ enum sign_table_size {
     SIGN_TABLE_SIZES,
 };
 
-/* The caller frees it with sign_table_free. NULL for a key that no seed gives (no point, not
- * canonical, or not of prime order): sign_check judges those. Any thread. */
+/* The caller frees the table with sign_table_free. Returns NULL for a key that is not a canonical
+ * point of prime order; use sign_check for such a key. Any thread. */
 struct sign_table *sign_table_new(const uint8_t public[SIGN_PUBLIC_SIZE],
                                   enum sign_table_size size);
 

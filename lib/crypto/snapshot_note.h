@@ -28,13 +28,13 @@ struct snapshot_note {
 /* Appends the text. */
 void snapshot_note_put(const struct snapshot_note *s, struct buf *ret);
 
-/* Parses a text without its signatures. INVALID. */
+/* Parses a text without its signatures. Fails with INVALID. */
 err snapshot_note_parse(struct bytes text, struct snapshot_note *ret,
                         struct errtext *reterr) ERR_MUST_USE;
 
 /* Parses a whole note and requires the policy's quorum at the snapshot's record count. Signatures
- * of unknown keys are ignored. INVALID, LIMIT: malformed. DENIED: another ledger, a forged
- * signature, or too few signatures. */
+ * of unknown keys are ignored. Fails with INVALID or LIMIT if it is malformed, and with DENIED for
+ * another ledger, a forged signature, or too few signatures. */
 err snapshot_note_verify(const struct policy *p, struct bytes wire, struct snapshot_note *ret,
                          struct errtext *reterr) ERR_MUST_USE;
 

@@ -1,6 +1,6 @@
-/* What people are told about their files: faults and notices. The same finding at many places is
- * one line that says how often and where first and last, so a file with a million faults of one
- * kind is told in one line, and all kinds are told at once. */
+/* Collects the errors (faults) and warnings (notices) about a user's files, so that all are
+ * reported at once. Repeats of one finding become a single line with their number and their first
+ * and last place, even if there are a million. */
 #ifndef INPUT_FINDINGS_H
 #define INPUT_FINDINGS_H
 
@@ -10,12 +10,12 @@
 
 enum { FINDINGS_MAX = 200, FINDING_TEXT_MAX = 400 }; /* of each kind; more are counted */
 
-/* Where in the files. */
+/* A position in an input file. */
 struct place {
     const char *file;  /* outlives the findings */
-    const char *sheet; /* of a workbook; NULL; copied */
+    const char *sheet; /* a workbook's sheet, or NULL; it is copied */
     uint64_t line;     /* from 1; 0: the whole file */
-    uint32_t column;   /* a text's octet, or a sheet's column, from 1; 0: the whole line */
+    uint32_t column;   /* a text's byte, or a sheet's column, from 1; 0: the whole line */
 };
 
 struct finding {
@@ -34,12 +34,12 @@ struct findings {
     struct message *latest; /* NULL if the latest finding was only counted */
 };
 
-/* Adds a fault; detail is the text that stands there, or empty. The message says what is wrong and
- * what to do, and is the same for the same kind of fault. */
+/* Adds a fault; detail is the text at that place, or empty. The message says what is wrong and what
+ * to do, and is the same for the same kind of fault. */
 void find_fault(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
                 ...) __attribute__((format(printf, 4, 5)));
 
-/* The same for what is only told. */
+/* The same for a warning. */
 void find_notice(struct findings *f, const struct place *at, struct bytes detail, const char *fmt,
                  ...) __attribute__((format(printf, 4, 5)));
 

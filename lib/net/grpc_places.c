@@ -1,5 +1,5 @@
-/* Who stays when there are more connections than places: whoever has a certificate before
- * strangers, whoever came first before others. */
+/* Connection slots. At the connection limit, clients with a certificate take precedence over those
+ * without, and earlier connections over later ones. */
 #include <stdlib.h>
 
 #include "base/mem.h"
@@ -18,7 +18,7 @@ struct crowd {
     size_t turned_away_count;
 };
 
-/* One whose certificate has expired counts as a stranger, so that it keeps nobody out. */
+/* A client with an expired certificate counts as anonymous, so that it cannot keep others out. */
 static bool is_stranger(const struct grpc_session *s)
 {
     return s->peer == NULL || !s->peer->has_identity || s->peer->expiry_forgiven;
@@ -100,7 +100,8 @@ void grpc_places_leave(struct grpc_server *server, struct bytes key)
     free((void *)(uintptr_t)key.data);
 }
 
-/* A closed connection tells a program nothing: it may ask once, and hears why. */
+/* Closing the connection would give the client no reason, so it may make one call, which is refused
+ * with the reason. */
 static void turn_away(struct grpc_session *s, const struct crowd *c, enum grpc_refusal kind,
                       const char *why)
 {
