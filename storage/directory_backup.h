@@ -1,5 +1,5 @@
-/* When deploy/concordat-directory-backup last backed up a directory, and what it found when it last
- * read that backup. The script describes its markers. */
+/* Reads when deploy/concordat-directory-backup last backed up a directory, and what it found when
+ * it last read that backup. The script describes its markers. */
 #ifndef STORAGE_DIRECTORY_BACKUP_H
 #define STORAGE_DIRECTORY_BACKUP_H
 

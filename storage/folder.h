@@ -2,7 +2,8 @@
  * lock. It holds one contract's people lists and archive (docs/reference/directory.md).
  *
  * A gateway's job can only read the folder. Its changes go to a staging folder, which the gateway
- * commits before it responds. Callers see no difference. Blocks; any thread. */
+ * commits before it responds. Callers see no difference. The functions block, and may be called on
+ * any thread. */
 #ifndef STORAGE_FOLDER_H
 #define STORAGE_FOLDER_H
 
@@ -30,7 +31,7 @@ enum { FOLDER_JOB_FD = 3 };
 enum { FOLDER_LEDGER_SIZE = 65 }; /* a ledger's id in hexadecimal */
 
 struct folder {
-    char path[PATH_MAX];    /* "": there is none, as in a job of a gateway without a directory */
+    char path[PATH_MAX];    /* "" in a job of a gateway without a directory */
     char staging[PATH_MAX]; /* "": changes go straight to `path` */
     /* Unless it is "", the first new file marks an unmarked `path` as this ledger's. */
     char claimant[FOLDER_LEDGER_SIZE];
@@ -48,17 +49,20 @@ bool folder_is_writable(const struct folder *f);
 bool folder_read_mark(const struct folder *f, char ret[FOLDER_LEDGER_SIZE]);
 
 /* Creates the folder and waits until no other writer uses it. Call it before reading what a change
- * depends on. Holding the lock already is fine. DENIED if it is not writable; IO. */
+ * depends on. Holding the lock already is fine. Fails with DENIED if it is not writable, or with
+ * IO. */
 err folder_lock(struct folder *f, struct errtext *reterr) ERR_MUST_USE;
 
 /* A name is a relative path without control characters. No part of it begins with a dot. */
 bool folder_name_valid(const char *name);
 
-/* The path from which to read `name`, such as "issued/FA-1/invoice.pdf". False: no such file. */
+/* The path from which to read `name`, such as "issued/FA-1/invoice.pdf". Returns false if there is
+ * no such file. */
 bool folder_find(const struct folder *f, const char *name, char ret[PATH_MAX]);
 
 /* The following need the lock. Each change is atomic and durable, and they take effect in the order
- * of the calls. EXISTS for a file of the archive; INVALID for a bad name; IO. */
+ * of the calls. They fail with EXISTS for an existing file of the archive, with INVALID for a bad
+ * name, or with IO. */
 
 err folder_put(struct folder *f, const char *name, struct bytes content,
                struct errtext *reterr) ERR_MUST_USE;
@@ -68,15 +72,15 @@ void folder_temporary(const struct folder *f, char ret[PATH_MAX]);
 err folder_move(struct folder *f, const char *temporary, const char *name,
                 struct errtext *reterr) ERR_MUST_USE;
 
-/* A file that is not there is fine. DENIED in a job. */
+/* Removes a file, if it exists. Fails with DENIED in a job. */
 err folder_remove(struct folder *f, const char *name, struct errtext *reterr) ERR_MUST_USE;
 
 /* Locks the folder, moves the archive's files into subfolders, and sends later ones there too. It
- * can be repeated. NOT_FOUND without an archive; EXISTS if a file lies in both places; DENIED in a
- * job; IO. */
+ * can be repeated. Fails with NOT_FOUND without an archive, with EXISTS if a file is in both
+ * places, with DENIED in a job, or with IO. */
 err folder_split_archive(struct folder *f, size_t *ret_moved, struct errtext *reterr) ERR_MUST_USE;
 
-/* Repeats the changes that a job has staged. DENIED if a name lacks `prefix`. */
+/* Repeats the changes that a job has staged. Fails with DENIED if a name lacks `prefix`. */
 err folder_commit(struct folder *f, const char *staging, const char *prefix,
                   struct errtext *reterr) ERR_MUST_USE;
 

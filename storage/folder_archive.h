@@ -4,7 +4,8 @@
  *   issued/XX/NAME   after folder_split_archive; XX is the low byte of NAME's 32-bit FNV-1a hash
  *
  * Callers and sealed records always say "issued/NAME". Readers look in both places, so an archive
- * opens whole at any point of an interrupted split. Blocks; any thread. */
+ * opens whole at any point of an interrupted split. The functions block, and may be called on any
+ * thread. */
 #ifndef STORAGE_FOLDER_ARCHIVE_H
 #define STORAGE_FOLDER_ARCHIVE_H
 
@@ -22,7 +23,7 @@ bool folder_archive_split_name(const char *name, char ret[PATH_MAX]);
 typedef bool folder_archive_visitor(void *ctx, const char *name);
 
 /* Visits the committed files in no particular order; twice if one lies in both places. A folder
- * without an archive has none. IO. */
+ * without an archive has none. Fails with IO. */
 err folder_archive_walk(const struct folder *f, void *ctx, struct errtext *reterr,
                         folder_archive_visitor *on_file) ERR_MUST_USE;
 

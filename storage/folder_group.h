@@ -17,7 +17,7 @@ struct folder_group {
 err folder_group_put(struct folder *f, struct folder_group *g, const char *name,
                      struct bytes content, struct errtext *reterr) ERR_MUST_USE;
 
-/* Puts the files in place, durably. It empties the group, also after a failure. IO. */
+/* Puts the files in place, durably. It empties the group, also after a failure. Fails with IO. */
 err folder_group_commit(struct folder_group *g, struct errtext *reterr) ERR_MUST_USE;
 
 /* Empties the group without a commit. */

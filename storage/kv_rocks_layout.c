@@ -1,6 +1,7 @@
-/* Which layout a store has. An empty family named after it says so: RocksDB refuses to open a store
- * with a family that it is not told of, and so does every release that does not know the layout,
- * the first one included, before it reads anything and takes it for damaged. */
+/* The storage format version (layout) of a store is marked by an empty column family named after
+ * it. RocksDB refuses to open a store with a family that the caller does not list. So every release
+ * that does not know the layout, including the first, stops before it could mistake the data for
+ * damage. */
 #include <dirent.h>
 #include <errno.h>
 #include <stdio.h>

@@ -17,13 +17,14 @@ struct logrepair {
 };
 
 /* Builds that segment in memory. The caller must validate the log from there on before it commits.
- * CORRUPT: the first entry after the snapshot cannot be located. UNSUPPORTED, IO. */
+ * Fails with CORRUPT if the first entry after the snapshot cannot be located, or with UNSUPPORTED
+ * or IO. */
 err logrepair_plan(const struct logdir *d, const struct log_snapshot *snapshot,
                    uint64_t segment_last, struct logrepair *ret,
                    struct errtext *reterr) ERR_MUST_USE;
 
 /* Writes the snapshot record, which must name the new start of the log, and then the segment. After
- * a crash between the two, the log is valid or is repaired again. FULL, IO. */
+ * a crash between the two, the log is valid or is repaired again. Fails with FULL or IO. */
 err logrepair_commit(const struct logdir *d, const struct log_snapshot *snapshot,
                      const struct logrepair *repair, struct errtext *reterr) ERR_MUST_USE;
 

@@ -1,14 +1,13 @@
-/* The note that tells a node which of its backups was last verified: one line of text in the
- * directory of backups. `concordat backup verify` writes it, and the node reads it. Any thread.
+/* The marker of a node's last verified backup is one line of text in the directory of backups.
+ * `concordat backup verify` writes it, and the node reads it. Any thread.
  *
  *   concordat-proved 1 AT_NS HEIGHT RECORDS [EPOCH]     of the wall clock; what the backup has
  *
- * The first epoch is left out, as in the notes of releases up to 0.4.
+ * The first epoch is left out, as in the markers of releases up to 0.4.
  *
  * The file is `proved.LEDGER`, with the first 16 digits of the id, since a directory may come to
  * hold another ledger's backups. Releases up to 0.4 know only `proved`, which names no ledger. It
- * is still written, but read only where no ledger has a note of its own.
- */
+ * is still written, but read only where no ledger has a marker of its own. */
 #ifndef STORAGE_PROVED_H
 #define STORAGE_PROVED_H
 
@@ -22,10 +21,10 @@ struct proved {
     uint64_t epoch; /* of the backup (ledger/state/recovery.h) */
 };
 
-/* All zero if that ledger has no note there, or it cannot be read. */
+/* Returns all zeros if that ledger has no marker in the folder, or if it cannot be read. */
 struct proved proved_read(const char *folder, const uint8_t ledger_id[32]);
 
-/* Replaces the note, durably. FULL, IO. */
+/* Replaces the marker durably. Fails with FULL or IO. */
 err proved_write(const char *folder, const uint8_t ledger_id[32], const struct proved *p,
                  struct errtext *reterr) ERR_MUST_USE;
 

@@ -14,11 +14,11 @@
 struct spill;
 struct spill_region;
 
-/* The file is made in `dir`, which must outlive it, at the first eviction. NULL: nothing is ever
- * evicted. */
+/* The file is created in `dir`, which must outlive the spill, at the first eviction. If `dir` is
+ * NULL, nothing is ever evicted. */
 struct spill *spill_new(const char *dir, size_t budget);
 
-/* All its regions are removed. Accepts NULL. */
+/* All regions must have been removed. Accepts NULL. */
 void spill_free(struct spill *s);
 
 /* `pages` are whole, read-only and mapped on their own (base/arena_pages.h), or empty. */
@@ -31,10 +31,10 @@ void spill_touch(struct spill_region *r);
  * and their address may be reused. Accepts NULL. */
 void spill_remove(struct spill_region *r);
 
-/* IO: an eviction has failed since the last call. */
+/* Fails with IO if an eviction has failed since the last call. */
 err spill_check(struct spill *s, struct errtext *reterr) ERR_MUST_USE;
 
-/* Of the regions that count as in memory. */
+/* Returns the total size of the regions that count as in memory. */
 size_t spill_resident_bytes(const struct spill *s);
 
 #endif

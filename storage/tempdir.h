@@ -11,19 +11,20 @@
 
 enum { SCRATCH_PATH_SIZE = 4096 };
 
-/* Before the folder is made, and before there are other threads: SIGINT, SIGTERM and SIGHUP wait
- * until scratch_watch. */
+/* Blocks SIGINT, SIGTERM and SIGHUP until scratch_watch. Call it before the folder is created, and
+ * before any other thread starts. */
 void scratch_hold(void);
 
-/* Makes the folder in `place`; NULL: in TMPDIR, else in /tmp. A second lies in the first. IO. */
+/* Creates the folder in `place`, or if that is NULL, in TMPDIR or /tmp. A second folder is created
+ * inside the first. Fails with IO. */
 err scratch_make(const char *place, char ret[SCRATCH_PATH_SIZE],
                  struct errtext *reterr) ERR_MUST_USE;
 
-/* DIR/NAME. LIMIT: the name is too long. */
+/* Writes DIR/NAME. Fails with LIMIT if the path is too long. */
 err scratch_join(char ret[SCRATCH_PATH_SIZE], const char *dir, const char *name,
                  struct errtext *reterr) ERR_MUST_USE;
 
-/* From now on a thread waits for the signals. IO: it cannot be started. */
+/* Starts a thread that waits for the signals. Fails with IO if it cannot be started. */
 err scratch_watch(struct errtext *reterr) ERR_MUST_USE;
 
 /* While a step is graceful, the first signal only sets scratch_stop, and the step ends by itself.
