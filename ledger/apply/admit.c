@@ -47,7 +47,8 @@ static bool answered(const struct ledger *l, const struct body *body, struct req
     return !failed(e);
 }
 
-/* A decree or a `key_change` that would be rejected is refused instead, and leaves no record. */
+/* A control block or a `key_change` that would be rejected is refused instead, and leaves no
+ * record. */
 static err try_change(const struct ledger *l, const struct request *request,
                       struct ledger_admission *ret, struct errtext *reterr)
 {

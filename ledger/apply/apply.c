@@ -229,7 +229,7 @@ static void timer_fire(struct ledger *l, const struct timer *timer)
     arena_reset(&l->apply.event_arena);
     apply_timer(l, timer, &what, &out);
     apply_timers_spend(l, &out);
-    timer_growth_note(&l->timer_growth, timer, &out, l->apply.head.position);
+    timer_growth_record(&l->timer_growth, timer, &out, l->apply.head.position);
     record_write(l, &what, &out, &outcome);
     l->apply.result.timers++;
 }
@@ -349,15 +349,14 @@ void apply_names(struct ledger *l, const struct rules_program *program, struct b
                  const struct rules_out *out)
 {
     const struct rules_event_facts *event = rules_program_event_find(program, action);
-    const struct party *who =
-        parties_find(&l->parties, l->apply.request.envelope->body.on_behalf);
+    const struct party *who = parties_find(&l->parties, l->apply.request.envelope->body.on_behalf);
     const uint32_t level = ledger_level(l);
     if (level < LEVEL_2 || who == NULL) {
         return;
     }
     if (!event->anyone ||
         (level >= LEVEL_3 && rules_declares_party(program, bytes_text(who->name)))) {
-        names_take(l, program, out, who->institution);
+        names_reserve_written(l, program, out, who->institution);
     }
 }
 

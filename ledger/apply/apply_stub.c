@@ -49,6 +49,6 @@ void apply_stub_event(struct ledger *l)
     effects_apply(l, &of, &out);
     record_write(l, &what, &out, &ap->result.applied[ap->envelope].answer.outcomes[ap->event]);
     if (sound && out.end == RULES_ACCEPTED) {
-        apply_names(l, stub_judge(l, &was->record), what.action, &out);
+        apply_names(l, stub_program(l, &was->record), what.action, &out);
     }
 }

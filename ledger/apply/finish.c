@@ -54,7 +54,7 @@ const struct ledger_result *ledger_apply_finish(struct ledger *l)
         parties_forget(&l->parties);
         names_forget(&l->names);
     }
-    names_shed(&l->names);
+    names_trim(&l->names);
     ap->result.institutions_changed = institutions_publish(&l->institutions);
     ap->result.head = l->head;
     ap->phase = APPLY_IDLE;

@@ -24,10 +24,10 @@ static err genesis_read(struct ledger *l, struct bytes genesis, struct errtext *
         return err_wrapf(reterr, err_version(reterr, l->genesis->level, ledger_level_known(l)),
                          "genesis: level");
     }
-    TRY(days_found(&l->days, l->genesis, reterr));
-    institutions_found(&l->institutions, l->genesis);
-    settings_found(&l->settings, l->genesis);
-    return measures_found(&l->measures, l->genesis, reterr);
+    TRY(days_from_genesis(&l->days, l->genesis, reterr));
+    institutions_from_genesis(&l->institutions, l->genesis);
+    settings_from_genesis(&l->settings, l->genesis);
+    return measures_from_genesis(&l->measures, l->genesis, reterr);
 }
 
 /* ---- the state of height 0 ---- */
@@ -126,7 +126,7 @@ static err found(struct ledger *l, struct bytes genesis, struct errtext *reterr)
     found_parties(l);
     parties_write(&l->parties, l->batch);
     nodes_found(&l->nodes, l->genesis, l->batch);
-    level_found(l);
+    level_from_genesis(l);
     TRY(found_contracts(l, reterr));
     l->head = (struct ledger_head){.time_ns = l->genesis->created_ns};
     tiles_root(l->tiles, &root);

@@ -29,8 +29,8 @@ struct read_observer {
 struct rules_store read_observer_store(struct read_observer *observer);
 
 /* Evaluates a recorded decision again under the observer, whose store it sets. If this node has not
- * kept the inputs, as for most rejections, the current state is tried. False: that does not give
- * the recorded trace, so the reads are unknown. The arena is scratch space. */
+ * kept the inputs, as for most rejections, the current state is tried. Returns false if that does
+ * not give the recorded trace, so that the reads are unknown. The arena is scratch space. */
 bool ledger_explain_reads(const struct ledger *l, const struct ledger_explanation *explanation,
                           struct read_observer *observer, struct arena *a);
 

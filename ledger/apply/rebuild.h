@@ -10,33 +10,34 @@
 
 #include "ledger/ledger.h"
 
-/* Asked after each block; false ends it with AGAIN, and the next call goes on from there. */
+/* A progress callback, called after each block. If it returns false, the rebuild fails with AGAIN,
+ * and the next call resumes there. */
 struct remake_watch {
     bool (*go_on)(void *ctx, uint64_t done, uint64_t all); /* bytes of blocks */
     void *ctx;
 };
 
-/* Applies what `to` lacks of the blocks. Signatures are not verified again: this node did so, or a
- * majority, before `from` had the block.
- * CONFLICT: `to` is no beginning of `from`, and of no use. CORRUPT: a block that `from` holds is
- * none. FULL, IO. */
+/* Applies the blocks that `to` lacks. Signatures of recorded requests are not verified again, since
+ * this node or a majority did so before `from` stored the block. Fails with CONFLICT if `to` is not
+ * a prefix of `from` and so cannot be used, with CORRUPT if a stored block is invalid, or with FULL
+ * or IO. */
 err remake_apply(struct kv *from, struct kv *to, const struct ledger_options *options,
                  const struct remake_watch *watch, struct errtext *reterr) ERR_MUST_USE;
 
-/* Whether both hold the same in the replicated families. CONFLICT: the text names the first entry
- * that differs. Cost: reads both once. */
+/* Checks that the replicated column families of both states are equal, reading each once. Fails
+ * with CONFLICT and names the first entry that differs. */
 err remake_compare(struct kv *from, struct kv *to, struct errtext *reterr) ERR_MUST_USE;
 
-/* Copies what is this node's own and does not follow from blocks: the applied index, the count of
- * void blocks, signed heads. Durable on return, with all before it. CONFLICT: they have not come to
- * the same head. */
+/* Copies the node's local data, which does not follow from blocks: the applied index, the count of
+ * void blocks and the signed tree heads. On return, this and all earlier writes are durable. Fails
+ * with CONFLICT if the two states have different heads. */
 err remake_carry(struct kv *from, struct kv *to, struct errtext *reterr) ERR_MUST_USE;
 
-/* Copies the signed heads alone, of a `from` that may have gone on: blocks that `to` lacks come
- * from the log, heads from nowhere. Durable on return. */
+/* Copies only the signed tree heads, durably. `from` may be ahead of `to`: the missing blocks can
+ * be replayed from the log, but the heads cannot. */
 err remake_carry_heads(struct kv *from, struct kv *to, struct errtext *reterr) ERR_MUST_USE;
 
-/* The height and the applied index that a state tells. CORRUPT, UNSUPPORTED, IO. */
+/* Reads a state's height and applied Raft index. Fails with CORRUPT, UNSUPPORTED or IO. */
 err remake_stands(struct kv *kv, uint64_t *ret_height, uint64_t *ret_applied,
                   struct errtext *reterr) ERR_MUST_USE;
 

@@ -6,8 +6,9 @@
 #include "ledger/ledger.h"
 
 /* Returns the result of the recorded request that has this envelope's party, id and events.
- * NOT_FOUND: there is none, it was erased, or the envelope is not signed by valid keys.
- * LIMIT, CORRUPT, IO. Verifies the signatures on the calling thread. */
+ * Fails with NOT_FOUND if there is none, if it was erased, or if the envelope is not signed by
+ * valid keys. Other errors are LIMIT, CORRUPT and IO. Verifies the signatures on the calling
+ * thread. */
 err ledger_match_retry(struct ledger *l, struct bytes envelope, struct arena *a,
                        struct ledger_answer *ret, struct errtext *reterr) ERR_MUST_USE;
 

@@ -1,6 +1,6 @@
 /* Counts the institutions that have signed a governance request, without deciding it. A request
  * with too few signatures would be recorded as rejected, which uses up its id; so clients ask
- * first. Not part of apply. Loop thread only. */
+ * first. Not part of apply. Use this module only on the event loop. */
 #ifndef LEDGER_GOVERNANCE_APPROVAL_H
 #define LEDGER_GOVERNANCE_APPROVAL_H
 
@@ -8,8 +8,8 @@
 #include "proto/approval.h"
 #include "proto/envelope.h"
 
-/* For the event that lacks most signatures; all zero if none needs several institutions. The lists
- * are in the arena, and their names are views of the ledger. */
+/* Returns the approval of the event that lacks the most signatures, or all zeros if no event needs
+ * several institutions. The lists are in the arena, and their names are views of the ledger. */
 struct approval govern_approval(const struct ledger *l, const struct envelope *e, struct arena *a);
 
 #endif

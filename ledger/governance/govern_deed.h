@@ -27,7 +27,7 @@ struct deed {
     struct buf effects;
 };
 
-/* The action of that name, also one that stands in decrees alone. */
+/* The action of that name, also one that stands in control blocks alone. */
 enum govern_action deed_action(struct bytes name);
 
 /* Reads the arguments; false: rejected by clause 0.1. */
@@ -151,7 +151,7 @@ void govern_schedule_slice(struct deed *d, const char *action, struct bytes args
 /* govern_grants.c */
 void govern_read_grant(struct deed *d);
 
-/* govern_recover.c: likewise, of the decree `recover`. */
+/* govern_recover.c: likewise, of the control block `recover`. */
 void govern_recover(struct deed *d);
 void govern_recover_check(struct deed *d);
 

@@ -161,8 +161,8 @@ static bool stub_suffices(struct erasing *x)
         struct rules_out out;
         arena_reset(&x->scratch);
         if (!stub_adopt(x->l, r, NULL, &x->scratch, &out) ||
-            (out.row_count > 0 &&
-             !rules_adoptable(stub_judge(x->l, &r->record), r->outcome.action, newest->program))) {
+            (out.row_count > 0 && !rules_adoptable(stub_program(x->l, &r->record),
+                                                   r->outcome.action, newest->program))) {
             return false;
         }
         timers += out.schedule_count;

@@ -1,4 +1,4 @@
-/* The actions of the reserved contract `ledger` and what they take. */
+/* The actions of the reserved contract `ledger`, and their arguments. */
 #ifndef LEDGER_GOVERNANCE_GOVERN_FORMS_H
 #define LEDGER_GOVERNANCE_GOVERN_FORMS_H
 
@@ -107,14 +107,14 @@ enum govern_arg {
 enum authority {
     BY_MAJORITY,
     BY_OFFICER,
-    BY_PARTY,         /* the one on whose behalf it is */
-    BY_INSTITUTION,   /* a governance key of the one concerned */
-    BY_VOTE,          /* a majority, by a proposal alone */
-    BY_CONTROL_BLOCK, /* a majority, in a control block; elsewhere it is no action */
+    BY_PARTY,         /* the party on whose behalf the request is made */
+    BY_INSTITUTION,   /* a governance key of the institution concerned */
+    BY_VOTE,          /* a majority, and only through a proposal */
+    BY_CONTROL_BLOCK, /* a majority, and only in a control block */
 };
 
-/* Below its level an action is none. `decide` rejects or makes the changes; that of a majority's
- * action makes none in a trial. */
+/* The definition of an action. Below its feature level the action is unknown. `decide` either
+ * rejects the action or makes its changes; for a majority's action, it makes none in a dry run. */
 struct action_form {
     const char *name;
     enum govern_action action;
@@ -130,11 +130,11 @@ struct argument_form {
     size_t size; /* 0: any */
 };
 
-/* The tables that every action is read by. */
+/* Return the tables by which all actions are parsed. */
 const struct action_form *deed_action_forms(size_t *ret_count);
 const struct argument_form *deed_argument_form(enum govern_arg arg);
 
-/* Whether a proposal can ask for it, once it exists. */
+/* Whether a proposal can ask for the action, once the action exists. */
 bool deed_is_voted_on(const struct action_form *form, uint32_t level);
 
 /* The arguments that an action takes at a feature level, as a bit set. */

@@ -1,4 +1,5 @@
-/* Who sees more than a contract's text gives, until a day (ledger/state/grants.h). */
+/* Grants a party more read permissions than a contract's text gives, until a day
+ * (ledger/state/grants.h). */
 #include "ledger/governance/govern_deed.h"
 #include "ledger/state/days.h"
 #include "ledger/state/grants.h"

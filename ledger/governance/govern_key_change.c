@@ -1,5 +1,5 @@
 /* `key_change`: a party adds at most one key and revokes any, signed with a key that has a purpose.
- * So neither a session, nor a gateway, nor a key file without a purpose changes her keys. */
+ * So neither a session, nor a gateway, nor a key file without a purpose changes a party's keys. */
 #include "base/require.h"
 #include "ledger/governance/govern_keys.h"
 

@@ -1,16 +1,17 @@
-/* What the actions on a party's keys share. Each check rejects the deed if it fails. */
+/* Helpers for the actions on a party's keys. A check that fails rejects the running action (`struct
+ * deed`) and returns false. */
 #ifndef LEDGER_GOVERNANCE_GOVERN_KEYS_H
 #define LEDGER_GOVERNANCE_GOVERN_KEYS_H
 
 #include "ledger/governance/govern_deed.h"
 
-/* The argument `key` is valid, and no party has or had it. */
+/* Checks that the argument `key` is valid, and that no party has or had it. */
 bool deed_key_available(struct deed *d);
 
 /* Reads the arguments `purpose`, `label` and `expires`. */
 bool deed_key_attributes(struct deed *d, enum party_kind owner, struct key_attributes *ret);
 
-/* The party can get another key, once `freed` of its valid keys are revoked. */
+/* Checks that the party can get another key, once `freed` of its valid keys are revoked. */
 bool deed_key_room(struct deed *d, const struct party *party, size_t freed);
 
 /* Marks the keys that a new one with these attributes replaces: earlier paper codes. */

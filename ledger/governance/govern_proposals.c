@@ -390,8 +390,7 @@ static bool dates_good(struct deed *d, const struct deed *asked)
     return d->clause == NULL;
 }
 
-/* A month that every node can try it on: what that gives is told to who asks
- * (ledger/query/backtest.h). */
+/* Checks the month for the backtest that any node can run on request (ledger/query/backtest.h). */
 static bool trial_good(struct deed *d, const struct deed *asked)
 {
     int32_t from = 0;
@@ -451,7 +450,8 @@ static bool predecessor_good(struct deed *d, struct deed *asked, const struct pr
     return d->clause == NULL;
 }
 
-/* What it asks for, as far as the state says today: nobody shall vote on what cannot be. */
+/* Checks the proposed action against the current state, so that nobody votes on an impossible
+ * one. */
 static bool asked_good(struct deed *d, struct deed *asked, const struct proposals_open *open)
 {
     if (deed_take(asked, d->args[ARG_ACTION], d->args[ARG_ARGS]) && dates_good(d, asked) &&

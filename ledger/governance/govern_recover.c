@@ -18,7 +18,7 @@ static void node_take(struct deed *d, const struct ledger_node *n)
     d->args[ARG_HEAD] = n->head_key;
 }
 
-/* Names may be those of old nodes, and keys nobody's. */
+/* The new nodes may reuse the names of old ones, but not their keys. */
 static void nodes_check(struct deed *d, const struct recovery *r)
 {
     uint32_t institutions = 0;

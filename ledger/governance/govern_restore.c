@@ -20,7 +20,7 @@ static struct party *party_of(struct deed *d)
     return parties_find(&d->l->parties, bytes_text(name));
 }
 
-/* ["keys_restore","25",0,"ville","5e..."]: its other governance keys count no more. */
+/* ["keys_restore","25",0,"ville","5e..."]: its other governance keys are revoked. */
 void govern_keys_restore(struct deed *d)
 {
     struct party *party = party_of(d);

@@ -43,8 +43,9 @@ static void effect_put(struct deed *d, const char *action)
     buf_printf(&d->effects, ",%lld]]", (long long)d->numbers[ARG_POSITION]);
 }
 
-/* Those run a contract who have registered a party by which its newest text has an event signed.
- * NULL: the signer's institution does, or none does; else one that does. */
+/* A contract is run by the institutions that have registered a party which signs one of the events
+ * of its newest version. Returns NULL if the signer's institution is among them, or if there are
+ * none; otherwise one of them. */
 static const char *run_by_other(const struct deed *d)
 {
     const struct rules_program *program =

@@ -10,7 +10,8 @@
 #define OPEN_KEY "proposals"
 enum { KEY_SIZE = sizeof(PROPOSAL_PREFIX) - 1 + 8 };
 
-/* Of a proposal, and of the list of open ones. The second is written only if it is needed. */
+/* The format versions of a proposal and of the list of open proposals. VERSION_AFTER is written
+ * only if it is needed. */
 enum { VERSION_PLAIN = 1, VERSION_AFTER = 2 };
 
 struct proposal_key {

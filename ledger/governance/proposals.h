@@ -1,5 +1,5 @@
-/* Proposals: what several institutions decide, in the ledger itself, from level 2 on. One is opened
- * with the action that it asks for, is voted on, and ends exactly once:
+/* From feature level 2, institutions decide on governance actions through proposals in the ledger.
+ * A proposal is opened with the action that it asks for, is voted on, and ends exactly once:
  *
  *   OPEN --the votes reach the threshold--> EXECUTED, in the same record; FAILED if the action is
  *    |                                      not possible any more
@@ -13,18 +13,18 @@
  * predecessor ends otherwise. A proposal has one open follower at most, so a record changes two.
  *
  * The two dates are timers of the reserved contract `ledger`, so every node keeps them at the same
- * block. ledger/governance/govern_proposals.c decides all of this; here is what is stored, in
+ * block. ledger/governance/govern_proposals.c makes these decisions. This module stores them in
  * FAMILY_META (docs/reference/formats/governance.md). */
 #ifndef LEDGER_GOVERNANCE_PROPOSALS_H
 #define LEDGER_GOVERNANCE_PROPOSALS_H
 
 #include "ledger/ledger.h"
 
-/* ---- for everybody ---- */
+/* ---- public interface ---- */
 
 enum ledger_proposal_state {
     PROPOSAL_OPEN = 1,
-    PROPOSAL_AGREED = 2, /* nobody votes any more; it waits for its date or its predecessor */
+    PROPOSAL_AGREED = 2, /* voting is over; it waits for its date or predecessor */
     PROPOSAL_EXECUTED = 3,
     PROPOSAL_FAILED = 4,
     PROPOSAL_REFUSED = 5,
@@ -62,7 +62,7 @@ struct ledger_proposal {
     struct bytes institution;  /* that opened it */
     struct bytes action, args; /* of the reserved contract `ledger` */
     struct bytes note;
-    struct bytes trial;   /* "2026-07": a month to try a contract on (backtest.h); or empty */
+    struct bytes trial;   /* the month for a backtest, "2026-07", or empty */
     int64_t closes, from; /* Unix seconds; from 0: as soon as it is agreed */
     uint64_t after;       /* its predecessor; 0: none */
     /* OPEN until the predecessor ends. It is kept here because pruning deletes that proposal. */
@@ -87,10 +87,10 @@ struct ledger_proposal {
 };
 
 struct ledger_proposals_query {
-    uint64_t number;   /* this one alone; 0: a list, */
-    bool has_position; /* or the one alone that this record opened */
+    uint64_t number;   /* if not 0, select only this proposal */
+    bool has_position; /* select only the one that `position` opened */
     uint64_t position;
-    bool ended;    /* with those that have ended */
+    bool ended;    /* include proposals that have ended */
     uint64_t from; /* the first number wanted */
     uint32_t limit;
 };
@@ -98,31 +98,33 @@ struct ledger_proposals_query {
 struct ledger_proposals {
     struct ledger_proposal *list; /* by number */
     size_t count;
-    uint64_t next; /* number to go on from; 0: that was all */
+    uint64_t next; /* the next page's `from`; 0 on the last page */
 };
 
-/* Proposals of the last finished block: fewer than the limit when they pass about 1 MiB.
- * NOT_FOUND: no proposal of that number. LIMIT, CORRUPT, IO. */
+/* Lists proposals as of the last finished block. A page has fewer than the limit if they exceed
+ * about 1 MiB. Fails with NOT_FOUND if no proposal has that number, or with LIMIT, CORRUPT or
+ * IO. */
 err ledger_query_proposals(const struct ledger *l, const struct ledger_proposals_query *query,
                            struct arena *a, struct ledger_proposals *ret,
                            struct errtext *reterr) ERR_MUST_USE;
 
-/* What a proposal asks for, and from when (Unix seconds, or 0). From level 5 on, a vote can name
- * this besides the number, which a recovery may give to another proposal. */
+/* Computes a digest of a proposal's action, arguments and effective time (Unix seconds, or 0). From
+ * level 5 on, a vote can name the digest besides the number, which a recovery may give to another
+ * proposal. */
 void ledger_proposal_digest(struct bytes action, struct bytes args, int64_t from, uint8_t ret[32]);
 
-/* ---- for this folder ---- */
+/* ---- internal to ledger/ ---- */
 
 #define PROPOSAL_PREFIX "proposal/" /* of FAMILY_META, then u64 number */
 #define PROPOSAL_NO_TIMER UINT64_MAX
 
 enum {
-    PROPOSALS_OPEN_MAX = 64, /* more, and nobody reads them */
+    PROPOSALS_OPEN_MAX = 64, /* few enough for people to read them all */
     PROPOSALS_OWN_MAX = 8,   /* of these, opened by one institution */
     PROPOSAL_NOTE_BYTES_MAX = 1000,
 };
 
-/* How many there ever were, and which have not ended: by number. */
+/* The number of the last proposal, and the proposals that have not ended, in order of number. */
 struct proposals_open {
     uint64_t last;
     struct {
@@ -133,18 +135,19 @@ struct proposals_open {
     size_t count;
 };
 
-/* With the block so far; views in the arena. A database that cannot be read stops the process. */
+/* These reads include the changes of the block being applied, and return views into the arena. A
+ * database error stops the process. */
 void proposals_open_get(struct ledger *l, struct arena *a, struct proposals_open *ret);
 bool proposal_get(struct ledger *l, uint64_t number, struct arena *a, struct ledger_proposal *ret);
 
-/* Changes of the block. */
+/* These add to the changes of the block being applied. */
 void proposals_open_put(struct ledger *l, const struct proposals_open *open);
 void proposal_put(struct ledger *l, const struct ledger_proposal *p);
 
 /* Removes the proposal of a stored entry if it ended in that block or earlier. */
 void proposal_remove_ended(struct ledger *l, struct bytes key, struct bytes value, uint64_t height);
 
-/* As the last finished block left it. NOT_FOUND, LIMIT, CORRUPT, IO. */
+/* Reads a proposal as of the last finished block. Fails with NOT_FOUND, LIMIT, CORRUPT or IO. */
 err proposal_read(const struct ledger *l, uint64_t number, struct arena *a,
                   struct ledger_proposal *ret, struct errtext *reterr) ERR_MUST_USE;
 

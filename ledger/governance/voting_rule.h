@@ -1,15 +1,16 @@
-/* How a proposal is decided. Apply and the answers to readers use the same function, so that what a
- * voter is told is what happens. Deterministic. */
+/* How a proposal is decided. Apply and the answers to readers use the same function, so that the
+ * rule shown to a voter is the rule that is applied. Deterministic. */
 #ifndef LEDGER_GOVERNANCE_VOTING_RULE_H
 #define LEDGER_GOVERNANCE_VOTING_RULE_H
 
 #include "ledger/governance/govern_deed.h"
 #include "ledger/governance/proposals.h"
 
-/* For the action in `asked` and the dates of `p`, by today's members and settings. */
+/* Returns the rule for the action in `asked` and the dates of `p`, under the current members and
+ * settings. */
 struct ledger_rule voting_rule_of(const struct deed *asked, const struct ledger_proposal *p);
 
-/* Whether it deletes history or allows that sooner. */
+/* Whether the action deletes history, or allows it to be deleted sooner. */
 bool voting_needs_notice(const struct deed *asked);
 
 struct voting_tally {

@@ -22,13 +22,13 @@ struct ledger_backtest {
     struct rules_registry *registry;
     struct rules_program *program; /* the new text */
     char contract[NAME_BYTES_MAX + 1];
-    int32_t from, until; /* legal days that it judges */
+    int32_t from, until; /* the legal days that the new text evaluates */
     struct backtest_loss loss;
     struct memory state;
     size_t row_bytes, bytes_max;
     uint64_t results;
     struct arena event_arena;
-    /* The block being judged, and the request in it. */
+    /* The block being replayed, and the request in it. */
     uint64_t height;
     struct arena block_arena, request_arena;
     struct block *block; /* NULL: the next one is due */
@@ -40,7 +40,7 @@ struct ledger_backtest {
     struct envelope *request; /* NULL: the next one is due */
     struct bytes signers[SIGNATURES_MAX];
     size_t signer_count;
-    /* Of an atomic request: what its events have changed, to take it back. */
+    /* The changes of an atomic request's events, so that they can be undone. */
     struct arena undo_arena;
     struct preview_undo *undo; /* the last change */
 };
@@ -378,7 +378,7 @@ static bool was_void(const struct ledger_backtest *p, uint32_t index)
     return false;
 }
 
-/* What was erased cannot be judged by another text: it counts as it was decided. */
+/* An erased request cannot be evaluated again, so its recorded effects are used. */
 static void stub_take(struct ledger_backtest *p, const struct ledger *l, struct bytes wire)
 {
     struct arena a;

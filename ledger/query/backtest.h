@@ -5,7 +5,7 @@
  *   new --> step, step ... (until done) --> report --> free
  *
  * Blocks may be applied between steps. For privacy, groups of fewer than BACKTEST_GROUP_MIN
- * accounts are not reported. Loop thread only. */
+ * accounts are not reported. Use this module only on the event loop. */
 #ifndef LEDGER_QUERY_BACKTEST_H
 #define LEDGER_QUERY_BACKTEST_H
 
@@ -22,11 +22,11 @@ struct ledger_backtest; /* opaque */
 struct ledger_backtest_query {
     struct bytes text;  /* of the contract */
     struct bytes month; /* "2026-07" */
-    struct bytes loss;  /* "5.00 EUR": how many lose more than that? Empty: who loses anything */
+    struct bytes loss;  /* count losses above this, "5.00 EUR"; if empty, any loss */
 };
 
-/* INVALID: no such month, or it is not over; no such sum; a new contract, which has no past, or one
- * that reads tables of others. */
+/* Starts a backtest. Fails with INVALID if the month is malformed or not over, if the loss is
+ * malformed, or if the contract is new or reads other contracts' tables. */
 err ledger_backtest_new(const struct ledger *l, const struct ledger_backtest_query *query,
                         struct ledger_backtest **ret, struct errtext *reterr) ERR_MUST_USE;
 
@@ -36,13 +36,12 @@ struct bytes ledger_backtest_contract(const struct ledger_backtest *p);
 /* Accepts NULL. */
 void ledger_backtest_free(struct ledger_backtest *p);
 
-/* Judges one more event, or passes over some blocks. LIMIT: more rows than BACKTEST_BYTES_MAX,
- * or than a node with little memory takes.
- * CORRUPT, IO. */
+/* Evaluates one more event, or skips some blocks. Fails with LIMIT if the rows exceed
+ * BACKTEST_BYTES_MAX or the lower limit of a node with little memory, or with CORRUPT or IO. */
 err ledger_backtest_step(struct ledger_backtest *p, const struct ledger *l, bool *ret_more,
                          struct errtext *reterr) ERR_MUST_USE;
 
-/* Accounts of one family and institution, from those that lose most to those that gain most. */
+/* A quantile of a group. The parts are ordered from the greatest loss to the greatest gain. */
 struct ledger_backtest_part {
     uint64_t accounts;
     int64_t quanta; /* change of each, on the average */
@@ -54,7 +53,7 @@ struct ledger_backtest_group {
     uint64_t accounts;
     int64_t quanta; /* change of all together */
     struct bytes total;
-    bool has_losing; /* false: it would tell of fewer than BACKTEST_GROUP_MIN */
+    bool has_losing; /* false if `losing` would single out too few accounts */
     uint64_t losing; /* how many lose more than the sum that was asked for */
     struct ledger_backtest_part parts[BACKTEST_PARTS_MAX];
     size_t part_count;
@@ -63,16 +62,17 @@ struct ledger_backtest_group {
 struct ledger_backtest_result {
     struct ledger_backtest_group *groups; /* by family, then institution */
     size_t count;
-    uint64_t hidden; /* accounts of groups that are not told */
+    uint64_t hidden; /* accounts in groups that are too small to report */
 };
 
-/* After the last step, before the next block. LIMIT, CORRUPT, IO. */
+/* Builds the result. Call it after the last step and before the next block. Fails with LIMIT,
+ * CORRUPT or IO. */
 err ledger_backtest_report(struct ledger_backtest *p, const struct ledger *l, struct arena *a,
                            struct ledger_backtest_result *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* ---- for this folder ---- */
+/* ---- internal to ledger/ ---- */
 
-/* The days of a month: from its first up to, not including, the first of the next. */
+/* Parses a month into its first day and the first day of the next month. */
 bool backtest_month(struct bytes text, int32_t *ret_from, int32_t *ret_until);
 
 /* The change of one account. */
@@ -83,17 +83,17 @@ struct backtest_change {
 };
 
 struct backtest_loss {
-    int64_t number; /* so many times one over `parts` of the unit; 0: any */
+    int64_t number; /* the amount is number / parts of the unit; 0 means any */
     uint64_t parts;
     char unit[64]; /* "": of every measure */
 };
 
-/* backtest_groups.c: sorts the changes and tells them. */
+/* Sorts the changes and aggregates them into groups (backtest_groups.c). */
 err backtest_groups(const struct rules_program *program, const struct backtest_loss *loss,
                     struct backtest_change *changes, size_t count, struct arena *a,
                     struct ledger_backtest_result *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* "5.00 EUR"; empty: any. */
+/* Parses an amount such as "5.00 EUR". An empty text means any loss. */
 bool backtest_loss_parse(struct bytes text, struct backtest_loss *ret);
 
 #endif

@@ -1,6 +1,6 @@
 /* A contract store on the last finished block, for evaluating expressions in reads. It does not see
  * the block being applied. A database that fails stops the process, as in a dry run, because a row
- * wrongly reported missing could grant access. Loop thread only. */
+ * wrongly reported missing could grant access. Use this module only on the event loop. */
 #ifndef LEDGER_QUERY_COMMITTED_H
 #define LEDGER_QUERY_COMMITTED_H
 

@@ -6,7 +6,8 @@
 
 /* The blocks must chain up to the head's block hash, and the records must give its Merkle root.
  * Outcomes and effects must match their record, except at feature level 1, which stores no seal.
- * Any thread, while nothing writes the database. CORRUPT names the first mismatch; IO. */
+ * Any thread, while nothing writes the database. Fails with CORRUPT, naming the first mismatch, or
+ * with IO. */
 err history_check(struct kv *kv, const struct ledger_head *head,
                   struct errtext *reterr) ERR_MUST_USE;
 

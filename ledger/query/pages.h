@@ -1,7 +1,8 @@
-/* Pages of rows and of postings, read piece by piece: begin takes the page as one state of the
- * ledger has it, which is quick; each call of more puts up to `count` items more into words, until
- * *ret_more is false. Blocks may be applied in between, and the state replaced by a later one. The
- * query and the arena stay the same. Errors as ledger_query_rows, ledger_query_statement. */
+/* Reads a page of rows or postings incrementally. A `begin` function quickly captures the page from
+ * one state of the ledger. Each call of `more` then renders up to `count` further items as text,
+ * until *ret_more is false. Between calls, blocks may be applied and the state may be replaced by a
+ * later one, but the query and the arena must stay the same. The errors are those of
+ * ledger_query_rows and ledger_query_statement. */
 #ifndef LEDGER_QUERY_PAGES_H
 #define LEDGER_QUERY_PAGES_H
 
@@ -30,9 +31,9 @@ err ledger_query_rows_at(const struct ledger *l, const struct ledger_row_keys *k
                          struct arena *a, struct ledger_rows *ret,
                          struct errtext *reterr) ERR_MUST_USE;
 
-/* Passes over the next rows of a page that cannot hold that party, so that their json stays empty,
- * and gives the stored key, which is its token, and row of the one that follows. An empty name
- * passes over none. False: the end. */
+/* Skips the next rows of a page that cannot refer to the party, and leaves their JSON empty.
+ * Returns the following row and its stored key, which is also its page token, or false at the end
+ * of the page. An empty party name skips no row. */
 bool ledger_rows_seek(struct ledger_rows *rows, struct bytes party, struct bytes *ret_token,
                       struct bytes *ret_row);
 
@@ -43,8 +44,9 @@ err ledger_query_statement_more(const struct ledger *l, const struct ledger_stat
                                 size_t count, struct arena *a, struct ledger_statement *statement,
                                 bool *ret_more, struct errtext *reterr) ERR_MUST_USE;
 
-/* The records that a block made, without outcomes and effects: a u16 size and the bytes of each.
- * position: of the first one; moved behind the last. LIMIT: more than the buffer may hold. */
+/* Appends a block's records, without outcomes and effects, each preceded by its size as a u16.
+ * *position is that of the first record, and is advanced past the last. Fails with LIMIT if the
+ * buffer is too small. */
 err ledger_query_block_records(const struct ledger *l, uint64_t height, uint64_t *position,
                                struct buf *ret, struct errtext *reterr) ERR_MUST_USE;
 

@@ -20,9 +20,10 @@ enum index_merge index_matches_add(struct index_matches *m, struct bytes key, bo
 /* Whether there is an index to search. */
 bool row_lookup_ready(const struct ledger *l);
 
-/* The rows in the range that have the text in a key or field. The table is given by its key prefix,
- * and the text as canonical JSON writes it, without quotes. An empty bound is none. An adopted
- * index may name rows that do not exist. False: the state cannot be read, or the arena is full. */
+/* Finds the rows in the range that have the text in a key or field. The table is given by its key
+ * prefix, and the text as canonical JSON writes it, without quotes. An empty bound means no limit.
+ * An adopted index may name rows that do not exist. Returns false if the state cannot be read or
+ * the arena is full. */
 bool row_lookup(const struct ledger *l, struct bytes table, struct bytes text,
                 const struct kv_range *range, struct index_matches *matches);
 

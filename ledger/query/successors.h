@@ -14,7 +14,7 @@ struct rules_program *successors_program(const struct rules_registry *registry);
 
 bool successors_own_key(struct bytes key);
 
-/* Appends the stored form of a key's row on a day. False: there is no such row. */
+/* Appends the stored form of a key's row on a day. Returns false if there is no such row. */
 bool successors_row(const struct ledger *l, int32_t day, struct bytes key, struct buf *out);
 
 /* Calls on_party for each party that `holder` has succeeded in any contract; maybe repeatedly. */

@@ -1,4 +1,5 @@
-/* The limits that a ledger fills over time, and how full it is. Loop only. */
+/* The limits that a ledger fills over time, and how full it is. Use this module only on the event
+ * loop. */
 #ifndef LEDGER_STATE_CAPACITY_H
 #define LEDGER_STATE_CAPACITY_H
 
@@ -29,7 +30,7 @@ struct ledger_capacity {
     const char *name;                /* label of the metrics; static */
     const char *remedy;              /* static */
     char holder[NAME_BYTES_MAX + 1]; /* the fullest institution or contract; "": the ledger */
-    uint64_t used, limit;            /* limit 0: none at this level */
+    uint64_t used, limit;            /* the limit is 0 if this level has none */
 };
 
 void ledger_capacities(const struct ledger *l, struct ledger_capacity ret[CAPACITY_KINDS]);
@@ -39,7 +40,7 @@ static inline bool capacity_low(const struct ledger_capacity *c)
     return c->limit > 0 && c->used * 100 >= c->limit * 80;
 }
 
-/* Waiting timers per contract in the block of that height. */
+/* Returns the limit on waiting timers per contract in the block of that height. */
 uint32_t capacity_timers(const struct ledger *l, uint64_t height);
 
 /* Empties caches that have outgrown their bound, which ends all views of parties. Every finished

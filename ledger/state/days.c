@@ -22,7 +22,7 @@ static bool day_in(struct civil_zone zone, uint64_t now_ns, int32_t *ret)
     return civil_time_day((struct civil_time){now.seconds, now.nanos}, zone, ret) == NUM_OK;
 }
 
-/* Of a block that has changed it before, the last word counts. */
+/* If a block changes the zone more than once, its last change wins. */
 static bool add(struct days *d, struct bytes zone, uint64_t height, int32_t day)
 {
     if (zone.size > ZONE_BYTES_MAX) {
@@ -39,7 +39,7 @@ static bool add(struct days *d, struct bytes zone, uint64_t height, int32_t day)
     return true;
 }
 
-err days_found(struct days *d, const struct genesis *genesis, struct errtext *reterr)
+err days_from_genesis(struct days *d, const struct genesis *genesis, struct errtext *reterr)
 {
     require(d != NULL);
     int32_t day = 0;

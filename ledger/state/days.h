@@ -1,18 +1,18 @@
-/* The ledger's days: an event without a date has the day of its block, in the ledger's zone, as its
- * legal date. Genesis names the first zone; from level 2 on the institutions decide on another one
- * (the setting `zone`), which counts from the next block on.
+/* The ledger's calendar. The legal date of an event without a date is the day of its block in the
+ * ledger's time zone. The genesis names the first zone. From feature level 2 the institutions can
+ * change it (the setting `zone`), effective from the next block.
  *
  *   old zone  | 1 July          | 2 July               change at 00:30, an hour to the west:
  *   new zone  |    1 July          | 2 July            it would be 1 July again,
  *   ledger    | 1 July          | 2 July               and stays 2 July
  *
- * Days never go back, for a contract that was in force stays so. And none is passed over: a change
- * to the east begins the next day early, by ZONE_STEP_MAX_S and an hour of summer time at most, so
- * that nearly half of it is left. Which zone counted when is kept: a decision of the past is told
- * with the day that it had.
+ * Days never go back, so a contract that was in force stays in force. No day is skipped either: a
+ * change to the east begins the next day early by at most ZONE_STEP_MAX_S and an hour of summer
+ * time, which leaves nearly half of it. Earlier zones are kept, so that a past decision is
+ * explained with the day that it had.
  *
  * Stored in FAMILY_META under "zone/", u64 height of the block that changed it: u8 version, u32
- * legal day of that block, sized zone. Loop only. */
+ * legal day of that block, sized zone. Use this module only on the event loop. */
 #ifndef LEDGER_STATE_DAYS_H
 #define LEDGER_STATE_DAYS_H
 
@@ -20,16 +20,16 @@
 #include "proto/genesis.h"
 #include "rules/model/civil.h"
 
-/* ---- for everybody ---- */
+/* ---- public interface ---- */
 
-/* The zone that counts for the next block: "Europe/Paris". Lives until a block
- * is applied. */
+/* Returns the zone of the next block, such as "Europe/Paris". The view is valid until a block is
+ * applied. */
 struct bytes ledger_zone(const struct ledger *l);
 
 /* The legal day of an instant, in a block of that height. */
 int32_t ledger_day(const struct ledger *l, uint64_t height, uint64_t now_ns);
 
-/* ---- for this folder ---- */
+/* ---- internal to ledger/ ---- */
 
 enum {
     ZONE_BYTES_MAX = 32,         /* "America/Argentina/ComodRivadavia" */
@@ -41,25 +41,27 @@ struct days {
         char zone[ZONE_BYTES_MAX + 1];
         bool is_known;
         struct civil_zone parsed; /* once, because every read asks for the day */
-        uint64_t height; /* of the block that changed it: it counts for later ones; genesis: 0 */
-        int32_t day;     /* no block after that has an earlier one */
-    } *list;             /* owned; ascending */
+        uint64_t height;          /* of the block that set it, or 0; it applies to later ones */
+        int32_t day;              /* no later block has an earlier day */
+    } *list;                      /* owned; ascending */
     size_t count;
 };
 
-/* The zone of genesis. INVALID. */
-err days_found(struct days *d, const struct genesis *genesis, struct errtext *reterr) ERR_MUST_USE;
+/* Initializes the list with the zone of the genesis. Fails with INVALID if that zone is unknown. */
+err days_from_genesis(struct days *d, const struct genesis *genesis,
+                      struct errtext *reterr) ERR_MUST_USE;
 
 /* Frees; accepts an all-zero struct. */
 void days_done(struct days *d);
 
-/* Reads the stored changes. CORRUPT, IO. */
+/* Reads the stored changes. Fails with CORRUPT or IO. */
 err days_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
-/* The zone that counts for a block of that height; UINT64_MAX: the last one decided on. */
+/* Returns the zone of a block of that height. Pass UINT64_MAX for the latest one decided. */
 const struct zone_from *days_zone(const struct days *d, uint64_t height);
 
-/* Another zone, which is known, from the next block on. Into the batch. */
+/* Changes the zone from the next block on. The zone must be known. The change goes into the block's
+ * batch. */
 void zone_put(struct ledger *l, struct bytes zone);
 
 #endif

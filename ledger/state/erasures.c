@@ -168,7 +168,7 @@ static void add_range(struct erasures_ranges *ranges, struct kv_purge_range rang
     ranges->list[ranges->count++] = range;
 }
 
-/* Of these, which ascend by position, and of all between them. */
+/* Adds ranges that cover these erasures, which ascend by position, and everything between them. */
 static void add_erased(struct erasures_ranges *ranges, const struct ledger_erasure *list,
                        size_t count)
 {
@@ -245,7 +245,7 @@ void erasures_done(struct erasures *e)
     free(e->made);
 }
 
-static bool weigh(void *to, struct bytes key, struct bytes value)
+static bool add_stub_bytes(void *to, struct bytes key, struct bytes value)
 {
     struct ledger_erasure one;
     struct errtext why;
@@ -262,7 +262,7 @@ bool erasures_find(struct ledger *l, const struct ledger_erasure *erasure, uint6
     if (ret_bytes != NULL) {
         *ret_bytes = 0;
         block_prefix(erasure->height, &l->key);
-        rows_scan(&l->erasures.entries, buf_bytes(&l->key), ret_bytes, weigh);
+        rows_scan(&l->erasures.entries, buf_bytes(&l->key), ret_bytes, add_stub_bytes);
     }
     entry_key(erasure->height, erasure->position, &l->key);
     return rows_get(&l->erasures.entries, buf_bytes(&l->key), &value);

@@ -60,7 +60,7 @@
  *   prune {height, position, time: int}      any institution has 14 days to object (level 4;
  *                                            ledger/state/history.h)
  *
- * In a decree alone (ledger/apply/control_block.h); elsewhere they are no actions:
+ * In a control block alone (ledger/apply/control_block.h); elsewhere they are no actions:
  *   level_raise {level: int [, draft: bool]}     governance keys of a majority of institutions
  *   recover {epoch, height: int, base, nodes: octets}    likewise (ledger/state/recovery.h)
  *
@@ -89,7 +89,7 @@
  * it has it already; erase: 29.1 no such record, 29.2 of no contract's event, 29.3 erased already,
  * 29.4 too large, 29.5 its effects do not tell all, 29.6 too many in one block; timers: 30.1 none
  * is kept there, 30.2 other institutions run the contract. The contract's version is 1; its text is
- * the charter, from level 2 on (ledger/trust/trust_list.h). */
+ * the trust list, from level 2 on (ledger/trust/trust_list.h). */
 #ifndef LEDGER_GOVERN_H
 #define LEDGER_GOVERN_H
 
@@ -102,7 +102,7 @@ int64_t govern_cost(struct bytes action);
 /* What kind of value the arguments of that name are; NONE: no action has such. */
 enum rules_arg_kind govern_arg_kind(struct bytes name);
 
-/* Whether an action stands in decrees alone. */
+/* Whether an action stands in control blocks alone. */
 bool govern_needs_control_block(struct bytes action);
 
 /* Whether the one action of a request would be accepted, signatures apart: DENIED with the reason.
@@ -120,7 +120,8 @@ err govern_try_key_change(const struct ledger *l, const struct request *request,
 /* How many requests a governance request erases, proposes to erase, or votes to erase. */
 uint64_t govern_erasures_asked(const struct ledger *l, struct bytes envelope);
 
-/* The level that the action of a decree asks for, and whether as a draft; 0: it asks for none. */
+/* The level that the action of a control block asks for, and whether as a draft; 0: it asks for
+ * none. */
 uint32_t govern_raise_asked(const struct event *event, bool *ret_draft);
 
 /* Fills in what readers see of a proposal beyond what is stored; until it ends, also how many have

@@ -1,10 +1,11 @@
-/* Sight beyond what a contract's text gives, which the institutions grant a party until a day: a
- * reviewing office reads a table, an auditor takes whole blocks. It counts for whoever asks a node
- * (server/access/access_control.h), so that no decision rests on it.
+/* Read grants. The institutions can let a party read more than a contract's text allows, until a
+ * given day: for example a table for a reviewing office, or whole blocks for an auditor. Grants
+ * affect only reads (server/access/access_control.h), never the outcome of an event.
  *
  * Stored in FAMILY_META under "grant/", party, 00, contract, 00, place: u8 version, u64 height, u32
  * last day. From level 3 on each also has an index entry, with the latest day first: "granted/",
- * institution, 00, contract, 00, place, 00, u32 inverted last day, party. Loop only. */
+ * institution, 00, contract, 00, place, 00, u32 inverted last day, party. Use this module only on
+ * the event loop. */
 #ifndef LEDGER_STATE_GRANTS_H
 #define LEDGER_STATE_GRANTS_H
 
@@ -13,33 +14,34 @@
 
 enum {
     GRANTS_MAX = 1024,    /* below level 3; then there is no limit */
-    GRANT_DAYS_MAX = 366, /* from today on: then it is decided again */
+    GRANT_DAYS_MAX = 366, /* from today; a longer grant must be renewed */
 };
 #define GRANT_WHOLE "*"       /* a place: the whole contract */
 #define GRANT_BLOCKS "blocks" /* likewise, of the contract `ledger` */
 
-/* ---- for everybody ---- */
+/* ---- public interface ---- */
 
 struct ledger_grant_query {
     struct bytes holder;
-    bool institution;             /* the holder is one, and stands for all its parties */
+    bool institution;             /* the holder is an institution, with all its parties */
     struct bytes contract, place; /* a grant of GRANT_WHOLE counts for every place */
 };
 
-/* Whether such a grant counts at that time, as of the last finished block. Cached. */
+/* Whether a matching grant is in force at that time, as of the last finished block. The answer is
+ * cached. */
 bool ledger_granted(const struct ledger *l, const struct ledger_grant_query *query,
                     uint64_t now_ns);
 
 /* The same for any grant of a party. */
 bool ledger_party_has_grant(const struct ledger *l, struct bytes party, uint64_t now_ns);
 
-/* ---- for this folder ---- */
+/* ---- internal to ledger/ ---- */
 
 #define GRANT_PREFIX "grant/"
 
 struct ledger_grant {
     struct bytes party, contract, place; /* a table or family, or one of the above */
-    int32_t until;                       /* civil day, the last one */
+    int32_t until;                       /* the last day on which it is in force */
     uint64_t height;
 };
 
@@ -53,7 +55,7 @@ struct grants {
 void grants_init(struct grants *g, struct kv *kv, const uint64_t map_seed[2]);
 void grants_done(struct grants *g);
 
-/* Counts the stored ones, up to GRANTS_MAX. CORRUPT, IO. */
+/* Counts the stored grants, up to GRANTS_MAX. Fails with CORRUPT or IO. */
 err grants_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
 /* Indexes the grants of earlier levels, in the first block of level 3. */
@@ -62,11 +64,13 @@ void grants_index(struct ledger *l);
 /* To be called before a party moves to another institution. */
 void grants_move(struct ledger *l, struct bytes party, const char *institution);
 
-/* Whether one of the same party, contract and place counts today, the block so far included. */
+/* Whether a grant with the same party, contract and place is in force today, including the changes
+ * of the block being applied. */
 bool grant_in_force(struct ledger *l, const struct ledger_grant *like, int32_t today);
 
-/* In the place of one that is like it; what has ended before `today` goes, from level 3 on only of
- * the same party. A last day before today ends it. False: there are GRANTS_MAX. */
+/* Stores a grant, replacing one with the same party, contract and place. A last day before `today`
+ * revokes it. Expired grants are removed; from level 3, only those of the same party. Returns false
+ * if the limit GRANTS_MAX applies and is reached. */
 bool grant_put(struct ledger *l, const struct ledger_grant *grant, int32_t today);
 
 /* Removes the grant with that stored key, if it is still there and ended before that day. */

@@ -53,38 +53,39 @@ enum history_phase {
 struct ledger_history {
     struct history_cut cut, deleted;
     enum history_phase phase;
-    uint64_t swept_height; /* of the block that ended the last sweep; 0: none has */
+    uint64_t swept_height; /* the block that ended the last sweep, or 0 */
 };
 
 /* Valid as long as the ledger. */
 const struct ledger_history *ledger_history(const struct ledger *l);
 
-/* The setting `history_days`; 0: everything is kept. */
+/* Returns the setting `history_days`. 0 means that all history is kept. */
 uint64_t ledger_history_days(const struct ledger *l);
 
-/* "accounts". Static. */
+/* Returns a static name, such as "accounts". */
 const char *history_phase_name(enum history_phase phase);
 
-/* PRUNED, with a message that names the oldest record and its date. `what` is singular. */
+/* Returns PRUNED, with a message that names the oldest record and its date. `what` is singular. */
 err history_refuse(const struct history_cut *cut, const char *what, uint64_t number,
                    struct errtext *reterr);
 
-/* PRUNED if the record or block is below the cut. */
+/* These fail with PRUNED if the record or block is below the cut. */
 err history_check_position(const struct ledger *l, uint64_t position,
                            struct errtext *reterr) ERR_MUST_USE;
 err history_check_height(const struct ledger *l, uint64_t height,
                          struct errtext *reterr) ERR_MUST_USE;
 
-/* The cut after a finished block that is not deleted. CORRUPT, IO. */
+/* Computes the cut after a block, which must be finished and not deleted. Fails with CORRUPT or
+ * IO. */
 err history_cut_after(const struct ledger *l, uint64_t height, struct history_cut *ret,
                       struct errtext *reterr) ERR_MUST_USE;
 
-/* The latest cut whose blocks are all earlier than that time. It is not below the present cut, and
- * leaves the last block. CORRUPT, IO. */
+/* Finds the latest cut whose blocks are all earlier than that time. It is not below the present
+ * cut, and leaves the last block. Fails with CORRUPT or IO. */
 err history_cut_before(const struct ledger *l, uint64_t time_ns, struct history_cut *ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
-/* ---- of a state database, in any thread; CORRUPT, IO ---- */
+/* ---- on a state database, in any thread; these fail with CORRUPT or IO ---- */
 
 err history_read(struct kv *kv, struct ledger_history *ret, struct errtext *reterr) ERR_MUST_USE;
 

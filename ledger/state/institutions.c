@@ -26,7 +26,7 @@ static struct bytes copy_of(struct bytes der)
     return der.size == 0 ? bytes_of(NULL, 0) : bytes_of(mem_copy(der.data, der.size), der.size);
 }
 
-static void octets_free(struct ledger_authority *a)
+static void certificate_free(struct ledger_authority *a)
 {
     free((void *)(uintptr_t)a->certificate.data);
     a->certificate = bytes_of(NULL, 0);
@@ -43,7 +43,7 @@ static void append(struct institution_row *row, struct bytes der, uint64_t heigh
 static void row_clear(struct institution_row *row)
 {
     for (size_t i = 0; i < row->count; i++) {
-        octets_free(&row->authorities[i]);
+        certificate_free(&row->authorities[i]);
     }
     row->count = 0;
 }
@@ -65,7 +65,7 @@ static struct institution_row *insert(struct institutions *t, struct bytes name,
     return &t->rows[at];
 }
 
-void institutions_found(struct institutions *t, const struct genesis *genesis)
+void institutions_from_genesis(struct institutions *t, const struct genesis *genesis)
 {
     require(t != NULL);
     arena_init(&t->arena, SHOWN_BYTES_MAX);
@@ -269,7 +269,7 @@ void authority_add(struct ledger *l, struct institution_row *row, struct bytes d
 
 static void end(struct ledger *l, struct ledger_authority *authority)
 {
-    octets_free(authority);
+    certificate_free(authority);
     authority->ended_height = l->apply.head.height;
 }
 

@@ -35,7 +35,7 @@ static void levels_put(struct ledger *l)
     kv_batch_put(l->batch, l->kv, FAMILY_META, bytes_text(LEVELS_KEY), buf_bytes(&l->value));
 }
 
-void level_found(struct ledger *l)
+void level_from_genesis(struct ledger *l)
 {
     require(l != NULL);
     if (l->genesis->level > 1) {

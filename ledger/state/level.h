@@ -1,21 +1,21 @@
-/* Levels: what apply decides is a function of the blocks and of the level in force, never of the
- * build. Level 1 is that of the first release, and never changes.
+/* Feature levels. What apply decides is a function of the blocks and of the level in force, never
+ * of the build. Level 1 is the behaviour of the first release, and never changes.
  *
- *   genesis (its level) --> blocks --> a control block raises the level --> blocks, judged by the new one
+ *   genesis (its level) --> blocks --> a control block raises the level --> blocks at the new one
  *
- * LEVELS lists what this build knows. Code that decides anything asks level_at_least, so that the
- * old behaviour stands beside the new one, in one place for each change. Of a ledger whose level is
- * above LEVEL_KNOWN no further block may be applied by this build (ledger_outdated).
+ * LEVELS lists what this build knows. Code whose behaviour depends on the level calls
+ * level_at_least, so that the old and the new behaviour are side by side. This build must not apply
+ * further blocks to a ledger whose level is above LEVEL_KNOWN (ledger_outdated).
  *
  * Stored under "levels" of FAMILY_META once the level is above 1: u8 version, then for each level
- * that ever came into force after level 1: u32 level, u8 draft, u64 height of the first block that
- * it judges, u64 records before that block. */
+ * that ever came into force after level 1: u32 level, u8 draft, u64 height of the first block at
+ * that level, u64 records before that block. */
 #ifndef LEDGER_STATE_LEVEL_H
 #define LEDGER_STATE_LEVEL_H
 
 #include "ledger/ledger.h"
 
-/* number, since which release, whether it may still change, what it brings */
+/* The columns are the number, the first release, whether it is a draft, and the features. */
 #define LEVELS(X)                                                                                  \
     X(1, "0.1.0", false, "the first release")                                                      \
     X(2, "0.2.0", false,                                                                           \
@@ -40,75 +40,80 @@ enum {
     LEVELS(LEVEL_ENUM)
 #undef LEVEL_ENUM
         LEVEL_KNOWN = LEVEL_5,
-    LEVEL_LIMIT = 1000, /* none above it is ever asked for by mistake */
+    LEVEL_LIMIT = 1000, /* guards against a mistyped level */
     LEVELS_EVER_MAX = 16,
 };
 
-/* ---- for everybody ---- */
+/* ---- public interface ---- */
 
-/* The level that judges the next block, from 1 on. */
+/* Returns the feature level of the next block, which is at least 1. */
 uint32_t ledger_level(const struct ledger *l);
 
 /* The highest level that this node can apply. */
 uint32_t ledger_level_known(const struct ledger *l);
 
-/* The ledger's level is above that: no block may be applied, for it would be judged wrongly. */
+/* Whether the ledger's level is above ledger_level_known. No block may then be applied, since the
+ * result would be wrong. */
 bool ledger_outdated(const struct ledger *l);
 
-/* UNSUPPORTED, with what to do, if the ledger is outdated: for whoever computes it again. */
+/* Fails with UNSUPPORTED and a remedy if the ledger is outdated. A replay calls it before each
+ * block. */
 err ledger_level_check(const struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
-/* Whether it was ever at a level that was not finished. */
+/* Whether the ledger has ever run at a draft level. */
 bool ledger_draft(const struct ledger *l);
 
-/* The records there were when this level, or a later one, came into force; UINT64_MAX: not yet. */
+/* Returns the number of records when this level or a later one came into force, or UINT64_MAX if
+ * none has yet. */
 uint64_t ledger_level_size(const struct ledger *l, uint32_t level);
 
-/* What a level is, for people; NULL: this build does not know it. Static. */
+/* A static, human-readable description of a level. ledger_level_facts returns NULL for a level that
+ * this build does not know. */
 struct ledger_level_facts {
     uint32_t level;
     bool draft;          /* not finished: it may still change */
-    const char *release; /* that knows it first */
+    const char *release; /* the first release that supports it */
     const char *brings;
 };
 const struct ledger_level_facts *ledger_level_facts(uint32_t level);
 
-/* ---- for this folder ---- */
+/* ---- internal to ledger/ ---- */
 
 struct level_from {
     uint32_t level;
     bool draft;
-    uint64_t height; /* of the first block that it judges; genesis: 0 */
+    uint64_t height; /* of the first block at this level; 0 for the genesis */
     uint64_t size;   /* records before that block */
 };
 
 struct levels {
-    struct level_from list[LEVELS_EVER_MAX]; /* ascending; none: level 1 since the beginning */
+    struct level_from list[LEVELS_EVER_MAX]; /* ascending; empty if always at level 1 */
     size_t count;
 };
 
 struct ledger;
 struct genesis;
 
-/* The level that genesis names; into the batch if it is above 1. */
-void level_found(struct ledger *l);
+/* Sets the level that the genesis names, and adds it to the batch if it is above 1. */
+void level_from_genesis(struct ledger *l);
 
-/* Reads the stored levels. CORRUPT, IO. */
+/* Reads the stored levels. Fails with CORRUPT or IO. */
 err level_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
 /* The last level that came into force up to that height. */
 uint32_t level_at(const struct levels *levels, uint64_t height);
 
-/* Whether blocks of that height are judged by this level or a later one. */
+/* Whether the block of that height is applied at this level or a later one. */
 bool level_at_least(const struct ledger *l, uint64_t height, uint32_t level);
 
 /* The level by which a contract of a block of that height is compiled. */
 uint32_t level_of_language(const struct levels *levels, uint64_t height);
 
-/* What is wrong with raising the ledger to this level in the next block; NULL: nothing. */
+/* Returns why the next block cannot raise the ledger to this level, or NULL if it can. */
 const char *level_obstacle(const struct ledger *l, int64_t level);
 
-/* The block being applied, whose only record stands at its position, raises the level. */
+/* Raises the level from the next block on. The block being applied must be a control block whose
+ * only record is not written yet. */
 void level_raise(struct ledger *l, uint32_t level, bool draft);
 
 #endif

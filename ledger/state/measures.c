@@ -14,7 +14,7 @@ enum { MEASURE_VERSION = 1 };
 
 /* ---- what contracts know ---- */
 
-err measures_found(struct measures *m, const struct genesis *genesis, struct errtext *reterr)
+err measures_from_genesis(struct measures *m, const struct genesis *genesis, struct errtext *reterr)
 {
     require(m != NULL);
     struct buf lines;

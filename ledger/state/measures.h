@@ -1,6 +1,7 @@
-/* The registry of measures: what a contract may count in, and how finely. Genesis has its first
- * lines; from level 2 on the institutions add others (`measure_add`), which count from the next
- * block on. None ever changes or goes, because balances rest on them.
+/* The registry of measures: the units that contracts may use, and their smallest steps. The genesis
+ * has the first ones. From feature level 2 the institutions can add others (`measure_add`),
+ * effective from the next block. A measure is never changed or removed, because balances depend on
+ * it.
  *
  *   block 7   measure_add CHF      contracts of blocks up to 7 know the measures of genesis,
  *   block 9   measure_add GBP      those of blocks 8 and 9 also CHF, later ones all
@@ -9,7 +10,7 @@
  * an older text stays a record.
  *
  * Stored in FAMILY_META under "measure/", u32 number from 1 on as they came: u8 version, u64
- * height, sized line. Loop only. */
+ * height, sized line. Use this module only on the event loop. */
 #ifndef LEDGER_STATE_MEASURES_H
 #define LEDGER_STATE_MEASURES_H
 
@@ -17,54 +18,56 @@
 #include "proto/genesis.h"
 #include "rules/rules.h"
 
-/* ---- for everybody ---- */
+/* ---- public interface ---- */
 
 struct ledger_measure {
     struct bytes line; /* "measure EUR to 0.01" */
     uint64_t height;   /* of the block that added it; genesis: 0 */
 };
 
-/* All of them: those of genesis, then the others as they came. The array is in the arena, the lines
- * live with the ledger. */
+/* Returns all measures, those of the genesis first and the others in the order in which they were
+ * added. The array is in the arena; the lines live as long as the ledger. */
 const struct ledger_measure *ledger_measures(const struct ledger *l, struct arena *a,
                                              size_t *ret_count);
 
-/* Those that a contract deployed by a block of that height knows, as a text that
- * rules_registry_parse takes, in the arena. */
+/* Returns the measures available to a contract that is deployed at that height, as input for
+ * rules_registry_parse. The text is in the arena. */
 struct bytes ledger_measures_text(const struct ledger *l, uint64_t height, struct arena *a);
 
-/* ---- for this folder ---- */
+/* ---- internal to ledger/ ---- */
 
 struct measures {
     const struct genesis *genesis;   /* not owned */
-    struct rules_registry *founding; /* owned, as all that is below */
+    struct rules_registry *founding; /* owned, as are the fields below */
     struct measure_added {
         struct bytes line;
         uint64_t height;
-        struct rules_registry *registry; /* with it and all before it */
+        struct rules_registry *registry; /* with this measure and all earlier ones */
     } *added;
     size_t count;
 };
 
-/* Those of genesis, which must outlive them. INVALID. */
-err measures_found(struct measures *m, const struct genesis *genesis,
-                   struct errtext *reterr) ERR_MUST_USE;
+/* Initializes the registry from the genesis, which must outlive it. Fails with INVALID. */
+err measures_from_genesis(struct measures *m, const struct genesis *genesis,
+                          struct errtext *reterr) ERR_MUST_USE;
 
 /* Frees; accepts an all-zero struct. */
 void measures_done(struct measures *m);
 
-/* Reads the stored ones. CORRUPT, IO. */
+/* Loads the stored measures. Fails with CORRUPT or IO. */
 err measures_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
-/* What a contract deployed by a block of that height knows; lives until measures_done. */
+/* Returns the registry for a contract that is deployed at that height. It lives until
+ * measures_done. */
 const struct rules_registry *measures_registry(const struct measures *m, uint64_t height);
 
-/* The registry with one more line; the caller's. INVALID: the line; EXISTS: it, or one that is too
- * much like it, is there; LIMIT. */
+/* Returns a new registry with one more line, which the caller owns. Fails with INVALID if the line
+ * is malformed, with EXISTS if the same or too similar a measure exists, or with LIMIT. */
 err measures_try(const struct measures *m, struct bytes line, uint32_t level,
                  struct rules_registry **ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* Adds a line that was tried, and takes the registry over. Into the batch. */
+/* Adds a line that measures_try has accepted, and takes ownership of the registry. The change goes
+ * into the block's batch. */
 void measure_put(struct ledger *l, struct bytes line, struct rules_registry *registry);
 
 #endif

@@ -40,7 +40,7 @@ void names_forget(struct names *n)
     names_init(n, seed);
 }
 
-void names_shed(struct names *n)
+void names_trim(struct names *n)
 {
     if (n->known.count > KNOWN_MAX) {
         names_forget(n);
@@ -77,7 +77,7 @@ static err read_entry(const struct ledger *l, struct bytes name, struct buf *key
     return kv_get(l->kv, FAMILY_META, buf_bytes(key), value, reterr);
 }
 
-/* From the database; "": nobody's. */
+/* Reads a name's owner from the database. Returns "" if it has none. */
 static char *stored_owner(struct ledger *l, struct bytes name)
 {
     struct errtext why = {{0}};
@@ -209,8 +209,8 @@ static void take(void *ctx, struct bytes name)
     }
 }
 
-void names_take(struct ledger *l, const struct rules_program *program, const struct rules_out *out,
-                const char *institution)
+void names_reserve_written(struct ledger *l, const struct rules_program *program,
+                           const struct rules_out *out, const char *institution)
 {
     struct taking taking = {.l = l, .institution = institution, .program = program};
     const struct rules_owners to = {take, &taking, &l->apply.event_arena};

@@ -3,7 +3,8 @@
  * secret tables (names.h).
  *
  * Stored in FAMILY_META under "policy/", contract, 00, u64 contract version: u8 version, u64
- * revision, u64 height, sized text. Only revisions are kept in memory. Loop only. */
+ * revision, u64 height, sized text. Only revisions are kept in memory. Use this module only on the
+ * event loop. */
 #ifndef LEDGER_STATE_READ_POLICIES_H
 #define LEDGER_STATE_READ_POLICIES_H
 
@@ -23,7 +24,8 @@ struct ledger_read_policy {
 uint64_t ledger_read_policy_revision(const struct ledger *l, struct bytes contract,
                                      uint64_t version);
 
-/* That policy, with its text in the arena; all zeros if there is none. LIMIT, CORRUPT, IO. */
+/* Reads that policy, with its text in the arena. The result is all zeros if there is none. Fails
+ * with LIMIT, CORRUPT or IO. */
 err ledger_read_policy(const struct ledger *l, struct bytes contract, uint64_t version,
                        struct arena *a, struct ledger_read_policy *ret,
                        struct errtext *reterr) ERR_MUST_USE;
@@ -37,7 +39,7 @@ struct read_policies {
 void read_policies_init(struct read_policies *p, const uint64_t map_seed[2]);
 void read_policies_done(struct read_policies *p);
 
-/* CORRUPT, IO. */
+/* Loads the revisions of the stored policies. Fails with CORRUPT or IO. */
 err read_policies_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
 /* Adds the policy to the batch of the block being applied, and returns its revision. */

@@ -1,33 +1,35 @@
-/* Certificates that count no more, from level 2 on: an institution ends those of its own clients
- * and officers before their time. A certificate is named by the SHA-256 of its DER; it counts from
- * the next block on, permanently.
+/* The certificate revocation list. From feature level 2, an institution can revoke the certificates
+ * of its own clients and officers. A certificate is identified by the SHA-256 of its DER. A
+ * revocation is effective from the next block, and permanent.
  *
- * Stored in FAMILY_META under "revoked/", institution, 00, 32 hash: u8 version, u64 height. Loop
- * only. */
+ * Stored in FAMILY_META under "revoked/", institution, 00, 32 hash: u8 version, u64 height. Use
+ * this module only on the event loop. */
 #ifndef LEDGER_STATE_REVOKED_H
 #define LEDGER_STATE_REVOKED_H
 
 #include "ledger/ledger.h"
 
-enum { REVOKED_MAX = 4096 }; /* of an institution: it cannot fill the state */
+enum { REVOKED_MAX = 4096 }; /* per institution, so that none can fill the state */
 
-/* ---- for everybody ---- */
+/* ---- public interface ---- */
 
-/* How many were revoked, ever: it grows, so a change is seen. */
+/* Returns the number of revocations. It only grows, so a caller can detect changes by it. */
 uint64_t ledger_revoked_count(const struct ledger *l);
 
-/* Whether that institution revoked its certificate. Costs a read once there is any. */
+/* Whether that institution has revoked the certificate. This costs a database read unless the list
+ * is empty. */
 bool ledger_certificate_revoked(const struct ledger *l, struct bytes institution,
                                 const uint8_t certificate[32]);
 
-/* ---- for this folder ---- */
+/* ---- internal to ledger/ ---- */
 
 struct kv_batch;
 
-/* Counts the stored ones. IO. */
+/* Counts the stored revocations. Fails with IO. */
 err revoked_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
-/* One more, in the batch; false: it was revoked already, or the institution has REVOKED_MAX. */
+/* Adds a revocation to the block's batch. Returns false if the certificate is already revoked, or
+ * if the institution has REVOKED_MAX revocations. */
 bool revoked_add(struct ledger *l, struct bytes institution, const uint8_t certificate[32]);
 
 #endif

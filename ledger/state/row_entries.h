@@ -35,7 +35,8 @@ bool row_entry_is_implied(const struct row_shape *table, struct bytes text);
 /* The seconds of a stored timestamp, rounded down to the first slot of their entry. */
 uint64_t row_series_start(uint64_t stored_seconds);
 
-/* The table that a key or prefix begins with, in the newest version. False: there is none. */
+/* Finds the table that a key or prefix begins with, in the contract's newest version. Returns false
+ * if there is none. */
 bool row_shape_find(const struct ledger *l, struct bytes key, struct row_shape *ret);
 
 /* Turns changed rows into changed entries. Rows must come in key order, each at most once. */
@@ -54,10 +55,11 @@ struct row_entries {
 void row_entries_begin(struct row_entries *x, const struct ledger *l, struct kv_batch *batch,
                        const uint8_t generations[2]);
 
-/* Moves on to a row. True: row_entries_change must be told what it was before. */
+/* Advances to a row. Returns true if row_entries_change needs the row's previous value. */
 bool row_entries_reach(struct row_entries *x, struct bytes key);
 
-/* For the row that was reached. NULL: it did not exist, or does not any more. */
+/* Updates the entries of the row that was reached. `before` is NULL for a new row, and `after` for
+ * a deleted one. */
 void row_entries_change(struct row_entries *x, struct bytes key, const struct bytes *before,
                         const struct bytes *after);
 

@@ -7,7 +7,7 @@
  *
  * A marker that names another block than the head shows that blocks were applied without the
  * index. A build fills a new generation from the rows, in steps, while blocks change both. It then
- * takes the place of the served one, if there is one. Loop thread only. */
+ * takes the place of the served one, if there is one. Use this module only on the event loop. */
 #ifndef LEDGER_ROW_INDEX_H
 #define LEDGER_ROW_INDEX_H
 

@@ -109,7 +109,7 @@ enum threshold_rule settings_rule(const struct ledger *l, enum proposal_kind kin
 
 /* ---- as stored ---- */
 
-void settings_found(struct settings *s, const struct genesis *genesis)
+void settings_from_genesis(struct settings *s, const struct genesis *genesis)
 {
     const struct genesis_limits *limits = &genesis->limits;
     *s = (struct settings){.now = {

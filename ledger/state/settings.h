@@ -1,13 +1,11 @@
-/* What the institutions have agreed on besides contracts, nodes and members: what a request may
- * cost, how many have to agree to what, how often heads are signed, who may read the tree. Genesis
- * is the first state of each; from level 2 on they decide on another value (`setting_change`),
- * which counts from the next block on.
- *
- * No value keeps them from deciding on the next one: the least size and cost of a request leave
- * room for the largest contract.
+/* Ledger-wide settings: the limits of a request, voting thresholds, the interval of signed tree
+ * heads, and who may read the tree. The genesis gives the initial values. From feature level 2 the
+ * institutions can change them (`setting_change`), effective from the next block. No value can lock
+ * the institutions out: the lowest limits on a request's size and cost still admit the largest
+ * contract.
  *
  * Stored in FAMILY_META under "setting/", name, once it has changed: u8 version, u64 height, u64
- * value. Loop only. */
+ * value. Use this module only on the event loop. */
 #ifndef LEDGER_STATE_SETTINGS_H
 #define LEDGER_STATE_SETTINGS_H
 
@@ -37,29 +35,31 @@ enum setting {
     SETTINGS_COUNT,
 };
 
-/* ---- for everybody ---- */
+/* ---- public interface ---- */
 
 struct ledger_setting {
     struct bytes name;
     struct bytes value; /* as people write it: "4096", "true", "two_thirds", "Europe/Paris" */
-    uint64_t height;    /* of the block that changed it; 0: it is that of genesis */
-    const char *is;     /* what it is, for people. Static */
+    uint64_t height;    /* of the block that changed it; 0 for the genesis */
+    const char *is;     /* a static, human-readable description */
 };
 
-/* All of them, in the arena: SETTINGS_COUNT. */
+/* Returns all SETTINGS_COUNT settings, in the arena. */
 const struct ledger_setting *ledger_settings(const struct ledger *l, struct arena *a);
 
-/* Whether clients see only what concerns their institution's parties: from the start in a ledger
- * that is founded at level 2 or later, else once the institutions have decided so. */
+/* Whether read access control is on, so that clients see only what concerns their institution's
+ * parties. It is on from the start if the genesis has level 2 or later, and otherwise once the
+ * institutions have decided so. */
 bool ledger_closed_books(const struct ledger *l);
 
-/* How many of the settings exist at the ledger's level: the first ones. */
+/* Returns how many settings exist at the ledger's level. They are the first ones of the enum. */
 size_t ledger_settings_count(const struct ledger *l);
 
-/* Whether a credential reads only as the parties that it was given. Implies closed books. */
+/* Whether a credential reads only as the parties that it was given. This implies read access
+ * control. */
 bool ledger_strict_reads(const struct ledger *l);
 
-/* ---- for this folder ---- */
+/* ---- internal to ledger/ ---- */
 
 struct settings {
     struct setting_value {
@@ -68,33 +68,35 @@ struct settings {
     bool changed;
 };
 
-void settings_found(struct settings *s, const struct genesis *genesis);
+void settings_from_genesis(struct settings *s, const struct genesis *genesis);
 
-/* Reads the stored ones. CORRUPT, IO. */
+/* Loads the stored settings. Fails with CORRUPT or IO. */
 err settings_load(struct ledger *l, struct errtext *reterr) ERR_MUST_USE;
 
-/* The setting of that name; SETTINGS_COUNT: there is none. */
+/* Returns the setting of that name, or SETTINGS_COUNT if there is none. */
 enum setting setting_find(struct bytes name);
 
 const char *setting_name(enum setting setting);
 
-/* Its value today, as people write it. */
+/* Returns the setting's current value, as people write it. */
 const char *setting_text(const struct ledger *l, enum setting setting, struct arena *a);
 
-/* Reads a value as people write it. INVALID: what is expected. */
+/* Parses a value as people write it, for any setting but the zone. Fails with INVALID and says what
+ * is expected. */
 err setting_read(enum setting setting, struct bytes text, uint64_t *ret,
                  struct errtext *reterr) ERR_MUST_USE;
 
-/* Into the batch; counts from the next block on. */
+/* Changes a setting from the next block on. The change goes into the block's batch. */
 void setting_put(struct ledger *l, enum setting setting, uint64_t value);
 
-/* The block is finished: what it has changed counts; true if it has changed anything. */
+/* Puts the changes of a finished block into effect. Returns true if there were any. */
 bool settings_publish(struct settings *s);
 
-/* How many have to agree to a decision of that kind. */
+/* Returns the voting threshold for a decision of that kind. */
 enum threshold_rule settings_rule(const struct ledger *l, enum proposal_kind kind);
 
-/* The kind of decision whose threshold a setting is; that of settings themselves for all others. */
+/* For a threshold setting, returns the kind of decision that it governs. For any other setting,
+ * returns the kind of a setting change. */
 enum proposal_kind setting_kind(enum setting setting);
 
 #endif

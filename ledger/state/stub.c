@@ -87,11 +87,11 @@ const struct stub *stub_decode(struct bytes wire, struct arena *a)
     return sound && cursor_done(&c) ? stub : NULL;
 }
 
-const struct rules_program *stub_judge(const struct ledger *l, const struct record *record)
+const struct rules_program *stub_program(const struct ledger *l, const struct record *record)
 {
-    const struct ledger_contract *judge =
+    const struct ledger_contract *contract =
         contracts_find(&l->contracts, record->contract, record->contract_version, record->height);
-    return judge == NULL || record->contract_version == 0 ? NULL : judge->program;
+    return contract == NULL || record->contract_version == 0 ? NULL : contract->program;
 }
 
 static enum rules_fault fault_of(struct bytes name)
@@ -110,7 +110,7 @@ bool stub_adopt(const struct ledger *l, const struct ledger_record *record,
                 const struct rules_store *store, struct arena *a, struct rules_out *ret)
 {
     const struct ledger_outcome *o = &record->outcome;
-    const struct rules_program *program = stub_judge(l, &record->record);
+    const struct rules_program *program = stub_program(l, &record->record);
     *ret = (struct rules_out){
         .end = (enum rules_end)o->end,
         .version = (int64_t)o->contract_version,

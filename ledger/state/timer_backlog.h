@@ -3,7 +3,7 @@
  * Two contracts are *linked* if any version of one `uses` a table of the other. No timer overtakes
  * an earlier one of a linked contract, and an event is evaluated only after the due timers of its
  * own and its linked contracts. A stopped contract (ledger/state/brakes.h) is in no backlog, so it
- * delays nobody. Loop only. */
+ * delays nobody. Use this module only on the event loop. */
 #ifndef LEDGER_STATE_TIMER_BACKLOG_H
 #define LEDGER_STATE_TIMER_BACKLOG_H
 
@@ -33,8 +33,8 @@ uint64_t ledger_decision_timer_ns(struct ledger *l);
 /* Loads the backlog. Without timer blocks, no block may be in progress. */
 void ledger_timer_backlog(struct ledger *l, uint64_t now_ns, struct timer_backlog *ret);
 
-/* The same as if no contract were stopped, since a block under way may resume one. False: no
- * stopped contract has due timers, and nothing is loaded. */
+/* The same as if no contract were stopped, since a block under way may resume one. Returns false
+ * and loads nothing if no stopped contract has due timers. */
 bool ledger_timer_backlog_if_resumed(struct ledger *l, uint64_t now_ns, struct timer_backlog *ret);
 
 /* Whether a request has to wait for due timers: they could have one of its events rejected or, with
@@ -51,12 +51,13 @@ void timer_backlog_load(struct ledger *l, uint64_t now_ns, struct timer_backlog 
 /* When the earliest timer is due that no brake holds, or UINT64_MAX. */
 uint64_t timer_backlog_earliest_ns(struct ledger *l);
 
-/* Takes note that the timer handed out last has fired. */
+/* Updates the backlog after the timer that was returned last has fired. */
 void timer_backlog_update(struct ledger *l, struct timer_backlog *b);
 
-/* The next three hand out a timer, in the arena. False: there is none. */
+/* The next three functions return a timer in the arena, or false if there is none. */
 
-/* Levels 3 and 4: one that may overtake the oldest of the ledger. Other contracts take turns. */
+/* Levels 3 and 4: a timer that may overtake the oldest of the ledger. Other contracts take
+ * turns. */
 bool timer_backlog_next_overtaking(struct ledger *l, struct timer_backlog *b, struct arena *a,
                                    struct timer *ret);
 
@@ -64,7 +65,7 @@ bool timer_backlog_next_overtaking(struct ledger *l, struct timer_backlog *b, st
 bool timer_backlog_next_in_turn(struct ledger *l, struct timer_backlog *b, struct arena *a,
                                 struct timer *ret);
 
-/* One that has to fire before an event of that contract. */
+/* A timer that has to fire before an event of that contract. */
 bool timer_backlog_next_before(struct ledger *l, struct timer_backlog *b, struct bytes contract,
                                struct arena *a, struct timer *ret);
 

@@ -48,8 +48,8 @@ static struct timer_lineage *begin(struct timer_growth *g, const struct timer *t
     return least;
 }
 
-void timer_growth_note(struct timer_growth *g, const struct timer *timer,
-                       const struct rules_out *out, uint64_t position)
+void timer_growth_record(struct timer_growth *g, const struct timer *timer,
+                         const struct rules_out *out, uint64_t position)
 {
     uint64_t offspring = 0;
     for (size_t i = 0; i < out->schedule_count; i++) {

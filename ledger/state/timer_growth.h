@@ -1,13 +1,13 @@
 /* Notices timers that multiply: an event whose timers, generation after generation, each schedule
- * two or more of their own kind. For an alarm only: it is no part of the state, decides nothing,
- * and starts afresh when the node does. Loop only. */
+ * two or more of their own kind. This only feeds an alarm. It is not part of the state, affects no
+ * outcome, and is reset when the node restarts. Use this module only on the event loop. */
 #ifndef LEDGER_STATE_TIMER_GROWTH_H
 #define LEDGER_STATE_TIMER_GROWTH_H
 
 #include "ledger/state/timers.h"
 
 struct timer_lineage {
-    char contract[NAME_BYTES_MAX + 1], event[NAME_BYTES_MAX + 1]; /* empty: a free place */
+    char contract[NAME_BYTES_MAX + 1], event[NAME_BYTES_MAX + 1]; /* empty in an unused slot */
     uint64_t fired, scheduled; /* since one of them first scheduled several */
     uint32_t generations;
     uint64_t generation_position; /* of the record with which the latest generation began */
@@ -24,11 +24,11 @@ struct timer_growth {
     struct timer_lineage lineages[TIMER_LINEAGES_MAX];
 };
 
-/* A timer has fired with that outcome, and its record has that position. */
-void timer_growth_note(struct timer_growth *g, const struct timer *timer,
-                       const struct rules_out *out, uint64_t position);
+/* Counts a timer that has fired with that outcome, and whose record has that position. */
+void timer_growth_record(struct timer_growth *g, const struct timer *timer,
+                         const struct rules_out *out, uint64_t position);
 
-/* The contract's timers were cancelled. */
+/* Forgets a contract's counts after its timers were cancelled. */
 void timer_growth_forget(struct timer_growth *g, struct bytes contract);
 
 #endif

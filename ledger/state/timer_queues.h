@@ -4,7 +4,7 @@
  *   'c' | contract | 00 | key of a waiting timer     u8 version
  *   'h' | contract                                   key of its first waiting timer
  *
- * Internal to ledger/. Loop only. */
+ * Internal to ledger/. Use this module only on the event loop. */
 #ifndef LEDGER_STATE_TIMER_QUEUES_H
 #define LEDGER_STATE_TIMER_QUEUES_H
 
@@ -23,7 +23,7 @@ void timer_dequeue(struct ledger *l, const struct timer *timer);
 /* Indexes the timers of earlier levels, in the first block of level 3. */
 void timer_queues_build(struct ledger *l);
 
-/* The key of a contract's first waiting timer. False: none waits. */
+/* Gets the key of a contract's first waiting timer. Returns false if none is waiting. */
 bool timer_queue_first(struct ledger *l, struct bytes contract, uint8_t ret[TIMER_KEY_SIZE]);
 
 /* Up to `most` keys of a contract's timers in firing order, from a key on. Returns their number. */

@@ -24,8 +24,8 @@ static bool keep_args(const struct ledger *l, const struct timer *t, struct aren
     const struct rules_program *program =
         contracts_pick(&l->contracts, t->contract, t->legal, next_height(l), &known);
     buf_init(&json, RECORDS_ANSWER_BYTES_MAX);
-    const bool told = program != NULL && rules_args_to_json(program, t->event, t->args, &json);
-    const bool kept = !told || json.overflow || keep(a, buf_bytes(&json), ret);
+    const bool printed = program != NULL && rules_args_to_json(program, t->event, t->args, &json);
+    const bool kept = !printed || json.overflow || keep(a, buf_bytes(&json), ret);
     buf_done(&json);
     return kept;
 }

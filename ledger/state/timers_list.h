@@ -1,4 +1,5 @@
-/* The timers of contracts as the last finished block left them, for those who ask. Loop only. */
+/* Queries on the contracts' timers, as of the last finished block. A "refused" timer is one that
+ * was rejected or ended in a fault. Use this module only on the event loop. */
 #ifndef LEDGER_STATE_TIMERS_LIST_H
 #define LEDGER_STATE_TIMERS_LIST_H
 
@@ -6,7 +7,7 @@
 #include "ledger/ledger.h"
 #include "rules/rules.h"
 
-/* How many refused timers are kept. Costs nothing. */
+/* The number of refused timers that are kept. Reading it needs no disk access. */
 struct ledger_timers_refused {
     uint64_t count, contracts;
     char contract[NAME_BYTES_MAX + 1]; /* the first of these by name */
@@ -24,8 +25,8 @@ struct ledger_timer {
 };
 
 struct ledger_timers_query {
-    struct bytes contract; /* empty: of all */
-    bool refused;          /* only those */
+    struct bytes contract; /* empty for all contracts */
+    bool refused;          /* list only refused timers */
     struct bytes token;
     uint32_t limit;
 };
@@ -33,12 +34,13 @@ struct ledger_timers_query {
 struct ledger_timers {
     struct ledger_timer *list;
     size_t count;
-    struct bytes token; /* empty: that was all. A page that is not the last may be short */
+    struct bytes token; /* empty on the last page; any page may be short */
     uint64_t waiting;   /* of the contract that was asked for, on all pages */
 };
 
-/* Refused ones by contract and position, then those that wait, in the order in which they fire. In
- * the arena. NOT_FOUND: no such contract; INVALID: the token; LIMIT, CORRUPT, IO. */
+/* Lists the refused timers by contract and position, then the waiting ones in firing order. The
+ * result is in the arena. Fails with NOT_FOUND for an unknown contract, with INVALID for a bad
+ * token, or with LIMIT, CORRUPT or IO. */
 err ledger_query_timers(const struct ledger *l, const struct ledger_timers_query *query,
                         struct arena *a, struct ledger_timers *ret,
                         struct errtext *reterr) ERR_MUST_USE;

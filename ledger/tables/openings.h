@@ -8,7 +8,8 @@
 #include "crypto/account.h"
 #include "storage/kv.h"
 
-/* The account's head after its pruned postings; all zero if it has none. CORRUPT, IO. */
+/* The account's head after its pruned postings; all zero if it has none. Fails with CORRUPT or
+ * IO. */
 err opening_read(struct kv *kv, struct bytes account, struct account_head *ret,
                  struct errtext *reterr) ERR_MUST_USE;
 

@@ -9,8 +9,8 @@
 #include "ledger/tables/families.h"
 #include "proto/wire.h"
 
-/* Of an account's postings each so manyth keeps its chain: reading one costs half as many hashes,
- * on average. It belongs to the format. */
+/* One in this many of an account's postings stores its chain hash, so a read computes half as many
+ * hashes on average. The number is part of the format. */
 enum { CHAIN_EVERY = 64 };
 
 /* ---- folding ---- */

@@ -26,8 +26,8 @@ void read_ahead_init(struct read_ahead *r, struct kv *kv, size_t family);
 void read_ahead_done(struct read_ahead *r);
 void read_ahead_clear(struct read_ahead *r);
 
-/* False if the caller must look the key up. Otherwise *ret is its value, or NULL if it has none;
- * valid until the next lookup. */
+/* Returns false if the caller must look the key up. Otherwise *ret is its value, or NULL if it has
+ * none; valid until the next lookup. */
 bool read_ahead_get(struct read_ahead *r, struct bytes key, const struct bytes **ret);
 
 /* The caller sets the first three fields, and zeroes the others. */

@@ -179,8 +179,8 @@ static void amount_put(struct buf *b, uint64_t quanta, size_t decimals)
     buf_put(b, at, (size_t)(end - at));
 }
 
-/* Amounts that do not fit their text give a wrong value, as any wrong octets of a pack do: that is
- * the state digest's to judge. */
+/* Amounts that do not fit their text give a wrong value, as any damage to a pack does. The state
+ * digest detects that. */
 static struct bytes run_value(void *opened, uint32_t index)
 {
     struct unfolded *u = opened;

@@ -1,7 +1,7 @@
-/* Stored records that follow each other, folded: the amounts are taken out of their texts and kept
- * as numbers beside them. What is left of a quarter-hour's effects is nearly what was left of the
- * one before, so Zstandard makes little more than half of it, in a third of the time. The octets
- * are in docs/reference/formats/storage.md, "Folded records".
+/* Compresses ("folds") a run of consecutive records by moving the amounts out of their texts into a
+ * list of numbers. The remaining text of one quarter-hour's effects is nearly that of the previous
+ * one, so Zstandard's output is little more than half as large, and takes a third of the time. The
+ * format is in docs/reference/formats/storage.md, "Folded records".
  *
  * Readers of the state see the values of record.h, as in every layout. */
 #ifndef LEDGER_TABLES_RECORDS_FOLD_H
@@ -9,7 +9,7 @@
 
 #include "storage/kv.h"
 
-/* Records that wait to be stored together. The owner ends with record_run_done. */
+/* Records that wait to be stored together. The owner frees it with record_run_done. */
 struct record_run {
     uint64_t first; /* position */
     uint32_t count;
@@ -21,16 +21,17 @@ void record_run_init(struct record_run *run);
 /* Accepts an all-zero struct. */
 void record_run_done(struct record_run *run);
 
-/* False: what waits has to be put before a value of this size. */
+/* Returns false if the run must be passed to record_run_put before a value of this size is
+ * added. */
 bool record_run_takes(const struct record_run *run, size_t size);
 
-/* Adds the value, which may be any octets but none, of the position that follows the last one. */
+/* Adds a value, which must not be empty, at the position that follows the last one. */
 void record_run_add(struct record_run *run, uint64_t position, struct bytes value);
 
-/* Adds what waits to the batch, if anything does; the next run begins empty. */
+/* Adds the run to the batch, unless it is empty, and starts a new one. */
 void record_run_put(struct record_run *run, struct kv_batch *batch, const struct kv *kv);
 
-/* How the store reads them. */
+/* The callbacks with which the store decodes a run. */
 extern const struct kv_folding RECORDS_FOLDING;
 
 #endif

@@ -1,12 +1,13 @@
 /* Attestations: signed notes that must outlive their signers and cannot be recomputed from blocks.
  *
- *   link      for each trust list change, a tree head that covers it and that the previous trust list
+ *   link      for each trust list change, a tree head that covers it and that the previous list
  *             accepts. Links form the chain of trust from the genesis to the current keys
  *   erasure   for each erased request, its certificate with the confirmations collected so far
  *
  * The state determines which ones should exist, and every offered note is verified against it, so
  * notes may come from anywhere. The file (docs/reference/formats/attestations.md) is separate from
- * the state and therefore survives snapshot installs, repairs and crashes. Loop thread only. */
+ * the state and therefore survives snapshot installs, repairs and crashes. Use this module only on
+ * the event loop. */
 #ifndef LEDGER_TRUST_ATTESTATIONS_H
 #define LEDGER_TRUST_ATTESTATIONS_H
 
@@ -46,7 +47,8 @@ struct attestations {
 
 void attestations_done(struct attestations *a);
 
-/* NULL if there is no such entry. Valid until the next call that takes a ledger. */
+/* Returns NULL if there is no such entry. The pointer is valid until the next call that takes a
+ * ledger. */
 struct attestation *attestations_find(const struct attestations *a, enum attestation_kind kind,
                                       uint64_t key);
 
@@ -69,11 +71,13 @@ uint64_t attestations_head_size(struct bytes wire);
 /* Appends the file's content; ret allows ATTESTATIONS_BYTES_MAX. */
 void attestations_encode(const struct attestations *a, struct buf *ret);
 
-/* Decodes a file without verifying its notes. On failure ret is empty. CORRUPT, UNSUPPORTED. */
+/* Decodes a file without verifying its notes. On failure ret is empty. Fails with CORRUPT or
+ * UNSUPPORTED. */
 err attestations_decode(struct bytes wire, struct attestations *ret,
                         struct errtext *reterr) ERR_MUST_USE;
 
-/* The same for the file in a directory; a missing file is empty. Also LIMIT, IO. */
+/* The same for the file in a directory; a missing file is empty. It can also fail with LIMIT or
+ * IO. */
 err attestations_read(const struct fileops *files, const char *dir, struct attestations *ret,
                       struct errtext *reterr) ERR_MUST_USE;
 

@@ -1,5 +1,5 @@
 /* What the chain of trust needs from the state besides trust lists: recovery documents, and the
- * changes of the governance keys that sign them. Loop thread only. */
+ * changes of the governance keys that sign them. Use this module only on the event loop. */
 #ifndef LEDGER_TRUST_CHAIN_H
 #define LEDGER_TRUST_CHAIN_H
 
@@ -16,7 +16,7 @@ struct chain_epoch chain_epoch_at(const struct ledger *l, uint64_t height);
 /* The first epoch with a greater number. Abandoned epochs leave gaps. */
 struct chain_epoch chain_epoch_after(const struct ledger *l, uint32_t number);
 
-/* The envelope of the recovery block at that height, in the arena. CORRUPT, IO. */
+/* The envelope of the recovery block at that height, in the arena. Fails with CORRUPT or IO. */
 err chain_recovery_document(const struct ledger *l, uint64_t height, struct arena *a,
                             struct bytes *ret, struct errtext *reterr) ERR_MUST_USE;
 
@@ -26,7 +26,7 @@ struct ledger_party chain_governance_keys(const struct ledger *l, struct bytes i
 
 /* Appends the u64 positions of the records up to that block that added or revoked governance keys
  * of current members. It covers each member's valid keys, the revocations of its genesis keys, and
- * its latest 128 revocations. CORRUPT, IO. */
+ * its latest 128 revocations. Fails with CORRUPT or IO. */
 err chain_key_changes(const struct ledger *l, uint64_t height, struct buf *ret,
                       struct errtext *reterr) ERR_MUST_USE;
 
@@ -34,7 +34,8 @@ err chain_key_changes(const struct ledger *l, uint64_t height, struct buf *ret,
 err chain_block_key_changes(const struct ledger *l, uint64_t height, struct buf *ret,
                             struct errtext *reterr) ERR_MUST_USE;
 
-/* The first block after that one which changes signing keys, CAs or members; 0: none. */
+/* Returns the first block after that one which changes signing keys, CAs or members, or 0 if there
+ * is none. */
 uint64_t chain_next_change(const struct ledger *l, uint64_t after);
 
 /* How many pairs of member and block those revocations have. */

@@ -1,4 +1,5 @@
-/* Erasure certificates (crypto/erasure.h) as the state defines them. Loop thread only. */
+/* Erasure certificates (crypto/erasure.h) as the state defines them. Use this module only on the
+ * event loop. */
 #ifndef LEDGER_TRUST_CONFIRMATIONS_H
 #define LEDGER_TRUST_CONFIRMATIONS_H
 

@@ -14,18 +14,18 @@ struct signer {
     uint64_t node;
     const uint8_t *key;   /* 32 bytes */
     unsigned number;      /* of the node's keys, from 1 */
-    uint64_t from, until; /* sizes at which it counts; UINT64_MAX: no end */
+    uint64_t from, until; /* the tree sizes at which it is valid; UINT64_MAX means no end */
 };
 
-/* Appends a key in its vkey form: as that of a log, or of a witness. INVALID: a name that no key
- * can have. */
+/* Appends a key in its vkey form, as a log's or a witness's key. Fails with INVALID if its name is
+ * not a valid key name. */
 err signer_put_key(struct bytes origin, const struct signer *s, enum note_kind kind,
                    struct buf *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* Appends its name as a witness: ville/3, and ville/3.2 for the node's second key. */
 void signer_put_name(const struct signer *s, struct buf *ret);
 
-/* Appends the lines `log` of all, then their lines `witness`. */
+/* Appends the `log` lines of all signers, then their `witness` lines. */
 err signers_put(struct bytes origin, const struct signer list[], size_t count, struct buf *ret,
                 struct errtext *reterr) ERR_MUST_USE;
 

@@ -1,5 +1,5 @@
-/* The text of a trust list (trust_list.h) from those who take part. It knows no state, so that clients
- * link it without the database. */
+/* Formats a trust list (trust_list.h). This needs no ledger state, so clients can link it without
+ * the database. */
 #ifndef LEDGER_TRUST_TRUST_LIST_TEXT_H
 #define LEDGER_TRUST_TRUST_LIST_TEXT_H
 
@@ -24,7 +24,7 @@ struct trust_list {
     size_t member_count;
 };
 
-/* Append it, without and with its seal. UNSUPPORTED, LIMIT: as ledger_trust_list. */
+/* These append the list without and with its seal. They fail as ledger_trust_list does. */
 err trust_list_text_put(const struct trust_list *c, struct buf *ret,
                         struct errtext *reterr) ERR_MUST_USE;
 err trust_list_sealed_put(const struct trust_list *c, struct buf *ret,

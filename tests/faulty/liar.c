@@ -79,18 +79,18 @@ void __wrap_record_write(struct ledger *l, const struct recording *what,
     };
 }
 
-void __real_names_take(struct ledger *l, const struct rules_program *program,
-                       const struct rules_out *out, const char *institution);
-void __wrap_names_take(struct ledger *l, const struct rules_program *program,
-                       const struct rules_out *out, const char *institution);
+void __real_names_reserve_written(struct ledger *l, const struct rules_program *program,
+                                  const struct rules_out *out, const char *institution);
+void __wrap_names_reserve_written(struct ledger *l, const struct rules_program *program,
+                                  const struct rules_out *out, const char *institution);
 
-/* names_take reads the accounts that record_write has listed. After a dropped record, the list is
- * that of an earlier block, whose memory is gone. */
-void __wrap_names_take(struct ledger *l, const struct rules_program *program,
-                       const struct rules_out *out, const char *institution)
+/* names_reserve_written reads the accounts that record_write has listed. After a dropped record,
+ * the list is that of an earlier block, whose memory is gone. */
+void __wrap_names_reserve_written(struct ledger *l, const struct rules_program *program,
+                                  const struct rules_out *out, const char *institution)
 {
     if (!dropped) {
-        __real_names_take(l, program, out, institution);
+        __real_names_reserve_written(l, program, out, institution);
     }
 }
 

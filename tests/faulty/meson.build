@@ -9,7 +9,7 @@ concordatd_faulty = executable(
     '-Wl,--wrap=logstore_open', '-Wl,--wrap=kv_batch_put',
     '-Wl,--wrap=rules_apply', '-Wl,--wrap=effects_apply', '-Wl,--wrap=record_write',
     '-Wl,--wrap=request_decode', '-Wl,--wrap=heads_sign', '-Wl,--wrap=peer_send',
-    '-Wl,--wrap=charter_reply_encode', '-Wl,--wrap=names_take',
+    '-Wl,--wrap=charter_reply_encode', '-Wl,--wrap=names_reserve_written',
     '-Wl,--wrap=submit_call', '-Wl,--wrap=submit_forwarded'],
   dependencies: server_dep,
 )
