@@ -7,30 +7,32 @@
 #include "rules/access/policy.h"
 #include "rules/access/rights.h"
 
-/* Who asks. */
+/* The reader whose permissions are checked. */
 struct rules_reader {
-    bool (*owns)(const void *ctx, struct bytes party);    /* is that party one of theirs? */
-    bool (*granted)(const void *ctx, struct bytes place); /* may they see that table or family? */
+    bool (*owns)(const void *ctx, struct bytes party); /* whether the reader acts as that party */
+    /* Whether a grant covers that table or family. */
+    bool (*granted)(const void *ctx, struct bytes place);
     const void *ctx;
-    const struct rules_policy_reader *policy; /* needed if the book has a policy */
+    const struct rules_policy_reader *policy; /* required if the contract has a read policy */
 };
 
-/* A contract, and what its text says of it. */
+/* A contract with its inferred permissions and its read policy. */
 struct rules_book {
     const struct rules_program *program;
     const struct rules_rights *rights;
     const struct rules_policy *policy; /* NULL: none */
 };
 
-/* The decision on one row, account, emitted event or argument: inferred readers, grants, policy. */
+/* Whether the reader may read one row, account, emitted event or argument, by inferred permissions,
+ * a grant or the policy. */
 bool rules_filter_allows(const struct rules_book *b, const struct rules_item *item,
                          const struct rules_reader *who);
 
 /* Whether it is a secret table, whose rows refer to nobody. */
 bool rules_filter_is_secret(const struct rules_book *b, const struct rules_subject *subject);
 
-/* Whether a row or account refers to a party of theirs. A stored key may lack its last components.
- * `owns` is called for each party until it returns true. */
+/* Whether a row or account refers to one of the reader's parties. A stored key may lack its last
+ * components. `owns` is called for each party until it returns true. */
 bool rules_filter_owns(const struct rules_book *b, const struct rules_item *item,
                        const struct rules_reader *who);
 
@@ -48,15 +50,17 @@ bool rules_filter_allows_family(const struct rules_book *b, size_t family,
 bool rules_filter_allows_event(const struct rules_book *b, size_t event,
                                const struct rules_reader *who);
 
-/* Appends those of an event's effects that they see, as a list again; returns how many. What
- * the book says of a table or family counts, also for what an earlier version did. */
+/* Appends the effects of an event that the reader may read, as a JSON list, and returns their
+ * number. The permissions in `b` also apply to the effects of earlier contract versions. */
 size_t rules_filter_effects(const struct rules_book *b, struct bytes effects,
                             const struct rules_reader *who, struct buf *ret);
 
-/* Whether that part of every effect is this text; for the ledger's own decisions. */
+/* Whether the element `part` of every effect equals this text. It is meant for governance
+ * records. */
 bool rules_filter_effect_names(struct bytes effects, size_t part, struct bytes text);
 
-/* A text of the ledger's own effect of that index, in the arena; empty if there is none. */
+/* Returns the element `part` of the governance effect with that index, in the arena, or an empty
+ * text if there is none. */
 struct bytes rules_filter_effect_text(struct bytes effects, size_t index, size_t part,
                                       struct arena *a);
 

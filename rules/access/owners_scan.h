@@ -6,16 +6,18 @@
 
 #include "rules/access/owners.h"
 
-/* Of rows of that table: {"key":["2026-07-01","c01"],"row":{"energy":"1.000 Wh"}} */
+/* Reports the parties in rows of that table: {"key":["2026-07-01","c01"],"row":{"energy":"1.000
+ * Wh"}} */
 void rules_owners_scan_rows(const struct rules_program *program, size_t table,
                             const struct bytes *json, size_t count, const struct rules_owners *to);
 
-/* Of the postings and rows in a list of effects, except the tables that `secret` marks by their
- * index. It may be NULL. */
+/* Reports the parties in the postings and rows in a list of effects, except the tables that
+ * `secret` marks by their index. `secret` may be NULL. */
 void rules_owners_scan_effects(const struct rules_program *program, const bool *secret,
                                struct bytes json, const struct rules_owners *to);
 
-/* Whether a list of effects posts to or from an account; keys: as rules_key_print has them. */
+/* Whether a list of effects posts to or from an account. `keys` is in the form of
+ * rules_key_print. */
 bool rules_effects_post(struct bytes json, struct bytes family, struct bytes keys);
 
 #endif

@@ -165,8 +165,9 @@ struct rules_policy_facts {
     bool sensitive;              /* it marks some data as sensitive or secret */
     const struct bytes *imports; /* the contracts that its own `uses` declarations name */
     size_t import_count;
-    /* The table of mandates, whose two keys are parties. Whom an agent may represent is in the rows
-     * with her as key number `agent_key`. The names are empty if there are no representatives. */
+    /* The table of mandates, whose two keys are parties. The rows whose key number `agent_key` is
+     * an agent give the parties that this agent may represent. The names are empty if there are no
+     * representatives. */
     struct bytes mandate_contract, mandate_table;
     size_t agent_key;
 };

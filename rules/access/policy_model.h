@@ -35,7 +35,7 @@ struct policy_rule {
     bool anyone; /* the condition is tried with each of the reader's parties */
     struct policy_expr party, condition;
     /* The condition's leading `&&` operands that do not read the item. A reader who fails them
-     * reads nothing by this rule, so that she needs no scan. */
+     * reads nothing by this rule, so no scan is needed. */
     struct policy_expr guard;
 };
 

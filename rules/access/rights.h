@@ -18,7 +18,8 @@ struct rules_viewer {
     struct bytes name, party; /* as the text declares it: office = "zorgkantoor.midden" */
     const bool *tables;       /* by index in the program */
     const bool *families;
-    const bool *events; /* of which it sees the whole decision: it may sign, or sees all touched */
+    /* Whose decisions it reads in full: it may sign them, or reads all that they touch. */
+    const bool *events;
 };
 
 struct rules_rights {
@@ -30,7 +31,7 @@ struct rules_rights {
     const bool *table_secret, *event_secret;
 };
 
-/* All of it lives in the arena, and outlives the program. */
+/* Infers the permissions of a program. The result lives in the arena, and outlives the program. */
 struct rules_rights rules_rights_of(const struct rules_program *program, struct arena *a);
 
 struct rules_policy;

@@ -14,11 +14,12 @@ struct rules_declared {
 
 struct rules_declared rules_declared_find(const struct rules_program *program, struct bytes name);
 
-/* The event exists, and index < its arg_count. */
+/* Returns the name of an argument. The event must exist, and index must be below its arg_count. */
 struct bytes rules_argument_name(const struct rules_program *program, struct bytes event,
                                  size_t index);
 
-/* Sets an item's keys and fields from {"key":[...],"row":{...}}. False: it is too large. */
+/* Sets an item's keys and fields from {"key":[...],"row":{...}}. Returns false if the row is too
+ * large. */
 bool rules_item_parse_row(struct bytes json, struct arena *a, struct rules_item *item);
 
 #endif

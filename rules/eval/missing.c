@@ -1,5 +1,5 @@
-/* The row for want of which an event ends with the fault `row`. It is told to people, and is no
- * part of outcome, effects or trace. */
+/* Identifies the missing row behind the fault `row`. It is shown to users, and is not part of the
+ * outcome, effects or trace. */
 #include "base/require.h"
 #include "rules/eval/eval.h"
 #include "rules/model/canon.h"

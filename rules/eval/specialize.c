@@ -118,7 +118,7 @@ static void mark_block(const struct rules_registry *r, const struct block *block
     }
 }
 
-void plain_mark(const struct rules_registry *r, const struct event *e)
+void specialize_event(const struct rules_registry *r, const struct event *e)
 {
     mark(r, e->dated);
     mark_block(r, e->body);

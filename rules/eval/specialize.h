@@ -28,6 +28,6 @@ enum walk {
 };
 
 /* Marks the nodes of a checked event, and writes the labels of its statements and roundings. */
-void plain_mark(const struct rules_registry *r, const struct event *e);
+void specialize_event(const struct rules_registry *r, const struct event *e);
 
 #endif

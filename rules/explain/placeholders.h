@@ -7,7 +7,8 @@
 #include "base/arena.h"
 #include "rules/explain/explain.h"
 
-/* Appends a term's value as canonical JSON. False: there is no such term, or it has no value. */
+/* Appends a term's value as canonical JSON. Returns false if there is no such term, or if it has no
+ * value. */
 typedef bool rules_term_lookup(const void *ctx, struct bytes name, struct buf *json);
 
 /* Appends the text with a value for each {NAME} that the lookup knows. Other braces stay. */
@@ -24,7 +25,7 @@ const char *rules_filled(struct bytes text, const struct rules_program *program,
                          enum rules_language language, struct arena *a);
 
 /* Appends "10 %" for "10.0000 pct", and "0.005 EUR/kWh" for "0.00500 EUR/kWh". Money keeps two
- * decimals. False, and nothing is appended: the text is no amount. */
+ * decimals. Returns false and appends nothing if the text is not an amount. */
 bool rules_put_short_amount(struct bytes amount, enum rules_language language, struct buf *out);
 
 #endif

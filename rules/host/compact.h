@@ -11,7 +11,8 @@ err rules_compile_compact(const struct rules_env *env, struct bytes text,
 
 /* Parses a text that rules_compile has accepted, at a fraction of its cost. The result has the
  * program's facts and roles, the names of its events, and the names and owners of its tables. It
- * cannot be evaluated, lies wholly in `scratch`, and is not freed otherwise. INVALID, LIMIT. */
+ * cannot be evaluated, lies wholly in `scratch`, and is not freed otherwise. Fails with INVALID or
+ * LIMIT. */
 err rules_outline(const struct rules_env *env, struct bytes text, struct arena *scratch,
                   const struct rules_program **ret, struct rules_diag *reterr) ERR_MUST_USE;
 

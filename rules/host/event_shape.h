@@ -12,7 +12,7 @@ struct intake_other {
     bool optional;
 };
 
-/* All arguments of an event, in its order; in the arena. */
+/* Lists all arguments of an event in their order, in the arena, and returns their number. */
 size_t intake_arguments(const struct rules_program *program, struct bytes event, struct arena *a,
                         const struct intake_other **ret);
 
@@ -23,7 +23,8 @@ struct intake_place {
     struct bytes keys[INTAKE_KEYS_MAX]; /* arguments */
 };
 
-/* All such rows of an event; in the arena. What admits a member writes one. */
+/* Lists all such rows of an event, in the arena, and returns their number. An event that admits a
+ * member writes one. */
 size_t intake_places(const struct rules_program *program, struct bytes event, struct arena *a,
                      const struct intake_place **ret);
 

@@ -37,15 +37,17 @@ struct row_filter {
 };
 
 /* Reads the texts as values of their fields, into the arena. They stay valid for later versions of
- * the contract. INVALID with the reason. */
+ * the contract. Fails with INVALID and the reason. */
 err row_filter_compile(struct row_filter *f, const struct rules_program *program, size_t table,
                        struct arena *a, struct errtext *reterr) ERR_MUST_USE;
 
-/* True for a row that does not decode, so that printing it reports the damage. */
+/* Whether a row satisfies the filter. It also returns true for a row that does not decode, so that
+ * printing it reports the damage. */
 bool row_filter_holds(const struct row_filter *f, const struct rules_program *program, size_t table,
                       struct bytes key, struct bytes row);
 
-/* Adds the row's value of the field f->sum, if it has one. CORRUPT; INVALID: overflow. */
+/* Adds the row's value of the field f->sum, if it has one. Fails with CORRUPT, or with INVALID on
+ * overflow. */
 err row_filter_add(const struct row_filter *f, const struct rules_program *program, size_t table,
                    struct bytes row, int64_t *total, struct errtext *reterr) ERR_MUST_USE;
 

@@ -15,7 +15,7 @@ struct row_shape {
     bool key_texts, field_texts;
 };
 
-/* False: the contract has no such table. */
+/* Returns false if the contract has no such table. */
 bool row_shape_of(const struct rules_program *program, struct bytes table, struct row_shape *ret);
 
 /* Both append each text as canonical JSON writes it, with its quotes, and then a zero byte. They

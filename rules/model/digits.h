@@ -7,10 +7,10 @@
 
 #include "rules/model/num.h"
 
-/* The three digits of each number below 1000 as text, the first in the lowest octet. */
+/* The three digits of each number below 1000 as text, the first in the lowest byte. */
 extern const uint32_t digits_of[1000] __attribute__((visibility("hidden")));
 
-/* The same of the eight digits of a number below 10^8. */
+/* Returns the eight digits of a number below 10^8 in the same form. */
 static inline uint64_t digits_spread(uint32_t v)
 {
     const uint32_t thousands = v / 1000;
@@ -19,14 +19,15 @@ static inline uint64_t digits_spread(uint32_t v)
            (uint64_t)digits_of[v - 1000 * thousands] << 40;
 }
 
-/* Writes eight octets, of which the first are the digits from the `first`th on. */
+/* Writes eight bytes, of which the first are the digits from the `first`th on. */
 static inline void digits_put(uint64_t digits, unsigned first, char *at)
 {
     uint64_t text = htole64(digits >> 8 * first);
     memcpy(at, &text, sizeof text);
 }
 
-/* Not read from the digits: whoever writes next would have to wait for them. */
+/* Counts the digits from the number, not from its text, so that the next write need not wait for
+ * the conversion. */
 static inline unsigned digits_count(uint32_t v)
 {
     static const uint32_t powers[] = {0,      10,      100,      1000,     10000,
@@ -40,7 +41,7 @@ static inline bool digits_fit(int128 v, unsigned decimals)
     return (uint128)v < 100000000 && decimals < 8;
 }
 
-/* A whole number below 1000; writes four octets. */
+/* A whole number below 1000; writes four bytes. */
 static inline size_t digits_print_few(uint32_t v, char *text)
 {
     unsigned zeros = (unsigned)(v < 100) + (unsigned)(v < 10);

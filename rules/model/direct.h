@@ -1,7 +1,7 @@
-/* The JSON of short scalars, as nearly all are, written through a pointer that stays in a register.
- * Each function moves the place `at` behind what it wrote; or makes it NULL if the value is not
- * short or the room does not suffice. After that the others write nothing, so a whole entry is
- * tried in a row and direct_end is asked once; if it says no, the caller uses canon.h. */
+/* A fast path that writes the JSON of short scalars, which nearly all are, through a pointer that
+ * stays in a register. Each function advances `at` past its output, or sets it to NULL if the value
+ * is not short or does not fit. Later calls then write nothing, so the caller writes a whole entry
+ * and checks direct_end once. If that returns false, the caller falls back to canon.h. */
 #ifndef RULES_MODEL_DIRECT_H
 #define RULES_MODEL_DIRECT_H
 
@@ -13,7 +13,8 @@ struct direct {
     const uint8_t *end; /* of the room */
 };
 
-/* Spare after each piece: for a number, and for the marks around it, which ask for no room. */
+/* The room that is kept free after each piece, for a number and the punctuation around it, which
+ * are written without a check. */
 enum { DIRECT_SPARE = 32 };
 
 ALWAYS struct direct direct_begin(const struct buf *out)
@@ -24,7 +25,8 @@ ALWAYS struct direct direct_begin(const struct buf *out)
     return (struct direct){out->data + out->size, out->data + out->capacity};
 }
 
-/* False: something was not written, and the buffer is as it was. */
+/* Commits the output. Returns false and leaves the buffer's content unchanged if anything was not
+ * written. */
 ALWAYS bool direct_end(struct buf *out, struct direct d)
 {
     if (d.at != NULL) {
@@ -57,7 +59,7 @@ ALWAYS void direct_bytes(struct direct *d, struct bytes piece)
     }
 }
 
-/* Closes the quotes around `size` octets that stand one after the place. */
+/* Puts quotes around the `size` bytes that start at d->at + 1. */
 ALWAYS void direct_quote(struct direct *d, size_t size)
 {
     d->at[0] = '"';

@@ -1,4 +1,4 @@
-/* Few texts need escapes: they are copied and looked at eight octets at a time. */
+/* Few strings need escapes, so these functions copy and check them eight bytes at a time. */
 #ifndef RULES_MODEL_ESCAPES_H
 #define RULES_MODEL_ESCAPES_H
 
@@ -6,13 +6,13 @@
 
 #define ESCAPES_ONES UINT64_C(0x0101010101010101)
 
-/* Not zero if an octet of the word is below n, which is at most 128. */
+/* Not zero if an byte of the word is below n, which is at most 128. */
 static inline uint64_t escapes_below(uint64_t word, uint8_t n)
 {
     return (word - ESCAPES_ONES * n) & ~word & ESCAPES_ONES * 0x80;
 }
 
-/* Whether an octet of the word must be escaped in JSON, or else in a key. */
+/* Whether an byte of the word must be escaped in JSON, or else in a key. */
 ALWAYS bool escapes_needed(uint64_t word, bool json)
 {
     if (!json) {
@@ -22,7 +22,8 @@ ALWAYS bool escapes_needed(uint64_t word, bool json)
             escapes_below(word ^ ESCAPES_ONES * '\\', 1)) != 0;
 }
 
-/* Copies a text; false: it needs escapes, and the copy is void. Pieces overlap at its end. */
+/* Copies a string, in words that may overlap at its end. Returns false if it needs escapes; the
+ * copy is then invalid. */
 ALWAYS bool escapes_copy_plain(uint8_t *to, struct bytes text, bool json)
 {
     const size_t size = text.size;

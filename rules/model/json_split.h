@@ -4,7 +4,7 @@
 
 #include "base/bytes.h"
 
-/* Takes the next item off the front of a canonical list, whose bracket is taken. */
+/* Takes the next item off the front of a canonical list whose opening bracket has been removed. */
 struct bytes json_next_item(struct bytes *rest);
 
 #endif

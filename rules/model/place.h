@@ -1,4 +1,4 @@
-/* Places: how an account, or the rows of a table, are named by a name and keys.
+/* A place refers to an account, or to rows of a table, by a name and keys.
  *
  *   wallet[c01]    supply[2026-07-01, "a, b"]    fund
  *   ["wallet","a \"b\", c"]
@@ -14,12 +14,12 @@
 
 struct rules_place {
     struct bytes name;
-    struct bytes keys[RULES_KEYS_MAX]; /* numbers and truths as texts */
+    struct bytes keys[RULES_KEYS_MAX]; /* numbers and Booleans as text */
     uint32_t count;
 };
 
-/* False: it has neither form. The views are into the text or the arena, which needs 64 bytes for
- * each byte of the text. */
+/* Parses a place. Returns false if the text has neither form. The views are into the text or the
+ * arena, which needs 64 bytes for each byte of the text. */
 bool rules_place_read(struct bytes text, struct arena *arena, struct rules_place *ret);
 
 /* Appends the form in JSON. */

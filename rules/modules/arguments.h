@@ -5,7 +5,8 @@
 #include "rules/modules/pieces.h"
 
 /* Evaluates and removes each `needs A == B else "…"` of a module whose conditions are resolved.
- * INVALID: one does not hold, or an argument that chooses declarations is not true or false. */
+ * Fails with INVALID if one does not hold, or if an argument that chooses declarations is not true
+ * or false. */
 err arguments_check(struct expander *x, const struct piece *include,
                     struct span *module) ERR_MUST_USE;
 

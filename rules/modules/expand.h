@@ -57,8 +57,9 @@ struct expand_error {
     struct errtext why;
 };
 
-/* INVALID or LIMIT, or what find_module returned. A text that cannot even be split into tokens is
- * returned unchanged, so that the compiler reports it in its own words. Any thread. */
+/* Expands a source. Fails with INVALID or LIMIT, or with the error of find_module. A text that
+ * cannot even be split into tokens is returned unchanged, so that the compiler reports it in its
+ * own words. Any thread. */
 err expand_source(const struct expand_request *request, struct arena *a, struct expansion *ret,
                   struct expand_error *reterr) ERR_MUST_USE;
 

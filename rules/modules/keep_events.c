@@ -100,7 +100,7 @@ static void write_has_hold(struct writer *w)
     }
 }
 
-/* A hold in the register counts here, so that no rejection tells it from a recent row. */
+/* A hold in the register counts here, so that no rejection distinguishes it from a recent row. */
 static void write_is_past_floor(struct writer *w)
 {
     const struct keep_items *days = &w->k->since;

@@ -1,7 +1,7 @@
 /* The events that a `keep` stands for. They call what contracts/modules/retention.rules declares.
  *
  * forget_TABLE deletes the case that its signer names. sweep_TABLE finds the cases itself, page by
- * page, so that its signer need not read them. Both judge a row by the same text. */
+ * page, so that its signer need not read them. Both test a row with the same conditions. */
 #ifndef RULES_MODULES_KEEP_EVENTS_H
 #define RULES_MODULES_KEEP_EVENTS_H
 

@@ -71,7 +71,7 @@ static inline bool keep_has(struct span part)
     return part.first < part.end;
 }
 
-/* `site` is the word `keep` in the text. INVALID or LIMIT. */
+/* `site` is the word `keep` in the text. Fails with INVALID or LIMIT. */
 err keep_read(struct expander *x, struct span text, const struct piece *site,
               struct keep *ret) ERR_MUST_USE;
 

@@ -13,7 +13,7 @@ struct need {
     struct span unless_forgotten; /* the tables whose `forget_` events make it required */
 };
 
-/* Reads the declaration that begins at `needs`. INVALID. */
+/* Reads the declaration that begins at `needs`. Fails with INVALID. */
 err need_read(struct expander *x, const struct piece *needs, struct need *ret) ERR_MUST_USE;
 
 /* Checks every `needs` of a text whose modules are inserted. INVALID, at the `include` or at the

@@ -24,7 +24,7 @@ struct outline {
     size_t quote_count;
 };
 
-/* LIMIT. */
+/* Fails with LIMIT. */
 err outline_begin(struct expander *x, const struct piece *site, struct outline *ret) ERR_MUST_USE;
 
 /* Begins a line. It is indented by the blocks that earlier lines have opened with their last

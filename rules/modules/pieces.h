@@ -74,14 +74,15 @@ struct replacement {
     struct span value;
 };
 
-/* INVALID at a piece. */
+/* Returns INVALID, with the piece's position. */
 err expander_fail(struct expander *x, const struct piece *at, const char *fmt, ...)
     ERR_PRINTF(3, 4) ERR_MUST_USE;
 
-/* LIMIT: calls can multiply, so a short source could otherwise take hours. */
+/* Charges steps, and fails with LIMIT if too many are spent. Calls can multiply, so a short source
+ * could otherwise take hours. */
 err expander_spend(struct expander *x, const struct piece *at, uint64_t steps) ERR_MUST_USE;
 
-/* Zeroed memory. LIMIT. */
+/* Zeroed memory. Fails with LIMIT. */
 err expander_new(struct expander *x, const struct piece *at, size_t count, size_t size,
                  void **ret) ERR_MUST_USE;
 
@@ -108,10 +109,11 @@ const struct piece *piece_find_block(const struct piece *p);
 /* The piece is one of the names or operators, whose list ends with NULL. */
 bool piece_is_one_of(const struct piece *p, const char *const *words);
 
-/* Removes the first of the comma-separated items from *list. False: there is none. */
+/* Removes the first of the comma-separated items from *list. Returns false if there is none. */
 bool span_take_item(struct span *list, struct span *ret);
 
-/* The name in the declaration `KEYWORD NAME` at the top level of the text; NULL: there is none. */
+/* The name in the declaration `KEYWORD NAME` at the top level of the text, or NULL if there is
+ * none. */
 const struct piece *span_find_declared(struct span text, const char *keyword, struct bytes name);
 
 /* Whether the name occurs with that use. */

@@ -10,8 +10,8 @@ bool read_needs_expansion(struct bytes text);
 /* Whether the text begins with `module NAME(`. */
 bool read_is_module(struct bytes text);
 
-/* `via` is the place of the `include`, or NULL for the source. INVALID: a bad token, or brackets
- * that do not match. */
+/* `via` is the place of the `include`, or NULL for the source. Fails with INVALID for a bad token,
+ * or for brackets that do not match. */
 err read_pieces(struct expander *x, const struct source_file *file, const struct source_place *via,
                 struct span *ret) ERR_MUST_USE;
 

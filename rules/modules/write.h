@@ -11,7 +11,8 @@ struct expansion_mark {
     struct source_place origin;
 };
 
-/* Sets the text, with its notice, and the marks. LIMIT: it is longer than a contract may be. */
+/* Sets the text, with its notice, and the marks. Fails with LIMIT if the text is longer than a
+ * contract may be. */
 err write_expansion(struct expander *x, struct span text, struct expansion *ret) ERR_MUST_USE;
 
 #endif

@@ -9,10 +9,10 @@
 #define FMT_HINT "; concordat rules fmt --write FILE mends it"
 
 enum stray_kind {
-    STRAY_SIGN,   /* outside quotes and notes it stands for `write` */
-    STRAY_HIDDEN, /* nowhere allowed; it stands for `write`, mostly for nothing */
-    STRAY_QUOTE,  /* opens a text, which one of the characters of `write` closes */
-    STRAY_TOLD,   /* only its author knows what was meant */
+    STRAY_SIGN,   /* outside strings and comments, it is replaced by `write` */
+    STRAY_HIDDEN, /* never allowed; it is replaced by `write`, usually "" */
+    STRAY_QUOTE,  /* opens a string, which a character of `write` closes */
+    STRAY_TOLD,   /* ambiguous, so it is only reported */
 };
 
 struct stray {
@@ -23,7 +23,7 @@ struct stray {
     const char *told; /* the message */
 };
 
-/* The character at the start of a text, if it is one of them; static. */
+/* Returns the static entry of the confusable character at the start of a text, or NULL. */
 const struct stray *stray_at(struct bytes text);
 
 enum stray_encoding {
@@ -31,17 +31,18 @@ enum stray_encoding {
     STRAY_UTF16_LE,
     STRAY_UTF16_BE,
     STRAY_WINDOWS_1252, /* also ISO 8859-1 */
-    STRAY_MIXED,        /* UTF-8 with octets that are not */
+    STRAY_MIXED,        /* UTF-8 with bytes that are not */
     STRAY_DOCUMENT,     /* the file of a word processor */
 };
 
 enum stray_encoding stray_encoding_of(struct bytes file);
 
-/* For the lexer; each ends the compilation if it has something to say. The whole text: */
+/* The lexer calls these three, and each ends the compilation if it finds a problem. The first
+ * checks the whole text. */
 void stray_refuse_text(struct compile *c);
-/* the character at which no token begins; */
+/* Checks a character at which no token begins. */
 void stray_refuse_sign(struct compile *c, size_t offset);
-/* the straight quote that nothing closes before `end`. */
+/* Checks a straight quote that nothing closes before `end`. */
 void stray_refuse_unclosed(struct compile *c, size_t offset, size_t end);
 
 /* The first position from `at` that is neither printable ASCII nor a line feed, or the text's size.

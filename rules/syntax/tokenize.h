@@ -17,7 +17,7 @@ struct tokenized {
     size_t count;
 };
 
-/* The tokens refer to the text and the arena. INVALID or LIMIT. */
+/* The tokens refer to the text and the arena. Fails with INVALID or LIMIT. */
 err tokenize(struct bytes text, struct arena *a, struct tokenized *ret,
              struct rules_diag *reterr) ERR_MUST_USE;
 

@@ -1,5 +1,5 @@
-/* An advice repeats what was typed in the right form only if that form is valid and the meaning is
- * beyond doubt; else it gives an example that nobody takes for the own value. */
+/* A hint repeats the typed value in its correct form only if that form is valid and the meaning is
+ * beyond doubt. Otherwise it gives an example that cannot be mistaken for the user's value. */
 #include "rules/tools/advice.h"
 
 #include <stdio.h>

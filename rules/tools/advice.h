@@ -1,5 +1,5 @@
-/* The right form of an argument that was refused, for whoever typed it. Tools add it before
- * anything is sent; the reason that a ledger records (section 11.3) has none of these words. */
+/* Suggests the correct form of an invalid argument. Tools add these hints before anything is sent;
+ * they are never part of the reason that a ledger records (section 11.3). */
 #ifndef RULES_TOOLS_ADVICE_H
 #define RULES_TOOLS_ADVICE_H
 
@@ -10,8 +10,9 @@
 err rules_args_advised(const struct rules_program *program, struct bytes event, struct bytes json,
                        struct buf *ret_args, struct errtext *reterr) ERR_MUST_USE;
 
-/* If that is why the arguments were refused: the measure of one that is a well-formed amount in a
- * unit that is unknown or of another dimension. Else empty. It lives as long as the program. */
+/* If the arguments were refused because a well-formed amount has an unknown unit or the wrong
+ * dimension, returns the expected measure, which lives as long as the program. Otherwise the result
+ * is empty. */
 struct bytes rules_unit_wanted(const struct rules_program *program, struct bytes event,
                                struct bytes json, const char *why);
 
@@ -20,8 +21,8 @@ struct bytes rules_unit_wanted(const struct rules_program *program, struct bytes
 void rules_args_thousands(const struct rules_program *program, struct bytes event,
                           struct bytes json, struct buf *out);
 
-/* The JSON text of a value typed behind NAME= for that argument, appended: by its declared type a
- * bool, an int, a list or a record is JSON already, and everything else is a text. */
+/* Appends the JSON for a value that was typed after NAME=. If the argument's declared type is a
+ * bool, int, list or record, the value is already JSON; any other value becomes a string. */
 void rules_arg_typed(const struct rules_program *program, struct bytes event, struct bytes name,
                      struct bytes typed, struct buf *out);
 

@@ -5,8 +5,8 @@
 /* How closely a value depends on the signer; the closest is last. */
 enum tie {
     TIE_NONE,
-    TIE_DATA,     /* a `let` of what was found or computed with her, such as her balance */
-    TIE_STANDING, /* an expression that names her, or a `let` of a truth or party that does */
+    TIE_DATA,     /* a `let` of what was found or computed from the signer, such as a balance */
+    TIE_STANDING, /* an expression that names the signer, or a `let` of a bool or party that does */
     TIE_SIGNER,
 };
 
@@ -133,7 +133,7 @@ struct rules_event_summary rules_event_summary(const struct rules_program *progr
         w.slots[e->who_slot] = TIE_SIGNER;
     }
     walk_block(&w, e->body, false);
-    /* Conditions on her data say little about who she is, unless there are no others. */
+    /* Conditions on the signer's data say little about who may sign, unless there are no others. */
     if (w.summary.one_of == NULL && w.summary.reasons == NULL) {
         w.summary.reasons = w.data_reasons;
     }

@@ -31,12 +31,12 @@ err rules_interactive_read(struct rules_run *run, struct bytes text, struct rule
                            struct errtext *reterr) ERR_MUST_USE;
 
 /* Appends the step of a test, without `at` and `rejected`, for a line that a run has taken.
- * False: it is no event and no `given`, or a test cannot say it. */
+ * Returns false if the line is neither an event nor a `given`, or if a test cannot express it. */
 bool rules_interactive_step(const struct rules_program *program, struct bytes line,
                             struct buf *out);
 
-/* Appends `balance(purse["ann"]) == 12.00 EUR` for the key of an account. False: it is none of the
- * program. */
+/* Appends `balance(purse["ann"]) == 12.00 EUR` for the key of an account. Returns false if the
+ * program has no such account. */
 bool rules_interactive_balance(const struct rules_program *program, struct bytes key,
                                int64_t quanta, struct buf *out);
 

@@ -69,8 +69,8 @@ static bool is_first(struct walk *w, struct bytes mark)
     return first;
 }
 
-/* What stands in a definition is told at its first use that has the risk. */
-static void tell(struct walk *w, enum rules_lint_kind kind, struct span span)
+/* A risk in a definition is reported at the first use that has it. */
+static void report(struct walk *w, enum rules_lint_kind kind, struct span span)
 {
     const uint32_t line = w->p->tokens[span.first].line;
     struct buf text;
@@ -88,8 +88,8 @@ static void tell(struct walk *w, enum rules_lint_kind kind, struct span span)
     buf_done(&text);
 }
 
-/* A row is told where it is first needed, however it is written there. */
-static void tell_row(struct walk *w, const struct claim *there, uint32_t token)
+/* A row is reported where it is first needed, however it is written there. */
+static void report_row(struct walk *w, const struct claim *there, uint32_t token)
 {
     uint8_t mark[1 + sizeof(uintptr_t)] = {UINT8_MAX};
     there = claim_make(&w->claims, (struct claim){.kind = there->kind,
@@ -99,7 +99,7 @@ static void tell_row(struct walk *w, const struct claim *there, uint32_t token)
     const uintptr_t address = (uintptr_t)there;
     memcpy(mark + 1, &address, sizeof address);
     if (there == w->claims.anything || is_first(w, bytes_of(mark, sizeof mark))) {
-        tell(w, RULES_LINT_ROW, span_place(w->p, token));
+        report(w, RULES_LINT_ROW, span_place(w->p, token));
     }
 }
 
@@ -163,7 +163,7 @@ static struct claim *read_row(struct walk *w, const struct node *n)
     struct keys keys = keys_of(w, n->items, n->count);
     struct claim *there = is_there(w, n, &keys);
     if (!follows(w, there) && (n->kind == NODE_ROW || !follows(w, has_row(w, t, &keys)))) {
-        tell_row(w, there, n->token);
+        report_row(w, there, n->token);
     }
     assume(w, there); /* else the event has ended */
     if (n->kind == NODE_ROW) {
@@ -321,7 +321,8 @@ static struct claim *defined_value(struct walk *w, const struct node *n)
     return value;
 }
 
-/* What tells a node from others of its kind, beside its operands; false: it is like no other. */
+/* Sets what distinguishes a node from others of its kind, besides its operands. Returns false if it
+ * equals no other node. */
 static bool shape_of(struct walk *w, const struct node *n, struct claim *shape)
 {
     shape->number = n->kind;
@@ -452,9 +453,9 @@ static void write_row(struct walk *w, const struct stmt *s)
     const bool bounded = t->max > 0 && (t->key_count > 1 || t->walked);
     struct claim *there = has_row(w, t, &keys);
     if (!begins && !follows(w, there)) {
-        tell_row(w, there, s->to.token);
+        report_row(w, there, s->to.token);
     } else if (begins && bounded && !follows(w, there)) {
-        tell(w, RULES_LINT_FULL, (struct span){s->to.token, s->to.token + 1});
+        report(w, RULES_LINT_FULL, (struct span){s->to.token, s->to.token + 1});
     }
     renew_row(w, s);
     assume(w, has_row(w, t, &keys));
@@ -510,14 +511,14 @@ static void post(struct walk *w, const struct stmt *s)
     }
     if (s->kind == STMT_SCHEDULE && s->event == w->event &&
         (w->reschedules++ > 0 || w->loops > 0)) {
-        tell(w, RULES_LINT_MULTIPLY, (struct span){s->name_token, s->name_token + 1});
+        report(w, RULES_LINT_MULTIPLY, (struct span){s->name_token, s->name_token + 1});
     }
     if (amount == NULL) {
         return;
     }
     if (s->from.kind == PLACE_ACCOUNT && !s->from.ref.family->unlimited &&
         !is_covered(w, amount, balance_of(w, &s->from, &from))) {
-        tell(w, RULES_LINT_MONEY, span_place(w->p, s->from.token));
+        report(w, RULES_LINT_MONEY, span_place(w->p, s->from.token));
     }
     renew_accounts(w, s);
     if (s->to.kind == PLACE_ACCOUNT) { /* what came in can go out: clause 0.4 judges net effects */
@@ -630,7 +631,7 @@ static void walk_statement(struct walk *w, const struct stmt *s)
     } else if (s->kind == STMT_REQUIRE) {
         struct claim *condition = value_of(w, s->value);
         if (!follows(w, condition)) {
-            tell(w, RULES_LINT_REQUIRE, span_condition(w->p, s->token));
+            report(w, RULES_LINT_REQUIRE, span_condition(w->p, s->token));
         }
         assume(w, condition);
     } else if (s->kind == STMT_IF) {

@@ -24,7 +24,7 @@ struct rules_lint_finding {
     struct bytes inside; /* the definition in which it stands, or empty; line is that of its use */
 };
 
-/* Tells the risks of event `index` in order of execution, equal ones once. The views are valid
+/* Reports the risks of event `index` in order of execution, equal ones once. The views are valid
  * during the call. In a text of thousands of conditions an event's guards may be missed. Any
  * thread. */
 void rules_lint(const struct rules_program *program, size_t index, void *to,

@@ -6,8 +6,8 @@
 
 #include "rules/rules.h"
 
-/* Tells the line of each such division in event `index`, possibly more than once. It follows `let`,
- * definitions, `?:` and arithmetic, but not rows, lists or records. Any thread. */
+/* Reports the line of each such division in event `index`, possibly more than once. It follows
+ * `let`, definitions, `?:` and arithmetic, but not rows, lists or records. Any thread. */
 void rules_truncated_quotients(const struct rules_program *program, size_t index, void *to,
                                void (*on_quotient)(void *to, uint32_t line));
 

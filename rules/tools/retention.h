@@ -7,7 +7,7 @@
 
 #define RULES_FLOOR_TABLE "retention_floor"
 
-/* The kinds of data that have a floor each. None: the contract has no retention. */
+/* The kinds of data that have a floor each. There are none if the contract has no retention. */
 struct rules_retention_kinds {
     const struct bytes *words;
     size_t count;
@@ -29,7 +29,7 @@ struct rules_forgetter {
     struct bytes arguments[RULES_KEYS_MAX];
 };
 
-/* False if the event with that index is no such event. */
+/* Returns false if the event with that index is not a forget_ event. */
 bool rules_forgetter(const struct rules_program *program, size_t event,
                      struct rules_forgetter *ret);
 

@@ -7,7 +7,7 @@
 
 /* The result is the contract with the file's tests in place of its own. It borrows from the
  * contract, and must be freed before it. The lines of the tests and of *reterr are those of the
- * file. INVALID or LIMIT. */
+ * file. Fails with INVALID or LIMIT. */
 err rules_test_file_compile_at(const struct rules_program *contract, uint32_t level,
                                struct bytes file, struct rules_program **ret,
                                struct rules_diag *reterr) ERR_MUST_USE;
