@@ -23,17 +23,19 @@ struct certificate_entry {
     bool has_until;
 };
 
-/* Proves nothing. Results are in the arena, which needs a few MiB. INVALID. */
+/* Parses a certificate without verifying it. Results are in the arena, which needs a few MiB.
+ * Fails with INVALID. */
 err certificate_parse(struct bytes text, struct arena *a, struct certificate *ret,
                       struct certificate_entry *ret_entry, struct errtext *reterr) ERR_MUST_USE;
 
 void certificate_print(const struct certificate *c, struct buf *ret);
 
-/* The salted hash of a file of any size. IO. */
+/* The salted hash of a file of any size. Fails with IO. */
 err certificate_seal(struct bytes salt, const char *path, uint8_t ret[SHA256_SIZE],
                      struct errtext *reterr) ERR_MUST_USE;
 
-/* Checks that the ledger has accepted the request of a parsed certificate. INVALID, DENIED. */
+/* Checks that the ledger has accepted the request of a parsed certificate. Fails with INVALID or
+ * DENIED. */
 err certificate_verify(const struct verify_trust *t, const struct certificate *c, struct arena *a,
                        struct verify_receipt *ret, struct errtext *reterr) ERR_MUST_USE;
 

@@ -7,9 +7,9 @@
 
 enum { RECEIPT_ARENA = 1 << 20 };
 
-/* Whether a proved record of that ledger names the trust list that was told. */
+/* Whether a proved record of that ledger names the trust list that was offered. */
 static err check_record(const struct verify_receipt *r, const uint8_t ledger_id[32],
-                        const struct verify_trust_list *told, const char *seal,
+                        const struct verify_trust_list *offered, const char *seal,
                         struct errtext *reterr)
 {
     const struct checkpoint *c = &r->head.checkpoint;
@@ -21,9 +21,9 @@ static err check_record(const struct verify_receipt *r, const uint8_t ledger_id[
         return err_fail(reterr, ERR_DENIED,
                         "the proof is of a record that says nothing of who takes part");
     }
-    if (r->record.height != told->height) {
+    if (r->record.height != offered->height) {
         return err_fail(reterr, ERR_DENIED, "the proof is of block %llu, and not of block %llu",
-                        (unsigned long long)r->record.height, (unsigned long long)told->height);
+                        (unsigned long long)r->record.height, (unsigned long long)offered->height);
     }
     hex_encode(bytes_of(r->record.text_hash, sizeof r->record.text_hash), named);
     return strcmp(named, seal) == 0
@@ -31,28 +31,28 @@ static err check_record(const struct verify_receipt *r, const uint8_t ledger_id[
                : err_fail(reterr, ERR_DENIED,
                           "who takes part after block %llu was altered: the ledger has %.16s..., "
                           "and what was told is %.16s...",
-                          (unsigned long long)told->height, named, seal);
+                          (unsigned long long)offered->height, named, seal);
 }
 
 err verify_trust_list(const struct verify_trust_list *known, const uint8_t ledger_id[32],
-                      const struct verify_trust_list *told, struct bytes receipt,
+                      const struct verify_trust_list *offered, struct bytes receipt,
                       struct errtext *reterr)
 {
     struct verify_trust before = {0};
     struct verify_trust after = {0};
     struct arena a;
     require(known->text.size > 0);
-    if (told->height <= known->height) {
+    if (offered->height <= known->height) {
         return err_fail(reterr, ERR_DENIED,
                         "what was told is of block %llu, and block %llu is known already",
-                        (unsigned long long)told->height, (unsigned long long)known->height);
+                        (unsigned long long)offered->height, (unsigned long long)known->height);
     }
     arena_init(&a, RECEIPT_ARENA);
     struct verify_receipt *r = arena_new(&a, 1, sizeof *r);
     err e = verify_trust(known->text, true, &before, reterr);
-    e = failed(e) ? e : verify_trust(told->text, true, &after, reterr);
+    e = failed(e) ? e : verify_trust(offered->text, true, &after, reterr);
     e = failed(e) ? e : verify_receipt(&before, receipt, &a, r, reterr);
-    e = failed(e) ? e : check_record(r, ledger_id, told, after.seal, reterr);
+    e = failed(e) ? e : check_record(r, ledger_id, offered, after.seal, reterr);
     verify_trust_done(&before);
     verify_trust_done(&after);
     arena_done(&a);
