@@ -284,6 +284,7 @@ void authority_end(struct ledger *l, struct institution_row *row,
 
 void institution_join(struct ledger *l, struct bytes name, struct bytes der)
 {
+    require(institutions_find(&l->institutions, name) == NULL);
     authority_add(l, insert(&l->institutions, name, l->apply.head.height), der);
 }
 

@@ -163,6 +163,7 @@ err settings_load(struct ledger *l, struct errtext *reterr)
 
 void setting_put(struct ledger *l, enum setting setting, uint64_t value)
 {
+    require(setting < SETTINGS_COUNT && setting != SETTING_ZONE);
     buf_clear(&l->key);
     buf_put_text(&l->key, SETTING_PREFIX);
     buf_put_text(&l->key, FORMS[setting].name);
