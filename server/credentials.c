@@ -94,8 +94,8 @@ static bool is_chain(struct bytes pem)
 {
     static const char END[] = "-----END CERTIFICATE-----";
     const uint8_t *end = memmem(pem.data, pem.size, END, sizeof END - 1);
-    return end != NULL && memmem(end + 1, pem.size - (size_t)(end + 1 - pem.data), END,
-                                 sizeof END - 1) != NULL;
+    return end != NULL &&
+           memmem(end + 1, pem.size - (size_t)(end + 1 - pem.data), END, sizeof END - 1) != NULL;
 }
 
 /* A migration or a repair replays blocks on an older state. The CAs that clients are checked
@@ -363,7 +363,7 @@ static void tell_authority(struct node *n, struct bytes institution, int64_t day
     for (size_t i = 0; i < n->members.count; i++) {
         const struct ledger_node *row = &n->members.rows[i];
         if (bytes_equal(row->institution, institution)) {
-            expiry_tell(n, ALARM_AUTHORITY, row, days_left);
+            expiry_update_alarm(n, ALARM_AUTHORITY, row, days_left);
             return;
         }
     }
@@ -388,8 +388,7 @@ static void tell_authorities(struct node *n)
 /* Whether the authority that let this client in is one of its institution's in force. */
 static bool authority_counts(const struct node *n, const struct tls_peer *peer)
 {
-    const struct ledger_institution *of =
-        institution_of(n, bytes_text(peer->identity.institution));
+    const struct ledger_institution *of = institution_of(n, bytes_text(peer->identity.institution));
     for (size_t i = 0; of != NULL && i < of->certificate_count; i++) {
         if (bytes_equal(of->certificates[i], peer->root)) {
             return true;

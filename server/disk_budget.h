@@ -28,7 +28,8 @@ enum disk_verdict { DISK_WORK_IDLE, DISK_WORK_NO_SPACE, DISK_WORK_NO_TURN, DISK_
 
 struct disk_need {
     uint64_t peak_bytes; /* the most by which the free space falls */
-    /* Of work that all nodes get at the same time. If it is large, they take turns. */
+    /* The bytes written by work that all nodes get at once. If they are many, the nodes take
+     * turns. */
     uint64_t shared_write_bytes;
     bool pauses_node; /* it takes a turn whatever its size */
 };
@@ -47,7 +48,8 @@ struct disk_budget {
 /* Whether the work may start now. */
 bool disk_budget_ask(struct node *n, enum disk_work work, struct disk_need need);
 
-/* Each second while it runs. False: it must stop, because the free space is below the reserve. */
+/* Call it each second while the work runs. Returns false if the work must stop, because the free
+ * space is below the reserve. */
 bool disk_budget_renew(struct node *n, enum disk_work work);
 
 /* The work has ended, or is no longer wanted. Harmless if it never asked. */
@@ -56,7 +58,7 @@ void disk_budget_end(struct node *n, enum disk_work work);
 /* The free space below which background work stops. */
 uint64_t disk_budget_reserve(const struct node *n);
 
-/* What that work may use now. */
+/* Returns how many bytes that work may use now. */
 uint64_t disk_budget_room(const struct node *n, enum disk_work work);
 
 /* How much space must be free for work with that peak to start. */

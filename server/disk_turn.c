@@ -15,7 +15,7 @@ static bool is_fresh(const struct node *n, uint64_t heard_ns)
     return loop_now_ns(n->loop) - heard_ns < TOLD_FRESH_NS;
 }
 
-/* What a node says at present; NULL: nothing, or its disk hangs and it would never finish. */
+/* Returns a node's current claim and backing, or NULL if it is silent or its disk hangs. */
 static const struct frame_turn *word_of(struct node *n, uint64_t id)
 {
     const struct disk_turn *t = &n->budget.turn;

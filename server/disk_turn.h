@@ -23,14 +23,14 @@ struct node;
 
 struct disk_turn {
     struct frame_turn own, sent;
-    uint64_t wanted_ns; /* loop time since which it is wanted; 0: it is not */
+    uint64_t wanted_ns; /* loop time since which the turn is wanted, or 0 */
     struct turn_peer {
-        uint64_t id, heard_ns; /* id 0: a free place */
+        uint64_t id, heard_ns; /* id is 0 in a free slot */
         struct frame_turn said;
     } peers[NODES_MAX];
 };
 
-/* Claims the turn, or keeps it. True: this node holds it, or needs none as it has no vote. */
+/* Claims or keeps the turn. Returns true if this node holds it, or needs none as a non-voter. */
 bool disk_turn_take(struct node *n);
 
 /* Gives up the turn or the claim; harmless without either. */

@@ -6,18 +6,18 @@
 
 struct node;
 
-/* Stops the node with a reason at the end of this turn: its disk or its log cannot be trusted, so
- * it must not answer or vote any more. */
+/* Stops the node at the end of this loop iteration. Its disk or log cannot be trusted, so it must
+ * no longer answer or vote. */
 void node_fail(struct node *n, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
-/* The same, when others may lead on: this disk takes nothing more, so a leader first hands over,
- * for at most FAIL_HAND_OVER_NS, which needs no write of its own. From now on no request is taken
- * and nothing is proposed or applied. */
+/* The same for a disk that takes no more writes. A leader first transfers leadership, which needs
+ * no local write, for at most FAIL_HAND_OVER_NS. From now on, no request is accepted and nothing is
+ * proposed or applied. */
 void node_fail_as_leader(struct node *n, const char *fmt, ...)
     __attribute__((format(printf, 2, 3)));
 
-/* The same, but it goes on to answer the other nodes, who have questions, until then (loop, ns).
- * Once more: another reason and another time. */
+/* The same, but the node keeps answering its peers until the loop time at_ns. A second call
+ * replaces the reason and the time. */
 void node_fail_after(struct node *n, uint64_t at_ns, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
 

@@ -1,4 +1,5 @@
-/* What the nodes say of themselves once a second, and the digests that are compared. */
+/* Gossip: the status that each node sends once a second, with the digests that reveal
+ * divergence. */
 #ifndef SERVER_GOSSIP_H
 #define SERVER_GOSSIP_H
 
@@ -8,16 +9,16 @@
 
 struct node;
 
-/* What another node last said of itself. */
+/* A peer's latest status. */
 struct told {
     uint64_t id;          /* 0: nothing yet */
     uint64_t received_ns; /* loop time */
     uint64_t term, height, position;
-    uint64_t behind; /* blocks that it lacked when it said so, as far as this node knew */
+    uint64_t behind; /* blocks that the peer lacked then, as far as this node knew */
     uint8_t digest[32];
     uint8_t role; /* enum consensus_role */
     bool draining;
-    bool disk_slow;            /* by its own judgement, against the others */
+    bool disk_slow;            /* in the peer's own view, compared with the others */
     bool lost, hears_lost;     /* server/members/tables.h */
     bool stalled, log_stalled; /* server/monitor/progress.h */
     enum disk_level disk_level;
@@ -27,7 +28,7 @@ struct told {
     uint64_t cosigned_size, cosigned_ns;
 };
 
-/* A digest this node reached, to be compared with what others say of that height. */
+/* A digest of this node, kept to compare with the peers' digests at that height. */
 struct reached {
     uint64_t height, position; /* height 0: none */
     uint8_t digest[32];
@@ -36,13 +37,13 @@ struct reached {
 void gossip_send(struct node *n);
 /* The ledger has reached this head. */
 void gossip_note(struct node *n, const struct ledger_head *head);
-/* Brings what this node says of itself up to date. */
+/* Updates this node's own status. */
 void gossip_describe_self(struct node *n);
 void gossip_receive(struct node *n, uint64_t from, struct bytes frame);
 struct told *gossip_of(struct node *n, uint64_t id);
 
-/* The height that the voters have reached: the median of what they say, and at least our own, so
- * that no single node can make others look late. */
+/* Returns the height that the voters have reached: the median of their reports, and at least this
+ * node's own. So no single node can make the others seem to lag. */
 uint64_t gossip_height(struct node *n, const struct consensus_status *s);
 
 #endif

@@ -10,7 +10,7 @@ struct told *gossip_of(struct node *n, uint64_t id)
             return &n->told[i];
         }
         if (free_slot == NULL && members_find(n, n->told[i].id) == NULL) {
-            free_slot = &n->told[i]; /* over the years more nodes come than there are places */
+            free_slot = &n->told[i]; /* the slot of a former node is reused */
         }
     }
     return free_slot;

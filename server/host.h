@@ -1,4 +1,4 @@
-/* What the consensus driver asks of this node: disk, clock, the others, and who leads. */
+/* The host of the Raft driver: provides its log, clock and peer links, and tracks the leader. */
 #ifndef SERVER_HOST_H
 #define SERVER_HOST_H
 
@@ -8,24 +8,25 @@
 struct node;
 
 void host_init(struct node *n);
-/* Opens the log: n->recovered says what is in it. */
+/* Opens the log, and describes its content in n->recovered. */
 err host_open_log(struct node *n, struct errtext *reterr) ERR_MUST_USE;
-/* The state is open: founds the network on the first start, starts the driver. */
+/* Starts the driver, after bootstrapping the cluster on the first start. The state must be open. */
 err host_open(struct node *n, struct errtext *reterr) ERR_MUST_USE;
 void host_close(struct node *n);
-/* Closes driver and log and opens them again from disk, as after a crash; `between` may replace the
- * state (NULL: it stays open). No block is begun. Cost: reading the log. Dies if that fails. */
+/* Closes the driver and the log and reopens them from disk, as after a crash, which reads the log.
+ * `between` may replace the state; if it is NULL, the state stays open. No block may be partly
+ * applied. A failure ends the process. */
 void host_reopen(struct node *n, void (*between)(struct node *n));
-/* A frame of a peer for the driver. */
+/* Passes a peer's frame to the driver. */
 void host_receive(struct node *n, uint64_t from, struct bytes frame);
-/* Logs a frame that makes no sense, at each doubling of their number: a node that sends nothing
- * else must not fill the disk of this one with log lines. */
+/* Counts an invalid frame, and logs it whenever the count has doubled. A peer that sends nothing
+ * else must not fill this disk with log lines. */
 void host_frame_refused(struct node *n, uint64_t from, const char *why);
-/* Leads and may propose. */
+/* Whether this node leads and may propose. */
 bool host_leads(const struct node *n);
-/* The leader's id as far as known, 0 if none or itself unreachable. */
+/* Returns the leader's id, or 0 if this node knows of none. */
 uint64_t host_leader(const struct node *n);
-/* Who led this term, if this node knew it and it is not too long ago; else 0. */
+/* Returns the leader of a recent term, or 0 if this node never knew it or has forgotten it. */
 uint64_t host_leader_of(const struct node *n, uint64_t term);
 
 #endif

@@ -15,10 +15,10 @@
 
 struct node;
 
-/* Sets n->lost_tail if an earlier run had not caught up. IO. */
+/* Sets n->lost_tail if an earlier run had not caught up. Fails with IO. */
 err lost_tail_open(struct node *n, struct errtext *reterr) ERR_MUST_USE;
 
-/* Sets n->lost_tail, durably. The Raft driver is not open yet. FULL, IO. */
+/* Sets n->lost_tail durably. The Raft driver must not be open yet. Fails with FULL or IO. */
 err lost_tail_record(struct node *n, struct errtext *reterr) ERR_MUST_USE;
 
 /* Raises the alarm, or ends the abstention once the node has caught up. */

@@ -83,12 +83,12 @@ static int run(const char *path, enum deed deed, uint32_t level)
         if (deed == RUN) {
             log_info("concordatd %s starts with %s", version_text(), path);
         }
-        e = deed == RELOAD ? err_ok() : files_share(&config, &text);
+        e = deed == RELOAD ? err_ok() : fd_limit_apply(&config, &text);
     }
     if (!failed(e) && deed == RUN) {
         e = run_node(&config, &n, &text);
     } else if (!failed(e) && deed == REMAKE) {
-        e = layout_remake(&config, level, &text);
+        e = migration_remake(&config, level, &text);
     } else if (!failed(e)) {
         e = deed == CHECK ? node_check(&config, &text) : reload_ask(&config, &text);
     }

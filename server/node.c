@@ -118,7 +118,7 @@ static void on_tree_frame(struct node *n, uint64_t from, uint8_t type, struct by
         outcome_asked(n, from, bytes);
         break;
     case FRAME_REQUEST_IS:
-        outcome_told(n, from, bytes);
+        outcome_answered(n, from, bytes);
         break;
     default:
         log_debug("a frame of unknown type %u of node %llu", type, (unsigned long long)from);
@@ -180,7 +180,7 @@ static void on_frame(void *ctx, uint64_t from, uint8_t type, struct bytes bytes)
         gossip_receive(n, from, bytes);
         break;
     case FRAME_ALARMS:
-        status_hear_alarms(n, from, bytes);
+        status_receive_alarms(n, from, bytes);
         break;
     case FRAME_CLOCK:
         clocks_receive(n, from, bytes);
@@ -198,7 +198,7 @@ static void on_frame(void *ctx, uint64_t from, uint8_t type, struct bytes bytes)
         members_started(n, from, bytes);
         break;
     case FRAME_LEVELS:
-        levels_heard(n, from, bytes);
+        levels_received(n, from, bytes);
         break;
     case FRAME_COPY:
         members_called_copy(n, from, bytes);
@@ -284,10 +284,10 @@ static void each_second(struct loop_timer *timer)
     repair_second(n);
     party_index_second(n);
     purge_second(n);
-    layout_second(n);
+    migration_second(n);
     fetch_watch(n);
     alarm_expire(n);
-    status_tell_alarms(n);
+    status_send_alarms(n);
     clocks_second(n);
     clock_skew_second(n);
     backups_second(n);
@@ -381,7 +381,7 @@ static err open_state(struct node *n, struct errtext *reterr)
 {
     const struct logstore_recovered *r = &n->recovered;
     struct errtext why;
-    TRY(layout_prepare(n, r, reterr));
+    TRY(migration_prepare(n, r, reterr));
     TRY(install_recover(n, r, reterr));
     err e = node_open_state(n, reterr);
     bool lost = !failed(e) && !state_fits(n);
@@ -463,7 +463,7 @@ static void init_parts(struct node *n)
     serve_init(n);
     fetch_init(n);
     repair_init(n);
-    layout_init(n);
+    migration_init(n);
     members_init(n);
     leadership_init(n);
     heads_init(n);
@@ -564,7 +564,7 @@ void node_close(struct node *n)
         loop_timer_stop(n->loop, &n->lane.timer);
         loop_timer_stop(n->loop, &n->row_index_builder.timer);
         repair_done(n);
-        layout_done(n);
+        migration_done(n);
         members_done(n);
         leadership_done(n);
     }

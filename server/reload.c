@@ -48,7 +48,7 @@ static bool same_text(const char *a, const char *b)
     return strcmp(a == NULL ? "" : a, b == NULL ? "" : b) == 0;
 }
 
-/* waits: the keys that only a start takes. */
+/* `waits` receives the changed keys that take effect only at the next start. */
 static err read_again(struct node *n, char *waits, size_t size, struct errtext *reterr)
 {
     struct config fresh = {0};
@@ -56,7 +56,7 @@ static err read_again(struct node *n, char *waits, size_t size, struct errtext *
         return credentials_reload(n, reterr);
     }
     TRY(config_load(n->config.file, &fresh, reterr));
-    err e = files_share(&fresh, reterr);
+    err e = fd_limit_apply(&fresh, reterr);
     /* An unchanged name may have become ambiguous, which must not stop a certificate's renewal. */
     const bool refusals_changed = !same_text(n->config.refuse_peers, fresh.refuse_peers);
     struct peer_set refused = {0};
@@ -116,7 +116,7 @@ void reload_run(struct node *n)
 
 /* ---- the command ---- */
 
-/* Who has the state open: RocksDB locks this file for as long. 0: nobody. */
+/* Returns the process that has the state open, by RocksDB's lock on this file, or 0 if none has. */
 static pid_t holder(int dir)
 {
     struct flock lock = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
@@ -128,7 +128,7 @@ static pid_t holder(int dir)
     return held ? lock.l_pid : 0;
 }
 
-/* Whoever is root acts as the node's user, who has to be able to answer. */
+/* Root switches to the node's user, because the node must be able to write to the socket. */
 static err become_owner(int dir, const char *data, struct errtext *reterr)
 {
     struct stat st;
@@ -139,7 +139,7 @@ static err become_owner(int dir, const char *data, struct errtext *reterr)
     return err_ok();
 }
 
-/* What another command left there, when it was killed, is in the way. */
+/* Replaces a socket that a killed command has left behind. */
 static err listen_at(int fd, const struct sockaddr_un *at, struct errtext *reterr)
 {
     const struct sockaddr *address = (const struct sockaddr *)at;

@@ -1,5 +1,5 @@
-/* A running node reads its files again: on SIGHUP, and for `concordatd --reload`, which waits for
- * the answer, so that `systemctl reload` fails when the node refuses.
+/* Reloads a running node's configuration, on SIGHUP and for `concordatd --reload`. The command
+ * waits for the result, so that `systemctl reload` fails when the node refuses.
  *
  *   command: binds data/reload > SIGHUP to whoever holds the state > waits
  *   node:    reads, takes all or nothing > says how it went to data/reload, if that is there
@@ -14,12 +14,13 @@
 
 struct node;
 
-/* Certificate and key, and what config_take takes. On failure everything stays as it was. Either is
- * logged and answered. */
+/* Reloads the certificate, the key and the settings that config_take accepts. On failure nothing
+ * changes. The result is logged, and sent to the command. */
 void reload_run(struct node *n);
 
-/* The command: makes the node that runs on this data directory do so. The answer, one line, is in
- * ret->text on success too. NOT_FOUND: no node runs there. TIMEOUT; INVALID: the node refuses. */
+/* Asks the node on this data directory to reload. ret->text has its one-line answer, also on
+ * success. Fails with NOT_FOUND if no node runs there, INVALID if the node refuses, AGAIN during
+ * another reload, or with TIMEOUT or IO. */
 err reload_ask(const struct config *config, struct errtext *ret) ERR_MUST_USE;
 
 #endif

@@ -1,8 +1,8 @@
-/* After a crash the state is that of its last flush, and the log has the rest; but how much of the
- * log is committed only a majority can tell. What this node signed it had applied, so that much is
- * committed for certain: it is applied at the start, before anybody else is heard. So the last disk
- * of a ledger gives back what was cosigned, and the node table has the newest addresses when nobody
- * can be reached at the old ones. */
+/* Crash recovery. After a crash the state is as of its last flush and the log has the rest, but
+ * only a majority knows how much of the log is committed. Whatever this node signed, it had
+ * applied, so that part is certainly committed and is replayed at startup, before any peer is
+ * contacted. Thus a ledger's last surviving disk yields all that was cosigned, and the node table
+ * has the newest addresses even if no peer answers at the old ones. */
 #ifndef SERVER_RESUME_H
 #define SERVER_RESUME_H
 
@@ -11,8 +11,9 @@
 struct node;
 
 /* Applies the log up to the last head that this node signed. If the log does not lead to that head
- * or to the state, it has lost its tail (lost_tail.h). Log and state are open, the driver is not.
- * CORRUPT, UNSUPPORTED: the mark of that head, or the log; IO. */
+ * or to the state, it has lost its tail (lost_tail.h). The log and the state must be open, and the
+ * driver closed. Fails with CORRUPT or UNSUPPORTED if the stored head or the log is unusable, or
+ * with IO. */
 err resume_signed(struct node *n, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -312,8 +312,8 @@ enum grpc_status services_admit(struct grpc_call *call, struct errtext *reterr)
     const struct grpc_method *method = grpc_call_method(call);
     struct session_token token;
     struct refusal no;
-    const bool session = sessions_find(call, &token) && !sessions_is_door(method);
-    if (peer == NULL && !session && !sessions_is_door(method)) {
+    const bool session = sessions_find(call, &token) && !sessions_is_sign_in(method);
+    if (peer == NULL && !session && !sessions_is_sign_in(method)) {
         (void)err_fail(reterr, ERR_DENIED, "a client certificate is needed for calls%s",
                        ledger_level(n->ledger) < LEVEL_2 ? "" : ", or a session (persons.proto)");
         refusal_mark(call, REASON_DENIED, RETRY_NEVER);

@@ -39,7 +39,7 @@ err node_open_state(struct node *n, struct errtext *reterr)
     TRY(dir_make(path, reterr));
     ledger_kv_families(&kv);
     random_bytes(&kv.turn, sizeof kv.turn);
-    memory_share(mib, &kv, &options);
+    memory_size_caches(mib, &kv, &options);
     if (n->spill == NULL) {
         n->spill = spill_new(n->config.data, ((size_t)mib << 20) / CONTRACTS_MEMORY_DIVISOR);
     }

@@ -37,7 +37,7 @@ bool principal_session_ended(const struct principal *s, struct refusal *ret)
     return why != NULL;
 }
 
-/* Books are open to institutions alone. */
+/* Sessions are restricted even while access control is off. */
 bool access_is_unrestricted(const struct principal *s)
 {
     return s->token.kind == TOKEN_NONE && !ledger_closed_books(s->node->ledger);
@@ -140,7 +140,7 @@ static bool sees_family(const struct contract_view *a, struct bytes family)
     return view_reach(a, &subject) == RULES_REACH_ALL;
 }
 
-/* Who sees a whole family is known by its name, without reading the keys. */
+/* The family's name suffices for a caller who may read all of it, so the keys are not parsed. */
 static bool sees_account(const struct contract_view *a, struct bytes place, bool if_invalid)
 {
     const uint8_t *bracket = place.size == 0 ? NULL : memchr(place.data, '[', place.size);
@@ -251,7 +251,7 @@ bool access_may_read_row(const struct principal *s, struct bytes key, struct byt
 
 /* ---- decisions ---- */
 
-/* What institutions decide concerns all of them; whom one of them registers, itself. */
+/* Every institution may read joint decisions, but only its own registrations. */
 bool access_is_public_action(struct bytes action)
 {
     static const char *const OWN[] = {"party_", "key_", "certificate_"};

@@ -3,7 +3,7 @@
  *   off (open books)    every client of the ledger may read all that a node serves
  *   on (closed books)   a client may read what concerns its institution's parties, according to
  *                       the latest contract version (rights.h); an officer may read everything
- *                       at the own institution's node, which stores it anyway
+ *                       at that institution's node, which stores it anyway
  *   strict reads        a certificate, also an officer's, reads only as the parties that it names
  *   with a session      in all modes, a person may read what concerns that one party, and an
  *                       auditor what the institutions have granted (sessions.h)
@@ -31,27 +31,29 @@ struct ledger_read;
 struct node;
 struct watch_entry;
 
-/* One caller. */
+/* The authenticated caller of one call, identified by a certificate or by a session. */
 struct principal {
     struct node *node;
     char institution[NAME_BYTES_MAX + 1], name[NAME_BYTES_MAX + 1]; /* "" in a session */
     bool officer;
-    struct identity_parties given; /* by its certificate; valid as long as the call */
-    struct session_token token;    /* TOKEN_NONE: it is known by its certificate */
+    /* The parties that the certificate names; valid during the call. */
+    struct identity_parties given;
+    struct session_token token; /* of kind TOKEN_NONE if the caller has no session */
 };
 
 struct principal principal_of(struct grpc_call *call);
 
-/* Its institution, or the party of its session. */
+/* Returns the caller's institution, or the party of the caller's session. */
 const char *principal_name(const struct principal *s);
 
-/* Whether its session has ended since the call was admitted; then *ret says so. */
+/* Returns true, with a refusal in *ret, if the session has ended since the call was admitted. */
 bool principal_session_ended(const struct principal *s, struct refusal *ret);
 
 /* Whether access control is off for the caller. */
 bool access_is_unrestricted(const struct principal *s);
 
-/* Everything: access control is off, or it is an officer at home and reads are not strict. */
+/* Whether the caller may read everything: access control is off, or the caller is an officer of
+ * this node's institution and reads are not strict. */
 bool access_may_read_all(const struct principal *s);
 
 /* Whether the caller has a certificate of the institution that registered the party. */
@@ -60,20 +62,23 @@ bool principal_has_registered(const struct principal *s, struct bytes party);
 /* Whether the caller reads as this party. */
 bool principal_reads_as(const struct principal *s, struct bytes party);
 
-/* The party of a person, or those that a certificate names and its institution has registered. */
+/* Lists the party of a person's session, or the parties that the certificate names and its
+ * institution has registered. Returns their number. */
 size_t principal_parties(const struct principal *s, struct bytes ret[IDENTITY_PARTIES_MAX]);
 
-/* Whether these are all as which it reads: in a session, or under strict reads. */
+/* Whether the caller reads only as the parties from principal_parties. That is so in a session and
+ * under strict reads. */
 bool principal_lists_parties(const struct principal *s);
 
 /* Whether the institutions have granted a table, account family or GRANT_WHOLE to the caller. */
 bool principal_has_grant(const struct principal *s, struct bytes contract, struct bytes place);
 
-/* Refuses the balance and the postings of an account of others. What does not exist is left to the
- * query to say. What is not refused is noted. */
+/* Authorizes and logs a read of an account's balance or postings. Sets *no if the caller may not
+ * read the account. An unknown contract or an invalid name is left to the query to report. */
 void access_authorize_account(const struct principal *s, const struct ledger_place *place,
                               enum access_kind kind, struct refusal *no);
-/* The same refusal alone, for calls that name several accounts and may yet show none. */
+/* As access_authorize_account, but logs nothing. A call that names several accounts checks all of
+ * them first, because one refusal means that it shows none. */
 void access_check_account(const struct principal *s, const struct ledger_place *place,
                           struct refusal *no);
 
@@ -81,30 +86,33 @@ void access_check_account(const struct principal *s, const struct ledger_place *
 bool access_may_read_account(const struct principal *s, struct bytes contract,
                              struct bytes account);
 
-/* Refuses a table of which the caller sees no row; *ret_whole: it sees them all. */
+/* Sets *no if the caller may read no row of the table. Sets *ret_whole to whether the caller may
+ * read all rows. */
 void access_authorize_table(const struct principal *s, const struct ledger_place *place,
                             bool *ret_whole, struct refusal *no);
-/* A name that occurs in every row of the table that it sees; empty if there is none. */
+/* Returns a name that occurs in every row that the caller may read, or an empty one if there is no
+ * such name. */
 struct bytes access_row_hint(const struct principal *s, const struct ledger_place *place);
-/* Whether it sees one stored row. */
+/* Whether the caller may read one stored row. */
 bool access_may_read_row(const struct principal *s, struct bytes key, struct bytes row);
 
-/* Whether it sees all accounts of a family. */
+/* Whether the caller may read all accounts of a family. */
 bool access_may_read_family(const struct principal *s, struct bytes contract, struct bytes family);
 
-/* Whether it sees a whole decision: its outcome, effects and trace. */
+/* Whether the caller may read a whole decision: its outcome, effects and trace. */
 bool access_may_read_decision(const struct principal *s, struct bytes contract,
                               struct bytes action);
 
-/* The event names the reader among several signers, and she reads its decisions in full. */
+/* Whether the caller is one of several signers of the event, and may read its decisions in full. */
 bool principal_is_cosigner(const struct principal *s, struct bytes contract, struct bytes action);
 
-/* Whether it may have the trace, which tells what the request said. With open books that is for
- * the institution of this node. */
+/* Whether the caller may read the trace, which reveals what the request said. With access control
+ * off, only this node's institution may. */
 bool access_may_read_trace(const struct principal *s, struct bytes contract, struct bytes action);
 
-/* Whether it sees one argument of an event, given as an Args message: as a reader of the trace, as
- * the party on whose behalf it was sent, or by the policy. A yes by the policy is logged. */
+/* Whether the caller may read one argument of an event, given as an Args message: as a reader of
+ * the trace, as the party on whose behalf it was sent, or by the policy. A read that only the
+ * policy allows is logged. */
 struct access_event {
     struct bytes contract, action, args, on_behalf;
 };
@@ -114,38 +122,43 @@ bool access_may_read_argument(const struct principal *s, const struct access_eve
 /* Whether every caller sees the records of this governance action. */
 bool access_is_public_action(struct bytes action);
 
-/* Whether it may backtest the contract. Proposed code can encode any row in the reported sums. */
+/* Whether the caller may backtest the contract. Proposed code can encode any row in the reported
+ * sums. */
 bool access_may_backtest(const struct principal *s, struct bytes contract);
 
-/* Those effects of a decision that it sees, as a list in the arena; empty: none. */
+/* Returns the effects of a decision that the caller may read, as a JSON list in the arena. The
+ * result is empty if there are none. */
 struct bytes access_readable_effects(const struct principal *s, struct bytes contract,
                                      struct bytes effects, struct arena *a);
 
-/* Whether it sees which parties its own institution has registered. */
+/* Whether the caller may see which parties the caller's institution has registered. */
 bool access_may_read_registrations(const struct principal *s);
 
-/* Whether it sees anything of a record; ret_effects (or NULL): those that it sees. */
+/* Whether the caller may read any part of a record. Unless ret_effects is NULL, it receives the
+ * readable effects. */
 bool access_may_read_record(const struct principal *s, const struct ledger_record *r,
                             struct arena *a, struct bytes *ret_effects);
 
-/* Refuses what parties of others have asked for. Governance is for the whole institution. */
+/* Sets *no if the request was sent on behalf of a party that the caller does not read as. A
+ * governance request is open to the whole institution that sent it. */
 void access_authorize_request(const struct principal *s, struct bytes on_behalf, bool governance,
                               struct refusal *no);
 
-/* The same for the answer to a request, unless all contracts in it were granted; notes it. */
+/* The same for the outcome of a request, which a grant for all its contracts opens too. An allowed
+ * read is logged, unless a person makes it. */
 void access_authorize_outcome(const struct principal *s, struct bytes on_behalf,
                               struct bytes request_id, struct refusal *no);
 
-/* Whether it may have whole blocks: all that anybody has signed, with the salts that hide it. A yes
- * is noted. */
+/* Whether the caller may read whole blocks, which hold every signed request with its salts. With
+ * access control on, an allowed read is logged. */
 bool access_may_read_blocks(const struct principal *s);
 
-/* ---- notes of what was shown, for each party that it refers to ---- */
+/* ---- access log entries: one for each party that the shown data refers to ---- */
 
 struct contract_view;
 void access_note_item(const struct contract_view *v, enum access_kind kind,
                       const struct rules_item *item);
-/* Of a read that concerns no contract; an empty party stands for everybody. */
+/* Logs a read that concerns no contract. An empty party stands for all parties. */
 void access_note_party(const struct principal *s, enum access_kind kind, struct bytes party);
 void access_note_account(const struct contract_view *v, enum access_kind kind, struct bytes place);
 void access_note_rows(const struct principal *s, const struct ledger_place *place,
@@ -155,8 +168,8 @@ void access_note_entries(const struct principal *s, enum access_kind kind,
 void access_note_effects(const struct principal *s, enum access_kind kind, struct bytes contract,
                          struct bytes effects);
 
-/* A text has no types: each word counts that is the name of a registered party. None does if the
- * event touches a secret table of its contract. */
+/* A text has no types, so each word that names a registered party is logged. Nothing is logged if
+ * the event touches a secret table of its contract. */
 void access_note_text(const struct principal *s, enum access_kind kind, struct bytes contract,
                       struct bytes action, struct bytes text);
 
@@ -174,10 +187,11 @@ struct contract_views {
     struct ledger_committed *state; /* owned; NULL before the first policy is used */
 };
 
-/* Empties it; also due when the ledger is reopened. */
+/* Empties the cache. This is also required when the ledger is reopened. */
 void contract_views_done(struct contract_views *s);
 
-/* The day that the next block would have. Its contract versions decide who reads. */
+/* Returns the day that the next block would have. The contract versions in force on that day decide
+ * who may read. */
 int32_t access_today(const struct node *n);
 
 #endif

@@ -41,7 +41,7 @@ static void tell_failure(struct access_log *l, const struct errtext *why)
     l->failing = true;
 }
 
-/* False: the caller still owns the job. */
+/* Returns false if the job was not queued; the caller then still owns it. */
 static bool submit(struct node *n, struct pool_job *job, size_t jobs_max)
 {
     struct access_log *l = &n->access_log;
@@ -58,7 +58,7 @@ static bool submit(struct node *n, struct pool_job *job, size_t jobs_max)
 struct writing {
     struct pool_job job; /* first */
     struct access_log *log;
-    struct buf notes; /* owned; empty: old files are removed, no more */
+    struct buf notes; /* owned; if empty, the job only removes old files */
     uint64_t now_ns, kept_ns;
     err written, trimmed;
     struct errtext why;
@@ -92,7 +92,7 @@ static void write_done(struct pool_job *job)
     free(w);
 }
 
-/* True: the job owns the notes. */
+/* Returns true if a job has taken ownership of the entries. */
 static bool write_start(struct node *n, struct buf notes)
 {
     struct writing *w = mem_new(1, sizeof *w);
@@ -135,7 +135,7 @@ static void flush(struct node *n)
         struct access_log_form form;
         access_log_store_form(&lost, &form);
         access_log_store_note(bytes_text(""), &form, &t->notes);
-        access_log_dedup_forget(t); /* They take for noted what is not. */
+        access_log_dedup_forget(t); /* The trails count the lost entries as logged. */
         t->lost = false;
     }
     if (t->notes.size > 0 && may_write(n, t->notes.size) && write_start(n, t->notes)) {

@@ -18,21 +18,21 @@ struct node;
 struct access_log {
     bool begun;
     struct access_log_dedup trails;
-    struct pool *pool;             /* owned; one thread, so jobs keep their order; NULL: none yet */
-    struct access_log_store store; /* that thread's */
-    uint64_t forget_ns;            /* loop time at which the trails' hour is over */
-    uint64_t trim_ns;              /* ... and at which old files are looked for */
+    struct pool *pool;             /* owned, or NULL; has one thread, to keep the order */
+    struct access_log_store store; /* used only by that thread */
+    uint64_t forget_ns;            /* loop time at which deduplication starts over */
+    uint64_t trim_ns;              /* loop time at which expired files are next removed */
     uint64_t written_while_low;    /* bytes, since the disk became low */
-    bool failing;                  /* the log has said so */
+    bool failing;                  /* a failure has been reported */
 };
 
-/* As access_log_dedup_find; NULL also when this node makes no notes. */
+/* As access_log_dedup_find, but also returns NULL if the access log is off. */
 struct trail *access_log_trail(struct node *n, const struct access_log_dedup_name *name);
 
-/* Has new notes written, and old ones removed. */
+/* Starts writing new entries and removing expired files. */
 void access_log_tick(struct node *n);
 
-/* Writes what waits, and frees. Before the gRPC server is freed. */
+/* Writes the pending entries and frees the log. Call it before the gRPC server is freed. */
 void access_log_close(struct node *n);
 
 /* Persons.Looks. */

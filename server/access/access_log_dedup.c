@@ -35,9 +35,9 @@ struct trail {
     struct key key;
 };
 
-/* What is known of all trails stands in one table, without a keyed hash or an allocation for each
- * name, which would cost a third of a row that is read. Names that were chosen to collide find no
- * place within PROBES, and are only noted again. */
+/* The names of all trails share one table. A keyed hash or an allocation for each name would add a
+ * third to the cost of reading a row. A name that was chosen to collide finds no slot within
+ * PROBES, and is merely logged again. */
 struct access_log_dedup_known {
     uint32_t number;         /* 0: free */
     uint32_t hash, at, size; /* of the name, in `names` */
@@ -136,7 +136,7 @@ struct trail *access_log_dedup_find(struct access_log_dedup *t,
     return t->last->everybody ? NULL : t->last;
 }
 
-/* Whether the name is known under that number; if not, and `learn`, it is from now on. */
+/* Returns whether the name is known under that number. With `learn`, an unknown name is added. */
 static bool knows(struct access_log_dedup *t, uint32_t number, struct bytes name, bool learn)
 {
     const uint32_t hash = crc32c(number * UINT32_C(0x9e3779b1), name.data, name.size);

@@ -21,7 +21,7 @@ enum {
     TOKEN_SIZE = 16
 };
 
-/* ---- notes ---- */
+/* ---- entries ---- */
 
 static inline uint8_t *text_put(uint8_t *at, struct bytes text)
 {
@@ -212,12 +212,12 @@ err access_log_store_trim(struct access_log_store *s, uint64_t now_ns, struct er
 
 /* ---- reading ---- */
 
-/* A token counts the party's own notes, not bytes: it tells nothing of what others have. */
+/* A page token counts the party's own entries, not bytes, so it reveals nothing about others. */
 struct reading {
     struct bytes party;
     struct arena *arena;
     uint64_t from_ns;
-    uint64_t file, told; /* the file that is read, and how many of its notes are told */
+    uint64_t file, told; /* the current file, and how many of its entries were returned */
     struct looks_reply page;
 };
 
@@ -232,7 +232,7 @@ static void keep(struct reading *r, struct look look)
     r->told++;
 }
 
-/* False: the page was full first. */
+/* Returns false if the page fills before the end of the file. */
 static bool scan(struct reading *r, struct bytes content)
 {
     struct cursor c = cursor_of(content);

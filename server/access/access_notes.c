@@ -20,7 +20,8 @@ static struct trail *trail_of(const struct principal *s, enum access_kind kind,
     return access_log_trail(s->node, &name);
 }
 
-/* A person whom the contract does not name infers only her own file, even if others occur in it. */
+/* A person whom the contract does not name has inferred rights only to that person's own file, even
+ * if others occur in it. */
 static bool reads_others(const struct contract_view *v)
 {
     bool others = v->s->token.kind != TOKEN_PERSON;
@@ -30,7 +31,7 @@ static bool reads_others(const struct contract_view *v)
     return others;
 }
 
-/* NULL: nothing is to be logged, except what the policy opens. */
+/* Returns NULL if only what the policy opens is to be logged. */
 static struct trail *trail_in(const struct contract_view *v, enum access_kind kind)
 {
     return reads_others(v) ? trail_of(v->s, kind, v->contract.name) : NULL;
@@ -297,7 +298,7 @@ static void note_strings(struct word_search *search, struct bytes json)
     }
 }
 
-/* False: nothing of this event is logged. */
+/* Returns false if nothing of this event is logged. */
 static bool word_search_begin(const struct principal *s, enum access_kind kind,
                               struct bytes contract, struct bytes action, struct word_search *ret)
 {

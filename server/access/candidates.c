@@ -284,9 +284,9 @@ static void add_readable(struct search *s, const struct wanted_records *wanted)
     }
 }
 
-/* Whoever reads an event whole also reads its tables, so her own candidates are most of the
- * contract's records, at a seek per table and page. A person's are few, unlike an action's.
- * The index has no terms for governance actions. */
+/* A caller who reads an event whole also reads its tables, so that caller's candidates are most of
+ * the contract's records, at a seek per table and page. A person's are few, unlike an action's. The
+ * index has no terms for governance actions. */
 static bool actions_are_fewer(const struct principal *who, const struct wanted_records *wanted)
 {
     if (wanted->contract_count != 1 ||

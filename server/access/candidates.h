@@ -18,7 +18,7 @@ enum candidates_end {
     CANDIDATES_SCAN,    /* scan all pages: the index does not help this read */
 };
 
-/* The first keys within a range of the place's table. */
+/* Finds the first candidate keys within a range of the place's table. */
 enum candidates_end candidates_rows(const struct principal *who, const struct ledger_place *place,
                                     const struct kv_range *range, struct index_matches *matches);
 
@@ -28,7 +28,8 @@ struct wanted_records {
     size_t contract_count, action_count;
 };
 
-/* The first positions from `from` on. They suffice for the wanted records. */
+/* Finds the first candidate positions from `from` on. They include every wanted record that the
+ * caller may read. */
 enum candidates_end candidates_records(const struct principal *who,
                                        const struct wanted_records *wanted, uint64_t from,
                                        struct index_matches *matches);

@@ -16,19 +16,19 @@ struct contract_view {
     struct bytes parties[IDENTITY_PARTIES_MAX];
 };
 
-/* False: there is no such contract. */
+/* Returns false if there is no such contract. */
 bool view_open(const struct principal *s, struct bytes contract, struct contract_view *ret);
 
 /* Opens the contract that owns a stored key or key prefix, and describes the key as an item.
- * False: it is an issuance account, or unknown. */
+ * Returns false for an issuance account or an unknown key. */
 bool view_open_key(const struct principal *s, struct bytes key, struct contract_view *ret,
                    struct rules_item *ret_item);
 
-/* The same for the table of a place; the item has no key. False: the place is invalid. */
+/* The same for the table of a place. Returns false if the place is invalid. */
 bool view_open_table(const struct principal *s, const struct ledger_place *place,
                      struct contract_view *ret, struct rules_subject *ret_table);
 
-/* How much the policy opens to the caller. */
+/* Returns how much of the subject the read policy opens to the caller. */
 enum rules_reach view_policy_reach(const struct contract_view *v,
                                    const struct rules_subject *subject);
 
@@ -38,7 +38,8 @@ enum rules_reach view_reach(const struct contract_view *v, const struct rules_su
 /* Whether the policy marks data as sensitive, and strict reads protect them. */
 bool view_sensitive(const struct contract_view *v);
 
-/* Whether the event touches a secret table of this contract. One that today's version lacks may. */
+/* Whether the event touches a secret table of this contract. If the contract has secret tables, an
+ * event that today's version lacks is assumed to. */
 bool view_event_secret(const struct contract_view *v, struct bytes action);
 
 /* Whether it is a secret table of which the caller does not read every row. */

@@ -31,7 +31,7 @@ static bool names(const struct contract_view *v, const struct rules_item *item,
     return rules_filter_owns(&v->book, item, &(struct rules_reader){.owns = test, .ctx = v});
 }
 
-/* The rows found are judged one by one; this decides on the fact that there are no others. */
+/* The rows found are checked one by one; this decides on the fact that there are no others. */
 static bool sees_range(const struct contract_view *v, const struct rules_item *item)
 {
     const enum rules_reach reach = view_reach(v, &item->subject);
@@ -63,7 +63,7 @@ static bool sees_read(const struct contract_view *v, const struct rules_item *it
                      (kind == LEDGER_READ_MISSING && sees_current_row(v, *item));
 }
 
-/* False: no expression gets this value. */
+/* Returns false for a read whose value reaches no expression. */
 static bool open_read(const struct principal *who, const struct ledger_read *read,
                       struct contract_view *ret, struct rules_item *ret_item)
 {

@@ -22,32 +22,33 @@
 struct node;
 
 struct party_index {
-    struct kv *kv;         /* owned; NULL: closed */
-    uint64_t size;         /* records covered */
-    uint64_t retry_ns;     /* loop time before which it stays closed */
-    uint64_t examined;     /* rows and records that reads have judged, with or without it */
-    bool wanted;           /* a read has asked for it */
-    struct loop_task task; /* builds it (server/service/indexed.h) */
-    uint32_t step_records; /* how many fill a step, judging by the last one */
+    struct kv *kv;     /* owned; NULL: closed */
+    uint64_t size;     /* records covered */
+    uint64_t retry_ns; /* loop time before which it stays closed */
+    uint64_t examined; /* rows and records that reads have examined, with or without the index */
+    bool wanted;       /* a read has asked for it */
+    struct loop_task task; /* builds the index (server/service/indexed.h) */
+    uint32_t step_records; /* how many records fill a step, estimated from the last step */
     uint64_t in_use_until_ns;
     uint64_t removed_for; /* the height of the last sweep after which it was deleted */
     uint64_t owed;        /* records to add before the next block */
-    /* The last request: one of thousands of events spans many steps, and its block is large. */
+    /* A cache of the last request, because one with thousands of events spans many steps and its
+     * block is large. */
     uint8_t request_hash[32];
     uint64_t signer_term;
 };
 
 void party_index_close(struct node *n);
 
-/* After a pruning, deletes it with the names that it holds; the next read rebuilds it. To be called
- * before purge_second, which reports when the disk is free of them. */
+/* After a pruning, deletes the index, which holds pruned names; the next read rebuilds it. Call it
+ * before purge_second, which reports when the disk is free of those names. */
 void party_index_second(struct node *n);
 
 /* Whether the disk has room for a step of this index, or of the row index. */
 bool party_index_has_space(const struct node *n);
 
-/* Adds the next few records. False: there are none, or it cannot be written now, as on a
- * disk that is nearly full. */
+/* Adds the next few records. Returns false if there are none, or if the index cannot be written
+ * now, as on a nearly full disk. */
 bool party_index_step(struct node *n);
 
 /* In the background alone the index would fall behind sustained writes, and every read would scan.
@@ -56,13 +57,13 @@ bool party_index_step(struct node *n);
 void party_index_applied(struct node *n, uint64_t records);
 bool party_index_keep_pace(struct node *n);
 
-/* Whether it covers all records, after adding a few. Only then may it be searched. */
+/* Adds a few records, and returns whether the index covers all. Only then may it be searched. */
 bool party_index_ready(struct node *n);
 
 /* ---- terms ---- */
 
-/* The term of a value has an empty scope. That of an event, table, account family or emitted event
- * has its contract's name; with an empty text it stands for the whole contract. */
+/* The term of a value has an empty scope. The scope of an event, table, account family or emitted
+ * event is its contract's name; with an empty text, the term stands for the whole contract. */
 uint64_t party_index_term(struct bytes scope, struct bytes text);
 
 /* Stands for the governance actions that everybody reads, in the scope of their contract. */
@@ -71,10 +72,12 @@ uint64_t party_index_term(struct bytes scope, struct bytes text);
 /* Whether the index holds such a value: amounts, dates and times are left out. */
 bool party_index_holds(struct bytes value);
 
-/* Takes the next string value off canonical JSON, with its escapes. False: there is none. */
+/* Takes the next string value off canonical JSON, with its escapes. Returns false if there is
+ * none. */
 bool party_index_next_value(struct bytes *json, struct bytes *ret);
 
-/* The first positions from `from` on. False if the index has failed, or the arena is full. */
+/* Finds the first positions with that term from `from` on. Returns false if the index has failed or
+ * the arena is full. */
 bool party_index_records(struct node *n, uint64_t term, uint64_t from,
                          struct index_matches *matches);
 

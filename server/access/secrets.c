@@ -61,8 +61,8 @@ bool secrets_keeper(const struct principal *s, struct bytes contract, struct byt
 
 /* ---- decisions ---- */
 
-/* Marks the kept tables of a version, with those that it uses, and nothing else. False: it has
- * none, or not that event. */
+/* Marks the kept tables of a version, with those that it uses, and nothing else. Returns false if
+ * the version has no such table, or lacks the event. */
 static bool find_kept(const struct principal *s, const struct rules_program *p, struct bytes action,
                       struct arena *a, struct rules_secrets *ret)
 {

@@ -12,8 +12,8 @@
 /* Whether the place is in a secret table, whoever asks. */
 bool secrets_table(const struct principal *s, const struct ledger_place *place);
 
-/* The same by index in the contract's newest version; NULL: it has none. Valid until the next
- * block. */
+/* Returns a flag for each table of the contract's newest version that says whether it is secret, or
+ * NULL if none is. The array is valid until the next block. */
 const bool *secrets_tables(const struct principal *s, struct bytes contract);
 
 /* Whether a stored key or key prefix is of a table that is kept from the caller. */

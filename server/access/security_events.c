@@ -65,7 +65,7 @@ void security_note_refusal(const struct grpc_call *call, enum reason reason)
     const struct tls_peer *peer = grpc_call_peer(call);
     char identity[IDENTITY_TEXT_SIZE] = "";
     struct session_token token;
-    if (!reason_is_denial(reason) || method == NULL || sessions_is_door(method)) {
+    if (!reason_is_denial(reason) || method == NULL || sessions_is_sign_in(method)) {
         return;
     }
     if (peer != NULL && peer->has_identity) {

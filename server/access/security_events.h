@@ -12,14 +12,14 @@ struct node;
 /* Call it once a second. */
 void security_events_second(struct node *n);
 
-/* A sign-in, its failure or a sign-out of that party. `reason` is NONE unless it failed. */
+/* Logs a sign-in, a failed sign-in or a sign-out. `reason` is NONE except for a failure. */
 void security_note_session(const struct grpc_call *call, enum security_event event,
                            struct bytes party, const uint8_t *key, enum reason reason);
 
-/* Any refused call; only a denial is logged. */
+/* Call it for every refused call. Only denials are logged. */
 void security_note_refusal(const struct grpc_call *call, enum reason reason);
 
-/* Any request that this call has had recorded; only changes of keys are logged. */
+/* Call it for every request that a call has had recorded. Only changes of keys are logged. */
 void security_note_request(const struct grpc_call *call, struct bytes party,
                            const struct ledger_answer *answer);
 

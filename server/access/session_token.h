@@ -24,11 +24,11 @@ struct session_token {
     char party[NAME_BYTES_MAX + 1]; /* "" in a challenge */
 };
 
-/* Its text, with a NUL. */
+/* Writes the token as NUL-terminated text. */
 void session_token_print(const struct session_token *p, const struct hmac *key,
                          char ret[SESSION_TOKEN_TEXT_SIZE]);
 
-/* False, and nothing is written: session_token_print did not make it with this key. */
+/* Returns false, and writes nothing, unless session_token_print made the text with this key. */
 bool session_token_parse(struct bytes text, const struct hmac *key, struct session_token *ret);
 
 #endif

@@ -99,7 +99,7 @@ static const struct hmac *own_key(struct sessions *s)
     return s->key;
 }
 
-/* ---- a session that is shown ---- */
+/* ---- a session that a call presents ---- */
 
 bool sessions_find(const struct grpc_call *call, struct session_token *ret)
 {
@@ -205,7 +205,7 @@ bool sessions_admit(const struct node *n, const struct session_token *p, const c
 
 /* ---- opening ---- */
 
-bool sessions_is_door(const struct grpc_method *method)
+bool sessions_is_sign_in(const struct grpc_method *method)
 {
     return method->on_message == sessions_challenge_call ||
            method->on_message == sessions_open_call;
@@ -260,7 +260,8 @@ static bool is_signed(const struct node *n, const struct open_request *q)
     return holds;
 }
 
-/* The party that the request names, or else the one that has or had its key. Empty: none. */
+/* The party that the request names, or else the one that has or had its key. Empty if there is
+ * none. */
 static struct bytes party_of(const struct node *n, const struct open_request *q)
 {
     uint8_t key_id[SHA256_SIZE];
@@ -312,7 +313,7 @@ static struct refusal take_party(const struct node *n, const struct open_request
     return (struct refusal){.reason = REASON_NONE};
 }
 
-/* The signature comes before the party: only who has a key learns whose it is. */
+/* The signature is checked before the party, so that only a key's holder learns whose key it is. */
 static struct refusal judge(struct node *n, const struct open_request *q, struct session_token *p)
 {
     const uint64_t now_ns = loop_now_ns(n->loop);
@@ -332,7 +333,7 @@ static struct refusal judge(struct node *n, const struct open_request *q, struct
     return take_party(n, q, p);
 }
 
-static bool has_time_for_stranger(struct sessions *s, uint64_t now_ns)
+static bool may_check_anonymous_sign_in(struct sessions *s, uint64_t now_ns)
 {
     if (s->second != now_ns / NS_PER_S) {
         s->second = now_ns / NS_PER_S;
@@ -380,7 +381,7 @@ void sessions_open_call(struct grpc_call *call, struct bytes message)
     if (failed(open_request_decode(message, &a, &q, &why))) {
         no = refusal_of(REASON_BAD_REQUEST, "%s", why.text);
     } else if (grpc_call_peer(call) == NULL &&
-               !has_time_for_stranger(&n->sessions, loop_now_ns(n->loop))) {
+               !may_check_anonymous_sign_in(&n->sessions, loop_now_ns(n->loop))) {
         no = refusal_of(REASON_BUSY, "too many open a session at once; try later, or another node");
     } else {
         no = judge(n, q, &p);

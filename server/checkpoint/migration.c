@@ -26,7 +26,7 @@
 
 #define AGAIN_NS (600 * NS_PER_S)          /* after a kill, or when space ran out */
 #define FAILED_AGAIN_NS (86400 * NS_PER_S) /* after a process that failed by itself */
-#define TOLD_EVERY_NS (30 * NS_PER_S)      /* how far it is */
+#define TOLD_EVERY_NS (30 * NS_PER_S)      /* between progress messages */
 enum {
     BEHIND_MAX = 200, /* blocks that another voter may lack: it may have to lead at once */
 };
@@ -63,7 +63,7 @@ static void stand_back(void)
     }
 }
 
-err layout_remake(const struct config *c, uint32_t level, struct errtext *reterr)
+err migration_remake(const struct config *c, uint32_t level, struct errtext *reterr)
 {
     const struct fileops files = fileops_system();
     const struct checkpoint_paths paths = {.files = &files, .data = c->data};
@@ -134,7 +134,7 @@ static void give_up(struct node *n, const char *why)
 {
     struct checkpoint_paths p = checkpoint_paths_of(n);
     struct errtext text;
-    layout_done(n);
+    migration_done(n);
     disk_budget_end(n, DISK_WORK_MIGRATION);
     n->layout.again_ns = loop_now_ns(n->loop) + AGAIN_NS;
     log_warn("the state stays in its older layout for now: %s", why);
@@ -143,7 +143,7 @@ static void give_up(struct node *n, const char *why)
     }
 }
 
-void layout_restart(struct node *n)
+void migration_restart(struct node *n)
 {
     if (n->config.file != NULL && is_wanted(n)) {
         n->layout.made = false;
@@ -152,14 +152,14 @@ void layout_restart(struct node *n)
     }
 }
 
-/* Nothing is wanted: the state came from another node, perhaps, while one was made. */
+/* Discards a migration that is no longer needed, for example after a snapshot was installed. */
 static void clear_rest(struct node *n)
 {
     struct checkpoint_paths p = checkpoint_paths_of(n);
     struct errtext why;
     if (!n->layout.cleared) {
         n->layout.cleared = true;
-        layout_done(n);
+        migration_done(n);
         if (failed(migration_give_up(&p, &why))) {
             log_warn("%s", why.text);
         }
@@ -188,7 +188,7 @@ static void look_after(struct node *n)
              killed ? "signal" : "code", killed ? WTERMSIG(status) : WEXITSTATUS(status));
 }
 
-void layout_done(struct node *n)
+void migration_done(struct node *n)
 {
     if (n->layout.worker != 0) {
         (void)kill(n->layout.worker, SIGKILL); /* it may be, at any moment */
@@ -225,8 +225,9 @@ static void replace_state(struct node *n)
     }
 }
 
-/* Every voter answers and is level, so that a majority goes on while this node is silent. */
-static bool others_are_well(struct node *n, const struct consensus_status *s)
+/* Whether every voter answers and has caught up, so that a majority works while this node
+ * reopens. */
+static bool others_have_caught_up(struct node *n, const struct consensus_status *s)
 {
     const uint64_t now = loop_now_ns(n->loop);
     bool well = !s->installing && !s->changing;
@@ -246,7 +247,7 @@ static void exchange_if_fit(struct node *n)
     const bool busy = n->checkpoints.fetch.phase != FETCH_IDLE || n->checkpoints.cutting != 0 ||
                       n->checkpoints.taking != TAKING_NOTHING || n->repair.wanted;
     /* The turn lapses some seconds after the swap, when the others know how far behind it is. */
-    if (busy || !others_are_well(n, &s) ||
+    if (busy || !others_have_caught_up(n, &s) ||
         !disk_budget_ask(n, DISK_WORK_MIGRATION, (struct disk_need){.pauses_node = true})) {
         return;
     }
@@ -266,7 +267,7 @@ static void exchange(struct loop_task *task)
         n->checkpoints.taking != TAKING_NOTHING || n->failure[0] != '\0') {
         return; /* the next second asks again */
     }
-    n->layout.made = false; /* if it is too old by now another process goes on with it */
+    n->layout.made = false; /* if the new state is too old by now, another process updates it */
     notify_work_begin();
     host_reopen(n, replace_state);
     notify_work_end();
@@ -274,7 +275,7 @@ static void exchange(struct loop_task *task)
     loop_post(n->loop, &n->restored_task);
 }
 
-void layout_second(struct node *n)
+void migration_second(struct node *n)
 {
     if (n->config.file == NULL || n->draining || n->failing[0] != '\0' || n->failure[0] != '\0') {
         return;
@@ -290,12 +291,12 @@ void layout_second(struct node *n)
     }
 }
 
-void layout_init(struct node *n)
+void migration_init(struct node *n)
 {
     loop_task_init(&n->layout.task, exchange, n);
 }
 
-err layout_prepare(struct node *n, const struct logstore_recovered *r, struct errtext *reterr)
+err migration_prepare(struct node *n, const struct logstore_recovered *r, struct errtext *reterr)
 {
     struct checkpoint_paths p = checkpoint_paths_of(n);
     struct errtext why;

@@ -17,21 +17,21 @@ struct node;
 
 /* ---- the node ---- */
 
-/* At start, before the state is opened: puts in place what was made, if the log goes on from it. */
-err layout_prepare(struct node *n, const struct logstore_recovered *r,
-                   struct errtext *reterr) ERR_MUST_USE;
-void layout_init(struct node *n);
-/* Once a second: begins, looks after the process, exchanges the state. */
-void layout_second(struct node *n);
-/* Removes what was made so far, which holds something that was erased since. */
-void layout_restart(struct node *n);
-/* Ends the process. */
-void layout_done(struct node *n);
+/* At startup, before the state is opened: installs a finished migration if the log continues it. */
+err migration_prepare(struct node *n, const struct logstore_recovered *r,
+                      struct errtext *reterr) ERR_MUST_USE;
+void migration_init(struct node *n);
+/* Call it once a second. Starts and supervises the process, and swaps the state when it is done. */
+void migration_second(struct node *n);
+/* Discards the new state, because it holds data that has been erased since. */
+void migration_restart(struct node *n);
+/* Kills the process, if there is one. */
+void migration_done(struct node *n);
 
 /* ---- the process: `concordatd --remake LEVEL` ---- */
 
-/* Makes the state of this configuration's data directory again, for a ledger of that level: what is
- * on disk may be from before it was raised. */
-err layout_remake(const struct config *c, uint32_t level, struct errtext *reterr) ERR_MUST_USE;
+/* Rebuilds the state in the storage format of that feature level. The level is a parameter because
+ * the state on disk may date from before it was raised. */
+err migration_remake(const struct config *c, uint32_t level, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

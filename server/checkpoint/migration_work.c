@@ -28,8 +28,8 @@ static struct checkpoint_path made_of(const struct checkpoint_paths *p)
 
 /* ---- making ---- */
 
-/* The state as it was at its last flush. All its files are held open from the start, so whoever
- * runs on it may merge them away; one that goes while they are opened means another try. */
+/* Opens the state as of its last flush. All its files are held open, so the running node may
+ * compact them away. If one disappears during the opening, this tries again. */
 static err open_present(const struct checkpoint_paths *p, struct kv **ret, struct errtext *reterr)
 {
     struct checkpoint_path now = checkpoint_path(p, "state", NULL);
@@ -50,7 +50,7 @@ static err open_making(const struct checkpoint_paths *p, const struct migration_
     struct checkpoint_path making = making_of(p);
     struct kv_options options = {.layout = plan->layout};
     ledger_kv_families(&options);
-    memory_share(plan->memory_mib, &options, ledger);
+    memory_size_caches(plan->memory_mib, &options, ledger);
     TRY(tree_make(p->files, making.text, reterr));
     TRY(kv_open(making.text, &options, ret, reterr));
     if (kv_layout(*ret) == plan->layout) {
@@ -61,8 +61,8 @@ static err open_making(const struct checkpoint_paths *p, const struct migration_
     return err_fail(reterr, ERR_CONFLICT, "%s has another layout", making.text);
 }
 
-/* Comparing a large state takes long. What came meanwhile is applied, and again what came during
- * that, until it is little. */
+/* Comparing a large state takes long. This applies the blocks that arrived meanwhile, and repeats
+ * until few remain. */
 static err catch_up(const struct checkpoint_paths *p, struct kv *to,
                     const struct migration_plan *plan, const struct ledger_options *ledger,
                     struct errtext *reterr)
@@ -87,7 +87,8 @@ static err catch_up(const struct checkpoint_paths *p, struct kv *to,
     return e;
 }
 
-/* Goes on with what is there. CONFLICT, CORRUPT: that is of no use, or the state is not. */
+/* Continues the rebuild. CONFLICT and CORRUPT mean that the partial or the current state is
+ * unusable. */
 static err make(const struct checkpoint_paths *p, const struct migration_plan *plan,
                 struct errtext *reterr)
 {
@@ -110,7 +111,7 @@ static err make(const struct checkpoint_paths *p, const struct migration_plan *p
     return e;
 }
 
-/* What an earlier run has made is gone on with, whole or not. */
+/* Resumes from the result of an earlier run, finished or not. */
 static err take_up(const struct checkpoint_paths *p, struct errtext *reterr)
 {
     struct checkpoint_path making = making_of(p);

@@ -14,27 +14,29 @@
 #include "server/checkpoint/checkpoint_work.h"
 
 struct migration_plan {
-    uint32_t layout;     /* wanted */
-    uint32_t memory_mib; /* that it may take */
+    uint32_t layout;     /* the storage format to build */
+    uint32_t memory_mib; /* the memory limit of the rebuild */
     struct remake_watch watch;
 };
 
-/* Makes data/state.made. FULL: what is made stays, and whoever gives it up removes it. AGAIN: the
- * watch ended it. CONFLICT: the blocks give another state than there is. UNSUPPORTED, CORRUPT,
- * IO. */
+/* Builds data/state.made. Fails with FULL if the disk is full (the partial state stays until
+ * migration_give_up), AGAIN if the plan's watch stopped it, CONFLICT if the blocks yield a
+ * different state, or with UNSUPPORTED, CORRUPT or IO. */
 err migration_make(const struct checkpoint_paths *p, const struct migration_plan *plan,
                    struct errtext *reterr) ERR_MUST_USE;
 
-/* Puts data/state.made in the place of data/state, which must not be open and whose signed heads it
- * gets. log_first, log_last: the entries that the log has. *ret_switched: false if there is none
- * that it goes on from; then data/state is as it was, also on failure. */
+/* Replaces data/state, which must be closed, with data/state.made, and copies the signed tree heads
+ * over. log_first and log_last are the range of the log. If there is no new state that the log
+ * continues, *ret_switched is false and data/state is unchanged. After a failure, call
+ * migration_recover. */
 err migration_switch(const struct checkpoint_paths *p, uint64_t log_first, uint64_t log_last,
                      bool *ret_switched, struct errtext *reterr) ERR_MUST_USE;
 
-/* Finishes a switch that a crash interrupted; at start, before anything looks at data/state. */
+/* Cleans up after an interrupted switch, and restores the old state if data/state is missing. Call
+ * it at startup, before anything opens data/state. */
 err migration_recover(const struct checkpoint_paths *p, struct errtext *reterr) ERR_MUST_USE;
 
-/* Removes what was made, of any degree. */
+/* Removes the new state, finished or not. */
 err migration_give_up(const struct checkpoint_paths *p, struct errtext *reterr) ERR_MUST_USE;
 
 /* Whether a finished migration lacks blocks that the state has. Both must be closed. */

@@ -15,7 +15,7 @@
 #include "storage/tree.h"
 
 #define PAUSE_NS_MIN (2 * NS_PER_S)   /* between two markers: the others may not have been ready */
-#define PAUSE_NS_MAX (600 * NS_PER_S) /* doubled up to this, for each costs all a checkpoint */
+#define PAUSE_NS_MAX (600 * NS_PER_S) /* the pause doubles, as each marker costs a snapshot */
 #define MEASURE_EVERY_NS (10 * NS_PER_S)
 #define LATE_NS (3600 * NS_PER_S)
 
@@ -156,7 +156,7 @@ static void measure_begin(struct node *n)
         return;
     }
     if (j->height != p->measured_height) {
-        layout_restart(n);
+        migration_restart(n);
     }
     p->phase = PURGE_MEASURE;
 }

@@ -1,4 +1,4 @@
-/* The rewrite of tables after erasures and prunings: what it needs, and doing it.
+/* Estimates and performs the rewrite of RocksDB's table files after erasures and prunings.
  *
  * It runs in pieces of one column family or key range each, the cheapest first. A piece's old
  * tables are freed before the next one starts, unless a snapshot or a backup links to them. So
@@ -15,7 +15,7 @@ struct purge_need {
     uint64_t peak_bytes; /* the most by which the free space falls; an upper bound */
 };
 
-/* Of rewriting these ranges, after the `released` copies are removed. */
+/* Returns what rewriting these ranges needs once the `released` copies are removed. */
 struct purge_need purge_work_need(struct kv *kv, const struct erasures_ranges *ranges,
                                   const struct kv_copies *released);
 
@@ -24,7 +24,7 @@ struct purge_need purge_work_need(struct kv *kv, const struct erasures_ranges *r
  * room_bytes, until the next call or purge_work_rewrite. */
 void purge_work_hold_back(struct kv *kv, const struct erasures_ranges *ranges, uint64_t room_bytes);
 
-/* Errors as kv_purge. */
+/* Rewrites the ranges. Fails like kv_purge. */
 err purge_work_rewrite(struct kv *kv, const struct erasures_ranges *ranges, uint64_t free_bytes_min,
                        struct errtext *reterr) ERR_MUST_USE;
 

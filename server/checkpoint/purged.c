@@ -14,7 +14,7 @@ enum {
     VERSION = 1,
     ITEM_BYTES = 16,
     FRAME_BYTES = 1 + 4,
-    ITEMS_MAX = 65536, /* the first ones go then: the next one speaks for them, with a later time */
+    ITEMS_MAX = 65536, /* older entries are dropped; the next one covers them */
     BYTES_MAX = FRAME_BYTES + ITEMS_MAX * ITEM_BYTES,
 };
 

@@ -1,5 +1,5 @@
-/* data/purged: when this node's disk was free of all that the ledger had erased up to a height.
- * data/pruned says the same of pruned history, which unlike an erasure leaves backups alone.
+/* The file data/purged records when this node's disk became free of all data erased up to a height.
+ * data/pruned does the same for pruned history, which may stay in backups.
  *
  *   u8 version | ascending { u64 height, u64 Unix seconds } | u32 CRC-32C
  *
@@ -21,18 +21,20 @@ struct purged {
     size_t count;
 };
 
-/* Empty if there is no such file, and on failure. CORRUPT, UNSUPPORTED, LIMIT, IO. */
+/* *ret is empty if the file is missing, and on failure. Fails with CORRUPT, UNSUPPORTED, LIMIT or
+ * IO. */
 err purged_read(const struct fileops *files, const char *data, const char *file, struct purged *ret,
                 struct errtext *reterr) ERR_MUST_USE;
 
-/* Adds one above all, durably; unchanged on failure. FULL, IO. */
+/* Durably adds an entry, whose height must be the greatest. Fails with FULL or IO, and then the
+ * list is unchanged. */
 err purged_add(const struct fileops *files, const char *data, struct purged *p, struct purged_at at,
                struct errtext *reterr) ERR_MUST_USE;
 
-/* The greatest height; 0: none. */
+/* Returns the greatest height, or 0 if the list is empty. */
 uint64_t purged_height(const struct purged *p);
 
-/* Since when what was erased at that height is gone; 0: it is not. */
+/* Returns the Unix time since which the data erased at that height is gone, or 0 if it is not. */
 uint64_t purged_since(const struct purged *p, uint64_t height);
 
 #endif

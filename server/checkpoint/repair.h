@@ -8,9 +8,9 @@ struct node;
 
 void repair_init(struct node *n);
 void repair_done(struct node *n);
-/* A place of the state cannot be read: replaces it from the other nodes, as soon as that can be. */
+/* Reports an unreadable part of the state. The repair starts as soon as it can. */
 void repair_wanted(struct node *n);
-/* Once a second: begins, or says what it waits for. */
+/* Call it once a second. Starts a wanted repair, or reports what the repair waits for. */
 void repair_second(struct node *n);
 
 #endif

@@ -1,4 +1,4 @@
-/* Reads everything on the disk again, a slice at a time, before damage is needed. */
+/* The scrub rereads the disk in slices, to find corruption before the data is needed. */
 #ifndef SERVER_CHECKPOINT_SCRUB_H
 #define SERVER_CHECKPOINT_SCRUB_H
 
@@ -13,9 +13,10 @@ struct scrub_facts {
 };
 err scrub_open(struct node *n, struct errtext *reterr) ERR_MUST_USE;
 void scrub_close(struct node *n);
-/* Once a second: the next slice, or a new round when it is time. */
+/* Call it once a second. Reads the next slice, or starts a round when one is due. */
 void scrub_second(struct node *n);
-/* Waits for the slice under way and gives the round up: before log or state are replaced. */
+/* Waits for the current slice and abandons the round. Call it before the log or state is
+ * replaced. */
 void scrub_stop(struct node *n);
 struct scrub_facts scrub_facts(const struct node *n);
 

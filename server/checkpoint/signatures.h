@@ -33,14 +33,14 @@ void signatures_update(struct node *n);
 /* Whether every signature collected for the snapshot is on disk. */
 bool signatures_durable(const struct checkpoint *c);
 
-/* Sends these snapshots' notes unless the peer has them already. False: the link did not take them,
- * so the snapshots must not be reported yet. */
+/* Sends these snapshots' notes unless the peer has them already. Returns false if the link did not
+ * take them; then the snapshots must not be reported yet. */
 bool signatures_send(struct node *n, uint64_t peer, const struct checkpoint *const list[],
                      size_t count);
 /* A link went up or down, so the peer may have lost what was sent. */
 void signatures_link_changed(struct node *n, uint64_t peer);
 
-/* Frames SIGNATURES and CHARTER. */
+/* Frames SIGNATURES and TRUST_LIST. */
 void signatures_received(struct node *n, uint64_t from, struct bytes frame);
 void signatures_trust_list_received(struct node *n, uint64_t from, struct bytes frame);
 

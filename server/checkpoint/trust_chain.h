@@ -1,5 +1,5 @@
-/* The latest trust list (ledger/trust/trust_list.h) that a lagging node has verified. It starts at the
- * node's own state and follows the chain of trust as a client does, so that the node can check
+/* The latest trust list (ledger/trust/trust_list.h) that a lagging node has verified. It starts at
+ * the node's own state and follows the chain of trust as a client does, so that the node can check
  * signatures of keys and nodes that were added while it was away. No I/O. */
 #ifndef SERVER_CHECKPOINT_TRUST_CHAIN_H
 #define SERVER_CHECKPOINT_TRUST_CHAIN_H
@@ -10,8 +10,8 @@
 
 struct trust_chain;
 
-/* The trust list after the ledger's last block, owned by the caller. NULL if it has none, because too
- * few institutions run a node. */
+/* Returns the trust list after the ledger's last block; the caller frees it. Returns NULL if there
+ * is none, because too few institutions run a node. */
 struct trust_chain *trust_chain_new(const struct ledger *l);
 /* Accepts NULL. */
 void trust_chain_free(struct trust_chain *t);

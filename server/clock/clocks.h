@@ -23,15 +23,16 @@ struct clocks {
 void clocks_open(struct node *n);
 void clocks_second(struct node *n);
 
-/* The link to that peer is up; its link to this node has come up or gone down. */
+/* Call the first when the link to that peer is up, and the second when the peer's link to this node
+ * comes up or goes down. */
 void clocks_greet(struct node *n, uint64_t id);
 void clocks_reconnected(struct node *n, uint64_t id);
 
-/* The frame CLOCK. */
+/* Handles the frame CLOCK. */
 void clocks_receive(struct node *n, uint64_t from, struct bytes frame);
 
-/* The wall clock in any other frame of a peer. May be called in a callback of the driver, as may
- * all functions below. */
+/* Takes the wall clock from any other frame of a peer. May be called in a callback of the driver,
+ * as may all functions below. */
 void clocks_heard(struct node *n, uint64_t from, uint64_t clock_ns);
 
 /* Brings n->clocks.time up to date. Wakes the block builder when ledger time has stepped. */
@@ -40,20 +41,21 @@ const struct time_verdict *clocks_update(struct node *n);
 /* Whether a block would get the wrong time, because a step is near or the time is disputed. */
 bool clocks_hold_blocks(struct node *n);
 
-/* Ledger time as of that call, for a leader's next block and for its timers. It may be before the
- * last block. */
+/* Returns ledger time as of the last clocks_update, for a leader's next block and for its timers.
+ * It may be earlier than the last block. */
 uint64_t clocks_leader(struct node *n);
 
-/* Whether blocks are held for more than a few seconds, so that requests should not wait. */
+/* Returns true, with a refusal in *ret, if blocks have been held for too long to let requests
+ * wait. */
 bool clocks_refuse(const struct node *n, struct refusal *ret);
 
-/* The latest time that the clocks support: what is ahead of it is ahead of the present. */
+/* Returns the latest time that the clocks support. Any later time is in the future. */
 uint64_t clocks_latest(struct node *n);
 
-/* A time that has passed even if this node's clock is ahead: for deleting by age. */
+/* Returns a time that has passed even if this node's clock is ahead, for deleting by age. */
 uint64_t clocks_earliest(struct node *n);
 
-/* As ledger_time_confirm, and tells the peers. */
+/* As ledger_time_confirm, and reports the confirmation to the peers. */
 bool clocks_confirm(struct node *n, uint64_t said_ns);
 
 /* The name of an institution of the verdict. The view lasts until the members change. */

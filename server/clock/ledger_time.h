@@ -13,7 +13,7 @@
  *
  * A node starts at its last block, which may be days old. Its time is *agreed* once a majority
  * backs it, by their clocks or by vouching. Until then it vouches for nothing and stamps nothing.
- * Where no majority backs its time, it believes a node whose time is agreed, or else a majority of
+ * Where no majority backs its time, it follows a node whose time is agreed, or else a majority of
  * the clocks, but for at most CLOCK_SLOW_NS_MAX.
  *
  * Only institutions with a voter count. `now_ns` is monotonic time; other times are Unix time. */
@@ -28,7 +28,7 @@
 #include "base/limits.h"
 #include "server/clock/peer_clock.h"
 
-/* Of a leader's stamp over a majority's ledger time, whose reports may be late. */
+/* How far a leader's stamp may be ahead of a majority's ledger time, whose reports may be late. */
 #define CLOCK_LEAD_NS_MAX (5 * NS_PER_S)
 /* Times that differ by less are not worth stopping the ledger for. */
 #define CLOCK_DISPUTE_NS (30 * NS_PER_S)
@@ -45,10 +45,10 @@ struct time_member {
     bool votes;
 };
 
-/* What a node tells the others. Releases up to 0.4 tell only their clock. */
+/* What a node reports to the others. Releases up to 0.4 report only their clock. */
 struct time_report {
     uint64_t clock_ns;     /* its wall clock */
-    uint64_t time_ns;      /* its ledger time; 0: not agreed. Release 0.5.0 always tells one */
+    uint64_t time_ns;      /* its ledger time; 0: not agreed. Release 0.5.0 always sends one */
     uint64_t confirmed_ns; /* the present, according to its officer; 0: no confirmation */
 };
 

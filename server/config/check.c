@@ -1,5 +1,5 @@
-/* concordatd --check: what a start would refuse, told beside a node that may be running: without
- * its state, and without leaving anything behind. */
+/* concordatd --check reports what a start would refuse. It is safe beside a running node, because
+ * it neither opens the state nor leaves anything behind. */
 #include "server/node.h"
 
 #include <errno.h>
@@ -91,7 +91,7 @@ static err check_pair(const struct checking *k, struct cert_facts *ret, struct e
     err e = keyfile_read_public(c->certificate, &chain, reterr);
     e = failed(e) ? e : keyfile_read_secret(c->private_key, &key, reterr);
     if (!failed(e)) {
-        /* Whom it trusts is the ledger's affair; only one must be there. */
+        /* The ledger decides which CAs are trusted; the context merely needs one. */
         const struct tls_ca ca = {.cert = k->genesis->institutions[0].ca_certs[0]};
         const struct tls_options options = {.server = true,
                                             .cas = &ca,

@@ -9,8 +9,8 @@
 #include "base/require.h"
 #include "server/config/config.h"
 
-err files_clients(uint64_t files, uint32_t own, uint32_t wanted, uint32_t *ret_clients,
-                  struct errtext *reterr)
+err fd_limit_clients(uint64_t files, uint32_t own, uint32_t wanted, uint32_t *ret_clients,
+                     struct errtext *reterr)
 {
     require(ret_clients != NULL);
     uint64_t left = files > own ? files - own : 0;
@@ -24,7 +24,7 @@ err files_clients(uint64_t files, uint32_t own, uint32_t wanted, uint32_t *ret_c
     return err_ok();
 }
 
-err files_share(struct config *config, struct errtext *reterr)
+err fd_limit_apply(struct config *config, struct errtext *reterr)
 {
     struct rlimit now;
     if (getrlimit(RLIMIT_NOFILE, &now) != 0) {
@@ -36,7 +36,7 @@ err files_share(struct config *config, struct errtext *reterr)
     }
     uint32_t wanted = config->clients_max;
     uint32_t own = FILES_RESERVED + (config->metrics != NULL ? FILES_METRICS : 0);
-    TRY(files_clients(now.rlim_cur, own, wanted, &config->clients_max, reterr));
+    TRY(fd_limit_clients(now.rlim_cur, own, wanted, &config->clients_max, reterr));
     if (config->clients_max < wanted) {
         log_warn("this process may open %llu files: %u clients at once instead of %u",
                  (unsigned long long)now.rlim_cur, config->clients_max, wanted);

@@ -6,7 +6,7 @@
 
 #include "base/limits.h"
 
-/* One limit in bytes; "max", and what no machine has, are none. */
+/* Reads one limit, in MiB. Returns UINT32_MAX for "max", a huge value or an unreadable file. */
 static uint32_t read_limit(const char *path)
 {
     char text[32] = "";
@@ -22,7 +22,8 @@ static uint32_t read_limit(const char *path)
                : (uint32_t)(bytes >> 20);
 }
 
-/* The limits of a group and of all that it lies in. A container may see its own as the root. */
+/* Returns the lowest limit of a group and its ancestors. A container may see its own as the
+ * root. */
 static uint32_t least_of(const char *root, char *group, const char *file)
 {
     char path[4096];
@@ -58,7 +59,7 @@ uint32_t memory_allowed_mib(void)
     return least;
 }
 
-void memory_share(uint32_t mib, struct kv_options *kv, struct ledger_options *ledger)
+void memory_size_caches(uint32_t mib, struct kv_options *kv, struct ledger_options *ledger)
 {
     if (mib >= MEMORY_MIB) {
         return;

@@ -8,10 +8,10 @@
 #include "ledger/ledger.h"
 #include "storage/kv.h"
 
-/* The least limit of the control groups that this process is in, in MiB; at most MEMORY_MIB. */
+/* Returns the lowest memory limit of this process's control groups in MiB, at most MEMORY_MIB. */
 uint32_t memory_allowed_mib(void);
 
-/* Sets the sizes for a process of so many MiB; from MEMORY_MIB on they are the usual ones. */
-void memory_share(uint32_t mib, struct kv_options *kv, struct ledger_options *ledger);
+/* Sizes caches and buffers for a process of `mib` MiB. From MEMORY_MIB on, the defaults stay. */
+void memory_size_caches(uint32_t mib, struct kv_options *kv, struct ledger_options *ledger);
 
 #endif

@@ -13,7 +13,7 @@
 
 struct node;
 
-/* A corrupt file is rebuilt from peers. UNSUPPORTED, IO. */
+/* A corrupt file is rebuilt from peers. Fails with UNSUPPORTED or IO. */
 err attest_open(struct node *n, struct errtext *reterr) ERR_MUST_USE;
 /* The worker must have stopped. */
 void attest_close(struct node *n);
@@ -33,10 +33,10 @@ void attest_received(struct node *n, uint64_t from, struct bytes frame);
  * The first time, the confirmation is also stored and sent to all peers. */
 void attest_confirm(struct node *n, const struct ledger_erasure *erasure, struct buf *ret);
 
-/* The stored note, or an empty one. Valid until the next event. */
+/* Returns the stored note, or an empty one. It is valid until the next event. */
 struct bytes attest_note(const struct node *n, enum attestation_kind kind, uint64_t key);
 
-/* The link with the smallest tree size from `size` on; likewise. */
+/* Returns the note of the link with the smallest tree size from `size` on, under the same terms. */
 struct bytes attest_head_from(const struct node *n, uint64_t size);
 
 /* The height of the latest trust list change that a signed tree head covers; 0: none. */

@@ -47,13 +47,13 @@ const struct member_peer *members_peer_known(const struct node *n, uint64_t id)
 bool members_hears(const struct node *n, uint64_t id)
 {
     const struct member_peer *p = members_peer_known(n, id);
-    return p != NULL && p->proven && !p->copy && levels_suit(n, id);
+    return p != NULL && p->proven && !p->copy && levels_supported_by(n, id);
 }
 
 bool members_speaks_to(const struct node *n, uint64_t id)
 {
     const struct member_peer *p = members_peer_known(n, id);
-    return (p == NULL || !p->other_disk) && levels_suit(n, id);
+    return (p == NULL || !p->other_disk) && levels_supported_by(n, id);
 }
 
 bool members_may_tell(struct node *n, uint64_t id, uint64_t pause_ns)
@@ -106,7 +106,7 @@ void members_link(struct node *n, uint64_t peer, enum peer_direction direction, 
     } else if (up) {
         send_disk(n, peer, FRAME_DISK, n->members.disk.disk);
         send_start(n, peer);
-        levels_tell(n, peer);
+        levels_send(n, peer);
     }
 }
 
@@ -180,7 +180,7 @@ void members_started(struct node *n, uint64_t from, struct bytes frame)
     struct start heard = {.number = f.number, .run_count = f.runs.size / RUN_SIZE};
     memcpy(heard.runs, f.runs.data, f.runs.size);
     memcpy(p->run, f.runs.data, RUN_SIZE);
-    enum start_judgement judgement = starts_judge(s, from, &heard);
+    enum start_judgement judgement = starts_classify(s, from, &heard);
     p->copy = judgement == START_OF_COPY;
     if (p->copy) {
         alarm_copy(n, p);

@@ -1,6 +1,6 @@
-/* Who is kept out of a ledger that was founded with a non-hosting member. Its data is for the
- * hosts alone, whoever joins or loses a node later. In any other ledger every member may read, with
- * or without a node. Loop thread only. */
+/* Keeps non-hosting members from reading a ledger whose genesis had one. Its data is for the hosts
+ * alone, whoever joins or loses a node later. In any other ledger every member may read, with or
+ * without a node. Loop thread only. */
 #ifndef SERVER_MEMBERS_HOSTS_H
 #define SERVER_MEMBERS_HOSTS_H
 

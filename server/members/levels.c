@@ -9,7 +9,7 @@
 #include "server/host.h"
 #include "server/parts.h"
 
-void levels_tell(struct node *n, uint64_t to)
+void levels_send(struct node *n, uint64_t to)
 {
     struct buf frame;
     buf_init(&frame, 8);
@@ -21,7 +21,7 @@ void levels_tell(struct node *n, uint64_t to)
     buf_done(&frame);
 }
 
-void levels_heard(struct node *n, uint64_t from, struct bytes frame)
+void levels_received(struct node *n, uint64_t from, struct bytes frame)
 {
     struct member_peer *p = members_peer(n, from);
     uint32_t known = 0;
@@ -30,7 +30,7 @@ void levels_heard(struct node *n, uint64_t from, struct bytes frame)
         return;
     }
     p->level_known = known;
-    if (levels_suit(n, from)) {
+    if (levels_supported_by(n, from)) {
         alarm_clear(n, ALARM_OUTDATED, from);
     }
 }
@@ -50,15 +50,15 @@ uint32_t levels_known_by(const struct node *n, uint64_t id)
     return id == n->id ? ledger_level_known(n->ledger) : told == 0 ? 1 : told;
 }
 
-bool levels_suit(const struct node *n, uint64_t id)
+bool levels_supported_by(const struct node *n, uint64_t id)
 {
     return levels_known_by(n, id) >= ledger_level(n->ledger);
 }
 
 /* ---- raising ---- */
 
-/* The first who could not follow, or is not there to say so; NULL: all can. */
-static const struct ledger_node *who_lacks(const struct node *n, uint32_t level)
+/* Returns the first node that is unreachable or lacks the level, or NULL if there is none. */
+static const struct ledger_node *first_node_lacking(const struct node *n, uint32_t level)
 {
     for (size_t i = 0; i < n->members.count; i++) {
         const struct ledger_node *row = &n->members.rows[i];
@@ -79,7 +79,7 @@ bool levels_admit(struct node *n, const struct ledger_admission *a, struct refus
     }
     const struct ledger_level_facts *facts =
         a->raises_to <= ledger_level_known(n->ledger) ? ledger_level_facts(a->raises_to) : NULL;
-    const struct ledger_node *lacks = who_lacks(n, a->raises_to);
+    const struct ledger_node *lacks = first_node_lacking(n, a->raises_to);
     if (facts == NULL) {
         *ret =
             refusal_of(REASON_CHANGE_REFUSED,
@@ -103,13 +103,13 @@ bool levels_admit(struct node *n, const struct ledger_admission *a, struct refus
     return false;
 }
 
-/* ---- who cannot follow ---- */
+/* ---- outdated nodes ---- */
 
 static void alarm_lacking(struct node *n, const struct ledger_node *row)
 {
     struct peer_status link;
     const struct member_peer *p = members_peer_known(n, row->id);
-    if (row->id == n->id || p == NULL || p->level_known == 0 || levels_suit(n, row->id) ||
+    if (row->id == n->id || p == NULL || p->level_known == 0 || levels_supported_by(n, row->id) ||
         failed(peer_status(n->links, row->id, &link)) || !link.in_up) {
         return;
     }

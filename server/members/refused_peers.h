@@ -47,8 +47,8 @@ void peer_refuse_for_a_while(struct node *n, uint64_t id, const char *reason);
 
 bool peer_is_refused(const struct node *n, uint64_t id);
 
-/* The nodes that a value of `refuse_peers` names; it may be NULL. INVALID if an entry is unknown,
- * ambiguous or this node: *ret then holds the other entries. */
+/* Finds the nodes that a value of `refuse_peers` names; `setting` may be NULL. Fails with INVALID
+ * if an entry is unknown, ambiguous or this node. *ret then holds the other entries. */
 err refused_peers_resolve(const struct node *n, const char *setting, struct peer_set *ret,
                           struct errtext *reterr) ERR_MUST_USE;
 
@@ -59,7 +59,8 @@ void refused_peers_configure(struct node *n, const struct peer_set *named);
  * second: the table may have changed since it was written, and the node must start all the same. */
 void refused_peers_open(struct node *n);
 
-/* Decides who is refused now and updates the alarms. True: the links must follow. */
+/* Decides who is refused now and updates the alarms. Returns true if the set has changed, so that
+ * the links must be updated. */
 bool refused_peers_review(struct node *n);
 
 void refused_peers_second(struct node *n);

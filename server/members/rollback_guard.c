@@ -101,7 +101,8 @@ static bool has_run(const struct start *s, const struct run *run)
     return at < s->run_count && !is_same(run, &none);
 }
 
-enum start_judgement starts_judge(const struct starts *s, uint64_t node, const struct start *heard)
+enum start_judgement starts_classify(const struct starts *s, uint64_t node,
+                                     const struct start *heard)
 {
     const struct start_seen *known = &s->seen[place_of(s, node)];
     if (known == &s->seen[s->seen_count] || known->node != node) {

@@ -52,22 +52,24 @@ struct starts {
     size_t seen_count;
 };
 
-/* Decodes strictly. CORRUPT, UNSUPPORTED. */
+/* Decodes strictly. Fails with CORRUPT or UNSUPPORTED. */
 err starts_decode(struct bytes wire, struct starts *ret, struct errtext *reterr) ERR_MUST_USE;
 void starts_encode(const struct starts *s, struct buf *ret);
 
 enum start_judgement { START_KNOWN, START_NEW, START_OF_COPY };
-enum start_judgement starts_judge(const struct starts *s, uint64_t node, const struct start *heard);
+enum start_judgement starts_classify(const struct starts *s, uint64_t node,
+                                     const struct start *heard);
 
-/* Remembers a start that was judged; *ret_changed: it has to be saved. FULL at NODES_EVER_MAX. */
+/* Records a classified start, and sets *ret_changed if the file must be saved. Fails with FULL at
+ * NODES_EVER_MAX nodes. */
 err starts_note(struct starts *s, uint64_t node, const struct start *heard,
                 enum start_judgement judgement, bool *ret_changed) ERR_MUST_USE;
 
-/* Counts this start, durably. CORRUPT, UNSUPPORTED, FULL, IO. */
+/* Counts this start durably. Fails with CORRUPT, UNSUPPORTED, FULL or IO. */
 err starts_open(const char *data, const struct run *run, struct starts *ret,
                 struct errtext *reterr) ERR_MUST_USE;
 
-/* Two syncs. FULL, IO. */
+/* Writes the file, which takes two syncs. Fails with FULL or IO. */
 err starts_save(const char *data, const struct starts *s, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -95,7 +95,7 @@ void backups_heard(struct node *n, uint64_t from, struct bytes frame)
     }
 }
 
-/* A stopped node's backup still exists. One that runs and tells of none has lost its `backups`. */
+/* A stopped node's backup still exists. A running node that reports none has lost its `backups`. */
 static struct frame_backup backup_of(struct node *n, uint64_t id)
 {
     if (id == n->id) {

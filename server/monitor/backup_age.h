@@ -1,6 +1,6 @@
 /* Monitors the age of the latest verified backup in the `backups:` directory. A network mount can
- * hang, so it is read by at most one thread of the resolver pool. Nodes tell each other of
- * their backups, so that any status shows them all. Loop thread only. */
+ * hang, so it is read by at most one thread of the resolver pool. Nodes report their backups to
+ * each other, so that any status shows them all. Loop thread only. */
 #ifndef SERVER_MONITOR_BACKUP_AGE_H
 #define SERVER_MONITOR_BACKUP_AGE_H
 
@@ -21,11 +21,11 @@ struct backups {
     struct pool_job job;
     char *folder; /* owned; NULL: none is configured */
     uint8_t ledger_id[32];
-    bool reading;         /* the job is out */
-    bool read;            /* it came back once */
+    bool reading;         /* a worker runs the job */
+    bool read;            /* the job has finished at least once */
     uint32_t epoch;       /* the ledger's: a backup from before its recovery does not count */
     uint64_t asked_ns;    /* loop time */
-    struct proved latest; /* the job's while it is out */
+    struct proved latest; /* the worker's while it runs the job */
     struct proved proved;
     struct peer_backup peers[NODES_MAX];
 };

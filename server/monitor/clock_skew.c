@@ -12,14 +12,14 @@ static uint64_t distance(uint64_t a, uint64_t b)
     return a > b ? a - b : b - a;
 }
 
-enum clock_verdict clock_skew_judge(const struct time_verdict *v, uint64_t clock_ns)
+enum clock_verdict clock_skew_classify(const struct time_verdict *v, uint64_t clock_ns)
 {
     size_t near = 0;
     for (size_t i = 0; i < v->count; i++) {
         near += distance(v->clocks[i].clock_ns, v->median_ns) <= CLOCK_AHEAD_NS_MAX;
     }
     if (distance(clock_ns, v->median_ns) <= CLOCK_AHEAD_NS_MAX) {
-        return CLOCK_WELL;
+        return CLOCK_IN_SYNC;
     }
     if (near <= v->count / 2) {
         return CLOCK_DOUBTFUL;
@@ -119,9 +119,9 @@ void clock_skew_second(struct node *n)
         struct time_source *s = &t->sources[i];
         uint64_t clock_ns = 0;
         const enum clock_verdict verdict = ledger_time_clock_of(t, i, &clock_ns)
-                                               ? clock_skew_judge(&t->verdict, clock_ns)
-                                               : CLOCK_WELL;
-        s->wrong_seconds = verdict == CLOCK_WELL ? 0 : s->wrong_seconds + 1;
+                                               ? clock_skew_classify(&t->verdict, clock_ns)
+                                               : CLOCK_IN_SYNC;
+        s->wrong_seconds = verdict == CLOCK_IN_SYNC ? 0 : s->wrong_seconds + 1;
         if (s->wrong_seconds >= WRONG_SECONDS) {
             raise_wrong(n, s->member.id, verdict, distance(clock_ns, t->verdict.median_ns));
         }

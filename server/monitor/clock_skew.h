@@ -12,12 +12,13 @@
 
 struct node;
 
-enum clock_verdict { CLOCK_WELL, CLOCK_AHEAD, CLOCK_BEHIND, CLOCK_DOUBTFUL };
+enum clock_verdict { CLOCK_IN_SYNC, CLOCK_AHEAD, CLOCK_BEHIND, CLOCK_DOUBTFUL };
 
-/* Judges one node's clock by the institutions' clocks. Pure. */
-enum clock_verdict clock_skew_judge(const struct time_verdict *v, uint64_t clock_ns);
+/* Compares one node's clock with the institutions' clocks. Pure. */
+enum clock_verdict clock_skew_classify(const struct time_verdict *v, uint64_t clock_ns);
 
-/* How far that node's clock is ahead of the median (negative: behind); false: it is not heard. */
+/* Finds how far that node's clock is ahead of the median; negative means behind. Returns false if
+ * its clock is not known. */
 bool clocks_offset(const struct node *n, uint64_t id, int64_t *ret_ns);
 
 /* Each second, after clocks_second: raises the alarms whose cause has lasted some seconds. */

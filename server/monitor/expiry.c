@@ -40,8 +40,8 @@ static void say_left(int64_t days_left, char ret[40])
     }
 }
 
-void expiry_tell(struct node *n, enum alarm_code code, const struct ledger_node *about,
-                 int64_t days_left)
+void expiry_update_alarm(struct node *n, enum alarm_code code, const struct ledger_node *about,
+                         int64_t days_left)
 {
     const struct expiry_step *step = expiry_step(days_left);
     char left[40];
@@ -70,7 +70,7 @@ void expiry_second(struct node *n)
         const struct ledger_node *row = &n->members.rows[i];
         const struct told *t = gossip_of(n, row->id);
         if (t != NULL && t->id == row->id) {
-            expiry_tell(n, ALARM_CERTIFICATE, row, t->certificate_days_left);
+            expiry_update_alarm(n, ALARM_CERTIFICATE, row, t->certificate_days_left);
         }
     }
 }

@@ -13,7 +13,8 @@ struct node;
 /* The open directions between this node and a peer; a vote needs both. */
 enum way { WAY_NONE, WAY_IN, WAY_OUT, WAY_BOTH };
 
-/* ret_silent_ms: since bytes last came from that peer; UINT64_MAX: never. */
+/* *ret_silent_ms is the time since bytes last came from that peer, or UINT64_MAX if none ever
+ * did. */
 enum way mesh_way(const struct node *n, uint64_t id, uint64_t *ret_silent_ms);
 
 /* Whether the peer `from` currently has this alarm about that node (0: about none). */

@@ -234,8 +234,8 @@ static void split_path(const char *path, struct label ret[2])
     ret[1] = (struct label){"method", bytes_text(slash + 1)};
 }
 
-/* Of each method the calls that went well are there from the start, so that rates have a beginning;
- * the other results once there is one. */
+/* Each method's series for successful calls exists from the start, so that rates can be computed.
+ * Other results appear once they occur. */
 static void show_calls(struct view *v)
 {
     size_t count = 0;
@@ -332,7 +332,7 @@ static const struct {
                        "Bytes received from the peer."},
 };
 
-/* NAN: nobody knows. What a silent node said last is old. */
+/* Unknown values are NAN, which includes the last report of a silent node. */
 static void read_peer(const struct view *v, const struct node_status *s, double ret[PEER_FIGURES])
 {
     struct peer_status link = {.id = 0};
@@ -392,7 +392,7 @@ static void show_certificates(struct view *v)
     }
 }
 
-/* The first of this kind about this node? Others may have told it in other words. */
+/* Whether this is the first alarm of its kind about its node. Several nodes may report it. */
 static bool is_first(const struct status_reply *s, size_t at)
 {
     const struct alarm_status *a = &s->alarms[at];
@@ -406,8 +406,8 @@ static bool is_first(const struct status_reply *s, size_t at)
     return true;
 }
 
-/* Each kind is there, about nobody and not raised, so that an alert on it is seen to work; 1 for
- * each node that one is about. */
+/* Every kind of alarm has a series without a node, so that an alert on it can be seen to work. Each
+ * node that it concerns gets a series with the value 1. */
 static void show_alarms(struct view *v)
 {
     static const char NAME[] = "concordat_alarm";
@@ -436,7 +436,7 @@ static void show_alarms(struct view *v)
     }
 }
 
-/* Of what ends, as this node sees it: an alert at each step is a new one. */
+/* Exports the step that each expiry alarm has reached, so that each step raises a new alert. */
 static void show_steps(struct view *v)
 {
     static const char NAME[] = "concordat_alarm_step_days";

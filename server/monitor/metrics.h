@@ -1,6 +1,6 @@
-/* The figures of a node for monitoring. What happens is counted here, in memory; whatever status
- * knows is read when somebody asks. docs/reference/metrics.md has the list; names and labels are a
- * promise: dashboards and alerts of others use them. Loop thread only. */
+/* A node's Prometheus metrics. Events are counted here, in memory; values from the status are read
+ * at each scrape. docs/reference/metrics.md lists them. Keep names and labels stable, because
+ * users' dashboards and alerts depend on them. Loop thread only. */
 #ifndef SERVER_MONITOR_METRICS_H
 #define SERVER_MONITOR_METRICS_H
 
@@ -11,11 +11,11 @@
 
 struct node;
 
-enum { METRICS_REASONS = 64 }; /* numbers of reasons are below */
+enum { METRICS_REASONS = 64 }; /* above every reason code */
 
 struct metrics_method {
     uint64_t ended[GRPC_STATUS_MAX + 1]; /* calls, by status */
-    struct latency_buckets took;         /* those with one answer */
+    struct latency_buckets took;         /* of unary calls */
 };
 
 struct metrics {

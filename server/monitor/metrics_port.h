@@ -1,4 +1,4 @@
-/* The address for those who watch this node: HTTP, `metrics:` in node.yaml. */
+/* The HTTP port for metrics and health checks, `metrics:` in node.yaml. */
 #ifndef SERVER_MONITOR_METRICS_PORT_H
 #define SERVER_MONITOR_METRICS_PORT_H
 
@@ -6,8 +6,8 @@
 
 struct node;
 
-/* Listens if it is configured. INVALID: no address. Whatever else goes wrong is said in the log,
- * and the node goes on without: nobody's ledger waits for figures. */
+/* Listens if a port is configured. Fails with INVALID for a malformed address. Any other failure is
+ * only logged, because the ledger must run without metrics too. */
 err metrics_port_open(struct node *n, struct errtext *reterr) ERR_MUST_USE;
 
 /* Harmless when it is not open. */

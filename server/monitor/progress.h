@@ -44,7 +44,7 @@ struct progress_monitor {
 /* Takes the samples, and raises or clears this node's alarm. */
 void progress_second(struct node *n);
 
-/* Whether that node, which may be this one, reports a stall; a stall of its log. */
+/* Whether that node, which may be this one, reports any stall, or a stall of its log. */
 bool progress_reports_stall(struct node *n, uint64_t id);
 bool progress_reports_log_stall(struct node *n, uint64_t id);
 

@@ -24,7 +24,8 @@ static void put_value(struct buf *out, struct bytes value)
     }
 }
 
-/* Without the closing brace: a histogram adds `le`. Says whether there is an opening one. */
+/* Omits the closing brace, because a histogram adds `le`. Returns whether it wrote an opening
+ * one. */
 static bool put_labels(struct buf *out, const struct label labels[], size_t count)
 {
     for (size_t i = 0; i < count; i++) {

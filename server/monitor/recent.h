@@ -1,5 +1,5 @@
 /* The recent elections and commit latencies that Status reports. They are kept in memory only, so
- * they begin with the process. All zero is a fresh one. Pure; loop thread. */
+ * they begin with the process. An all-zero struct is empty. Pure; loop thread. */
 #ifndef SERVER_MONITOR_RECENT_H
 #define SERVER_MONITOR_RECENT_H
 

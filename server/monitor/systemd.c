@@ -24,7 +24,7 @@ enum { STATUS_BYTES_MAX = 512, MOVES_MIN_US = 10000 };
 #define ALIVE_LONGER ALIVE "\nEXTEND_TIMEOUT_USEC=60000000" /* several beats */
 
 static struct manager {
-    int fd; /* -1: nobody is to be told */
+    int fd; /* -1 if there is no service manager */
     struct sockaddr_un to;
     socklen_t to_size;
     uint64_t beat_ns;
@@ -38,7 +38,7 @@ static struct manager {
     } work;
 } manager = {.fd = -1};
 
-/* False: it did not get through. The loop does not wait for a manager that is busy. */
+/* Returns false if the message was not sent. The loop does not wait for a busy service manager. */
 static bool say(const char *words)
 {
     ssize_t sent = sendto(manager.fd, words, strlen(words), MSG_DONTWAIT | MSG_NOSIGNAL,

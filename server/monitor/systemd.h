@@ -8,28 +8,29 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Reads who is to be told, and how often. Once, before threads start. */
+/* Reads the socket and the watchdog interval from the environment. Call it once, before threads
+ * start. */
 void notify_start(void);
 
-/* How often notify_alive is due, at least twice in each interval of the watchdog; 0: nobody
- * listens. */
+/* Returns how often notify_alive is due, at least twice per watchdog interval, or 0 if there is no
+ * service manager. */
 uint64_t notify_beat_ns(void);
 
-/* One line for `systemctl status`; sent if it is another one than before. */
+/* Sends one line for `systemctl status`, if it differs from the last one. */
 void notify_status(const char *text);
 
-/* The start is over. Once is enough: what did not get through is said again by notify_alive. */
+/* Reports that startup is complete. If the message is lost, notify_alive repeats it. */
 void notify_ready(void);
 
-/* The loop runs. Until notify_ready this also gives the start more time: a node that waits for
- * others, or fetches a checkpoint, is well. */
+/* Reports that the loop runs. Before notify_ready it also extends the startup timeout, because a
+ * node that waits for peers or downloads a snapshot is healthy. */
 void notify_alive(void);
 
 void notify_stopping(void);
 
-/* Work during which the loop cannot say that it runs: opening, closing or exchanging the state. A
- * thread says so in its place while the process uses the processor or its disk, so that a hung one
- * is found all the same. Not nested. */
+/* These enclose work that blocks the loop: opening, closing or replacing the state. Meanwhile a
+ * thread feeds the watchdog, but only while the process uses the CPU or the disk, so a hang is
+ * still detected. They must not be nested. */
 void notify_work_begin(void);
 void notify_work_end(void);
 

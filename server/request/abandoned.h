@@ -29,7 +29,7 @@ struct abandoned_requests {
     size_t next;
 };
 
-/* This one is given up; nothing if it was not forwarded. */
+/* Remembers an abandoned request. Does nothing if it was not forwarded. */
 void abandoned_add(struct abandoned_requests *a, const struct inflight *r, uint64_t now_ns);
 
 /* The other node has answered the token, or has reconnected. */

@@ -230,7 +230,7 @@ static void pass_void(struct node *n, const char *why)
                 "entry %llu, proposed in term %llu by %.*s, is no block of this ledger: %s",
                 (unsigned long long)n->applying.index, (unsigned long long)term, (int)name.size,
                 (const char *)name.data, why);
-    void_proposer_judge(n);
+    void_proposer_check(n);
     if (!ledger_apply_void(n->ledger, n->applying.index)) {
         node_fail_as_leader(n, "the state cannot be written: %s", ledger_failure(n->ledger));
         return;

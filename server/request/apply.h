@@ -1,4 +1,4 @@
-/* From the log to the ledger: blocks are applied in slices between the loop's other work. */
+/* Applies committed blocks to the ledger, in time slices between the loop's other work. */
 #ifndef SERVER_REQUEST_APPLY_H
 #define SERVER_REQUEST_APPLY_H
 
@@ -8,12 +8,13 @@
 struct node;
 
 void apply_init(struct node *n);
-/* Blocks were appended to the log: their signatures go to the workers. */
+/* Call it when blocks were appended to the log. Workers start to verify their signatures. */
 void apply_appended(struct node *n, const struct consensus_job *job);
-/* The last valid block of the log, on which the next one builds: entries that are appended and not
- * applied are judged as the apply will judge them. NOT_FOUND: one is not on this disk yet. */
+/* Finds the last valid block of the log, on which the next one builds. Unapplied entries are
+ * validated as apply will validate them. Fails with NOT_FOUND if an entry is not on this disk
+ * yet. */
 err apply_tail(struct node *n, struct ledger_block_facts *ret, struct errtext *reterr) ERR_MUST_USE;
-/* The same among the entries before that index, which is not applied. */
+/* The same among the entries before `index`, which must not be applied yet. */
 err apply_tail_before(struct node *n, uint64_t index, struct ledger_block_facts *ret,
                       struct errtext *reterr) ERR_MUST_USE;
 

@@ -131,11 +131,12 @@ static enum consensus_answer propose(struct node *n, uint64_t stamp, struct infl
     return answer;
 }
 
-/* A control block that is not accepted is no block at all, so what admission found is not enough: another
- * control block, or a copy of this one that an earlier leader proposed, may stand before it, and a node
- * may have gone back to an older release. It waits until all before it is applied, and is judged as
- * the very next block. True: it waits, or was answered. */
-static bool control_block_is_valid(struct node *n, uint64_t stamp)
+/* A control block that is not accepted is void, so its admission is not enough. Another control
+ * block, or a copy that an earlier leader proposed, may precede it, and a node may have been
+ * downgraded. It therefore waits until all earlier blocks are applied, and is then validated as the
+ * very next block. Returns true if the first queued request is a control block that must wait, or
+ * that has just been answered or refused. */
+static bool control_block_is_held(struct node *n, uint64_t stamp)
 {
     struct arena a;
     struct ledger_admission again;
@@ -197,7 +198,7 @@ static struct inflight *take_ready(struct node *n, uint64_t stamp, bool behind, 
     return first;
 }
 
-/* Chooses the requests of the next block, which may be none. False: there is to be no block now. */
+/* Chooses the requests of the next block, which may be none. Returns false if no block is due. */
 static bool choose(struct node *n, uint64_t stamp, bool timers_due, struct inflight **ret_first,
                    uint32_t *ret_count)
 {
@@ -205,12 +206,12 @@ static bool choose(struct node *n, uint64_t stamp, bool timers_due, struct infli
     const bool behind = ledger_timers_behind(n->ledger, stamp);
     const bool draining = n->timer_blocks.draining;
     if (((draining || (behind && !timer_blocks)) && n->chain.count > 0) ||
-        control_block_is_valid(n, stamp)) {
+        control_block_is_held(n, stamp)) {
         return false; /* A backlog of timers goes block by block; a control block waits for all others. */
     }
     const bool for_timers = timers_due && !(behind && timer_blocks_yield(n));
     if (!draining && (n->purge.marker_wanted || (for_timers && timer_blocks))) {
-        n->purge.marker_wanted = false; /* who needs one asks until it has come */
+        n->purge.marker_wanted = false; /* a node that needs one asks until it has come */
         return true;
     }
     *ret_first = take_ready(n, stamp, behind, ret_count);

@@ -63,7 +63,7 @@ static void read_ready(struct read_wait *w, const struct refusal *unread)
         grpc_call_set_user(call, NULL);
     }
     if (unread == NULL) {
-        submit_judge(n, bytes_of(d->envelope, d->size), d->waiter, true);
+        submit_validate(n, bytes_of(d->envelope, d->size), d->waiter, true);
     } else {
         struct refusal no = refusal_of(
             unread->reason, "this node may be behind, and could not ask: %.300s", d->refusal.text);

@@ -3,7 +3,7 @@
  * client would then submit a new one and pay twice. Such a refusal is sent only once the state
  * includes everything committed before the request arrived:
  *
- *   refused > held > this node has caught up (reads.h) > validated again > to */
+ *   refused > held > this node has caught up (reads.h) > validated again > accepted or refused */
 #ifndef SERVER_REQUEST_DEFERRED_REFUSALS_H
 #define SERVER_REQUEST_DEFERRED_REFUSALS_H
 
@@ -18,15 +18,15 @@ struct deferred_refusals {
     size_t bytes; /* of their envelopes */
 };
 
-/* Whether a later state may judge a request otherwise that is refused for this reason. */
+/* Whether a request that is refused for this reason might be accepted on a later state. */
 bool refusal_may_be_stale(enum reason reason);
 
-/* Holds a request that was refused, until it can be judged for good. False, and the refusal says
- * that there is no room: too many are held. */
+/* Holds a refused request until it can be validated on a current state. If too many are held,
+ * changes *refusal to BUSY and returns false. */
 bool deferred_refusals_add(struct node *n, struct bytes envelope, struct waiter w,
                            struct refusal *refusal);
 
-/* Forgets those that other nodes brought; the calls of clients are gone already. */
+/* Frees the held requests that peers forwarded. The clients' calls must have ended already. */
 void deferred_refusals_done(struct node *n);
 
 #endif

@@ -34,11 +34,11 @@ enum {
 struct watched {
     struct buf envelope; /* of the latest request that failed; its signatures are good */
     uint8_t request_hash[32];
-    char party[NAME_BYTES_MAX + 1]; /* empty: a free place */
+    char party[NAME_BYTES_MAX + 1]; /* empty in a free slot */
     bool governance;
     bool several; /* different requests have failed */
     bool served;  /* another one that this node forwarded was recorded meanwhile */
-    /* The failure that is not judged yet, because its excuse may still come. */
+    /* The failure that is not counted yet, because its excuse may still come. */
     struct {
         uint64_t noticed_ns; /* 0: none */
         uint64_t began_ns, last_ns;
@@ -250,7 +250,7 @@ static struct watched *find(struct ignored *g, struct bytes party)
     return NULL;
 }
 
-/* A free place. For governance, a business party gives up its own. */
+/* Finds a free slot. A governing party may take the slot of a business party. */
 static struct watched *find_room(struct ignored *g, bool governance)
 {
     struct watched *room = find(g, bytes_text(""));
@@ -260,7 +260,7 @@ static struct watched *find_room(struct ignored *g, bool governance)
     return room;
 }
 
-/* Makes the request its party's latest one that failed. NULL: it is not watched. */
+/* Makes the request its party's latest one that failed. Returns NULL if it is not watched. */
 static struct watched *watch(struct node *n, const struct inflight *r)
 {
     struct ignored *g = n->ignored;
@@ -347,7 +347,7 @@ static void raise_ignores(struct node *n, const struct watched *w)
                 (unsigned long long)row->id);
 }
 
-/* Validity is judged again, on a state that has caught up with the leader's of that time. */
+/* Validity is checked again, on a state that has caught up with the leader's of that time. */
 static void judge(struct node *n, struct watched *w)
 {
     if (!is_excused(n->ignored, w) && is_valid(n, buf_bytes(&w->envelope), w->governance, false)) {

@@ -9,10 +9,10 @@
  * requests must be sent again, with the same id or a new one. Once the party is served through this
  * node, its count begins again, unless all its failures are of one request that is still missing.
  *
- * The leader's word is no excuse. What this node sees for itself is: it lags, its link broke, the
- * ledger is busy, timers are firing. A condition that the leader publishes as an alarm, such as a
- * low disk, is an excuse only while it serves nobody else. The alarm is evidence for operators and
- * no proof, so nothing is refused automatically. Loop thread. */
+ * Only what this node observes itself excuses the leader: this node lags, its link broke, the
+ * ledger is busy, or timers are firing. A condition that the leader publishes as an alarm, such as
+ * a low disk, is an excuse only while it serves nobody else. The alarm is evidence for operators
+ * and no proof, so nothing is refused automatically. Loop thread. */
 #ifndef SERVER_REQUEST_IGNORED_H
 #define SERVER_REQUEST_IGNORED_H
 

@@ -32,7 +32,7 @@ struct outcome {
     uint64_t token;                  /* of the question; 0: none is open */
     uint64_t silent[NODES_MAX];      /* nodes that have not answered it */
     size_t silent_count, open_count; /* of them, those that can hear this node */
-    bool clear;                      /* nobody has a copy: what the next read says is the answer */
+    bool clear;                      /* no node has a copy, so the next read is final */
 };
 
 static void unlink_outcome(struct outcome *o)
@@ -66,7 +66,7 @@ static void refuse(struct outcome *o, const struct refusal *no)
     outcome_free(o);
 }
 
-/* ---- is it on its way? ---- */
+/* ---- is a copy in flight? ---- */
 
 static bool under_way(const struct node *n, struct bytes party, const uint8_t id[16])
 {
@@ -106,7 +106,7 @@ static void on_timer(struct loop_timer *timer)
 {
     struct outcome *o = timer->ctx;
     if (o->token != 0) {
-        nobody_has_it(o); /* who is silent is named in the answer */
+        nobody_has_it(o); /* the answer names the silent nodes */
     } else {
         read_again(o);
     }
@@ -168,7 +168,7 @@ void outcome_asked(struct node *n, uint64_t from, struct bytes frame)
     buf_done(&reply);
 }
 
-void outcome_told(struct node *n, uint64_t from, struct bytes frame)
+void outcome_answered(struct node *n, uint64_t from, struct bytes frame)
 {
     struct frame_request_is f;
     struct outcome *o = n->outcomes.first;
@@ -312,6 +312,6 @@ void outcome_cancel(struct grpc_call *call)
 
 void outcome_init(struct node *n)
 {
-    /* An answer to a question of this node's last life must not fit one of this life. */
+    /* A reply to a question from before a restart must not match a new question. */
     n->outcomes.token_last = random_u64() >> 1;
 }

@@ -13,7 +13,7 @@
 struct usage {
     uint64_t bytes, rejections; /* today */
     uint64_t undecided;         /* events in flight, each of which may yet be rejected */
-    bool exempt;                /* found out today, when she reached a limit */
+    bool exempt;                /* found out today, on reaching a limit */
 };
 
 void person_quotas_init(struct person_quotas *q, uint64_t seed0, uint64_t seed1)
@@ -62,7 +62,7 @@ static struct usage *usage_of(struct node *n, struct bytes party)
     return usage;
 }
 
-/* In any version, so that a predecessor can finish her work and a successor begin hers. */
+/* Any version counts, so that a predecessor can finish work and a successor can begin. */
 static bool is_in_a_header(const struct ledger *l, struct bytes party)
 {
     struct arena a;

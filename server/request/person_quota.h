@@ -22,7 +22,7 @@ struct person_quotas {
 void person_quotas_init(struct person_quotas *q, uint64_t seed0, uint64_t seed1);
 void person_quotas_done(struct person_quotas *q);
 
-/* Counts a verified request. False: it does not fit, and *ret says why. */
+/* Counts a verified request. Returns false, with a refusal in *ret, if it exceeds the quota. */
 bool person_quota_charge(struct node *n, struct inflight *r, struct refusal *ret);
 
 /* For each request that ends. `answer` is NULL unless it was recorded now. */

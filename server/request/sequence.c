@@ -68,7 +68,7 @@ static void release(struct node *n, struct sequence *s)
     sequence_free(s);
 }
 
-/* False: the reply is full. */
+/* Returns false if the reply is full. */
 static bool keep_answer(const struct waiter *w, const struct ledger_answer *answer, bool duplicate)
 {
     struct sequence *s = w->sequence;
@@ -144,7 +144,7 @@ static bool may_follow(struct accepted *all, const struct ledger_admission *a, s
            ledger_cost_add(n->ledger, &all->cost, &a->cost);
 }
 
-/* False: the sequence ends before this request. */
+/* Returns false if the sequence ends before this request. */
 static bool accept_one(struct accepted *all, struct bytes envelope, struct waiter w)
 {
     struct node *n = all->node;

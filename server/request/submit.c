@@ -415,7 +415,7 @@ static void match_retry(struct node *n, struct bytes envelope, struct arena *a,
     }
 }
 
-void submit_judge(struct node *n, struct bytes envelope, struct waiter w, bool whole)
+void submit_validate(struct node *n, struct bytes envelope, struct waiter w, bool whole)
 {
     struct arena a;
     struct ledger_admission admission;
@@ -476,11 +476,11 @@ void submit_call(struct grpc_call *call, struct bytes message)
         struct refusal no = refusal_of(REASON_DENIED, "%s", CREDENTIALS_LATE);
         refusal_send(call, &no);
     } else {
-        submit_judge(n, request->envelope,
-                     (struct waiter){.call = grpc_call_ref_of(call),
-                                     .cosigned = request->wait == WAIT_COSIGNED,
-                                     .match_events = request->match_events},
-                     false);
+        submit_validate(n, request->envelope,
+                        (struct waiter){.call = grpc_call_ref_of(call),
+                                        .cosigned = request->wait == WAIT_COSIGNED,
+                                        .match_events = request->match_events},
+                        false);
     }
     arena_done(&a);
 }
@@ -502,7 +502,7 @@ void submit_forwarded(struct node *n, uint64_t from, struct bytes frame)
         host_frame_refused(n, from, "a forward without an envelope");
         return;
     }
-    submit_judge(n, f.envelope, (struct waiter){.peer = from, .token = f.token}, false);
+    submit_validate(n, f.envelope, (struct waiter){.peer = from, .token = f.token}, false);
 }
 
 /* At most so many bytes, and no half character at the end. */

@@ -1,4 +1,4 @@
-/* When the leader proposes a block for the sake of timers. They are background work:
+/* Decides when the leader proposes a block to fire timers. Timers are background work:
  *
  *   space   contracts' timers and a pruning wait while business requests are refused for lack of
  *           disk space, and the other timers of governance as long as its requests are
@@ -18,8 +18,8 @@ struct node;
 
 /* Times are those of the loop. */
 struct timer_blocks {
-    uint64_t request_ns;  /* the last block with a request was proposed */
-    uint64_t proposed_ns; /* the last block that could fire a backlog was; 0: it is applied */
+    uint64_t request_ns;  /* when the last block with a request was proposed */
+    uint64_t proposed_ns; /* the same for one that could fire a backlog; 0 once applied */
     uint64_t term, index; /* of that block */
     uint64_t resume_ns;   /* the next one waits until then, if requests keep coming */
     bool contracts_turn;  /* the last block was for governance, while others' timers were due */

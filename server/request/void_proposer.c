@@ -20,8 +20,8 @@ static enum form form_of(struct bytes wire)
     return form;
 }
 
-/* Whether a control block may have been unapplied when the entry at this index was proposed. A leader
- * proposes only while fewer than BLOCKS_PROPOSED_MAX commands are. */
+/* Whether a control block may have been unapplied when the entry at this index was proposed. A
+ * leader proposes only while fewer than BLOCKS_PROPOSED_MAX commands are. */
 static bool may_follow_control_block(struct node *n, uint64_t index)
 {
     bool may = false;
@@ -42,7 +42,7 @@ static bool may_follow_control_block(struct node *n, uint64_t index)
     return may;
 }
 
-void void_proposer_judge(struct node *n)
+void void_proposer_check(struct node *n)
 {
     const struct chained *b = chain_find(&n->chain, n->applying.index);
     require(b != NULL);

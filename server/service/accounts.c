@@ -1,5 +1,6 @@
-/* Query.Accounts. Pieces find the accounts that the caller may read, and one more, whose key is the
- * token: so neither tokens nor pages tell of the others. The balances are then read at once. */
+/* Query.Accounts. It finds a page of accounts that the caller may read, and one more, whose key is
+ * the page token. So neither tokens nor pages reveal the other accounts. The balances are then read
+ * at once. */
 #include "server/parts.h"
 #include "server/service/query.h"
 

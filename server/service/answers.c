@@ -75,8 +75,8 @@ void services_answer(const struct ledger_answer *a, bool duplicate, struct bytes
     }
     submit_reply_encode(&reply, ret);
     if (ret->overflow) {
-        /* Thousands of events with long reasons. Which was refused by which clause is told all the
-         * same; the reasons stand in the records. */
+        /* The reply has thousands of events with long reasons. Drop the reasons, which are in the
+         * records, and keep each event's clause. */
         for (size_t i = 0; i < a->outcome_count; i++) {
             reply.outcomes[i].text = bytes_of(NULL, 0);
         }

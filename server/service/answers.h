@@ -7,7 +7,7 @@
 
 struct node;
 
-/* An outcome as the services tell it; views stay those of the ledger, or lie in the arena. */
+/* Converts an outcome to its message, which points into `from` or the arena. */
 struct event_outcome services_outcome(const struct ledger_outcome *from, struct arena *a);
 /* Encodes the answer to a request as a SubmitReply, which always fits a message; receipt may be
  * empty. */

@@ -1,5 +1,5 @@
-/* Query.Balances: several accounts in one piece of the lane, so of one state. Nobody is noted as
- * looked at before it is certain that the call is answered. */
+/* Query.Balances reads several accounts in one time slice, and so from one state. Nothing goes into
+ * the access log until the call is certain to be answered. */
 #include "base/utf8.h"
 #include "server/parts.h"
 #include "server/service/query.h"
@@ -52,7 +52,7 @@ static void permit(const struct principal *who, void *request, struct refusal *n
     r->who = who;
 }
 
-/* The words of a refusal may quote a key that is cut inside a character; a message holds none. */
+/* A refusal may quote a key that is cut inside a character, but a message must be valid UTF-8. */
 static struct bytes words_of(const struct refusal *no, struct arena *a)
 {
     char *text = arena_text(a, bytes_text(no->text));

@@ -1,4 +1,4 @@
-/* Events that are tried and explained, without being recorded. */
+/* Simulate (dry run) and Explain. Neither records anything. */
 #ifndef SERVER_SERVICE_DECIDE_H
 #define SERVER_SERVICE_DECIDE_H
 

@@ -1,9 +1,9 @@
 /* Persons.Departed: an institution's parties that can be closed, because they have left. Its
  * officer cannot find that out by reading, and learns nothing about those who stay.
  *
- *   a page of parties with a key > each party in each contract version > her last records
+ *   a page of parties with a key > each party in each contract version > its last records
  *
- * Whoever is in doubt stays. */
+ * In case of doubt, a party stays. */
 #include <string.h>
 
 #include "base/cursor.h"
@@ -24,15 +24,15 @@
 #include "server/parts.h"
 #include "server/service/query.h"
 
-#define SILENCE_NS (UINT64_C(365) * 86400 * NS_PER_S) /* since she last signed or got a key */
+#define SILENCE_NS (UINT64_C(365) * 86400 * NS_PER_S) /* since the last signature or new key */
 
 enum {
     PAGE_PARTIES = 500,
     PIECE_PARTIES = 200,   /* of all institutions */
     PAGE_SEARCHES = 20000, /* of one party in one contract version: some seconds */
     MATCHES_MAX = 256,     /* of a search in the index, and a party's accounts of one family */
-    SEARCHES_MAX = 64,     /* for one party's rows of a table, or for her records */
-    LAST_RECORDS = 64,     /* which must show that she has left */
+    SEARCHES_MAX = 64,     /* for one party's rows of a table, or for its records */
+    LAST_RECORDS = 64,     /* which must show that the party has left */
 };
 
 struct candidate {
@@ -162,7 +162,7 @@ static err index_failed(struct errtext *reterr)
     return err_fail(reterr, ERR_AGAIN, "this node's party index is not available");
 }
 
-/* The index also has rows in which her name is only a string. */
+/* The index also has rows in which the party's name is only a string. */
 static err search_row(struct search *s, const struct rules_program *program, struct bytes key,
                       struct errtext *reterr)
 {
@@ -203,11 +203,11 @@ static err search_family(struct search *s, struct bytes contract, struct bytes f
                          struct errtext *reterr)
 {
     const struct ledger *l = s->who->node->ledger;
-    const char *hers =
+    const char *own_accounts =
         arena_printf(s->arena, "%.*s[\"%.*s\"]", (int)family.size, (const char *)family.data,
                      (int)s->name.size, (const char *)s->name.data);
     const struct ledger_accounts_query query = {
-        .limit = MATCHES_MAX, .contract = contract, .family = bytes_text(hers)};
+        .limit = MATCHES_MAX, .contract = contract, .family = bytes_text(own_accounts)};
     struct ledger_accounts page;
     TRY(ledger_query_accounts(l, &query, s->arena, &page, reterr));
     s->found = page.token.size > 0;
@@ -239,7 +239,7 @@ static err search_state(struct search *s, const struct ledger_contract *newest,
     return err_ok();
 }
 
-/* An earlier version may still need her signature, for the days that it governs. */
+/* An earlier version may still need the party's signature, for the days that it governs. */
 static err search_version(struct search *s, const struct departing *d, struct errtext *reterr)
 {
     const struct ledger_contract *wanted = &d->versions[d->version];
@@ -257,7 +257,7 @@ static err search_version(struct search *s, const struct departing *d, struct er
 
 struct last_records {
     uint64_t positions[LAST_RECORDS]; /* a ring */
-    size_t count;                     /* of all her records; 0 also if they are too many */
+    size_t count;                     /* of all the party's records; 0 also if they are too many */
 };
 
 static err find_last_records(struct search *s, struct last_records *ret, struct errtext *reterr)
@@ -284,7 +284,7 @@ static err find_last_records(struct search *s, struct last_records *ret, struct 
 }
 
 struct signs {
-    bool is_forgotten; /* a retention period has removed her rows */
+    bool is_forgotten; /* a retention period has removed the party's rows */
     bool is_active;    /* within the last year */
     bool is_old;       /* the record is older than that */
 };
@@ -312,7 +312,7 @@ static err weigh_record(const struct search *s, uint64_t position, struct arena 
     return err_ok();
 }
 
-/* Somebody without rows may be new, or a service. She has left only if her rows have expired. */
+/* A party without rows may be new, or a service. It has left only if its rows have expired. */
 static err search_records(struct search *s, struct errtext *reterr)
 {
     struct last_records last;
@@ -377,7 +377,7 @@ static err piece(struct node *n, void *request, struct arena *a, bool *ret_more,
         *ret_more = !d->is_listed || d->count > 0;
         return err_ok();
     }
-    if (row_index_is_building(n->ledger)) { /* an adopted index might hide her rows */
+    if (row_index_is_building(n->ledger)) { /* an adopted index might hide a party's rows */
         return err_fail(reterr, ERR_AGAIN, "this node is building its row index; retry");
     }
     if (!party_index_ready(n)) {

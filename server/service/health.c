@@ -32,7 +32,7 @@ err health_live(const struct node *n, struct errtext *reterr)
                           : err_fail(reterr, ERR_AGAIN, "this node stops by itself: %s", why);
 }
 
-/* Its state is another one's, or being exchanged. */
+/* Fails while the state is being repaired or replaced by a snapshot. */
 static err check_state(const struct node *n, struct errtext *reterr)
 {
     const struct fetch *f = &n->checkpoints.fetch;
@@ -80,7 +80,7 @@ static err fail_leaderless(struct node *n, struct errtext *reterr)
                     q.voters);
 }
 
-/* Reads go by the leader's word: this node must reach it, and be about as far. */
+/* Reads depend on the leader, so this node must reach it and have nearly caught up. */
 static err check_leader(struct node *n, struct errtext *reterr)
 {
     struct consensus_status s;

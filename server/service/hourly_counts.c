@@ -11,7 +11,7 @@
 static err start_of(struct hours *h, const struct ledger *l, uint64_t from_ns, uint64_t *ret,
                     struct errtext *reterr)
 {
-    struct hour_start *known = &h->known[from_ns / HOUR_NS % HOURS_TOLD];
+    struct hour_start *known = &h->known[from_ns / HOUR_NS % HOURS_REPORTED];
     /* A node that lags, or fixes its state, has still to get records of earlier hours. */
     const bool final = from_ns <= ledger_head(l).time_ns;
     if (final && known->from_ns == from_ns) {
@@ -25,16 +25,17 @@ static err start_of(struct hours *h, const struct ledger *l, uint64_t from_ns, u
     return err_ok();
 }
 
-void hours_tell(struct hours *h, const struct ledger *l, struct arena *a, struct status_reply *r)
+void hourly_counts_report(struct hours *h, const struct ledger *l, struct arena *a,
+                          struct status_reply *r)
 {
     require(h != NULL);
     require(r != NULL);
     const uint64_t now = (r->clock_ns > r->at.time_ns ? r->clock_ns : r->at.time_ns) / HOUR_NS;
-    const uint64_t first = now < HOURS_TOLD ? 0 : now + 1 - HOURS_TOLD;
-    struct hour_status *hours = arena_new(a, HOURS_TOLD, sizeof *hours);
+    const uint64_t first = now < HOURS_REPORTED ? 0 : now + 1 - HOURS_REPORTED;
+    struct hour_status *hours = arena_new(a, HOURS_REPORTED, sizeof *hours);
     struct errtext why;
     uint64_t end = r->at.size;
-    for (size_t i = HOURS_TOLD; i-- > 0;) {
+    for (size_t i = HOURS_REPORTED; i-- > 0;) {
         const uint64_t from_ns = (first + i) * HOUR_NS;
         uint64_t start = 0;
         if (failed(start_of(h, l, from_ns, &start, &why))) {
@@ -44,5 +45,5 @@ void hours_tell(struct hours *h, const struct ledger *l, struct arena *a, struct
         end = start;
     }
     r->hours = hours;
-    r->hour_count = HOURS_TOLD;
+    r->hour_count = HOURS_REPORTED;
 }

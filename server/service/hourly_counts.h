@@ -9,16 +9,17 @@ struct arena;
 struct ledger;
 struct status_reply;
 
-enum { HOURS_TOLD = 24 };
+enum { HOURS_REPORTED = 24 };
 
-/* Where hours begin among the records; each is searched for once. All zero: none is known. */
+/* A cache of the record position at which each hour begins. An all-zero struct is empty. */
 struct hours {
     struct hour_start {
         uint64_t from_ns, position;
-    } known[HOURS_TOLD];
+    } known[HOURS_REPORTED];
 };
 
-/* Gives a status that is made its hours, in the arena; none if a record cannot be read. */
-void hours_tell(struct hours *h, const struct ledger *l, struct arena *a, struct status_reply *r);
+/* Adds the counts to a status reply, in the arena. Adds none if a record cannot be read. */
+void hourly_counts_report(struct hours *h, const struct ledger *l, struct arena *a,
+                          struct status_reply *r);
 
 #endif

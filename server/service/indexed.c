@@ -5,7 +5,7 @@
 #include "server/parts.h"
 
 enum {
-    FEW = 16,    /* rows or records: judging them is cheaper than a search */
+    FEW = 16,    /* rows or records; checking them is cheaper than a search */
     GAP_MAX = 8, /* records between two candidates: reading them is cheaper than a seek */
 };
 

@@ -1,4 +1,4 @@
-/* The tree as pages over HTTPS GET. */
+/* Serves the signed tree head and the Merkle tiles over HTTPS GET. */
 #ifndef SERVER_SERVICE_PAGES_H
 #define SERVER_SERVICE_PAGES_H
 

@@ -18,7 +18,8 @@ struct precompile {
 /* Lists all contracts, in the arena. The caller may then narrow `names` and `count`. */
 struct precompile precompile_list(const struct node *n, struct arena *a);
 
-/* Compiles the next contract's newest version, and the one in force. False: all are done. */
+/* Compiles the next contract's newest version, and the one in force. Returns whether more contracts
+ * remain. */
 bool precompile_next(const struct node *n, struct precompile *p);
 
 #endif

@@ -40,7 +40,7 @@ static size_t place_of(const struct lane *lane, const struct loop_task *task)
     return at;
 }
 
-/* The next task may go on, as soon as the rest is over. */
+/* Posts the next waiting task, once the pause is over. */
 static void call_next(struct node *n, uint64_t now)
 {
     struct lane *lane = &n->lane;

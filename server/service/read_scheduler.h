@@ -18,27 +18,28 @@ struct node;
 enum { LANE_TASKS = 4 }; /* long queries, watchers, decisions, the party index */
 
 struct lane {
-    struct loop_task *waiting[LANE_TASKS]; /* whose turn it is first */
+    struct loop_task *waiting[LANE_TASKS]; /* in the order of their turns */
     size_t waiting_count;
     uint64_t entered_ns, until_ns, closed_until_ns;
     uint64_t written_ns; /* when a request or block was last seen; loop time */
     struct loop_timer timer;
-    bool alone; /* nobody writes: pieces may be larger, and cost less */
+    bool alone; /* there are no writes, so slices are longer */
 };
 
 void lane_init(struct node *n);
 
-/* Whether this task may work now; else it is posted when it may. any: it has something to do. */
+/* Returns whether the task may run now. If not, and `any` says that it has work, it is posted again
+ * at its turn. */
 bool lane_enter(struct node *n, struct loop_task *task, bool any);
-/* Whether its piece of time is over. */
+/* Whether the current time slice is over. */
 bool lane_over(const struct node *n);
-/* After lane_enter said yes. more: the task has something left, and comes again in its turn. */
+/* Ends the slice that lane_enter granted. With `more`, the task queues for another turn. */
 void lane_leave(struct node *n, struct loop_task *task, bool more);
 
-/* The pause that writes need after so much other work; 0 if there are none. */
+/* Returns the pause that writes need after worked_ns of other work, or 0 if there are no writes. */
 uint64_t lane_pause_ns(struct node *n, uint64_t worked_ns);
 
-/* A block was applied: somebody writes. */
+/* Records that a block was applied, so that reads give way to writes. */
 void lane_written(struct node *n);
 
 #endif

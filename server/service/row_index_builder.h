@@ -25,7 +25,7 @@ struct row_index_builder {
 
 void row_index_builder_init(struct node *n);
 
-/* Starts a build, or resumes one that had to wait. Tells the peers while lists have to scan. */
+/* Starts a build, or resumes one that had to wait. Notifies the peers while lists have to scan. */
 void row_index_builder_second(struct node *n);
 
 /* Takes an INDEXING frame, which says nothing but that it was sent. */

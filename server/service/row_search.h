@@ -16,14 +16,15 @@ struct row_search {
     size_t table;
 };
 
-/* Takes views of the request. INVALID: too many conditions, or a sum over some keys. */
+/* Keeps pointers into the request. Fails with INVALID for too many conditions, or for a sum over
+ * only some keys. */
 err row_search_take(struct row_search *s, const struct rows_request *q, struct ledger_place place,
                     struct errtext *reterr) ERR_MUST_USE;
 
 /* Whether the request has conditions or a sum. */
 bool row_search_is_used(const struct row_search *s);
 
-/* Checks the conditions against the contract. NOT_FOUND, INVALID. */
+/* Checks the conditions against the contract. Fails with NOT_FOUND or INVALID. */
 err row_search_begin(struct row_search *s, const struct ledger *l, struct arena *a,
                      struct errtext *reterr) ERR_MUST_USE;
 
@@ -33,7 +34,8 @@ err row_search_resume(struct row_search *s, const struct ledger *l,
 
 bool row_search_matches(const struct row_search *s, struct bytes key, struct bytes row);
 
-/* The first keys of rows that contain a value of `indexed`. False: scan. */
+/* Finds the first keys of rows that contain a value of `indexed`. Returns false if the caller must
+ * scan instead. */
 bool row_search_candidates(const struct row_search *s, const struct ledger *l,
                            const struct kv_range *range, struct index_matches *matches);
 

@@ -1,7 +1,7 @@
-/* Query.Rows. A token is the key of the next row, and a page that is not the last says that there
- * is one. So for a caller who sees only some rows the table is filtered until the next row that it
- * sees: neither tokens nor the number of pages tell of the others. Conditions are tested in the
- * same way, and only on rows that the caller sees. */
+/* Query.Rows. A page token is the key of the next row, so it shows that there is one. For a caller
+ * who may read only some rows, the table is therefore filtered up to the next readable row, and
+ * neither tokens nor the number of pages reveal the others. Conditions are tested in the same way,
+ * and only on readable rows. */
 #include "ledger/query/pages.h"
 #include "server/parts.h"
 #include "server/service/indexed.h"

@@ -42,7 +42,7 @@ static void permit(const struct principal *who, void *request, struct refusal *n
     b->who = who;
 }
 
-/* False: the request is malformed or refused. */
+/* Returns false if the request is malformed or refused. */
 static bool begin_request(struct rows_batch *b)
 {
     struct refusal no = {.reason = REASON_NONE};

@@ -41,7 +41,7 @@ static int32_t first_day(struct versions v)
     return first;
 }
 
-/* The version that is asked for; NULL: refused. */
+/* Returns the requested version, or NULL with a refusal in *no. */
 static const struct ledger_contract *pick(struct versions v, const struct schema_request *q,
                                           int32_t today, struct refusal *no)
 {

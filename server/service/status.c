@@ -464,7 +464,7 @@ static void alarm_heard(struct report *p)
     }
 }
 
-void status_hear_alarms(struct node *n, uint64_t from, struct bytes frame)
+void status_receive_alarms(struct node *n, uint64_t from, struct bytes frame)
 {
     struct heard *place = NULL;
     for (size_t i = 0; i < NODES_MAX && (place == NULL || place->id != from); i++) {
@@ -636,7 +636,7 @@ static struct bytes at_most(struct bytes text, size_t size)
     return bytes_of(text.data, text.size < size ? text.size : size);
 }
 
-void status_tell_alarms(struct node *n)
+void status_send_alarms(struct node *n)
 {
     struct arena a;
     struct status_reply r;
@@ -658,7 +658,7 @@ void status_tell_alarms(struct node *n)
     }
     require(!frame.overflow);
     struct bytes part = buf_bytes(&frame);
-    status_hear_alarms(n, n->id, part);
+    status_receive_alarms(n, n->id, part);
     size_t count = peer_ids(n->links, ids);
     for (size_t i = 0; i < count; i++) {
         err e = peer_send(n->links, ids[i], FRAME_ALARMS, &part, 1);
@@ -689,7 +689,7 @@ void status_call(struct grpc_call *call, struct bytes message)
         status_make(n, &a, &r);
         recent_report(&n->recent, hours, &a, &r);
         if (hours) {
-            hours_tell(&n->hours, n->ledger, &a, &r);
+            hourly_counts_report(&n->hours, n->ledger, &a, &r);
         }
         status_reply_encode(&r, &reply);
         require(!reply.overflow);

@@ -1,4 +1,4 @@
-/* How the node and the ledger are, for operators. */
+/* Operator.Status: the state of the node and the cluster. */
 #ifndef SERVER_SERVICE_STATUS_H
 #define SERVER_SERVICE_STATUS_H
 
@@ -8,13 +8,13 @@ struct arena;
 struct node;
 struct status_reply;
 
-/* What Operator.Status answers, made in the arena, which needs 1 MiB. */
+/* Builds the reply in the arena, which needs 1 MiB. */
 void status_make(struct node *n, struct arena *a, struct status_reply *ret);
 
-/* Each second: tells the others the alarms that this node has by itself. */
-void status_tell_alarms(struct node *n);
-/* Frame ALARMS: the same of another node. */
-void status_hear_alarms(struct node *n, uint64_t from, struct bytes frame);
+/* Call it once a second. Sends this node's own alarms to its peers. */
+void status_send_alarms(struct node *n);
+/* Handles the frame ALARMS, which has a peer's own alarms. */
+void status_receive_alarms(struct node *n, uint64_t from, struct bytes frame);
 
 void status_call(struct grpc_call *call, struct bytes message);
 

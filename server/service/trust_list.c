@@ -1,11 +1,12 @@
-/* Operator.Charter: who takes part, proved to whoever has an earlier trust list
- * (ledger/trust/trust_list.h).
+/* Operator.Charter proves the current trust list (ledger/trust/trust_list.h) to a caller that has
+ * an earlier one.
  *
  *   the trust list that the caller has --> the newest checkpoint that it accepts --> the last change
  *     below that --> its record's receipt
  *
- * If the caller's trust list does not accept the newest tree head, the reply uses the link of the next
- * change (ledger/trust/attestations.h), or the next recovery document. The caller asks again. */
+ * If the caller's trust list does not accept the newest tree head, the reply uses the link of the
+ * next change (ledger/trust/attestations.h), or the next recovery document. The caller asks
+ * again. */
 #include "server/service/trust_list.h"
 
 #include <string.h>
@@ -31,7 +32,8 @@ static err decode(struct bytes wire, struct arena *a, void **ret, bool *ret_loca
     return err_ok();
 }
 
-/* A tree head that covers a change and that the trust list of block `known` accepts; size 0: none. */
+/* A tree head that covers a change and that the trust list of block `known` accepts; size 0:
+ * none. */
 static struct receipts_head find_head(const struct node *n, uint64_t known, uint64_t change,
                                       struct arena *a)
 {

@@ -1,4 +1,4 @@
-/* Clients that follow the records. */
+/* Ledger.Watch, which streams records to clients. */
 #ifndef SERVER_SERVICE_WATCH_H
 #define SERVER_SERVICE_WATCH_H
 
@@ -10,7 +10,7 @@ void watch_init(struct node *n);
 void watch_call(struct grpc_call *call, struct bytes message);
 void watch_room(struct grpc_call *call);
 void watch_cancel(struct grpc_call *call);
-/* New records: watchers that wait go on. */
+/* Resumes the waiting watches after new records. */
 void watch_wake(struct node *n);
 
 /* Watches end with their sessions, also while nothing is recorded. */

@@ -6,7 +6,7 @@
 #include "rules/model/json_split.h"
 #include "server/parts.h"
 
-/* NULL: it is a governance action, or no version was in force. */
+/* Returns NULL for a governance action, or if no version was in force. */
 static const struct rules_program *program_of(const struct watch_entry *entry,
                                               const struct ledger *l)
 {

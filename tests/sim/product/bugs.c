@@ -56,11 +56,11 @@ WRAP(err, heads_accepted, struct bytes policy, struct bytes note, struct errtext
 WRAP(err, ledger_tree_root, const struct ledger *l, uint64_t size, struct merkle_hash *ret,
      struct errtext *reterr);
 WRAP(void, tables_heard, struct node *n, uint64_t from, struct bytes frame);
-WRAP(enum start_judgement, starts_judge, const struct starts *s, uint64_t node,
+WRAP(enum start_judgement, starts_classify, const struct starts *s, uint64_t node,
      const struct start *heard);
 WRAP(err, resume_signed, struct node *n, struct errtext *reterr);
 WRAP(bool, frame_request_is_read, struct bytes frame, struct frame_request_is *ret);
-WRAP(bool, levels_suit, const struct node *n, uint64_t id);
+WRAP(bool, levels_supported_by, const struct node *n, uint64_t id);
 WRAP(uint32_t, threshold_count, enum threshold_rule rule, uint32_t institutions);
 WRAP(const struct ledger_institution *, ledger_institutions, const struct ledger *l,
      size_t *ret_count);
@@ -267,10 +267,10 @@ enum identity_judgement __wrap_identity_judge(const struct disk_identity *id, ui
     return is(BUG_WIPED_VOTES) ? IDENTITY_KNOWN : __real_identity_judge(id, node, disk);
 }
 
-enum start_judgement __wrap_starts_judge(const struct starts *s, uint64_t node,
-                                         const struct start *heard)
+enum start_judgement __wrap_starts_classify(const struct starts *s, uint64_t node,
+                                            const struct start *heard)
 {
-    enum start_judgement right = __real_starts_judge(s, node, heard);
+    enum start_judgement right = __real_starts_classify(s, node, heard);
     bool heard_all_the_same = is(BUG_COPY_HEARD) || is(BUG_WIPED_VOTES); /* either guard would do */
     return heard_all_the_same && right == START_OF_COPY ? START_KNOWN : right;
 }
@@ -471,9 +471,9 @@ bool bugs_admit_level(const struct ledger_admission *a)
     return is(BUG_LEVEL_UNASKED) && a->raises_to <= LEVEL_KNOWN && a->raises_draft;
 }
 
-bool __wrap_levels_suit(const struct node *n, uint64_t id)
+bool __wrap_levels_supported_by(const struct node *n, uint64_t id)
 {
-    return is(BUG_LEVEL_DEAF) || __real_levels_suit(n, id);
+    return is(BUG_LEVEL_DEAF) || __real_levels_supported_by(n, id);
 }
 
 uint32_t __wrap_threshold_count(enum threshold_rule rule, uint32_t institutions)

@@ -28,7 +28,7 @@ static struct start next_of(const struct start *before, uint8_t run)
 static enum start_judgement hear(uint64_t node, const struct start *heard)
 {
     bool changed = false;
-    enum start_judgement judgement = starts_judge(&mine, node, heard);
+    enum start_judgement judgement = starts_classify(&mine, node, heard);
     assert_false(failed(starts_note(&mine, node, heard, judgement, &changed)));
     return judgement;
 }
@@ -89,7 +89,7 @@ static void starts_are_counted_and_kept(void **state)
         assert_int_equal(other.own.run_count, i < RUNS_KEPT ? i : RUNS_KEPT);
         assert_int_equal(other.own.runs[1].bytes[1], i == 2 ? 0 : (uint8_t)(i - 1));
     }
-    assert_int_equal(starts_judge(&other, 3, &heard), START_KNOWN);
+    assert_int_equal(starts_classify(&other, 3, &heard), START_KNOWN);
     assert_false(failed(dir_remove(dir, NULL)));
 }
 

@@ -130,20 +130,20 @@ static enum clock_verdict judge(uint64_t a, uint64_t b, uint64_t c, size_t count
     v.clocks[1].clock_ns = b * NS_PER_S;
     v.clocks[2].clock_ns = c * NS_PER_S;
     v.median_ns = v.clocks[(count - 1) / 2].clock_ns;
-    return clock_skew_judge(&v, v.clocks[i].clock_ns);
+    return clock_skew_classify(&v, v.clocks[i].clock_ns);
 }
 
 static void the_wrong_clock_is_named(void **state)
 {
     (void)state;
     assert_int_equal(judge(100, 7300, 7301, 3, 0), CLOCK_BEHIND);
-    assert_int_equal(judge(100, 7300, 7301, 3, 1), CLOCK_WELL);
-    assert_int_equal(judge(100, 7300, 7301, 3, 2), CLOCK_WELL);
+    assert_int_equal(judge(100, 7300, 7301, 3, 1), CLOCK_IN_SYNC);
+    assert_int_equal(judge(100, 7300, 7301, 3, 2), CLOCK_IN_SYNC);
     assert_int_equal(judge(100, 101, 7300, 3, 2), CLOCK_AHEAD);
-    assert_int_equal(judge(100, 101, 102, 3, 2), CLOCK_WELL);
+    assert_int_equal(judge(100, 101, 102, 3, 2), CLOCK_IN_SYNC);
     assert_int_equal(judge(100, 7300, 0, 2, 1), CLOCK_DOUBTFUL);
     assert_int_equal(judge(100, 7300, 90000, 3, 2), CLOCK_DOUBTFUL);
-    assert_int_equal(judge(100, 0, 0, 1, 0), CLOCK_WELL);
+    assert_int_equal(judge(100, 0, 0, 1, 0), CLOCK_IN_SYNC);
 }
 
 /* What another node says of its alarms: all of it or nothing; none of it steers a terminal. */

@@ -128,7 +128,7 @@ static void it_is_heard_anew_at_each_step(void **state)
     for (int64_t days = 200; days >= -3; days--) {
         for (int i = 0; i < 3; i++) {
             now_ns += 8 * 3600 * NS_PER_S;
-            expiry_tell(n, ALARM_AUTHORITY, &n->members.rows[0], days);
+            expiry_update_alarm(n, ALARM_AUTHORITY, &n->members.rows[0], days);
             const struct raised *r = raised(n);
             changes += r != NULL && r->since_ns != since_ns;
             since_ns = r == NULL ? 0 : r->since_ns;

@@ -25,10 +25,10 @@ static void compare(struct hours *h, const struct world *w, const uint64_t *time
                              .clock_ns = clock_ns};
     const uint64_t now = clock_ns > w->head.time_ns ? clock_ns : w->head.time_ns;
     arena_init(&a, 1 << 20);
-    hours_tell(h, w->ledger, &a, &r);
-    assert_int_equal(r.hour_count, HOURS_TOLD);
-    for (size_t i = 0; i < HOURS_TOLD; i++) {
-        const uint64_t hour = now / HOUR_NS + 1 + i - HOURS_TOLD;
+    hourly_counts_report(h, w->ledger, &a, &r);
+    assert_int_equal(r.hour_count, HOURS_REPORTED);
+    for (size_t i = 0; i < HOURS_REPORTED; i++) {
+        const uint64_t hour = now / HOUR_NS + 1 + i - HOURS_REPORTED;
         uint64_t records = 0;
         for (uint64_t k = 0; k < w->head.position; k++) {
             records += times[k] / HOUR_NS == hour;
