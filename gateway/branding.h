@@ -8,14 +8,14 @@
 
 struct json_t;
 
-/* The caller's object for /profile.json, or NULL if nothing is configured. */
+/* Returns a new object for /profile.json, or NULL if nothing is configured. */
 struct json_t *branding_json(const struct settings *s);
 
-/* Checks the settings and adds the logo to the site. INVALID, NOT_FOUND, LIMIT, IO. */
+/* Checks the settings and adds the logo to the site. Fails with INVALID, NOT_FOUND, LIMIT or IO. */
 err branding_open(const struct settings *s, struct site *site, struct errtext *reterr) ERR_MUST_USE;
 
-/* Stores them in the directory as the institution's letterhead, where jobs, commands and the mail
- * service read them (docs/reference/documents.md). A failure is only logged. */
+/* Stores the details in the directory as the institution's letterhead, where jobs, commands and the
+ * mail service read them (docs/reference/documents.md). A failure is only logged. */
 void branding_store(const struct settings *s, const struct network *n);
 
 #endif

@@ -16,7 +16,7 @@
 
 static void on_beat(struct loop_timer *timer)
 {
-    response_beat(timer->ctx);
+    response_keepalive(timer->ctx);
 }
 
 struct call *call_new(struct gateway *g, struct web_exchange *x)
@@ -31,7 +31,7 @@ struct call *call_new(struct gateway *g, struct web_exchange *x)
 
 void call_free(struct call *c)
 {
-    upstream_give_up(c->upstream);
+    upstream_cancel(c->upstream_call);
     watch_free(c->watch);
     job_queue_leave(c->task);
     public_queue_leave(c->public_task);
@@ -52,7 +52,7 @@ void call_free(struct call *c)
     free(c);
 }
 
-err call_ask(struct call *c, struct grpc_client_request request, bool patient)
+err call_ask(struct call *c, struct grpc_client_request request, bool low_priority)
 {
     const char *const metadata[] = {SESSION_METADATA, c->session, NULL};
     const uint64_t now_ns = loop_now_ns(c->gateway->loop);
@@ -61,7 +61,7 @@ err call_ask(struct call *c, struct grpc_client_request request, bool patient)
     }
     request.timeout_ns = c->deadline_ns == 0 ? 0 : c->deadline_ns - now_ns;
     request.metadata = c->session != NULL ? metadata : NULL;
-    return upstream_call(c->uplink, &request, patient, &c->upstream);
+    return upstream_call(c->upstream, &request, low_priority, &c->upstream_call);
 }
 
 void call_end_unsent(struct call *c, err e)
@@ -83,7 +83,7 @@ void call_end_draining(struct call *c)
     }
 }
 
-/* ---- sessions that are opened here count by their party ---- */
+/* ---- rate limits count a session that is opened here by its party ---- */
 
 static void note_party(struct call *c, struct bytes request)
 {
@@ -105,7 +105,7 @@ static void note_session(struct call *c, struct bytes reply)
     struct arena a;
     arena_init(&a, SESSION_ARENA_MAX);
     if (!failed(open_reply_decode(reply, &a, &r, NULL))) {
-        if (c->party[0] == '\0') { /* the node has found her by her key */
+        if (c->party[0] == '\0') { /* the node has found the party by its key */
             free(c->party);
             c->opening.party = c->party = mem_text(arena_text(&a, r->party));
         }
@@ -121,7 +121,7 @@ static void note_session(struct call *c, struct bytes reply)
 static void on_end(void *ctx, const struct grpc_result *result)
 {
     struct call *c = ctx;
-    c->upstream = NULL;
+    c->upstream_call = NULL;
     if (c->party != NULL && result->status == GRPC_OK) {
         note_session(c, result->message);
         security_note(c, SECURITY_SIGN_IN, bytes_text(""));
@@ -131,7 +131,7 @@ static void on_end(void *ctx, const struct grpc_result *result)
     response_result(c, result);
 }
 
-/* Of a stream that has no position to go on from. */
+/* Handles a message of a stream that cannot be resumed from a position. */
 static void on_message(void *ctx, struct grpc_client_call *grpc, struct bytes message)
 {
     struct call *c = ctx;
@@ -183,7 +183,7 @@ bool call_reached_node(const struct grpc_result *result)
 static void on_health(void *ctx, const struct grpc_result *result)
 {
     struct call *c = ctx;
-    c->upstream = NULL;
+    c->upstream_call = NULL;
     if (call_reached_node(result)) {
         response_page(c, bytes_text("{\"status\":\"serving\"}\n"));
     } else {
@@ -207,14 +207,14 @@ void call_start_health(struct call *c)
 static void on_checkpoint(void *ctx, const struct grpc_result *result)
 {
     struct call *c = ctx;
-    c->upstream = NULL;
+    c->upstream_call = NULL;
     response_tree(c, result, false);
 }
 
 static void on_tile(void *ctx, const struct grpc_result *result)
 {
     struct call *c = ctx;
-    c->upstream = NULL;
+    c->upstream_call = NULL;
     response_tree(c, result, true);
 }
 

@@ -1,4 +1,5 @@
-/* A request on its way to the node and back. It lives as long as its exchange. Loop only. */
+/* One HTTP request on its way to the node and back. It lives as long as its exchange. Loop thread
+ * only. */
 #ifndef GATEWAY_CALL_H
 #define GATEWAY_CALL_H
 
@@ -17,21 +18,21 @@ struct call {
     struct gateway *gateway;
     struct web_exchange *exchange;
     const struct descriptor_method *method; /* NULL: none was found, or it is a page */
-    const char *job_name;                   /* static; NULL: it is no job */
+    const char *job_name;                   /* static; NULL unless the call is for a job */
     enum call_form form;
     bool json;
     char address[ADDRESS_TEXT_SIZE]; /* the caller's; the exchange forgets a proxy's header */
-    const char *origin;              /* that CORS allows; NULL: none */
-    const char *allow;               /* the methods of HTTP that its path takes */
+    const char *origin;              /* the origin that CORS allows, or NULL */
+    const char *allow;               /* the HTTP methods that the path accepts */
     struct caller *caller;           /* once it is admitted; NULL: a token has no limits */
-    struct upstream *uplink;
+    struct upstream *upstream;
     const struct failover_node *via; /* NULL: the call is for this gateway's own node */
-    struct token *token;             /* held; the one that it carries, or NULL */
+    struct token *token;             /* the bearer token, held during the call, or NULL */
     struct job_queue_task *task;
     char *session;        /* owned; NULL: none */
     char *party;          /* owned: who opens a session, or is checked as a manager */
     uint64_t deadline_ns; /* 0: none */
-    struct upstream_call *upstream;
+    struct upstream_call *upstream_call;
     struct watch *watch;   /* owned; of Ledger.Watch */
     struct json_t *status; /* owned; of GET /status, while the node is asked */
     struct loop_timer beat;
@@ -45,21 +46,23 @@ struct call {
 struct call *call_new(struct gateway *g, struct web_exchange *x);
 void call_free(struct call *c);
 
-/* Passes the encoded request on, and answers in time. last_id: Last-Event-ID, or empty. */
+/* Forwards the encoded request, and responds later. last_id is the Last-Event-ID header, or
+ * empty. */
 void call_start(struct call *c, struct bytes request, struct bytes last_id);
 
-/* Asks the node something that anybody may ask, and says whether it answers. */
+/* Probes the node with a call that needs no credentials, and reports whether it answers. */
 void call_start_health(struct call *c);
 bool call_reached_node(const struct grpc_result *result);
 
 /* Fetches the checkpoint or a tile from the node, which decides whether the caller may read it. */
 void call_start_tree(struct call *c, const struct tile_path *which);
 
-/* Sets c->upstream. FULL, LIMIT, TIMEOUT: call_end_unsent tells the caller. */
-err call_ask(struct call *c, struct grpc_client_request request, bool patient) ERR_MUST_USE;
+/* Sends a request to the node and sets c->upstream_call. Fails with FULL, LIMIT or TIMEOUT, which
+ * call_end_unsent reports to the client. */
+err call_ask(struct call *c, struct grpc_client_request request, bool low_priority) ERR_MUST_USE;
 void call_end_unsent(struct call *c, err e);
 
-/* Ends it, unless it has ended, because the gateway stops. */
+/* Ends the call, if it is still open, because the gateway is stopping. */
 void call_end_draining(struct call *c);
 
 #endif

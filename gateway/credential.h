@@ -32,12 +32,12 @@ struct credential_request {
     char subject[2 * SHA256_SIZE + 1]; /* the event's argument, in hexadecimal */
 };
 
-/* INVALID. The message never quotes the request. */
+/* Fails with INVALID. The message never quotes the request. */
 err credential_request_read(enum credential_kind kind, struct bytes body,
                             struct credential_request *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* Converts the output of `simulate --json` to claims with `iat` and `exp`, which the caller owns.
- * *ret is NULL if the contract says "not valid". IO: it says neither yes nor no. */
+ * *ret is NULL if the contract says "not valid". Fails with IO if it says neither yes nor no. */
 err credential_claims(struct bytes dry_run, int64_t now_s, struct json_t **ret,
                       struct errtext *reterr) ERR_MUST_USE;
 

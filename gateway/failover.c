@@ -55,7 +55,7 @@ err failover_open(struct failover *f, const struct settings *s, const struct net
         if (f->takes_jobs || node.is_sibling) {
             TRY(options.tls == NULL ? load_tls(cas, &options.tls, reterr) : err_ok());
             options.address = node.address;
-            node.upstream = upstream_new(&options, "failover", UPLINK_CHANNELS_MAX);
+            node.upstream = upstream_new(&options, "failover", UPSTREAM_CHANNELS_MAX);
             f->nodes[f->count++] = node;
         }
     }

@@ -25,19 +25,19 @@ struct failover {
     bool takes_jobs; /* else it has only siblings */
 };
 
-/* cas: the paths of the CA files, as a JSON array. options: all but address and TLS.
- * IO, INVALID. failover_close follows in any case. */
+/* `cas` is a JSON array of the CA files' paths. The address and TLS context in `options` are filled
+ * in for each node. Fails with IO or INVALID. Call failover_close also after a failure. */
 err failover_open(struct failover *f, const struct settings *s, const struct network *n,
                   const struct json_t *cas, struct grpc_channel_options options,
                   struct errtext *reterr) ERR_MUST_USE;
 
 void failover_close(struct failover *f);
 
-/* Removes /via/NODE from the start of a request's target, and returns that node. NULL: the target
- * names none, and stays as it is. */
+/* Removes /via/NODE from the start of a request's target, and returns that node. Returns NULL, and
+ * leaves the target alone, if it names none. */
 const struct failover_node *failover_take(const struct failover *f, struct bytes *target);
 
-/* Whether the node may be called now. method: its path, or "" for anything else. */
+/* Whether the node may be called now. `method` is a gRPC path, or "" for any other request. */
 bool failover_admits(const struct failover *f, const struct failover_node *node, const char *method,
                      bool own_is_away);
 

@@ -213,11 +213,11 @@ static void on_signal(void *ctx, int number)
     }
 }
 
-/* So many connections that the node can still be reached. */
+/* Returns how many client connections leave enough file descriptors to reach the node. */
 static size_t fit_connections(const struct settings *s, size_t tokens)
 {
-    const size_t own =
-        OWN_FILES + 2 * (UPLINK_CHANNELS_OF_NONE + s->token_count * UPLINK_CHANNELS_MAX + tokens);
+    const size_t own = OWN_FILES + 2 * (UPSTREAM_ANONYMOUS_CHANNELS_MAX +
+                                        s->token_count * UPSTREAM_CHANNELS_MAX + tokens);
     struct rlimit files;
     if (getrlimit(RLIMIT_NOFILE, &files) != 0) {
         return s->connections_max;

@@ -1,11 +1,11 @@
-/* The parts of a gateway, and its life.
+/* The gateway's components, and their startup and shutdown.
  *
- *      web (HTTP) > route (what is asked, by whom, within its limits) > call > uplink > node
- *      web        < answer (Connect, events)  < watch (a slow reader is a position) <
- *                   route > site (the pages), desk > work (the command, in a process) > node
+ *      web (HTTP) > route (path, caller, rate limit) > call > upstream > node
+ *      web        < response (Connect, events) < watch (backpressure) <
+ *                   route > site (the web UI), or job_queue > jobs/process (a command) > node
  *
- * It decides nothing about rights: a call reaches the node with the session that it has, over a
- * connection without a certificate, or with the certificate of the token that it has. */
+ * The node enforces access control. A call reaches it either with the caller's session, over a
+ * connection without a certificate, or with the certificate of the caller's bearer token. */
 #ifndef GATEWAY_GATEWAY_H
 #define GATEWAY_GATEWAY_H
 
@@ -27,14 +27,14 @@
 struct gateway {
     const struct settings *settings;
     struct loop *loop;
-    struct pool *pool; /* looks the node's name up */
+    struct pool *pool; /* resolves the node's host name */
     struct tls_ctx *tls;
     struct web *web;
-    struct site *site; /* NULL: no pages */
+    struct site *site; /* NULL without a web UI */
     struct network network;
-    struct buf policy;         /* of the pages: a text */
+    struct buf policy;         /* the web UI's Content-Security-Policy */
     struct buf public_profile; /* empty: there is none */
-    struct job_queue *jobs;    /* NULL: there is none */
+    struct job_queue *jobs;    /* NULL without a job runner */
     struct failover failover;
     struct node_trust *trust;
     struct tokens tokens;
@@ -55,12 +55,12 @@ struct gateway {
     bool draining;
 };
 
-/* Reads the files that the settings name; neither listens nor connects. gateway_close follows in
- * any case. The settings outlive it. */
+/* Reads the files that the settings name, but neither listens nor connects. The settings must
+ * outlive the gateway. Call gateway_close also after a failure. */
 err gateway_open(struct gateway *g, const struct settings *settings,
                  struct errtext *reterr) ERR_MUST_USE;
 
-/* Serves until SIGTERM or SIGINT. IO, INVALID: it cannot listen. */
+/* Serves until SIGTERM or SIGINT. Fails with IO or INVALID if it cannot listen. */
 err gateway_run(struct gateway *g, struct errtext *reterr) ERR_MUST_USE;
 
 void gateway_close(struct gateway *g);

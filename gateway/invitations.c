@@ -34,7 +34,7 @@ static uint64_t interval_ns(const struct gateway *g)
     return DAY_NS / g->settings->invitations_per_day;
 }
 
-/* Her invitations so far, spaced out at the daily rate, would last until *paid_ns. */
+/* The manager's invitations so far, spaced out at the daily rate, would last until *paid_ns. */
 static uint32_t reserve(struct gateway *g, const char *manager)
 {
     const uint64_t now_ns = loop_now_ns(g->loop);

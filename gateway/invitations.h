@@ -1,5 +1,6 @@
-/* What the setting `invitations` lends to managers: the registrar invites people of their lists
- * (docs/explanation/threat-model.md). Their daily allowance and log are here. Loop thread only. */
+/* With the setting `invitations`, managers can have the registrar invite people on their lists
+ * (docs/explanation/threat-model.md). This module keeps their daily allowance and logs their
+ * invitations. Loop thread only. */
 #ifndef GATEWAY_INVITATIONS_H
 #define GATEWAY_INVITATIONS_H
 

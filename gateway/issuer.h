@@ -16,7 +16,7 @@ struct issuer {
     char *metadata;       /* owned: JSON, or NULL */
 };
 
-/* INVALID, and the errors of cert_key_read. issuer_close follows in any case. */
+/* Fails with INVALID, or like cert_key_read. Call issuer_close also after a failure. */
 err issuer_open(struct issuer *issuer, const struct settings *s, const struct network *n,
                 struct errtext *reterr) ERR_MUST_USE;
 
@@ -31,11 +31,12 @@ struct issuer_check {
     struct bytes body, result;
 };
 
-/* Appends the options of the `simulate` job. INVALID: the caller's fault. */
+/* Appends the options of the `simulate` job. Fails with INVALID for a bad request. */
 err issuer_prepare(const struct issuer *issuer, struct issuer_check check, struct buf *ret,
                    struct errtext *reterr) ERR_MUST_USE;
 
-/* Appends {"credential": TOKEN or null}. IO: the ledger has said neither yes nor no. */
+/* Appends {"credential": TOKEN or null}. Fails with IO if the ledger has said neither yes nor
+ * no. */
 err issuer_finish(const struct issuer *issuer, struct issuer_check check, struct buf *ret,
                   struct errtext *reterr) ERR_MUST_USE;
 

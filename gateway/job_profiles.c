@@ -10,7 +10,8 @@
 
 enum { ARENA_BYTES_MAX = 1 << 20, AUTHORITIES_MAX = 32 };
 
-/* beside: the file to whose folder the path is relative; "": the working directory. */
+/* `path` is relative to the folder of the file `beside`, or to the working directory if that is
+ * "". */
 static json_t *absolute(const struct job_profiles *r, const char *beside, const char *path)
 {
     const char *slash = strrchr(beside, '/');

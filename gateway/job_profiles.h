@@ -16,16 +16,17 @@ struct job_profiles {
     struct json_t *authorities; /* owned */
 };
 
-/* For settings with a desk and a profile. IO, INVALID. job_profiles_close follows in any case. */
+/* The settings must have `desk` and `profile`. Fails with IO or INVALID. Call job_profiles_close
+ * also after a failure. */
 err job_profiles_open(struct job_profiles *r, const struct settings *s, const struct network *n,
                       struct errtext *reterr) ERR_MUST_USE;
 
 void job_profiles_close(struct job_profiles *r);
 
-/* The caller frees these texts. */
+/* Each function below returns a profile as JSON text, which the caller frees. */
 
-/* With the session in the file `session` beside it, at the node that opened it: this gateway's
- * own if `via` is NULL. */
+/* For a person, whose session is in the file `session` beside the profile. It names the node that
+ * opened the session: `via`, or this gateway's own if that is NULL. */
 char *job_profiles_of_person(const struct job_profiles *r, const char *party,
                              const struct failover_node *via);
 
@@ -34,7 +35,7 @@ char *job_profiles_of_public(const struct job_profiles *r);
 
 char *job_profiles_of_token(const struct job_profiles *r, const struct settings_token *token);
 
-/* A token's, with every node and gateway. */
+/* For a token, with every node and gateway. */
 char *job_profiles_of_status(const struct job_profiles *r, const struct settings_token *token);
 
 #endif

@@ -23,7 +23,7 @@ struct job_queue_task {
     struct pool_job job; /* first */
     TAILQ_ENTRY(job_queue_task) link;
     struct job_queue *queue;
-    struct call *call; /* NULL: it is over, and the command is being ended */
+    struct call *call; /* NULL once the call is over and the command is being killed */
     enum task_state state;
     struct loop_timer deadline;
     char *party, *profile, *session; /* owned */
@@ -44,7 +44,7 @@ struct job_queue {
     struct loop_task advance;
 };
 
-/* ---- who may ---- */
+/* ---- authorization ---- */
 
 bool job_queue_offers(const struct job_queue *d, const struct job *job)
 {
@@ -55,7 +55,7 @@ bool job_queue_offers(const struct job_queue *d, const struct job *job)
            (job->callers != JOB_INVITERS || d->gateway->settings->invitations.count > 0);
 }
 
-/* NULL if she may, else why not. */
+/* Returns why the caller may not run the job, or NULL if the caller may. */
 static const char *objection(const struct job_queue *d, const struct job *job,
                              struct rate_limit_session who)
 {
@@ -93,7 +93,7 @@ bool job_queue_takes_files(const struct job_queue *d, const struct job *job,
     }
     return session == NULL
                ? token
-               : rate_limit_know(&d->gateway->callers, *session, &who) &&
+               : rate_limit_find_session(&d->gateway->callers, *session, &who) &&
                      objection(d, job, who) == NULL && !is_small_upload(d, job, who.party);
 }
 
@@ -110,7 +110,7 @@ bool job_queue_admit(struct call *c, const struct job *job)
         if (job_uses_registrar(job)) {
             response_refuse(c, 0, REASON_DENIED, "%s is for a person's own session", job->name);
         }
-    } else if (!rate_limit_know(&g->callers, bytes_text(c->session), &who)) {
+    } else if (!rate_limit_find_session(&g->callers, bytes_text(c->session), &who)) {
         response_refuse(c, 0, REASON_SESSION_ENDED,
                         "that session was not opened through this gateway; open another one here");
     } else if (objection(g->jobs, job, who) != NULL) {
@@ -205,7 +205,7 @@ static void tell(struct call *c, const struct job_queue_task *t)
         if (t->work.order.job->callers == JOB_REGISTRAR) {
             log_failed_key_job(c->gateway, t);
         }
-        response_work(c, buf_bytes(&t->answer));
+        response_job(c, buf_bytes(&t->answer));
     } else if (err_is(t->outcome, ERR_INVALID)) {
         response_refuse(c, 0, REASON_MALFORMED, "%s", t->why.text);
     } else if (err_is(t->outcome, ERR_LIMIT)) {
@@ -240,7 +240,7 @@ static void ask(struct job_queue_task *t, const char *path, struct bytes message
 
 static bool is_granted(struct job_queue_task *t, const struct grpc_result *result)
 {
-    t->call->upstream = NULL;
+    t->call->upstream_call = NULL;
     if (result->status != GRPC_OK) {
         response_result(t->call, result);
         job_queue_leave(t);
@@ -294,7 +294,7 @@ static bool may_start(const struct job_queue_task *t)
 }
 
 /* A node that is behind has not heard of a key that was revoked, and the registrar signs at any
- * node. So a read that needs the majority comes first, and the session is judged after it. */
+ * node. So a read that needs the majority comes first, and the session is checked after it. */
 static void advance(struct loop_task *task)
 {
     static const char FIRST_PAGE[] = "\x08\x01"; /* ListContractsRequest{page_size: 1} */
@@ -359,7 +359,8 @@ void job_queue_start(struct call *c, const struct job *job)
     struct gateway *g = c->gateway;
     struct job_queue *d = g->jobs;
     struct rate_limit_session who = {.party = NULL};
-    require(c->session == NULL || rate_limit_know(&g->callers, bytes_text(c->session), &who));
+    require(c->session == NULL ||
+            rate_limit_find_session(&g->callers, bytes_text(c->session), &who));
     /* No earlier client invites, so these jobs need a signature whatever the setting says. */
     const bool invites = job->callers == JOB_INVITERS && job_takes(job, JOB_KEY);
     const bool needs_signature =
@@ -411,7 +412,7 @@ void job_queue_start(struct call *c, const struct job *job)
     loop_post(g->loop, &d->advance);
 }
 
-/* ---- the desk ---- */
+/* ---- the queue ---- */
 
 err job_queue_new(struct gateway *g, struct job_queue **ret, struct errtext *reterr)
 {

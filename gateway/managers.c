@@ -83,11 +83,11 @@ static void ask(struct call *c, const char *path, struct bytes name,
     }
 }
 
-/* False: the call has been answered. */
+/* Returns false if it has answered the call. */
 static bool confirms(struct call *c, const struct grpc_result *result, const uint32_t *path,
                      const char *text)
 {
-    c->upstream = NULL;
+    c->upstream_call = NULL;
     if (result->status != GRPC_OK) {
         response_result(c, result);
         return false;
@@ -124,7 +124,7 @@ void managers_check(struct call *c, struct bytes contract)
     struct rate_limit_session who;
     if (c->session == NULL) {
         response_refuse(c, 401, REASON_DENIED, "this path needs a person's session; sign in");
-    } else if (!rate_limit_know(&c->gateway->callers, bytes_text(c->session), &who)) {
+    } else if (!rate_limit_find_session(&c->gateway->callers, bytes_text(c->session), &who)) {
         response_refuse(c, 0, REASON_SESSION_ENDED,
                         "that session was not opened through this gateway; open another one here");
     } else if (contract.size == 0 || contract.size > NAME_BYTES_MAX) {

@@ -1,4 +1,4 @@
-/* The gateway's Prometheus metrics. They count, and name no caller. Loop thread only. */
+/* The gateway's Prometheus metrics. They are counts, and name no caller. Loop thread only. */
 #ifndef GATEWAY_METRICS_H
 #define GATEWAY_METRICS_H
 
@@ -14,7 +14,7 @@ struct metrics {
     uint64_t key_jobs_failed;
 };
 
-/* If the settings have `metrics`. A port that is in use is logged, and stops nothing. */
+/* Listens if the settings have `metrics`. A port that is in use is only logged. */
 void metrics_listen(struct gateway *g);
 
 void metrics_close(struct metrics *m);

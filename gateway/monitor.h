@@ -15,7 +15,7 @@ void monitor_free(struct monitor *m);
 /* Checks now, or after the check that is under way. */
 void monitor_check(struct monitor *m);
 
-/* Of the last finished check (clients/core/diagnosis.h); NULL before the first. */
+/* Returns the findings of the last check (clients/core/diagnosis.h), or NULL before the first. */
 const json_t *monitor_findings(const struct monitor *m);
 
 /* Logs the problems that are not among those `before`, which may be NULL. Returns how many. */

@@ -17,7 +17,7 @@ struct network {
     size_t origin_count;
 };
 
-/* IO, INVALID. network_done follows in any case. */
+/* Fails with IO or INVALID. Call network_done also after a failure. */
 err network_read(const struct settings *s, struct network *ret,
                  struct errtext *reterr) ERR_MUST_USE;
 
@@ -25,20 +25,20 @@ void network_done(struct network *n);
 
 struct profile;
 
-/* The gateway's node for a client, without a credential; it has views of both arguments. False: the
- * settings name no profile, so the ledger is unknown. */
+/* Makes a profile without credentials for the gateway's node, which points into both arguments.
+ * Returns false if the settings name no profile, so that the ledger is unknown. */
 bool network_node_profile(const struct settings *s, const struct network *n, struct profile *ret);
 
-/* The Content-Security-Policy of the pages, with a NUL. */
+/* Appends the web UI's Content-Security-Policy, with a NUL. */
 void network_put_policy(const struct network *n, const struct settings *s, struct buf *b);
 
 /* The institutions that run the profile's nodes, with or without a gateway: a new JSON array. */
 struct json_t *network_hosts(const struct network *n);
 
-/* What anybody may know of the profile, as JSON, with the members of `more`, which it takes. */
+/* Appends the public part of the profile as JSON, with the members of `more`, which it frees. */
 void network_put_public(const struct network *n, struct json_t *more, struct buf *b);
 
-/* A profile's JSON, which may begin with a byte order mark. IO, INVALID. */
+/* Reads a profile's JSON, which may begin with a byte order mark. Fails with IO or INVALID. */
 err network_load(const char *path, struct json_t **ret, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -16,7 +16,8 @@ struct node_trust *node_trust_new(struct loop *loop, const struct settings *s,
 /* Accepts NULL. */
 void node_trust_free(struct node_trust *t);
 
-/* Reads the `authority` file. The options are valid until the next call or event. IO, NOT_FOUND. */
+/* Reads the `authority` file. The options are valid until the next call or event. Fails with IO or
+ * NOT_FOUND. */
 err node_trust_options(struct node_trust *t, struct tls_options *ret,
                        struct errtext *reterr) ERR_MUST_USE;
 

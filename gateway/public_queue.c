@@ -35,7 +35,7 @@ struct public_task {
     struct pool_job pooled; /* first */
     struct public_queue *queue;
     const struct public_job *job;
-    struct call *call; /* NULL: it is over, and the command is being ended */
+    struct call *call; /* NULL once the call is over and the command is being killed */
     struct loop_timer deadline;
     struct buf body;
     struct job_process work; /* from here on the worker's, while it runs */
@@ -119,7 +119,7 @@ static void on_done(struct pool_job *pooled)
     task_free(t);
 }
 
-/* False: it has ended the call. */
+/* Returns false if it has ended the call. */
 static bool admit(struct public_queue *q, struct call *c)
 {
     const struct gateway *g = q->gateway;

@@ -7,17 +7,18 @@
 #include "gateway/call.h"
 #include "gateway/public_table.h"
 
-/* *ret is NULL if the settings have no `public_party`. IO, INVALID, DENIED, NOT_FOUND. */
+/* *ret is NULL if the settings have no `public_party`. Fails with IO, INVALID, DENIED or
+ * NOT_FOUND. */
 err public_queue_new(struct gateway *g, struct public_queue **ret,
                      struct errtext *reterr) ERR_MUST_USE;
 
-/* After all calls. Accepts NULL. */
+/* All calls must have ended. Accepts NULL. */
 void public_queue_free(struct public_queue *q);
 
 /* Refuses the call, or answers it before its deadline. */
 void public_queue_start(struct call *c, const struct public_job *job);
 
-/* The call is over. Accepts NULL. */
+/* Cancels the task, because its call is over. Accepts NULL. */
 void public_queue_leave(struct public_task *task);
 
 #endif

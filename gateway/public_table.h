@@ -27,7 +27,7 @@ struct public_job {
     err (*finish)(const struct public_run *run, struct buf *ret, struct errtext *reterr);
 };
 
-/* NULL: this gateway offers no public job of that name. */
+/* Returns NULL if this gateway offers no public job of that name. */
 const struct public_job *public_table_find(const struct gateway *g, struct bytes name);
 
 /* Appends the names of the offered jobs to a JSON array. */

@@ -14,7 +14,7 @@ struct caller {
     struct rate_limit_options limits;
     uint64_t paid_ns; /* its calls so far, spaced out at the rate, would last until then */
     uint32_t calls, streams;
-    uint64_t until_ns; /* of a person: when her last session ends */
+    uint64_t until_ns; /* when a person's last session ends */
     size_t opened;     /* sessions; 0: it is an address */
     char *party;       /* owned */
     struct known_session {
@@ -99,8 +99,8 @@ void rate_limit_note_session(struct rate_limit *all, struct bytes session,
     c->until_ns = until_ns > c->until_ns ? until_ns : c->until_ns;
 }
 
-bool rate_limit_know(const struct rate_limit *all, struct bytes session,
-                     struct rate_limit_session *ret)
+bool rate_limit_find_session(const struct rate_limit *all, struct bytes session,
+                             struct rate_limit_session *ret)
 {
     uint8_t mark[SHA256_SIZE];
     sha256(session.data, session.size, mark);

@@ -33,18 +33,20 @@ void rate_limit_init(struct rate_limit *all, struct rate_limit_options person,
 /* Accepts an all-zero struct. */
 void rate_limit_done(struct rate_limit *all);
 
-/* The node has opened this session, which counts until then. */
+/* Remembers a session that the node has opened, which is valid until until_ns. */
 void rate_limit_note_session(struct rate_limit *all, struct bytes session,
                              struct rate_limit_session whose, uint64_t until_ns);
 
-/* Whose session it is; valid until rate_limit_sweep. Whether it has ended only the node knows. */
-bool rate_limit_know(const struct rate_limit *all, struct bytes session,
-                     struct rate_limit_session *ret);
+/* Finds a session's owner, or returns false. *ret is valid until rate_limit_sweep. Only the node
+ * knows whether the session has ended. */
+bool rate_limit_find_session(const struct rate_limit *all, struct bytes session,
+                             struct rate_limit_session *ret);
 
-/* session may be empty. Valid until rate_limit_sweep, or from admission until it leaves. */
+/* Returns the session's person, or the address if the session is empty or unknown. The result is
+ * valid until rate_limit_sweep, and always from rate_limit_admit to rate_limit_leave. */
 struct caller *rate_limit_find(struct rate_limit *all, struct bytes session, const char *address);
 
-/* Forgets those of whom there is nothing to remember. */
+/* Forgets the callers that have no open call, no live session and their full quota. */
 void rate_limit_sweep(struct rate_limit *all, uint64_t now_ns);
 
 bool rate_limit_is_person(const struct caller *c);

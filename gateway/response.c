@@ -113,12 +113,12 @@ static void begin_stream(struct call *c)
     respond(c, 200, &h, WEB_STREAM);
 }
 
-/* The log has nothing that the caller or the node has written. */
+/* Logs nothing that the caller or the node has written. */
 static void end(struct call *c, enum grpc_status status)
 {
     log_debug("%s: %s", c->method != NULL ? c->method->path : "no method", CODES[status].code);
-    upstream_give_up(c->upstream);
-    c->upstream = NULL;
+    upstream_cancel(c->upstream_call);
+    c->upstream_call = NULL;
     c->ended = true;
     loop_timer_stop(c->gateway->loop, &c->beat);
     web_end(c->exchange);
@@ -258,7 +258,7 @@ void response_refuse(struct call *c, unsigned http, enum reason reason, const ch
 
 /* ---- messages ---- */
 
-/* False: the call has ended. */
+/* Returns false if it has ended the call. */
 static bool put_message(struct call *c, struct bytes message, struct buf *b)
 {
     struct errtext why;
@@ -341,7 +341,7 @@ bool response_message(struct call *c, struct bytes message, const char *id)
     return fits;
 }
 
-void response_beat(struct call *c)
+void response_keepalive(struct call *c)
 {
     if (web_queued(c->exchange) == 0) {
         begin_stream(c);
@@ -358,7 +358,7 @@ void response_page(struct call *c, struct bytes json)
     }
 }
 
-void response_work(struct call *c, struct bytes json)
+void response_job(struct call *c, struct bytes json)
 {
     if (web_fits(c->exchange, json.size, WEB_SHARED_OUT_BYTES)) {
         send_whole(c, &(struct verdict){.http = 200}, "application/json", json);

@@ -7,28 +7,29 @@
 #include "gateway/call.h"
 #include "proto/reason.h"
 
-/* One message of a stream; id: of its event, or "". False: there is no room for it now. If it
- * cannot be written at all, the call has ended. */
+/* Writes one message of a stream; `id` is its event id, or "". Returns false if there is no room
+ * for it now. If the message cannot be encoded, the call is ended. */
 bool response_message(struct call *c, struct bytes message, const char *id);
 
-/* Shows that a quiet stream of events is alive. */
-void response_beat(struct call *c);
+/* Sends a keepalive on a quiet event stream. */
+void response_keepalive(struct call *c);
 
-/* All of the following end the call, and give up what it still asks of the node. */
+/* All functions below end the call, and cancel its request to the node. */
 
 void response_result(struct call *c, const struct grpc_result *result);
 
-/* Of what was not passed on. http: 0, or another status than the reason's. */
+/* Refuses a request that was not forwarded. `http` overrides the reason's HTTP status unless it is
+ * 0. */
 void response_refuse(struct call *c, unsigned http, enum reason reason, const char *fmt, ...)
     ERR_PRINTF(4, 5);
 
-/* Without a reason; GRPC_OK ends a stream well. */
+/* Ends the call without a reason code. GRPC_OK ends a stream normally. */
 void response_fail(struct call *c, enum grpc_status status, const char *text);
 
 void response_page(struct call *c, struct bytes json);
 
-/* What a job of the desk has made. */
-void response_work(struct call *c, struct bytes json);
+/* Sends a job's result. */
+void response_job(struct call *c, struct bytes json);
 
 /* A file of the site, or 304. */
 void response_file(struct call *c, const struct site_file *f);

@@ -15,7 +15,7 @@
 #include "gateway/watch.h"
 #include "proto/persons.h"
 
-/* Each step that answers false has ended the call. */
+/* A step that returns false has ended the call. */
 
 static const char *allowed_origin(const struct gateway *g, const struct web_exchange *x)
 {
@@ -168,7 +168,7 @@ static bool take_session(struct call *c)
     return true;
 }
 
-/* False: it carries a token that is none of ours. Other schemes are a proxy's affair. */
+/* Returns false for an unknown bearer token. Other authorization schemes are left to a proxy. */
 static bool find_token(const struct gateway *g, const struct web_exchange *x, struct token **ret)
 {
     struct bytes header;
@@ -178,7 +178,7 @@ static bool find_token(const struct gateway *g, const struct web_exchange *x, st
     return !bearer || *ret != NULL;
 }
 
-/* c->uplink stays NULL if the token is unknown or unusable. */
+/* c->upstream stays NULL if the token is unknown or unusable. */
 static void take_token(struct call *c)
 {
     struct tokens *tokens = &c->gateway->tokens;
@@ -186,9 +186,9 @@ static void take_token(struct call *c)
     if (find_token(c->gateway, c->exchange, &token) &&
         (token == NULL || tokens_hold(tokens, token))) {
         c->token = token;
-        c->uplink = c->via != NULL  ? c->via->upstream
-                    : token != NULL ? token->upstream
-                                    : tokens->anonymous;
+        c->upstream = c->via != NULL  ? c->via->upstream
+                      : token != NULL ? token->upstream
+                                      : tokens->anonymous;
     }
 }
 
@@ -227,7 +227,7 @@ static bool admit(struct call *c)
     if (c->token == NULL && !is_within_limits(c)) {
         return false;
     }
-    if (c->uplink == NULL) {
+    if (c->upstream == NULL) {
         response_refuse(c, 401, REASON_DENIED,
                         "this gateway does not know that token; ask its operator");
     } else if (c->via != NULL &&
@@ -244,19 +244,20 @@ static bool admit(struct call *c)
 
 /* ---- the message ---- */
 
-/* Another parameter is refused: who writes ?contract=x must not take all records for those. */
+/* Other parameters are refused, or a client that writes ?contract=x would mistake all records for
+ * that contract's. */
 static bool read_query(struct call *c, struct bytes query, struct buf *ret)
 {
     bool good = query.size == 0 || (web_text_is(web_text_take(&query, '='), "message") &&
                                     memchr(query.data, '&', query.size) == NULL);
     for (size_t i = 0; good && i < query.size; i++) {
-        uint8_t octet = query.data[i] == '+' ? ' ' : query.data[i];
-        if (octet == '%') {
+        uint8_t byte = query.data[i] == '+' ? ' ' : query.data[i];
+        if (byte == '%') {
             good = i + 2 < query.size &&
-                   !failed(hex_decode(bytes_of(query.data + i + 1, 2), &octet, 1));
+                   !failed(hex_decode(bytes_of(query.data + i + 1, 2), &byte, 1));
             i += 2;
         }
-        buf_put_u8(ret, octet);
+        buf_put_u8(ret, byte);
     }
     if (!good) {
         response_refuse(c, 0, REASON_MALFORMED,
@@ -334,7 +335,7 @@ static bool admit_reader(struct call *c)
     return admit(c);
 }
 
-/* False: the path names no part of the Merkle tree (c2sp.org/tlog-tiles). */
+/* Returns false if the path names no part of the Merkle tree (c2sp.org/tlog-tiles). */
 static bool serve_tree(struct call *c, struct bytes path)
 {
     struct tile_path which;
@@ -358,7 +359,8 @@ static void serve_manager(struct call *c, struct bytes path)
     }
 }
 
-/* False: no page has that path. `target` includes the query, which may select a file's form. */
+/* Returns false if no page has that path. `target` includes the query, which may select a file's
+ * form. */
 static bool serve_page(struct call *c, struct bytes path, struct bytes target)
 {
     const struct gateway *g = c->gateway;
@@ -394,7 +396,7 @@ static bool serve_page(struct call *c, struct bytes path, struct bytes target)
     return true;
 }
 
-/* False: it is no path of the desk. *ret is NULL if there is no such job. */
+/* Returns false unless the path is under /desk/. *ret is NULL if there is no such job. */
 static bool find_job(const struct gateway *g, const struct web_exchange *x, const struct job **ret)
 {
     const struct bytes desk = bytes_text("/desk/");
@@ -445,7 +447,7 @@ static void serve_public(struct call *c, const struct public_job *job, enum web_
     }
 }
 
-/* Who may not ask at all hears that, rather than that the body is too long. */
+/* An unauthorized caller is refused as such, even if the body is also too long. */
 static void serve_jobs(struct call *c, const struct job *job, enum web_trouble trouble)
 {
     struct bytes header;

@@ -1,5 +1,5 @@
-/* From a request of HTTP to a call: what is asked, in which form, by whom, and whether that is
- * within the limits. Loop only. */
+/* Routes an HTTP request: finds its method or path, its encoding and its caller, and applies the
+ * rate limits. Loop thread only. */
 #ifndef GATEWAY_ROUTE_H
 #define GATEWAY_ROUTE_H
 

@@ -16,8 +16,9 @@ static const char *caller_of(const struct call *c)
         return c->party != NULL ? c->party : "";
     }
     if (c->session != NULL) {
-        return rate_limit_know(&c->gateway->callers, bytes_text(c->session), &known) ? known.party
-                                                                                     : "";
+        return rate_limit_find_session(&c->gateway->callers, bytes_text(c->session), &known)
+                   ? known.party
+                   : "";
     }
     return c->token != NULL ? c->token->files.certificate : "";
 }

@@ -12,7 +12,7 @@ void security_renew_limits(struct security_log *log);
 /* `about` may be empty. */
 void security_note(const struct call *c, enum security_event event, struct bytes about);
 
-/* Any call that ends with an error, by the name of its reason. */
+/* Call it for every error, with the name of its reason. Only denials are logged. */
 void security_note_error(const struct call *c, struct bytes reason);
 
 #endif

@@ -65,16 +65,17 @@ struct settings {
     enum log_level log_level;
 };
 
-/* IO; INVALID with file, line and remedy. settings_done follows in any case. */
+/* Fails with IO, or with INVALID and the file, line and remedy. Call settings_done also after a
+ * failure. */
 err gateway_settings_load(const char *path, struct settings *ret,
                           struct errtext *reterr) ERR_MUST_USE;
 
 void settings_done(struct settings *s);
 
-/* Whether its pages share an origin with those of other ledgers. */
+/* Whether the web UI shares its origin with those of other ledgers. */
 bool settings_share_site(const struct settings *s);
 
-/* A file with all keys, their meaning and their defaults. */
+/* Prints a configuration with all keys, their meaning and their defaults. */
 void settings_print_example(FILE *to);
 
 #endif

@@ -1,4 +1,5 @@
-/* The static pages, in memory: no path of a request touches the disk. */
+/* The web UI's static files. They are held in memory, so no request path reaches the file
+ * system. */
 #ifndef GATEWAY_SITE_H
 #define GATEWAY_SITE_H
 
@@ -19,21 +20,22 @@ struct site_file {
     struct site_variant gzip; /* empty if compression saves too little */
 };
 
-/* Reads the regular files below a folder, but for links and what begins with a dot. IO; NOT_FOUND:
- * there is no index.html; LIMIT; INVALID. Adds /presentations.json from the presentation files in
- * the folder and in `presentations`, which may be NULL; also /presentations.LANGUAGE.json, and its
- * shorter form under that name with the query `?brief`. */
+/* Reads the regular files below a folder, except links and names that begin with a dot. Fails with
+ * NOT_FOUND if there is no index.html, or with IO, LIMIT or INVALID. Adds /presentations.json from
+ * the presentation files in the folder and in `presentations`, which may be NULL; also
+ * /presentations.LANGUAGE.json, and its shorter form under that name with the query `?brief`. */
 err site_read(const char *folder, const char *presentations, struct site **ret,
               struct errtext *reterr) ERR_MUST_USE;
 
-/* Serves one more file under `name`, from the slash on. EXISTS, NOT_FOUND, LIMIT, IO. */
+/* Serves one more file under `name`, which begins with a slash. Fails with EXISTS, NOT_FOUND, LIMIT
+ * or IO. */
 err site_add(struct site *site, const char *path, const char *name,
              struct errtext *reterr) ERR_MUST_USE;
 
 /* Accepts NULL. */
 void site_free(struct site *site);
 
-/* By the path of a request, or NULL. Accepts NULL for the site. */
+/* Returns the file for a request path, or NULL. `site` may be NULL. */
 const struct site_file *site_find(const struct site *site, struct bytes path);
 
 /* The representation for a request with this Accept-Encoding (RFC 9110 section 12.5.3). */

@@ -102,7 +102,7 @@ static json_t *status_json(const struct call *c)
 static void on_node(void *ctx, const struct grpc_result *result)
 {
     struct call *c = ctx;
-    c->upstream = NULL;
+    c->upstream_call = NULL;
     json_object_set_new(c->status, "reaches_node", json_boolean(call_reached_node(result)));
     char *text = json_dumps(c->status, JSON_COMPACT);
     require(text != NULL);

@@ -4,7 +4,8 @@
 
 #include "net/tls.h"
 
-/* With the certificate and key of these files, unless both are NULL. IO, DENIED, INVALID. */
+/* Creates a context with this certificate and key, or without any if both are NULL. Fails with IO,
+ * DENIED or INVALID. */
 err tls_files_load(struct tls_options o, const char *certificate, const char *private_key,
                    struct tls_ctx **ret, struct errtext *reterr) ERR_MUST_USE;
 

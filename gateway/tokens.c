@@ -26,9 +26,9 @@ static err set_upstream(const struct tokens *t, const struct settings_token *fil
     if (*upstream != NULL) {
         upstream_set_tls(*upstream, o.tls);
     } else if (files == &ANONYMOUS) {
-        *upstream = upstream_new(&o, "without a certificate", UPLINK_CHANNELS_OF_NONE);
+        *upstream = upstream_new(&o, "without a certificate", UPSTREAM_ANONYMOUS_CHANNELS_MAX);
     } else {
-        *upstream = upstream_new(&o, files->certificate, UPLINK_CHANNELS_MAX);
+        *upstream = upstream_new(&o, files->certificate, UPSTREAM_CHANNELS_MAX);
     }
     tls_ctx_free(o.tls);
     return err_ok();
@@ -259,7 +259,7 @@ void tokens_poll(struct tokens *t)
     refresh(t, &ANONYMOUS, t->anonymous, new_cas);
     for (struct token *token = TAILQ_FIRST(&t->list), *next; token != NULL; token = next) {
         next = TAILQ_NEXT(token, link);
-        if (token->calls > 0 || loop_now_ns(t->node.loop) - token->used_ns < UPLINK_IDLE_NS) {
+        if (token->calls > 0 || loop_now_ns(t->node.loop) - token->used_ns < UPSTREAM_IDLE_NS) {
             refresh(t, &token->files, token->upstream, new_cas);
         } else if (token->withdrawn) {
             token_free(t, token);

@@ -30,7 +30,8 @@ struct tokens {
     size_t count; /* not withdrawn */
 };
 
-/* Without tokens so far. IO, INVALID: the CA file. tokens_close follows in any case. */
+/* Starts without tokens. Fails with IO or INVALID if the CA file is unusable. Call tokens_close
+ * also after a failure. */
 err tokens_open(struct tokens *t, const struct grpc_channel_options *node, struct node_trust *trust,
                 struct errtext *reterr) ERR_MUST_USE;
 
@@ -42,10 +43,11 @@ void tokens_close(struct tokens *t);
  * in the log for one in `token_dir`. */
 err tokens_load(struct tokens *t, const struct settings *s, struct errtext *reterr) ERR_MUST_USE;
 
-/* NULL: unknown or withdrawn. */
+/* Returns NULL if the token is unknown or withdrawn. */
 struct token *tokens_lookup(const struct tokens *t, struct bytes secret);
 
-/* For the duration of a call; sets token->upstream. False: its files have become unusable. */
+/* Holds the token for one call, and sets token->upstream. Returns false if its files have become
+ * unusable. */
 bool tokens_hold(struct tokens *t, struct token *token);
 void tokens_release(const struct tokens *t, struct token *token);
 

@@ -11,13 +11,13 @@ struct channel {
     TAILQ_ENTRY(channel) link;
     struct lane *lane;
     struct grpc_channel *grpc;
-    size_t resets; /* that the node has not forgiven yet */
+    size_t resets; /* cancelled calls that the node still counts */
     uint64_t used_ns;
     bool retired; /* takes no more calls */
 };
 
 struct lane {
-    struct upstream *uplink;
+    struct upstream *upstream;
     TAILQ_HEAD(, channel) channels;
     uint64_t losses;
 };
@@ -30,7 +30,7 @@ struct upstream {
     struct loop_timer second;
     struct loop_task reap;
     bool lost; /* upstream_take_loss */
-    bool away; /* the log has said so */
+    bool away; /* the node is unreachable, and that was logged */
 };
 
 struct upstream_call {
@@ -47,15 +47,15 @@ static void channel_free(struct channel *ch)
     free(ch);
 }
 
-/* The first one stays: it tells when the node goes. */
+/* The first channel stays open, to notice when the node goes down. */
 static void reap_lane(struct lane *lane)
 {
-    const uint64_t now_ns = loop_now_ns(lane->uplink->options.loop);
+    const uint64_t now_ns = loop_now_ns(lane->upstream->options.loop);
     bool first = true;
     for (struct channel *ch = TAILQ_FIRST(&lane->channels), *next; ch != NULL; ch = next) {
         next = TAILQ_NEXT(ch, link);
         const bool idle =
-            grpc_channel_calls(ch->grpc) == 0 && now_ns - ch->used_ns > UPLINK_IDLE_NS;
+            grpc_channel_calls(ch->grpc) == 0 && now_ns - ch->used_ns > UPSTREAM_IDLE_NS;
         if (grpc_channel_is_down(ch->grpc) || (idle && !first)) {
             channel_free(ch);
         } else {
@@ -74,7 +74,7 @@ static void on_reap(struct loop_task *task)
 static void forgive(struct lane *lane)
 {
     for (struct channel *ch = TAILQ_FIRST(&lane->channels); ch != NULL; ch = TAILQ_NEXT(ch, link)) {
-        ch->resets -= ch->resets < UPLINK_RESETS_A_SECOND ? ch->resets : UPLINK_RESETS_A_SECOND;
+        ch->resets -= ch->resets < UPSTREAM_RESETS_PER_S ? ch->resets : UPSTREAM_RESETS_PER_S;
     }
 }
 
@@ -90,7 +90,7 @@ static void on_second(struct loop_timer *timer)
 static void on_state(void *ctx, struct grpc_channel *grpc, bool up, const char *reason)
 {
     struct channel *ch = ctx;
-    struct upstream *u = ch->lane->uplink;
+    struct upstream *u = ch->lane->upstream;
     if (up && u->away) {
         log_info("the node at %s answers again (%s)", u->options.address, u->name);
         u->away = false;
@@ -98,7 +98,7 @@ static void on_state(void *ctx, struct grpc_channel *grpc, bool up, const char *
     if (up) {
         return;
     }
-    if (!u->away && loop_now_ns(u->options.loop) - ch->used_ns < UPLINK_IDLE_NS) {
+    if (!u->away && loop_now_ns(u->options.loop) - ch->used_ns < UPSTREAM_IDLE_NS) {
         log_warn("the node at %s does not answer (%s): %s", u->options.address, u->name, reason);
         u->away = true;
     }
@@ -108,9 +108,9 @@ static void on_state(void *ctx, struct grpc_channel *grpc, bool up, const char *
     loop_post(u->options.loop, &u->reap);
 }
 
-static err find_channel(struct lane *lane, bool patient, struct channel **ret)
+static err find_channel(struct lane *lane, bool low_priority, struct channel **ret)
 {
-    const size_t calls_max = UPLINK_CALLS_MAX - (patient ? UPLINK_CALLS_KEPT : 0);
+    const size_t calls_max = UPSTREAM_CALLS_MAX - (low_priority ? UPSTREAM_CALLS_RESERVED : 0);
     size_t count = 0;
     for (struct channel *ch = TAILQ_FIRST(&lane->channels); ch != NULL; ch = TAILQ_NEXT(ch, link)) {
         if (!ch->retired && grpc_channel_calls(ch->grpc) + ch->resets < calls_max) {
@@ -119,11 +119,11 @@ static err find_channel(struct lane *lane, bool patient, struct channel **ret)
         }
         count += !ch->retired;
     }
-    if (count >= lane->uplink->channels_max) {
+    if (count >= lane->upstream->channels_max) {
         return (err){ERR_FULL};
     }
     struct channel *ch = mem_new(1, sizeof *ch);
-    struct grpc_channel_options options = lane->uplink->options;
+    struct grpc_channel_options options = lane->upstream->options;
     options.on_state = on_state;
     options.ctx = ch;
     ch->lane = lane;
@@ -156,7 +156,7 @@ static void on_end(void *ctx, const struct grpc_result *result)
     free(call);
 }
 
-err upstream_call(struct upstream *u, const struct grpc_client_request *request, bool patient,
+err upstream_call(struct upstream *u, const struct grpc_client_request *request, bool low_priority,
                   struct upstream_call **ret_call)
 {
     struct lane *lane = request->on_message != NULL ? &u->streams : &u->unary;
@@ -168,7 +168,7 @@ err upstream_call(struct upstream *u, const struct grpc_client_request *request,
     own.on_end = on_end;
     own.ctx = call;
     do { /* A channel that the node is closing refuses; a new one does not. */
-        TRY_GOTO(e, out, find_channel(lane, patient, &call->channel));
+        TRY_GOTO(e, out, find_channel(lane, low_priority, &call->channel));
         call->channel->used_ns = loop_now_ns(u->options.loop);
         e = grpc_client_call(call->channel->grpc, &own, &call->grpc, NULL);
         call->channel->retired = err_is(e, ERR_INVALID);
@@ -182,7 +182,7 @@ out:
     return e;
 }
 
-void upstream_give_up(struct upstream_call *call)
+void upstream_cancel(struct upstream_call *call)
 {
     if (call != NULL) {
         call->given_up = true;
@@ -221,7 +221,7 @@ struct upstream *upstream_new(const struct grpc_channel_options *options, const 
     u->options.tls = tls_ctx_ref(options->tls);
     u->name = mem_text(name);
     u->channels_max = channels_max;
-    u->unary.uplink = u->streams.uplink = u;
+    u->unary.upstream = u->streams.upstream = u;
     TAILQ_INIT(&u->unary.channels);
     TAILQ_INIT(&u->streams.channels);
     loop_task_init(&u->reap, on_reap, u);

@@ -9,20 +9,21 @@
 struct upstream;
 struct upstream_call;
 
-/* Takes a reference of options->tls; the texts outlive the uplink. name: for the log, copied. */
+/* Takes a reference to options->tls. The strings in `options` must outlive the pool. `name` is for
+ * the log, and is copied. */
 struct upstream *upstream_new(const struct grpc_channel_options *options, const char *name,
                               size_t channels_max);
 
-/* After all its calls have ended or were given up. Accepts NULL. */
+/* All calls must have ended or been cancelled. Accepts NULL. */
 void upstream_free(struct upstream *u);
 
-/* As grpc_client_call. patient: it leaves the last places to others. FULL: there is no place at
- * present; LIMIT: the message is too large. */
-err upstream_call(struct upstream *u, const struct grpc_client_request *request, bool patient,
+/* As grpc_client_call. A `low_priority` call leaves the last slots of a channel to others. Fails
+ * with FULL if no slot is free, or with LIMIT if the message is too large. */
+err upstream_call(struct upstream *u, const struct grpc_client_request *request, bool low_priority,
                   struct upstream_call **ret_call) ERR_MUST_USE;
 
-/* Before its on_end; no callback follows. Accepts NULL. */
-void upstream_give_up(struct upstream_call *call);
+/* Cancels a call before its on_end; no callback follows. Accepts NULL. */
+void upstream_cancel(struct upstream_call *call);
 
 /* Takes a reference, for new channels. */
 void upstream_set_tls(struct upstream *u, struct tls_ctx *tls);
@@ -33,7 +34,8 @@ bool upstream_take_loss(struct upstream *u);
 /* Whether a channel in use has failed, and none has connected since. */
 bool upstream_is_away(const struct upstream *u);
 
-/* How often a channel for streams was lost: while this stays the same, so does the node. */
+/* Returns how often a channel for streams was lost. While this stays the same, the node has not
+ * restarted. */
 uint64_t upstream_losses(const struct upstream *u);
 
 #endif

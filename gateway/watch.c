@@ -29,7 +29,7 @@ struct position {
     uint64_t offset; /* bytes of the next entry's effects that were written as chunks */
 };
 
-/* A message of the node that the reader has not got, or not all of it. */
+/* A message from the node that the reader has not fully received. */
 struct ahead {
     STAILQ_ENTRY(ahead) link;
     size_t size;
@@ -42,7 +42,7 @@ struct watch {
     struct position at; /* of what was written */
     bool until_now;
     uint64_t until;  /* the ledger's size in the first message; 0: none has come */
-    uint64_t losses; /* of the uplink, at the beginning */
+    uint64_t losses; /* of the upstream, at the beginning */
     STAILQ_HEAD(, ahead) ahead;
     size_t ahead_bytes, ahead_max;
     struct loop_timer timer; /* while paused */
@@ -61,7 +61,8 @@ static struct wire_field field_of(struct bytes message, uint32_t number)
 
 /* ---- writing ---- */
 
-/* Moves behind a part of a reply. last: its last entry, or empty; whole: it ends the reply. */
+/* Advances the position past a part of a reply. `last` is the part's last entry, or empty; `whole`
+ * says whether the part ends the reply. */
 static void move_behind(struct position *at, struct bytes reply, struct bytes last, bool whole)
 {
     const uint64_t behind = field_of(last, ENTRY_POSITION).value + 1;
@@ -83,8 +84,7 @@ static void move_behind(struct position *at, struct bytes reply, struct bytes la
     at->offset = chunk_size > 0 ? field_of(reply, REPLY_OFFSET).value + chunk_size : 0;
 }
 
-/* Of a reply, the next few entries that the reader has not got; returns whether they are its last.
- */
+/* Copies the next few unsent entries of a reply. Returns whether they are its last. */
 static bool cut_part(struct bytes reply, struct position *at, struct buf *ret)
 {
     struct cursor c = cursor_of(reply);
@@ -137,7 +137,7 @@ static bool parse_id(struct bytes id, struct position *ret)
            (!ret->has_digest || !failed(hex_decode(id, ret->digest, DIGEST_SIZE)));
 }
 
-/* As much of it as there is room for; returns whether that was all. */
+/* Writes as much of the reply as fits. Returns whether that was all of it. */
 static bool write_reply(struct watch *w, struct bytes reply)
 {
     struct buf part;
@@ -184,8 +184,8 @@ static void start_timer(struct watch *w, uint64_t after_ns)
 
 static void pause_watch(struct watch *w)
 {
-    upstream_give_up(w->call->upstream);
-    w->call->upstream = NULL;
+    upstream_cancel(w->call->upstream_call);
+    w->call->upstream_call = NULL;
     start_timer(w, WATCH_AHEAD_NS);
 }
 
@@ -217,18 +217,18 @@ static void on_message(void *ctx, struct grpc_client_call *grpc, struct bytes re
     }
 }
 
-/* An end that the reader is not ready for is met again when the watch goes on. */
+/* If the reader is not ready for the end of the stream, the resumed watch reaches it again. */
 static void on_end(void *ctx, const struct grpc_result *result)
 {
     struct watch *w = ctx;
-    w->call->upstream = NULL;
+    w->call->upstream_call = NULL;
     if (STAILQ_EMPTY(&w->ahead) || !result->from_server) {
         drop_all(w);
         response_result(w->call, result);
     }
 }
 
-static err ask(struct watch *w, bool patient)
+static err ask(struct watch *w, bool low_priority)
 {
     const size_t size = w->request.size;
     wire_put_uint(&w->request, REQUEST_FROM, w->at.next);
@@ -243,7 +243,7 @@ static err ask(struct watch *w, bool patient)
                                                 .on_message = on_message,
                                                 .on_end = on_end,
                                                 .ctx = w};
-    const err e = call_ask(w->call, request, patient);
+    const err e = call_ask(w->call, request, low_priority);
     w->request.size = size;
     return e;
 }
@@ -257,13 +257,13 @@ static void go_on(struct watch *w)
         return;
     }
     /* A node that has started again may have other records: a reader must notice the break. */
-    if (upstream_losses(c->uplink) != w->losses && (!w->at.has_digest || w->at.offset > 0)) {
+    if (upstream_losses(c->upstream) != w->losses && (!w->at.has_digest || w->at.offset > 0)) {
         response_fail(c, GRPC_UNAVAILABLE, "the gateway lost the connection to its node; retry");
         return;
     }
     const err e = ask(w, true);
     if (err_is(e, ERR_FULL)) {
-        start_timer(w, WATCH_AGAIN_NS);
+        start_timer(w, WATCH_RETRY_NS);
     } else if (failed(e)) {
         call_end_unsent(c, e);
     }
@@ -276,10 +276,10 @@ static void on_timer(struct loop_timer *timer)
     if (!STAILQ_EMPTY(&w->ahead)) {
         drop_all(w);
         w->ahead_max = WATCH_AHEAD_BYTES_MIN;
-        upstream_give_up(c->upstream);
-        c->upstream = NULL;
+        upstream_cancel(c->upstream_call);
+        c->upstream_call = NULL;
     }
-    if (!c->ended && c->upstream == NULL && web_queued(c->exchange) == 0) {
+    if (!c->ended && c->upstream_call == NULL && web_queued(c->exchange) == 0) {
         go_on(w);
     }
 }
@@ -294,7 +294,7 @@ void watch_drained(struct watch *w)
         }
     }
     loop_timer_stop(c->gateway->loop, &w->timer);
-    if (c->ended || c->upstream != NULL) {
+    if (c->ended || c->upstream_call != NULL) {
         return;
     }
     if (had_some && w->ahead_max < WATCH_AHEAD_BYTES_MAX) {
@@ -337,7 +337,7 @@ void watch_start(struct call *c, struct bytes request, struct bytes last_id)
     struct watch *w = mem_new(1, sizeof *w);
     c->watch = w;
     w->call = c;
-    w->losses = upstream_losses(c->uplink);
+    w->losses = upstream_losses(c->upstream);
     w->ahead_max = WATCH_AHEAD_BYTES_MIN;
     STAILQ_INIT(&w->ahead);
     buf_init(&w->request, request.size + 2 * (size_t)DIGEST_SIZE);

@@ -1,11 +1,10 @@
-/* Ledger.Watch for readers of any speed: a slow one holds a position, not memory, here and at the
- * node.
+/* Ledger.Watch with backpressure. A slow reader costs only a position, both here and at the node.
  *
  *      running --too much waits for the reader--> paused --it has taken all--> running
  *
- * A pause gives the call to the node up; a new one goes on from the position. Left open with its
- * window shut, it would hold output at the node, of which all persons share a limited amount.
- * What was taken ahead of the reader is dropped unless the reader takes it soon. Loop only. */
+ * A pause cancels the call to the node, and a new call resumes from the position. An open call with
+ * a closed window would hold output at the node, where all persons share a limited buffer. Messages
+ * that were read ahead are dropped unless the reader takes them soon. Loop thread only. */
 #ifndef GATEWAY_WATCH_H
 #define GATEWAY_WATCH_H
 

@@ -15,14 +15,16 @@ struct proxies {
     size_t count;
 };
 
-/* "127.0.0.1", "10.0.0.0/8", "fd00::/8". False: it is none of these, or there are too many. */
+/* Adds a network such as "127.0.0.1", "10.0.0.0/8" or "fd00::/8". Returns false if it is malformed
+ * or the list is full. */
 bool proxies_add(struct proxies *p, const char *network);
 
-/* Of a numeric "host:port". */
+/* Whether a numeric "host:port" belongs to a trusted proxy. */
 bool proxies_have(const struct proxies *p, const char *address);
 
-/* The origin (address_origin) of the last address in the header that is no proxy: what stands
- * before that, the client may have written. False: it names none. */
+/* Finds the last address in the header that is not a proxy, and writes its origin (address_origin).
+ * The client may have forged anything before it. Returns false if the header has no usable
+ * address. */
 bool proxies_find_client(const struct proxies *p, struct bytes forwarded,
                          char ret[ADDRESS_TEXT_SIZE]);
 

@@ -14,13 +14,13 @@
 
 enum { CHUNK_BYTES = 16 << 10 }; /* a frame of HTTP/2, a record of TLS */
 
-struct web_place {
+struct web_address_load {
     size_t conns, exchanges;
 };
 
 struct web {
     struct web_options options;
-    struct listener *listener; /* NULL: it drains */
+    struct listener *listener; /* NULL while draining */
     LIST_HEAD(, web_client) clients;
     struct map places;
     size_t exchanges, shared_in, shared_out, uploads;
@@ -93,9 +93,9 @@ static size_t beyond_own(size_t size)
 struct web_exchange *web_exchange_new(struct web_client *c)
 {
     struct web *web = c->web;
-    if (web->exchanges >= web->options.conns_max * WEB_REQUESTS_A_CONNECTION ||
+    if (web->exchanges >= web->options.conns_max * WEB_REQUESTS_PER_CONNECTION ||
         (c->place != NULL &&
-         c->place->exchanges >= web->options.conns_per_address_max * WEB_REQUESTS_A_CONNECTION)) {
+         c->place->exchanges >= web->options.conns_per_address_max * WEB_REQUESTS_PER_CONNECTION)) {
         return NULL;
     }
     struct web_exchange *x = mem_new(1, sizeof *x);
@@ -252,7 +252,7 @@ void web_origin(const struct web_exchange *x, char ret[ADDRESS_TEXT_SIZE])
     }
 }
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
 static void set_queued(struct web_exchange *x, size_t queued)
 {
@@ -398,7 +398,7 @@ static const struct conn_events EVENTS = {on_open, on_data, on_fill, on_close};
 static bool on_accept(void *ctx, struct conn *conn)
 {
     struct web *web = ctx;
-    struct web_place *place = NULL;
+    struct web_address_load *place = NULL;
     if (!proxies_have(web->options.proxies, conn_address(conn))) {
         const struct bytes origin = bytes_text(conn_origin(conn));
         place = map_get(&web->places, origin);

@@ -1,10 +1,10 @@
-/* A server of HTTP/1.1 and HTTP/2 on one port, plain or with TLS, that knows no path. An *exchange*
- * is a request and its answer:
+/* An HTTP/1.1 and HTTP/2 server on one port, with or without TLS. It does no routing. An *exchange*
+ * is one request and its response:
  *
  *      on_request --> web_respond, web_write ..., web_end --> on_done
  *
- * on_done comes once, last, whenever the exchange is over, and never from inside a web_* call.
- * Thread: loop only. */
+ * on_done is called exactly once, last, however the exchange ends, and never from inside a web_*
+ * call. Loop thread only. */
 #ifndef GATEWAY_HTTP_WEB_H
 #define GATEWAY_HTTP_WEB_H
 
@@ -43,17 +43,17 @@ enum web_header {
         WEB_HEADER_COUNT
 };
 
-/* Why a request is not whole; the rest of it is dropped. */
+/* Why a request is incomplete. The rest of such a request is dropped. */
 enum web_trouble { WEB_WHOLE, WEB_LONG_HEAD, WEB_LONG_BODY, WEB_NO_MEMORY, WEB_TOO_SLOW };
 
 struct web_events {
-    /* With the head alone: whether the body may be as long as the desk takes it. */
+    /* Given only the head, decides whether the body may be as large as a job's upload. */
     bool (*is_upload)(void *ctx, const struct web_exchange *x);
-    /* Likewise: the longest body that it may have otherwise. */
+    /* Given only the head, returns the size limit of any other body. */
     size_t (*body_max)(void *ctx, const struct web_exchange *x);
-    /* Returns what the other events get. */
+    /* Returns the `user` argument of the events below, which must not be NULL. */
     void *(*on_request)(void *ctx, struct web_exchange *x, enum web_trouble trouble);
-    /* All that was written has gone on, and the answer is not ended. */
+    /* Everything written has been sent, and the response is still open. */
     void (*on_drained)(void *user);
     void (*on_done)(void *user);
 };
@@ -62,12 +62,12 @@ struct web_options {
     struct loop *loop;
     const char *address;
     struct tls_ctx *tls;             /* NULL: plain; else made with web_alpn */
-    const struct proxies *proxies;   /* outlives the server; they have no limits of an address */
+    const struct proxies *proxies;   /* must outlive the server; exempt from per-address limits */
     const struct web_events *events; /* static */
     void *ctx;
     size_t conns_max, conns_per_address_max;
     uint64_t request_ns; /* from the first byte of a request to its last */
-    uint64_t stall_ns;   /* an answer of which nothing is taken */
+    uint64_t stall_ns;   /* for a client that reads nothing of a response */
 };
 
 extern const char *const web_alpn[];
@@ -84,7 +84,7 @@ void web_set_tls(struct web *web, struct tls_ctx *tls);
 /* Stops listening, lets exchanges end for WEB_GRACE_NS, then stops the loop. */
 void web_drain(struct web *web);
 
-/* Cuts everything; accepts NULL. Not from inside an event. */
+/* Closes all connections. Accepts NULL. Must not be called from an event. */
 void web_free(struct web *web);
 
 /* ---- the request: views, until on_request has returned ---- */
@@ -96,44 +96,48 @@ struct bytes web_target(const struct web_exchange *x);
 
 struct bytes web_body(const struct web_exchange *x);
 
-/* The caller owns it from here on. */
+/* Moves the body into *ret, which the caller then owns. */
 void web_take_body(struct web_exchange *x, struct buf *ret);
 
-/* Without blanks around it; several of one name are joined. False: there is none, and it is "". */
+/* Finds a header's value, trimmed; repeated headers are joined. Returns false, with an empty value,
+ * if the header is missing. */
 bool web_header(const struct web_exchange *x, enum web_header header, struct bytes *ret);
 
-/* Where it comes from (address_origin), in the words of a trusted proxy if one has brought it. */
+/* Writes the client's origin (address_origin). Behind a trusted proxy, it is from
+ * X-Forwarded-For. */
 void web_origin(const struct web_exchange *x, char ret[ADDRESS_TEXT_SIZE]);
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
 enum { WEB_FIELDS_MAX = 25 };
 #define WEB_STREAM SIZE_MAX
 
-/* Once. size: of what will be written, or WEB_STREAM. */
+/* Starts the response; call it once. `size` is the length of the body, or WEB_STREAM. */
 void web_respond(struct web_exchange *x, unsigned status, const struct h2_field *fields,
                  size_t count, size_t size);
 
-/* Copies, however much it is: who may write more than WEB_OWN_BYTES asks web_fits first. */
+/* Copies the data without any limit. A caller that may write more than WEB_OWN_BYTES must ask
+ * web_fits first. */
 void web_write(struct web_exchange *x, struct bytes data);
 
 void web_end(struct web_exchange *x);
 
-/* Bytes that were written and have not gone on. */
+/* Returns how many written bytes have not been sent yet. */
 size_t web_queued(const struct web_exchange *x);
 
-/* Whether so many more bytes keep all answers together within shared_max beyond their own. */
+/* Whether `size` more bytes fit. Beyond WEB_OWN_BYTES each, all responses share shared_max
+ * bytes. */
 bool web_fits(const struct web_exchange *x, size_t size, size_t shared_max);
 
-/* ---- texts of HTTP ---- */
+/* ---- header values ---- */
 
-/* Equal but for the case of ASCII letters. */
+/* Compares without regard to the case of ASCII letters. */
 bool web_text_is(struct bytes text, const char *word);
 
-/* Takes what stands before the first separator (all, without one) off *text, without blanks. */
+/* Removes the text up to the first separator, or all of it, from *text, and returns it trimmed. */
 struct bytes web_text_take(struct bytes *text, char separator);
 
-/* Decimal digits alone, of a number that fits. */
+/* Parses decimal digits. Returns false for an empty text, any other character, or an overflow. */
 bool web_text_number(struct bytes text, uint64_t *ret);
 
 #endif

@@ -1,4 +1,4 @@
-/* Inside gateway/web*: what the two versions of HTTP share. */
+/* Internals that the HTTP/1.1 and HTTP/2 parts of the server share. */
 #ifndef GATEWAY_HTTP_WEB_CORE_H
 #define GATEWAY_HTTP_WEB_CORE_H
 
@@ -53,21 +53,21 @@ struct web_client {
     struct web *web;
     const struct web_options *options;
     struct conn *conn;
-    struct web_place *place;             /* of its address; NULL: a proxy */
-    const struct web_protocol *protocol; /* NULL: the first bytes have not told yet */
+    struct web_address_load *place;      /* its address's counts; NULL for a proxy */
+    const struct web_protocol *protocol; /* NULL until the first bytes decide it */
     void *state;                         /* the protocol's */
-    size_t preface_size;                 /* so much looks like HTTP/2 */
+    size_t preface_size;                 /* bytes that match the HTTP/2 preface */
     LIST_HEAD(, web_exchange) exchanges;
     uint64_t busy_ns;
 };
 
 enum web_method web_method_of(struct bytes name);
 
-/* NULL: there are too many. */
+/* Returns NULL if there are too many exchanges. */
 struct web_exchange *web_exchange_new(struct web_client *c);
 void web_exchange_free(struct web_exchange *x);
 
-/* A header of that name begins: where its value goes; NULL: it is not kept. */
+/* Starts a header. Returns the buffer for its value, or NULL if the header is not kept. */
 struct buf *web_exchange_header(struct web_exchange *x, struct bytes name);
 
 void web_exchange_head(struct web_exchange *x, bool cut);
@@ -76,7 +76,7 @@ void web_exchange_complete(struct web_exchange *x);
 
 void web_exchange_queue(struct web_exchange *x, struct bytes data);
 
-/* The next piece of the answer, which the caller frees; NULL: none at present. */
+/* Returns the next chunk of the response, which the caller frees, or NULL if none is queued. */
 struct web_chunk *web_exchange_next(struct web_exchange *x);
 
 #endif

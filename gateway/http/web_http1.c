@@ -106,7 +106,7 @@ static const char *status_text(unsigned status)
     return "";
 }
 
-/* Of what is no request, or not a whole one in time. */
+/* Answers a malformed request, or one that has not arrived in time, with an error status. */
 static void give_up(struct web_client *c, unsigned status)
 {
     const struct web_exchange *x = LIST_FIRST(&c->exchanges);
@@ -223,7 +223,7 @@ static void write_data(struct web_exchange *x, struct bytes data)
     buf_done(&chunk);
 }
 
-/* A reader that stalls is the connection's affair. */
+/* The connection itself times out a stalled reader. */
 static void each_second(struct web_client *c, uint64_t now_ns)
 {
     const struct web_exchange *x = LIST_FIRST(&c->exchanges);

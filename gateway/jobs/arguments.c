@@ -81,7 +81,7 @@ static bool is_line(struct bytes text)
     return i == text.size;
 }
 
-/* NULL if it is of that kind, else what is expected. */
+/* Returns NULL if the text is of that kind, and otherwise what is expected. */
 static const char *expected(enum job_kind kind, struct bytes text)
 {
     static const char KEY[] = "ed25519:";
@@ -340,7 +340,7 @@ static err attach_list(struct reading *r, const struct job_input *in, const char
     const struct directory_use *d = r->order->directory;
     const char *contract = value_of(r, "contract");
     const char *path = directory_list(d, contract, owner);
-    if ((in->flags & JOB_RETURNED) != 0 && path == NULL) { /* she no longer has the folder */
+    if ((in->flags & JOB_RETURNED) != 0 && path == NULL) { /* the caller no longer has the folder */
         const err e = directory_return_list(d, contract, owner, &path, r->reterr);
         if (failed(e)) {
             return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
@@ -349,7 +349,7 @@ static err attach_list(struct reading *r, const struct job_input *in, const char
     return path == NULL ? err_ok() : add_value(r, in, path);
 }
 
-/* A successor uses her predecessor's list until she stores her own. */
+/* A successor uses the predecessor's list until the successor stores one. */
 static const char *list_owner(const struct reading *r, const struct list_rights *rights)
 {
     for (size_t i = 0; i < rights->owner_count; i++) {
@@ -454,7 +454,7 @@ static char **put_values(const struct reading *r, const struct job_input *in, ch
     return at;
 }
 
-/* A value is one word with its option, or stands behind "--": none is taken for an option. */
+/* Each value is joined to its option or follows "--", so none can be taken for an option. */
 static char **make_argv(const struct reading *r, bool for_guard)
 {
     const struct job_arguments *o = r->order;

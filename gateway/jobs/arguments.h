@@ -12,7 +12,7 @@
 struct job_arguments {
     const struct job *job;
     const char *program;
-    const char *party;               /* of the session; NULL: a token asks */
+    const char *party;               /* the session's party; NULL for a bearer token */
     const char *officer;             /* who signs a registrar's job */
     const char *presentations;       /* their directory, or NULL */
     int folder;                      /* open: where the files go, under their own names */
@@ -26,11 +26,12 @@ struct job_arguments {
 
 enum { JOB_ARGUMENTS_ARENA_BYTES = 16 << 20 };
 
-/* INVALID, LIMIT: the caller's fault, with place and remedy; IO. Files may be left behind. */
+/* Fails with INVALID or LIMIT for a bad request, naming the input and the remedy, or with IO. Files
+ * may be left behind. */
 err job_arguments_read(const struct job_arguments *o, struct bytes body, struct arena *a,
                        char ***ret_argv, struct errtext *reterr) ERR_MUST_USE;
 
-/* Makes a new file of mode 0600. EXISTS, IO. */
+/* Makes a new file of mode 0600. Fails with EXISTS or IO. */
 err job_arguments_write_file(int folder, const char *name, struct bytes content,
                              struct errtext *reterr) ERR_MUST_USE;
 

@@ -40,7 +40,8 @@ static char *work_path(const struct directory_use *d, const char *parent, const 
     return join(d, folder, name);
 }
 
-/* The mail service cannot, and warns if it is missing. A --check by root must not own it. */
+/* The mail service cannot create its folder, and warns if it is missing. A --check by root must not
+ * create it either, or root would own it. */
 static void make_marks_folder(const char *root)
 {
     char path[PATH_MAX];

@@ -30,27 +30,27 @@ struct directory_use {
     int lock;             /* that folder, which the job inherits as FOLDER_JOB_FD */
 };
 
-/* Creates the root if necessary, and checks that it is writable. IO. */
+/* Creates the root if necessary, and checks that it is writable. Fails with IO. */
 err directory_open(const char *root, struct errtext *reterr) ERR_MUST_USE;
 
-/* Gives the job a contract's folder, as far as the input's `flags` and the caller's rights allow.
- * A manager's job takes uploads, so it gets only the folders of her own contracts. LIMIT, IO, and
- * what read_rights returns. */
+/* Gives the job a contract's folder, as far as the input's `flags` and the caller's rights allow. A
+ * manager's job takes uploads, so it gets only the folders of that manager's contracts. Fails with
+ * LIMIT or IO, or like read_rights. */
 err directory_attach(struct directory_use *d, const char *contract, unsigned flags, bool as_manager,
                      struct list_rights *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* Lets a job without uploads read all folders. IO. */
+/* Lets a job without uploads read all folders. Fails with IO. */
 err directory_attach_all(struct directory_use *d, struct errtext *reterr) ERR_MUST_USE;
 
 /* The job's path of a stored list in an attached folder, or NULL. */
 const char *directory_list(const struct directory_use *d, const char *contract, const char *owner);
 
-/* Copies a stored list into the job's response, and returns the copy's path.
- * NOT_FOUND, LIMIT, IO. */
+/* Copies a stored list into the job's response, and returns the copy's path. Fails with NOT_FOUND,
+ * LIMIT or IO. */
 err directory_return_list(const struct directory_use *d, const char *contract, const char *owner,
                           const char **ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* Stores what the job has staged. DENIED, IO. */
+/* Stores what the job has staged. Fails with DENIED or IO. */
 err directory_commit(struct directory_use *d, const char *caller,
                      struct errtext *reterr) ERR_MUST_USE;
 

@@ -6,8 +6,9 @@
 #include "base/buf.h"
 #include "base/err.h"
 
-/* Appends a JSON array of the files in both directories, each with `name` and `local` added.
- * Either may be NULL. IO; LIMIT: `out` is full; INVALID, naming the file and the entry. */
+/* Appends a JSON array of the files in both directories, each with `name` and `local` added. Either
+ * may be NULL. Fails with IO, with LIMIT if `out` is full, or with INVALID, naming the file and the
+ * entry. */
 err presentations_join(const char *delivered, const char *local, struct buf *out,
                        struct errtext *reterr) ERR_MUST_USE;
 

@@ -102,7 +102,7 @@ static const char *letterhead_folder(const struct job_process *w, struct arena *
     return arena_text(a, bytes_text(real));
 }
 
-/* Nothing of the gateway's own, which may name its keys. */
+/* Passes on only a few of the gateway's variables, because others may name its keys. */
 static char **make_environment(const struct job_process *w, struct place *p)
 {
     static const char *const KEPT[] = {"TZDIR", "LD_LIBRARY_PATH", "ASAN_OPTIONS", "UBSAN_OPTIONS",
@@ -293,7 +293,7 @@ static err answer_as_command(struct place *p, err e, const char *why, struct err
     return (err){ERR_DENIED};
 }
 
-/* DENIED: it failed, and the folder has the answer. */
+/* Fails with DENIED if the rights cannot be read. The job's folder then has the response. */
 static err read_rights(void *ctx, const char *contract, struct list_rights *ret,
                        struct errtext *reterr)
 {
@@ -306,7 +306,7 @@ static err read_rights(void *ctx, const char *contract, struct list_rights *ret,
     return failed(e) ? answer_as_command(p, e, why.text, reterr) : e;
 }
 
-/* DENIED: it has refused; its output is the answer. */
+/* Fails with DENIED if the guard refuses. Its output is then the response. */
 static err run_guard(void *ctx, char **argv, struct errtext *reterr)
 {
     struct place *p = ctx;

@@ -13,8 +13,9 @@ struct job_rights_query {
     const atomic_bool *unwanted; /* once it is set, no call is tried again */
 };
 
-/* Blocks: never call it on the loop thread. TIMEOUT: no node answers; DENIED: the node refuses the
- * caller; INVALID, IO and others: the profile or the contract cannot be read. */
+/* Blocks, so never call it on the loop thread. Fails with TIMEOUT if no node answers, and with
+ * DENIED if the node refuses the caller. Any other error means that the profile or the contract
+ * cannot be read. */
 err job_rights_read(struct job_rights_query query, struct arena *a, struct list_rights *ret,
                     struct errtext *reterr) ERR_MUST_USE;
 

@@ -1,4 +1,5 @@
-/* A party's signature over a job, which shows that more than her session asks for it. */
+/* A party's signature over a job. It proves that the caller has the party's key, and not just a
+ * session token. */
 #ifndef GATEWAY_JOBS_SIGNATURE_H
 #define GATEWAY_JOBS_SIGNATURE_H
 

@@ -10,7 +10,7 @@ enum job_callers {
     JOB_MANAGERS,  /* the session of a party in `managers`, or a token */
     JOB_STAFF,     /* a token */
     JOB_REGISTRAR, /* a person's session; it runs with the registrar's profile, --as its officer */
-    JOB_INVITERS,  /* a manager's session; JOB_GUARD runs as her, then the job as the registrar */
+    JOB_INVITERS,  /* a manager's session; JOB_GUARD runs in it, then the registrar's job */
 };
 
 enum job_kind {
@@ -58,14 +58,14 @@ struct job_input {
 struct job {
     const char *name;
     enum job_callers callers;
-    const char *words; /* what it writes below out/ is answered */
+    const char *words; /* the command; files that it writes below out/ are returned */
     struct job_input inputs[JOB_INPUTS_MAX + 1];
 };
 
-/* NULL behind the last one. */
+/* Returns NULL after the last job. */
 const struct job *job_table_at(size_t index);
 
-/* NULL: there is none. */
+/* Returns NULL if there is no such job. */
 const struct job *job_table_find(struct bytes name);
 
 /* Invitations, and the jobs named directory-* except the check of an upload. */

@@ -1,4 +1,4 @@
-/* The numeric types of protobuf: how each lies on the wire, and exact reading of a JSON number. */
+/* The wire encoding of protobuf's numeric types, and exact parsing of JSON numbers. */
 #ifndef GATEWAY_JSON_JSON_NUMBER_H
 #define GATEWAY_JSON_JSON_NUMBER_H
 
@@ -8,7 +8,7 @@
 /* Holds every value of int64 and of uint64. */
 struct json_number {
     uint64_t magnitude;
-    bool negative; /* never of 0 */
+    bool negative; /* false for 0 */
 };
 
 enum json_reading {
@@ -16,13 +16,13 @@ enum json_reading {
     JSON_NUMBER_MALFORMED,
     JSON_NUMBER_FRACTION,
     JSON_NUMBER_HUGE,    /* beyond 64 bits */
-    JSON_NUMBER_ROUNDED, /* beyond 2^53, and written as only floating point is */
+    JSON_NUMBER_ROUNDED, /* beyond 2^53, and written with a fraction or an exponent */
 };
 
 /* Reads a whole text as a number of RFC 8259; ret is written when it is WHOLE. */
 enum json_reading json_number_parse(struct bytes text, struct json_number *ret);
 
-/* Of any type. */
+/* Accepts any type. */
 enum wire_type json_wire_type(enum descriptor_type type);
 
 /* All below take the types that are not WIRE_BYTES; a bool is 0 or 1. */
@@ -33,7 +33,7 @@ uint64_t json_number_min_magnitude(enum descriptor_type type);
 /* Appends a number within these bounds, without a tag. */
 void json_number_encode(enum descriptor_type type, struct json_number n, struct buf *b);
 
-/* Of wire_field.value. Bits that the type has no room for are dropped, as protobuf demands. */
+/* Decodes a wire_field.value. Bits that do not fit the type are dropped, as protobuf requires. */
 struct json_number json_number_decode(enum descriptor_type type, uint64_t value);
 
 #endif

@@ -145,7 +145,7 @@ struct json_shown json_scan_show(struct bytes text)
     return shown;
 }
 
-/* Of a path that is too long the end is kept. */
+/* If the path is too long, its end is kept. */
 static void tell_path(const struct json_scan *s, struct json_fault *ret)
 {
     struct buf path;

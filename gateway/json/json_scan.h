@@ -1,4 +1,4 @@
-/* The tokens of a JSON text, taken as its reader asks for them, and faults with their place.
+/* A pull tokenizer for JSON, which reports errors with their position.
  *
  * jansson decodes the strings. Its tree is of no use here: it rounds numbers, cannot hold a uint64,
  * takes forty times the memory of the text, and names no field when it refuses one. */
@@ -28,7 +28,7 @@ struct json_step {
 struct json_scan {
     struct bytes text;
     size_t at;
-    size_t token_at; /* of the token that was looked at last: where a fault is said to be */
+    size_t token_at; /* where the last token began; errors point here */
     struct json_step steps[JSON_DEPTH_MAX];
     size_t depth;
     struct json_t *string; /* owned: the last one that had escapes */
@@ -38,7 +38,7 @@ struct json_scan {
 void json_scan_init(struct json_scan *s, struct bytes text, struct json_fault *fault);
 void json_scan_done(struct json_scan *s);
 
-/* What comes next, behind white space. */
+/* Skips white space, and returns the kind of the next token. */
 enum json_token json_scan_peek(struct json_scan *s);
 
 /* Takes this mark if it comes next. */
@@ -47,14 +47,14 @@ bool json_scan_mark(struct json_scan *s, char mark);
 /* Takes the number, true, false or null that comes next. */
 struct bytes json_scan_word(struct json_scan *s);
 
-/* Takes the string that comes next: UTF-8, valid until the next one. INVALID. */
+/* Takes the string that comes next: UTF-8, valid until the next string. Fails with INVALID. */
 err json_scan_string(struct json_scan *s, struct bytes *ret) ERR_MUST_USE;
 
-/* Writes the fault; INVALID. */
+/* Records the error in s->fault, and returns INVALID. */
 err json_scan_fail(struct json_scan *s, const char *remedy, const char *cause, ...)
     ERR_PRINTF(3, 4);
 
-/* The fault that something else comes next than `wanted` ("a string"). */
+/* Fails because the next token is not `wanted`, such as "a string". */
 err json_scan_unexpected(struct json_scan *s, const char *wanted, const char *remedy);
 
 /* The beginning of a text of UTF-8, fit to be shown in a fault. */

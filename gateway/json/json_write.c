@@ -17,7 +17,8 @@ struct writer {
     unsigned depth;
 };
 
-/* Octets of the first character if a JSON string can hold it as it is, else 0. */
+/* Returns the size of the first character if a JSON string can hold it unescaped, and otherwise
+ * 0. */
 static size_t plain_size(const uint8_t *at, size_t left)
 {
     if (*at < 0x80) {
@@ -185,8 +186,8 @@ static err write_list(struct writer *w, const struct descriptor_field *f, struct
     return err_ok();
 }
 
-/* Of a field that is given several times the last counts; messages are merged, which is what their
- * encodings in a row mean. */
+/* If a field occurs several times, the last value counts. Messages are merged, by concatenating
+ * their encodings. */
 static err write_single(struct writer *w, const struct descriptor_field *f, struct cursor c)
 {
     struct wire_field entry = {0}, later;
@@ -215,7 +216,7 @@ static err write_single(struct writer *w, const struct descriptor_field *f, stru
     return e;
 }
 
-/* Of the members of a oneof the last counts. */
+/* Only the last member of a oneof counts. */
 static void forget_rivals(const struct descriptor_message *type, size_t index, struct span *spans)
 {
     for (size_t i = 0; i < type->field_count; i++) {
