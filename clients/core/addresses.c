@@ -118,8 +118,8 @@ static json_t *name_of(const struct profile_node *node, const struct node_entry_
     return same ? json_string(node->name) : show_text(row->name);
 }
 
-/* First those that the profile has; then the others of the
- * ledger; then what the ledger does not know, such as a node that is about to join. */
+/* Lists the profile's nodes first, then the ledger's other nodes, and then those that the ledger
+ * does not know, such as a node that is about to join. */
 static json_t *nodes_json(const struct profile *p, const struct nodes_reply *r)
 {
     json_t *list = json_array();

@@ -1,20 +1,19 @@
-/* The authorities (CAs) of the institutions as the ledger has them. They lie beside the profile, as
- * PROFILE.authorities, so that a profile which names the first ones goes on when these have been
- * exchanged:
+/* The institutions' certificate authorities (CAs), as the ledger lists them. They are cached beside
+ * the profile, as PROFILE.authorities, so that a profile keeps working after a CA rotation:
  *
- *   an answer says that they changed, or a node has a certificate by nobody known --> nodes are
- *     asked for them (trust_refresh.h), each by itself, and trusted if they prove it --> the file
+ *   a response announces a change, or a node's issuer is unknown --> each node is asked
+ *     to prove the current CAs (trust_refresh.h) --> the file
  *
- * A new authority counts for the nodes of its institution alone. What the profile itself names goes
- * on counting until the ledger ends it.
+ * A new CA is trusted only for the nodes of its institution. A CA that the profile names stays
+ * trusted until the ledger revokes it.
  *
  *   {"ledger_id": "64 hex digits", "height": 1234, "charter": "log ...", "authorities": [
  *      {"institution": "ville", "fingerprint": "SHA-256, in hex", "certificate": "DER, in hex"}],
  *    "epoch": 1,
  *    "key_changes": [{"height": 99, "action": "key_add", "institution": "ville", "key": "hex"}]}
  *
- * The trust list says who takes part after that block (ledger/trust/trust_list.h): with it the next one
- * is checked. Without it these authorities were not proved. */
+ * "charter" is the trust list in force after that block (ledger/trust/trust_list.h), against which
+ * the next one is verified. If it is missing, these CAs were not proved. */
 #ifndef CLIENTS_CORE_AUTHORITIES_H
 #define CLIENTS_CORE_AUTHORITIES_H
 
@@ -31,27 +30,27 @@ struct authority {
 };
 
 struct authorities {
-    uint64_t height; /* of the block after which they count; 0: the ledger never told them */
+    uint64_t height;         /* the block after which they are valid; 0: none were fetched */
     struct bytes trust_list; /* empty: they were not proved */
     uint32_t epoch;          /* of the trust list */
     struct authority *list;
     size_t count;
     struct json_t *key_changes; /* of governance keys (recovery_link.h); owned; may be NULL */
     uint64_t revocations;       /* pairs of member and height among those that revoke a key */
-    struct arena arena;         /* holds them */
+    struct arena arena;         /* holds the data above */
 };
 
-/* None, with room for some. */
+/* Makes an empty list. */
 void authorities_init(struct authorities *a);
 
 /* Frees them; accepts an all-zero struct. */
 void authorities_done(struct authorities *a);
 
-/* Reads the file beside a profile. Without one, or if it is of another ledger or no use, there are
- * none: then the ledger sends them again. */
+/* Reads the cache beside a profile. The list is empty if the file is missing, unusable or of
+ * another ledger; the CAs are then fetched again. */
 void authorities_read(const char *profile, const uint8_t ledger_id[32], struct authorities *ret);
 
-/* Writes it. What cannot be written is learned again by the next command. */
+/* Writes the cache. A failure is ignored, because the next command fetches the CAs again. */
 void authorities_write(const char *profile, const uint8_t ledger_id[32],
                        const struct authorities *a);
 
@@ -61,11 +60,11 @@ void authorities_set_key_changes(struct authorities *a, struct json_t *changes);
 /* Their epoch and height (revision.h). */
 uint64_t authorities_revision(const struct authorities *a);
 
-/* Whether the authority with these octets (DER) certifies: while the ledger has told none, each
- * does that the profile names. */
+/* Whether this CA certificate (DER) is on the ledger's list. Until a list has been fetched, every
+ * CA that the profile names is accepted. */
 bool authorities_certify(const struct authorities *known, struct bytes certificate);
 
-/* Whether one can be read here: one that OpenSSL cannot read would be in the way of all others. */
+/* Whether OpenSSL can parse the certificate. One that it cannot would break the whole CA store. */
 bool authorities_readable(struct bytes certificate);
 
 #endif

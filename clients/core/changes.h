@@ -9,7 +9,8 @@ struct changes {
     uint64_t revocations;       /* as counted in authorities.h */
 };
 
-/* Older nodes do not state their epoch; for them, that of the revision `known` is assumed. */
+/* Records the changes that a response announces. Older nodes do not state their epoch, so the epoch
+ * of the revision `known` is assumed for them. */
 void changes_note(struct changes *c, const struct grpc_result *r, uint64_t known);
 
 #endif

@@ -624,7 +624,7 @@ uint64_t client_nodes(const struct client *c)
 void client_trust(struct client *c)
 {
     c->trusted_ns = loop_now_ns(c->loop);
-    trust_again(&c->trust);
+    trust_reload(&c->trust);
 }
 
 /* Whether the nodes have other authorities than this client, or those that it has were never

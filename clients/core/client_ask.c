@@ -1,4 +1,4 @@
-/* One call to its end, for whoever has nothing else to do meanwhile. */
+/* Blocking calls, which run the client's loop until the call ends. */
 #include <string.h>
 
 #include "base/require.h"

@@ -10,7 +10,8 @@
 #include "base/err.h"
 #include "proto/query.h"
 
-/* Adds one to the request; all is copied into the arena. INVALID, LIMIT. */
+/* Parses one condition, and adds a copy in the arena to the request. Fails with INVALID or
+ * LIMIT. */
 err conditions_add(struct rows_request *q, const char *text, struct arena *a,
                    struct errtext *reterr) ERR_MUST_USE;
 

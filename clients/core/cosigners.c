@@ -15,7 +15,7 @@ static bool is_named(const struct body *body, struct bytes name)
     return false;
 }
 
-/* Of more names than a request can have signatures the ledger says what is wrong. */
+/* Names beyond SIGNATURES_MAX are dropped; the ledger reports such a request. */
 static void name_one(struct body *body, struct bytes name)
 {
     if (body->signer_count < SIGNATURES_MAX && !is_named(body, name)) {
@@ -63,7 +63,7 @@ err cosigners_name(struct session *s, const struct signers *signers,
             name_one(body, first->signers[i]);
         }
     }
-    /* One that lacks a signature would take all others with it. */
+    /* In an atomic request, one event that lacks a signature would fail all the others. */
     for (size_t i = 0; body->atomic && i < body->event_count; i++) {
         for (size_t k = 0; k < facts[i]->signer_count; k++) {
             name_one(body, facts[i]->signers[k]);

@@ -34,7 +34,7 @@ const char *diagnosis_text(const json_t *finding, const char *member);
 
 #define DIAGNOSIS_RENEW "run `concordat-configure`, or `concordat certificate renew` by hand"
 
-/* Reads a certificate and checks its dates. False: it cannot be used now. */
+/* Reads a certificate and checks its dates. Returns false if it cannot be used now. */
 bool diagnosis_certificate(struct diagnosis d, const char *path, const char *remedy);
 
 /* Whether each of the profile's nodes belongs to another institution than its certificate. */

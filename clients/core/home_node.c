@@ -9,7 +9,7 @@
 
 #define HELD_BYTES_MAX ((size_t)16 * GRPC_MESSAGE_BYTES_MAX)
 
-/* One call of the client: the read, and the questions for the status around it. */
+/* One guarded call: the read, and the status calls before and after it. */
 struct guard {
     struct home *home;
     struct grpc_channel *channel;
@@ -18,7 +18,7 @@ struct guard {
     struct grpc_client_call *read, *question; /* those under way */
     struct buf held;                          /* messages, each behind its size */
     size_t covered;                           /* bytes of them that came before the question */
-    bool begun, over;                         /* the read; over: the client has had its end */
+    bool begun, over; /* the read has begun; the client's on_end was called */
 };
 
 static void ask_status(struct guard *g);
@@ -131,7 +131,7 @@ static err start_read(struct guard *g, struct errtext *reterr)
     return err_ok();
 }
 
-/* The books are open: the read begins, or what it has brought counts. */
+/* Access control is off, so this starts the read or delivers the messages that were held. */
 static void go_on(struct guard *g, const struct grpc_result *status)
 {
     struct grpc_result end = *status;

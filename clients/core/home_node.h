@@ -9,21 +9,22 @@
 #include "net/grpc_client.h"
 
 struct home {
-    char institution[NAME_BYTES_MAX + 1]; /* of the officer; empty: every node will do */
-    bool needed;                          /* a node was left, and none has served since */
+    char institution[NAME_BYTES_MAX + 1]; /* the officer's institution; empty: no call is guarded */
+    bool needed;                          /* a node was rejected, and none has answered since */
 };
 
 /* Whether calls of this method are guarded. */
 bool home_guards(const struct home *home, const char *path);
 
-/* As grpc_client_call; a call that finds closed books away from home ends with UNAVAILABLE. All
- * that the arguments point to stays until on_end. Of a unary call, *ret_call is kept the one to
- * cancel. */
+/* As grpc_client_call, but a guarded call ends with UNAVAILABLE if another institution's node has
+ * access control on. The arguments must stay valid until on_end. For a unary call, *ret_call always
+ * names the call to cancel. */
 err home_call(struct home *home, struct grpc_channel *channel,
               const struct grpc_client_request *request, struct grpc_client_call **ret_call,
               struct errtext *reterr) ERR_MUST_USE;
 
-/* Why an attempt has failed, with the remedy if only a node at home can help. */
+/* Writes why an attempt failed, with the remedy if only a node of the officer's institution can
+ * help. */
 void home_explain(const struct home *home, const char *path, const char *why, char *ret,
                   size_t size);
 

@@ -8,10 +8,10 @@
 
 enum { SHOW_TIME_SIZE = 40 };
 
-/* A new JSON text; bytes that are no UTF-8 become "". */
+/* Returns a new JSON string, which is "" if the bytes are not UTF-8. */
 json_t *show_text(struct bytes text);
 
-/* A new JSON text in hex. */
+/* Returns a new JSON string with the bytes in hexadecimal. */
 json_t *show_hex(struct bytes bytes);
 
 /* "2026-07-01T10:00:00.123Z". */

@@ -1,11 +1,11 @@
-/* The session of a profile that has a party's key and no certificate, on one connection
- * (concordat/v1/persons.proto). What is signed names the public key of the certificate at the other
- * end: whoever that is, no other node takes it.
+/* Opens and renews a session on one connection, for a profile with a party's key and no certificate
+ * (concordat/v1/persons.proto). The signed text names the public key of the node at the other end,
+ * so no other node accepts the signature.
  *
  *   NONE --> OPENING (challenge, signature) --> OPEN --three quarters of its time--> OPENING
- *                    '--> FAILED --the owner has told its calls--> NONE
+ *                    '--> FAILED --the client has failed its calls--> NONE
  *
- * Thread: that of its client. */
+ * Runs on its client's thread. */
 #ifndef CLIENTS_CORE_LOGIN_H
 #define CLIENTS_CORE_LOGIN_H
 
@@ -17,7 +17,7 @@
 
 enum login_state { LOGIN_NONE, LOGIN_OPENING, LOGIN_OPEN, LOGIN_FAILED };
 
-/* All zero at first; it stays in its place while the channel lives, and owns nothing. */
+/* Starts out all zero and owns nothing. It must not move while the channel lives. */
 struct login {
     enum login_state state;
     const struct profile *profile;
@@ -26,12 +26,12 @@ struct login {
     uint64_t renew_ns;
     const char *metadata[3]; /* for calls; empty until it was open once */
     char session[SESSION_MESSAGE_BYTES_MAX];
-    enum reason refused; /* FAILED: why asking again is no use; NONE: it may be */
+    enum reason refused; /* if FAILED, a final reason; NONE if a retry may help */
     struct errtext why;  /* FAILED */
 };
 
-/* Begins to open a session if there is none that lasts; tells how it stands. Profile and key
- * outlive the channel. */
+/* Starts to open a session if there is none or it is due for renewal, and returns the state. The
+ * profile and the key must outlive the channel. */
 enum login_state login_step(struct login *l, struct grpc_channel *channel, const struct profile *p,
                             const struct sign_key *key);
 

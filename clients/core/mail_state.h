@@ -18,7 +18,7 @@ enum mail_problem { MAIL_STOPPED, MAIL_STUCK, MAIL_WARNING_FAILED, MAIL_PROBLEM_
 
 bool mail_has_problem(const json_t *state, enum mail_problem problem);
 
-/* That of docs/reference/status.md, such as "mail-stuck". */
+/* Returns the code in docs/reference/status.md, such as "mail-stuck". */
 const char *mail_problem_code(enum mail_problem problem);
 
 #endif

@@ -21,13 +21,13 @@ struct trust_anchor {
     json_t *key_changes;
 };
 
-/* Verifies a record under the anchor's trust list and adds its governance key changes. DENIED,
- * INVALID. */
+/* Verifies a record under the anchor's trust list and adds its governance key changes. Fails with
+ * DENIED or INVALID. */
 err recovery_link_key_change(struct trust_anchor *anchor, const struct key_change *proof,
                              struct errtext *reterr) ERR_MUST_USE;
 
 /* Verifies the document and moves the anchor to its base, with a provisional trust list of the new
- * nodes. The anchor's height decreases if blocks were lost. DENIED, INVALID. */
+ * nodes. The anchor's height decreases if blocks were lost. Fails with DENIED or INVALID. */
 err recovery_link_follow(struct trust_anchor *anchor, const struct genesis *g,
                          struct bytes document, struct errtext *reterr) ERR_MUST_USE;
 

@@ -52,8 +52,8 @@ bool rows_next(struct rows *rows);
 /* Whether the current row is the last of its page, so that rows_next would call the node. */
 bool rows_page_ends(const struct rows *rows);
 
-/* May come before the end. The public fields but `row` stay valid. The reason is in session->why.
- * INVALID: a row is malformed or has a fault. DENIED, TIMEOUT. */
+/* May be called before the end. The public fields except `row` stay valid. Fails with INVALID if a
+ * row is malformed or has a fault, or with DENIED or TIMEOUT; the reason is in session->why. */
 err rows_close(struct rows *rows) ERR_MUST_USE;
 
 /* The loop above, for a table that is named in a compiled contract. */
@@ -66,12 +66,13 @@ struct table_scan {
     void *ctx;
 };
 
-/* *ret is the closed iterator, also on failure. Fails like rows_close; INVALID: no such table. */
+/* *ret is the closed iterator, also on failure. Fails like rows_close, and with INVALID if there is
+ * no such table. */
 err rows_for_each(struct session *session, const struct table_scan *scan, bool local,
                   struct rows *ret) ERR_MUST_USE;
 
 /* One call, for a sum or for a caller that keeps pages itself. The caller must look at the reply's
- * `sifted` and `next_page_token`. *ret is in `arena`. DENIED, TIMEOUT, INVALID. */
+ * `filtered` and `next_page_token`. *ret is in `arena`. Fails with DENIED, TIMEOUT or INVALID. */
 err rows_fetch_page(struct session *session, const struct rows_request *request,
                     struct arena *arena, struct rows_reply **ret) ERR_MUST_USE;
 

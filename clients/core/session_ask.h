@@ -34,7 +34,7 @@ struct session {
     uint32_t level_seen; /* by session_level, or 0; a level never falls */
 };
 
-/* Sends s->request and gives the answer's bytes; clears the request. */
+/* Sends s->request, clears it, and returns the encoded reply in the session's arena. */
 err session_ask(struct session *s, const char *path, struct bytes *ret) ERR_MUST_USE;
 
 /* The same, with the answer in another arena. */
@@ -47,14 +47,15 @@ bool session_is_hidden(const struct session *s, err e);
 /* Whether the last call failed with e because the ledger has no such object. */
 bool session_is_not_found(const struct session *s, err e);
 
-/* The level of the ledger, from 1. */
+/* Finds the ledger's feature level, which is at least 1. */
 err session_level(struct session *s, uint32_t *ret) ERR_MUST_USE;
 
 /* Archive.History, which earlier releases lack; before_ns may be 0. The reply is in the arena. */
 struct history_reply;
 err session_history(struct session *s, uint64_t before_ns, struct history_reply **ret) ERR_MUST_USE;
 
-/* Keeps the token of the next page and forgets the answers so far; false: there is none. */
+/* Saves the token of the next page and frees the replies so far. Returns false after the last
+ * page. */
 bool session_next_page(struct session *s, struct bytes token);
 
 /* A view of text, empty for NULL. */

@@ -28,7 +28,7 @@ struct page {
     struct bytes until; /* the first that it does not; empty: the table ends here */
     struct pair *rows;
     size_t count;
-    uint64_t used; /* when, to find the one to give up */
+    uint64_t used; /* the time of last use, for eviction */
 };
 
 /* Accounts for one Balances call; half its limit, to fit the message size of older nodes. */
@@ -665,7 +665,7 @@ static bool legal_by_row(struct law *law, const struct law_event *e, int32_t *re
     struct arena scratch;
     never.has_legal = true;
     never.legal = CIVIL_DAY_MIN;
-    m->page_size = 1; /* A node notes everybody whose row it shows. */
+    m->page_size = 1; /* The node logs every party whose row it returns. */
     arena_init(&scratch, RULES_APPLY_ARENA_MAX);
     const bool found = !failed(mirror_try(m, law, &never, &scratch, &out)) && out.has_legal;
     *ret_day = out.legal;

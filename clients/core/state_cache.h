@@ -26,7 +26,7 @@ void mirror_use_visible(struct mirror *m, uint32_t page_size, bool local);
 /* Accepts NULL. */
 void mirror_free(struct mirror *m);
 
-/* Forgets what was read: the ledger has changed. */
+/* Empties the cache, because the ledger has changed. */
 void mirror_forget(struct mirror *m);
 
 struct rules_store *mirror_store(struct mirror *m);
@@ -34,8 +34,8 @@ struct rules_store *mirror_store(struct mirror *m);
 /* Whether it has read a table of which the profile may read only some rows. */
 bool mirror_filtered(const struct mirror *m);
 
-/* Tries a typed event now, signed by those who must: *ret is what the ledger would say, in the
- * arena, which must allow RULES_APPLY_ARENA_MAX. What the store's failures may say.
+/* Tries a typed event now, signed by those who must. *ret is the outcome that the ledger would
+ * give, in the arena, which must allow RULES_APPLY_ARENA_MAX. Fails if the state cannot be read.
  * The version in force decides; tables are numbered as in the mirror's program. */
 err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, struct arena *a,
                struct rules_out *ret) ERR_MUST_USE;
@@ -61,12 +61,12 @@ void mirror_assume_postings(struct mirror *m, const struct rules_out *out);
  * Whatever this misses, mirror_try reads singly. */
 err mirror_prefetch(struct mirror *m, struct law *law, const struct law_event *e) ERR_MUST_USE;
 
-/* As law_type_event, and finds a legal date that stands in a row. It stays unknown if the row is
- * not there, or not shown to this client. */
+/* As law_type_event, and also finds a legal date that is stored in a row. The date stays unknown if
+ * the row is missing or hidden from this client. */
 err mirror_type_event(struct law *law, struct law_event *e, struct arena *a) ERR_MUST_USE;
 
-/* The first failure to read since the last call; what was computed with it says nothing. The reason
- * is in the session. */
+/* Returns the first read failure since the last call, which invalidates all results computed since.
+ * The reason is in the session. */
 err mirror_failure(struct mirror *m) ERR_MUST_USE;
 
 #endif

@@ -36,7 +36,7 @@ static bool accept_node(void *ctx, const struct tls_peer *peer, struct errtext *
     return true;
 }
 
-/* Asked when nobody known has issued a node's certificate. */
+/* Called when a node's certificate has an unknown issuer. */
 static bool know_stranger(void *ctx, struct bytes spki)
 {
     struct trust *t = ctx;
@@ -51,7 +51,7 @@ static err read_pem(const char *path, bool secret, struct buf *ret, struct errte
     return secret ? keyfile_read_secret(path, ret, reterr) : keyfile_read_public(path, ret, reterr);
 }
 
-/* Those that the ledger told; of each institution at most CA_CERTS_MAX are in force. */
+/* Lists the CAs fetched from the ledger. Each institution has at most CA_CERTS_MAX in force. */
 static size_t take_told(const struct authorities *told, struct tls_ca ret[TOLD_MAX])
 {
     size_t count = 0;
@@ -140,7 +140,7 @@ void trust_close(struct trust *t)
     *t = (struct trust){.profile = NULL};
 }
 
-void trust_again(struct trust *t)
+void trust_reload(struct trust *t)
 {
     struct tls_ctx *old = t->tls;
     struct authorities read;

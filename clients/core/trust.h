@@ -1,7 +1,8 @@
-/* Whom a client trusts, and who it is itself: the certificates of the profile, and what the ledger
- * has told since (authorities.h). Read again for new connections: a command may run for years.
+/* A client's TLS credentials and trusted CAs: those of the profile, and those fetched from the
+ * ledger since (authorities.h). They are reread for new connections, because a command may run for
+ * years.
  *
- * Thread: that of its client. */
+ * Runs on its client's thread. */
 #ifndef CLIENTS_CORE_TRUST_H
 #define CLIENTS_CORE_TRUST_H
 
@@ -13,30 +14,30 @@
 
 struct trust {
     const struct profile *profile;
-    bool anybody; /* any node is taken: what it says proves itself */
-    bool *late;   /* set by a node whose certificate or authority has expired; NULL: refused */
+    bool anybody; /* accept any node, for replies that carry their own proof */
+    bool *late;   /* set if a node's certificate or CA has expired; NULL refuses such nodes */
     struct authorities told;
     struct tls_ctx *tls;
     struct sign_key *key;                /* of the profile's person or auditor; owned; else NULL */
     uint8_t own[SHA256_SIZE];            /* of the file with the client's own certificate */
     char officer_of[NAME_BYTES_MAX + 1]; /* its institution, if that is an officer's; or empty */
-    bool stranger; /* a node has shown a certificate that nobody known has issued */
+    bool stranger; /* a node has presented a certificate from an unknown issuer */
     bool warned;   /* by trust_too_late */
 };
 
-/* Reads everything. On failure nothing is owned. IO, INVALID, DENIED with the reason. */
+/* Reads the credentials and CAs. Fails with IO, INVALID or DENIED, and then owns nothing. */
 err trust_open(struct trust *t, const struct profile *p, bool anybody,
                struct errtext *reterr) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */
 void trust_close(struct trust *t);
 
-/* Reads everything again, also what another command has written beside the profile. What cannot be
- * read stays as it was. */
-void trust_again(struct trust *t);
+/* Rereads the files, including the cache that another command may have written. Whatever cannot be
+ * read keeps its previous value. */
+void trust_reload(struct trust *t);
 
-/* No node has a proof of the present authorities for this profile. If that keeps it from a node,
- * the profile's host is told the remedy, once. */
+/* Call it when no node can prove the current CAs to this profile. If that keeps the client from a
+ * node, the remedy is reported once, through the profile's host. */
 void trust_too_late(struct trust *t);
 
 #endif

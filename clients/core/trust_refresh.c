@@ -14,7 +14,7 @@ enum { STEPS_MAX = 1024, LEARNING_ARENA = 64 << 20 };
 #define SOON_NS (UINT64_C(2) * NS_PER_S) /* nobody waits for this for long */
 #define PATIENCE_NS (UINT64_C(6) * NS_PER_S)
 
-/* What one node is asked. */
+/* The attempt to follow the chain of trust at one node. */
 struct learning {
     const struct profile *profile;
     struct client *client;
@@ -22,8 +22,8 @@ struct learning {
     struct trust_anchor anchor;       /* the last trust list that was proved */
     struct genesis *genesis;          /* NULL until it is needed */
     const struct charter_reply *last; /* the present one; NULL: there is no later one than known */
-    bool lied;                        /* why says what does not hold */
-    bool too_late;                    /* it has no checkpoint that would convince */
+    bool lied;                        /* a proof is invalid; `why` has the reason */
+    bool too_late;                    /* the node has no tree head that the anchor accepts */
     struct errtext why;
 };
 
@@ -75,7 +75,7 @@ static err fetch_genesis(struct learning *l)
     return genesis_decode(r->genesis, &l->arena, &l->genesis, &l->why);
 }
 
-/* The next trust list; *ret_more: there are others behind it. */
+/* Fetches and verifies the next trust list. Sets *ret_more if later ones follow. */
 static err step(struct learning *l, bool *ret_more)
 {
     const struct charter_request q = {.known_height = l->anchor.height,
@@ -192,7 +192,7 @@ static err learn(struct learning *l, struct authorities *known)
     return e;
 }
 
-/* True: it has no checkpoint that would convince. */
+/* Returns true if the node has no signed tree head that the known trust list accepts. */
 static bool ask_node(const struct learning_ask *q, const struct profile_node *node,
                      struct authorities *known)
 {

@@ -26,13 +26,13 @@ struct learning_ask {
 
 enum learning_end {
     LEARNING_DONE,
-    LEARNING_NOTHING,  /* nobody has proved any, or none as late as wanted */
-    LEARNING_TOO_LATE, /* the same, and a node says that it has no checkpoint old enough */
+    LEARNING_NOTHING,  /* no node has proved any CAs, or none as recent as wanted */
+    LEARNING_TOO_LATE, /* the same, and a node lacks a signed tree head old enough */
 };
 
-/* Asks node after node until one proves later authorities than *known, and puts them in its place
- * and into the file beside the profile. Which node was not trusted, and why, is told to the
- * profile's host. */
+/* Asks one node after another until one proves later CAs than *known, and then updates *known and
+ * the cache beside the profile. A node that is not trusted is reported, with the reason, through
+ * the profile's host. */
 enum learning_end learning_run(const struct learning_ask *ask, struct authorities *known);
 
 #endif
