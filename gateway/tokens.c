@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "base/mem.h"
+#include "base/require.h"
 #include "crypto/keyfile.h"
 #include "gateway/http/limits.h"
 #include "gateway/tls_files.h"
@@ -232,6 +233,7 @@ bool tokens_hold(struct tokens *t, struct token *token)
 
 void tokens_release(const struct tokens *t, struct token *token)
 {
+    require(token->calls > 0);
     token->calls--;
     token->used_ns = loop_now_ns(t->node.loop);
 }

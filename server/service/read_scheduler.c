@@ -92,6 +92,7 @@ void lane_leave(struct node *n, struct loop_task *task, bool more)
     uint64_t now = clock_monotonic_ns(&n->clock);
     lane->closed_until_ns = now + lane_pause_ns(n, now - lane->entered_ns);
     if (more) { /* behind those that wait already */
+        require(lane->waiting_count < LANE_TASKS);
         lane->waiting[lane->waiting_count++] = task;
     }
     call_next(n, now);
