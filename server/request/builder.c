@@ -207,7 +207,7 @@ static bool choose(struct node *n, uint64_t stamp, bool timers_due, struct infli
     const bool draining = n->timer_blocks.draining;
     if (((draining || (behind && !timer_blocks)) && n->chain.count > 0) ||
         control_block_is_held(n, stamp)) {
-        return false; /* A backlog of timers goes block by block; a control block waits for all others. */
+        return false; /* Timer backlogs and control blocks wait for all earlier blocks. */
     }
     const bool for_timers = timers_due && !(behind && timer_blocks_yield(n));
     if (!draining && (n->purge.marker_wanted || (for_timers && timer_blocks))) {

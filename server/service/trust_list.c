@@ -1,7 +1,7 @@
 /* Operator.Charter proves the current trust list (ledger/trust/trust_list.h) to a caller that has
  * an earlier one.
  *
- *   the trust list that the caller has --> the newest checkpoint that it accepts --> the last change
+ *   the caller's trust list --> the newest tree head that it accepts --> the last change
  *     below that --> its record's receipt
  *
  * If the caller's trust list does not accept the newest tree head, the reply uses the link of the
