@@ -24,13 +24,13 @@ struct node_trust {
     struct profile profile;
     char certificate[PATH_MAX], private_key[PATH_MAX];
     struct authorities known;
-    enum learning_end end;
+    enum trust_refresh_result end;
 };
 
 static void learn_run(struct pool_job *job) /* worker */
 {
     struct node_trust *t = (struct node_trust *)job;
-    t->end = learning_run(&(struct learning_ask){.profile = &t->profile}, &t->known);
+    t->end = trust_refresh_run(&(struct trust_refresh_options){.profile = &t->profile}, &t->known);
 }
 
 static void take_known(struct node_trust *t)
@@ -49,7 +49,7 @@ static void take_known(struct node_trust *t)
 static void learn_done(struct pool_job *job)
 {
     struct node_trust *t = (struct node_trust *)job;
-    if (t->end == LEARNING_DONE) {
+    if (t->end == TRUST_REFRESH_DONE) {
         log_info("the node has proved the current CAs of %s", t->settings->institution);
         take_known(t);
         t->changed = true;

@@ -4,7 +4,7 @@ storage_sources = files(
   'kv_rocks_iter.c', 'kv_rocks_layout.c', 'kv_rocks_merge.c', 'kv_rocks_purge.c',
   'latency.c', 'logfiles.c',
   'logformat.c', 'logindex.c', 'logrecover.c', 'logrepair.c', 'logscan.c', 'logscrub.c',
-  'logstore.c', 'logwriter.c', 'owner.c', 'proved.c', 'smallfile.c', 'spill.c', 'tempdir.c',
+  'logstore.c', 'logwriter.c', 'owner.c', 'verified_backup.c', 'smallfile.c', 'spill.c', 'tempdir.c',
   'tree.c',
 )
 storage_lib = static_library(

@@ -41,7 +41,7 @@ static bool is_ignored(int number)
     return sigaction(number, NULL, &now) == 0 && now.sa_handler == SIG_IGN;
 }
 
-void scratch_hold(void)
+void tempdir_hold(void)
 {
     if (watched) {
         return;
@@ -55,7 +55,7 @@ void scratch_hold(void)
     (void)pthread_sigmask(SIG_BLOCK, &endings, NULL);
 }
 
-err scratch_make(const char *place, char ret[SCRATCH_PATH_SIZE], struct errtext *reterr)
+err tempdir_make(const char *place, char ret[SCRATCH_PATH_SIZE], struct errtext *reterr)
 {
     const bool inner = leftover[0] != '\0' && access(leftover, F_OK) == 0;
     const char *tmp = inner ? leftover : place != NULL ? place : getenv("TMPDIR");
@@ -73,7 +73,7 @@ err scratch_make(const char *place, char ret[SCRATCH_PATH_SIZE], struct errtext 
     return err_ok();
 }
 
-err scratch_join(char ret[SCRATCH_PATH_SIZE], const char *dir, const char *name,
+err tempdir_join(char ret[SCRATCH_PATH_SIZE], const char *dir, const char *name,
                  struct errtext *reterr)
 {
     int n = snprintf(ret, SCRATCH_PATH_SIZE, "%s/%s", dir, name);
@@ -82,7 +82,7 @@ err scratch_join(char ret[SCRATCH_PATH_SIZE], const char *dir, const char *name,
                : err_fail(reterr, ERR_LIMIT, "%s: the name is too long", dir);
 }
 
-err scratch_watch(struct errtext *reterr)
+err tempdir_watch(struct errtext *reterr)
 {
     pthread_t thread;
     if (watched) {
@@ -97,12 +97,12 @@ err scratch_watch(struct errtext *reterr)
     return err_ok();
 }
 
-void scratch_graceful(bool graceful)
+void tempdir_graceful(bool graceful)
 {
     running = graceful;
 }
 
-const volatile bool *scratch_stop(void)
+const volatile bool *tempdir_stop(void)
 {
     return &stopped;
 }

@@ -338,7 +338,7 @@ static err prepare(struct import *im, struct meter_given *given, struct mapping_
         return err_ok();
     }
     TRY(plan_points(p, im->meter));
-    im->mirror = mirror_new(im->session, im->law->programs[0]);
+    im->mirror = state_cache_new(im->session, im->law->programs[0]);
     TRY(operator_shares_choose(im));
     if (im->by_operator && !only_checks(g)) {
         TRY(import_settle_before(im));

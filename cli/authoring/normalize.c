@@ -69,18 +69,18 @@ static bool is_plain_text(struct bytes text)
 
 json_t *mending_run(struct bytes file, struct buf *out)
 {
-    static const char *const ENCODINGS[STRAY_DOCUMENT + 1] = {[STRAY_UTF16_LE] = "UTF-16LE",
-                                                              [STRAY_UTF16_BE] = "UTF-16BE",
-                                                              [STRAY_WINDOWS_1252] =
-                                                                  "Windows-1252"};
-    const enum stray_encoding encoding = stray_encoding_of(file);
+    static const char *const ENCODINGS[CONFUSABLE_DOCUMENT + 1] = {
+        [CONFUSABLE_UTF16_LE] = "UTF-16LE",
+        [CONFUSABLE_UTF16_BE] = "UTF-16BE",
+        [CONFUSABLE_WINDOWS_1252] = "Windows-1252"};
+    const enum confusable_encoding encoding = confusable_encoding_of(file);
     json_t *changes = json_array();
     struct buf decoded;
     buf_init(&decoded, 3 * file.size + 1);
     const bool converted =
         ENCODINGS[encoding] != NULL && decode(file, ENCODINGS[encoding], &decoded);
     const struct bytes text = converted ? buf_bytes(&decoded) : file;
-    if (encoding == STRAY_DOCUMENT || !is_plain_text(text)) {
+    if (encoding == CONFUSABLE_DOCUMENT || !is_plain_text(text)) {
         buf_put_bytes(out, file);
     } else {
         if (converted) {

@@ -14,8 +14,8 @@ static err merge_file(const char *from, const char *to, const char *name, size_t
     char target[SCRATCH_PATH_SIZE];
     uint64_t present = 0;
     struct buf content;
-    TRY(scratch_join(source, from, name, reterr));
-    TRY(scratch_join(target, to, name, reterr));
+    TRY(tempdir_join(source, from, name, reterr));
+    TRY(tempdir_join(target, to, name, reterr));
     err e = tree_size(&files, target, &present, reterr);
     TRY(err_is(e, ERR_NOT_FOUND) ? err_ok() : e);
     buf_init(&content, ACCESS_LOG_FILE_BYTES);
@@ -34,8 +34,8 @@ err access_log_merge(const char *from, const char *data, size_t *count, struct e
     char source[SCRATCH_PATH_SIZE];
     char target[SCRATCH_PATH_SIZE];
     struct tree_names names = {0};
-    TRY(scratch_join(source, from, BACKUP_ACCESS_LOG, reterr));
-    TRY(scratch_join(target, data, BACKUP_ACCESS_LOG, reterr));
+    TRY(tempdir_join(source, from, BACKUP_ACCESS_LOG, reterr));
+    TRY(tempdir_join(target, data, BACKUP_ACCESS_LOG, reterr));
     err first = node_access_log_list(from, &names, reterr);
     for (size_t i = 0; i < names.count; i++) {
         struct errtext why;
@@ -65,9 +65,9 @@ static err restore_encrypted(const struct backup *b, const char *key_path, const
                              size_t *count, struct errtext *reterr)
 {
     char plain[SCRATCH_PATH_SIZE];
-    scratch_hold();
-    TRY(scratch_make(data, plain, reterr)); /* plaintext stays on the node's own disk */
-    err e = scratch_watch(reterr);
+    tempdir_hold();
+    TRY(tempdir_make(data, plain, reterr)); /* plaintext stays on the node's own disk */
+    err e = tempdir_watch(reterr);
     e = failed(e) ? e : backup_decrypt(b, key_path, plain, true, reterr);
     e = failed(e) ? e : access_log_merge(plain, data, count, reterr);
     const err removed = dir_remove(plain, failed(e) ? NULL : reterr);

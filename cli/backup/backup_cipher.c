@@ -53,8 +53,8 @@ static err file_decrypt(struct decrypting *d, const struct backup *b, const stru
 {
     char source[SCRATCH_PATH_SIZE];
     char target[SCRATCH_PATH_SIZE];
-    TRY(scratch_join(source, b->dir, f->name, reterr));
-    TRY(scratch_join(target, dir, f->name, reterr));
+    TRY(tempdir_join(source, b->dir, f->name, reterr));
+    TRY(tempdir_join(target, dir, f->name, reterr));
     FILE *from = fopen(source, "rbe");
     if (from == NULL) {
         return errno == ENOENT ? err_fail(reterr, ERR_CORRUPT, "the file %s is missing", f->name)

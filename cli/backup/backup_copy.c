@@ -64,7 +64,7 @@ void copying_end(struct copying *c)
 
 err copying_encrypt(struct copying *c, const struct cipher_key *key, struct errtext *reterr)
 {
-    TRY(scratch_make(NULL, c->view, reterr));
+    TRY(tempdir_make(NULL, c->view, reterr));
     c->key = key;
     c->made->key_id = key->id;
     c->encrypted = mem_new(PIECE_BYTES + CIPHER_EXTRA_SIZE, 1);
@@ -78,7 +78,7 @@ static err view_file(const struct copying *c, const char *name, int fd, struct e
     if (c->key == NULL) {
         return err_ok();
     }
-    TRY(scratch_join(path, c->view, name, reterr));
+    TRY(tempdir_join(path, c->view, name, reterr));
     snprintf(held, sizeof held, "/proc/self/fd/%d", fd);
     return symlink(held, path) == 0 ? err_ok()
                                     : err_fail(reterr, ERR_IO, "%s: %s", path, strerror(errno));

@@ -9,7 +9,7 @@
 static bool has_state(const char *dir)
 {
     char path[SCRATCH_PATH_SIZE];
-    return !failed(scratch_join(path, dir, "state/CURRENT", NULL)) && access(path, F_OK) == 0;
+    return !failed(tempdir_join(path, dir, "state/CURRENT", NULL)) && access(path, F_OK) == 0;
 }
 
 err backup_epoch_read(const char *dir, struct ledger_epoch *ret, struct errtext *reterr)
@@ -21,7 +21,7 @@ err backup_epoch_read(const char *dir, struct ledger_epoch *ret, struct errtext 
         *ret = (struct ledger_epoch){.number = 1};
         return err_ok();
     }
-    TRY(scratch_join(path, dir, "state", reterr));
+    TRY(tempdir_join(path, dir, "state", reterr));
     ledger_kv_families(&options);
     TRY(kv_open(path, &options, &kv, reterr));
     const err e = recovery_epoch_read(kv, ret, reterr);

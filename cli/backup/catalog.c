@@ -17,9 +17,9 @@
 #include "clients/core/json_bytes.h"
 #include "storage/dir.h"
 #include "storage/owner.h"
-#include "storage/proved.h"
 #include "storage/smallfile.h"
 #include "storage/tree.h"
+#include "storage/verified_backup.h"
 
 #define MANIFEST_NAME "backup.json"
 #define CHECK_SUFFIX ".checked.json"
@@ -404,12 +404,12 @@ void backup_check_read(const char *dir, struct backup_check *ret)
 static err tell_node(const char *folder, const struct backup *b, const struct backup_check *check,
                      struct errtext *reterr)
 {
-    const struct proved p = {b->current_ns, check->height, check->size, check->epoch};
-    const struct proved known = proved_read(folder, b->ledger_id);
+    const struct verified_backup p = {b->current_ns, check->height, check->size, check->epoch};
+    const struct verified_backup known = verified_backup_read(folder, b->ledger_id);
     const bool superseded = known.epoch != p.epoch
                                 ? known.epoch > p.epoch
                                 : known.at_ns > p.at_ns && known.at_ns <= check->at_ns;
-    return superseded ? err_ok() : proved_write(folder, b->ledger_id, &p, reterr);
+    return superseded ? err_ok() : verified_backup_write(folder, b->ledger_id, &p, reterr);
 }
 
 err backup_check_write(const struct backup *b, const struct backup_check *check,

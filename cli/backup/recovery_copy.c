@@ -60,7 +60,7 @@ static err state_measure(const char *from, const struct tree_names *names, const
     for (size_t i = 0; i < names->count; i++) {
         char path[SCRATCH_PATH_SIZE];
         uint64_t size = 0;
-        TRY(scratch_join(path, from, names->list[i].text, reterr));
+        TRY(tempdir_join(path, from, names->list[i].text, reterr));
         TRY(tree_size(&files, path, &size, reterr));
         *ret += size;
     }
@@ -87,8 +87,8 @@ err survivor_copy(const char *from, const char *to, bool silent, struct errtext 
     for (size_t i = 0; i < names.count && !failed(e); i++) {
         char source[SCRATCH_PATH_SIZE];
         char target[SCRATCH_PATH_SIZE];
-        e = scratch_join(source, from, names.list[i].text, reterr);
-        e = failed(e) ? e : scratch_join(target, to, names.list[i].text, reterr);
+        e = tempdir_join(source, from, names.list[i].text, reterr);
+        e = failed(e) ? e : tempdir_join(target, to, names.list[i].text, reterr);
         e = failed(e) ? e : copy_file(source, target, &c, reterr);
     }
     progress_end(&c.progress, (size_t)(c.done >> 20), "");

@@ -181,9 +181,9 @@ static err state_open(const struct recovery_rewind *r, const struct span *snapsh
     struct kv_options options = {0};
     const struct ledger_options none = {0};
     struct buf genesis;
-    TRY(scratch_join(work, r->scratch, "rewound", reterr));
+    TRY(tempdir_join(work, r->scratch, "rewound", reterr));
     TRY(snapshot == NULL ? err_ok() : snapshot_restore(r, snapshot, work, reterr));
-    TRY(scratch_join(s->copy, work, "state", reterr));
+    TRY(tempdir_join(s->copy, work, "state", reterr));
     TRY(dir_make(s->copy, reterr));
     ledger_kv_families(&options);
     TRY(kv_open(s->copy, &options, &s->kv, reterr));

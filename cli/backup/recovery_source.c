@@ -29,7 +29,7 @@ static bool is_there(const char *dir, const char *name)
     const struct fileops files = fileops_reading();
     char path[SCRATCH_PATH_SIZE];
     bool there = false;
-    return !failed(scratch_join(path, dir, name, NULL)) &&
+    return !failed(tempdir_join(path, dir, name, NULL)) &&
            !failed(tree_exists(&files, path, &there, NULL)) && there;
 }
 
@@ -104,7 +104,7 @@ static err state_try(struct recovery_source *s, const char *name, uint64_t log_f
                      struct errtext *reterr)
 {
     char path[SCRATCH_PATH_SIZE];
-    TRY(scratch_join(path, s->dir, name, reterr));
+    TRY(tempdir_join(path, s->dir, name, reterr));
     TRY(state_open(s, path, silent, reterr));
     if (ledger_applied_index(s->ledger) + 1 < log_first) {
         state_close(s);
@@ -118,7 +118,7 @@ static err state_begin(struct recovery_source *s, struct errtext *reterr)
 {
     char path[SCRATCH_PATH_SIZE];
     struct buf genesis;
-    TRY(scratch_join(path, s->dir, "genesis", reterr));
+    TRY(tempdir_join(path, s->dir, "genesis", reterr));
     TRY(dir_remove(s->copy, reterr));
     TRY(dir_make(s->copy, reterr));
     buf_init(&genesis, GENESIS_BYTES_MAX);
@@ -146,7 +146,7 @@ static err state_find(struct recovery_source *s, uint64_t log_first, bool silent
     err e = is_there(s->dir, "install/state")
                 ? state_try(s, "install/state", log_first, silent, &why)
                 : first;
-    TRY(scratch_join(path, s->dir, "checkpoints", reterr));
+    TRY(tempdir_join(path, s->dir, "checkpoints", reterr));
     if (failed(e) && !failed(tree_list(&files, path, &names, &why))) {
         for (size_t i = names.count; i > 0 && failed(e); i--) {
             snprintf(path, sizeof(path), "checkpoints/%s/state", names.list[i - 1].text);
@@ -347,7 +347,7 @@ static err log_open(struct recovery_source *s, bool silent, struct logstore **re
     char path[SCRATCH_PATH_SIZE];
     const struct logstore_options options = {.files = fileops_reading(), .no_thread = true};
     struct logstore_info info = {0};
-    TRY(scratch_join(path, s->dir, "log", reterr));
+    TRY(tempdir_join(path, s->dir, "log", reterr));
     const err e = logstore_open(path, &options, ret, found, reterr);
     if (failed(e) &&
         (!err_is(e, ERR_CORRUPT) || failed(log_open_repaired(s, path, silent, ret, found)))) {
@@ -438,7 +438,7 @@ err recovery_source_use_snapshot(const struct recovery_source *s, const char *sc
     if (s->replay != NULL || !signed_snapshot_exists(source)) {
         return err_ok();
     }
-    TRY(scratch_join(work, scratch, REPLAY_DIR, reterr));
+    TRY(tempdir_join(work, scratch, REPLAY_DIR, reterr));
     const struct signed_snapshot_options options = {.source = source,
                                                     .work = work,
                                                     .policy = policy,
@@ -461,8 +461,8 @@ err recovery_source_compute(struct recovery_source *s, const char *scratch, bool
     if (s->replay != NULL) {
         return err_ok();
     }
-    TRY(scratch_join(blocks, scratch, "blocks", reterr));
-    TRY(scratch_join(work, scratch, REPLAY_DIR, reterr));
+    TRY(tempdir_join(blocks, scratch, "blocks", reterr));
+    TRY(tempdir_join(work, scratch, REPLAY_DIR, reterr));
     TRY(kv_checkpoint(s->kv, blocks, &marked, reterr)); /* all of it, and nobody writes it */
     state_close(s);
     TRY(dir_remove(s->copy, reterr));
@@ -490,7 +490,7 @@ static err open_any(struct recovery_source *s, bool silent, struct errtext *rete
     } else if (is_there(s->dir, "CURRENT") || is_there(s->dir, "state/CURRENT")) {
         char path[SCRATCH_PATH_SIZE];
         s->kind = RECOVERY_SOURCE_STATE;
-        TRY(scratch_join(path, s->dir, is_there(s->dir, "CURRENT") ? "." : "state", reterr));
+        TRY(tempdir_join(path, s->dir, is_there(s->dir, "CURRENT") ? "." : "state", reterr));
         TRY(state_open(s, path, silent, reterr));
         s->applied = ledger_head(s->ledger).position;
     } else {

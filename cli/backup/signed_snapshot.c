@@ -22,14 +22,14 @@ static err read_file(const char *dir, const char *name, struct buf *ret, struct 
 {
     const struct fileops files = fileops_reading();
     char path[SCRATCH_PATH_SIZE];
-    TRY(scratch_join(path, dir, name, reterr));
+    TRY(tempdir_join(path, dir, name, reterr));
     return tree_read(&files, path, ret->size_max, ret, reterr);
 }
 
 static bool has_note(const char *dir)
 {
     char path[SCRATCH_PATH_SIZE];
-    return !failed(scratch_join(path, dir, SNAPSHOT_NOTE_FILE, NULL)) && access(path, F_OK) == 0;
+    return !failed(tempdir_join(path, dir, SNAPSHOT_NOTE_FILE, NULL)) && access(path, F_OK) == 0;
 }
 
 /* A backup is its snapshot's directory. Of a node's snapshots, the log names the agreed one. */
@@ -50,7 +50,7 @@ static err locate(const char *source, char ret[SCRATCH_PATH_SIZE], struct errtex
     buf_done(&file);
     TRY(e);
     snprintf(name, sizeof name, "checkpoints/%016" PRIx64, agreed.index);
-    return scratch_join(ret, source, name, reterr);
+    return tempdir_join(ret, source, name, reterr);
 }
 
 bool signed_snapshot_exists(const char *source)
@@ -119,7 +119,7 @@ static err restore(const struct signed_snapshot_options *o, const char *copy, st
     struct kv *kv = NULL;
     TRY(locate(o->source, dir, reterr));
     TRY(read_file(dir, SNAPSHOT_NOTE_FILE, note, reterr));
-    TRY(scratch_join(state, dir, "state", reterr));
+    TRY(tempdir_join(state, dir, "state", reterr));
     TRY(survivor_copy(state, copy, o->silent, reterr));
     ledger_kv_families(&options);
     TRY(kv_open(copy, &options, &kv, reterr));
@@ -130,7 +130,7 @@ static err restore(const struct signed_snapshot_options *o, const char *copy, st
     }
     TRY(tree_sync(&files, copy, reterr));
     TRY(tree_replace(&files, o->work, BASE_FILE, buf_bytes(note), reterr));
-    TRY(scratch_join(state, o->work, "state", reterr));
+    TRY(tempdir_join(state, o->work, "state", reterr));
     return tree_move(&files, copy, state, reterr);
 }
 
@@ -142,7 +142,7 @@ err signed_snapshot_restore(const struct signed_snapshot_options *o, struct find
     struct buf note;
     *finding = (struct finding){.kind = FINDING_NONE};
     TRY(dir_make(o->work, reterr));
-    TRY(scratch_join(copy, o->work, "unverified", reterr));
+    TRY(tempdir_join(copy, o->work, "unverified", reterr));
     buf_init(&note, NOTE_BYTES_MAX);
     const err e = restore(o, copy, &note, finding, &why);
     buf_done(&note);
@@ -174,8 +174,8 @@ err signed_snapshot_copy(const char *source, const char *to, struct errtext *ret
     char state[SCRATCH_PATH_SIZE];
     char copy[SCRATCH_PATH_SIZE];
     TRY(locate(source, dir, reterr));
-    TRY(scratch_join(state, dir, "state", reterr));
-    TRY(scratch_join(copy, to, "state", reterr));
+    TRY(tempdir_join(state, dir, "state", reterr));
+    TRY(tempdir_join(copy, to, "state", reterr));
     TRY(dir_make(to, reterr));
     TRY(copy_file(dir, to, SNAPSHOT_NOTE_FILE, NOTE_BYTES_MAX, reterr));
     TRY(copy_file(source, to, ATTESTATIONS_FILE, ATTESTATIONS_BYTES_MAX + ARENA_SLACK, reterr));
@@ -213,11 +213,11 @@ err signed_snapshot_clear(const char *work, struct errtext *reterr)
     const struct fileops files = fileops_system();
     char path[SCRATCH_PATH_SIZE];
     char removed[SCRATCH_PATH_SIZE];
-    TRY(scratch_join(path, work, BASE_FILE, reterr));
+    TRY(tempdir_join(path, work, BASE_FILE, reterr));
     TRY(tree_unlink(&files, path, reterr));
     /* Renamed first, so that an interruption leaves no half of a state. */
-    TRY(scratch_join(path, work, "state", reterr));
-    TRY(scratch_join(removed, work, "unverified", reterr));
+    TRY(tempdir_join(path, work, "state", reterr));
+    TRY(tempdir_join(removed, work, "unverified", reterr));
     TRY(dir_remove(removed, reterr));
     TRY(tree_move(&files, path, removed, reterr));
     return dir_remove(removed, reterr);

@@ -260,7 +260,7 @@ static err data_put(struct begin *b, struct errtext *reterr)
 {
     const struct fileops files = fileops_system();
     const struct checkpoint_paths p = {.files = &files, .data = b->data};
-    TRY(scratch_join(b->data, b->place->scratch, "data", reterr));
+    TRY(tempdir_join(b->data, b->place->scratch, "data", reterr));
     TRY(dir_make(b->data, reterr));
     TRY(recovery_attestations_write(b->source, b->data, reterr));
     TRY(state_put(b, &p, reterr));

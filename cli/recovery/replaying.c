@@ -106,7 +106,7 @@ static err work_open(struct replaying *r)
         snprintf(r->work, sizeof(r->work), "%s", given);
         return dir_make(given, &r->why);
     }
-    TRY(scratch_make(given_value(r->given, "scratch"), r->work, &r->why));
+    TRY(tempdir_make(given_value(r->given, "scratch"), r->work, &r->why));
     r->temporary = true;
     return err_ok();
 }
@@ -125,9 +125,9 @@ int replaying_open(struct replaying *r, const struct given *g, const char *sourc
     if (!failed(e) && policy != NULL) {
         e = keyfile_read_public(policy, &r->policy, &r->why);
     }
-    scratch_hold();
+    tempdir_hold();
     e = failed(e) ? e : work_open(r);
-    e = failed(e) ? e : scratch_watch(&r->why);
+    e = failed(e) ? e : tempdir_watch(&r->why);
     if (failed(e)) {
         return complain_err(e, &r->why);
     }
@@ -188,7 +188,7 @@ static err start_from_snapshot(struct replaying *r, const struct replay_options 
         return err_fail(&r->why, ERR_INVALID, "%s: the policy file is empty",
                         given_value(r->given, "policy"));
     }
-    TRY(is_export ? scratch_join(exported, r->name, LAYOUT_SNAPSHOT, &r->why) : err_ok());
+    TRY(is_export ? tempdir_join(exported, r->name, LAYOUT_SNAPSHOT, &r->why) : err_ok());
     const char *source = is_export ? exported : r->name;
     if ((r->kind != REPLAYING_BACKUP && !is_export) || !signed_snapshot_exists(source)) {
         (void)complain(EXIT_DONE, "the source has no signed snapshot; replaying from genesis");
@@ -220,7 +220,7 @@ int replaying_run(struct replaying *r)
         return failed(e) ? complain_err(e, &r->why) : EXIT_DONE;
     }
     r->snapshot_height = signed_snapshot_base(r->work);
-    scratch_graceful(true);
+    tempdir_graceful(true);
     e = replay_open(&options, r->source, &r->replay, &r->finding, &r->why);
     if (!failed(e) && r->replay != NULL && r->log_follows &&
         ledger_head(replay_ledger(r->replay)).height > r->kept_height) {
@@ -230,9 +230,9 @@ int replaying_run(struct replaying *r)
                      r->work);
     }
     if (!failed(e) && r->replay != NULL) {
-        e = replay_run(r->replay, scratch_stop(), &r->finding, &r->why);
+        e = replay_run(r->replay, tempdir_stop(), &r->finding, &r->why);
     }
-    scratch_graceful(false); /* what follows can be done again, and ends at once */
+    tempdir_graceful(false); /* what follows can be done again, and ends at once */
     if (!r->given->json && isatty(STDERR_FILENO) == 1) {
         fprintf(stderr, "\r\033[K");
     }

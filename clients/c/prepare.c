@@ -130,7 +130,7 @@ static bool type_event(struct preparing *p, const struct concordat_event *given,
     if (given->texts != NULL) {
         r = law_texts_json(law, e->action, given->texts, &c->s.arena, &e->json);
     }
-    r = failed(r) ? r : mirror_type_event(law, e, &c->s.arena);
+    r = failed(r) ? r : state_cache_type_event(law, e, &c->s.arena);
     /* Without the row that dates it the event would be rejected, and its id be spent. */
     if (c->setbacks.end == CLIENT_UNKNOWN || err_is(r, ERR_DENIED)) {
         return connection_fail(c, CONNECTION_PREPARES, error);

@@ -639,7 +639,7 @@ static bool has_news(const struct client *c)
 
 void client_learn(struct client *c, bool changed)
 {
-    const struct learning_ask ask = {
+    const struct trust_refresh_options ask = {
         .profile = c->profile,
         .node = c->only,
         .first = c->only == NULL ? c->at : 0,
@@ -651,11 +651,11 @@ void client_learn(struct client *c, bool changed)
         (!changed && (!has_news(c) || loop_update_now(c->loop) < c->learn_ns))) {
         return;
     }
-    const enum learning_end end = learning_run(&ask, &c->trust.told);
-    if (end == LEARNING_TOO_LATE) {
+    const enum trust_refresh_result end = trust_refresh_run(&ask, &c->trust.told);
+    if (end == TRUST_REFRESH_TOO_LATE) {
         trust_too_late(&c->trust);
     }
-    c->pause_ns = end == LEARNING_DONE || c->pause_ns == 0 ? LEARN_MIN_NS : 2 * c->pause_ns;
+    c->pause_ns = end == TRUST_REFRESH_DONE || c->pause_ns == 0 ? LEARN_MIN_NS : 2 * c->pause_ns;
     c->pause_ns = c->pause_ns > LEARN_MAX_NS ? LEARN_MAX_NS : c->pause_ns;
     c->learn_ns = loop_update_now(c->loop) + c->pause_ns;
     client_trust(c);

@@ -17,7 +17,7 @@ enum { PAGE_ARENA = 64 << 20, KEY_MAX = 1 << 20 };
 
 struct pair {
     struct bytes key, row;
-    bool removed; /* by mirror_apply */
+    bool removed; /* by state_cache_apply */
 };
 
 /* All rows of a table from one key up to another. */
@@ -39,7 +39,7 @@ struct prefetch {
     struct tree seen;
 };
 
-struct mirror {
+struct state_cache {
     struct session *session;
     const struct rules_program *program;
     struct rules_store store;
@@ -52,17 +52,17 @@ struct mirror {
     struct arena balance_arena;
     struct tree balances;
     struct arena assumed_arena;
-    struct map assumed;        /* rows by key; see mirror_assume */
-    struct map assumed_quanta; /* by account; see mirror_assume_postings */
-    struct bytes ignored;      /* a table's prefix; see mirror_ignore */
-    struct bytes omitted;      /* likewise; see mirror_omit */
-    struct page applied;       /* only its rows, in assumed_arena; see mirror_apply */
+    struct map assumed;        /* rows by key; see state_cache_assume */
+    struct map assumed_quanta; /* by account; see state_cache_assume_postings */
+    struct bytes ignored;      /* a table's prefix; see state_cache_ignore */
+    struct bytes omitted;      /* likewise; see state_cache_omit */
+    struct page applied;       /* only its rows, in assumed_arena; see state_cache_apply */
     size_t applied_capacity;
     struct prefetch *prefetch; /* while set, balances are queued and read as 0 */
     const char *signer;
     err failure;
     bool filtered;
-    bool uses_visible, local; /* see mirror_use_visible */
+    bool uses_visible, local; /* see state_cache_use_visible */
 };
 
 static int order(struct bytes a, struct bytes b)
@@ -74,7 +74,7 @@ static int order(struct bytes a, struct bytes b)
 
 /* ---- pages ---- */
 
-static err read_rows(struct mirror *m, struct page *page, const struct rows_reply *r)
+static err read_rows(struct state_cache *m, struct page *page, const struct rows_reply *r)
 {
     struct buf key;
     struct buf row;
@@ -98,7 +98,7 @@ static err read_rows(struct mirror *m, struct page *page, const struct rows_repl
 
 /* Of the tables that name people, a node refuses only a secret one. Like the hidden rows of any
  * other, its rows count as missing, and the result as filtered. */
-static bool is_secret(const struct mirror *m, size_t table, err e)
+static bool is_secret(const struct state_cache *m, size_t table, err e)
 {
     const struct table *t = m->program->tables[table];
     return session_is_hidden(m->session, e) && !m->session->profile.auditor && t->uses &&
@@ -106,7 +106,7 @@ static bool is_secret(const struct mirror *m, size_t table, err e)
 }
 
 /* A page token is the key with which a page begins (query.proto). */
-static err fetch(struct mirror *m, size_t table, struct bytes from, struct page *page)
+static err fetch(struct state_cache *m, size_t table, struct bytes from, struct page *page)
 {
     struct rows_reply *r;
     const struct rules_facts *f = rules_program_facts(m->program);
@@ -129,12 +129,12 @@ static err fetch(struct mirror *m, size_t table, struct bytes from, struct page 
     return read_rows(m, page, r);
 }
 
-bool mirror_filtered(const struct mirror *m)
+bool state_cache_filtered(const struct state_cache *m)
 {
     return m->filtered;
 }
 
-static size_t table_of(const struct mirror *m, struct bytes key)
+static size_t table_of(const struct state_cache *m, struct bytes key)
 {
     size_t count = rules_program_facts(m->program)->table_count;
     size_t i = 0;
@@ -146,7 +146,7 @@ static size_t table_of(const struct mirror *m, struct bytes key)
 }
 
 /* The page that would hold the key; NULL after a failure. */
-static struct page *page_of(struct mirror *m, struct bytes key)
+static struct page *page_of(struct state_cache *m, struct bytes key)
 {
     size_t table = table_of(m, key);
     struct page *oldest = &m->pages[0];
@@ -195,7 +195,7 @@ static bool is_in_table(struct bytes key, struct bytes table)
 
 static bool get(void *ctx, struct bytes key, struct bytes *ret_row)
 {
-    const struct mirror *m = ctx;
+    const struct state_cache *m = ctx;
     const struct bytes *assumed = map_get(&m->assumed, key);
     const size_t applied = at_least(&m->applied, key);
     if (is_in_table(key, m->ignored) || is_in_table(key, m->omitted)) {
@@ -271,7 +271,7 @@ static bool merge_row(void *to, struct bytes key, struct bytes row)
 static void scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
                  bool (*on_row)(void *to, struct bytes key, struct bytes row))
 {
-    const struct mirror *m = ctx;
+    const struct state_cache *m = ctx;
     struct merging s = {&m->applied, at_least(&m->applied, from), true, to, on_row};
     if (is_in_table(prefix, m->omitted)) {
         return;
@@ -284,7 +284,7 @@ static void scan(void *ctx, struct bytes prefix, struct bytes from, void *to,
 }
 
 struct seeking {
-    struct mirror *m;
+    struct state_cache *m;
     struct bytes key;
     bool found;
 };
@@ -306,7 +306,7 @@ static bool keep_at_most(void *to, struct bytes key, struct bytes row)
 static bool seek_at_most(void *ctx, struct bytes prefix, struct bytes key, struct bytes *ret_key,
                          struct bytes *ret_row)
 {
-    struct mirror *m = ctx;
+    struct state_cache *m = ctx;
     struct seeking s = {.m = m, .key = key};
     scan(m, prefix, prefix, &s, keep_at_most);
     *ret_key = buf_bytes(&m->found_key);
@@ -328,7 +328,7 @@ static uint64_t count(void *ctx, struct bytes prefix)
     return rows;
 }
 
-static err ask_balance(struct mirror *m, struct bytes place, int64_t *ret)
+static err ask_balance(struct state_cache *m, struct bytes place, int64_t *ret)
 {
     struct session *s = m->session;
     struct bytes answer;
@@ -349,7 +349,7 @@ static err ask_balance(struct mirror *m, struct bytes place, int64_t *ret)
 }
 
 /* Only a timeout is a failure; the single reads that follow report any refusal. */
-static void prefetch_flush(struct mirror *m)
+static void prefetch_flush(struct state_cache *m)
 {
     struct session *s = m->session;
     struct prefetch *p = m->prefetch;
@@ -374,7 +374,7 @@ static void prefetch_flush(struct mirror *m)
     p->count = 0;
 }
 
-static void prefetch_add(struct mirror *m, struct bytes account, struct bytes place)
+static void prefetch_add(struct state_cache *m, struct bytes account, struct bytes place)
 {
     struct prefetch *p = m->prefetch;
     p->keys[p->count] = arena_copy(&m->balance_arena, account);
@@ -387,7 +387,7 @@ static void prefetch_add(struct mirror *m, struct bytes account, struct bytes pl
 }
 
 /* What was issued in all matters only near the limit of 64 bits. */
-static int64_t recorded_balance(struct mirror *m, struct bytes account)
+static int64_t recorded_balance(struct state_cache *m, struct bytes account)
 {
     struct tree *cache = m->prefetch != NULL ? &m->prefetch->seen : &m->balances;
     int64_t *known = tree_get(cache, account);
@@ -418,18 +418,18 @@ static int64_t recorded_balance(struct mirror *m, struct bytes account)
 
 static int64_t balance(void *ctx, struct bytes account)
 {
-    struct mirror *m = ctx;
+    struct state_cache *m = ctx;
     const int64_t *assumed = map_get(&m->assumed_quanta, account);
     return recorded_balance(m, account) + (assumed == NULL ? 0 : *assumed);
 }
 
 /* ---- its life ---- */
 
-struct mirror *mirror_new(struct session *s, const struct rules_program *program)
+struct state_cache *state_cache_new(struct session *s, const struct rules_program *program)
 {
-    struct mirror *m = mem_new(1, sizeof *m);
+    struct state_cache *m = mem_new(1, sizeof *m);
     size_t tables = rules_program_facts(program)->table_count;
-    *m = (struct mirror){.session = s, .program = program, .page_size = PAGE_SIZE_MAX};
+    *m = (struct state_cache){.session = s, .program = program, .page_size = PAGE_SIZE_MAX};
     m->store = (struct rules_store){.ctx = m,
                                     .get = get,
                                     .seek_at_most = seek_at_most,
@@ -458,19 +458,19 @@ struct mirror *mirror_new(struct session *s, const struct rules_program *program
     return m;
 }
 
-void mirror_set_signer(struct mirror *m, const char *party)
+void state_cache_set_signer(struct state_cache *m, const char *party)
 {
     m->signer = party;
 }
 
-void mirror_use_visible(struct mirror *m, uint32_t page_size, bool local)
+void state_cache_use_visible(struct state_cache *m, uint32_t page_size, bool local)
 {
     m->uses_visible = true;
     m->page_size = page_size;
     m->local = local;
 }
 
-void mirror_forget(struct mirror *m)
+void state_cache_forget(struct state_cache *m)
 {
     for (size_t i = 0; i < MIRROR_PAGES; i++) {
         m->pages[i].used = 0;
@@ -479,7 +479,7 @@ void mirror_forget(struct mirror *m)
     m->balances = (struct tree){.arena = &m->balance_arena};
 }
 
-void mirror_free(struct mirror *m)
+void state_cache_free(struct state_cache *m)
 {
     if (m == NULL) {
         return;
@@ -498,12 +498,12 @@ void mirror_free(struct mirror *m)
     free(m);
 }
 
-struct rules_store *mirror_store(struct mirror *m)
+struct rules_store *state_cache_store(struct state_cache *m)
 {
     return &m->store;
 }
 
-err mirror_failure(struct mirror *m)
+err state_cache_failure(struct state_cache *m)
 {
     err e = m->failure;
     m->failure = err_ok();
@@ -511,7 +511,7 @@ err mirror_failure(struct mirror *m)
 }
 
 /* A later version has all tables of an earlier one, but may declare new ones between them. */
-static void renumber_tables(const struct mirror *m, const struct rules_program *applied,
+static void renumber_tables(const struct state_cache *m, const struct rules_program *applied,
                             struct arena *a, struct rules_out *out)
 {
     struct rules_row_change *rows = arena_new(a, out->row_count + 1, sizeof *rows);
@@ -527,8 +527,8 @@ static void renumber_tables(const struct mirror *m, const struct rules_program *
     out->rows = rows;
 }
 
-err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, struct arena *a,
-               struct rules_out *ret)
+err state_cache_try(struct state_cache *m, struct law *law, const struct law_event *e,
+                    struct arena *a, struct rules_out *ret)
 {
     uint64_t now_ns = clock_system().wall_ns(NULL);
     if (law->date_count > 1) { /* by the clock that has chosen the version */
@@ -553,10 +553,10 @@ err mirror_try(struct mirror *m, struct law *law, const struct law_event *e, str
     if (p != m->program) {
         renumber_tables(m, p, a, ret);
     }
-    return mirror_failure(m);
+    return state_cache_failure(m);
 }
 
-void mirror_assume(struct mirror *m, const struct rules_out *out)
+void state_cache_assume(struct state_cache *m, const struct rules_out *out)
 {
     require(out->end == RULES_ACCEPTED);
     for (const struct rules_row_change *c = out->rows; c < out->rows + out->row_count; c++) {
@@ -568,7 +568,7 @@ void mirror_assume(struct mirror *m, const struct rules_out *out)
     }
 }
 
-static struct pair *applied_row(struct mirror *m, struct bytes key)
+static struct pair *applied_row(struct state_cache *m, struct bytes key)
 {
     struct page *p = &m->applied;
     const size_t i = at_least(p, key);
@@ -585,7 +585,7 @@ static struct pair *applied_row(struct mirror *m, struct bytes key)
     return &p->rows[i];
 }
 
-void mirror_apply(struct mirror *m, const struct rules_out *out)
+void state_cache_apply(struct state_cache *m, const struct rules_out *out)
 {
     require(out->end == RULES_ACCEPTED);
     for (const struct rules_row_change *c = out->rows; c < out->rows + out->row_count; c++) {
@@ -598,7 +598,7 @@ void mirror_apply(struct mirror *m, const struct rules_out *out)
 }
 
 /* Empty if the contract has no such table. */
-static struct bytes prefix_of(const struct mirror *m, const char *table)
+static struct bytes prefix_of(const struct state_cache *m, const char *table)
 {
     for (size_t i = 0; i < rules_program_facts(m->program)->table_count; i++) {
         if (bytes_equal(rules_program_table(m->program, i)->name, bytes_text(table))) {
@@ -608,17 +608,17 @@ static struct bytes prefix_of(const struct mirror *m, const char *table)
     return bytes_of(NULL, 0);
 }
 
-void mirror_ignore(struct mirror *m, const char *table)
+void state_cache_ignore(struct state_cache *m, const char *table)
 {
     m->ignored = prefix_of(m, table);
 }
 
-void mirror_omit(struct mirror *m, const char *table)
+void state_cache_omit(struct state_cache *m, const char *table)
 {
     m->omitted = prefix_of(m, table);
 }
 
-static void assume_quanta(struct mirror *m, struct bytes account, int64_t quanta)
+static void assume_quanta(struct state_cache *m, struct bytes account, int64_t quanta)
 {
     int64_t *sum = map_get(&m->assumed_quanta, account);
     if (sum == NULL) {
@@ -629,7 +629,7 @@ static void assume_quanta(struct mirror *m, struct bytes account, int64_t quanta
     *sum += quanta;
 }
 
-void mirror_assume_postings(struct mirror *m, const struct rules_out *out)
+void state_cache_assume_postings(struct state_cache *m, const struct rules_out *out)
 {
     require(out->end == RULES_ACCEPTED);
     for (const struct rules_posting *p = out->postings; p < out->postings + out->posting_count;
@@ -639,7 +639,7 @@ void mirror_assume_postings(struct mirror *m, const struct rules_out *out)
     }
 }
 
-err mirror_prefetch(struct mirror *m, struct law *law, const struct law_event *e)
+err state_cache_prefetch(struct state_cache *m, struct law *law, const struct law_event *e)
 {
     struct prefetch queue = {.seen = {.arena = &m->balance_arena}};
     struct rules_out out;
@@ -648,18 +648,18 @@ err mirror_prefetch(struct mirror *m, struct law *law, const struct law_event *e
     m->balances = (struct tree){.arena = &m->balance_arena};
     arena_init(&scratch, RULES_APPLY_ARENA_MAX);
     m->prefetch = &queue;
-    m->failure = mirror_try(m, law, e, &scratch, &out);
+    m->failure = state_cache_try(m, law, e, &scratch, &out);
     if (!failed(m->failure)) {
         prefetch_flush(m);
     }
     m->prefetch = NULL;
     arena_done(&scratch);
-    return mirror_failure(m);
+    return state_cache_failure(m);
 }
 
 static bool legal_by_row(struct law *law, const struct law_event *e, int32_t *ret_day)
 {
-    struct mirror *m = mirror_new(law->session, law->programs[0]);
+    struct state_cache *m = state_cache_new(law->session, law->programs[0]);
     struct law_event never = *e; /* of a day that is none of its own: it ends before its body */
     struct rules_out out;
     struct arena scratch;
@@ -667,14 +667,14 @@ static bool legal_by_row(struct law *law, const struct law_event *e, int32_t *re
     never.legal = CIVIL_DAY_MIN;
     m->page_size = 1; /* The node logs every party whose row it returns. */
     arena_init(&scratch, RULES_APPLY_ARENA_MAX);
-    const bool found = !failed(mirror_try(m, law, &never, &scratch, &out)) && out.has_legal;
+    const bool found = !failed(state_cache_try(m, law, &never, &scratch, &out)) && out.has_legal;
     *ret_day = out.legal;
     arena_done(&scratch);
-    mirror_free(m);
+    state_cache_free(m);
     return found;
 }
 
-err mirror_type_event(struct law *law, struct law_event *e, struct arena *a)
+err state_cache_type_event(struct law *law, struct law_event *e, struct arena *a)
 {
     TRY(law_type_event(law, e, a));
     if (e->dated_by_row && legal_by_row(law, e, &e->legal)) {

@@ -10,7 +10,7 @@
 #include "proto/service.h"
 #include "verify/trust_list.h"
 
-enum { STEPS_MAX = 1024, LEARNING_ARENA = 64 << 20 };
+enum { STEPS_MAX = 1024, TRUST_REFRESH_ARENA = 64 << 20 };
 #define SOON_NS (UINT64_C(2) * NS_PER_S) /* nobody waits for this for long */
 #define PATIENCE_NS (UINT64_C(6) * NS_PER_S)
 
@@ -193,7 +193,7 @@ static err learn(struct learning *l, struct authorities *known)
 }
 
 /* Returns true if the node has no signed tree head that the known trust list accepts. */
-static bool ask_node(const struct learning_ask *q, const struct profile_node *node,
+static bool ask_node(const struct trust_refresh_options *q, const struct profile_node *node,
                      struct authorities *known)
 {
     struct learning l = {
@@ -205,7 +205,7 @@ static bool ask_node(const struct learning_ask *q, const struct profile_node *no
                                      .once = !q->patient,
                                      .anybody = true,
                                      .observer = {go_on, on_result, &l}};
-    arena_init(&l.arena, LEARNING_ARENA);
+    arena_init(&l.arena, TRUST_REFRESH_ARENA);
     buf_init(&l.anchor.trust_list, POLICY_BYTES_MAX);
     err e = client_open(&o, &l.client, &l.why);
     e = failed(e) ? e : learn(&l, known);
@@ -225,7 +225,8 @@ static bool ask_node(const struct learning_ask *q, const struct profile_node *no
     return l.too_late;
 }
 
-enum learning_end learning_run(const struct learning_ask *ask, struct authorities *known)
+enum trust_refresh_result trust_refresh_run(const struct trust_refresh_options *ask,
+                                            struct authorities *known)
 {
     const struct profile *p = ask->profile;
     const uint64_t before = known->trust_list.size > 0 ? authorities_revision(known) : 0;
@@ -240,5 +241,5 @@ enum learning_end learning_run(const struct learning_ask *ask, struct authoritie
                      (authorities_revision(known) > before || ask->wanted > 0);
         }
     }
-    return enough ? LEARNING_DONE : too_late ? LEARNING_TOO_LATE : LEARNING_NOTHING;
+    return enough ? TRUST_REFRESH_DONE : too_late ? TRUST_REFRESH_TOO_LATE : TRUST_REFRESH_NOTHING;
 }

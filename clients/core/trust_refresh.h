@@ -14,7 +14,7 @@
 #include "clients/core/authorities.h"
 #include "clients/core/profile.h"
 
-struct learning_ask {
+struct trust_refresh_options {
     const struct profile *profile;
     const char *node;       /* only this one; NULL: any */
     size_t first;           /* which of the profile's nodes is asked before the others */
@@ -24,15 +24,16 @@ struct learning_ask {
     struct buf *trust_list; /* optional: receives the last trust list of a complete chain */
 };
 
-enum learning_end {
-    LEARNING_DONE,
-    LEARNING_NOTHING,  /* no node has proved any CAs, or none as recent as wanted */
-    LEARNING_TOO_LATE, /* the same, and a node lacks a signed tree head old enough */
+enum trust_refresh_result {
+    TRUST_REFRESH_DONE,
+    TRUST_REFRESH_NOTHING,  /* no node has proved any CAs, or none as recent as wanted */
+    TRUST_REFRESH_TOO_LATE, /* the same, and a node lacks a signed tree head old enough */
 };
 
 /* Asks one node after another until one proves later CAs than *known, and then updates *known and
  * the cache beside the profile. A node that is not trusted is reported, with the reason, through
  * the profile's host. */
-enum learning_end learning_run(const struct learning_ask *ask, struct authorities *known);
+enum trust_refresh_result trust_refresh_run(const struct trust_refresh_options *ask,
+                                            struct authorities *known);
 
 #endif

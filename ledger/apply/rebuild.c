@@ -61,7 +61,7 @@ static err block_apply(struct ledger *l, const struct ledger_input *input, struc
 }
 
 static err blocks_apply(struct kv *from, struct ledger *l, const struct ledger_head *until,
-                        const struct remake_watch *watch, struct errtext *reterr)
+                        const struct rebuild_progress *watch, struct errtext *reterr)
 {
     struct buf block;
     bool *verdicts = mem_new(EVENTS_MAX, sizeof(*verdicts));
@@ -74,7 +74,7 @@ static err blocks_apply(struct kv *from, struct ledger *l, const struct ledger_h
             e = verdicts_read(from, height, verdicts, reterr);
         }
         if (!failed(e)) {
-            /* The true index comes with remake_carry. */
+            /* The true index comes with rebuild_carry. */
             const struct ledger_input input = {l->applied_index + 1, buf_bytes(&block), verdicts,
                                                .stored = true};
             e = block_apply(l, &input, reterr);
@@ -118,8 +118,8 @@ static err check_begun(struct kv *from, const struct ledger *l, struct errtext *
     return e;
 }
 
-err remake_apply(struct kv *from, struct kv *to, const struct ledger_options *options,
-                 const struct remake_watch *watch, struct errtext *reterr)
+err rebuild_apply(struct kv *from, struct kv *to, const struct ledger_options *options,
+                  const struct rebuild_progress *watch, struct errtext *reterr)
 {
     require(from != NULL);
     require(to != NULL);
@@ -148,7 +148,7 @@ err remake_apply(struct kv *from, struct kv *to, const struct ledger_options *op
 
 /* ---- the rest ---- */
 
-err remake_compare(struct kv *from, struct kv *to, struct errtext *reterr)
+err rebuild_compare(struct kv *from, struct kv *to, struct errtext *reterr)
 {
     struct stored_difference difference;
     TRY(stored_compare(from, to, &difference, reterr));
@@ -193,7 +193,7 @@ static err heads_agree(struct kv *from, struct kv *to, struct errtext *reterr)
                            (unsigned long long)x.height);
 }
 
-err remake_carry(struct kv *from, struct kv *to, struct errtext *reterr)
+err rebuild_carry(struct kv *from, struct kv *to, struct errtext *reterr)
 {
     TRY(heads_agree(from, to, reterr));
     struct kv_batch *b = kv_batch_new();
@@ -208,7 +208,7 @@ err remake_carry(struct kv *from, struct kv *to, struct errtext *reterr)
     return e;
 }
 
-err remake_carry_heads(struct kv *from, struct kv *to, struct errtext *reterr)
+err rebuild_carry_heads(struct kv *from, struct kv *to, struct errtext *reterr)
 {
     struct kv_batch *b = kv_batch_new();
     err e = family_copy(from, to, FAMILY_HEADS, b, reterr);
@@ -219,8 +219,8 @@ err remake_carry_heads(struct kv *from, struct kv *to, struct errtext *reterr)
     return e;
 }
 
-err remake_stands(struct kv *kv, uint64_t *ret_height, uint64_t *ret_applied,
-                  struct errtext *reterr)
+err rebuild_position(struct kv *kv, uint64_t *ret_height, uint64_t *ret_applied,
+                     struct errtext *reterr)
 {
     struct ledger_head head;
     TRY(head_read(kv, &head, ret_applied, reterr));

@@ -45,7 +45,7 @@ static void add_name(struct finding *f, struct bytes name)
 
 /* Returns the message of a new finding, or NULL if the finding is only counted. */
 __attribute__((format(printf, 6, 0))) static struct message *
-add(struct finding **list, size_t *count, uint64_t *untold, const struct place *at,
+add(struct finding **list, size_t *count, uint64_t *omitted_faults, const struct place *at,
     struct bytes detail, const char *fmt, va_list args)
 {
     char text[FINDING_TEXT_MAX];
@@ -67,7 +67,7 @@ add(struct finding **list, size_t *count, uint64_t *untold, const struct place *
         }
     }
     if (*count == FINDINGS_MAX) {
-        (*untold)++;
+        (*omitted_faults)++;
         return NULL;
     }
     if (*list == NULL) {
@@ -87,7 +87,7 @@ void find_fault(struct findings *f, const struct place *at, struct bytes detail,
 {
     va_list args;
     va_start(args, fmt);
-    f->latest = add(&f->faults, &f->fault_count, &f->untold, at, detail, fmt, args);
+    f->latest = add(&f->faults, &f->fault_count, &f->omitted_faults, at, detail, fmt, args);
     va_end(args);
 }
 
@@ -172,9 +172,9 @@ void findings_each(const struct findings *f, void *context, finding_visitor *on_
     for (size_t i = 0; i < f->fault_count; i++) {
         on_finding(context, &f->faults[i]);
     }
-    if (f->untold > 0) {
+    if (f->omitted_faults > 0) {
         visit_summary(context, on_finding, "and %llu further faults of other kinds",
-                      (unsigned long long)f->untold);
+                      (unsigned long long)f->omitted_faults);
     }
 }
 

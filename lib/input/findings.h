@@ -29,7 +29,7 @@ struct finding {
 struct findings {
     struct finding *faults, *notices; /* owned */
     size_t fault_count, notice_count;
-    uint64_t untold; /* faults of further kinds */
+    uint64_t omitted_faults; /* faults of further kinds */
     uint64_t omitted_notices;
     struct message *latest; /* NULL if the latest finding was only counted */
 };

@@ -12,7 +12,7 @@ enum { SEEN_ARENA = 32 << 20 }; /* of one effect or row, read */
 
 /* ---- what a party of theirs sees whole ---- */
 
-bool rules_filter_allows_table(const struct rules_book *b, size_t table,
+bool rules_filter_allows_table(const struct rules_permissions *b, size_t table,
                                const struct rules_reader *who)
 {
     const struct rules_rights *s = b->rights;
@@ -24,7 +24,7 @@ bool rules_filter_allows_table(const struct rules_book *b, size_t table,
     return who->granted(who->ctx, b->program->tables[table]->name);
 }
 
-bool rules_filter_allows_family(const struct rules_book *b, size_t family,
+bool rules_filter_allows_family(const struct rules_permissions *b, size_t family,
                                 const struct rules_reader *who)
 {
     const struct rules_rights *s = b->rights;
@@ -36,7 +36,7 @@ bool rules_filter_allows_family(const struct rules_book *b, size_t family,
     return who->granted(who->ctx, b->program->families[family]->name);
 }
 
-bool rules_filter_allows_event(const struct rules_book *b, size_t event,
+bool rules_filter_allows_event(const struct rules_permissions *b, size_t event,
                                const struct rules_reader *who)
 {
     const struct rules_rights *s = b->rights;
@@ -109,7 +109,7 @@ static void find_own(void *ctx, struct bytes party)
     f->found = f->found || f->who->owns(f->who->ctx, party);
 }
 
-bool rules_filter_is_secret(const struct rules_book *b, const struct rules_subject *subject)
+bool rules_filter_is_secret(const struct rules_permissions *b, const struct rules_subject *subject)
 {
     if (b->rights->table_secret == NULL || subject->kind != RULES_SUBJECT_TABLE) {
         return false;
@@ -118,7 +118,7 @@ bool rules_filter_is_secret(const struct rules_book *b, const struct rules_subje
     return t != NULL && b->rights->table_secret[t->index];
 }
 
-bool rules_filter_owns(const struct rules_book *b, const struct rules_item *item,
+bool rules_filter_owns(const struct rules_permissions *b, const struct rules_item *item,
                        const struct rules_reader *who)
 {
     const struct rules_program *program = b->program;
@@ -147,7 +147,8 @@ bool rules_filter_owns(const struct rules_book *b, const struct rules_item *item
                           fields_bear(t->row->fields, t->row->field_count, item->fields, who)));
 }
 
-bool rules_filter_allows_subject(const struct rules_book *b, const struct rules_subject *subject,
+bool rules_filter_allows_subject(const struct rules_permissions *b,
+                                 const struct rules_subject *subject,
                                  const struct rules_reader *who)
 {
     if (subject->kind == RULES_SUBJECT_ACCOUNT) {
@@ -159,7 +160,7 @@ bool rules_filter_allows_subject(const struct rules_book *b, const struct rules_
     return t != NULL && rules_filter_allows_table(b, t->index, who);
 }
 
-bool rules_filter_allows(const struct rules_book *b, const struct rules_item *item,
+bool rules_filter_allows(const struct rules_permissions *b, const struct rules_item *item,
                          const struct rules_reader *who)
 {
     return rules_filter_owns(b, item, who) || rules_filter_allows_subject(b, &item->subject, who) ||
@@ -207,7 +208,7 @@ static size_t effect_items(struct bytes json, struct arena *a,
     return count;
 }
 
-size_t rules_filter_effects(const struct rules_book *b, struct bytes effects,
+size_t rules_filter_effects(const struct rules_permissions *b, struct bytes effects,
                             const struct rules_reader *who, struct buf *ret)
 {
     struct bytes rest = effects.size > 0 ? bytes_of(effects.data + 1, effects.size - 1) : effects;

@@ -307,8 +307,8 @@ struct rules_rights rules_rights_under(const struct rules_program *program, stru
     return (struct rules_rights){
         .viewers = viewers,
         .viewer_count = program->party_count,
-        .table_bears = tables,
-        .family_bears = families,
+        .table_has_party = tables,
+        .family_has_party = families,
         .table_secret = secret,
         .event_secret = secret == NULL ? NULL : events_touching(program, by, secret, a)};
 }

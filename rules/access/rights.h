@@ -26,7 +26,7 @@ struct rules_rights {
     const struct rules_viewer *viewers; /* in the order of their declaration */
     size_t viewer_count;
     /* By index in the program: whether a row, or an account, may refer to a party. */
-    const bool *table_bears, *family_bears;
+    const bool *table_has_party, *family_has_party;
     /* The secret tables, and the events that touch one. Both are NULL if there is none. */
     const bool *table_secret, *event_secret;
 };

@@ -5,17 +5,17 @@
 #include "base/limits.h"
 #include "rules/model/program.h"
 
-size_t intake_arguments(const struct rules_program *program, struct bytes event, struct arena *a,
-                        const struct intake_other **ret)
+size_t event_arguments(const struct rules_program *program, struct bytes event, struct arena *a,
+                       const struct event_argument **ret)
 {
     const struct event *e = program_event(program, event);
     uint32_t count = e == NULL ? 0 : e->arg_count;
-    struct intake_other *list = arena_new(a, (size_t)count + 1, sizeof *list);
+    struct event_argument *list = arena_new(a, (size_t)count + 1, sizeof *list);
     for (uint32_t i = 0; i < count; i++) {
         struct buf type;
         buf_init_in(&type, a, RULES_TEXT_MAX);
         type_print(e->args[i].type, program->env.registry, &type);
-        list[i] = (struct intake_other){e->args[i].name, buf_bytes(&type), e->args[i].optional};
+        list[i] = (struct event_argument){e->args[i].name, buf_bytes(&type), e->args[i].optional};
     }
     *ret = list;
     return count;
@@ -23,10 +23,10 @@ size_t intake_arguments(const struct rules_program *program, struct bytes event,
 
 /* ---- rows that arguments name ---- */
 
-static bool take_place(const struct event *e, const struct stmt *set, struct intake_place *ret)
+static bool take_place(const struct event *e, const struct stmt *set, struct event_row *ret)
 {
     const struct place *to = &set->to;
-    *ret = (struct intake_place){.table = to->name, .key_count = to->key_count};
+    *ret = (struct event_row){.table = to->name, .key_count = to->key_count};
     bool named = to->kind == PLACE_ROW && to->key_count <= INTAKE_KEYS_MAX;
     for (uint32_t i = 0; named && i < to->key_count; i++) {
         const struct node *key = to->keys[i];
@@ -38,13 +38,13 @@ static bool take_place(const struct event *e, const struct stmt *set, struct int
 
 /* Blocks are as deep as the parser allows. */
 static void find_places(const struct event *e, const struct block *block, struct arena *a,
-                        struct intake_place **list, size_t *count)
+                        struct event_row **list, size_t *count)
 {
     for (size_t i = 0; block != NULL && i < block->count; i++) {
         const struct stmt *at = block->at[i];
-        struct intake_place place;
+        struct event_row place;
         if (at->kind == STMT_SET && take_place(e, at, &place)) {
-            struct intake_place *more = arena_new(a, *count + 1, sizeof place);
+            struct event_row *more = arena_new(a, *count + 1, sizeof place);
             if (*count > 0) {
                 memcpy(more, *list, *count * sizeof place);
             }
@@ -56,11 +56,11 @@ static void find_places(const struct event *e, const struct block *block, struct
     }
 }
 
-size_t intake_places(const struct rules_program *program, struct bytes event, struct arena *a,
-                     const struct intake_place **ret)
+size_t event_rows(const struct rules_program *program, struct bytes event, struct arena *a,
+                  const struct event_row **ret)
 {
     const struct event *e = program_event(program, event);
-    struct intake_place *list = NULL;
+    struct event_row *list = NULL;
     size_t count = 0;
     if (e != NULL) {
         find_places(e, e->body, a, &list, &count);

@@ -7,17 +7,17 @@
 enum { INTAKE_KEYS_MAX = 8 };
 
 /* An argument. */
-struct intake_other {
+struct event_argument {
     struct bytes name, type; /* "zone", "party" */
     bool optional;
 };
 
 /* Lists all arguments of an event in their order, in the arena, and returns their number. */
-size_t intake_arguments(const struct rules_program *program, struct bytes event, struct arena *a,
-                        const struct intake_other **ret);
+size_t event_arguments(const struct rules_program *program, struct bytes event, struct arena *a,
+                       const struct event_argument **ret);
 
 /* A row that an event may write, named by its arguments: point[side, meter]. */
-struct intake_place {
+struct event_row {
     struct bytes table;
     uint32_t key_count;
     struct bytes keys[INTAKE_KEYS_MAX]; /* arguments */
@@ -25,7 +25,7 @@ struct intake_place {
 
 /* Lists all such rows of an event, in the arena, and returns their number. An event that admits a
  * member writes one. */
-size_t intake_places(const struct rules_program *program, struct bytes event, struct arena *a,
-                     const struct intake_place **ret);
+size_t event_rows(const struct rules_program *program, struct bytes event, struct arena *a,
+                  const struct event_row **ret);
 
 #endif

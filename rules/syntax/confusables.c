@@ -8,28 +8,30 @@
 #include "base/utf8.h"
 
 #define QUOTES "a text stands in straight quotes: \"…\"" FMT_HINT
-#define BLANK(text, name) {text, STRAY_SIGN, " ", name, "this blank is " name FMT_HINT}
-#define DASH(text) {text, STRAY_SIGN, "-", "a dash", "this is a dash; a minus is -" FMT_HINT}
-#define SIGN(text, write, what) {text, STRAY_SIGN, write, text, what " is written " write FMT_HINT}
-#define QUOTE(text, closers) {text, STRAY_QUOTE, closers, "typographic quotes", QUOTES}
+#define BLANK(text, name) {text, CONFUSABLE_SIGN, " ", name, "this blank is " name FMT_HINT}
+#define DASH(text) {text, CONFUSABLE_SIGN, "-", "a dash", "this is a dash; a minus is -" FMT_HINT}
+#define SIGN(text, write, what)                                                                    \
+    {text, CONFUSABLE_SIGN, write, text, what " is written " write FMT_HINT}
+#define QUOTE(text, closers) {text, CONFUSABLE_QUOTE, closers, "typographic quotes", QUOTES}
 #define HIDDEN(text, name)                                                                         \
-    {text, STRAY_HIDDEN, "", name, "a contract has no invisible characters; this is " name FMT_HINT}
-#define TOLD(text, told) {text, STRAY_TOLD, NULL, text, told}
+    {text, CONFUSABLE_HIDDEN, "", name,                                                            \
+     "a contract has no invisible characters; this is " name FMT_HINT}
+#define TOLD(text, told) {text, CONFUSABLE_AMBIGUOUS, NULL, text, told}
 
 /* clang-format off */
 static const struct stray STRAYS[] = {
-    {"\t", STRAY_HIDDEN, " ", "a tab", "this is a tab, where a contract has blanks" FMT_HINT},
-    {"\r\n", STRAY_HIDDEN, "\n", "line ends of Windows",
+    {"\t", CONFUSABLE_HIDDEN, " ", "a tab", "this is a tab, where a contract has blanks" FMT_HINT},
+    {"\r\n", CONFUSABLE_HIDDEN, "\n", "line ends of Windows",
      "the file has line ends of Windows (CR LF)" FMT_HINT},
-    {"\r", STRAY_HIDDEN, "\n", "line ends of old Macs",
+    {"\r", CONFUSABLE_HIDDEN, "\n", "line ends of old Macs",
      "this is a carriage return, where a line ends with a line feed" FMT_HINT},
-    {"\xEF\xBB\xBF", STRAY_HIDDEN, "", "a byte order mark",
+    {"\xEF\xBB\xBF", CONFUSABLE_HIDDEN, "", "a byte order mark",
      "a contract has no byte order mark" FMT_HINT},
     HIDDEN("\u00AD", "a soft hyphen"),
     HIDDEN("\u200B", "a zero-width space"),
     HIDDEN("\u2060", "a word joiner"),
     BLANK("\u00A0", "a non-breaking space"),
-    {"\u202F", STRAY_SIGN, " ", "a narrow non-breaking space",
+    {"\u202F", CONFUSABLE_SIGN, " ", "a narrow non-breaking space",
      "this blank is a non-breaking space, the narrow one" FMT_HINT},
     BLANK("\u2007", "a non-breaking space"),
     BLANK("\u2002", "an en space"),
@@ -43,10 +45,10 @@ static const struct stray STRAYS[] = {
     SIGN("≤", "<=", "at most"),
     SIGN("≥", ">=", "at least"),
     SIGN("≠", "!=", "unequal"),
-    {"€", STRAY_SIGN, "EUR", "€", "euros are written EUR, behind the number" FMT_HINT},
-    {";", STRAY_SIGN, "", "a semicolon",
+    {"€", CONFUSABLE_SIGN, "EUR", "€", "euros are written EUR, behind the number" FMT_HINT},
+    {";", CONFUSABLE_SIGN, "", "a semicolon",
      "no semicolon is needed at the end of a line; between values stands a comma"},
-    {"#", STRAY_SIGN, "//", "# before a note", "a note begins with //"},
+    {"#", CONFUSABLE_SIGN, "//", "# before a note", "a note begins with //"},
     QUOTE("“", "”“\""), QUOTE("„", "“”\""), QUOTE("”", "”\""),
     QUOTE("«", "»"), QUOTE("»", "«"), QUOTE("‹", "›"),
     QUOTE("‘", "’"), QUOTE("‚", "‘’"), QUOTE("’", "’"),
@@ -62,7 +64,7 @@ static const struct stray STRAYS[] = {
 };
 /* clang-format on */
 
-const struct stray *stray_at(struct bytes text)
+const struct stray *confusable_at(struct bytes text)
 {
     for (size_t i = 0; text.size > 0 && i < sizeof STRAYS / sizeof *STRAYS; i++) {
         if (text.data[0] == (uint8_t)STRAYS[i].text[0] &&
@@ -102,44 +104,44 @@ static uint32_t code_point(struct bytes text)
 
 /* ---- the file ---- */
 
-enum stray_encoding stray_encoding_of(struct bytes file)
+enum confusable_encoding confusable_encoding_of(struct bytes file)
 {
     static const char *const DOCUMENTS[] = {"PK\x03\x04", "\xD0\xCF\x11\xE0", "{\\rtf", "%PDF"};
     const uint8_t *t = file.data;
     for (size_t i = 0; i < sizeof DOCUMENTS / sizeof *DOCUMENTS; i++) {
         if (bytes_has_prefix(file, bytes_text(DOCUMENTS[i]))) {
-            return STRAY_DOCUMENT;
+            return CONFUSABLE_DOCUMENT;
         }
     }
     if (file.size >= 4 && ((t[0] == 0xFF && t[1] == 0xFE) || (t[0] != 0 && t[1] + t[3] == 0))) {
-        return STRAY_UTF16_LE;
+        return CONFUSABLE_UTF16_LE;
     }
     if (file.size >= 4 && ((t[0] == 0xFE && t[1] == 0xFF) || (t[1] != 0 && t[0] + t[2] == 0))) {
-        return STRAY_UTF16_BE;
+        return CONFUSABLE_UTF16_BE;
     }
     if (utf8_valid(file)) {
-        return STRAY_UTF8;
+        return CONFUSABLE_UTF8;
     }
     /* In Windows-1252 these would be Â, Ã, Å, â or ï before a sign, as in no language. */
     for (size_t i = 0; i < file.size; i++) {
         if (memchr("\xC2\xC3\xC5\xE2\xEF", t[i], 5) != NULL &&
             character_size(rest_of(file, i)) > 1) {
-            return STRAY_MIXED;
+            return CONFUSABLE_MIXED;
         }
     }
-    return STRAY_WINDOWS_1252;
+    return CONFUSABLE_WINDOWS_1252;
 }
 
-static void refuse_character(struct compile *c, size_t at, enum stray_encoding encoding)
+static void refuse_character(struct compile *c, size_t at, enum confusable_encoding encoding)
 {
     const struct bytes rest = rest_of(c->text, at);
-    const struct stray *s = stray_at(rest);
-    if (s != NULL && s->kind == STRAY_HIDDEN) {
+    const struct stray *s = confusable_at(rest);
+    if (s != NULL && s->kind == CONFUSABLE_HIDDEN) {
         compile_fail_at(c, at, "%s", s->told);
     }
     if (character_size(rest) == 0) {
         compile_fail_at(c, at, "%s",
-                        encoding == STRAY_MIXED
+                        encoding == CONFUSABLE_MIXED
                             ? "the text is not UTF-8 here, though it is elsewhere; type this "
                               "character again"
                             : "the file is Windows-1252, a contract is UTF-8" FMT_HINT);
@@ -161,7 +163,7 @@ static bool is_unusual(uint8_t byte)
     return ((uint8_t)(byte - ' ') > '~' - ' ') & (byte != '\n');
 }
 
-size_t stray_skip_plain(struct bytes text, size_t at)
+size_t confusable_skip_plain(struct bytes text, size_t at)
 {
     enum { STEP = 32 }; /* bytes that the compiler tests at once */
     for (; at + STEP <= text.size; at += STEP) {
@@ -179,16 +181,16 @@ size_t stray_skip_plain(struct bytes text, size_t at)
     return at;
 }
 
-void stray_refuse_text(struct compile *c)
+void confusable_refuse_text(struct compile *c)
 {
-    const enum stray_encoding encoding = stray_encoding_of(c->text);
-    if (encoding == STRAY_DOCUMENT) {
+    const enum confusable_encoding encoding = confusable_encoding_of(c->text);
+    if (encoding == CONFUSABLE_DOCUMENT) {
         compile_fail_at(c, 0, "this is the file of a word processor; save it as plain text");
     }
-    if (encoding == STRAY_UTF16_LE || encoding == STRAY_UTF16_BE) {
+    if (encoding == CONFUSABLE_UTF16_LE || encoding == CONFUSABLE_UTF16_BE) {
         compile_fail_at(c, 0, "%s", "the file is UTF-16, a contract is UTF-8" FMT_HINT);
     }
-    for (size_t at = 0; (at = stray_skip_plain(c->text, at)) < c->text.size;) {
+    for (size_t at = 0; (at = confusable_skip_plain(c->text, at)) < c->text.size;) {
         refuse_character(c, at, encoding);
         at += character_size(rest_of(c->text, at));
     }
@@ -252,10 +254,10 @@ static _Noreturn void refuse_accent(struct compile *c, size_t offset)
     compile_fail_at(c, offset, "names are written without accents: %s", name);
 }
 
-void stray_refuse_sign(struct compile *c, size_t offset)
+void confusable_refuse_sign(struct compile *c, size_t offset)
 {
     const struct bytes rest = rest_of(c->text, offset);
-    const struct stray *s = stray_at(rest);
+    const struct stray *s = confusable_at(rest);
     char one[2];
     if (s != NULL) {
         compile_fail_at(c, offset, "%s", s->told);
@@ -267,7 +269,7 @@ void stray_refuse_sign(struct compile *c, size_t offset)
                     (int)character_size(rest), (const char *)rest.data, code_point(rest));
 }
 
-void stray_refuse_unclosed(struct compile *c, size_t offset, size_t end)
+void confusable_refuse_unclosed(struct compile *c, size_t offset, size_t end)
 {
     for (size_t at = end; at > offset; at--) {
         const struct bytes rest = rest_of(c->text, at - 1);

@@ -39,7 +39,7 @@ static bool ends_line(const struct normalizer *m, size_t at)
 /* The octets of the blank of any kind at that place, or 0. */
 static size_t blank_size(const struct normalizer *m, size_t at)
 {
-    const struct stray *s = stray_at(from(m, at));
+    const struct stray *s = confusable_at(from(m, at));
     if (s != NULL && s->write != NULL && strcmp(s->write, " ") == 0) {
         return strlen(s->text);
     }
@@ -81,8 +81,8 @@ static void replace(struct normalizer *m, enum rules_normalize_place place, cons
 /* One character in quotes or in a note. A tab keeps its value where there are escapes. */
 static void take_inside(struct normalizer *m, enum rules_normalize_place place, bool escapes)
 {
-    const struct stray *s = stray_at(from(m, m->at));
-    if (s != NULL && s->kind == STRAY_HIDDEN) {
+    const struct stray *s = confusable_at(from(m, m->at));
+    if (s != NULL && s->kind == CONFUSABLE_HIDDEN) {
         replace(m, place, s, escapes && s->text[0] == '\t' ? "\\t" : s->write);
     } else {
         copy(m, escapes && stands(m, m->at, "\\") && !ends_line(m, m->at + 1) ? 2 : 1);
@@ -188,13 +188,13 @@ static bool is_plain(const struct normalizer *m, const struct stray *s)
     if (s->text[0] == '#') {
         return m->out->size == 0 || strchr(" \n", m->out->data[m->out->size - 1]) != NULL;
     }
-    return s->kind == STRAY_SIGN || s->kind == STRAY_HIDDEN;
+    return s->kind == CONFUSABLE_SIGN || s->kind == CONFUSABLE_HIDDEN;
 }
 
 static void take_code(struct normalizer *m)
 {
     const uint8_t c = m->text.data[m->at];
-    const struct stray *s = stray_at(from(m, m->at));
+    const struct stray *s = confusable_at(from(m, m->at));
     if (stands(m, m->at, "//")) {
         take_note(m);
     } else if (c == '"' || c == '\'') {
@@ -206,7 +206,7 @@ static void take_code(struct normalizer *m)
         if (c == '#') {
             take_note(m);
         }
-    } else if (s == NULL || s->kind != STRAY_QUOTE || !take_quoted(m, s)) {
+    } else if (s == NULL || s->kind != CONFUSABLE_QUOTE || !take_quoted(m, s)) {
         m->brackets += c == '(' || c == '[';
         m->brackets -= m->brackets > 0 && (c == ')' || c == ']');
         copy(m, 1);

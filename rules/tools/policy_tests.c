@@ -9,7 +9,7 @@
 
 struct policy_test {
     const struct rules_policy *policy;
-    struct rules_book book;
+    struct rules_permissions book;
 };
 
 /* ---- inferred permissions ---- */
@@ -49,7 +49,7 @@ static bool emits(const struct block *b, struct bytes name)
 }
 
 /* Several events can emit it. `reads` must hold for all, its negation for none. */
-static bool sees_emitted(const struct rules_book *book, const struct policy_assertion *a,
+static bool sees_emitted(const struct rules_permissions *book, const struct policy_assertion *a,
                          const struct rules_reader *who)
 {
     for (size_t i = 0; i < book->program->event_count; i++) {
@@ -61,7 +61,7 @@ static bool sees_emitted(const struct rules_book *book, const struct policy_asse
     return a->reads;
 }
 
-static bool inferred(const struct rules_book *book, const struct policy_assertion *a,
+static bool inferred(const struct rules_permissions *book, const struct policy_assertion *a,
                      const struct rules_item *item, struct arena *arena)
 {
     struct search search = {.party = a->reader};

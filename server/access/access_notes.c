@@ -204,7 +204,7 @@ void access_note_rows(const struct principal *s, const struct ledger_place *plac
         return;
     }
     const size_t table = rules_declared_find(v.book.program, subject.name).index;
-    struct noting n = {s, v.book.rights->table_bears[table] ? trail_in(&v, ACCESS_ROWS) : NULL};
+    struct noting n = {s, v.book.rights->table_has_party[table] ? trail_in(&v, ACCESS_ROWS) : NULL};
     if (n.trail != NULL) {
         const struct rules_owners each = s->token.kind == TOKEN_NONE
                                              ? (struct rules_owners){note_any, n.trail, NULL}

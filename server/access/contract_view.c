@@ -96,7 +96,7 @@ static struct rules_rights load_rights(const struct ledger *l, const struct ledg
 /* Renumbers a viewer's tables and account families for the newest version. Clients read all that
  * this declares, so what it adds is open to today's holder of a role that will read it. */
 static struct rules_viewer renumber(struct rules_viewer viewer, const struct rules_program *from,
-                                    const struct rules_book *to, struct arena *a)
+                                    const struct rules_permissions *to, struct arena *a)
 {
     const struct rules_facts *facts = rules_program_facts(to->program);
     const struct rules_viewer *role = NULL;
@@ -124,7 +124,7 @@ static struct rules_viewer renumber(struct rules_viewer viewer, const struct rul
 }
 
 /* Likewise for secret tables: today's policy decides on those that today's version has. */
-static void renumber_secrets(const struct rules_book *from, const struct rules_program *to,
+static void renumber_secrets(const struct rules_permissions *from, const struct rules_program *to,
                              struct rules_rights *rights, struct arena *a)
 {
     const size_t count = rules_program_facts(to)->table_count;
@@ -140,11 +140,11 @@ static void renumber_secrets(const struct rules_book *from, const struct rules_p
         const bool kept = old.prefix.size > 0 && old.subject.kind == RULES_SUBJECT_TABLE;
         secret[i] = kept ? rules_filter_is_secret(from, &old.subject)
                          : rights->table_secret != NULL && rights->table_secret[i];
-        bears[i] = !secret[i] &&
-                   (rights->table_bears[i] || (kept && from->rights->table_bears[old.index]));
+        bears[i] = !secret[i] && (rights->table_has_party[i] ||
+                                  (kept && from->rights->table_has_party[old.index]));
     }
     rights->table_secret = secret;
-    rights->table_bears = bears;
+    rights->table_has_party = bears;
 }
 
 static void cached_load(struct cached_rights *cached, const struct ledger *l,
@@ -165,14 +165,14 @@ static void cached_load(struct cached_rights *cached, const struct ledger *l,
     const struct rules_rights own = cached->rights;
     cached->rights = load_rights(l, newest, a, &pending_policy, &cached->newest_revision);
     rules_policy_free(pending_policy);
-    const struct rules_book book = {newest->program, &cached->rights, NULL};
+    const struct rules_permissions book = {newest->program, &cached->rights, NULL};
     struct rules_viewer *viewers = arena_new(a, own.viewer_count + 1, sizeof *viewers);
     for (size_t i = 0; i < own.viewer_count; i++) {
         viewers[i] = renumber(own.viewers[i], in_force->program, &book, a);
     }
     cached->rights.viewers = viewers;
     cached->rights.viewer_count = own.viewer_count;
-    renumber_secrets(&(struct rules_book){in_force->program, &own, NULL}, newest->program,
+    renumber_secrets(&(struct rules_permissions){in_force->program, &own, NULL}, newest->program,
                      &cached->rights, a);
 }
 
@@ -272,7 +272,7 @@ bool view_open(const struct principal *s, struct bytes contract, struct contract
     ret->contract = in_force->is;
     ret->s = s;
     ret->who = (struct rules_reader){owns, granted, ret, &ret->reader};
-    ret->book = (struct rules_book){newest.program, &cached->rights, cached->policy};
+    ret->book = (struct rules_permissions){newest.program, &cached->rights, cached->policy};
     if (cached->policy != NULL) {
         open_reader(ret, today);
     }
@@ -334,7 +334,8 @@ enum rules_reach view_reach(const struct contract_view *v, const struct rules_su
         return reach == RULES_REACH_SCAN ? reach : RULES_REACH_NONE; /* it reads as no party */
     }
     const size_t index = rules_declared_find(v->book.program, subject->name).index;
-    const bool bears = subject->kind == RULES_SUBJECT_TABLE && v->book.rights->table_bears[index];
+    const bool bears =
+        subject->kind == RULES_SUBJECT_TABLE && v->book.rights->table_has_party[index];
     return reach == RULES_REACH_NONE && bears ? RULES_REACH_INDEXED : reach;
 }
 

@@ -10,7 +10,7 @@
 struct contract_view {
     const struct principal *s;
     struct ledger_contract contract; /* in force; the book's event rights use its indexes */
-    struct rules_book book;
+    struct rules_permissions book;
     struct rules_reader who;
     struct rules_policy_reader reader; /* set if there is a policy */
     struct bytes parties[IDENTITY_PARTIES_MAX];

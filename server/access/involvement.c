@@ -53,7 +53,7 @@ static bool has_representatives(const struct rules_policy *policy, const struct 
 static void on_item(void *ctx, const struct rules_item *item)
 {
     struct search *x = ctx;
-    const struct rules_book *book = &x->view.book;
+    const struct rules_permissions *book = &x->view.book;
     *x->item = 0;
     (void)rules_filter_owns(book, item, &(struct rules_reader){.owns = mark, .ctx = x});
     const unsigned named = *x->item;

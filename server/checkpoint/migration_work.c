@@ -73,14 +73,14 @@ static err catch_up(const struct checkpoint_paths *p, struct kv *to,
     err e = err_ok();
     for (int i = 0; !failed(e) && i < ROUNDS && (i == 0 || after - before > LITTLE); i++) {
         struct kv *from = NULL;
-        TRY(remake_stands(to, &before, &applied, reterr));
+        TRY(rebuild_position(to, &before, &applied, reterr));
         TRY(open_present(p, &from, reterr));
-        e = remake_apply(from, to, ledger, &plan->watch, reterr);
+        e = rebuild_apply(from, to, ledger, &plan->watch, reterr);
         if (!failed(e)) {
-            e = remake_carry(from, to, reterr);
+            e = rebuild_carry(from, to, reterr);
         }
         if (!failed(e)) {
-            e = remake_stands(to, &after, &applied, reterr);
+            e = rebuild_position(to, &after, &applied, reterr);
         }
         kv_close(from);
     }
@@ -98,10 +98,10 @@ static err make(const struct checkpoint_paths *p, const struct migration_plan *p
     TRY(open_making(p, plan, &ledger, &to, reterr));
     err e = open_present(p, &from, reterr);
     if (!failed(e)) {
-        e = remake_apply(from, to, &ledger, &plan->watch, reterr);
+        e = rebuild_apply(from, to, &ledger, &plan->watch, reterr);
     }
     if (!failed(e)) {
-        e = remake_compare(from, to, reterr);
+        e = rebuild_compare(from, to, reterr);
     }
     kv_close(from);
     if (!failed(e)) {
@@ -165,7 +165,7 @@ static err read_stands(const char *state, uint64_t *ret_height, uint64_t *ret_ap
 {
     struct kv *kv = NULL;
     TRY(open_briefly(state, true, &kv, reterr));
-    err e = remake_stands(kv, ret_height, ret_applied, reterr);
+    err e = rebuild_position(kv, ret_height, ret_applied, reterr);
     kv_close(kv);
     return e;
 }
@@ -179,7 +179,7 @@ static err carry_heads(const char *state, const char *made, struct errtext *rete
     TRY(open_briefly(state, true, &from, reterr));
     err e = open_briefly(made, false, &to, reterr);
     if (!failed(e)) {
-        e = remake_carry_heads(from, to, reterr);
+        e = rebuild_carry_heads(from, to, reterr);
     }
     kv_close(to);
     kv_close(from);

@@ -16,7 +16,7 @@
 struct migration_plan {
     uint32_t layout;     /* the storage format to build */
     uint32_t memory_mib; /* the memory limit of the rebuild */
-    struct remake_watch watch;
+    struct rebuild_progress watch;
 };
 
 /* Builds data/state.made. Fails with FULL if the disk is full (the partial state stays until

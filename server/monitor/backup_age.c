@@ -13,7 +13,7 @@
 static void read_proved(struct pool_job *job)
 {
     struct backups *b = (struct backups *)job;
-    b->latest = proved_read(b->folder, b->ledger_id);
+    b->latest = verified_backup_read(b->folder, b->ledger_id);
 }
 
 static void judge(struct node *n)
@@ -39,7 +39,7 @@ static void has_read(struct pool_job *job)
     struct backups *b = (struct backups *)job;
     b->reading = false;
     b->read = true;
-    b->proved = b->latest.epoch == b->epoch ? b->latest : (struct proved){0};
+    b->proved = b->latest.epoch == b->epoch ? b->latest : (struct verified_backup){0};
 }
 
 void backups_init(struct node *n)

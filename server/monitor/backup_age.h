@@ -6,7 +6,7 @@
 
 #include "net/pool.h"
 #include "server/frames.h"
-#include "storage/proved.h"
+#include "storage/verified_backup.h"
 
 struct node;
 struct status_reply;
@@ -21,12 +21,12 @@ struct backups {
     struct pool_job job;
     char *folder; /* owned; NULL: none is configured */
     uint8_t ledger_id[32];
-    bool reading;         /* a worker runs the job */
-    bool read;            /* the job has finished at least once */
-    uint32_t epoch;       /* the ledger's: a backup from before its recovery does not count */
-    uint64_t asked_ns;    /* loop time */
-    struct proved latest; /* the worker's while it runs the job */
-    struct proved proved;
+    bool reading;      /* a worker runs the job */
+    bool read;         /* the job has finished at least once */
+    uint32_t epoch;    /* the ledger's: a backup from before its recovery does not count */
+    uint64_t asked_ns; /* loop time */
+    struct verified_backup latest; /* the worker's while it runs the job */
+    struct verified_backup proved;
     struct peer_backup peers[NODES_MAX];
 };
 

@@ -140,9 +140,9 @@ err tool_session(struct election *e, err (*work)(struct tool *t))
                         "give --node with your own institution's node; a trustee trusts no other");
     }
     TRY(election_sign_in(e, NULL));
-    scratch_hold();
-    TRY(scratch_make(NULL, t.folder, e->why));
-    err result = scratch_watch(e->why);
+    tempdir_hold();
+    TRY(tempdir_make(NULL, t.folder, e->why));
+    err result = tempdir_watch(e->why);
     result = failed(result) ? result : election_load(e);
     result = failed(result) ? result : find_seat(&t);
     result = failed(result) ? result : check_version(&t);

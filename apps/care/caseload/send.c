@@ -102,7 +102,7 @@ static err type_event(struct case_plan *p, struct law *law, struct planned_event
     char *json = json_dumps(e->args, JSON_COMPACT);
     arena_init(&scratch, SESSION_ARENA);
     e->typed = (struct law_event){.action = bytes_text(e->action), .json = session_text(json)};
-    err result = mirror_type_event(law, &e->typed, &scratch);
+    err result = state_cache_type_event(law, &e->typed, &scratch);
     if (!failed(result)) {
         e->typed.args = arena_copy(&p->arena, e->typed.args);
     } else if (err_is(result, ERR_INVALID)) {

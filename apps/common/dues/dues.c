@@ -49,7 +49,7 @@ void dues_free(struct dues *d)
         return;
     }
     struct bank_tables *b = &d->tables;
-    mirror_free(d->mirror);
+    state_cache_free(d->mirror);
     bank_invoices_done(&d->invoices);
     bank_related_free(d->related);
     bank_history_done(&d->history);

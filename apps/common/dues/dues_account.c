@@ -43,9 +43,9 @@ static err try_order(struct dues *d, const char *party, bool collects, struct tr
         return err_ok();
     }
     if (d->mirror == NULL) {
-        d->mirror = mirror_new(&b->session, b->law.programs[0]);
-        mirror_use_visible(d->mirror, d->request.only != NULL ? 1 : PAGE_SIZE_MAX,
-                           b->settings.local);
+        d->mirror = state_cache_new(&b->session, b->law.programs[0]);
+        state_cache_use_visible(d->mirror, d->request.only != NULL ? 1 : PAGE_SIZE_MAX,
+                                b->settings.local);
     }
     json_t *args = json_pack("{s:s,s:s,s:s,s:[s]}", "batch", BANK_TRIAL_BATCH, "way",
                              collects ? "collect" : "pay", "due",
@@ -55,7 +55,7 @@ static err try_order(struct dues *d, const char *party, bool collects, struct tr
     struct arena scratch;
     arena_init(&scratch, RULES_APPLY_ARENA_MAX);
     err e = bank_tables_type(b, "bank_order", args, &typed);
-    e = failed(e) ? e : mirror_try(d->mirror, &b->law, &typed, &scratch, &out);
+    e = failed(e) ? e : state_cache_try(d->mirror, &b->law, &typed, &scratch, &out);
     e = failed(e) ? e : take_trial(b, &out, &scratch, ret);
     arena_done(&scratch);
     json_decref(args);

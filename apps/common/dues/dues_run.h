@@ -15,7 +15,7 @@ struct dues {
     struct bank_history history;
     struct bank_related *related;
     struct bank_invoices invoices;
-    struct mirror *mirror;
+    struct state_cache *mirror;
 };
 
 /* ---- dues_bank.c ---- */

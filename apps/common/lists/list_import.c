@@ -21,10 +21,10 @@ struct search {
 
 static bool admits(struct list_import *m, struct bytes event)
 {
-    const struct intake_place *places = NULL;
-    const struct intake_other *args = NULL;
-    const size_t count = intake_places(m->law->programs[0], event, &m->arena, &places);
-    const size_t arg_count = intake_arguments(m->law->programs[0], event, &m->arena, &args);
+    const struct event_row *places = NULL;
+    const struct event_argument *args = NULL;
+    const size_t count = event_rows(m->law->programs[0], event, &m->arena, &places);
+    const size_t arg_count = event_arguments(m->law->programs[0], event, &m->arena, &args);
     bool found = false;
     for (size_t i = 0; i < count; i++) {
         for (uint32_t k = 0; k < places[i].key_count; k++) {
@@ -100,7 +100,7 @@ static err type_row(struct list_import *m, struct import_row *row)
     row->typed.action = row->derived ? row->typed.action : m->event;
     row->typed.json = session_text(json);
     arena_init(&scratch, SESSION_ARENA);
-    const err e = mirror_type_event(m->law, &row->typed, &scratch);
+    const err e = state_cache_type_event(m->law, &row->typed, &scratch);
     if (!failed(e) && m->path != NULL) {
         law_warn_thousands(&row->typed, m->path, row->at.line);
     }
@@ -198,7 +198,7 @@ static err convert(struct list_import *m, bool members, struct search *s)
         return err_ok();
     }
     m->event = m->facts->name;
-    m->argument_count = intake_arguments(s->program, m->event, &m->arena, &m->arguments);
+    m->argument_count = event_arguments(s->program, m->event, &m->arena, &m->arguments);
     m->admits = admits(m, m->event);
     m->by_state = members && m->admits;
     /* Released versions of `community import members` read 1.250 as 1.25. */
@@ -330,7 +330,7 @@ bool list_import_names_meters(const struct law *law)
 static void hint_at_party_names(struct list_import *m, const struct import_row *row)
 {
     for (size_t i = 0; i < m->argument_count; i++) {
-        const struct intake_other *argument = &m->arguments[i];
+        const struct event_argument *argument = &m->arguments[i];
         const char *value = json_string_value(
             json_object_getn(row->args, (const char *)argument->name.data, argument->name.size));
         if (bytes_equal(argument->type, bytes_text("party")) && value != NULL && value[0] != '\0' &&

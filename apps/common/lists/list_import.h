@@ -42,7 +42,7 @@ struct list_import {
     struct bytes event;
     const char *id_prefix; /* contract, event and label; set by list_import_find_recorded */
     const struct rules_event_facts *facts;
-    const struct intake_other *arguments;
+    const struct event_argument *arguments;
     size_t argument_count;
     bool admits;    /* the event writes a row whose key is a party argument */
     bool by_state;  /* rows are compared with the contract's state */

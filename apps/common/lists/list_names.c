@@ -100,7 +100,7 @@ json_t *list_import_new_parties(const struct list_import *m)
     json_t *parties = json_object();
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
         for (size_t i = 0; i < m->argument_count && !row->there; i++) {
-            const struct intake_other *a = &m->arguments[i];
+            const struct event_argument *a = &m->arguments[i];
             const char *name = json_string_value(
                 json_object_getn(row->args, (const char *)a->name.data, a->name.size));
             if (name != NULL && bytes_equal(a->type, bytes_text("party")) &&

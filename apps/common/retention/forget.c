@@ -232,7 +232,7 @@ static err add_case(struct pass *p, const json_t *keys)
     struct law_event e = {.action = p->forgetter.event->name,
                           .json = bytes_text(dump(p, arguments))};
     json_decref(arguments);
-    const err typed = mirror_type_event(p->request->law, &e, &p->arena);
+    const err typed = state_cache_type_event(p->request->law, &e, &p->arena);
     const char *obstacle = e.program == NULL ? NULL : obstacle_of(p, e.program);
     if (obstacle != NULL && !err_is(typed, ERR_TIMEOUT)) {
         keep_for_upgrade(p, place, obstacle);

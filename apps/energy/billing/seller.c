@@ -450,7 +450,7 @@ err seller_check_retained(const struct seller *s)
 
 static err read_balance(struct seller *s, struct seller_member *member)
 {
-    const struct rules_store *store = mirror_store(s->mirror);
+    const struct rules_store *store = state_cache_store(s->mirror);
     const char *place = arena_printf(&s->month.arena, "wallet[\"%s\"]", member->party);
     struct buf key;
     size_t family = 0;
@@ -458,7 +458,7 @@ static err read_balance(struct seller *s, struct seller_member *member)
     TRY(rules_account_key(s->source.newest, bytes_text(place), &key, &family,
                           &s->source.session->why));
     member->balance = store->balance(store->ctx, buf_bytes(&key));
-    return mirror_failure(s->mirror);
+    return state_cache_failure(s->mirror);
 }
 
 static void find_gaps(const struct seller *s, struct seller_meter *meter)
@@ -567,7 +567,7 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
                            .filter = options->members,
                            .reissuing = options->reissue,
                            .index = {.arena = &ret->month.arena},
-                           .mirror = mirror_new(law->session, law->programs[0]),
+                           .mirror = state_cache_new(law->session, law->programs[0]),
                            .source = {.session = law->session,
                                       .month = &ret->month,
                                       .local = options->local,
@@ -600,7 +600,7 @@ err seller_open(struct law *law, struct seller_period period, const struct bill_
 
 void seller_done(struct seller *s)
 {
-    mirror_free(s->mirror);
+    state_cache_free(s->mirror);
     map_done(&s->parties);
     map_done(&s->everybody);
     map_done(&s->meters);

@@ -116,7 +116,7 @@ struct seller {
     struct document_rows_index index;
     const struct seller_reason *reasons, *sellers; /* these and the two maps: line_details.c */
     struct map meter_reasons, bands;
-    struct mirror *mirror;
+    struct state_cache *mirror;
     bool reissuing, has_documents, has_sales;
     bool checks_amounts; /* the closing events of the last draft take the expected amounts */
 };

@@ -93,14 +93,14 @@ static err pass_floor(struct seller *s, const struct law_event *typed)
     const struct body body = submission_body(session, signer, &event, 1);
     TRY(submission_try(session, &body, typed->facts, &r));
     TRY(r->accepted ? err_ok() : seller_check_retained(s));
-    mirror_ignore(s->mirror, RULES_FLOOR_TABLE);
+    state_cache_ignore(s->mirror, RULES_FLOOR_TABLE);
     return err_ok();
 }
 
 static bool checks_amounts(const struct law_event *typed, struct arena *a)
 {
-    const struct intake_other *arguments = NULL;
-    const size_t count = intake_arguments(typed->program, typed->action, a, &arguments);
+    const struct event_argument *arguments = NULL;
+    const size_t count = event_arguments(typed->program, typed->action, a, &arguments);
     for (size_t i = 0; i < count; i++) {
         if (bytes_equal(arguments[i].name, bytes_text("invoiced_gross"))) {
             return true;
@@ -112,7 +112,7 @@ static bool checks_amounts(const struct law_event *typed, struct arena *a)
 static err evaluate_closing(struct seller *s, const struct trial *t, struct law_event *typed,
                             struct arena *a)
 {
-    struct rules_store store = *mirror_store(s->mirror);
+    struct rules_store store = *state_cache_store(s->mirror);
     struct rules_out out;
     TRY(law_type_event(s->law, typed, a));
     s->checks_amounts = checks_amounts(typed, a);
@@ -127,7 +127,7 @@ static err evaluate_closing(struct seller *s, const struct trial *t, struct law_
     }
     store.balance = no_balance;
     rules_apply(typed->program, &event, &store, a, &out);
-    TRY(mirror_failure(s->mirror));
+    TRY(state_cache_failure(s->mirror));
     if (out.end != RULES_ACCEPTED) {
         return err_fail(&s->source.session->why, ERR_DENIED, "cannot bill %s%s%s: clause %s: %s%s",
                         t->member->party, t->producer == NULL ? "" : " for ",

@@ -171,17 +171,17 @@ static err try_solar(struct law *law, struct seller_period period, bool *ret)
     struct arena a;
     struct rules_out out;
     arena_init(&a, RULES_APPLY_ARENA_MAX);
-    struct mirror *mirror = mirror_new(law->session, law->programs[0]);
+    struct state_cache *mirror = state_cache_new(law->session, law->programs[0]);
     const char *args = arena_printf(&a, "{\"period\":\"%s-01\"}", seller_period_text(&a, period));
     struct law_event event = {.action = bytes_text("close"), .json = bytes_text(args)};
     err e = law_type_event(law, &event, &a);
-    e = failed(e) ? e : mirror_try(mirror, law, &event, &a, &out);
-    const bool is_valid = !failed(e) && out.end == RULES_ACCEPTED && !mirror_filtered(mirror);
+    e = failed(e) ? e : state_cache_try(mirror, law, &event, &a, &out);
+    const bool is_valid = !failed(e) && out.end == RULES_ACCEPTED && !state_cache_filtered(mirror);
     for (size_t i = 0; is_valid && i < out.row_count; i++) {
         const struct bytes table = rules_program_table(event.program, out.rows[i].table)->name;
         *ret |= bytes_equal(table, bytes_text("document"));
     }
-    mirror_free(mirror);
+    state_cache_free(mirror);
     arena_done(&a);
     return e;
 }

@@ -28,7 +28,7 @@ struct fetch {
     struct bill_source source;
     struct arena *arena;
     struct payment_roles roles;
-    struct mirror *mirror;
+    struct state_cache *mirror;
     struct map parties; /* struct books_party, also for the roles */
     struct document_rows_index index;
     struct seller_document *first, **end;
@@ -458,7 +458,7 @@ static void list_parties(struct fetch *f)
 
 static err read_balance(struct fetch *f, const char *account, int64_t *ret)
 {
-    const struct rules_store *store = mirror_store(f->mirror);
+    const struct rules_store *store = state_cache_store(f->mirror);
     struct buf key;
     size_t family = 0;
     buf_init_in(&key, f->arena, KEY_BYTES_MAX);
@@ -466,7 +466,7 @@ static err read_balance(struct fetch *f, const char *account, int64_t *ret)
                           &f->law->session->why));
     arena_reset(&f->law->session->arena);
     *ret = store->balance(store->ctx, buf_bytes(&key));
-    return mirror_failure(f->mirror);
+    return state_cache_failure(f->mirror);
 }
 
 static const char *wallet_of(struct fetch *f, const char *party)
@@ -557,10 +557,10 @@ err books_fetch(struct law *law, const struct books_query *query, struct bill_mo
                                      .local = query->options->local},
                           .arena = &month->arena,
                           .index = {.arena = &month->arena},
-                          .mirror = mirror_new(law->session, law->programs[0])};
+                          .mirror = state_cache_new(law->session, law->programs[0])};
         f.end = &f.first;
         const err e = fetch_once(&f);
-        mirror_free(f.mirror);
+        state_cache_free(f.mirror);
         map_done(&f.parties);
         document_rows_done(&f.index);
         if (!failed(e)) {

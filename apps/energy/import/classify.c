@@ -187,7 +187,7 @@ err import_try(struct import *im, const struct slot_event *e, bool *ret_accepted
     arena_init(&args, IMPORT_ARENA);
     arena_init(&a, RULES_APPLY_ARENA_MAX);
     err r = import_type(im, e, &args, &typed);
-    r = failed(r) ? r : mirror_try(im->mirror, im->law, &typed, &a, &out);
+    r = failed(r) ? r : state_cache_try(im->mirror, im->law, &typed, &a, &out);
     *ret_accepted = !failed(r) && out.end == RULES_ACCEPTED;
     if (!failed(r) && out.end != RULES_ACCEPTED) {
         add_rejection(reasons, &out, e->start_s);
@@ -207,7 +207,7 @@ err import_try_day(struct import *im, const struct import_day_trial *trial, bool
     arena_reset(&im->arena);
     TRY(by_day_request(&im->day, im->units[trial->from].number, &im->arena, &request));
     arena_init(&a, RULES_APPLY_ARENA_MAX);
-    const err r = mirror_try(im->mirror, im->law, &request.parts[0], &a, &out);
+    const err r = state_cache_try(im->mirror, im->law, &request.parts[0], &a, &out);
     *ret_accepted = !failed(r) && out.end == RULES_ACCEPTED;
     for (size_t i = trial->from; !failed(r) && !*ret_accepted && i < trial->until; i++) {
         if (im->units[i].state == trial->state) {
@@ -250,10 +250,10 @@ static err find_correction(struct import *im, const struct slot_event *e,
             continue;
         }
         arena_init(&a, RULES_APPLY_ARENA_MAX);
-        bool counted = intake_number(im->law->programs[0], by, e->start_s, mirror_store(im->mirror),
-                                     &a, &correction.number);
+        bool counted = intake_number(im->law->programs[0], by, e->start_s,
+                                     state_cache_store(im->mirror), &a, &correction.number);
         arena_done(&a);
-        TRY(mirror_failure(im->mirror));
+        TRY(state_cache_failure(im->mirror));
         if (counted) {
             any = true;
             TRY(import_try(im, &correction, &accepted, &im->kept));

@@ -463,7 +463,7 @@ static err try_old(struct import *im, bool *ret_accepted)
 /* Of what was refused before, only that is sent again which the ledger would accept now. */
 static err judge_old(struct import *im)
 {
-    mirror_forget(im->mirror);
+    state_cache_forget(im->mirror);
     import_begin(im);
     while (import_next_event(im)) {
         struct unit *unit = &im->units[im->next_unit];
@@ -569,7 +569,7 @@ void import_done(struct import *im)
     slots_done(&im->slots);
     settled_free(im->settled);
     by_day_leave(&im->day);
-    mirror_free(im->mirror);
+    state_cache_free(im->mirror);
     list_import_done(&im->days);
     allocation_done(&im->allocation);
     summary_done(&im->summary);

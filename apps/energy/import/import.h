@@ -100,7 +100,7 @@ struct import {
     struct list_import days; /* its events */
     struct unit *units;      /* owned */
     size_t unit_count, unit_room;
-    struct mirror *mirror;
+    struct state_cache *mirror;
     struct law_event foreign; /* the first event that --as cannot sign; or no facts */
     struct import_counts counts;
     struct import_reasons refused, kept, waits; /* by the ledger; not sent */

@@ -18,7 +18,7 @@ static err accepts_without_meters(struct import *im, const char *event, int32_t 
     struct law_event probe = {
         .action = bytes_text(event), .json = bytes_text(json), .has_legal = true, .legal = day};
     err e = law_type_event(im->law, &probe, &arena);
-    e = failed(e) ? e : mirror_try(im->mirror, im->law, &probe, &arena, &out);
+    e = failed(e) ? e : state_cache_try(im->mirror, im->law, &probe, &arena, &out);
     *ret = !failed(e) && out.end == RULES_ACCEPTED;
     arena_done(&arena);
     return e;
@@ -93,7 +93,7 @@ err import_settle_before(struct import *im)
     }
     const err e = settle_run(&request, &findings, &result);
     findings_done(&findings);
-    mirror_forget(im->mirror);
+    state_cache_forget(im->mirror);
     return e;
 }
 

@@ -435,9 +435,9 @@ static bool is_taken(const struct intake *in, struct bytes name)
 
 static void take_others(struct search *s)
 {
-    const struct intake_other *all;
-    size_t count = intake_arguments(s->p, s->e->name, s->a, &all);
-    struct intake_other *others = arena_new(s->a, count + 1, sizeof *others);
+    const struct event_argument *all;
+    size_t count = event_arguments(s->p, s->e->name, s->a, &all);
+    struct event_argument *others = arena_new(s->a, count + 1, sizeof *others);
     for (size_t i = 0; i < count; i++) {
         if (!is_taken(s->in, all[i].name)) {
             others[s->in->other_count++] = all[i];

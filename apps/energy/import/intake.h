@@ -60,7 +60,7 @@ struct intake {
     bool by_quarter_hour;      /* it requires that the 15 minutes from its start are over */
     struct intake_inlet inlets[INTAKE_INLETS_MAX];
     size_t inlet_count;
-    const struct intake_other *others; /* further arguments */
+    const struct event_argument *others; /* further arguments */
     size_t other_count;
 };
 

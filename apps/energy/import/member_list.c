@@ -75,8 +75,8 @@ static bool changes_nothing(struct list_import *m, const struct rules_store *sto
 static bool is_there(struct list_import *m, const struct rules_store *store, json_t *arguments)
 {
     const struct rules_program *p = m->law->programs[0];
-    const struct intake_place *places;
-    size_t count = intake_places(p, m->event, &m->arena, &places);
+    const struct event_row *places;
+    size_t count = event_rows(p, m->event, &m->arena, &places);
     bool there = false;
     for (size_t i = 0; i < count && !there; i++) {
         struct buf text;
@@ -114,7 +114,7 @@ static bool lacks_more_than_days(const struct list_import *m, const json_t *argu
 {
     bool lacks = false;
     for (size_t i = 0; i < m->argument_count; i++) {
-        const struct intake_other *a = &m->arguments[i];
+        const struct event_argument *a = &m->arguments[i];
         lacks |= !bytes_equal(a->type, bytes_text("date")) &&
                  json_object_getn(arguments, (const char *)a->name.data, a->name.size) == NULL;
     }
@@ -227,12 +227,12 @@ void member_list_reject(struct list_import *m, const struct import_row *event,
     json_decref(args);
 }
 
-static err compare_row(struct list_import *m, struct mirror *mirror, struct import_row *row,
+static err compare_row(struct list_import *m, struct state_cache *mirror, struct import_row *row,
                        enum member_rejections rejections, struct arena *a)
 {
-    const struct rules_store *store = mirror_store(mirror);
+    const struct rules_store *store = state_cache_store(mirror);
     struct rules_out out;
-    TRY(mirror_try(mirror, m->law, &row->typed, a, &out));
+    TRY(state_cache_try(mirror, m->law, &row->typed, a, &out));
     const bool accepted = out.end == RULES_ACCEPTED;
     /* An owner's row says nothing about this meter, and such a contract accepts a repetition. */
     row->there = accepted ? changes_nothing(m, store, &out, row->args)
@@ -434,20 +434,20 @@ err member_list_read_all(struct list_import *m, const struct table_scan *scan)
 
 err member_list_compare(struct list_import *m, enum member_rejections rejections)
 {
-    struct mirror *mirror = mirror_new(m->session, m->law->programs[0]);
+    struct state_cache *mirror = state_cache_new(m->session, m->law->programs[0]);
     struct arena a;
     err e = err_ok();
-    mirror_set_signer(mirror, m->options.signers.items[0]);
+    state_cache_set_signer(mirror, m->options.signers.items[0]);
     arena_init(&a, RULES_APPLY_ARENA_MAX);
     for (size_t i = 0; i < m->row_count && !failed(e); i++) {
         e = compare_row(m, mirror, &m->rows[i], rejections, &a);
         arena_reset(&a);
     }
-    if (mirror_filtered(mirror)) {
+    if (state_cache_filtered(mirror)) {
         session_note_filtered("existing members may be taken for new ones; use the profile of the "
                               "party that admits members");
     }
     arena_done(&a);
-    mirror_free(mirror);
+    state_cache_free(mirror);
     return e;
 }

@@ -10,7 +10,7 @@ enum { ROW_TEXT_MAX = 4096 };
 
 struct pricing {
     struct list_import *import;
-    struct mirror *mirror;
+    struct state_cache *mirror;
     struct arena scratch;
     json_t *prices, *rates; /* {party: {first day: value}}, with ascending days */
     json_t *meter_rates;    /* likewise */
@@ -105,7 +105,7 @@ static err evaluate(struct pricing *p, const struct import_row *row, const struc
     const struct rules_program *program = p->import->law->programs[0];
     struct rules_out out;
     arena_reset(&p->scratch);
-    TRY(mirror_try(p->mirror, p->import->law, &event->typed, &p->scratch, &out));
+    TRY(state_cache_try(p->mirror, p->import->law, &event->typed, &p->scratch, &out));
     *ret_changes = false;
     if (out.end != RULES_ACCEPTED) {
         /* An admission may need a departure first, so member_order_try reports it. */
@@ -220,7 +220,7 @@ static err plan_prices(struct pricing *p)
 err member_prices_plan(struct list_import *m, json_t *changes)
 {
     struct pricing p = {.import = m,
-                        .mirror = mirror_new(m->session, m->law->programs[0]),
+                        .mirror = state_cache_new(m->session, m->law->programs[0]),
                         .prices = json_object(),
                         .rates = json_object(),
                         .meter_rates = json_object(),
@@ -231,6 +231,6 @@ err member_prices_plan(struct list_import *m, json_t *changes)
     json_decref(p.prices);
     json_decref(p.rates);
     json_decref(p.meter_rates);
-    mirror_free(p.mirror);
+    state_cache_free(p.mirror);
     return e;
 }

@@ -14,10 +14,10 @@ enum { ROW_TEXT_MAX = 4096 };
 void member_trial_open(struct list_import *m, struct member_trial *ret)
 {
     *ret = (struct member_trial){.import = m,
-                                 .mirror = mirror_new(m->session, m->law->programs[0]),
-                                 .recorded = mirror_new(m->session, m->law->programs[0])};
+                                 .mirror = state_cache_new(m->session, m->law->programs[0]),
+                                 .recorded = state_cache_new(m->session, m->law->programs[0])};
     /* It has a row for each quarter-hour, and only decides how a changed day is settled. */
-    mirror_omit(ret->mirror, "interval");
+    state_cache_omit(ret->mirror, "interval");
     arena_init(&ret->scratch, RULES_APPLY_ARENA_MAX);
 }
 
@@ -26,11 +26,11 @@ err member_trial_row(struct member_trial *t, const struct import_row *row, bool 
     struct list_import *m = t->import;
     struct rules_out out;
     arena_reset(&t->scratch);
-    mirror_set_signer(t->mirror, m->options.signers.items[0]);
-    TRY(mirror_try(t->mirror, m->law, &row->typed, &t->scratch, &out));
+    state_cache_set_signer(t->mirror, m->options.signers.items[0]);
+    TRY(state_cache_try(t->mirror, m->law, &row->typed, &t->scratch, &out));
     *ret_accepted = out.end == RULES_ACCEPTED;
     if (*ret_accepted) {
-        mirror_apply(t->mirror, &out);
+        state_cache_apply(t->mirror, &out);
     } else {
         member_list_reject(m, row, &out);
     }
@@ -71,13 +71,13 @@ static err evaluate(struct member_trial *t, struct member_event event, bool keep
     TRY(e);
     const struct import_row derived = m->rows[m->row_count - 1];
     arena_reset(&t->scratch);
-    TRY(mirror_try(t->mirror, m->law, &derived.typed, &t->scratch, &out));
+    TRY(state_cache_try(t->mirror, m->law, &derived.typed, &t->scratch, &out));
     if (out.end != RULES_ACCEPTED && !event.quiet) {
         member_list_reject(m, &derived, &out);
     }
     ret->accepted = out.end == RULES_ACCEPTED;
     if (ret->accepted && keep) {
-        mirror_apply(t->mirror, &out);
+        state_cache_apply(t->mirror, &out);
     } else {
         (void)list_import_take_back(m);
     }
@@ -140,8 +140,8 @@ static bool on_row(void *to, struct bytes key, struct bytes row)
 err member_trial_rows(struct member_trial *t, enum member_state state, json_t **ret,
                       const char *prefix, ...)
 {
-    struct mirror *mirror = state == MEMBER_PLANNED ? t->mirror : t->recorded;
-    const struct rules_store *store = mirror_store(mirror);
+    struct state_cache *mirror = state == MEMBER_PLANNED ? t->mirror : t->recorded;
+    const struct rules_store *store = state_cache_store(mirror);
     struct collection c = {.program = t->import->law->programs[0]};
     char text[ROW_TEXT_MAX];
     struct buf key;
@@ -155,7 +155,7 @@ err member_trial_rows(struct member_trial *t, enum member_state state, json_t **
     TRY(rules_row_prefix(c.program, bytes_text(text), &key, &c.table, &t->import->session->why));
     c.rows = json_array();
     store->scan(store->ctx, buf_bytes(&key), buf_bytes(&key), &c, on_row);
-    const err e = failed(c.failure) ? c.failure : mirror_failure(mirror);
+    const err e = failed(c.failure) ? c.failure : state_cache_failure(mirror);
     if (failed(e)) {
         json_decref(c.rows);
         return e;
@@ -207,7 +207,7 @@ err member_trial_parameter(struct member_trial *t, const struct rules_program *p
 
 err member_trial_check_complete(const struct member_trial *t)
 {
-    if (mirror_filtered(t->recorded)) {
+    if (state_cache_filtered(t->recorded)) {
         return err_fail(&t->import->session->why, ERR_DENIED,
                         "this profile does not read all members; use that of %s", "the organiser");
     }
@@ -217,7 +217,7 @@ err member_trial_check_complete(const struct member_trial *t)
 void member_trial_done(struct member_trial *t)
 {
     arena_done(&t->scratch);
-    mirror_free(t->mirror);
-    mirror_free(t->recorded);
+    state_cache_free(t->mirror);
+    state_cache_free(t->recorded);
     *t = (struct member_trial){0};
 }

@@ -8,8 +8,8 @@
 
 struct member_trial {
     struct list_import *import;
-    struct mirror *mirror;   /* with the import's events */
-    struct mirror *recorded; /* without */
+    struct state_cache *mirror;   /* with the import's events */
+    struct state_cache *recorded; /* without */
     struct arena scratch;
 };
 

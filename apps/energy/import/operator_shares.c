@@ -62,7 +62,7 @@ struct merger {
 static err read_row(struct import *im, const char *place, struct arena *a, struct bytes *ret)
 {
     const struct rules_program *p = im->law->programs[0];
-    const struct rules_store *store = mirror_store(im->mirror);
+    const struct rules_store *store = state_cache_store(im->mirror);
     struct buf key;
     struct buf json;
     struct bytes row = {0};
@@ -74,7 +74,7 @@ static err read_row(struct import *im, const char *place, struct arena *a, struc
         TRY(rules_row_print(p, table, row, &json));
     }
     *ret = buf_bytes(&json);
-    return mirror_failure(im->mirror);
+    return state_cache_failure(im->mirror);
 }
 
 static void on_daily(void *ctx, struct table_row *row)

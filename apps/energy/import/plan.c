@@ -394,7 +394,7 @@ static err ask_days(struct plan *p, struct plan_inlet *inlet, int32_t first, int
 {
     struct roster *r = &inlet->roster;
     struct arena a;
-    struct mirror *mirror = mirror_new(p->session, p->law->programs[0]);
+    struct state_cache *mirror = state_cache_new(p->session, p->law->programs[0]);
     struct bytes *meters = arena_new(&p->arena, r->count + 1, sizeof *meters);
     err e = err_ok();
     for (size_t i = 0; i < r->count; i++) {
@@ -405,13 +405,13 @@ static err ask_days(struct plan *p, struct plan_inlet *inlet, int32_t first, int
     r->counts = mem_new(r->day_count, (r->count + 1) * sizeof *r->counts);
     arena_init(&a, RULES_APPLY_ARENA_MAX);
     for (int32_t day = first; day <= last && !failed(e); day++) {
-        struct intake_day one = {day, instant_of(p, day), mirror_store(mirror)};
+        struct intake_day one = {day, instant_of(p, day), state_cache_store(mirror)};
         intake_days_ask(inlet->days, &one, meters, r->count, &a,
                         &r->counts[(size_t)(day - first) * r->count]);
-        e = mirror_failure(mirror);
+        e = state_cache_failure(mirror);
     }
     arena_done(&a);
-    mirror_free(mirror);
+    state_cache_free(mirror);
     return e;
 }
 

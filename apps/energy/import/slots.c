@@ -138,7 +138,7 @@ bool slots_event(struct slots *s, struct slot_event *ret)
 
 /* ---- arguments ---- */
 
-static const struct intake_other *find_other(const struct intake *in, const char *name)
+static const struct event_argument *find_other(const struct intake *in, const char *name)
 {
     for (size_t i = 0; i < in->other_count; i++) {
         if (bytes_equal(in->others[i].name, bytes_text(name))) {

@@ -232,7 +232,7 @@ static void read_text(struct camt *c, struct source *s, struct place at)
 
 static uint64_t faults_so_far(const struct findings *f)
 {
-    uint64_t count = f->untold;
+    uint64_t count = f->omitted_faults;
     for (size_t i = 0; i < f->fault_count; i++) {
         count += f->faults[i].count;
     }

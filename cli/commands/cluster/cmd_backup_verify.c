@@ -180,9 +180,9 @@ static int verdict(struct replaying *r, const struct backup *b)
 static err copy_make(const struct given *g, const struct backup *b, char ret[SCRATCH_PATH_SIZE],
                      struct errtext *reterr)
 {
-    scratch_hold();
-    TRY(scratch_make(given_value(g, "scratch"), ret, reterr));
-    TRY(scratch_watch(reterr));
+    tempdir_hold();
+    TRY(tempdir_make(given_value(g, "scratch"), ret, reterr));
+    TRY(tempdir_watch(reterr));
     return backup_decrypt(b, given_value(g, "key"), ret, g->json, reterr);
 }
 

@@ -496,12 +496,12 @@ static int run_plan(const struct given *g)
         return complain(EXIT_USAGE, "--than %s: it is none of the sources that are named",
                         given_value(g, "than"));
     }
-    scratch_hold();
-    err e = scratch_make(NULL, scratch, &why);
+    tempdir_hold();
+    err e = tempdir_make(NULL, scratch, &why);
     if (failed(e)) {
         return complain_err(e, &why);
     }
-    e = scratch_watch(&why);
+    e = tempdir_watch(&why);
     int code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
     p.sources = mem_new(p.count, sizeof(*p.sources));
     p.lacks = mem_new(p.count, sizeof(*p.lacks));

@@ -253,12 +253,12 @@ static int run_start(const struct given *g)
         owner_adopt(parent);
         owner_adopt(data); /* if it exists */
     }
-    scratch_hold();
-    e = failed(e) ? e : scratch_make(parent, s.scratch, &s.why);
+    tempdir_hold();
+    e = failed(e) ? e : tempdir_make(parent, s.scratch, &s.why);
     if (!failed(e)) {
         struct errtext why;
         s.sources = mem_new(s.count, sizeof *s.sources);
-        e = scratch_watch(&s.why);
+        e = tempdir_watch(&s.why);
         e = failed(e) ? e : start_run(&s, data);
         recovery_source_close(&s.rewound);
         for (size_t i = 0; i < s.count; i++) {

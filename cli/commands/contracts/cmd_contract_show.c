@@ -107,10 +107,10 @@ static void print_rights(const struct rules_program *p, const struct rules_right
         print_names(p, s->viewers[i].tables, s->viewers[i].families, true);
     }
     printf("\neach party reads the rows and accounts that name it, in\n  ");
-    print_names(p, s->table_bears, s->family_bears, true);
+    print_names(p, s->table_has_party, s->family_has_party, true);
     printf("nobody else reads these, because they name no party%s\n  ",
            s->table_secret != NULL ? " or are secret" : "");
-    print_names(p, s->table_bears, s->family_bears, false);
+    print_names(p, s->table_has_party, s->family_has_party, false);
 }
 
 /* ---- for programs ---- */
@@ -162,7 +162,7 @@ static json_t *contract_json(const struct rules_program *p, const struct rules_r
     return json_pack("{s:o,s:I,s:s,s:o,s:o,s:o,s:o}", "name", show_text(f->contract), "version",
                      (json_int_t)f->version, "effective", day, "title", show_text(f->title),
                      "events", events, "rights", viewers, "own_rows",
-                     names_json(p, s->table_bears, s->family_bears));
+                     names_json(p, s->table_has_party, s->family_has_party));
 }
 
 /* ---- the command ---- */

@@ -227,7 +227,7 @@ static err add_snapshot(struct replaying *r, const char *dir)
         return err_ok();
     }
     if (r->kind != REPLAYING_NODE) {
-        TRY(scratch_join(source, r->name, r->kind == REPLAYING_DIRECTORY ? LAYOUT_SNAPSHOT : ".",
+        TRY(tempdir_join(source, r->name, r->kind == REPLAYING_DIRECTORY ? LAYOUT_SNAPSHOT : ".",
                          &r->why));
     }
     if (r->kind == REPLAYING_NODE || !signed_snapshot_exists(source)) {
@@ -235,7 +235,7 @@ static err add_snapshot(struct replaying *r, const char *dir)
                                   "export needs a --from folder; export from a backup instead");
         return err_ok();
     }
-    TRY(scratch_join(copy, dir, LAYOUT_SNAPSHOT, &r->why));
+    TRY(tempdir_join(copy, dir, LAYOUT_SNAPSHOT, &r->why));
     return signed_snapshot_copy(source, copy, &r->why);
 }
 

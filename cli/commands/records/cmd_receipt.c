@@ -242,13 +242,13 @@ static int write_verified_policy(struct session *s)
 {
     struct authorities known;
     struct buf trust_list;
-    const struct learning_ask ask = {.profile = &s->profile,
-                                     .node = given_value(s->given, "node"),
-                                     .patient = true,
-                                     .trust_list = &trust_list};
+    const struct trust_refresh_options ask = {.profile = &s->profile,
+                                              .node = given_value(s->given, "node"),
+                                              .patient = true,
+                                              .trust_list = &trust_list};
     buf_init_in(&trust_list, &s->arena, POLICY_BYTES_MAX);
     authorities_read(s->profile.path, s->profile.ledger_id, &known);
-    (void)learning_run(&ask, &known);
+    (void)trust_refresh_run(&ask, &known);
     authorities_done(&known);
     const err e =
         trust_list.size > 0

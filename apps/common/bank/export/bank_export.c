@@ -476,7 +476,7 @@ static err export_all(struct bank_export *x)
     TRY(bank_invoices_read_with_charges(b, &x->invoices));
     TRY(check_recovery(x));
     x->owed = mem_new(b->known_count + 1, sizeof *x->owed);
-    x->mirror = mirror_new(&b->session, b->law.programs[0]);
+    x->mirror = state_cache_new(&b->session, b->law.programs[0]);
     TRY(bank_recoveries_plan(x));
     if (x->options->proposes) {
         return bank_proposal_make(x);
@@ -519,7 +519,7 @@ err bank_export_run(struct bank_tables *tables, const struct bank_export_options
     bank_plans_done(&x.plans);
     bank_history_done(&x.history);
     archive_done(&x.archive);
-    mirror_free(x.mirror);
+    state_cache_free(x.mirror);
     bank_invoices_done(&x.invoices);
     free(x.owed);
     return e;

@@ -14,7 +14,7 @@ struct bank_export {
     struct bank_tables *tables;
     struct bank_export_options *options; /* a copy: `batch` and `proposes` set the day in it */
     struct bank_export_report *report;
-    struct mirror *mirror;
+    struct state_cache *mirror;
     struct archive archive;
     struct bank_history history;
     struct bank_related *related;
@@ -67,8 +67,9 @@ json_t *bank_export_order_arguments(struct bank_export *x, const char *name, boo
 /* ---- bank_export_trial.c ---- */
 
 /* Tries an event of b's contract. Takes the reference to `args`. *ret lives in the arena. */
-err bank_export_try(struct bank_tables *b, struct mirror *mirror, struct bank_tables_event event,
-                    struct arena *a, struct rules_out *ret) ERR_MUST_USE;
+err bank_export_try(struct bank_tables *b, struct state_cache *mirror,
+                    struct bank_tables_event event, struct arena *a,
+                    struct rules_out *ret) ERR_MUST_USE;
 
 /* Fills `owed` for one direction, and notes what the contract lets wait or sets off. */
 err bank_export_try_all(struct bank_export *x, bool collects) ERR_MUST_USE;

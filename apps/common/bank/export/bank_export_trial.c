@@ -5,15 +5,15 @@
 #include "base/progress.h"
 #include "clients/core/state_cache.h"
 
-err bank_export_try(struct bank_tables *b, struct mirror *mirror, struct bank_tables_event event,
-                    struct arena *a, struct rules_out *ret)
+err bank_export_try(struct bank_tables *b, struct state_cache *mirror,
+                    struct bank_tables_event event, struct arena *a, struct rules_out *ret)
 {
     struct law_event typed;
     const err e = bank_tables_type(b, event.action, event.args, &typed);
     json_decref(event.args);
     TRY(e);
-    TRY(mirror_prefetch(mirror, &b->law, &typed));
-    return mirror_try(mirror, &b->law, &typed, a, ret);
+    TRY(state_cache_prefetch(mirror, &b->law, &typed));
+    return state_cache_try(mirror, &b->law, &typed, a, ret);
 }
 
 static struct bank_tables_event trial_order(struct bank_export *x, bool collects,
@@ -201,14 +201,14 @@ static err find_former_parties(struct bank_export *x)
 /* The mirror keeps the order's rows, but not its postings. So the built-in clauses, among them the
  * overdraft check, say nothing here. */
 static err try_booking(struct bank_export *x, bool collects, const struct match_order *o,
-                       struct mirror *mirror, struct arena *a, struct rules_out *ret)
+                       struct state_cache *mirror, struct arena *a, struct rules_out *ret)
 {
     struct bank_tables *b = x->tables;
     TRY(bank_export_try(b, mirror, trial_order(x, collects, &o->who, 1), a, ret));
     if (ret->end != RULES_ACCEPTED) {
         return err_ok();
     }
-    mirror_assume(mirror, ret);
+    state_cache_assume(mirror, ret);
     arena_reset(a);
     const struct bank_tables_event booking = {
         .action = collects ? "bank_received" : "bank_paid",
@@ -226,7 +226,7 @@ err bank_export_check_booking(struct bank_export *x, bool collects, const struct
     if (json_object_get(x->former_parties, o->who) == NULL) {
         return err_ok();
     }
-    struct mirror *mirror = mirror_new(&b->session, b->law.programs[0]);
+    struct state_cache *mirror = state_cache_new(&b->session, b->law.programs[0]);
     struct rules_out out = {0};
     struct arena a;
     arena_init(&a, RULES_APPLY_ARENA_MAX);
@@ -241,6 +241,6 @@ err bank_export_check_booking(struct bank_export *x, bool collects, const struct
                                 arena_text(&a, out.clause), arena_text(&a, out.why))};
     }
     arena_done(&a);
-    mirror_free(mirror);
+    state_cache_free(mirror);
     return err_is(e, ERR_DENIED) ? err_ok() : e; /* another party may book the statements */
 }

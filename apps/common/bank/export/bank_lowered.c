@@ -359,8 +359,8 @@ static err take_caregiver(struct bank_tables *b, void *ctx, const json_t *key, c
 }
 
 /* A withdrawal writes to `credit` only if it takes an excess out of the transfer. */
-static err check_order(struct bank_tables *b, struct mirror *mirror, const struct match_order *o,
-                       struct arena *a, json_t *ret)
+static err check_order(struct bank_tables *b, struct state_cache *mirror,
+                       const struct match_order *o, struct arena *a, json_t *ret)
 {
     const struct bank_tables_event withdrawal = {
         .action = "bank_withdraw",
@@ -388,7 +388,7 @@ err bank_lowered_list_ordered(struct bank_tables *b, const json_t *batches, json
         return err_ok();
     }
     json_t *caregivers = json_object();
-    struct mirror *mirror = mirror_new(&b->session, b->law.programs[0]);
+    struct state_cache *mirror = state_cache_new(&b->session, b->law.programs[0]);
     struct arena a;
     arena_init(&a, RULES_APPLY_ARENA_MAX);
     err e = bank_tables_each_row(b, "lowered", take_caregiver, caregivers);
@@ -400,7 +400,7 @@ err bank_lowered_list_ordered(struct bank_tables *b, const json_t *batches, json
         }
     }
     arena_done(&a);
-    mirror_free(mirror);
+    state_cache_free(mirror);
     json_decref(caregivers);
     return err_is(e, ERR_DENIED) ? err_ok() : e;
 }

@@ -252,6 +252,6 @@ err bank_proposal_without_list(struct bank_export *x)
     struct bank_tables *b = x->tables;
     TRY(x->options->is_large ? bank_tables_read_credited(b) : read_small(x));
     x->owed = mem_new(b->known_count + 1, sizeof *x->owed);
-    x->mirror = mirror_new(&b->session, b->law.programs[0]);
+    x->mirror = state_cache_new(&b->session, b->law.programs[0]);
     return x->options->is_large ? propose_days(x) : bank_proposal_make(x);
 }

@@ -61,7 +61,7 @@ static void add_event(struct bank_recoveries *r, struct bank_tables_event event)
 }
 
 /* Takes the reference to the arguments. *ret lives in the arena. */
-static err try_event(struct mirror *mirror, struct bank_tables_event event, struct arena *a,
+static err try_event(struct state_cache *mirror, struct bank_tables_event event, struct arena *a,
                      struct rules_out *ret)
 {
     arena_reset(a);
@@ -116,7 +116,7 @@ static err plan_recounts(struct bank_export *x, struct arena *a)
         json_incref(event.args);
         e = try_event(x->mirror, event, a, &out);
         if (!failed(e) && out.end == RULES_ACCEPTED) {
-            mirror_assume(x->mirror, &out);
+            state_cache_assume(x->mirror, &out);
             add_event(x->recoveries, event);
         } else {
             json_decref(event.args);
@@ -280,8 +280,8 @@ static void take_small_debt(const struct rules_emit *emit, json_t *debts)
 }
 
 /* What a direct debit would collect today is final, and under no other direct debit. */
-static err try_debits(struct bank_export *x, struct mirror *mirror, json_t *whom, struct arena *a,
-                      json_t *debts)
+static err try_debits(struct bank_export *x, struct state_cache *mirror, json_t *whom,
+                      struct arena *a, json_t *debts)
 {
     struct bank_tables *recovery = x->recoveries->recovery;
     const struct bank_tables_event order = {
@@ -290,10 +290,10 @@ static err try_debits(struct bank_export *x, struct mirror *mirror, json_t *whom
         .args = bank_export_order_arguments(x, "trial", true, whom)};
     struct rules_out out = {0};
     TRY(try_event(mirror, order, a, &out));
-    if (out.end != RULES_ACCEPTED || mirror_filtered(mirror)) {
+    if (out.end != RULES_ACCEPTED || state_cache_filtered(mirror)) {
         return err_fail(&recovery->session.why, ERR_DENIED, "%s",
-                        mirror_filtered(mirror) ? "this profile reads only some of the debts"
-                                                : arena_text(a, out.why));
+                        state_cache_filtered(mirror) ? "this profile reads only some of the debts"
+                                                     : arena_text(a, out.why));
     }
     for (size_t i = 0; i < out.row_count; i++) {
         struct match_order debit;
@@ -319,7 +319,7 @@ static err find_debts(struct bank_export *x, struct arena *a, json_t *debts)
     TRY(paused_check(&recovery->session, recovery->law.name));
     TRY(bank_window_set(recovery, x->options->today)); /* so that its accounts name the parties */
     TRY(bank_tables_read_known(recovery, &recovery->holders, false));
-    struct mirror *mirror = mirror_new(&recovery->session, recovery->law.programs[0]);
+    struct state_cache *mirror = state_cache_new(&recovery->session, recovery->law.programs[0]);
     err e = err_ok();
     for (size_t i = 0; i < recovery->known_count && !failed(e);) {
         json_t *whom = json_array();
@@ -328,7 +328,7 @@ static err find_debts(struct bank_export *x, struct arena *a, json_t *debts)
         }
         e = try_debits(x, mirror, whom, a, debts);
     }
-    mirror_free(mirror);
+    state_cache_free(mirror);
     return e;
 }
 
@@ -360,8 +360,8 @@ static err plan_set_off(struct bank_export *x, const char *who, int64_t debt_cen
         return err_ok(); /* she has no credit to spare */
     }
     require(cents <= debt_cents);
-    mirror_assume(x->mirror, &out);
-    mirror_assume_postings(x->mirror, &out);
+    state_cache_assume(x->mirror, &out);
+    state_cache_assume_postings(x->mirror, &out);
     add_event(r, sending(r, who, cents));
     r->last_no++;
     add_event(r,

@@ -118,7 +118,7 @@ static err limit_to_rest(struct bank_export *x, const json_t *payer, int64_t *ce
     if (taken == 0) {
         return err_ok();
     }
-    const struct rules_store *store = mirror_store(x->mirror);
+    const struct rules_store *store = state_cache_store(x->mirror);
     struct buf key;
     size_t family = 0;
     buf_init_in(&key, &b->arena, KEY_BYTES_MAX);
@@ -126,7 +126,7 @@ static err limit_to_rest(struct bank_export *x, const json_t *payer, int64_t *ce
                           &family, &b->session.why));
     const int64_t rest = store->balance(store->ctx, buf_bytes(&key)) - taken;
     *cents = rest < *cents ? rest : *cents;
-    return mirror_failure(x->mirror);
+    return state_cache_failure(x->mirror);
 }
 
 err bank_set_off_follow_payers(struct bank_export *x)

@@ -22,7 +22,7 @@ struct failure {
 
 struct search {
     struct bank_tables *tables;
-    struct mirror *mirror;
+    struct state_cache *mirror;
     int32_t today;
     struct map bookings;    /* by reference */
     struct map ordered;     /* the references of those that carry out an order */
@@ -334,7 +334,7 @@ err bank_unsettled_list(struct bank_tables *b, int32_t today, json_t *list)
     TRY(bank_tables_read_orders(b));
     TRY(bank_returns_read(b));
     struct search s = {
-        .tables = b, .today = today, .mirror = mirror_new(&b->session, b->law.programs[0])};
+        .tables = b, .today = today, .mirror = state_cache_new(&b->session, b->law.programs[0])};
     struct map *const maps[] = {&s.bookings, &s.ordered, &s.failures[0], &s.failures[1]};
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         map_init(maps[i], 0, 0);
@@ -343,7 +343,7 @@ err bank_unsettled_list(struct bank_tables *b, int32_t today, json_t *list)
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         map_done(maps[i]);
     }
-    mirror_free(s.mirror);
+    state_cache_free(s.mirror);
     TRY(e);
     return b->settings.needs_people && json_array_size(list) > 0 ? mark_holds(b, list) : err_ok();
 }

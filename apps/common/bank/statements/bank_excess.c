@@ -32,9 +32,10 @@ static bool is_open_debit(const struct match_order *o)
 }
 
 /* False if the contract has no such account, or the profile cannot read it. */
-static bool add_debt(struct bank_tables *b, struct mirror *mirror, const char *place, int64_t *debt)
+static bool add_debt(struct bank_tables *b, struct state_cache *mirror, const char *place,
+                     int64_t *debt)
 {
-    const struct rules_store *store = mirror_store(mirror);
+    const struct rules_store *store = state_cache_store(mirror);
     struct errtext why;
     struct buf key;
     size_t family = 0;
@@ -43,10 +44,11 @@ static bool add_debt(struct bank_tables *b, struct mirror *mirror, const char *p
         return false;
     }
     *debt -= store->balance(store->ctx, buf_bytes(&key));
-    return !failed(mirror_failure(mirror));
+    return !failed(state_cache_failure(mirror));
 }
 
-static bool read_debt(struct bank_tables *b, struct mirror *mirror, const char *who, int64_t *ret)
+static bool read_debt(struct bank_tables *b, struct state_cache *mirror, const char *who,
+                      int64_t *ret)
 {
     static const char *const BILL_PARTS[] = {"principal", "costs", "penalty"};
     *ret = 0;
@@ -70,7 +72,7 @@ static json_t *find(struct bank_tables *b, const struct match_order *orders, siz
                     struct map *debtors, int32_t first_due)
 {
     json_t *found = json_array();
-    struct mirror *mirror = mirror_new(&b->session, b->law.programs[0]);
+    struct state_cache *mirror = state_cache_new(&b->session, b->law.programs[0]);
     for (const struct match_order *o = orders; o < orders + count; o++) {
         struct debtor *d = is_open_debit(o) ? map_get(debtors, bytes_text(o->who)) : NULL;
         int64_t debt = 0;
@@ -91,7 +93,7 @@ static json_t *find(struct bank_tables *b, const struct match_order *orders, siz
         }
         d->uncovered -= o->cents;
     }
-    mirror_free(mirror);
+    state_cache_free(mirror);
     map_done(debtors);
     return found;
 }

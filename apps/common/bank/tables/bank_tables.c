@@ -52,7 +52,7 @@ err bank_tables_type(struct bank_tables *b, const char *action, const json_t *ar
 {
     char *json = json_dumps(args, JSON_COMPACT);
     *ret = (struct law_event){.action = bytes_text(action), .json = session_text(json)};
-    err e = mirror_type_event(&b->law, ret, &b->arena);
+    err e = state_cache_type_event(&b->law, ret, &b->arena);
     ret->json = bytes_of(NULL, 0);
     free(json);
     return e;

@@ -349,7 +349,7 @@ static void a_state_is_made_again_in_another_layout(void **state)
     struct errtext why;
     uint32_t left = 0;
     const struct ledger_options options = {.map_seed = {1, 2}, .accounts_lag = 6};
-    const struct remake_watch watch = {until_stopped, &left};
+    const struct rebuild_progress watch = {until_stopped, &left};
     world_twin(&other, w);
     for (uint8_t i = 0; i < BLOCKS; i++) {
         if (i == 5) {
@@ -362,12 +362,12 @@ static void a_state_is_made_again_in_another_layout(void **state)
     err e = {ERR_AGAIN};
     for (; err_is(e, ERR_AGAIN); stops++) {
         left = 1 + stops % 3;
-        e = remake_apply(w->kv, other.kv, &options, &watch, &why);
+        e = rebuild_apply(w->kv, other.kv, &options, &watch, &why);
     }
     assert_false(failed(e));
     assert_true(stops > 3);
-    assert_false(failed(remake_compare(w->kv, other.kv, &why)));
-    assert_false(failed(remake_carry(w->kv, other.kv, &why)));
+    assert_false(failed(rebuild_compare(w->kv, other.kv, &why)));
+    assert_false(failed(rebuild_carry(w->kv, other.kv, &why)));
     other.accounts_lag = 6;
     other.ledger = NULL;
     world_restart(&other);
@@ -381,7 +381,7 @@ static void a_state_is_made_again_in_another_layout(void **state)
     world_apply_block(&other, block);
     same(w, &other);
     first_octet_change(other.kv, FAMILY_META, bytes_text("head"));
-    assert_int_equal(remake_compare(w->kv, other.kv, &why).code, ERR_CONFLICT);
+    assert_int_equal(rebuild_compare(w->kv, other.kv, &why).code, ERR_CONFLICT);
     assert_non_null(strstr(why.text, "the fact head is another one"));
     world_close(&other);
 }
@@ -394,16 +394,16 @@ static void a_state_is_not_made_again_from_anything(void **state)
     struct errtext why;
     uint32_t left = 100;
     const struct ledger_options options = {.map_seed = {1, 2}};
-    const struct remake_watch watch = {until_stopped, &left};
+    const struct rebuild_progress watch = {until_stopped, &left};
     static const uint8_t second[8] = {0, 0, 0, 0, 0, 0, 0, 2};
     world_twin(&other, w);
     world_apply_block(&other, busy_block(w, 2));
     world_apply_block(w, busy_block(w, 1));
-    assert_int_equal(remake_apply(w->kv, other.kv, &options, &watch, &why).code, ERR_CONFLICT);
+    assert_int_equal(rebuild_apply(w->kv, other.kv, &options, &watch, &why).code, ERR_CONFLICT);
     world_apply_block(w, busy_block(w, 2));
     empty_store(&other);
     first_octet_change(w->kv, FAMILY_BLOCKS, bytes_of(second, sizeof(second)));
-    assert_int_equal(remake_apply(w->kv, other.kv, &options, &watch, &why).code, ERR_CORRUPT);
+    assert_int_equal(rebuild_apply(w->kv, other.kv, &options, &watch, &why).code, ERR_CORRUPT);
     assert_non_null(strstr(why.text, "block 2 "));
     other.ledger = NULL;
     world_close(&other);

@@ -32,7 +32,7 @@ struct asker {
     struct law law;
     struct arena arena;
     struct rules_rights rights;
-    struct rules_book book;
+    struct rules_permissions book;
     const char *granted; /* a place, or NULL */
     const char *self;    /* the only party of theirs */
     struct rules_reader who;
@@ -56,7 +56,7 @@ static int up(void **state)
     a = (struct asker){.law = law_compile(TEXT), .who = {owns, granted, &a, NULL}};
     arena_init(&a.arena, RULES_RIGHTS_ARENA_MAX);
     a.rights = rules_rights_of(a.law.program, &a.arena);
-    a.book = (struct rules_book){a.law.program, &a.rights, NULL};
+    a.book = (struct rules_permissions){a.law.program, &a.rights, NULL};
     *state = &a;
     return 0;
 }

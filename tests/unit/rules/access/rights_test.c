@@ -67,7 +67,7 @@ static void test_need_to_know(void **state)
         assert_named(law.program, s.viewers[i].tables, s.viewers[i].families, SEES[i]);
     }
     assert_true(bytes_equal(s.viewers[1].party, bytes_text("a.clerk")));
-    assert_named(law.program, s.table_bears, s.family_bears, "agreed claim purse ");
+    assert_named(law.program, s.table_has_party, s.family_has_party, "agreed claim purse ");
     arena_done(&a);
     law_done(&law);
     (void)state;
@@ -111,7 +111,7 @@ static void test_policy_removes_data_and_its_events(void **state)
         assert_named(law.program, s.viewers[1].tables, s.viewers[1].families, CASES[i].clerk);
         assert_int_equal(s.viewers[0].events[EVENT_PAY], CASES[i].office_reads_pay);
         assert_int_equal(s.viewers[0].events[EVENT_LIMIT_IT], CASES[i].office[0] != '\0');
-        assert_named(law.program, s.table_bears, s.family_bears,
+        assert_named(law.program, s.table_has_party, s.family_has_party,
                      rules_policy_language(source) >= RULES_POLICY_HIDING ? "agreed purse "
                                                                           : "agreed claim purse ");
         rules_policy_free(policy);
@@ -132,7 +132,7 @@ static void test_secret_table_refers_to_nobody(void **state)
     arena_init(&a, 1 << 16);
     assert_false(failed(rules_policy_compile(law.program, source, &policy, &diag)));
     const struct rules_rights s = rules_rights_under(law.program, source, policy, &a);
-    assert_named(law.program, s.table_bears, s.family_bears, "agreed purse ");
+    assert_named(law.program, s.table_has_party, s.family_has_party, "agreed purse ");
     assert_named(law.program, s.viewers[0].tables, s.viewers[0].families, "limit purse fund ");
     assert_true(s.event_secret[EVENT_PAY]);
     assert_false(s.event_secret[EVENT_LIMIT_IT]);

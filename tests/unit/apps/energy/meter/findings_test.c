@@ -45,7 +45,7 @@ static void repeated_and_omitted_findings_add_no_option(void **state)
         find_fault(&f, NULL, bytes_text(""), "kind %d", i / 2);
         findings_suggest(&f, "leave-out", "c01");
     }
-    assert_int_equal(f.untold, 2);
+    assert_int_equal(f.omitted_faults, 2);
     for (size_t i = 0; i < FINDINGS_MAX; i++) {
         assert_int_equal(f.faults[i].count, 2);
         assert_int_equal(f.faults[i].message.option_count, 1);

@@ -8,24 +8,24 @@
  * The file is `proved.LEDGER`, with the first 16 digits of the id, since a directory may come to
  * hold another ledger's backups. Releases up to 0.4 know only `proved`, which names no ledger. It
  * is still written, but read only where no ledger has a marker of its own. */
-#ifndef STORAGE_PROVED_H
-#define STORAGE_PROVED_H
+#ifndef STORAGE_VERIFIED_BACKUP_H
+#define STORAGE_VERIFIED_BACKUP_H
 
 #include <stdint.h>
 
 #include "base/err.h"
 
-struct proved {
+struct verified_backup {
     uint64_t at_ns; /* 0: none is known */
     uint64_t height, records;
     uint64_t epoch; /* of the backup (ledger/state/recovery.h) */
 };
 
 /* Returns all zeros if that ledger has no marker in the folder, or if it cannot be read. */
-struct proved proved_read(const char *folder, const uint8_t ledger_id[32]);
+struct verified_backup verified_backup_read(const char *folder, const uint8_t ledger_id[32]);
 
 /* Replaces the marker durably. Fails with FULL or IO. */
-err proved_write(const char *folder, const uint8_t ledger_id[32], const struct proved *p,
-                 struct errtext *reterr) ERR_MUST_USE;
+err verified_backup_write(const char *folder, const uint8_t ledger_id[32],
+                          const struct verified_backup *p, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

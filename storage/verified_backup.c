@@ -1,4 +1,4 @@
-#include "storage/proved.h"
+#include "storage/verified_backup.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -19,7 +19,7 @@ enum {
 
 static const char HEAD[] = "concordat-proved 1";
 
-static void proved_encode(const struct proved *p, struct buf *ret)
+static void proved_encode(const struct verified_backup *p, struct buf *ret)
 {
     require(p != NULL);
     buf_printf(ret, "%s %" PRIu64 " %" PRIu64 " %" PRIu64, HEAD, p->at_ns, p->height, p->records);
@@ -41,10 +41,10 @@ static bool number_read(const char **at, uint64_t *ret)
     return true;
 }
 
-static err proved_decode(struct bytes text, struct proved *ret)
+static err proved_decode(struct bytes text, struct verified_backup *ret)
 {
     char line[PROVED_BYTES_MAX + 1];
-    struct proved p = {.epoch = 1};
+    struct verified_backup p = {.epoch = 1};
     if (text.size > PROVED_BYTES_MAX || !bytes_has_prefix(text, bytes_text(HEAD))) {
         return (err){ERR_INVALID};
     }
@@ -72,10 +72,10 @@ static void find_ledger_note(void *found, const char *name)
         strlen(name) == NAME_SIZE - 1 && strncmp(name, PROVED_FILE ".", sizeof PROVED_FILE) == 0;
 }
 
-struct proved proved_read(const char *folder, const uint8_t ledger_id[32])
+struct verified_backup verified_backup_read(const char *folder, const uint8_t ledger_id[32])
 {
     const struct fileops files = fileops_system();
-    struct proved p = {0};
+    struct verified_backup p = {0};
     char name[NAME_SIZE];
     char path[PATH_SIZE];
     struct buf text;
@@ -91,11 +91,11 @@ struct proved proved_read(const char *folder, const uint8_t ledger_id[32])
     }
     e = failed(e) ? e : proved_decode(buf_bytes(&text), &p);
     buf_done(&text);
-    return failed(e) ? (struct proved){0} : p;
+    return failed(e) ? (struct verified_backup){0} : p;
 }
 
-err proved_write(const char *folder, const uint8_t ledger_id[32], const struct proved *p,
-                 struct errtext *reterr)
+err verified_backup_write(const char *folder, const uint8_t ledger_id[32],
+                          const struct verified_backup *p, struct errtext *reterr)
 {
     const struct fileops files = fileops_system();
     char name[NAME_SIZE];
