@@ -35,7 +35,7 @@ FOREIGN = {
     r"llhttp\.h": ["gateway/http/http1_parser.c", "lib/net/http_head.c"],
     r"zlib\.h": ["gateway/http/gzip.c"],
     r"histedit\.h": ["cli/common/prompt.c"],
-    r"jansson\.h": ["apps/", "cli/", "clients/", "gateway/", "tests/"],
+    r"jansson\.h": ["apps/", "cli/", "clients/", "gateway/", "lib/input/json_access.h", "tests/"],
     r"expat\.h": ["apps/formats/table/", "apps/formats/document/pdf_svg.c", "tests/"],
     r"zip\.h": ["apps/formats/table/", "apps/formats/text/xlsx.c", "tests/"],
     r"(cairo.*|pango/.*|qpdf/.*|glib|gio/gio|lcms2)\.h": ["apps/formats/document/pdf_"],

@@ -5,6 +5,7 @@
 #include "base/progress.h"
 #include "cli/common/ordered_submission.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/sender.h"
 #include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
 #include "clients/core/state_cache.h"
@@ -91,7 +92,7 @@ static void reject(struct case_plan *p, const struct planned_event *e, struct by
 
 static struct bytes reason_of(const struct event_outcome *o)
 {
-    return o->text.size > 0 ? o->text : o->kind;
+    return outcome_reason(o);
 }
 
 /* ---- checking ---- */

@@ -9,6 +9,7 @@
 #include "base/progress.h"
 #include "base/require.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/sender.h"
 #include "cli/common/show.h"
 #include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
@@ -153,11 +154,7 @@ static err add_task(struct batch *b, const struct task *task, struct request_fil
                                   .legal = task->entry->claim->from};
         TRY(law_type_event(law, &typed, &b->arena));
         struct event *event = &b->events[with_task.events];
-        *event = (struct event){.contract = bytes_text(law->name),
-                                .action = typed.action,
-                                .args = typed.args,
-                                .has_legal_date = typed.has_legal,
-                                .legal_date = typed.legal};
+        *event = event_from_typed(law, &typed);
         *ret_fits = request_fill_add(&with_task, event, &typed.bound);
     }
     *fill = *ret_fits ? with_task : *fill;
@@ -217,9 +214,7 @@ static struct task_step *step_at(const struct batch *b, size_t event)
 
 static const char *rejection_of(const struct batch *b, const struct event_outcome *o)
 {
-    return o->end == END_ACCEPTED
-               ? NULL
-               : arena_text(&b->tasks->book->arena, o->text.size > 0 ? o->text : o->kind);
+    return o->end == END_ACCEPTED ? NULL : arena_text(&b->tasks->book->arena, outcome_reason(o));
 }
 
 static void finish_batch(struct batch *b)

@@ -5,6 +5,7 @@
 #include "base/require.h"
 #include "cli/common/ordered_submission.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/sender.h"
 #include "cli/common/show.h"
 #include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
@@ -139,11 +140,7 @@ static err add_event(struct law *law, struct law_event typed, json_t *args, stru
     json_decref(args);
     TRY(law_type_event(law, &typed, a));
     ret->bounds[ret->count] = typed.bound;
-    ret->events[ret->count++] = (struct event){.contract = bytes_text(law->name),
-                                               .action = typed.action,
-                                               .args = typed.args,
-                                               .has_legal_date = typed.has_legal,
-                                               .legal_date = typed.legal};
+    ret->events[ret->count++] = event_from_typed(law, &typed);
     return err_ok();
 }
 
@@ -210,7 +207,7 @@ static void note_refusal(const struct hours_requests *r, struct period *p, struc
 
 static struct bytes reason_of(const struct event_outcome *o)
 {
-    return o->text.size > 0 ? o->text : o->kind;
+    return outcome_reason(o);
 }
 
 /* ---- dry runs ---- */

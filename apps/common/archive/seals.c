@@ -6,6 +6,7 @@
 #include "apps/common/paused.h"
 #include "base/require.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/sender.h"
 #include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
 #include "clients/core/request.h"
@@ -114,11 +115,7 @@ static err fill_request(struct sealing *s)
     arena_reset(&s->arena);
     struct law_event typed = {.action = bytes_text(SEALS_EVENT), .json = next_arguments(s)};
     TRY(law_type_event(&s->directory, &typed, &s->arena));
-    s->event = (struct event){.contract = bytes_text(SEALS_CONTRACT),
-                              .action = typed.action,
-                              .args = typed.args,
-                              .has_legal_date = typed.has_legal,
-                              .legal_date = typed.legal};
+    s->event = event_from_typed(&s->directory, &typed);
     s->body =
         submission_body(s->directory.session, bytes_text(s->archive->request.issuer), &s->event, 1);
     return err_ok();
@@ -136,7 +133,7 @@ static err submit(struct sealing *s)
                             "the ledger rejects the documents' seals: %s; run `concordat directory "
                             "verify` before you send them",
 
-                            arena_text(&s->arena, o->text.size > 0 ? o->text : o->kind));
+                            arena_text(&s->arena, outcome_reason(o)));
         }
     }
     return err_ok();

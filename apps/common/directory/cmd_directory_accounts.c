@@ -272,8 +272,8 @@ static err withdraw_elsewhere(struct directory_command *c, json_t *interim,
          at = json_object_iter_next(interim, at)) {
         const char *owner = json_object_iter_key(at);
         bool is_hers = false;
-        TRY(may_withdraw(c, w->signer, owner, &is_hers));
-        TRY(is_hers ? registry_writer_add(w, "withdraw", withdrawal(c, owner)) : err_ok());
+        TRY(may_withdraw(c, w->sender.signer, owner, &is_hers));
+        TRY(is_hers ? sender_add(&w->sender, "withdraw", withdrawal(c, owner)) : err_ok());
         *ret_any |= is_hers;
     }
     return err_ok();
@@ -295,7 +295,7 @@ static err withdraw_unseen(struct directory_command *c, json_t *accounts, json_t
     }
     json_array_append_new(
         accounts, json_pack("{ss ss}", "party", c->given->arguments[1], "state", "withdrawn"));
-    return registry_writer_flush(w);
+    return sender_flush(&w->sender);
 }
 
 static err respond_with(struct directory_command *c, json_t *accounts, json_t *interim,
@@ -326,13 +326,12 @@ static err respond_with(struct directory_command *c, json_t *accounts, json_t *i
         TRY(may_withdraw(c, signer, text_of(account, "owner"), &is_here));
     }
     if (is_here) {
-        TRY(registry_writer_add(w, confirms ? "confirm" : objection,
-                                json_pack("{ss ss ss ss*}", "owner", text_of(account, "owner"),
-                                          "list_of", c->law.name, "who", text_of(account, "party"),
-                                          "iban",
-                                          confirms ? text_of(account, "commitment") : NULL)));
+        TRY(sender_add(&w->sender, confirms ? "confirm" : objection,
+                       json_pack("{ss ss ss ss*}", "owner", text_of(account, "owner"), "list_of",
+                                 c->law.name, "who", text_of(account, "party"), "iban",
+                                 confirms ? text_of(account, "commitment") : NULL)));
     }
-    TRY(registry_writer_flush(w));
+    TRY(sender_flush(&w->sender));
     return find_account(c, accounts, NULL);
 }
 

@@ -78,7 +78,7 @@ static const char *outcome_text(const struct directory_command *c, const struct 
     if (x->unsent.count > 0) {
         return "sign the request, then run this again";
     }
-    return x->edit.writer.requests > 0 ? "stored and signed" : "stored";
+    return x->edit.writer.sender.requests > 0 ? "stored and signed" : "stored";
 }
 
 static void report(const struct directory_command *c, const struct editing *x)
@@ -90,8 +90,8 @@ static void report(const struct directory_command *c, const struct editing *x)
                                  registered || e->opens, "admitted",
                                  x->need.is_admitted ? json_true() : NULL, "correctable_until",
                                  meter_need_day(&x->need), "changes", e->changes, "shared",
-                                 e->shared, "requests", (json_int_t)e->writer.requests, "done",
-                                 x->unsent.count == 0 && !given_has(c->given, "dry-run")));
+                                 e->shared, "requests", (json_int_t)e->writer.sender.requests,
+                                 "done", x->unsent.count == 0 && !given_has(c->given, "dry-run")));
         return;
     }
     show_plain_output();

@@ -171,7 +171,7 @@ static void report(const struct erasure *x, const struct given *g)
         show_json_line(json_pack("{ss so* so* sI sI sb so*}", "party", x->who, "admitted",
                                  x->need.is_admitted ? json_true() : NULL, "correctable_until",
                                  meter_need_day(&x->need), "versions", (json_int_t)x->versions,
-                                 "requests", (json_int_t)x->writer.requests, "done",
+                                 "requests", (json_int_t)x->writer.sender.requests, "done",
                                  x->unsent.count == 0, "remains", remains_json(&x->remains)));
     } else if (x->unsent.count > 0) {
         puts("Nothing is erased yet. Sign the request, then run this again.");

@@ -486,7 +486,7 @@ static err send_opening(struct list_store *s, const char *code)
     } else if (s->request.checker != NULL) {
         json_object_set_new(args, "checker", json_string(s->request.checker));
     }
-    return registry_writer_add(&s->writer, "open", args);
+    return sender_add(&s->writer.sender, "open", args);
 }
 
 /* Sends the items as one event and clears them, if there are at least `least`. */
@@ -494,9 +494,8 @@ static err send_items(struct list_store *s, const char *action, const char *argu
                       size_t least)
 {
     if (json_array_size(items) >= least) {
-        TRY(registry_writer_add(
-            &s->writer, action,
-            json_pack("{ss sO}", "list_of", s->request.law->name, argument, items)));
+        TRY(sender_add(&s->writer.sender, action,
+                       json_pack("{ss sO}", "list_of", s->request.law->name, argument, items)));
         json_array_clear(items);
     }
     return err_ok();
@@ -564,10 +563,10 @@ static err sign(struct list_store *s, bool opens, const char *code, json_t *item
     TRY(send_entries(s, items));
     TRY(send_removals(s, items));
     if (opens || s->list.registration.loading) {
-        TRY(registry_writer_add(&s->writer, "finish",
-                                json_pack("{ss}", "list_of", s->request.law->name)));
+        TRY(sender_add(&s->writer.sender, "finish",
+                       json_pack("{ss}", "list_of", s->request.law->name)));
     }
-    return registry_writer_flush(&s->writer);
+    return sender_flush(&s->writer.sender);
 }
 
 err list_store_commit(struct list_store *store)
@@ -616,7 +615,7 @@ json_t *list_store_json(const struct list_store *store)
         store->request.names_max > 0 ? store->as_written : NULL, "count",
         (json_int_t)store->people.count, "registered", store->signs, "first", store->first, "added",
         (json_int_t)c->added, "changed", (json_int_t)c->changed, "removed", (json_int_t)c->removed,
-        "requests", (json_int_t)store->writer.requests, "changes", c->items, "shared",
+        "requests", (json_int_t)store->writer.sender.requests, "changes", c->items, "shared",
         store->shared, "kept", keeps ? store->upload.kept : NULL, "keeps_edits",
         keeps || json_array_size(store->kept_meters) > 0 ? json_true() : NULL,
         "needs_remove_missing", store->needs_remove_missing ? json_true() : NULL, "needs_lost",
@@ -633,8 +632,9 @@ static const char *outcome_text(const struct list_store *s)
     if (!s->signs) {
         return "stored, not registered";
     }
-    return s->request.unsent != NULL && s->writer.requests > 0 ? "stored; now sign the requests"
-                                                               : "stored and signed";
+    return s->request.unsent != NULL && s->writer.sender.requests > 0
+               ? "stored; now sign the requests"
+               : "stored and signed";
 }
 
 void list_store_print(const struct list_store *store)

@@ -473,8 +473,8 @@ static err add_entry(struct person_edit *e)
 {
     const char *contract = e->request.law->name;
     if (e->request.removes) {
-        return registry_writer_add(&e->writer, "forget",
-                                   json_pack("{ss s[s]}", "list_of", contract, "people", e->party));
+        return sender_add(&e->writer.sender, "forget",
+                          json_pack("{ss s[s]}", "list_of", contract, "people", e->party));
     }
     const struct index_versions versions = index_versions(e->list.stored.index, e->party);
     TRY(stored_list_status(&e->list.stored));
@@ -485,8 +485,8 @@ static err add_entry(struct person_edit *e)
     const bool is_owners_first = entry == NULL && strcmp(e->party, e->request.owner) == 0;
     const int64_t edition = e->list.stored.edition;
     const int64_t no = is_owners_first && edition > 1 ? edition : registry_next_number(entry);
-    return registry_writer_add(
-        &e->writer, "store",
+    return sender_add(
+        &e->writer.sender, "store",
         json_pack("{ss s[o]}", "list_of", contract, "entries", registry_item(e->party, no, &c)));
 }
 
@@ -496,16 +496,16 @@ static err sign_first_load(struct person_edit *e)
     const char *contract = e->request.law->name;
     char code[COMMITMENT_TEXT_SIZE];
     TRY(registration_code(e->request.law, &e->list.registration, code));
-    TRY(registry_writer_add(&e->writer, "open",
-                            json_pack("{ss ss}", "list_of", contract, "code", code)));
+    TRY(sender_add(&e->writer.sender, "open",
+                   json_pack("{ss ss}", "list_of", contract, "code", code)));
     TRY(add_entry(e));
-    return registry_writer_add(&e->writer, "finish", json_pack("{ss}", "list_of", contract));
+    return sender_add(&e->writer.sender, "finish", json_pack("{ss}", "list_of", contract));
 }
 
 static err sign(struct person_edit *e)
 {
     TRY(e->opens ? sign_first_load(e) : add_entry(e));
-    return registry_writer_flush(&e->writer);
+    return sender_flush(&e->writer.sender);
 }
 
 /* The row and its salt are durable before the event is sent. */

@@ -394,7 +394,7 @@ static err send_items(struct pruning *p, const char *action, json_t *fixed, cons
         }
         json_t *args = json_copy(fixed);
         json_object_set_new(args, name, part);
-        e = registry_writer_add(&p->writer, action, args);
+        e = sender_add(&p->writer.sender, action, args);
     }
     json_decref(fixed);
     return e;
@@ -438,7 +438,7 @@ static err update_ledger(struct pruning *p)
         TRY(unseal(p, p->list.line.parties[i]));
     }
     TRY(remove_entries(p));
-    return registry_writer_flush(&p->writer);
+    return sender_flush(&p->writer.sender);
 }
 
 static bool reads_all_orders(const struct pruning *p)

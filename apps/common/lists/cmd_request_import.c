@@ -7,6 +7,7 @@
 #include "apps/common/directory/folder.h"
 #include "apps/common/lists/list_command.h"
 #include "cli/common/rejected_item.h"
+#include "cli/common/sender.h"
 #include "cli/common/show.h"
 
 enum { PREVIEW_ROWS = 10, SEARCHED_EVENTS_MAX = 10 };
@@ -61,11 +62,7 @@ static void name_rejected_items(struct list_import *m)
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
         if (row->rejected && has_several_records(row) && count++ < SEARCHED_EVENTS_MAX &&
             !failed(list_import_owner(m, &owner))) {
-            const struct event event = {.contract = bytes_text(m->law->name),
-                                        .action = row->typed.action,
-                                        .args = row->typed.args,
-                                        .has_legal_date = row->typed.has_legal,
-                                        .legal_date = row->typed.legal};
+            const struct event event = event_from_typed(m->law, &row->typed);
             rejected_item_print(m->session, row->typed.program, owner, &event,
                                 arena_printf(&m->arena, "%s:%llu: of the rows that begin here, ",
                                              m->path, (unsigned long long)row->at.line));

@@ -3,6 +3,7 @@
 #include "base/progress.h"
 #include "cli/common/ordered_submission.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/sender.h"
 #include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
 #include "clients/core/cosigners.h"
@@ -25,11 +26,7 @@ static err fill_request(struct list_import *m, struct import_row *rows, size_t c
     arena_reset(&m->session->arena);
     for (; *next < count && body->event_count < most; (*next)++) {
         struct import_row *row = &rows[*next];
-        const struct event event = {.contract = bytes_text(m->law->name),
-                                    .action = row->typed.action,
-                                    .args = row->typed.args,
-                                    .has_legal_date = row->typed.has_legal,
-                                    .legal_date = row->typed.legal};
+        const struct event event = event_from_typed(m->law, &row->typed);
         if (row->there) {
             continue;
         }
@@ -66,7 +63,7 @@ static bool check_outcome(struct list_import *m, struct import_row *row,
     if (o->end != END_ACCEPTED) {
         m->rejected++;
         row->rejected = true;
-        list_import_reject(m, row, o->clause, o->text.size > 0 ? o->text : o->kind);
+        list_import_reject(m, row, o->clause, outcome_reason(o));
     }
     return o->end == END_ACCEPTED;
 }

@@ -5,6 +5,7 @@
 #include "apps/common/retention/retention.h"
 #include "base/progress.h"
 #include "base/require.h"
+#include "cli/common/sender.h"
 #include "cli/common/show.h"
 #include "cli/common/submission.h"
 #include "clients/core/rows.h"
@@ -87,7 +88,7 @@ static void take_outcome(struct pass *p, uint32_t index, const struct event_outc
         return;
     }
     if (o->end != END_ACCEPTED) {
-        keep(p, p->places[index], o->text.size > 0 ? o->text : o->kind);
+        keep(p, p->places[index], outcome_reason(o));
         return;
     }
     p->events[*accepted] = p->events[index];
@@ -245,11 +246,7 @@ static err add_case(struct pass *p, const json_t *keys)
     }
     const uint32_t index = p->fill.events;
     p->places[index] = place;
-    p->events[index] = (struct event){.contract = bytes_text(p->request->law->name),
-                                      .action = e.action,
-                                      .args = e.args,
-                                      .has_legal_date = e.has_legal,
-                                      .legal_date = e.legal};
+    p->events[index] = event_from_typed(p->request->law, &e);
     if (!request_fill_add(&p->fill, &p->events[index], &e.bound)) {
         keep(p, place, bytes_text("its request was full; run this again"));
     }

@@ -8,6 +8,7 @@
 #include "base/progress.h"
 #include "base/require.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/sender.h"
 #include "cli/common/show.h"
 #include "cli/common/submission.h"
 #include "clients/core/rows.h"
@@ -190,7 +191,7 @@ static void note_failure(struct swept_table *t, const struct submit_reply *reply
 {
     for (size_t i = 0; i < reply->outcome_count && t->fault == NULL; i++) {
         const struct event_outcome *o = &reply->outcomes[i];
-        const struct bytes reason = o->text.size > 0 ? o->text : o->kind;
+        const struct bytes reason = outcome_reason(o);
         if (o->end != END_ACCEPTED && !bytes_equal(reason, bytes_text(PASS_REPLACED))) {
             t->fault = json_pack("{so so sI}", "reason", show_text(reason), "clause",
                                  show_text(o->clause), "position", (json_int_t)o->position);

@@ -6,6 +6,7 @@
 #include "base/progress.h"
 #include "base/require.h"
 #include "cli/common/profile_options.h"
+#include "cli/common/sender.h"
 #include "cli/common/submission.h"
 #include "clients/core/rows.h"
 #include "rules/host/lookup.h"
@@ -299,7 +300,7 @@ static err submit(struct batch *b, const struct body *body)
         if (o->end != END_ACCEPTED && rejection_of(s, b->days[i]) == NULL) {
             char day[CIVIL_DATE_TEXT_MAX];
             civil_day_print(b->days[i], day);
-            const char *reason = arena_text(&session->arena, o->text.size > 0 ? o->text : o->kind);
+            const char *reason = arena_text(&session->arena, outcome_reason(o));
             json_object_set_new(s->rejections, day, json_string(reason));
         }
     }
