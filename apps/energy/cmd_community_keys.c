@@ -12,6 +12,7 @@
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/row_fields.h"
+#include "input/json_access.h"
 #include "storage/dir.h"
 
 enum { FILE_BYTES_MAX = 256 << 20 };
@@ -158,7 +159,7 @@ static void report(const struct writing *w, const struct given *g)
         return;
     }
     for (size_t i = 0; i < count; i++) {
-        printf("%s\n", json_string_value(json_object_get(json_array_get(w->files, i), "path")));
+        printf("%s\n", json_get_text_or_null(json_array_get(w->files, i), "path"));
     }
     printf("%s: %zu file%s for %zu consuming meter%s\n", g->arguments[1], count,
            count == 1 ? "" : "s", consumers, consumers == 1 ? "" : "s");

@@ -18,6 +18,7 @@
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
+#include "input/json_access.h"
 
 static const struct option OPTIONS[] = {
     REGISTER_OPTION,
@@ -101,16 +102,14 @@ static void use_recorded_names(struct list_import *m, json_t *meters)
 {
     json_t *planned = json_object();
     for (size_t i = 0; i < m->row_count; i++) {
-        const char *name = json_string_value(json_object_get(m->rows[i].args, "meter"));
+        const char *name = json_get_text_or_null(m->rows[i].args, "meter");
         json_object_set_new(planned, name == NULL ? "" : name, json_true());
     }
-    for (size_t i = 0; i < json_array_size(meters); i++) {
-        json_t *entry = json_array_get(meters, i);
-        const struct meter_known meter = {.id = json_string_value(json_object_get(entry, "meter")),
-                                          .point =
-                                              json_string_value(json_object_get(entry, "party"))};
+    JSON_EACH (entry, meters) {
+        const struct meter_known meter = {.id = json_get_text_or_null(entry, "meter"),
+                                          .point = json_get_text_or_null(entry, "party")};
         const char *name = member_points_recorded_name(&meter, has_key, planned, &m->arena);
-        json_object_set_new(entry, "party", json_string(name));
+        json_set_text(entry, "party", name);
     }
     json_decref(planned);
 }

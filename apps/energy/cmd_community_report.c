@@ -12,6 +12,7 @@
 #include "apps/energy/books/books_json.h"
 #include "apps/energy/books/books_tables.h"
 #include "apps/formats/text/csv.h"
+#include "apps/formats/text/day_text.h"
 #include "apps/formats/text/xlsx.h"
 #include "cli/common/i18n.h"
 #include "cli/common/show.h"
@@ -48,12 +49,6 @@ struct bookkeeping {
     struct buf content;
     json_t *files;
 };
-
-static const char *day_text(struct bookkeeping *k, int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    return arena_text(k->locale.arena, bytes_of(text, civil_day_print(day, text)));
-}
 
 /* ---- options ---- */
 
@@ -107,9 +102,10 @@ static err write_folder(struct bookkeeping *k, const char *folder, const struct 
     struct errtext *why = &k->law.session->why;
     const char *range = k->period;
     if (range == NULL) {
-        range = arena_printf(a, "%s-to-%s",
-                             k->range.first == NO_DAY ? "start" : day_text(k, k->range.first),
-                             day_text(k, k->range.last));
+        range = arena_printf(
+            a, "%s-to-%s",
+            k->range.first == NO_DAY ? "start" : day_to_text(k->locale.arena, k->range.first),
+            day_to_text(k->locale.arena, k->range.last));
     }
     TRY(output_make_folder(folder, why));
     for (size_t i = 0; i < count; i++) {
@@ -156,12 +152,14 @@ static void print_report(struct bookkeeping *k, const struct books_report *r, co
     }
     show_plain_output();
     printf("%s, from %s to %s: %zu entr%s, in EUR\n", k->law.name,
-           r->range.first == NO_DAY ? "the beginning" : day_text(k, r->range.first),
-           day_text(k, r->range.last), r->entries.count, r->entries.count == 1 ? "y" : "ies");
+           r->range.first == NO_DAY ? "the beginning"
+                                    : day_to_text(k->locale.arena, r->range.first),
+           day_to_text(k->locale.arena, r->range.last), r->entries.count,
+           r->entries.count == 1 ? "y" : "ies");
     if (b->closed_through == NO_DAY) {
         printf("no day is closed, so these figures can still change\n");
     } else {
-        printf("closed through %s%s\n", day_text(k, b->closed_through),
+        printf("closed through %s%s\n", day_to_text(k->locale.arena, b->closed_through),
                r->range.last > b->closed_through ? "; later days can still change" : "");
     }
     books_tables_print(r, &k->chart, k->locale.arena);
@@ -181,7 +179,8 @@ static err report(struct bookkeeping *k)
     }
     if (k->range.first > k->range.last) {
         return err_fail(&k->law.session->why, ERR_INVALID, "--from %s is after the last day, %s",
-                        day_text(k, k->range.first), day_text(k, k->range.last));
+                        day_to_text(k->locale.arena, k->range.first),
+                        day_to_text(k->locale.arena, k->range.last));
     }
     TRY(books_fetch(&k->law, &query, &k->month, &books));
     TRY(books_check_range(&k->law, &books, &k->range));

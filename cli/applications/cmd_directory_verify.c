@@ -11,6 +11,7 @@
 #include "apps/common/people/counterparties.h"
 #include "cli/common/show.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 
 enum { FILE_BYTES_MAX = 1 << 30, XML_START_BYTES = 1024 };
 
@@ -74,16 +75,6 @@ static err check_parties(struct verification *v, party_check *check)
     return e;
 }
 
-static const char *text_of(const json_t *object, const char *key)
-{
-    return json_string_value(json_object_get(object, key));
-}
-
-static long long number_of(const json_t *object, const char *key)
-{
-    return json_integer_value(json_object_get(object, key));
-}
-
 /* ---- the folder ---- */
 
 static err verify_party(struct verification *v, struct list_in_force *list, struct archive *archive)
@@ -98,7 +89,7 @@ static err verify_party(struct verification *v, struct list_in_force *list, stru
     json_array_extend(problems, json_object_get(documents, "problems"));
     json_object_update_missing(result, documents);
     if (list->stored.has_file || json_array_size(problems) > 0 ||
-        number_of(result, "documents") > 0) {
+        json_get_int(result, "documents") > 0) {
         json_array_append(v->results, result);
     }
     if (json_array_size(problems) > 0) {
@@ -119,23 +110,25 @@ static void print_parties(const json_t *parties, const char *text)
 static void print_result(const json_t *result)
 {
     const json_t *problems = json_object_get(result, "problems");
-    printf("%s (%s): people: %lld, documents: %lld, problems: %zu\n", text_of(result, "owner"),
-           json_is_true(json_object_get(result, "registered")) ? "registered" : "not registered",
-           number_of(result, "people"), number_of(result, "documents"), json_array_size(problems));
-    for (size_t i = 0; i < json_array_size(problems); i++) {
-        const json_t *problem = json_array_get(problems, i);
-        const char *party = text_of(problem, "party");
-        printf("  %s: %s\n", party != NULL ? party : text_of(problem, "problem"),
-               text_of(problem, "text"));
+    printf("%s (%s): people: %lld, documents: %lld, problems: %zu\n",
+           json_get_text_or_null(result, "owner"),
+           json_get_bool(result, "registered") ? "registered" : "not registered",
+           json_get_int(result, "people"), json_get_int(result, "documents"),
+           json_array_size(problems));
+    JSON_EACH (problem, problems) {
+        const char *party = json_get_text_or_null(problem, "party");
+        printf("  %s: %s\n", party != NULL ? party : json_get_text_or_null(problem, "problem"),
+               json_get_text_or_null(problem, "text"));
     }
     print_parties(json_object_get(result, "erased"), "erased again, as the ledger records");
     print_parties(json_object_get(result, "unsigned"),
                   "the stored file differs from the ledger, which counts");
-    if (number_of(result, "lost") > 0) {
-        printf("  documents written off as lost: %lld\n", number_of(result, "lost"));
+    if (json_get_int(result, "lost") > 0) {
+        printf("  documents written off as lost: %lld\n", json_get_int(result, "lost"));
     }
-    if (number_of(result, "unsealed") > 0) {
-        printf("  documents not yet sealed on the ledger: %lld\n", number_of(result, "unsealed"));
+    if (json_get_int(result, "unsealed") > 0) {
+        printf("  documents not yet sealed on the ledger: %lld\n",
+               json_get_int(result, "unsealed"));
     }
 }
 
@@ -232,10 +225,10 @@ static err verify_file(struct verification *v, const char *path)
         return err_ok();
     }
     show_plain_output();
-    printf("%s %s to %s, as issued; %s on the ledger%s\n", text_of(document, "kind"),
-           text_of(document, "number"), text_of(document, "who"),
-           json_is_true(json_object_get(document, "sealed")) ? "sealed" : "not sealed",
-           json_is_true(json_object_get(document, "replaced")) ? "; it was reissued since" : "");
+    printf("%s %s to %s, as issued; %s on the ledger%s\n", json_get_text_or_null(document, "kind"),
+           json_get_text_or_null(document, "number"), json_get_text_or_null(document, "who"),
+           json_get_bool(document, "sealed") ? "sealed" : "not sealed",
+           json_get_bool(document, "replaced") ? "; it was reissued since" : "");
     return err_ok();
 }
 

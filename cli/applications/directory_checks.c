@@ -12,12 +12,12 @@
 #include "apps/common/directory/kept_entries.h"
 #include "base/name.h"
 #include "cli/doctor/tool.h"
+#include "input/json_access.h"
 
 static void report_lists(struct doctor *d, const char *contract, const json_t *lists)
 {
     const struct diagnosis part = doctor_part(d, "lists");
-    for (size_t i = 0; i < json_array_size(lists); i++) {
-        const json_t *list = json_array_get(lists, i);
+    JSON_EACH (list, lists) {
         const json_t *problems = json_object_get(list, "problems");
         const char *owner = diagnosis_text(list, "owner");
         if (json_array_size(problems) == 0) {

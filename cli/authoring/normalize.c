@@ -6,6 +6,7 @@
 
 #include "base/require.h"
 #include "base/utf8.h"
+#include "input/json_access.h"
 #include "rules/syntax/confusables.h"
 #include "rules/tools/normalize.h"
 
@@ -17,9 +18,9 @@ static json_t *entry_of(json_t *list, const char *what, const char *in, const ch
     json_t *entry;
     json_array_foreach(list, i, entry)
     {
-        if (strcmp(json_string_value(json_object_get(entry, "what")), what) == 0 &&
-            strcmp(json_string_value(json_object_get(entry, "in")), in) == 0 &&
-            strcmp(json_string_value(json_object_get(entry, "with")), with) == 0) {
+        if (strcmp(json_get_text_or_null(entry, "what"), what) == 0 &&
+            strcmp(json_get_text_or_null(entry, "in"), in) == 0 &&
+            strcmp(json_get_text_or_null(entry, "with"), with) == 0) {
             return entry;
         }
     }
@@ -103,16 +104,16 @@ void mending_print(const json_t *changes, const char *path, const char *verb)
     const json_t *entry;
     json_array_foreach(changes, i, entry)
     {
-        const char *in = json_string_value(json_object_get(entry, "in"));
-        const char *with = json_string_value(json_object_get(entry, "with"));
+        const char *in = json_get_text_or_null(entry, "in");
+        const char *with = json_get_text_or_null(entry, "with");
         const json_t *lines = json_object_get(entry, "lines");
         const size_t count = json_array_size(lines);
         const bool code = strcmp(in, "code") == 0;
         const bool layout = code && (with[0] == ' ' || with[0] == '\n');
         const size_t shown = layout && count > LINES_SHOWN ? LINES_SHOWN : count;
-        fprintf(stderr, "%s: %s: %s%s%s, %s%s", path, verb,
-                json_string_value(json_object_get(entry, "what")), code ? "" : " in ",
-                code ? "" : in, with[0] == '\0' ? "taken out" : "to ", named(with));
+        fprintf(stderr, "%s: %s: %s%s%s, %s%s", path, verb, json_get_text_or_null(entry, "what"),
+                code ? "" : " in ", code ? "" : in, with[0] == '\0' ? "taken out" : "to ",
+                named(with));
         for (size_t k = 0; k < shown; k++) {
             fprintf(stderr, "%s%lld",
                     k > 0       ? ", "

@@ -8,6 +8,7 @@
 #include "base/require.h"
 #include "base/utf8.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
 #include "rules/tools/memory.h"
@@ -160,8 +161,7 @@ err sandbox_play(struct sandbox *s, const char *line, struct errtext *reterr)
     const enum move_kind kind = json_object_get(object, "event") != NULL  ? MOVE_EVENT
                                 : json_object_get(object, "tick") != NULL ? MOVE_TICK
                                                                           : MOVE_GIVEN;
-    const char *time =
-        json_string_value(json_object_get(object, kind == MOVE_TICK ? "tick" : "now"));
+    const char *time = json_get_text_or_null(object, kind == MOVE_TICK ? "tick" : "now");
     struct move *m = add_move(s, kind, line);
     struct civil_time t;
     if (kind != MOVE_GIVEN && time != NULL && civil_time_parse(bytes_text(time), &t) == NUM_OK) {

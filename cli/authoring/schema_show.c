@@ -3,10 +3,9 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 #include "rules/explain/placeholders.h"
 #include "rules/model/canon.h"
-
-#define TEXT(b) (int)(b).size, (const char *)(b).data
 
 static const char *const KINDS[] = {
     [SCHEMA_BOOL] = "bool",         [SCHEMA_INT] = "int",       [SCHEMA_STRING] = "string",
@@ -48,7 +47,7 @@ void schema_put_type(struct buf *out, const struct schema_type *t)
         buf_put_text(out, "list<");
         schema_put_type(out, t->item);
         if (t->ascending_by.size > 0) {
-            buf_printf(out, " by %.*s", TEXT(t->ascending_by));
+            buf_printf(out, " by %.*s", BYTES_ARG(t->ascending_by));
         }
         buf_printf(out, ", max %u>", t->max_items);
     } else if (t->word_count > 0) {
@@ -69,7 +68,7 @@ void schema_put_signers(struct buf *out, const struct schema_signers *s)
 {
     buf_put_text(out, SIGNERS[s->kind].words);
     for (size_t i = 0; i < s->party_count; i++) {
-        buf_printf(out, "%s%.*s", i == 0 ? "" : " and ", TEXT(s->parties[i]));
+        buf_printf(out, "%s%.*s", i == 0 ? "" : " and ", BYTES_ARG(s->parties[i]));
     }
 }
 
@@ -81,18 +80,18 @@ void schema_put_legal_date(struct buf *out, const struct schema_legal_date *d)
         break;
     case SCHEMA_DATED_ARGUMENT:
     case SCHEMA_DATED_DAY_OF_ARGUMENT:
-        buf_printf(out, "by its argument %.*s", TEXT(d->argument));
+        buf_printf(out, "by its argument %.*s", BYTES_ARG(d->argument));
         break;
     case SCHEMA_DATED_ROW:
     case SCHEMA_DATED_EXPRESSION:
-        buf_printf(out, "by %.*s", TEXT(d->expression));
+        buf_printf(out, "by %.*s", BYTES_ARG(d->expression));
         break;
     case SCHEMA_DATED_INHERITED:
         buf_put_text(out, "as the event that schedules it");
         break;
     }
     if (d->zone.size > 0) {
-        buf_printf(out, " (%.*s)", TEXT(d->zone));
+        buf_printf(out, " (%.*s)", BYTES_ARG(d->zone));
     }
 }
 
@@ -100,7 +99,7 @@ void schema_put_heading(struct buf *out, const struct contract_info *c)
 {
     char day[11];
     rules_day_print(c->effective_date, day);
-    buf_printf(out, "%.*s, version %llu", TEXT(c->name), (unsigned long long)c->version);
+    buf_printf(out, "%.*s, version %llu", BYTES_ARG(c->name), (unsigned long long)c->version);
     if (c->text_size > 0) {
         buf_printf(out, ", from %s", day);
     }
@@ -118,7 +117,7 @@ static void put_fields(struct buf *out, struct schema_fields fields, size_t widt
 {
     for (size_t i = 0; i < fields.count; i++) {
         const struct schema_field *f = &fields.at[i];
-        buf_printf(out, "    %-*.*s  ", (int)width, TEXT(f->name));
+        buf_printf(out, "    %-*.*s  ", (int)width, BYTES_ARG(f->name));
         schema_put_type(out, &f->type);
         buf_printf(out, "%s\n", f->optional ? ", optional" : note);
     }
@@ -145,12 +144,12 @@ static bool look_up_term(const void *schema, struct bytes name, struct buf *json
 
 static void put_event(struct buf *out, const struct schema_reply *s, const struct schema_event *e)
 {
-    buf_printf(out, "\nevent %.*s", TEXT(e->name));
+    buf_printf(out, "\nevent %.*s", BYTES_ARG(e->name));
     if (e->clause_count == 0 && e->title.size > 0) {
-        buf_printf(out, "\n  %.*s", TEXT(e->title));
+        buf_printf(out, "\n  %.*s", BYTES_ARG(e->title));
     }
     for (size_t i = 0; i < e->clause_count; i++) {
-        buf_printf(out, "\n  clause %.*s: ", TEXT(e->clauses[i].number));
+        buf_printf(out, "\n  clause %.*s: ", BYTES_ARG(e->clauses[i].number));
         rules_fill_with(e->clauses[i].title, look_up_term, s, RULES_ENGLISH, out);
     }
     buf_put_text(out, "\n  signed by ");
@@ -164,12 +163,12 @@ static void put_event(struct buf *out, const struct schema_reply *s, const struc
 static void put_table(struct buf *out, const struct schema_table *t)
 {
     const size_t width = widest(t->keys, widest(t->fields, NAME_WIDTH));
-    buf_printf(out, "\ntable %.*s", TEXT(t->name));
+    buf_printf(out, "\ntable %.*s", BYTES_ARG(t->name));
     if (t->max_rows > 0) {
         buf_printf(out, ", max %u", t->max_rows);
     }
     if (t->owner.size > 0) {
-        buf_printf(out, ", of %.*s", TEXT(t->owner));
+        buf_printf(out, ", of %.*s", BYTES_ARG(t->owner));
     }
     buf_put_text(out, "\n");
     put_fields(out, t->keys, width, ", key");
@@ -178,10 +177,10 @@ static void put_table(struct buf *out, const struct schema_table *t)
 
 static void put_term(struct buf *out, const struct schema_term *t)
 {
-    buf_printf(out, "\n%s %.*s: ", t->parameter ? "parameter" : "term", TEXT(t->name));
+    buf_printf(out, "\n%s %.*s: ", t->parameter ? "parameter" : "term", BYTES_ARG(t->name));
     schema_put_type(out, &t->type);
     for (size_t i = 0; i < t->value_count; i++) {
-        buf_printf(out, "\n    %.*s", TEXT(t->values[i].json));
+        buf_printf(out, "\n    %.*s", BYTES_ARG(t->values[i].json));
         if (t->values[i].has_from_date) {
             char day[11];
             rules_day_print(t->values[i].from_date, day);
@@ -195,9 +194,9 @@ static void put_measure(struct buf *out, const struct schema_measure *m)
 {
     char quantum[NUM_TEXT_MAX];
     const size_t size = num_print_decimal(1, m->step, m->decimals, quantum);
-    buf_printf(out, "measure %.*s to %.*s", TEXT(m->name), (int)size, quantum);
+    buf_printf(out, "measure %.*s to %.*s", BYTES_ARG(m->name), (int)size, quantum);
     for (size_t i = 1; i < m->unit_count; i++) {
-        buf_printf(out, "%s%.*s", i == 1 ? "; also given in " : ", ", TEXT(m->units[i].name));
+        buf_printf(out, "%s%.*s", i == 1 ? "; also given in " : ", ", BYTES_ARG(m->units[i].name));
     }
     buf_put_text(out, "\n");
 }
@@ -216,7 +215,7 @@ void schema_put_tables(struct buf *out, const struct schema_reply *s)
         put_event(out, s, &s->events[i]);
     }
     for (size_t i = 0; i < s->record_count; i++) {
-        buf_printf(out, "\nrecord %.*s\n", TEXT(s->records[i].name));
+        buf_printf(out, "\nrecord %.*s\n", BYTES_ARG(s->records[i].name));
         put_fields(out, s->records[i].fields, widest(s->records[i].fields, NAME_WIDTH), "");
     }
     for (size_t i = 0; i < s->table_count; i++) {
@@ -224,8 +223,8 @@ void schema_put_tables(struct buf *out, const struct schema_reply *s)
     }
     for (size_t i = 0; i < s->family_count; i++) {
         const struct schema_family *f = &s->families[i];
-        buf_printf(out, "\naccount %.*s: %.*s, overdraft %.*s\n", TEXT(f->name), TEXT(f->measure),
-                   TEXT(f->overdraft));
+        buf_printf(out, "\naccount %.*s: %.*s, overdraft %.*s\n", BYTES_ARG(f->name),
+                   BYTES_ARG(f->measure), BYTES_ARG(f->overdraft));
         put_fields(out, f->keys, widest(f->keys, NAME_WIDTH), ", key");
     }
     for (size_t i = 0; i < s->term_count; i++) {
@@ -262,15 +261,15 @@ static json_t *type_json(const struct schema_type *t)
 {
     json_t *j = json_pack("{s:s}", "kind", KINDS[t->kind]);
     if (t->kind == SCHEMA_STRING || t->kind == SCHEMA_BYTES || t->kind == SCHEMA_PARTY) {
-        json_object_set_new(j, "min_bytes", json_integer(t->min_bytes));
-        json_object_set_new(j, "max_bytes", json_integer(t->max_bytes));
+        json_set_int(j, "min_bytes", t->min_bytes);
+        json_set_int(j, "max_bytes", t->max_bytes);
     }
     if (t->word_count > 0) {
         json_object_set_new(j, "words", texts_json(t->words, t->word_count));
     }
     if (t->kind == SCHEMA_LIST) {
         json_object_set_new(j, "item", type_json(t->item));
-        json_object_set_new(j, "max_items", json_integer(t->max_items));
+        json_set_int(j, "max_items", t->max_items);
     }
     set_text(j, "measure", t->measure);
     set_text(j, "record", t->record);
@@ -296,7 +295,7 @@ static json_t *legal_date_json(const struct schema_legal_date *d)
     set_text(j, "argument", d->argument);
     set_text(j, "zone", d->zone);
     if (d->zone.size > 0) {
-        json_object_set_new(j, "utc_offset_s", json_integer(d->utc_offset_s));
+        json_set_int(j, "utc_offset_s", d->utc_offset_s);
         json_object_set_new(j, "summer_time", json_boolean(d->summer_time));
     }
     set_text(j, "table", d->table);
@@ -379,7 +378,7 @@ static json_t *contract_json(const struct contract_info *c)
                           (json_int_t)c->version, "title", show_text(c->title));
     if (c->text_size > 0) {
         json_object_set_new(j, "effective_date", day_json(c->effective_date));
-        json_object_set_new(j, "replaces", json_integer((json_int_t)c->replaces));
+        json_set_int(j, "replaces", (json_int_t)c->replaces);
         json_object_set_new(j, "text_hash", show_hex(bytes_of(c->text_hash, 32)));
         json_object_set_new(j, "code_hash", show_hex(bytes_of(c->code_hash, 32)));
     }

@@ -25,7 +25,7 @@ const char *stubs_name(const struct stubs *g, struct bytes name, const char *res
     while (stem.size > 1 && stem.data[stem.size - 1] == '_') {
         stem.size--;
     }
-    return arena_printf(g->arena, "%.*s%s", TEXT(name), is_among(reserved, stem) ? "_" : "");
+    return arena_printf(g->arena, "%.*s%s", BYTES_ARG(name), is_among(reserved, stem) ? "_" : "");
 }
 
 /* "solar.roquefort" and "pay_in" become "SolarRoquefort" and "PayIn". */
@@ -131,7 +131,7 @@ struct stubs stubs_begin(const struct schema_reply *s, const char *reserved, str
     }
     for (size_t i = 0; i < s->record_count; i++) {
         if (read[i]) {
-            const char *wish = arena_printf(a, "%.*sValue", TEXT(s->records[i].name));
+            const char *wish = arena_printf(a, "%.*sValue", BYTES_ARG(s->records[i].name));
             g.records[STUBS_READ][i] = claim(&scope, wish, a);
         }
     }
@@ -213,12 +213,12 @@ struct bytes stubs_event_doc(const struct stubs *g, const struct schema_event *e
     struct buf doc;
     buf_init_in(&doc, g->arena, GRPC_MESSAGE_BYTES_MAX);
     for (size_t i = 0; i < e->clause_count; i++) {
-        buf_printf(&doc, "Clause %.*s: ", TEXT(e->clauses[i].number));
+        buf_printf(&doc, "Clause %.*s: ", BYTES_ARG(e->clauses[i].number));
         buf_put_bytes(&doc, e->clauses[i].title);
         buf_put_text(&doc, "\n");
     }
     if (e->clause_count == 0 && e->title.size > 0) {
-        buf_printf(&doc, "%.*s\n", TEXT(e->title));
+        buf_printf(&doc, "%.*s\n", BYTES_ARG(e->title));
     }
     buf_put_text(&doc, doc.size > 0 ? "\nSigned by " : "Signed by ");
     schema_put_signers(&doc, &e->signers);
@@ -227,7 +227,8 @@ struct bytes stubs_event_doc(const struct stubs *g, const struct schema_event *e
     buf_put_text(&doc, ".\n");
     for (size_t i = 0; i < e->arguments.count; i++) {
         const struct schema_field *f = &e->arguments.at[i];
-        buf_printf(&doc, "%s- %.*s%s: ", i == 0 ? "\n" : "", TEXT(f->name), f->optional ? "?" : "");
+        buf_printf(&doc, "%s- %.*s%s: ", i == 0 ? "\n" : "", BYTES_ARG(f->name),
+                   f->optional ? "?" : "");
         schema_put_type(&doc, &f->type);
         buf_put_text(&doc, "\n");
     }

@@ -9,8 +9,6 @@
 
 #include "proto/schema.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 /* Each appends a whole module. An arena of LEDGER_QUERY_ARENA_MAX bytes does. */
 void stubs_python(const struct schema_reply *s, struct arena *a, struct buf *out);
 void stubs_typescript(const struct schema_reply *s, struct arena *a, struct buf *out);

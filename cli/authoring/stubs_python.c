@@ -72,7 +72,7 @@ static void put_members(const struct stubs *g, struct schema_fields fields, bool
     for (size_t i = 0; i < fields.count; i++) {
         const struct schema_field *f = &fields.at[i];
         if (f->optional == optional) {
-            buf_printf(g->out, "    \"%.*s\": ", TEXT(f->name));
+            buf_printf(g->out, "    \"%.*s\": ", BYTES_ARG(f->name));
             put_type(g, &f->type, way);
             buf_put_text(g->out, ",\n");
         }
@@ -148,10 +148,10 @@ static void put_events(const struct stubs *g, const char *call, const char *resu
         put_docstring(g, stubs_event_doc(g, e), "        ");
         buf_printf(g->out,
                    "        return self._ledger.%s(self._contract, \"%.*s\", _options, **{\n", call,
-                   TEXT(e->name));
+                   BYTES_ARG(e->name));
         for (size_t f = 0; f < e->arguments.count; f++) {
             const struct bytes name = e->arguments.at[f].name;
-            buf_printf(g->out, "            \"%.*s\": %s,\n", TEXT(name),
+            buf_printf(g->out, "            \"%.*s\": %s,\n", BYTES_ARG(name),
                        stubs_name(g, name, PARAMETERS));
         }
         buf_put_text(g->out, "        })\n");
@@ -185,7 +185,7 @@ static void put_tables(const struct stubs *g)
         buf_printf(g->out,
                    "\"_Table[%s]\":\n        return _cast(\"_Table[%s]\", self._ledger.rows(\n"
                    "            self._contract, \"%.*s\", *_first(",
-                   g->rows[i], g->rows[i], TEXT(t->name));
+                   g->rows[i], g->rows[i], BYTES_ARG(t->name));
         put_keys(g, t->keys);
         buf_put_text(g->out, "), **_options))\n");
     }
@@ -199,7 +199,7 @@ static void put_families(const struct stubs *g, const char *call, const char *re
         buf_printf(g->out,
                    "%s:\n        \"\"\"In %.*s.\"\"\"\n"
                    "        return self._ledger.%s(self._contract, \"%.*s\", ",
-                   result, TEXT(f->measure), call, TEXT(f->name));
+                   result, BYTES_ARG(f->measure), call, BYTES_ARG(f->name));
         put_keys(g, f->keys);
         buf_put_text(g->out, f->keys.count > 0 ? ", **_options)\n" : "**_options)\n");
     }
@@ -234,6 +234,6 @@ void stubs_python(const struct schema_reply *s, struct arena *a, struct buf *out
                "        self.rows = _Rows(ledger, contract)\n"
                "        self.balance = _Balance(ledger, contract)\n"
                "        self.statement = _Statement(ledger, contract)\n",
-               TEXT(s->contract.name));
+               BYTES_ARG(s->contract.name));
     put_events(&g, "submit", "Done");
 }

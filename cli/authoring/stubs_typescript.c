@@ -48,7 +48,7 @@ static void put_members(const struct stubs *g, struct schema_fields fields, enum
 {
     for (size_t i = 0; i < fields.count; i++) {
         const struct schema_field *f = &fields.at[i];
-        buf_printf(g->out, "  %.*s%s: ", TEXT(f->name), f->optional ? "?" : "");
+        buf_printf(g->out, "  %.*s%s: ", BYTES_ARG(f->name), f->optional ? "?" : "");
         put_type(g, &f->type, way);
         buf_put_text(g->out, ";\n");
     }
@@ -116,13 +116,13 @@ static void put_events(const struct stubs *g, bool prepared)
             buf_printf(g->out,
                        "    %s: %s: Promise<concordat.Request> =>\n"
                        "      this.#ledger.prepare(this.#contract, \"%.*s\", args, options),\n",
-                       name, parameters, TEXT(e->name));
+                       name, parameters, BYTES_ARG(e->name));
         } else {
             buf_printf(g->out,
                        "  %s%s: Promise<concordat.Done> {\n"
                        "    return this.#ledger.submit(this.#contract, \"%.*s\", args, options);\n"
                        "  }\n",
-                       name, parameters, TEXT(e->name));
+                       name, parameters, BYTES_ARG(e->name));
         }
     }
 }
@@ -146,7 +146,7 @@ static void put_tables(const struct stubs *g)
         if (t->owner.size > 0) {
             continue;
         }
-        buf_printf(g->out, "    %.*s: (\n      keys: ", TEXT(t->name));
+        buf_printf(g->out, "    %.*s: (\n      keys: ", BYTES_ARG(t->name));
         for (size_t count = 0; count <= t->keys.count; count++) {
             buf_put_text(g->out, count == 0 ? "" : " | ");
             put_keys(g, t->keys, count);
@@ -155,7 +155,7 @@ static void put_tables(const struct stubs *g)
                    " = [],\n      options?: concordat.RowsOptions,\n"
                    "    ): concordat.Listing<%s> =>\n"
                    "      this.#ledger.rows<%s>(this.#contract, \"%.*s\", keys, options),\n",
-                   g->rows[i], g->rows[i], TEXT(t->name));
+                   g->rows[i], g->rows[i], BYTES_ARG(t->name));
     }
 }
 
@@ -163,13 +163,13 @@ static void put_balances(const struct stubs *g)
 {
     for (size_t i = 0; i < g->schema->family_count; i++) {
         const struct schema_family *f = &g->schema->families[i];
-        buf_printf(g->out, "    /** In %.*s. */\n    %.*s: (...keys: ", TEXT(f->measure),
-                   TEXT(f->name));
+        buf_printf(g->out, "    /** In %.*s. */\n    %.*s: (...keys: ", BYTES_ARG(f->measure),
+                   BYTES_ARG(f->name));
         put_keys(g, f->keys, f->keys.count);
         buf_printf(g->out,
                    "): Promise<concordat.Amount> =>\n"
                    "      this.#ledger.balance(this.#contract, \"%.*s\", ...keys),\n",
-                   TEXT(f->name));
+                   BYTES_ARG(f->name));
     }
 }
 
@@ -177,13 +177,13 @@ static void put_statements(const struct stubs *g)
 {
     for (size_t i = 0; i < g->schema->family_count; i++) {
         const struct schema_family *f = &g->schema->families[i];
-        buf_printf(g->out, "    %.*s: (\n      keys: ", TEXT(f->name));
+        buf_printf(g->out, "    %.*s: (\n      keys: ", BYTES_ARG(f->name));
         put_keys(g, f->keys, f->keys.count);
         buf_printf(g->out,
                    "%s,\n      options?: concordat.StatementOptions,\n"
                    "    ): AsyncGenerator<concordat.Posting, void> =>\n"
                    "      this.#ledger.statement(this.#contract, \"%.*s\", keys, options),\n",
-                   f->keys.count == 0 ? " = []" : "", TEXT(f->name));
+                   f->keys.count == 0 ? " = []" : "", BYTES_ARG(f->name));
     }
 }
 
@@ -203,7 +203,7 @@ void stubs_typescript(const struct schema_reply *s, struct arena *a, struct buf 
                "    this.#ledger = ledger;\n"
                "    this.#contract = contract;\n"
                "  }\n",
-               g.contract, TEXT(s->contract.name));
+               g.contract, BYTES_ARG(s->contract.name));
     put_events(&g, false);
     buf_put_text(out, "\n  /** Each event as a signed request that is not sent yet. */\n"
                       "  readonly prepare = {\n");

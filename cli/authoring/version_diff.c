@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "cli/common/show.h"
 #include "cli/governance/proposal_diff.h"
+#include "input/json_access.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
 
@@ -146,14 +147,13 @@ void version_diff_print(const json_t *judged)
     const struct reader english = {RULES_ENGLISH, &arena};
     json_array_foreach(json_object_get(judged, "parts"), i, item)
     {
-        if (strncmp(json_string_value(json_object_get(item, "part")), "test ", 5) == 0) {
+        if (strncmp(json_get_text_or_null(item, "part"), "test ", 5) == 0) {
             tests++;
         } else {
             json_array_append(law, item);
         }
     }
-    printf("Against version %lld:\n",
-           (long long)json_integer_value(json_object_get(judged, "against")));
+    printf("Against version %lld:\n", (long long)json_get_int(judged, "against"));
     if (json_array_size(law) > 0 || tests == 0) {
         proposal_diff_print_parts(law, &english);
     }

@@ -15,6 +15,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "clients/core/json_bytes.h"
+#include "input/json_access.h"
 #include "storage/dir.h"
 #include "storage/owner.h"
 #include "storage/smallfile.h"
@@ -127,7 +128,7 @@ err backup_write(const struct backup *b, struct errtext *reterr)
         json_t *item = json_pack("{s:s,s:I,s:o}", "name", f->name, "size", (json_int_t)f->size,
                                  "sha256", show_hex(bytes_of(f->sha256, 32)));
         if (f->mark[0] != '\0') {
-            json_object_set_new(item, "mark", json_string(f->mark));
+            json_set_text(item, "mark", f->mark);
         }
         json_array_append_new(files, item);
     }
@@ -137,13 +138,13 @@ err backup_write(const struct backup *b, struct errtext *reterr)
         "node", b->node, "made_ns", (json_int_t)b->made_ns, "height", (json_int_t)b->height,
         "time_ns", (json_int_t)b->time_ns, "checkpoint_height", (json_int_t)b->checkpoint,
         "cosigned_size", (json_int_t)b->cosigned_size, "files", files);
-    json_object_set_new(document, "purged_height", json_integer((json_int_t)b->purged_height));
-    json_object_set_new(document, "current_ns", json_integer((json_int_t)b->current_ns));
-    json_object_set_new(document, "epoch", json_integer(b->epoch));
-    json_object_set_new(document, "epoch_height", json_integer((json_int_t)b->epoch_height));
+    json_set_int(document, "purged_height", (json_int_t)b->purged_height);
+    json_set_int(document, "current_ns", (json_int_t)b->current_ns);
+    json_set_int(document, "epoch", b->epoch);
+    json_set_int(document, "epoch_height", (json_int_t)b->epoch_height);
     if (b->key_id[0] != '\0') {
-        json_object_set_new(document, "concordat_backup", json_integer(FORMAT_ENCRYPTED));
-        json_object_set_new(document, "key_id", json_string(b->key_id));
+        json_set_int(document, "concordat_backup", FORMAT_ENCRYPTED);
+        json_set_text(document, "key_id", b->key_id);
     }
     return json_write(b->dir, MANIFEST_NAME, document, reterr);
 }
@@ -199,12 +200,12 @@ static bool manifest_take(struct backup *b, json_t *j)
     b->time_ns = (uint64_t)n[2];
     b->checkpoint = (uint64_t)n[3];
     b->cosigned_size = (uint64_t)n[4];
-    b->purged_height = (uint64_t)json_integer_value(json_object_get(j, "purged_height"));
-    b->epoch = (uint32_t)json_integer_value(json_object_get(j, "epoch"));
-    b->epoch_height = (uint64_t)json_integer_value(json_object_get(j, "epoch_height"));
+    b->purged_height = (uint64_t)json_get_int(j, "purged_height");
+    b->epoch = (uint32_t)json_get_int(j, "epoch");
+    b->epoch_height = (uint64_t)json_get_int(j, "epoch_height");
     const json_t *current = json_object_get(j, "current_ns"); /* not written by release 0.2 */
     b->current_ns = current == NULL ? b->made_ns : (uint64_t)json_integer_value(current);
-    const char *key_id = json_string_value(json_object_get(j, "key_id"));
+    const char *key_id = json_get_text_or_null(j, "key_id");
     b->key_id = key_id == NULL ? "" : arena_text(&b->arena, bytes_text(key_id));
     return files_take(b, files);
 }
@@ -238,7 +239,7 @@ err backup_read(const char *dir, struct backup *ret, struct errtext *reterr)
                         MANIFEST_NAME);
     }
     TRY(e);
-    json_int_t format = json_integer_value(json_object_get(document, "concordat_backup"));
+    json_int_t format = json_get_int(document, "concordat_backup");
     if (format > FORMAT_ENCRYPTED) {
         e = err_fail(reterr, ERR_UNSUPPORTED, "%s: written by a newer release: use that one", path);
     } else if (format < FORMAT || !manifest_take(ret, document)) {
@@ -422,9 +423,9 @@ err backup_check_write(const struct backup *b, const struct backup_check *check,
     note_place(b->dir, folder, name);
     owner_adopt(folder);
     if (check->proved) {
-        json_object_set_new(j, "height", json_integer((json_int_t)check->height));
-        json_object_set_new(j, "size", json_integer((json_int_t)check->size));
-        json_object_set_new(j, "time_ns", json_integer((json_int_t)check->time_ns));
+        json_set_int(j, "height", (json_int_t)check->height);
+        json_set_int(j, "size", (json_int_t)check->size);
+        json_set_int(j, "time_ns", (json_int_t)check->time_ns);
     } else {
         json_object_set_new(j, "why", show_text(bytes_text(check->why)));
     }

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "base/utf8.h"
+#include "input/json_access.h"
 
 enum { LINE_BYTES_MAX = 1 << 20, CHARACTER_BYTES_MAX = 4, RECORD_SEPARATOR = 0x1e };
 
@@ -71,7 +72,7 @@ static void set_text(json_t *object, const char *key, const char *text)
 static void set_number(json_t *object, const char *key, uint64_t number)
 {
     if (number > 0) {
-        json_object_set_new(object, key, json_integer((json_int_t)number));
+        json_set_int(object, key, (json_int_t)number);
     }
 }
 

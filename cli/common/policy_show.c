@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "cli/common/show.h"
+#include "input/json_access.h"
 #include "rules/access/policy_model.h"
 #include "rules/access/rights.h"
 #include "rules/model/compile.h"
@@ -138,8 +139,8 @@ static void print_list(const json_t *list, const char *label)
 
 static void print_statement(const json_t *s, const struct reader *r)
 {
-    const char *kind = json_string_value(json_object_get(s, "kind"));
-    const char *title = json_string_value(json_object_get(s, "description"));
+    const char *kind = json_get_text_or_null(s, "kind");
+    const char *title = json_get_text_or_null(s, "description");
     const json_t *readers = json_object_get(s, "readers");
     const bool mandates = strcmp(kind, KINDS[POLICY_REPRESENTATIVES]) == 0;
     const bool sensitive = strcmp(kind, KINDS[POLICY_SENSITIVE]) == 0;
@@ -161,15 +162,14 @@ static void print_statement(const json_t *s, const struct reader *r)
 
 static void print_loss(const json_t *loss, const struct reader *r)
 {
-    printf("\n  %s\n",
-           TOLD(r, WORD_POLICY_LOSES, json_string_value(json_object_get(loss, "party"))));
+    printf("\n  %s\n", TOLD(r, WORD_POLICY_LOSES, json_get_text_or_null(loss, "party")));
     print_list(json_object_get(loss, "data"), words_text(r->language, WORD_POLICY_DATA));
     print_list(json_object_get(loss, "events"), words_text(r->language, WORD_POLICY_EVENTS));
 }
 
 void policy_show_print(const json_t *policy, const struct reader *r)
 {
-    const char *error = json_string_value(json_object_get(policy, "error"));
+    const char *error = json_get_text_or_null(policy, "error");
     const json_t *statements = json_object_get(policy, "statements");
     const json_t *losses = json_object_get(policy, "removes");
     enum word heading = losses != NULL ? WORD_POLICY_REMOVES : WORD_POLICY_ADDS;

@@ -9,6 +9,7 @@
 #include "cli/common/proofs.h"
 #include "clients/core/cosigners.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 
 enum { LIST_BYTES_MAX = 1 << 30 }; /* as much as --unsigned writes */
 
@@ -57,7 +58,7 @@ err request_list_read(struct session *s, const char *path, json_t **ret)
 
 static struct bytes text_of(const json_t *line, const char *name)
 {
-    return session_text(json_string_value(json_object_get(line, name)));
+    return session_text(json_get_text_or_null(line, name));
 }
 
 err request_list_envelope(struct session *s, const json_t *line, struct arena *a,
@@ -93,7 +94,7 @@ err request_list_body(struct events *typed, const json_t *line, struct body *ret
         free(text);
         TRY(e);
     }
-    *ret = (struct body){.atomic = json_is_true(json_object_get(line, "atomic")),
+    *ret = (struct body){.atomic = json_get_bool(line, "atomic"),
                          .events = typed->list + first,
                          .event_count = (uint32_t)(typed->count - first),
                          .on_behalf = text_of(line, "as")};
@@ -134,8 +135,7 @@ static err sign_line(struct events *typed, json_t *line, const struct signers *s
                             "it was changed after it was signed, or is for another ledger");
         }
     }
-    json_object_set_new(line, "signatures",
-                        json_integer(before == NULL ? 0 : before->signature_count));
+    json_set_int(line, "signatures", before == NULL ? 0 : before->signature_count);
     if (signers->count == 0) {
         return err_ok();
     }
@@ -150,8 +150,8 @@ static err sign_line(struct events *typed, json_t *line, const struct signers *s
     TRY(envelope_decode(buf_bytes(&wire), a, &after, &s->why));
     char *text = arena_new(a, base64_length(wire.size) + 1, 1);
     base64_encode(buf_bytes(&wire), text);
-    json_object_set_new(line, "signatures", json_integer(after->signature_count));
-    json_object_set_new(line, "envelope", json_string(text));
+    json_set_int(line, "signatures", after->signature_count);
+    json_set_text(line, "envelope", text);
     return err_ok();
 }
 

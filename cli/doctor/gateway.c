@@ -5,16 +5,12 @@
 
 #include "cli/doctor/instances.h"
 #include "cli/doctor/tool.h"
+#include "input/json_access.h"
 
 /* nginx refuses more than 1 MiB by default. */
 enum { UPLOAD_BYTES = 2 << 20, KEY_PURPOSES_LEVEL = 4 };
 
 #define STATE_DIRECTORY "/var/lib/concordat-gateway"
-
-static bool is_set(const json_t *report, const char *member)
-{
-    return json_is_true(json_object_get(report, member));
-}
 
 static const char *reason_of(struct doctor *d, const struct http_result *r)
 {
@@ -33,8 +29,8 @@ static const char *member_of(struct doctor *d, const struct http_result *r, cons
 static bool check_health(struct doctor *d, const json_t *report)
 {
     const struct diagnosis gateway = doctor_part(d, "gateway");
-    const char *url =
-        doctor_local_url(d, diagnosis_text(report, "listen"), is_set(report, "tls"), "/health");
+    const char *url = doctor_local_url(d, diagnosis_text(report, "listen"),
+                                       json_get_bool(report, "tls"), "/health");
     const struct http_result r = doctor_fetch(d, (struct http_probe){url, .is_local = true});
     if (r.status < 0) {
         diagnosis_add(gateway, DIAGNOSIS_SKIPPED, "install curl", "%s", r.error);
@@ -75,7 +71,7 @@ static void check_proxy(struct doctor *d, const json_t *report)
     const struct diagnosis proxy = doctor_part(d, "proxy");
     const char *url = diagnosis_text(report, "url");
     if (url[0] == '\0') {
-        diagnosis_add(proxy, is_set(report, "pages") ? DIAGNOSIS_PROBLEM : DIAGNOSIS_SKIPPED,
+        diagnosis_add(proxy, json_get_bool(report, "pages") ? DIAGNOSIS_PROBLEM : DIAGNOSIS_SKIPPED,
                       "name a `profile` that has this gateway's URL", "it has no public address");
         return;
     }
@@ -95,8 +91,8 @@ static void check_proxy(struct doctor *d, const json_t *report)
     }
     diagnosis_add(proxy, DIAGNOSIS_OK, NULL, "%s reaches a gateway of this ledger", url);
     check_upload(d, url);
-    if (strncmp(url, "https:", strlen("https:")) == 0 && !is_set(report, "tls") &&
-        !is_set(report, "trusts_proxy")) {
+    if (strncmp(url, "https:", strlen("https:")) == 0 && !json_get_bool(report, "tls") &&
+        !json_get_bool(report, "trusts_proxy")) {
         diagnosis_add(proxy, DIAGNOSIS_PROBLEM, "add the proxy's address to `trusted_proxies`",
                       "all callers share the proxy's rate limit");
     }
@@ -105,14 +101,15 @@ static void check_proxy(struct doctor *d, const json_t *report)
 static void check_sign_up(struct doctor *d, const json_t *report)
 {
     const struct diagnosis part = doctor_part(d, "sign-up");
-    const bool has_registrar = is_set(report, "registrar");
-    if (d->level == 0 || !is_set(report, "pages")) {
+    const bool has_registrar = json_get_bool(report, "registrar");
+    if (d->level == 0 || !json_get_bool(report, "pages")) {
         return;
     }
     if (d->level < KEY_PURPOSES_LEVEL && !has_registrar) {
         diagnosis_add(part, DIAGNOSIS_PROBLEM, "add a `registrar`",
                       "invitations cannot be used: feature level %u needs a registrar", d->level);
-    } else if (d->level >= KEY_PURPOSES_LEVEL && has_registrar && is_set(report, "invitations")) {
+    } else if (d->level >= KEY_PURPOSES_LEVEL && has_registrar &&
+               json_get_bool(report, "invitations")) {
         diagnosis_add(part, DIAGNOSIS_OFF,
                       "set `invitations_only: true` once `concordat party list --without-purpose` "
                       "is short",

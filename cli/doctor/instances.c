@@ -7,7 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/compare.h"
 #include "base/instance.h"
+#include "input/json_access.h"
 
 const char *instance_name(struct arena *a, const char *plain, const char *instance)
 {
@@ -34,11 +36,6 @@ static void add_if_installed(struct arena *a, struct instances *found, const cha
     }
 }
 
-static int by_name(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 struct instances instances_find(struct arena *a)
 {
     glob_t dirs = {0};
@@ -49,7 +46,7 @@ struct instances instances_find(struct arena *a)
         add_if_installed(a, &found, strchr(dirs.gl_pathv[i], '@') + 1);
     }
     globfree(&dirs);
-    qsort(found.names, found.count, sizeof *found.names, by_name);
+    qsort(found.names, found.count, sizeof *found.names, compare_texts);
     return found;
 }
 
@@ -91,12 +88,10 @@ const char *instance_of_profile(struct arena *a, const char *path)
 
 void instance_adapt_remedies(struct arena *a, json_t *findings, const char *instance)
 {
-    for (size_t i = 0; i < json_array_size(findings); i++) {
-        json_t *finding = json_array_get(findings, i);
-        const char *remedy = json_string_value(json_object_get(finding, "remedy"));
+    JSON_EACH (finding, findings) {
+        const char *remedy = json_get_text_or_null(finding, "remedy");
         if (remedy != NULL) {
-            json_object_set_new(finding, "remedy",
-                                json_string(instance_remedy(a, remedy, instance)));
+            json_set_text(finding, "remedy", instance_remedy(a, remedy, instance));
         }
     }
 }

@@ -10,6 +10,7 @@
 #include "cli/governance/govern.h"
 #include "clients/core/addresses.h"
 #include "clients/core/node_table.h"
+#include "input/json_access.h"
 #include "proto/methods.h"
 #include "proto/service.h"
 
@@ -217,10 +218,9 @@ static bool check_credential(struct doctor *d, const struct profile *p)
     }
     const bool is_refused = diagnosis_credential(credential, p) == DIAGNOSIS_REFUSED;
     if (is_refused && d->is_removed) {
-        json_object_set_new(
-            json_array_get(d->findings, json_array_size(d->findings) - 1), "remedy",
-            json_string("none if your institution has left the ledger, as its node "
-                        "has; `concordat institution list` at a member shows that"));
+        json_set_text(json_array_get(d->findings, json_array_size(d->findings) - 1), "remedy",
+                      "none if your institution has left the ledger, as its node "
+                      "has; `concordat institution list` at a member shows that");
     }
     return !is_refused;
 }

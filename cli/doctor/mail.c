@@ -1,6 +1,7 @@
 /* The mail service, which checks its own configuration and reports its queue. */
 #include "cli/doctor/tool.h"
 #include "cli/doctor/verdict.h"
+#include "input/json_access.h"
 
 /* -P: never a package in the working directory. */
 static struct tool_result run_mail(struct doctor *d, const char *config, const char *option)
@@ -28,7 +29,7 @@ static bool check_access(struct doctor *d, const char *config)
  * nothing waits. Returns whether it has added a finding. */
 static bool add_problems(struct doctor *d, const json_t *state)
 {
-    const bool is_idle = json_integer_value(json_object_get(state, "waiting")) == 0;
+    const bool is_idle = json_get_int(state, "waiting") == 0;
     const size_t before = json_array_size(d->findings);
     for (enum mail_problem p = 0; p < MAIL_PROBLEM_COUNT; p++) {
         char text[VERDICT_MAIL_SIZE];
@@ -46,7 +47,7 @@ static bool add_problems(struct doctor *d, const json_t *state)
 static bool add_limit(struct doctor *d, const json_t *file, const json_t *state)
 {
     char queue[VERDICT_MAIL_SIZE];
-    if (json_integer_value(json_object_get(file, "limited_since")) <= 0) {
+    if (json_get_int(file, "limited_since") <= 0) {
         return false;
     }
     diagnosis_add(doctor_part(d, "mail"), DIAGNOSIS_PROBLEM,

@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "clients/core/diagnosis.h"
+#include "input/json_access.h"
 #include "storage/directory_backup.h"
 
 enum {
@@ -49,19 +50,9 @@ __attribute__((format(printf, 4, 5))) static void add(struct subject s, const ch
     require(json_array_append_new(s.findings, finding) == 0);
 }
 
-static json_int_t number(const json_t *object, const char *member)
-{
-    return json_integer_value(json_object_get(object, member));
-}
-
 static bool has_number(const json_t *object, const char *member)
 {
     return json_is_integer(json_object_get(object, member));
-}
-
-static bool is_set(const json_t *object, const char *member)
-{
-    return json_is_true(json_object_get(object, member));
 }
 
 struct verified_backup verdict_backup_of(const struct status_reply *r, const struct node_status *n)
@@ -97,18 +88,18 @@ static void check_ledger_backup(struct subject s, const struct status_reply *r)
 
 static void check_directory(struct subject s, const json_t *directory)
 {
-    if (!json_is_object(directory) || is_set(directory, "empty")) {
+    if (!json_is_object(directory) || json_get_bool(directory, "empty")) {
         return;
     }
-    if (!is_set(directory, "backed_up")) {
+    if (!json_get_bool(directory, "backed_up")) {
         add(s, "directory-backup-missing",
             "set `directory` under `backups` in settings.yaml; see "
             "docs/how-to/operate/back-up-the-directory.md",
             "the people lists and issued documents at %s are in no backup", s.node);
-    } else if (is_set(directory, "damaged")) {
+    } else if (json_get_bool(directory, "damaged")) {
         add(s, "directory-backup-damaged", BACKUP_DAMAGED_REMEDY,
             "the backup of the directory at %s was damaged when it was last read", s.node);
-    } else if (is_set(directory, "overdue")) {
+    } else if (json_get_bool(directory, "overdue")) {
         add(s, "directory-backup-old", "see `journalctl -u concordat-directory-backup`",
             "the backup of the directory at %s, or its verification, is overdue", s.node);
     }
@@ -117,13 +108,14 @@ static void check_directory(struct subject s, const json_t *directory)
 const char *verdict_mail_queue(const json_t *state, char text[VERDICT_MAIL_SIZE])
 {
     char age[VERDICT_DURATION_SIZE];
-    const bool waits = number(state, "waiting") > 0;
-    (void)snprintf(
-        text, VERDICT_MAIL_SIZE, "%lld to send by post, %lld waiting%s%s; unsent warnings: %llu",
-        number(state, "by_post"), number(state, "waiting"), waits ? ", the oldest for " : "",
-        waits ? verdict_duration(number(state, "oldest_age_s"), age) : "",
-        (unsigned long long)number(state, "warnings_waiting") +
-            (unsigned long long)number(state, "warnings_by_post"));
+    const bool waits = json_get_int(state, "waiting") > 0;
+    (void)snprintf(text, VERDICT_MAIL_SIZE,
+                   "%lld to send by post, %lld waiting%s%s; unsent warnings: %llu",
+                   json_get_int(state, "by_post"), json_get_int(state, "waiting"),
+                   waits ? ", the oldest for " : "",
+                   waits ? verdict_duration(json_get_int(state, "oldest_age_s"), age) : "",
+                   (unsigned long long)json_get_int(state, "warnings_waiting") +
+                       (unsigned long long)json_get_int(state, "warnings_by_post"));
     return text;
 }
 
@@ -136,14 +128,14 @@ const char *verdict_mail_problem(const json_t *state, enum mail_problem problem,
     if (problem == MAIL_WARNING_FAILED) {
         (void)snprintf(text, VERDICT_MAIL_SIZE,
                        "has given up warnings of changed bank accounts or addresses: %lld",
-                       number(state, "warnings_failed"));
+                       json_get_int(state, "warnings_failed"));
     } else if (is_stopped && !has_number(state, "silent_s")) {
         (void)snprintf(text, VERDICT_MAIL_SIZE, "has not written the gateway's `mail_status`");
     } else {
-        (void)snprintf(text, VERDICT_MAIL_SIZE, "has %s for %s; %.400s",
-                       is_stopped ? "not run" : "failed",
-                       verdict_duration(number(state, is_stopped ? "silent_s" : "failing_s"), age),
-                       verdict_mail_queue(state, queue));
+        (void)snprintf(
+            text, VERDICT_MAIL_SIZE, "has %s for %s; %.400s", is_stopped ? "not run" : "failed",
+            verdict_duration(json_get_int(state, is_stopped ? "silent_s" : "failing_s"), age),
+            verdict_mail_queue(state, queue));
     }
     return text;
 }
@@ -190,7 +182,7 @@ static void check_gateway(struct subject s, const json_t *gateway, const struct 
     const char *state = diagnosis_text(gateway, "state");
     if (strcmp(state, "unreachable") == 0) {
         add(s, "gateway-unreachable",
-            json_is_true(json_object_get(gateway, "other_ledger"))
+            json_get_bool(gateway, "other_ledger")
                 ? "correct that URL in your profile, or in `other_gateways` of your settings.yaml"
                 : "on its machine, run `systemctl start concordat-gateway`; if it runs, `concordat "
                   "doctor` tries its proxy",
@@ -201,16 +193,16 @@ static void check_gateway(struct subject s, const json_t *gateway, const struct 
             "the gateway of %s does not reach its node", s.node);
     }
     if (has_number(gateway, "certificate_days_left") &&
-        number(gateway, "certificate_days_left") < CERTIFICATE_DAYS_MIN) {
+        json_get_int(gateway, "certificate_days_left") < CERTIFICATE_DAYS_MIN) {
         add(s, "gateway-certificate-expiring",
             "renew it with its issuer, and reload the proxy or the gateway",
             "the certificate of %s has %lld days left", diagnosis_text(gateway, "url"),
-            number(gateway, "certificate_days_left"));
+            json_get_int(gateway, "certificate_days_left"));
     }
-    if (number(gateway, "credential_problems") > 0) {
+    if (json_get_int(gateway, "credential_problems") > 0) {
         add(s, "gateway-credentials", "on its machine, `concordat doctor` names them",
             "credentials of the gateway of %s that fail or expire soon: %lld", s.node,
-            number(gateway, "credential_problems"));
+            json_get_int(gateway, "credential_problems"));
     }
     if (json_is_string(json_object_get(gateway, "withheld"))) {
         add(s, "gateway-withholds",
@@ -227,8 +219,7 @@ static void check_gateway(struct subject s, const json_t *gateway, const struct 
 struct verdict_on_installation verdict_decide(const struct status_reply *r, const json_t *gateways)
 {
     json_t *findings = json_array();
-    for (size_t i = 0; i < json_array_size(gateways); i++) {
-        const json_t *gateway = json_array_get(gateways, i);
+    JSON_EACH (gateway, gateways) {
         check_gateway((struct subject){findings, diagnosis_text(gateway, "node")}, gateway, r);
     }
     if (!lab_is_origin(r->origin)) {
@@ -240,13 +231,11 @@ struct verdict_on_installation verdict_decide(const struct status_reply *r, cons
 
 void verdict_adapt_to_lab(struct arena *a, json_t *findings, const char *profile)
 {
-    for (size_t i = 0; i < json_array_size(findings); i++) {
-        json_t *finding = json_array_get(findings, i);
-        const char *remedy = json_string_value(json_object_get(finding, "remedy"));
+    JSON_EACH (finding, findings) {
+        const char *remedy = json_get_text_or_null(finding, "remedy");
         if (remedy != NULL) {
             const char *node = diagnosis_text(finding, "node");
-            json_object_set_new(finding, "remedy",
-                                json_string(lab_remedy(a, remedy, node, profile)));
+            json_set_text(finding, "remedy", lab_remedy(a, remedy, node, profile));
         }
     }
 }

@@ -11,6 +11,7 @@
 #include "cli/genesis/found_genesis.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 #include "net/address.h"
 #include "net/url.h"
 #include "proto/genesis_hosts.h"
@@ -230,10 +231,10 @@ static json_t *node_json(const struct found_files *f, const struct node_entry *n
      * recognizes a non-hosting member by these fields. */
     if (url != NULL || genesis_nodes_of(g, n->institution) > 1 ||
         genesis_host_count(g) < g->institution_count) {
-        json_object_set_new(node, "institution", json_string(arena_text(a, n->institution)));
+        json_set_text(node, "institution", arena_text(a, n->institution));
     }
     if (url != NULL) {
-        json_object_set_new(node, "gateway", json_string(url));
+        json_set_text(node, "gateway", url);
     }
     return node;
 }
@@ -267,14 +268,13 @@ static void add_people(const struct found_files *f, json_t *profile, struct aren
     for (uint32_t i = 0; i < g->party_count; i++) {
         const char *name = arena_text(a, g->parties[i].name);
         if (is_own(f, g->parties[i].institution)) {
-            json_object_set_new(parties, name,
-                                json_string(arena_printf(a, "parties/%s.key", name)));
+            json_set_text(parties, name, arena_printf(a, "parties/%s.key", name));
         }
     }
     for (uint32_t i = 0; i < in->officer_count; i++) {
         const char *name = arena_text(a, in->officers[i].name);
-        json_object_set_new(officers, arena_printf(a, "%s.%s", f->own.institution, name),
-                            json_string(arena_printf(a, "institution/officer-%s.key", name)));
+        json_set_text(officers, arena_printf(a, "%s.%s", f->own.institution, name),
+                      arena_printf(a, "institution/officer-%s.key", name));
     }
     json_object_set_new(profile, "parties", parties);
     json_object_set_new(profile, "governance",
@@ -322,8 +322,8 @@ static err write_gateway(const struct found_files *f, const char *id, struct are
         "# institution_iban: IBAN\n"
         "# institution_privacy: https://HOST/privacy\n"
         "# institution_accessibility: https://HOST/accessibility\n",
-        f->own.origin, json_string_value(json_object_get(own, "address")), f->own.institution,
-        json_string_value(json_object_get(own, "name")), f->own.institution);
+        f->own.origin, json_get_text_or_null(own, "address"), f->own.institution,
+        json_get_text_or_null(own, "name"), f->own.institution);
     err e = write_authorities(f, "gateway", "", cas, a, reterr);
     if (!failed(e)) {
         e = write_json(founder_path(&f->own, a, "gateway/profile.json"), profile, a, reterr);
@@ -375,8 +375,8 @@ static err write_profile(const struct found_files *f, struct arena *a, struct er
     }
     const char *officer = found_files_officer(f, a);
     if (!failed(e) && officer != NULL) {
-        json_object_set_new(profile, "cert", json_string("officer-tls/officer.crt"));
-        json_object_set_new(profile, "key", json_string("officer-tls/officer.key"));
+        json_set_text(profile, "cert", "officer-tls/officer.crt");
+        json_set_text(profile, "key", "officer-tls/officer.key");
         e = write_json(officer, profile, a, reterr);
     }
     for (size_t i = 0; i < found_genesis_node_count(&f->own, f->genesis, a) && !failed(e); i++) {

@@ -9,6 +9,7 @@
 #include "cli/genesis/genesis_sign.h"
 #include "cli/genesis/genesis_spec.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 
 static void add_texts(json_t *description, const char *key, struct text_list texts)
 {
@@ -34,7 +35,7 @@ err found_genesis_join(const struct found_join *join, struct arena *a, struct ge
                         INSTITUTIONS_MIN);
     }
     json_t *description = json_object();
-    json_object_set_new(description, "zone", json_string(join->zone));
+    json_set_text(description, "zone", join->zone);
     json_object_set_new(description, "public_reading", json_boolean(join->public_reading));
     add_texts(description, "contracts", join->contracts);
     add_texts(description, "measures", join->measures);

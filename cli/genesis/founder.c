@@ -11,6 +11,7 @@
 #include "cli/genesis/genesis_spec.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 
 enum { TEXT_BYTES_MAX = 64 << 10 };
 
@@ -165,7 +166,7 @@ static err describe(struct writing *w, const struct founder_addresses *at, size_
     json_t *nodes = json_array();
     json_t *officers = json_object();
     json_t *parties = json_array();
-    json_object_set_new(root, "origin", json_string(w->f->origin));
+    json_set_text(root, "origin", w->f->origin);
     err e = text_of(w, "institution/ca.crt", &ca);
     e = failed(e) ? e : text_of(w, "institution/governance.key.pub", &governance);
     for (size_t i = 0; i < node_count && !failed(e); i++) {
@@ -208,12 +209,6 @@ err founder_write(const struct founder *f, const struct founder_addresses *nodes
 
 /* ---- reading ---- */
 
-static const char *text_at(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text == NULL ? "" : text;
-}
-
 static err load(const char *path, json_t **ret, struct errtext *reterr)
 {
     json_error_t where;
@@ -226,7 +221,7 @@ static err load(const char *path, json_t **ret, struct errtext *reterr)
             where.line, where.column, where.text);
     }
     if (json_array_size(institutions) != 1 || !json_is_array(json_object_get(root, "nodes")) ||
-        *text_at(root, "origin") == '\0') {
+        *json_get_text(root, "origin") == '\0') {
         json_decref(root);
         return err_fail(reterr, ERR_INVALID,
                         "%s: this is not the file that `concordat founding keygen` makes "
@@ -248,7 +243,7 @@ static err check_certificate(const json_t *ca_text, const json_t *node, const ch
     const char *pem = json_string_value(ca_text);
     err e = cert_from_pem(bytes_text(pem == NULL ? "" : pem), &ca, reterr);
     if (!failed(e)) {
-        e = cert_from_pem(bytes_text(text_at(node, "certificate")), &cert, reterr);
+        e = cert_from_pem(bytes_text(json_get_text(node, "certificate")), &cert, reterr);
     }
     if (!failed(e)) {
         e = cert_signed_by(cert, ca, reterr);
@@ -257,8 +252,8 @@ static err check_certificate(const json_t *ca_text, const json_t *node, const ch
         cert_read_facts(cert, &facts, NULL);
         bool fits = facts.has_identity && facts.identity.kind == IDENTITY_NODE &&
                     strcmp(facts.identity.origin, origin) == 0 &&
-                    strcmp(facts.identity.institution, text_at(node, "institution")) == 0 &&
-                    strcmp(facts.identity.name, text_at(node, "name")) == 0;
+                    strcmp(facts.identity.institution, json_get_text(node, "institution")) == 0 &&
+                    strcmp(facts.identity.name, json_get_text(node, "name")) == 0;
         e = fits ? e : err_fail(reterr, ERR_INVALID, "the node's certificate is for another node");
     }
     cert_free(cert);
@@ -270,19 +265,19 @@ static err check_part(const json_t *part, struct errtext *reterr)
 {
     const json_t *institution = json_array_get(json_object_get(part, "institutions"), 0);
     const json_t *ca = json_array_get(json_object_get(institution, "ca"), 0);
-    const char *name = text_at(institution, "name");
+    const char *name = json_get_text(institution, "name");
     size_t i;
     const json_t *item;
     json_array_foreach(json_object_get(part, "nodes"), i, item)
     {
-        if (strcmp(text_at(item, "institution"), name) != 0) {
+        if (strcmp(json_get_text(item, "institution"), name) != 0) {
             return err_fail(reterr, ERR_INVALID, "it names a node of another institution");
         }
-        TRY(check_certificate(ca, item, text_at(part, "origin"), reterr));
+        TRY(check_certificate(ca, item, json_get_text(part, "origin"), reterr));
     }
     json_array_foreach(json_object_get(part, "parties"), i, item)
     {
-        if (strcmp(text_at(item, "institution"), name) != 0) {
+        if (strcmp(json_get_text(item, "institution"), name) != 0) {
             return err_fail(reterr, ERR_INVALID, "it names a party of another institution");
         }
     }
@@ -311,9 +306,9 @@ static err check_new(const json_t *description, const json_t *part, const char *
     {
         json_array_foreach(json_object_get(part, list), k, item)
         {
-            if (strcmp(text_at(there, "name"), text_at(item, "name")) == 0) {
+            if (strcmp(json_get_text(there, "name"), json_get_text(item, "name")) == 0) {
                 return err_fail(reterr, ERR_CONFLICT, "'%s' is there already, by another file",
-                                text_at(item, "name"));
+                                json_get_text(item, "name"));
             }
         }
     }
@@ -322,14 +317,14 @@ static err check_new(const json_t *description, const json_t *part, const char *
 
 static err merge(json_t *description, json_t *part, struct errtext *reterr)
 {
-    const char *origin = text_at(part, "origin");
+    const char *origin = json_get_text(part, "origin");
     if (json_object_get(description, "origin") == NULL) {
-        json_object_set_new(description, "origin", json_string(origin));
-    } else if (strcmp(text_at(description, "origin"), origin) != 0) {
+        json_set_text(description, "origin", origin);
+    } else if (strcmp(json_get_text(description, "origin"), origin) != 0) {
         return err_fail(reterr, ERR_CONFLICT,
                         "it is for the ledger '%s', the others are for '%s': all need the same "
                         "--origin in `concordat founding keygen`",
-                        origin, text_at(description, "origin"));
+                        origin, json_get_text(description, "origin"));
     }
     TRY(check_new(description, part, "institutions", reterr));
     TRY(check_new(description, part, "parties", reterr));
@@ -338,7 +333,7 @@ static err merge(json_t *description, json_t *part, struct errtext *reterr)
     json_array_foreach(json_object_get(part, "nodes"), i, item)
     {
         json_t *nodes = list_at(description, "nodes");
-        json_object_set_new(item, "id", json_integer((json_int_t)json_array_size(nodes) + 1));
+        json_set_int(item, "id", (json_int_t)json_array_size(nodes) + 1);
         json_array_append(nodes, item);
     }
     json_array_extend(list_at(description, "institutions"), json_object_get(part, "institutions"));

@@ -4,8 +4,6 @@
 
 #include "proto/genesis_hosts.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 #define TWO_VOTERS_EACH                                                                            \
     "with two hosts, each runs two nodes (`concordat founding keygen --second-host HOST`)"
 
@@ -20,7 +18,7 @@ static err name_short_host(const struct genesis *g, err e, struct errtext *reter
                 reterr, e.code,
                 "%.300s. %.*s has only one: it deletes its unused folder, and makes its "
                 "keys again",
-                why.text, TEXT(name));
+                why.text, BYTES_ARG(name));
         }
     }
     return e;
@@ -52,7 +50,7 @@ err genesis_layout_check(const struct genesis *g, struct errtext *reterr)
                 err_fail(reterr, ERR_INVALID,
                          "%.*s would run %u of the %u voters, and so commit requests that no "
                          "other institution has stored: " TWO_VOTERS_EACH,
-                         TEXT(name), voters, g->node_count);
+                         BYTES_ARG(name), voters, g->node_count);
             return name_short_host(g, e, reterr);
         }
     }
@@ -77,8 +75,8 @@ err genesis_addresses_check(const struct node_entry *nodes, uint32_t count, stru
                 return err_fail(reterr, ERR_INVALID,
                                 "%.*s is the address of both %.*s (for %s) and %.*s (for %s): give "
                                 "one of them another host or port",
-                                TEXT(a), TEXT(nodes[k / 2].name), USES[k % 2],
-                                TEXT(nodes[i / 2].name), USES[i % 2]);
+                                BYTES_ARG(a), BYTES_ARG(nodes[k / 2].name), USES[k % 2],
+                                BYTES_ARG(nodes[i / 2].name), USES[i % 2]);
             }
         }
     }

@@ -9,6 +9,7 @@
 #include "crypto/cert.h"
 #include "crypto/sha256.h"
 #include "crypto/sign.h"
+#include "input/json_access.h"
 #include "ledger/state/level.h"
 #include "proto/genesis_hosts.h"
 
@@ -101,8 +102,7 @@ static json_t *node_json(const struct node_entry *n)
                             "certificate_key_sha256", hash_of(n->transport_key).text, "head_key",
                             key_json(n->head_key));
     if (n->next_transport_key.size > 0) {
-        json_object_set_new(ret, "next_certificate_key_sha256",
-                            json_string(hash_of(n->next_transport_key).text));
+        json_set_text(ret, "next_certificate_key_sha256", hash_of(n->next_transport_key).text);
     }
     if (is_set(n->next_head_key)) {
         json_object_set_new(ret, "next_head_key", key_json(n->next_head_key));
@@ -118,7 +118,7 @@ static json_t *contract_json(const struct genesis_file *f, uint32_t i)
     if (f->programs[i] != NULL) {
         const struct rules_facts *facts = rules_program_facts(f->programs[i]);
         json_object_set_new(ret, "name", show_text(facts->contract));
-        json_object_set_new(ret, "version", json_integer((json_int_t)facts->version));
+        json_set_int(ret, "version", (json_int_t)facts->version);
         json_object_set_new(ret, "title", show_text(facts->title));
     }
     if (f->genesis->policies[i].size > 0) {
@@ -169,10 +169,10 @@ static void add_rest(const struct genesis_file *f, json_t *doc)
     json_object_set_new(doc, "contract_texts", texts);
     json_object_set_new(doc, "created", show_time_json(g->created_ns));
     json_object_set_new(doc, "public_reading", json_boolean(g->public_reading));
-    json_object_set_new(doc, "head_interval_ms", json_integer((json_int_t)g->head_interval_ms));
+    json_set_int(doc, "head_interval_ms", (json_int_t)g->head_interval_ms);
     json_object_set_new(doc, "limits", limits_json(&g->limits));
     json_object_set_new(doc, "thresholds", thresholds_json(g));
-    json_object_set_new(doc, "level", json_integer((json_int_t)g->level));
+    json_set_int(doc, "level", (json_int_t)g->level);
     json_object_set_new(doc, "draft", json_boolean(g->draft));
     json_object_set_new(doc, "strict_reads", json_boolean(g->strict_reads));
     genesis_show_add_hosts(g, doc);

@@ -9,6 +9,7 @@
 #include "cli/governance/proposals.h"
 #include "cli/governance/timer_review.h"
 #include "clients/core/contract_fetch.h"
+#include "input/json_access.h"
 #include "rules/tools/grace_risk.h"
 
 /* ---- whether the contract bears a grace period ---- */
@@ -165,34 +166,34 @@ enum { LINES_MAX = 3 };
 
 static uint64_t number_of(const json_t *object, const char *key)
 {
-    return (uint64_t)json_integer_value(json_object_get(object, key));
+    return (uint64_t)json_get_int(object, key);
 }
 
 static const char *count_of(const json_t *part, enum word bound, const struct reader *r)
 {
     const char *count = reader_number(r, number_of(part, "timers"));
-    return json_is_true(json_object_get(part, "complete")) ? count : TOLD(r, bound, count);
+    return json_get_bool(part, "complete") ? count : TOLD(r, bound, count);
 }
 
 static const char *risk_text(const char *contract, const json_t *risk, const struct reader *r)
 {
-    const bool is_price = strcmp(json_string_value(json_object_get(risk, "kind")), "price") == 0;
+    const bool is_price = strcmp(json_get_text_or_null(risk, "kind"), "price") == 0;
     return TOLD(r, is_price ? WORD_GRACE_PRICE : WORD_GRACE_TIMER, contract,
                 arena_printf(r->arena, "%llu", (unsigned long long)number_of(risk, "version")),
                 arena_printf(r->arena, "%llu", (unsigned long long)number_of(risk, "line")),
-                json_string_value(json_object_get(risk, "event")));
+                json_get_text_or_null(risk, "event"));
 }
 
 static size_t make_lines(const json_t *review, const struct reader *r, const char *ret[LINES_MAX])
 {
-    const char *contract = json_string_value(json_object_get(review, "contract"));
+    const char *contract = json_get_text_or_null(review, "contract");
     const json_t *resume = json_object_get(review, "resume");
     const json_t *cancel = json_object_get(review, "cancel");
     if (cancel != NULL) {
         ret[0] = TOLD(r, WORD_CANCEL_TIMERS, contract, count_of(cancel, WORD_UP_TO, r),
                       reader_number(r, number_of(cancel, "waiting")));
         ret[1] = words_text(r->language, WORD_CANCEL_UNSEEN);
-        return json_is_true(json_object_get(cancel, "complete")) ? 1 : 2;
+        return json_get_bool(cancel, "complete") ? 1 : 2;
     }
     if (resume == NULL) {
         return 0;
@@ -209,7 +210,7 @@ static size_t make_lines(const json_t *review, const struct reader *r, const cha
     if (risk != NULL) {
         ret[lines++] = TOLD(r, WORD_WARNING, risk_text(contract, risk, r));
     }
-    if (json_is_true(json_object_get(resume, "same_rules"))) {
+    if (json_get_bool(resume, "same_rules")) {
         ret[lines++] = TOLD(r, WORD_WARNING, TOLD(r, WORD_RESUME_SAME_RULES, contract));
     }
     return lines;

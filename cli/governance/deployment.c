@@ -16,8 +16,6 @@
 #include "ledger/state/level.h"
 #include "proto/service.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 /* A read policy to deploy. */
 struct policy_source {
     const char *path;      /* NULL: there is none */
@@ -176,7 +174,7 @@ static void warn_dropped_policy(struct session *s, const struct rules_facts *nex
                  "warning: version %lld has a read policy and this version has none, so its "
                  "readers lose access; `concordat contract get %.*s --version %lld --policy` "
                  "prints it",
-                 (long long)next->replaces, TEXT(next->contract), (long long)next->replaces);
+                 (long long)next->replaces, BYTES_ARG(next->contract), (long long)next->replaces);
     }
 }
 

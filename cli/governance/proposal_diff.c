@@ -18,11 +18,10 @@
 #include "cli/governance/version_list.h"
 #include "cli/governance/version_review.h"
 #include "clients/core/node_table.h"
+#include "input/json_access.h"
 #include "rules/explain/placeholders.h"
 #include "rules/modules/notice.h"
 #include "rules/rules.h"
-
-#define TEXT(b) (int)(b).size, (const char *)(b).data
 
 enum { PART_LINES_COMPARED_MAX = 1000 }; /* of longer parts all lines are shown: old, then new */
 enum { BRACES_FOLLOWED_MAX = 64 };
@@ -187,7 +186,7 @@ static void say_line(json_t *lines, char sign, struct line line, bool nested)
 {
     struct buf text;
     buf_init(&text, SIZE_MAX / 2);
-    buf_printf(&text, "%c %.*s", sign, TEXT(line.text));
+    buf_printf(&text, "%c %.*s", sign, BYTES_ARG(line.text));
     for (const struct line *in = line.inside; nested && in != NULL; in = in->inside) {
         buf_put_text(&text, in == line.inside ? "  // inside: " : ", inside: ");
         buf_put_bytes(&text, without_braces(in->text));
@@ -350,7 +349,7 @@ static uint64_t number_after(struct bytes heading, const char *name)
 {
     char text[24];
     const struct bytes word = word_after(heading, name);
-    snprintf(text, sizeof text, "%.*s", TEXT(word));
+    snprintf(text, sizeof text, "%.*s", BYTES_ARG(word));
     return strtoull(text, NULL, 10);
 }
 
@@ -435,10 +434,9 @@ static void fill_titles(struct session *s, struct bytes text, json_t *parts, boo
     struct rules_registry *registry = NULL;
     struct rules_program *program = NULL;
     struct rules_diag diag;
-    for (size_t i = 0; i < json_array_size(parts); i++) {
-        json_t *part = json_array_get(parts, i);
-        const char *title = json_string_value(json_object_get(part, "part"));
-        const char *change = json_string_value(json_object_get(part, "change"));
+    JSON_EACH (part, parts) {
+        const char *title = json_get_text_or_null(part, "part");
+        const char *change = json_get_text_or_null(part, "change");
         if (strncmp(title, "clause ", 7) != 0 || strchr(title, '{') == NULL ||
             (strcmp(change, "gone") == 0) != of_removed) {
             continue;
@@ -480,8 +478,7 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     fill_titles(s, text, json_object_get(ret->json, "parts"), false);
     fill_titles(s, old, json_object_get(ret->json, "parts"), true);
     if (replaced != NULL && replaced->contract.version != replaces) {
-        json_object_set_new(ret->json, "compared_with",
-                            json_integer((json_int_t)replaced->contract.version));
+        json_set_int(ret->json, "compared_with", (json_int_t)replaced->contract.version);
     }
     json_object_set_new(ret->json, "provenance",
                         provenance_json(text, proposal_argument(p, "policy")));
@@ -603,7 +600,7 @@ static void print_titles(const json_t *parts, const struct reader *r)
     printf("\n%s\n", words_text(r->language, WORD_NEW_CONTRACT));
     json_array_foreach(parts, i, part)
     {
-        const char *title = json_string_value(json_object_get(part, "part"));
+        const char *title = json_get_text_or_null(part, "part");
         if (strncmp(title, "clause ", 7) == 0) {
             printf("  %s\n", title);
         }
@@ -618,11 +615,11 @@ void proposal_diff_print_parts(const json_t *parts, const struct reader *r)
     const json_t *line;
     json_array_foreach(parts, i, part)
     {
-        const char *change = json_string_value(json_object_get(part, "change"));
+        const char *change = json_get_text_or_null(part, "change");
         const enum word word = strcmp(change, "new") == 0    ? WORD_PART_NEW
                                : strcmp(change, "gone") == 0 ? WORD_PART_GONE
                                                              : WORD_PART_CHANGED;
-        printf("\n%s\n", TOLD(r, word, json_string_value(json_object_get(part, "part"))));
+        printf("\n%s\n", TOLD(r, word, json_get_text_or_null(part, "part")));
         json_array_foreach(json_object_get(part, "lines"), k, line)
         {
             printf("  %s\n", json_string_value(line));
@@ -635,8 +632,8 @@ void proposal_diff_print_parts(const json_t *parts, const struct reader *r)
 
 static const char *two_words(const json_t *both, const struct reader *r, enum word words)
 {
-    const json_int_t before = json_integer_value(json_object_get(both, "before"));
-    const json_int_t after = json_integer_value(json_object_get(both, "after"));
+    const json_int_t before = json_get_int(both, "before");
+    const json_int_t after = json_get_int(both, "after");
     return TOLD(r, words, reader_number(r, (uint64_t)before), reader_number(r, (uint64_t)after));
 }
 
@@ -650,7 +647,7 @@ static const char *host_words(const json_t *name, enum host_warning which, const
 
 const char *proposal_diff_membership(const struct proposal_diff *d, const struct reader *r)
 {
-    const char *stop = json_string_value(json_object_get(d->json, "receipts_stop"));
+    const char *stop = json_get_text_or_null(d->json, "receipts_stop");
     const json_t *receipts = json_object_get(d->json, "receipt_failures_survived");
     const char *node = "";
     if (d->after.wish != NODE_WISH_UNSPECIFIED) {

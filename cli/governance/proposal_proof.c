@@ -17,6 +17,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/proof.h"
 #include "crypto/sha256.h"
+#include "input/json_access.h"
 #include "rules/rules.h"
 #include "verify/verify.h"
 
@@ -48,12 +49,11 @@ static bool is_deployment(const struct proposal_shown *p)
 static void put_changed_lines(const json_t *parts, struct buf *text)
 {
     size_t count = 0;
-    for (size_t i = 0; i < json_array_size(parts); i++) {
-        const json_t *part = json_array_get(parts, i);
+    JSON_EACH (part, parts) {
         const json_t *lines = json_object_get(part, "lines");
         if (count < CHANGED_LINES_MAX) {
-            buf_printf(text, "%s (%s)\n", json_string_value(json_object_get(part, "part")),
-                       json_string_value(json_object_get(part, "change")));
+            buf_printf(text, "%s (%s)\n", json_get_text_or_null(part, "part"),
+                       json_get_text_or_null(part, "change"));
         }
         for (size_t k = 0; k < json_array_size(lines); k++) {
             if (count++ < CHANGED_LINES_MAX) {
@@ -160,7 +160,7 @@ static err read_file(const char *path, struct arena *a, struct bytes *ret, struc
 
 static const char *text_of(const json_t *file, const char *key, struct arena *a)
 {
-    const char *text = json_string_value(json_object_get(file, key));
+    const char *text = json_get_text_or_null(file, key);
     return arena_printf(a, "%s", text == NULL ? "" : text);
 }
 
@@ -176,7 +176,7 @@ static err read_parts(const char *path, struct arena *a, struct parts *ret, stru
     *ret = (struct parts){.receipt = bytes_text(text_of(file, "receipt", a)),
                           .effects = bytes_text(text_of(file, "effects", a)),
                           .remarks = text_of(file, "remarks", a),
-                          .level = (uint32_t)json_integer_value(json_object_get(file, "level"))};
+                          .level = (uint32_t)json_get_int(file, "level")};
     json_decref(file);
     if (!known || failed(base64_decode(encoded, request, &size))) {
         return err_fail(reterr, ERR_INVALID, "%s is no file of `concordat proposal export`", path);

@@ -9,12 +9,11 @@
 #include "cli/governance/pauses.h"
 #include "cli/governance/predecessors.h"
 #include "cli/governance/sentences.h"
+#include "input/json_access.h"
 #include "ledger/governance/proposals.h"
 #include "rules/rules.h"
 
 enum { WHAT_SIZE = 200, VALUE_SHOWN = 60 };
-
-#define TEXT(b) (int)(b).size, (const char *)(b).data
 
 err proposals_ask(struct session *s, const struct list_proposals_request *q,
                   struct list_proposals_reply **ret)
@@ -81,10 +80,10 @@ static void what_of(const struct proposal_shown *p, char ret[WHAT_SIZE])
     size_t at = 0;
     bool more = false;
     if (heading.size > 0) {
-        snprintf(ret, WHAT_SIZE, "%.*s", TEXT(heading));
+        snprintf(ret, WHAT_SIZE, "%.*s", BYTES_ARG(heading));
         return;
     }
-    int used = snprintf(ret, WHAT_SIZE, "%.*s", TEXT(p->action));
+    int used = snprintf(ret, WHAT_SIZE, "%.*s", BYTES_ARG(p->action));
     while (!failed(rules_args_next(p->args, &at, &arg, &more)) && more && used < WHAT_SIZE) {
         char *to = ret + used;
         const size_t room = (size_t)(WHAT_SIZE - used);
@@ -93,9 +92,9 @@ static void what_of(const struct proposal_shown *p, char ret[WHAT_SIZE])
             pause_grace_print(arg.number, grace);
             used += snprintf(to, room, " grace %s", grace);
         } else if (arg.kind == RULES_ARG_INT) {
-            used += snprintf(to, room, " %.*s %lld", TEXT(arg.name), (long long)arg.number);
+            used += snprintf(to, room, " %.*s %lld", BYTES_ARG(arg.name), (long long)arg.number);
         } else if (arg.kind == RULES_ARG_TEXT && arg.bytes.size <= VALUE_SHOWN) {
-            used += snprintf(to, room, " %.*s %.*s", TEXT(arg.name), TEXT(arg.bytes));
+            used += snprintf(to, room, " %.*s %.*s", BYTES_ARG(arg.name), BYTES_ARG(arg.bytes));
         }
     }
 }
@@ -208,7 +207,7 @@ json_t *proposal_json(const struct proposal_shown *p)
         json_object_set_new(j, "vetoed", json_true());
     }
     if (p->after != 0) {
-        json_object_set_new(j, "after", json_integer((json_int_t)p->after));
+        json_set_int(j, "after", (json_int_t)p->after);
         json_object_set_new(j, "waiting", json_boolean(p->waiting));
     }
     if (p->state == PROPOSAL_STATE_FAILED) {
@@ -225,7 +224,7 @@ void proposal_print_line(const struct proposal_shown *p)
     what_of(p, what);
     show_time(p->ended_ns != 0 ? p->ended_ns : p->closes_ns, closes);
     printf("%6llu  %-9s  %-14.*s  %u of %-2u  %.16s  %s", (unsigned long long)p->number,
-           proposal_state_name(p->state), TEXT(p->institution), proposal_agreed(p), p->needed,
+           proposal_state_name(p->state), BYTES_ARG(p->institution), proposal_agreed(p), p->needed,
            closes, what);
     if (p->waiting) {
         printf(" (waits for %llu)", (unsigned long long)p->after);
@@ -241,7 +240,7 @@ static void print_votes(const struct proposal_shown *p, const struct reader *r, 
     for (size_t i = 0; i < p->vote_count; i++) {
         if (p->votes[i].ballot == ballot) {
             names = arena_printf(r->arena, "%s%s%.*s", names == NULL ? "" : names,
-                                 names == NULL ? "" : ", ", TEXT(p->votes[i].institution));
+                                 names == NULL ? "" : ", ", BYTES_ARG(p->votes[i].institution));
         }
     }
     if (names != NULL) {
@@ -279,7 +278,7 @@ void proposal_print_content(const struct proposal_shown *p, const struct reader 
     }
     const struct bytes positions = proposal_argument(p, "positions");
     if (positions.size > VALUE_SHOWN) {
-        printf("  positions %.*s\n", TEXT(positions));
+        printf("  positions %.*s\n", BYTES_ARG(positions));
     }
     print_sentences(sentences_change(p, r));
     if (p->note.size > 0) {

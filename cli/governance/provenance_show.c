@@ -2,6 +2,7 @@
 
 #include "cli/common/command.h"
 #include "cli/template/provenance.h"
+#include "input/json_access.h"
 
 static const char *const STATUS[] = {[PROVENANCE_NONE] = "none",
                                      [PROVENANCE_UNKNOWN] = "unknown",
@@ -72,16 +73,11 @@ json_t *provenance_json(struct bytes contract, struct bytes policy)
     return j;
 }
 
-static const char *text_of(const json_t *object, const char *key)
-{
-    return json_string_value(json_object_get(object, key));
-}
-
 static void warn_of_policy(const json_t *origin, const struct reader *r)
 {
-    if (strcmp(text_of(origin, "policy"), "custom") == 0) {
+    if (strcmp(json_get_text_or_null(origin, "policy"), "custom") == 0) {
         printf("%s\n", words_text(r->language, WORD_TEMPLATE_POLICY));
-    } else if (json_is_true(json_object_get(origin, "lacks_policy"))) {
+    } else if (json_get_bool(origin, "lacks_policy")) {
         printf("%s\n", words_text(r->language, WORD_TEMPLATE_NO_POLICY));
     }
 }
@@ -89,30 +85,29 @@ static void warn_of_policy(const json_t *origin, const struct reader *r)
 static void print_verified(const json_t *p, const struct reader *r)
 {
     const json_t *settings = json_object_get(p, "settings");
-    const json_int_t version = json_integer_value(json_object_get(p, "template_version"));
+    const json_int_t version = json_get_int(p, "template_version");
     printf("\n%s\n",
-           TOLD(r, WORD_TEMPLATE_VERIFIED, text_of(p, "template"),
+           TOLD(r, WORD_TEMPLATE_VERIFIED, json_get_text_or_null(p, "template"),
                 reader_number(r, (uint64_t)version), reader_number(r, json_array_size(settings))));
-    for (size_t i = 0; i < json_array_size(settings); i++) {
-        const json_t *s = json_array_get(settings, i);
-        printf("  %s: %s\n", text_of(s, "key"), text_of(s, "value"));
+    JSON_EACH (s, settings) {
+        printf("  %s: %s\n", json_get_text_or_null(s, "key"), json_get_text_or_null(s, "value"));
     }
     const json_t *violations = json_object_get(p, "violations");
-    for (size_t i = 0; i < json_array_size(violations); i++) {
-        const json_t *v = json_array_get(violations, i);
-        printf("%s\n", TOLD(r, WORD_TEMPLATE_VIOLATION, text_of(v, "key"), text_of(v, "value"),
-                            text_of(v, "condition")));
+    JSON_EACH (v, violations) {
+        printf("%s\n",
+               TOLD(r, WORD_TEMPLATE_VIOLATION, json_get_text_or_null(v, "key"),
+                    json_get_text_or_null(v, "value"), json_get_text_or_null(v, "condition")));
     }
-    if (text_of(p, "merged_signers")[0] != '\0') {
-        printf("%s\n", TOLD(r, WORD_TEMPLATE_SIGNERS, text_of(p, "merged_signers")));
+    if (json_get_text_or_null(p, "merged_signers")[0] != '\0') {
+        printf("%s\n", TOLD(r, WORD_TEMPLATE_SIGNERS, json_get_text_or_null(p, "merged_signers")));
     }
     warn_of_policy(p, r);
 }
 
 static void print_delivered(const json_t *file, const struct reader *r)
 {
-    const char *name = text_of(file, "name");
-    const char *release = text_of(file, "release");
+    const char *name = json_get_text_or_null(file, "name");
+    const char *release = json_get_text_or_null(file, "release");
     printf("\n%s\n", release == NULL ? TOLD(r, WORD_BUNDLED_CURRENT, name)
                                      : TOLD(r, WORD_BUNDLED_EARLIER, name, release));
     warn_of_policy(file, r);
@@ -120,7 +115,7 @@ static void print_delivered(const json_t *file, const struct reader *r)
 
 bool provenance_print(const json_t *provenance, const struct reader *r)
 {
-    const char *status = text_of(provenance, "status");
+    const char *status = json_get_text_or_null(provenance, "status");
     if (strcmp(status, STATUS[PROVENANCE_VERIFIED]) == 0) {
         print_verified(provenance, r);
         return true;
@@ -131,7 +126,7 @@ bool provenance_print(const json_t *provenance, const struct reader *r)
         printf("\n%s\n", words_text(r->language, WORD_TEMPLATE_MODIFIED));
     } else if (strcmp(status, STATUS[PROVENANCE_UNKNOWN]) == 0) {
         printf("\n%s\n", words_text(r->language, WORD_TEMPLATE_UNKNOWN));
-    } else if (!json_is_true(json_object_get(provenance, "has_tests"))) {
+    } else if (!json_get_bool(provenance, "has_tests")) {
         printf("\n%s\n", words_text(r->language, WORD_UNTESTED));
     }
     return false;
@@ -139,7 +134,7 @@ bool provenance_print(const json_t *provenance, const struct reader *r)
 
 static const char *policy_words(const json_t *origin)
 {
-    const char *policy = text_of(origin, "policy");
+    const char *policy = json_get_text_or_null(origin, "policy");
     return strcmp(policy, "template") == 0 ? "with its read policy"
            : strcmp(policy, "none") == 0   ? "without a read policy"
                                            : "but with ANOTHER read policy";
@@ -149,32 +144,33 @@ static void complain_of_verified(const json_t *p)
 {
     const json_t *settings = json_object_get(p, "settings");
     const json_t *violations = json_object_get(p, "violations");
-    complain(
-        EXIT_DONE, "  verified: template %s version %lld, %s; settings:", text_of(p, "template"),
-        (long long)json_integer_value(json_object_get(p, "template_version")), policy_words(p));
-    for (size_t i = 0; i < json_array_size(settings); i++) {
-        const json_t *s = json_array_get(settings, i);
-        complain(EXIT_DONE, "    %s: %s", text_of(s, "key"), text_of(s, "value"));
+    complain(EXIT_DONE, "  verified: template %s version %lld, %s; settings:",
+             json_get_text_or_null(p, "template"), (long long)json_get_int(p, "template_version"),
+             policy_words(p));
+    JSON_EACH (s, settings) {
+        complain(EXIT_DONE, "    %s: %s", json_get_text_or_null(s, "key"),
+                 json_get_text_or_null(s, "value"));
     }
-    for (size_t i = 0; i < json_array_size(violations); i++) {
-        const json_t *v = json_array_get(violations, i);
-        complain(EXIT_DONE, "  warning: %s is %s, which violates %s", text_of(v, "key"),
-                 text_of(v, "value"), text_of(v, "condition"));
+    JSON_EACH (v, violations) {
+        complain(EXIT_DONE, "  warning: %s is %s, which violates %s",
+                 json_get_text_or_null(v, "key"), json_get_text_or_null(v, "value"),
+                 json_get_text_or_null(v, "condition"));
     }
-    if (text_of(p, "merged_signers")[0] != '\0') {
-        complain(EXIT_DONE, "  one party signs in two roles for: %s", text_of(p, "merged_signers"));
+    if (json_get_text_or_null(p, "merged_signers")[0] != '\0') {
+        complain(EXIT_DONE, "  one party signs in two roles for: %s",
+                 json_get_text_or_null(p, "merged_signers"));
     }
 }
 
 void provenance_complain(const json_t *provenance)
 {
-    const char *status = text_of(provenance, "status");
+    const char *status = json_get_text_or_null(provenance, "status");
     const json_t *file = json_object_get(provenance, "delivered");
     if (strcmp(status, STATUS[PROVENANCE_VERIFIED]) == 0) {
         complain_of_verified(provenance);
     } else if (file != NULL) {
-        complain(EXIT_DONE, "  verified: the delivered contract %s, %s", text_of(file, "name"),
-                 policy_words(file));
+        complain(EXIT_DONE, "  verified: the delivered contract %s, %s",
+                 json_get_text_or_null(file, "name"), policy_words(file));
     } else if (strcmp(status, STATUS[PROVENANCE_MODIFIED]) == 0) {
         complain(EXIT_DONE, "  warning: it differs from the template that it names");
     } else if (strcmp(status, STATUS[PROVENANCE_UNKNOWN]) == 0) {

@@ -5,6 +5,7 @@
 #include "cli/common/policy_show.h"
 #include "cli/template/template.h"
 #include "cli/template/tokens.h"
+#include "input/json_access.h"
 #include "rules/access/rights.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
@@ -116,7 +117,7 @@ static const char *meaning_of(struct rights *r, const char *reader)
 
 static void add_statement(struct rights *r, const json_t *statement)
 {
-    const char *kind = json_string_value(json_object_get(statement, "kind"));
+    const char *kind = json_get_text_or_null(statement, "kind");
     const json_t *readers = json_object_get(statement, "readers");
     const json_t *data = json_object_get(statement, "data");
     const bool secret = strcmp(kind, "secret") == 0;

@@ -7,6 +7,7 @@
 #include "cli/common/request_list.h"
 #include "cli/common/show.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 
 #define GOVERNANCE "ledger"
 
@@ -17,7 +18,7 @@ bool request_file_is_governance_list(const char *path)
     json_t *line =
         request_list_is(path) ? json_load_file(path, JSON_DISABLE_EOF_CHECK, NULL) : NULL;
     const json_t *event = json_array_get(json_object_get(line, "events"), 0);
-    const char *contract = json_string_value(json_object_get(event, "contract"));
+    const char *contract = json_get_text_or_null(event, "contract");
     const bool is_governance = contract != NULL && strcmp(contract, GOVERNANCE) == 0;
     json_decref(line);
     return is_governance;

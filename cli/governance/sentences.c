@@ -10,8 +10,6 @@
 #include "cli/governance/proposals.h"
 #include "rules/rules.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 enum { KEY_SIZE = 128, SENTENCE_BYTES_MAX = 1 << 20 };
 
 static const struct {
@@ -85,15 +83,15 @@ static const char *action_row(const struct proposal_shown *p, const struct reade
     struct rules_arg arg;
     size_t at = 0;
     bool more = false;
-    const char *name = arena_printf(r->arena, "%s.%.*s", part, TEXT(p->action));
+    const char *name = arena_printf(r->arena, "%s.%.*s", part, BYTES_ARG(p->action));
     const char *found = NULL;
     while (found == NULL && !failed(rules_args_next(p->args, &at, &arg, &more)) && more) {
         if (arg.kind == RULES_ARG_INT) {
-            found = row(r, "%s.%.*s.%lld", name, TEXT(arg.name), (long long)arg.number);
+            found = row(r, "%s.%.*s.%lld", name, BYTES_ARG(arg.name), (long long)arg.number);
         } else if (arg.kind == RULES_ARG_TEXT && arg.bytes.size > 0) {
-            found = row(r, "%s.%.*s.%.*s", name, TEXT(arg.name), TEXT(arg.bytes));
+            found = row(r, "%s.%.*s.%.*s", name, BYTES_ARG(arg.name), BYTES_ARG(arg.bytes));
         }
-        found = found != NULL ? found : row(r, "%s.%.*s", name, TEXT(arg.name));
+        found = found != NULL ? found : row(r, "%s.%.*s", name, BYTES_ARG(arg.name));
     }
     return found != NULL ? found : row(r, "%s", name);
 }
@@ -213,7 +211,7 @@ static void add_votes(struct sentences *all, const struct voting_rule *rule, con
     const char *required = "";
     for (size_t i = 0; i < rule->required_count; i++) {
         required = arena_printf(r->arena, "%s%s%.*s", required, i > 0 ? ", " : "",
-                                TEXT(rule->required[i]));
+                                BYTES_ARG(rule->required[i]));
     }
     add(all, FILL(r, row(r, "rule.%s", rule->required_count > 0 ? "required" : "needed"),
                   {"institutions", required}, {"needed", reader_number(r, rule->needed)},

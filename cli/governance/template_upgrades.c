@@ -8,6 +8,7 @@
 #include "cli/template/header.h"
 #include "cli/template/provenance.h"
 #include "cli/template/values.h"
+#include "input/json_access.h"
 #include "ledger/governance/proposals.h"
 #include "ledger/state/level.h"
 
@@ -138,10 +139,8 @@ static json_t *settings_by_key(struct bytes text)
     json_t *provenance = provenance_json(text, bytes_text(""));
     const json_t *list = json_object_get(provenance, "settings");
     json_t *values = list == NULL ? NULL : json_object();
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *one = json_array_get(list, i);
-        json_object_set(values, json_string_value(json_object_get(one, "key")),
-                        json_object_get(one, "value"));
+    JSON_EACH (one, list) {
+        json_object_set(values, json_get_text_or_null(one, "key"), json_object_get(one, "value"));
     }
     json_object_del(values, "effective");
     json_decref(provenance);
@@ -150,7 +149,7 @@ static json_t *settings_by_key(struct bytes text)
 
 static const char *copy_value(const json_t *values, const char *key, struct arena *a)
 {
-    const char *value = json_string_value(json_object_get(values, key));
+    const char *value = json_get_text_or_null(values, key);
     return value == NULL ? NULL : arena_printf(a, "%s", value);
 }
 

@@ -12,6 +12,7 @@
 #include "cli/governance/restoration.h"
 #include "cli/governance/timer_review.h"
 #include "clients/core/contract_fetch.h"
+#include "input/json_access.h"
 #include "rules/tools/lint.h"
 #include "rules/tools/timer_chains.h"
 
@@ -206,8 +207,8 @@ static void drop_handed_over(json_t *review, const struct predecessor *before)
     json_t *kept = json_object_get(review, "kept_roles");
     for (size_t i = json_array_size(kept); i-- > 0;) {
         const json_t *one = json_array_get(kept, i);
-        const char *party = json_string_value(json_object_get(one, "party"));
-        const char *contract = json_string_value(json_object_get(one, "contract"));
+        const char *party = json_get_text_or_null(one, "party");
+        const char *contract = json_get_text_or_null(one, "contract");
         const struct predecessor *p = predecessors_find(before, bytes_text(contract));
         if (p != NULL && memmem(p->text.data, p->text.size, party, strlen(party)) == NULL) {
             json_array_remove(kept, i);
@@ -290,7 +291,7 @@ static void print_restoration(struct printer *p, const json_t *one)
     const char *version = text_of(p, one, "version");
     const json_t *widening = json_object_get(one, "widening");
     const json_t *unmarked = json_object_get(widening, "not_sensitive");
-    const bool same_policy = json_is_true(json_object_get(one, "same_policy"));
+    const bool same_policy = json_get_bool(one, "same_policy");
     const char *reader;
     json_t *data;
     say(p, TOLD(r, same_policy ? WORD_RESTORES : WORD_RESTORES_RULES, version,
@@ -335,16 +336,14 @@ static void print_timers(struct printer *p, const json_t *timers)
     const struct reader *r = p->reader;
     const json_t *groups = json_object_get(timers, "groups");
     const bool incomplete = json_is_false(json_object_get(timers, "complete"));
-    for (size_t i = 0; i < json_array_size(groups); i++) {
-        const json_t *g = json_array_get(groups, i);
+    JSON_EACH (g, groups) {
         const enum word word = reason_word(text_of(p, g, "reason"));
-        const char *count =
-            reader_number(r, (uint64_t)json_integer_value(json_object_get(g, "count")));
+        const char *count = reader_number(r, (uint64_t)json_get_int(g, "count"));
         const char *events = joined(p, json_object_get(g, "events"));
         const char *line = TOLD(r, word, incomplete ? TOLD(r, WORD_AT_LEAST, count) : count,
                                 events[0] == '\0' ? "" : arena_printf(r->arena, " (%s)", events),
                                 text_of(p, g, "version"), text_of(p, g, "date"));
-        if (word == WORD_TIMERS_EARLIER && !json_is_true(json_object_get(g, "dated"))) {
+        if (word == WORD_TIMERS_EARLIER && !json_get_bool(g, "dated")) {
             line = arena_printf(
                 r->arena, "%s; %s", line,
                 TOLD(r, WORD_TIMERS_REMEDY, text_of(p, g, "first_legal"), p->contract));
@@ -374,13 +373,11 @@ static void print_review(const json_t *review, struct printer *p)
         warn(p, TOLD(p->reader, WORD_SHADOWED, text_of(p, shadowed, "version"),
                      text_of(p, shadowed, "by"), text_of(p, shadowed, "effective")));
     }
-    for (size_t i = 0; i < json_array_size(loops); i++) {
-        const json_t *loop = json_array_get(loops, i);
+    JSON_EACH (loop, loops) {
         warn(p, TOLD(p->reader, WORD_TIMERS_MULTIPLY, text_of(p, loop, "version"),
                      text_of(p, loop, "line"), text_of(p, loop, "event")));
     }
-    for (size_t i = 0; i < json_array_size(stale); i++) {
-        const json_t *one = json_array_get(stale, i);
+    JSON_EACH (one, stale) {
         warn(p, TOLD(p->reader, WORD_TIMERS_STALE_TERM, text_of(p, one, "version"),
                      text_of(p, one, "line"), text_of(p, one, "event"), text_of(p, one, "term")));
     }

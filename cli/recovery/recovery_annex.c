@@ -9,6 +9,7 @@
 #include "base/require.h"
 #include "cli/common/show.h"
 #include "cli/recovery/recovery_members.h"
+#include "input/json_access.h"
 #include "ledger/governance/proposals.h"
 #include "ledger/state/brakes.h"
 #include "ledger/state/contracts.h"
@@ -152,8 +153,7 @@ static err pauses_list(json_t *pauses, const struct recovery_source *base, struc
 static void undone_add(json_t *undone, const struct ledger_record *r)
 {
     json_t *effects = show_parsed(r->effects_json);
-    for (size_t i = 0; i < json_array_size(effects); i++) {
-        const json_t *effect = json_array_get(effects, i);
+    JSON_EACH (effect, effects) {
         const char *name = json_string_value(json_array_get(effect, 0));
         json_t *details = json_array();
         for (size_t k = EFFECT_ARGUMENTS_FROM; k < json_array_size(effect); k++) {
@@ -233,23 +233,12 @@ bool recovery_annex_is_needed(const json_t *annex)
 
 /* ---- printing ---- */
 
-static long long number_of(const json_t *object, const char *key)
-{
-    return json_integer_value(json_object_get(object, key));
-}
-
-static const char *text_of(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text == NULL ? "" : text;
-}
-
 static void proposals_print(const json_t *list, const char *heading)
 {
     for (size_t i = 0; i < json_array_size(list); i++) {
         const json_t *p = json_array_get(list, i);
-        printf("%s    proposal %lld of %s: %s\n", i == 0 ? heading : "", number_of(p, "number"),
-               text_of(p, "institution"), text_of(p, "action"));
+        printf("%s    proposal %lld of %s: %s\n", i == 0 ? heading : "", json_get_int(p, "number"),
+               json_get_text(p, "institution"), json_get_text(p, "action"));
     }
 }
 
@@ -258,10 +247,10 @@ static void abandoned_print(const json_t *abandoned, uint64_t base_time_ns)
     char from[SHOW_TIME_SIZE];
     show_time(base_time_ns, from);
     printf("  GIVEN UP: everything after %s, until %s\n    blocks: %lld, records: %lld", from,
-           text_of(abandoned, "until"), number_of(abandoned, "blocks"),
-           number_of(abandoned, "records"));
+           json_get_text(abandoned, "until"), json_get_int(abandoned, "blocks"),
+           json_get_int(abandoned, "records"));
     if (json_is_integer(json_object_get(abandoned, "requests"))) {
-        printf(", requests: %lld\n", number_of(abandoned, "requests"));
+        printf(", requests: %lld\n", json_get_int(abandoned, "requests"));
     } else {
         puts("\n    Some were pruned, so not all of their erasures and revocations are known.");
     }
@@ -271,9 +260,8 @@ static void abandoned_print(const json_t *abandoned, uint64_t base_time_ns)
 static json_t *group_by_action(const json_t *undone)
 {
     json_t *groups = json_object();
-    for (size_t i = 0; i < json_array_size(undone); i++) {
-        json_t *entry = json_array_get(undone, i);
-        const char *action = text_of(entry, "action");
+    JSON_EACH (entry, undone) {
+        const char *action = json_get_text(entry, "action");
         if (json_object_get(groups, action) == NULL) {
             json_object_set_new(groups, action, json_array());
         }
@@ -284,10 +272,9 @@ static json_t *group_by_action(const json_t *undone)
 
 static void details_print(const char *action, const json_t *entries)
 {
-    for (size_t i = 0; i < json_array_size(entries); i++) {
-        const json_t *entry = json_array_get(entries, i);
+    JSON_EACH (entry, entries) {
         char *details = json_dumps(json_object_get(entry, "details"), 0);
-        printf("    record %lld: %s %s\n", number_of(entry, "position"), action,
+        printf("    record %lld: %s %s\n", json_get_int(entry, "position"), action,
                details == NULL ? "" : details);
         free(details);
     }
@@ -298,7 +285,7 @@ static void positions_print(const char *action, const json_t *entries)
     const size_t count = json_array_size(entries);
     printf("    %s: record%s", action, count == 1 ? "" : "s");
     for (size_t i = 0; i < count && i < POSITIONS_SHOWN_MAX; i++) {
-        printf("%s %lld", i == 0 ? "" : ",", number_of(json_array_get(entries, i), "position"));
+        printf("%s %lld", i == 0 ? "" : ",", json_get_int(json_array_get(entries, i), "position"));
     }
     if (count > POSITIONS_SHOWN_MAX) {
         printf(" and %zu more", count - POSITIONS_SHOWN_MAX);
@@ -348,7 +335,7 @@ void recovery_annex_print(const json_t *annex)
     const json_t *abandoned = json_object_get(annex, "abandoned");
     const json_t *erasures = json_object_get(annex, "erasures");
     if (abandoned != NULL) {
-        abandoned_print(abandoned, (uint64_t)number_of(annex, "base_time_ns"));
+        abandoned_print(abandoned, (uint64_t)json_get_int(annex, "base_time_ns"));
     }
     undone_print(json_object_get(annex, "undone"));
     pauses_print(json_object_get(annex, "pauses"));
@@ -363,7 +350,7 @@ void recovery_annex_print(const json_t *annex)
     proposals_print(json_object_get(annex, "decided_proposals"),
                     "  Voting on these had closed, so they take effect if they were agreed. Only "
                     "an\n  earlier --height ends them:\n");
-    if (json_is_true(json_object_get(annex, "pruning"))) {
+    if (json_get_bool(annex, "pruning")) {
         puts("  A pruning had begun, and continues. Only an earlier --height stops it.");
     }
 }

@@ -9,6 +9,7 @@
 #include "cli/recovery/recovery_annex.h"
 #include "cli/recovery/recovery_members.h"
 #include "consensus/consensus.h"
+#include "input/json_access.h"
 #include "ledger/state/erasures.h"
 #include "ledger/state/level.h"
 #include "ledger/state/stored.h"
@@ -122,7 +123,7 @@ static err proposals_check(const struct begin *b, struct errtext *reterr)
     err e = err_ok();
     for (size_t i = 0; i < json_array_size(open) && !failed(e); i++) {
         const json_t *p = json_array_get(open, i);
-        const long long number = json_integer_value(json_object_get(p, "number"));
+        const long long number = json_get_int(p, "number");
         if (b->document->annex.size > 0) {
             e = err_fail(reterr, ERR_DENIED, "%s leaves proposal %lld open; propose again",
                          b->document->path, number);
@@ -131,8 +132,7 @@ static err proposals_check(const struct begin *b, struct errtext *reterr)
                            "warning: %s is of an earlier release and leaves proposal %lld (%s) "
                            "open. Objections to it may be lost, and it can take effect as soon as "
                            "the nodes start. To end it, propose again with --epoch %u",
-                           b->document->path, number,
-                           json_string_value(json_object_get(p, "action")),
+                           b->document->path, number, json_get_text_or_null(p, "action"),
                            b->document->recovery.epoch + 1);
         }
     }

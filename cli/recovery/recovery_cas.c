@@ -7,8 +7,6 @@
 #include "ledger/state/institutions.h"
 #include "ledger/state/level.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 static err add_ca(const char *option, struct arena *a, struct recovery *r, struct errtext *reterr)
 {
     const char *equals = strchr(option, '=');
@@ -75,7 +73,7 @@ static err check_node(const struct ledger *l, const struct recovery *r,
     if (i == count) {
         return err_fail(reterr, ERR_INVALID,
                         "node %.*s: the source has no institution %.*s; add it after the recovery",
-                        TEXT(node->name), TEXT(node->institution));
+                        BYTES_ARG(node->name), BYTES_ARG(node->institution));
     }
     if (will_trust(&all[i], r, pem)) {
         return err_ok();
@@ -83,7 +81,7 @@ static err check_node(const struct ledger *l, const struct recovery *r,
     return err_fail(reterr, ERR_INVALID,
                     "node %.*s: the recovered ledger would not trust the CA of its certificate, so "
                     "clients could not connect. If the source predates a CA rotation of %.*s, %s",
-                    TEXT(node->name), TEXT(node->institution),
+                    BYTES_ARG(node->name), BYTES_ARG(node->institution),
                     ledger_level(l) >= LEVEL_3
                         ? "add the current CA with --ca INSTITUTION=FILE"
                         : "use a newer source, or issue node and client certificates from the old "

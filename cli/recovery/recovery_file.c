@@ -17,14 +17,13 @@
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
+#include "input/json_access.h"
 
 enum { NOTE_BYTES = 1 << 16, NOTE_LINE = 256, FILE_BYTES_MAX = 64 << 20 };
 
 #define MAGIC "concordat recovery 2\n"
 #define ANNEX_TAG "concordat/recovery-annex/v1\n"
 #define ANNEX_ID_TAG "concordat/recovery-annex-id/v1\n"
-
-#define TEXT(b) (int)(b).size, (const char *)(b).data
 
 /* ---- reading and writing ---- */
 
@@ -266,7 +265,7 @@ static err sign_all(struct recovery_file *f, const struct signers *signers, stru
 
 static const char *origin_of(const json_t *members)
 {
-    return json_string_value(json_object_get(members, "origin"));
+    return json_get_text_or_null(members, "origin");
 }
 
 static err signer_check(const json_t *members, const char *path, const struct sign_key *key,
@@ -349,7 +348,7 @@ err recovery_file_drop_strangers(const struct recovery_file *f, const struct led
                            "warning: %s: the signature of the key %.16s is left out, because that "
                            "key is revoked or of another ledger. Its owner can sign again with "
                            "the governance key of %.*s",
-                           f->path, id, TEXT(ledger_origin(l)));
+                           f->path, id, BYTES_ARG(ledger_origin(l)));
         }
     }
     if (ret->envelope.signature_count == 0) {
@@ -397,7 +396,7 @@ static void cas_print(const struct recovery *r)
     }
     for (size_t i = 0; i < r->ca_count; i++) {
         fingerprint(&r->cas[i], hex);
-        printf("    %.*s  SHA-256 %s\n", TEXT(r->cas[i].institution), hex);
+        printf("    %.*s  SHA-256 %s\n", BYTES_ARG(r->cas[i].institution), hex);
     }
 }
 
@@ -454,8 +453,8 @@ void recovery_file_tell(const struct recovery_file *f)
         const struct ledger_node *n = &r->nodes[i];
         sign_public_print(n->head_key.data, key);
         printf("    %.*s/%.*s  nodes: %.*s  clients: %.*s\n      head key %s\n",
-               TEXT(n->institution), TEXT(n->name), TEXT(n->peer_address), TEXT(n->client_address),
-               key);
+               BYTES_ARG(n->institution), BYTES_ARG(n->name), BYTES_ARG(n->peer_address),
+               BYTES_ARG(n->client_address), key);
     }
     cas_print(r);
     recovery_annex_print(annex);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "input/json_access.h"
 #include "ledger/governance/proposals.h"
 #include "ledger/state/brakes.h"
 #include "ledger/state/contracts.h"
@@ -83,7 +84,7 @@ err recovery_followups_make(const struct body *recovery, const json_t *annex, st
                             struct recovery_followups *ret, struct errtext *reterr)
 {
     require(recovery_asked(recovery));
-    const uint64_t time_ns = (uint64_t)json_integer_value(json_object_get(annex, "base_time_ns"));
+    const uint64_t time_ns = (uint64_t)json_get_int(annex, "base_time_ns");
     const size_t count = json_array_size(json_object_get(annex, "ended_proposals")) +
                          json_array_size(json_object_get(annex, "pauses")) +
                          json_array_size(json_object_get(annex, "erasures"));

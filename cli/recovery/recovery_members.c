@@ -2,6 +2,7 @@
 
 #include "cli/common/show.h"
 #include "crypto/sign.h"
+#include "input/json_access.h"
 #include "ledger/state/institutions.h"
 #include "ledger/trust/chain.h"
 
@@ -51,7 +52,7 @@ static const json_t *member_at(const json_t *members, size_t index)
 
 static const char *name_of(const json_t *member)
 {
-    const char *name = json_string_value(json_object_get(member, "name"));
+    const char *name = json_get_text_or_null(member, "name");
     return name == NULL ? "" : name;
 }
 
@@ -59,7 +60,7 @@ size_t recovery_members_hosts(const json_t *members)
 {
     size_t hosts = 0;
     for (size_t i = 0; member_at(members, i) != NULL; i++) {
-        hosts += json_is_true(json_object_get(member_at(members, i), "host"));
+        hosts += json_get_bool(member_at(members, i), "host");
     }
     return hosts;
 }
@@ -74,7 +75,7 @@ bool recovery_members_is_non_hosting(const json_t *members, struct bytes institu
 {
     for (size_t i = 0; member_at(members, i) != NULL; i++) {
         if (bytes_equal(bytes_text(name_of(member_at(members, i))), institution)) {
-            return !json_is_true(json_object_get(member_at(members, i), "host"));
+            return !json_get_bool(member_at(members, i), "host");
         }
     }
     return false;

@@ -12,8 +12,6 @@
 
 enum { ARENA_BYTES = 2 << 20 };
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 static const char *text_of(const json_t *value)
 {
     return json_is_string(value) ? json_string_value(value) : "";
@@ -213,8 +211,8 @@ static void put_groups(const struct signer *list, size_t count, size_t members, 
             continue;
         }
         groups++;
-        buf_printf(&names, " %.*s", TEXT(name));
-        buf_printf(ret, "group %.*s any", TEXT(name));
+        buf_printf(&names, " %.*s", BYTES_ARG(name));
+        buf_printf(ret, "group %.*s any", BYTES_ARG(name));
         for (size_t k = i; k < count; k = next_of(list, count, k + 1, name)) {
             buf_put_u8(ret, ' ');
             signer_put_name(&list[k], ret);
@@ -248,7 +246,7 @@ static void put_authorities(struct bytes trust_list, struct buf *ret)
     struct verify_authority ca;
     while (verify_trust_list_authority(&trust_list, &ca)) {
         hex_encode(bytes_of(ca.hash, sizeof ca.hash), hex);
-        buf_printf(ret, "# authority %.*s %s\n", TEXT(ca.institution), hex);
+        buf_printf(ret, "# authority %.*s %s\n", BYTES_ARG(ca.institution), hex);
     }
 }
 

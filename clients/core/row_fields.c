@@ -6,8 +6,6 @@
 #include "rules/model/civil.h"
 #include "rules/model/program.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 err table_row_parse(const struct table *table, struct bytes text, struct table_row *ret,
                     struct errtext *reterr)
 {
@@ -19,7 +17,8 @@ err table_row_parse(const struct table *table, struct bytes text, struct table_r
                             .fields = json_object_get(json, "row")};
     if (!json_is_array(row.keys) || !json_is_object(row.fields)) {
         json_decref(json);
-        return err_fail(reterr, ERR_INVALID, "the node sent a malformed row: %.*s", TEXT(text));
+        return err_fail(reterr, ERR_INVALID, "the node sent a malformed row: %.*s",
+                        BYTES_ARG(text));
     }
     /* A NUL in free text only ends that text. In a named key, it would name another row. */
     for (uint32_t i = 0; table != NULL && i < table->key_count; i++) {
@@ -39,10 +38,11 @@ err table_row_finish(struct table_row *row, struct errtext *reterr)
         e = err_fail(reterr, ERR_INVALID,
                      "'%s' is missing, too large, or not in the measures of a bill "
                      "(EUR to 0.01, Wh to 0.001, EUR/kWh to 0.00001, pct to 0.0001): %.*s",
-                     row->fault, TEXT(row->text));
+                     row->fault, BYTES_ARG(row->text));
     }
     if (failed(e) && row->table != NULL) {
-        e = err_wrapf(reterr, e, "%.*s/%.*s", TEXT(row->table->owner), TEXT(row->table->name));
+        e = err_wrapf(reterr, e, "%.*s/%.*s", BYTES_ARG(row->table->owner),
+                      BYTES_ARG(row->table->name));
     }
     json_decref(row->json);
     *row = (struct table_row){0};

@@ -7,8 +7,6 @@
 
 enum { PAGE_ARENA_MAX = 64 << 20, PLACE_ARENA_MAX = 1 << 20 };
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 err rows_fetch_page(struct session *session, const struct rows_request *request,
                     struct arena *arena, struct rows_reply **ret)
 {
@@ -64,7 +62,7 @@ static err read_page(struct rows *rows)
     if (rows->partial && rows->query.view == ROWS_ALL) {
         return err_fail(&session->why, ERR_DENIED,
                         "this profile may read only some rows of %.*s/%.*s; %s",
-                        TEXT(request.contract), TEXT(request.place), rows->query.remedy);
+                        BYTES_ARG(request.contract), BYTES_ARG(request.place), rows->query.remedy);
     }
     return err_ok();
 }
@@ -123,7 +121,7 @@ err rows_for_each(struct session *session, const struct table_scan *scan, bool l
     }
     if (query.table == NULL) {
         return err_fail(&session->why, ERR_INVALID, "%.*s has no table '%s'",
-                        TEXT(query.request.contract), scan->table);
+                        BYTES_ARG(query.request.contract), scan->table);
     }
     struct arena arena;
     arena_init(&arena, PLACE_ARENA_MAX);

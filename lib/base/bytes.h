@@ -41,4 +41,7 @@ static inline bool bytes_has_prefix(struct bytes a, struct bytes prefix)
     return a.size >= prefix.size && bytes_equal(bytes_of(a.data, prefix.size), prefix);
 }
 
+/* The two arguments of "%.*s". */
+#define BYTES_ARG(b) (int)(b).size, (const char *)(b).data
+
 #endif

@@ -39,6 +39,16 @@ static inline void json_set_int(json_t *object, const char *name, json_int_t num
     json_object_set_new(object, name, json_integer(number));
 }
 
+static inline bool json_array_has(const json_t *array, const json_t *value)
+{
+    for (size_t i = 0; i < json_array_size(array); i++) {
+        if (json_equal(json_array_get(array, i), value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Visits the items of an array, which may be NULL. The inner loop only declares `item`; it leaves
  * `item_ran` false if the body breaks, and that ends the outer loop. */
 #define JSON_EACH(item, array)                                                                     \

@@ -75,7 +75,4 @@ struct pointers {
 };
 void compile_push(struct compile *c, struct pointers *list, void *item);
 
-/* For printf's "%.*s". */
-#define BYTES_ARG(b) (int)(b).size, (const char *)(b).data
-
 #endif

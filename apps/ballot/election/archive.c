@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 err bulletin_credentials(struct election *e, const char **ret)
 {
@@ -41,8 +42,7 @@ err bulletin_shares(struct election *e, struct bulletin_shares *ret)
 {
     ret->count = 0;
     for (int64_t place = 0; place < ELECTION_TRUSTEES_MAX; place++) {
-        for (size_t i = 0; i < json_array_size(e->trustees); i++) {
-            const json_t *trustee = json_array_get(e->trustees, i);
+        JSON_EACH (trustee, e->trustees) {
             const int64_t seat = row_integer(trustee, "seat");
             const char *text = "";
             if (row_integer(trustee, "step") != POSTED_SHARE ||
@@ -103,8 +103,7 @@ err bulletin_close(struct election *e, FILE *file, const char *path)
 
 void bulletin_print_discarded(const json_t *discarded)
 {
-    for (size_t i = 0; i < json_array_size(discarded); i++) {
-        const json_t *one = json_array_get(discarded, i);
+    JSON_EACH (one, discarded) {
         complain(EXIT_DONE, "discarded ballot %lld from %s: %s", (long long)row_integer(one, "no"),
                  row_string(one, "box"), row_string(one, "reason"));
     }

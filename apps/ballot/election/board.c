@@ -2,6 +2,7 @@
 
 #include "apps/ballot/format/tally.h"
 #include "crypto/random.h"
+#include "input/json_access.h"
 #include "proto/chunks.h"
 
 enum { NUMBER_TEXT_SIZE = 24 };
@@ -207,8 +208,7 @@ err board_discarded(struct election *e, int64_t seat, json_t **ret)
     int64_t previous = 0;
     TRY(election_rows(e, "discarded", NULL, &rows));
     *ret = election_own(e, json_object());
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
+    JSON_EACH (row, rows) {
         const int64_t no = row_integer(row, "no");
         equal = no == previous ? equal + 1 : 1;
         previous = no;

@@ -7,6 +7,7 @@
 #include "apps/formats/text/locale.h"
 #include "base/name.h"
 #include "cli/common/findings_report.h"
+#include "input/json_access.h"
 #include "input/plain_text.h"
 #include "proto/persons.h"
 #include "rules/host/lookup.h"
@@ -41,7 +42,7 @@ static err set_time(struct election *e, const char *name, const char *given, jso
     }
     moment.nanos = 0;
     civil_time_print(moment, text);
-    json_object_set_new(args, name, json_string(text));
+    json_set_text(args, name, text);
     return err_ok();
 }
 
@@ -104,8 +105,7 @@ static size_t warn_of_costs(struct election *e, const json_t *args)
 {
     const json_t *options = json_object_get(args, "options");
     size_t warnings = 0;
-    for (size_t i = 0; i < json_array_size(options); i++) {
-        const json_t *option = json_array_get(options, i);
+    JSON_EACH (option, options) {
         if (row_integer(option, "cost") > row_integer(args, "budget")) {
             complain(EXIT_DONE, "warning: '%s' costs more than the whole budget, so it cannot win",
                      plain_text(&e->arena, row_string(option, "name")));

@@ -12,6 +12,7 @@
 #include "clients/core/cosigners.h"
 #include "clients/core/rows.h"
 #include "crypto/random.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 enum { PART_SIZE = 4096, ARENA_BYTES_MAX = 1 << 30 };
@@ -51,18 +52,18 @@ const char *election_dump(struct election *e, const json_t *value)
 
 const char *row_string(const json_t *row, const char *name)
 {
-    const char *text = json_string_value(json_object_get(row, name));
+    const char *text = json_get_text_or_null(row, name);
     return text != NULL ? text : "";
 }
 
 int64_t row_integer(const json_t *row, const char *name)
 {
-    return json_integer_value(json_object_get(row, name));
+    return json_get_int(row, name);
 }
 
 bool row_flag(const json_t *row, const char *name)
 {
-    return json_is_true(json_object_get(row, name));
+    return json_get_bool(row, name);
 }
 
 err election_check_decimal(struct election *e)
@@ -389,7 +390,7 @@ static err submit(struct election *e, struct submission what)
 {
     struct arena a;
     arena_init(&a, ARENA_BYTES_MAX);
-    json_object_set_new(what.args, "id", json_string(e->id));
+    json_set_text(what.args, "id", e->id);
     const err result = transmit(e, &what, &a);
     json_decref(what.args);
     arena_done(&a);

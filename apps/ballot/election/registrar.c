@@ -11,6 +11,7 @@
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 #include "rules/tools/contract_zone.h"
 
 enum { LARGE_ELECTION = 500000 }; /* voters times options: over 300 MB on each node */
@@ -102,7 +103,7 @@ static err make_codes(struct registrar *r, const char *path)
         char code[] = BALLOT_CODE_PATTERN;
         if (voter_at(r, i) != NULL) {
             ballot_code_fill(code);
-            json_object_set_new(codes, voter_at(r, i), json_string(code));
+            json_set_text(codes, voter_at(r, i), code);
         }
     }
     const int64_t voters = (int64_t)json_object_size(codes);

@@ -8,6 +8,7 @@
 #include "apps/ballot/format/group.h"
 #include "base/hex.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 enum { PART_BYTES = 2 << 20, ID_BYTES_MAX = 40 }; /* a part occupies a worker only briefly */
 
@@ -98,7 +99,7 @@ static err serve_archive(struct election *e, const json_t *request, json_t *answ
     char *text = arena_new(&e->arena, base64_length(size) + 1, 1);
     base64_encode(bytes_of(data, size), text);
     free(data);
-    json_object_set_new(answer, "data", json_string(text));
+    json_set_text(answer, "data", text);
     return failed(closed) ? closed : written;
 }
 

@@ -8,6 +8,7 @@
 #include "base/hex.h"
 #include "cli/common/recent_recovery.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 #include "input/plain_text.h"
 
 err election_list(struct election *e, json_t *all)
@@ -15,8 +16,7 @@ err election_list(struct election *e, json_t *all)
     json_t *rows = NULL;
     TRY(election_rows(e, "election", NULL, &rows));
     TRY(election_load_pause(e));
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
+    JSON_EACH (row, rows) {
         json_array_append_new(
             all, json_pack("{ss ss ss ss ss}", "contract", e->contract, "id", row_string(row, "id"),
                            "title", row_string(row, "title"), "phase", election_phase(e, row),
@@ -57,7 +57,7 @@ static err first_copies(struct election *e, const char *credential, json_t *firs
             TRY(election_rows(e, "discarded", json_pack("[I]", no), &against));
         }
         if (json_array_size(against) < election_majority(e) && (earlier == 0 || no < earlier)) {
-            json_object_set_new(first, tracker, json_integer(no));
+            json_set_int(first, tracker, no);
         }
     }
     return err_ok();
@@ -124,8 +124,7 @@ static void add_setup_tasks(struct election *e, json_t *tasks)
         const int64_t step = row_integer(json_array_get(e->trustees, i), "step");
         slowest = step < slowest ? step : slowest;
     }
-    for (size_t i = 0; i < json_array_size(e->trustees); i++) {
-        const json_t *trustee = json_array_get(e->trustees, i);
+    JSON_EACH (trustee, e->trustees) {
         if (slowest < POSTED_KEY ? row_integer(trustee, "step") == slowest
                                  : !draft && !row_flag(trustee, "confirmed")) {
             add_trustee_task(e, tasks, trustee, "keys");
@@ -227,8 +226,7 @@ static void print_options(struct election *e)
     if (paper) {
         printf("%s\n", counted ? " online   paper   total" : "  paper");
     }
-    for (size_t i = 0; i < json_array_size(e->options); i++) {
-        const json_t *option = json_array_get(e->options, i);
+    JSON_EACH (option, e->options) {
         const long long online = row_integer(option, "votes");
         const long long on_paper = row_integer(option, "paper");
         if (counted && paper) {
@@ -292,8 +290,7 @@ static void print_election(struct election *e, const json_t *tasks)
     print_options(e);
     print_ties(e);
     printf("next:\n");
-    for (size_t i = 0; i < json_array_size(tasks); i++) {
-        const json_t *task = json_array_get(tasks, i);
+    JSON_EACH (task, tasks) {
         printf("  %s: %s\n", row_string(task, "who"), row_string(task, "what"));
     }
 }
@@ -306,8 +303,7 @@ static err show_list(struct election *e)
         show_json_line(json_pack("{sO}", "elections", all));
         return err_ok();
     }
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        const json_t *one = json_array_get(all, i);
+    JSON_EACH (one, all) {
         printf("%-20s %-10s %s\n", plain(e, one, "id"), row_string(one, "phase"),
                plain(e, one, "title"));
     }

@@ -1,5 +1,7 @@
 #include "apps/ballot/election/ties.h"
 
+#include "input/json_access.h"
+
 static int64_t all_votes(const json_t *option)
 {
     return row_integer(option, "votes") + row_integer(option, "paper");
@@ -14,8 +16,7 @@ static bool stops_at_misfit(const struct election *e)
 static int64_t budget_left(const struct election *e, int64_t votes)
 {
     int64_t left = row_integer(e->row, "budget");
-    for (size_t i = 0; i < json_array_size(e->options); i++) {
-        const json_t *option = json_array_get(e->options, i);
+    JSON_EACH (option, e->options) {
         if (all_votes(option) > votes && row_flag(option, "wins")) {
             left -= row_integer(option, "cost");
         } else if (all_votes(option) > votes && stops_at_misfit(e)) {
@@ -37,8 +38,7 @@ static bool is_tied(const struct election *e, const json_t *option)
     const int64_t left = budget_left(e, all_votes(option));
     bool one_fits = false;
     bool one_loses = false;
-    for (size_t i = 0; i < json_array_size(e->options); i++) {
-        const json_t *rival = json_array_get(e->options, i);
+    JSON_EACH (rival, e->options) {
         if (all_votes(rival) == all_votes(option) && competes(e, rival, left)) {
             one_fits |= row_integer(rival, "cost") <= left;
             one_loses |= !row_flag(rival, "wins");
@@ -49,8 +49,7 @@ static bool is_tied(const struct election *e, const json_t *option)
 
 void election_mark_ties(struct election *e)
 {
-    for (size_t i = 0; i < json_array_size(e->options); i++) {
-        json_t *option = json_array_get(e->options, i);
+    JSON_EACH (option, e->options) {
         if (json_object_get(option, "votes") != NULL && is_tied(e, option)) {
             json_object_set_new(option, "tied", json_true());
         }

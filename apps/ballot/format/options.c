@@ -4,6 +4,7 @@
 
 #include "apps/ballot/format/ballot.h"
 #include "apps/formats/list/values.h"
+#include "input/json_access.h"
 
 #define DIGITS "0123456789"
 
@@ -201,9 +202,9 @@ json_t *ballot_options_read(const struct ballot_sheet *sheet, struct findings *f
     if (sheet->budget != NULL) {
         const struct cell typed = {.text = bytes_text(sheet->budget)};
         const struct row row = {.cells = &typed, .count = 1};
-        json_object_set_new(arguments, "budget", json_integer(read_amount(&r, &row, 0)));
+        json_set_int(arguments, "budget", read_amount(&r, &row, 0));
     }
-    json_object_set_new(arguments, "currency", json_string(r.currency));
+    json_set_text(arguments, "currency", r.currency);
     if (f->fault_count == 0 && list_read(sheet->path, f, &r.list)) {
         read_options(&r);
     }
@@ -217,7 +218,7 @@ json_t *ballot_options_read(const struct ballot_sheet *sheet, struct findings *f
 
 const char *ballot_option_name(const json_t *option)
 {
-    const char *full = json_string_value(json_object_get(option, "full_name"));
-    const char *name = full != NULL ? full : json_string_value(json_object_get(option, "name"));
+    const char *full = json_get_text_or_null(option, "full_name");
+    const char *name = full != NULL ? full : json_get_text_or_null(option, "name");
     return name != NULL ? name : "";
 }

@@ -9,9 +9,6 @@
 err change_read_table(struct run *r, enum care_contract contract, const char *table, json_t *rows,
                       bool *ret_partial) ERR_MUST_USE;
 
-/* A field of such a row; "" if the row is NULL or lacks it. */
-const char *text_in(const json_t *row, const char *field);
-
 enum change_signers {
     SIGNERS_FUNDER,
     SIGNERS_OFFICE_AND_CITY,

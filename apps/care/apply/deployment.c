@@ -7,6 +7,7 @@
 #include "cli/governance/proposals.h"
 #include "cli/governance/request_file.h"
 #include "cli/governance/version_review.h"
+#include "input/json_access.h"
 #include "ledger/governance/proposals.h"
 #include "ledger/state/level.h"
 #include "proto/methods.h"
@@ -76,8 +77,8 @@ static void warn(struct deployment *d, json_t *review)
     json_t *kept = json_object_get(review, "kept_roles");
     for (size_t i = json_array_size(kept); i-- > 0;) {
         const json_t *one = json_array_get(kept, i);
-        const char *party = json_string_value(json_object_get(one, "party"));
-        const char *contract = json_string_value(json_object_get(one, "contract"));
+        const char *party = json_get_text_or_null(one, "party");
+        const char *contract = json_get_text_or_null(one, "contract");
         const char *key = RUN_TEXT(d->run, "%s %s", party, contract);
         if (is_kept_on_purpose(d->run, party, contract) || json_object_get(d->told, key) != NULL) {
             json_array_remove(kept, i);

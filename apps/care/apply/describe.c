@@ -4,8 +4,10 @@
 
 #include "apps/care/apply/change.h"
 #include "apps/care/scheme.h"
+#include "base/compare.h"
 #include "cli/template/header.h"
 #include "cli/template/values.h"
+#include "input/json_access.h"
 #include "rules/model/program.h"
 #include "rules/tools/contract_zone.h"
 
@@ -203,7 +205,7 @@ static bool has_officers(struct writer *w, const char *party)
 {
     for (void *at = json_object_iter(w->officers); at != NULL;
          at = json_object_iter_next(w->officers, at)) {
-        if (strcmp(text_in(json_object_iter_value(at), "of"), party) == 0) {
+        if (strcmp(json_get_text(json_object_iter_value(at), "of"), party) == 0) {
             return true;
         }
     }
@@ -215,13 +217,13 @@ static void put_funder(struct writer *w, const char *party, const json_t *admiss
     struct run *r = &w->run;
     const char *attests = "";
     buf_printf(w->out, "  %s:\n", quoted(w, party));
-    if (text_in(admission, "until")[0] != '\0') {
-        buf_printf(w->out, "    until: %s\n", text_in(admission, "until"));
+    if (json_get_text(admission, "until")[0] != '\0') {
+        buf_printf(w->out, "    until: %s\n", json_get_text(admission, "until"));
     }
     for (size_t i = 0; i < MANDATE_TYPE_COUNT; i++) {
         const json_t *row =
             json_object_get(w->attesters, RUN_TEXT(r, "%s/%s", MANDATE_TYPES[i], party));
-        if (strcmp(text_in(row, "until"), r->today) > 0) {
+        if (strcmp(json_get_text(row, "until"), r->today) > 0) {
             attests =
                 RUN_TEXT(r, "%s%s%s", attests, attests[0] == '\0' ? "" : ", ", MANDATE_TYPES[i]);
         }
@@ -232,11 +234,11 @@ static void put_funder(struct writer *w, const char *party, const json_t *admiss
          at = json_object_iter_next(w->officers, at)) {
         const json_t *row = json_object_iter_value(at);
         const char *successor =
-            text_in(json_object_get(w->funders, text_in(row, "of")), "followed_by");
-        if (strcmp(successor[0] != '\0' ? successor : text_in(row, "of"), party) == 0 &&
-            strcmp(text_in(row, "until"), r->today) >= 0) {
+            json_get_text(json_object_get(w->funders, json_get_text(row, "of")), "followed_by");
+        if (strcmp(successor[0] != '\0' ? successor : json_get_text(row, "of"), party) == 0 &&
+            strcmp(json_get_text(row, "until"), r->today) >= 0) {
             buf_printf(w->out, "      %s: %s\n", quoted(w, json_object_iter_key(at)),
-                       text_in(row, "until"));
+                       json_get_text(row, "until"));
         }
     }
 }
@@ -255,15 +257,10 @@ static void put_funders(struct writer *w)
     }
     for (void *at = json_object_iter(w->funders); at != NULL;
          at = json_object_iter_next(w->funders, at)) {
-        if (text_in(json_object_iter_value(at), "followed_by")[0] == '\0') {
+        if (json_get_text(json_object_iter_value(at), "followed_by")[0] == '\0') {
             put_funder(w, json_object_iter_key(at), json_object_iter_value(at));
         }
     }
-}
-
-static int compare_texts(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
 /* A key is LAW/KIND/DAY, and only the law can contain a slash. */
@@ -290,7 +287,7 @@ static void put_rates(struct writer *w)
             buf_printf(w->out, "    %.*s:\n", (int)(day - 1 - kind), kind);
         }
         buf_printf(w->out, "      - %s from %s\n",
-                   text_in(json_object_get(w->rates, keys[i]), "rate"), day);
+                   json_get_text(json_object_get(w->rates, keys[i]), "rate"), day);
     }
 }
 
@@ -301,7 +298,7 @@ static void put_holidays(struct writer *w)
          at = json_object_iter_next(w->holidays, at)) {
         if (strcmp(json_object_iter_key(at), w->run.today) > 0) {
             buf_printf(w->out, "  %s: %s\n", json_object_iter_key(at),
-                       quoted(w, text_in(json_object_iter_value(at), "name")));
+                       quoted(w, json_get_text(json_object_iter_value(at), "name")));
         }
     }
 }

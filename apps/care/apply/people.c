@@ -8,6 +8,7 @@
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/list_store.h"
 #include "cli/common/findings_report.h"
+#include "input/json_access.h"
 
 enum { KEPT_VALUES_SHOWN_MAX = 100 };
 
@@ -86,16 +87,14 @@ static const char *kept_values(struct run *r, const json_t *people)
 {
     const char *lines = "";
     size_t count = 0;
-    for (size_t i = 0; i < json_array_size(people); i++) {
-        const json_t *person = json_array_get(people, i);
+    JSON_EACH (person, people) {
         const json_t *fields = json_object_get(person, "fields");
-        for (size_t k = 0; k < json_array_size(fields); k++) {
-            const json_t *field = json_array_get(fields, k);
-            const char *name = text_in(field, "field");
-            if (text_in(field, "old")[0] != '\0' &&
+        JSON_EACH (field, fields) {
+            const char *name = json_get_text(field, "field");
+            if (json_get_text(field, "old")[0] != '\0' &&
                 strcmp(name, people_column_name(PEOPLE_VISIBLE)) != 0 &&
                 count++ < KEPT_VALUES_SHOWN_MAX) {
-                lines = RUN_TEXT(r, "%s\n%s %s: %s %s -> %s", lines, text_in(person, "party"),
+                lines = RUN_TEXT(r, "%s\n%s %s: %s %s -> %s", lines, json_get_text(person, "party"),
                                  quoted(r, person, "name"), name, quoted(r, field, "old"),
                                  quoted(r, field, "new"));
             }

@@ -1,6 +1,7 @@
 /* Compares the file's rates, holidays, funders and officers with the rows of the contracts. */
 #include "apps/care/apply/change.h"
 #include "cli/template/values.h"
+#include "input/json_access.h"
 
 #define APPROVALS "approval of agreements" /* a type of document in the contract `documents` */
 #define NO_END "2100-01-01"                /* entitlements need a last day */
@@ -49,9 +50,10 @@ static const char *rate_in_force(struct registers *g, const struct file_rate *ra
             found = key;
         }
     }
-    return found == NULL ? NULL
-                         : template_canonical_amount(
-                               text_in(json_object_get(g->rates, found), "rate"), &g->run->arena);
+    return found == NULL
+               ? NULL
+               : template_canonical_amount(json_get_text(json_object_get(g->rates, found), "rate"),
+                                           &g->run->arena);
 }
 
 static err apply_rate(struct registers *g, const struct file_rate *rate)
@@ -105,7 +107,7 @@ static err apply_rates(struct registers *g)
          at = json_object_iter_next(g->rates, at)) {
         run_report(g->run, STEP_KEPT,
                    TEXT(g, "the rate %s of %s", json_object_iter_key(at),
-                        text_in(json_object_iter_value(at), "rate")),
+                        json_get_text(json_object_iter_value(at), "rate")),
                    "it is not in the file, and still applies; list its day with the right rate");
     }
     return err_ok();
@@ -121,7 +123,7 @@ static err apply_holidays(struct registers *g)
         c.what = TEXT(g, "set the holiday %s (%s)", h->key, h->value);
         if (!is_to_come && row == NULL) {
             run_report(r, STEP_KEPT, c.what, "only a day to come can be set; remove its line");
-        } else if (is_to_come && strcmp(text_in(row, "name"), h->value) != 0) {
+        } else if (is_to_come && strcmp(json_get_text(row, "name"), h->value) != 0) {
             c.action = "set_holiday";
             c.args = json_pack("{ss ss}", "free_day", h->key, "name", h->value);
             TRY(change_make(&g->changes, &c));
@@ -179,8 +181,8 @@ static json_t *entitlement(struct registers *g, const char *type, const char *pa
 
 static bool is_entitled_for_good(const json_t *row)
 {
-    return strcmp(text_in(row, "until"), NO_END) >= 0 ||
-           strcmp(text_in(row, "next_until"), NO_END) >= 0;
+    return strcmp(json_get_text(row, "until"), NO_END) >= 0 ||
+           strcmp(json_get_text(row, "next_until"), NO_END) >= 0;
 }
 
 /* `attests` is NULL for a funder that has left the file. */
@@ -203,7 +205,7 @@ static err apply_attestations(struct registers *g, const char *party, const bool
         json_t *args = entitlement(g, MANDATE_TYPES[i], party);
         struct change *c = is_wanted ? &adding : &ending;
         if (is_wanted ? !is_entitled_for_good(row)
-                      : strcmp(text_in(row, "until"), text_in(args, "since")) > 0) {
+                      : strcmp(json_get_text(row, "until"), json_get_text(args, "since")) > 0) {
             if (!is_wanted) {
                 json_object_del(args, "until");
             }
@@ -231,7 +233,7 @@ static err apply_identification(struct registers *g, const char *party, bool end
                        .by = SIGNERS_COUNCIL_AND_COURT,
                        .ends_something = ends};
     bool is_ours = false;
-    if (ends ? strcmp(text_in(row, "until"), g->run->today) < 0 : is_entitled_for_good(row)) {
+    if (ends ? strcmp(json_get_text(row, "until"), g->run->today) < 0 : is_entitled_for_good(row)) {
         return err_ok();
     }
     TRY(change_is_ours(g->run, &c, &is_ours));
@@ -248,22 +250,23 @@ static err apply_funder(struct registers *g, const struct file_funder *f)
 {
     struct run *r = g->run;
     const json_t *row = json_object_get(g->funders, f->party);
-    if (text_in(row, "followed_by")[0] != '\0') { /* admitting it again would undo the merger */
+    if (json_get_text(row, "followed_by")[0] !=
+        '\0') { /* admitting it again would undo the merger */
         run_report(r, STEP_KEPT, f->party,
                    TEXT(g, "it was merged into %s; move its officers there, and remove it",
-                        text_in(row, "followed_by")));
+                        json_get_text(row, "followed_by")));
         if (version_list_find(&r->deployed, bytes_text(HOLDS_CONTRACT)) != NULL) {
             run_warn(r,
                      TEXT(g,
                           "legal holds in " HOLDS_CONTRACT " do not follow a merger; if %s has a "
                           "custodian there, hand that role over to the custodian of %s "
                           "(docs/how-to/govern/hand-over-a-role.md)",
-                          f->party, text_in(row, "followed_by")));
+                          f->party, json_get_text(row, "followed_by")));
         }
         return err_ok();
     }
     if (row == NULL ? roles_need_admission(r, f)
-                    : strcmp(text_in(row, "until"), f->until == NULL ? "" : f->until) != 0) {
+                    : strcmp(json_get_text(row, "until"), f->until == NULL ? "" : f->until) != 0) {
         TRY(admit(g, f->party, f->until, false));
     }
     if (strcmp(f->party, r->roles[ROLE_OFFICE]) != 0 &&
@@ -290,11 +293,11 @@ static err apply_funders(struct registers *g)
          at = json_object_iter_next(g->funders, at)) {
         const char *party = json_object_iter_key(at);
         const json_t *row = json_object_iter_value(at);
-        const char *until = text_in(row, "until");
+        const char *until = json_get_text(row, "until");
         if (scheme_file_funder(g->run->file, party) != NULL) {
             continue;
         }
-        if (text_in(row, "followed_by")[0] == '\0' &&
+        if (json_get_text(row, "followed_by")[0] == '\0' &&
             (until[0] == '\0' || strcmp(until, g->run->today) >= 0)) {
             TRY(admit(g, party, g->yesterday, true));
         }
@@ -319,7 +322,7 @@ static err appoint(struct registers *g, const char *funder, const struct file_en
 
 static bool serves(const struct registers *g, const json_t *row)
 {
-    return strcmp(text_in(row, "until"), g->run->today) >= 0;
+    return strcmp(json_get_text(row, "until"), g->run->today) >= 0;
 }
 
 static err apply_officers(struct registers *g, const struct file_funder *f)
@@ -327,7 +330,7 @@ static err apply_officers(struct registers *g, const struct file_funder *f)
     struct run *r = g->run;
     const json_t *admission = json_object_get(g->funders, f->party);
     const bool waits = admission == NULL && roles_need_admission(r, f);
-    if (text_in(admission, "followed_by")[0] != '\0') {
+    if (json_get_text(admission, "followed_by")[0] != '\0') {
         return err_ok();
     }
     if (g->hides_officers && !waits && !run_has_key(r, f->party)) {
@@ -341,8 +344,8 @@ static err apply_officers(struct registers *g, const struct file_funder *f)
     const bool has_role = strcmp(f->party, r->roles[ROLE_OFFICE]) == 0;
     for (const struct file_entry *o = f->officers; o != NULL; o = o->next) {
         const json_t *row = json_object_get(g->officers, o->key);
-        const bool is_same = strcmp(text_in(row, "of"), f->party) == 0 &&
-                             strcmp(text_in(row, "until"), o->value) == 0;
+        const bool is_same = strcmp(json_get_text(row, "of"), f->party) == 0 &&
+                             strcmp(json_get_text(row, "until"), o->value) == 0;
         const bool is_over = strcmp(o->value, r->today) < 0 && !serves(g, row);
         if (!is_same && !is_over) {
             TRY(appoint(g, f->party, o,
@@ -362,8 +365,8 @@ static err end_unlisted_officers(struct registers *g)
         const char *party = json_object_iter_key(at);
         const json_t *row = json_object_iter_value(at);
         const char *successor =
-            text_in(json_object_get(g->funders, text_in(row, "of")), "followed_by");
-        const char *funder = successor[0] != '\0' ? successor : text_in(row, "of");
+            json_get_text(json_object_get(g->funders, json_get_text(row, "of")), "followed_by");
+        const char *funder = successor[0] != '\0' ? successor : json_get_text(row, "of");
         const struct file_funder *listed = scheme_file_employer(g->run->file, party);
         const bool has_moved = listed != NULL && strcmp(listed->party, funder) != 0 &&
                                scheme_file_funder(g->run->file, funder) != NULL;

@@ -8,6 +8,7 @@
 #include "apps/care/caseload/numbering.h"
 #include "apps/care/caseload/recorded.h"
 #include "apps/formats/table/number.h"
+#include "base/compare.h"
 #include "base/name.h"
 
 enum {
@@ -387,11 +388,6 @@ static void read_word(struct reading *r)
     }
     const char *laws = r->column == CASE_LAW ? r->reader->options->laws : NULL;
     REFUSE(r, "expected one of: %s", laws != NULL && *laws != '\0' ? laws : values);
-}
-
-static int compare_texts(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
 static void read_care(struct reading *r, const char *text)

@@ -19,6 +19,7 @@
 #include "clients/core/rows.h"
 #include "crypto/keyfile.h"
 #include "input/csv_cell.h"
+#include "input/json_access.h"
 
 enum { EXPORT_BYTES_MAX = 1 << 30 };
 
@@ -97,7 +98,7 @@ static void put_row(struct exporting *x, const char *const cells[CASE_COLUMNS])
 /* Parties keep their names, so that the payer's people list still fits. */
 static const char *in_full(struct exporting *x, const json_t *row, const char *field)
 {
-    return arena_printf(&x->arena, "id:%s", recorded_text(row, field));
+    return arena_printf(&x->arena, "id:%s", json_get_text(row, field));
 }
 
 static const char *without_unit(struct exporting *x, const char *amount)
@@ -107,7 +108,7 @@ static const char *without_unit(struct exporting *x, const char *amount)
 
 static const char *yes_or_no(const json_t *row, const char *field)
 {
-    return json_is_true(json_object_get(row, field)) ? "yes" : "no";
+    return json_get_bool(row, field) ? "yes" : "no";
 }
 
 static const char *euros(struct exporting *x, int64_t cents)
@@ -136,16 +137,16 @@ static bool is_own_budget(const struct exporting *x, const json_t *budget)
 {
     const json_t *awarded = json_object_get(budget, "awarded");
     return json_object_get(budget, "granted") != NULL &&
-           (awarded == NULL || numbering_has(&x->numbering, recorded_text(awarded, "funder")));
+           (awarded == NULL || numbering_has(&x->numbering, json_get_text(awarded, "funder")));
 }
 
 /* A period cannot be empty, so a budget that has no earlier day loses its amount instead. */
 static void put_ending(struct exporting *x, const json_t *b)
 {
     const bool has_earlier_days = recorded_day(b, "from") < x->from;
-    const int64_t cents = has_earlier_days ? -json_integer_value(json_object_get(b, "granted")) : 0;
+    const int64_t cents = has_earlier_days ? -json_get_int(b, "granted") : 0;
     const int32_t before = has_earlier_days ? x->from : recorded_day(b, "before");
-    csv_put_text(&x->arena, recorded_text(b, "id"), &x->endings);
+    csv_put_text(&x->arena, json_get_text(b, "id"), &x->endings);
     buf_put_text(&x->endings,
                  arena_printf(&x->arena, ",%s,%s\r\n", case_cents_text(&x->arena, cents, "EUR"),
                               case_day_text(&x->arena, before)));
@@ -153,9 +154,9 @@ static void put_ending(struct exporting *x, const json_t *b)
 
 static void put_budget(struct exporting *x, const json_t *b)
 {
-    const char *holder = recorded_text(b, "holder");
-    const int64_t granted = -json_integer_value(json_object_get(b, "granted"));
-    const int64_t left = json_integer_value(json_object_get(b, "avail"));
+    const char *holder = json_get_text(b, "holder");
+    const int64_t granted = -json_get_int(b, "granted");
+    const int64_t left = json_get_int(b, "avail");
     if (!is_own_budget(x, b) || granted == 0) {
         return;
     }
@@ -164,20 +165,20 @@ static void put_budget(struct exporting *x, const json_t *b)
     const int32_t paid_through = (is_running ? x->from : before) - 1;
     const char *const cells[CASE_COLUMNS] = {
         [CASE_CLIENT] = in_full(x, b, "holder"),
-        [CASE_DIED] = recorded_text(json_object_get(x->recorded.deaths, holder), "day"),
+        [CASE_DIED] = json_get_text(json_object_get(x->recorded.deaths, holder), "day"),
         [CASE_BUDGET] = in_full(x, b, "id"),
-        [CASE_LAW] = recorded_text(b, "law"),
-        [CASE_BUDGET_FIRST] = recorded_text(b, "from"),
+        [CASE_LAW] = json_get_text(b, "law"),
+        [CASE_BUDGET_FIRST] = json_get_text(b, "from"),
         [CASE_BUDGET_LAST] = case_day_text(&x->arena, before - 1),
         [CASE_AMOUNT] = euros(x, granted),
         [CASE_SPENT] = euros(x, granted - left), /* with what is held for review */
         [CASE_PAID_THROUGH] =
             paid_through < recorded_day(b, "from") ? NULL : case_day_text(&x->arena, paid_through),
         [CASE_ANY_PERIOD] = yes_or_no(b, "any_period"),
-        [CASE_SHORT] = recorded_text(b, "short"),
-        [CASE_LATE] = recorded_text(b, "late"),
-        [CASE_EXCESS] = recorded_text(b, "hours"),
-        [CASE_REVIEW_ABOVE] = without_unit(x, recorded_text(b, "review_above")),
+        [CASE_SHORT] = json_get_text(b, "short"),
+        [CASE_LATE] = json_get_text(b, "late"),
+        [CASE_EXCESS] = json_get_text(b, "hours"),
+        [CASE_REVIEW_ABOVE] = without_unit(x, json_get_text(b, "review_above")),
     };
     put_row(x, cells);
     json_object_set_new(x->clients, holder, json_true());
@@ -195,20 +196,20 @@ static void put_budget(struct exporting *x, const json_t *b)
 static void put_wording(struct exporting *x, const json_t *newest, const json_t *w, int32_t last)
 {
     const json_t *minutes = json_object_get(w, "minutes");
-    const bool is_formal = strcmp(recorded_text(w, "kind"), "formal") == 0;
+    const bool is_formal = strcmp(json_get_text(w, "kind"), "formal") == 0;
     const char *const cells[CASE_COLUMNS] = {
         [CASE_CLIENT] = in_full(x, newest, "holder"),
         [CASE_AGREEMENT] = in_full(x, newest, "id"),
         [CASE_CAREGIVER] = in_full(x, w, "caregiver"),
-        [CASE_KIND] = recorded_text(w, "kind"),
+        [CASE_KIND] = json_get_text(w, "kind"),
         [CASE_ONE_PERSON] = is_formal ? yes_or_no(w, "person") : NULL,
-        [CASE_RATE] = without_unit(x, recorded_text(w, "rate")),
+        [CASE_RATE] = without_unit(x, json_get_text(w, "rate")),
         [CASE_CARE] = kinds_of_care(x, json_object_get(w, "functions")),
         [CASE_MINUTES] =
             json_integer_value(minutes) == 0
                 ? NULL
                 : arena_printf(&x->arena, "%lld", (long long)json_integer_value(minutes)),
-        [CASE_AGREEMENT_FIRST] = recorded_text(w, "since"),
+        [CASE_AGREEMENT_FIRST] = json_get_text(w, "since"),
         [CASE_AGREEMENT_LAST] = last == CIVIL_DAY_MAX ? NULL : case_day_text(&x->arena, last),
         [CASE_TOP_UP] = yes_or_no(w, "top_up"),
     };
@@ -220,7 +221,7 @@ static void put_agreement(struct exporting *x, const json_t *wordings)
     const size_t count = json_array_size(wordings);
     const json_t *newest = json_array_get(wordings, count - 1);
     bool is_written = false;
-    if (json_object_get(x->served, recorded_text(newest, "holder")) == NULL) {
+    if (json_object_get(x->served, json_get_text(newest, "holder")) == NULL) {
         return;
     }
     for (size_t i = 0; i < count; i++) {
@@ -234,22 +235,22 @@ static void put_agreement(struct exporting *x, const json_t *wordings)
         }
     }
     if (is_written) {
-        json_object_set_new(x->served, recorded_text(newest, "holder"), json_true());
+        json_object_set_new(x->served, json_get_text(newest, "holder"), json_true());
         x->agreements++;
     }
 }
 
 static void put_mandate(struct exporting *x, const json_t *m)
 {
-    const char *type = recorded_text(m, "type");
-    if (strcmp(recorded_text(m, "state"), "active") != 0 || recorded_day(m, "until") < x->from) {
+    const char *type = json_get_text(m, "type");
+    if (strcmp(json_get_text(m, "state"), "active") != 0 || recorded_day(m, "until") < x->from) {
         return;
     }
     /* An import attests without limit, and would widen these. */
     if (strcmp(type, "own") == 0 || strcmp(type, "passed_on") == 0 ||
-        strcmp(recorded_text(m, "scope"), "approve") != 0 || json_object_get(m, "limit") != NULL ||
-        json_is_true(json_object_get(m, "suspended"))) {
-        leave_out(x, "mandate", recorded_text(m, "id"),
+        strcmp(json_get_text(m, "scope"), "approve") != 0 || json_object_get(m, "limit") != NULL ||
+        json_get_bool(m, "suspended")) {
+        leave_out(x, "mandate", json_get_text(m, "id"),
                   "it is private, limited or suspended, so its issuer must give it again");
         return;
     }
@@ -257,8 +258,8 @@ static void put_mandate(struct exporting *x, const json_t *m)
         [CASE_CLIENT] = in_full(x, m, "holder"),
         [CASE_REPRESENTATIVE] = in_full(x, m, "agent"),
         [CASE_RELATION] = type,
-        [CASE_MANDATE_FIRST] = recorded_text(m, "from"),
-        [CASE_MANDATE_LAST] = recorded_text(m, "until"),
+        [CASE_MANDATE_FIRST] = json_get_text(m, "from"),
+        [CASE_MANDATE_LAST] = json_get_text(m, "until"),
     };
     put_row(x, cells);
     x->representatives++;

@@ -15,6 +15,7 @@
 #include "cli/common/unsigned.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 enum { REASON_BYTES_MAX = 200 }; /* of a correction in the contract */
@@ -164,7 +165,7 @@ static err check_names(struct import *m, bool *ret_taken)
          one = one->next) {
         const char *party = one->person.cells[PEOPLE_PARTY];
         if (!one->in_full && json_object_get(m->recorded.parties, party) == NULL) {
-            json_object_set_new(parties, party, json_integer((json_int_t)one->person.at.line));
+            json_set_int(parties, party, (json_int_t)one->person.at.line);
         }
     }
     list_import_begin(&m->scheme.parts[SCHEME_CARE], &m->options, "grant", &asking);

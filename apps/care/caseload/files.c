@@ -11,6 +11,7 @@
 #include "apps/common/people/people_merge.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
+#include "input/json_access.h"
 
 static const char BLANK[] =
     "\xef\xbb\xbf"
@@ -116,7 +117,7 @@ static void compare_person(struct case_plan *p, const struct person *was, const 
     const char *party = is->cells[PEOPLE_PARTY];
     const char *name_was = was != NULL && was->cells[PEOPLE_NAME][0] != '\0'
                                ? was->cells[PEOPLE_NAME]
-                               : recorded_text(p->stored_names, party);
+                               : json_get_text(p->stored_names, party);
     const char *name = is->cells[PEOPLE_NAME];
     const bool is_renamed = name_was[0] != '\0' && name[0] != '\0' && !is_same_name(name_was, name);
     struct change change = {"person", party, json_array(), NULL, true};

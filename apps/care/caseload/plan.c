@@ -7,6 +7,7 @@
 #include "crypto/random.h"
 #include "crypto/sha256.h"
 #include "input/csv_cell.h"
+#include "input/json_access.h"
 
 #define COMMITMENT_TAG "concordat/caseload/v1\n"
 #define PLAN_ARENA ((size_t)4 << 30)
@@ -72,7 +73,7 @@ void case_plan_hold_back(struct case_plan *p, struct plan_mark mark, const char 
     for (size_t i = mark.changes; i < json_array_size(p->changes); i++) {
         json_t *change = json_array_get(p->changes, i);
         if (json_object_get(change, "held_back") == NULL) {
-            json_object_set_new(change, "held_back", json_string(why));
+            json_set_text(change, "held_back", why);
             p->held_back++;
         }
     }
@@ -107,7 +108,7 @@ static void plan_death(struct case_plan *p, const struct case_record *client)
     const bool is_new = json_object_get(p->recorded->parties, client->key) == NULL;
     struct change change = {"client", client->key, json_array(), NULL, is_new};
     case_plan_compare(change.fields, "died",
-                      recorded_text(json_object_get(p->recorded->deaths, client->key), "day"),
+                      json_get_text(json_object_get(p->recorded->deaths, client->key), "day"),
                       died->text);
     if (case_plan_change(p, client, change)) {
         case_plan_add(p, client, SCHEME_MANDATES, "note_death",
@@ -125,8 +126,8 @@ static json_t *own_clients(const struct recorded *r)
     const json_t *budget;
     json_object_foreach(r->budgets, id, budget)
     {
-        if (json_integer_value(json_object_get(budget, "granted")) != 0) {
-            json_object_set_new(clients, recorded_text(budget, "holder"), json_true());
+        if (json_get_int(budget, "granted") != 0) {
+            json_object_set_new(clients, json_get_text(budget, "holder"), json_true());
         }
     }
     return clients;
@@ -174,7 +175,7 @@ static json_t *budgets_by_holder(const struct recorded *r)
     json_t *budget;
     json_object_foreach(r->budgets, id, budget)
     {
-        const char *holder = recorded_text(budget, "holder");
+        const char *holder = json_get_text(budget, "holder");
         if (json_object_get(holders, holder) == NULL) {
             json_object_set_new(holders, holder, json_object());
         }
@@ -219,7 +220,7 @@ static void report_second_agreements(struct case_plan *p)
         const json_t *wordings = json_object_get(agreement, "wordings");
         json_t *w = json_array_get(wordings, json_array_size(wordings) - 1);
         json_object_set(newest,
-                        pair_of(p, recorded_text(w, "holder"), recorded_text(w, "caregiver")), w);
+                        pair_of(p, json_get_text(w, "holder"), json_get_text(w, "caregiver")), w);
     }
     for (const struct case_record *c = p->file->clients; c != NULL; c = c->next) {
         for (const struct case_record *a = c->agreements; a != NULL; a = a->next) {
@@ -228,7 +229,7 @@ static void report_second_agreements(struct case_plan *p)
                 json_object_get(newest, pair_of(p, c->key, facts[CASE_CAREGIVER]->text));
             if (other != NULL && json_object_get(p->recorded->agreements, a->key) == NULL &&
                 recorded_day(other, "until") >= facts[CASE_AGREEMENT_FIRST]->number) {
-                find_notice(p->findings, PLAN_AT(p, a), bytes_text(recorded_text(other, "id")),
+                find_notice(p->findings, PLAN_AT(p, a), bytes_text(json_get_text(other, "id")),
                             "the client already has this agreement with the same caregiver; if it "
                             "is the one that is meant, write id: and its id as the number");
             }

@@ -2,6 +2,8 @@
  * the fields of its row, which are also the arguments of its events. */
 #include "apps/care/caseload/plan.h"
 
+#include "input/json_access.h"
+
 static const char UNLISTED[] = "the ledger has a wording that the file lacks";
 
 static const char *const TERMS[][2] = {
@@ -61,12 +63,12 @@ static json_t *wording_of(const struct case_plan *p, const struct case_record *r
                           const json_t *was)
 {
     const struct fact *const *facts = row->facts;
-    json_t *w = json_pack(
-        "{ss ss ss so ss sb}", "caregiver", facts[CASE_CAREGIVER]->text, "kind",
-        facts[CASE_KIND]->text, "rate", facts[CASE_RATE]->text, "functions",
-        split_kinds(facts[CASE_CARE]->text), "since", facts[CASE_AGREEMENT_FIRST]->text, "top_up",
-        facts[CASE_TOP_UP] != NULL ? facts[CASE_TOP_UP]->number != 0
-                                   : json_is_true(json_object_get(was, "top_up")));
+    json_t *w = json_pack("{ss ss ss so ss sb}", "caregiver", facts[CASE_CAREGIVER]->text, "kind",
+                          facts[CASE_KIND]->text, "rate", facts[CASE_RATE]->text, "functions",
+                          split_kinds(facts[CASE_CARE]->text), "since",
+                          facts[CASE_AGREEMENT_FIRST]->text, "top_up",
+                          facts[CASE_TOP_UP] != NULL ? facts[CASE_TOP_UP]->number != 0
+                                                     : json_get_bool(was, "top_up"));
     if (has_same_kinds(json_object_get(w, "functions"), json_object_get(was, "functions"))) {
         inherit(w, was, "functions");
     }
@@ -75,12 +77,12 @@ static json_t *wording_of(const struct case_plan *p, const struct case_record *r
         json_object_set_new(w, "person", json_boolean(facts[CASE_ONE_PERSON]->number != 0));
     }
     if (facts[CASE_MINUTES] != NULL) {
-        json_object_set_new(w, "minutes", json_integer(facts[CASE_MINUTES]->number));
+        json_set_int(w, "minutes", facts[CASE_MINUTES]->number);
     } else if (!p->file->has[CASE_MINUTES]) {
         inherit(w, was, "minutes");
     }
     if (facts[CASE_AGREEMENT_LAST] != NULL) {
-        json_object_set_new(w, "until", json_string(facts[CASE_AGREEMENT_LAST]->text));
+        json_set_text(w, "until", facts[CASE_AGREEMENT_LAST]->text);
     } else if (!p->file->has[CASE_AGREEMENT_LAST] &&
                recorded_day(was, "until") >= facts[CASE_AGREEMENT_FIRST]->number) {
         inherit(w, was, "until");
@@ -91,7 +93,7 @@ static json_t *wording_of(const struct case_plan *p, const struct case_record *r
 static const char *term_text(struct arena *a, const json_t *wording, const char *field)
 {
     const json_t *value = json_object_get(wording, field);
-    const char *text = recorded_text(wording, field);
+    const char *text = json_get_text(wording, field);
     for (size_t i = 0; i < json_array_size(value); i++) {
         text = arena_printf(a, "%s%s%s", text, i == 0 ? "" : ", ",
                             json_string_value(json_array_get(value, i)));
@@ -120,7 +122,7 @@ static const char *effective_end(const struct comparison *c, const json_t *wordi
     if (c->row->next != NULL && c->row->next->facts[CASE_AGREEMENT_FIRST]->number < next) {
         next = c->row->next->facts[CASE_AGREEMENT_FIRST]->number;
     }
-    return recorded_day(wording, "until") + 1 >= next ? "" : recorded_text(wording, "until");
+    return recorded_day(wording, "until") + 1 >= next ? "" : json_get_text(wording, "until");
 }
 
 static bool is_shared(const struct comparison *c)
@@ -203,9 +205,7 @@ static void amend(struct comparison *c, const char *instead_of)
     json_t *corrections = json_object_get(c->recorded, "corrections");
     const json_t *version = json_object_get(c->was, "no");
     const json_int_t no =
-        json_integer_value(
-            json_object_get(json_array_get(corrections, json_array_size(corrections) - 1), "no")) +
-        1;
+        json_get_int(json_array_get(corrections, json_array_size(corrections) - 1), "no") + 1;
     json_t *args = json_pack(
         "{ss sI sO ss si ss ss*}", "id", c->agreement->key, "no", no, "document_no", version,
         "reason", c->plan->reason != NULL ? c->plan->reason : "Imported with the caseload",
@@ -231,7 +231,7 @@ static void correct_wording(struct comparison *c)
         recorded_day(c->is, "until") < recorded_day(c->was, "until")) {
         case_plan_add(
             c->plan, c->row, SCHEME_DOCUMENTS, "close_agreement",
-            json_pack("{ss ss}", "id", c->agreement->key, "until", recorded_text(c->is, "until")));
+            json_pack("{ss ss}", "id", c->agreement->key, "until", json_get_text(c->is, "until")));
         inherit(c->is, c->was, "no");
         c->plan->affects_claims = true;
     } else {
@@ -268,15 +268,15 @@ static void add_or_move_wording(struct comparison *c)
         return;
     }
     const bool ends_otherwise = case_plan_compare(
-        change.fields, "last day", recorded_text(c->was, "until"), recorded_text(c->is, "until"));
+        change.fields, "last day", json_get_text(c->was, "until"), json_get_text(c->is, "until"));
     case_plan_compare(change.fields, moves ? "first day" : "new wording from",
-                      moves ? recorded_text(c->was, "since") : "", recorded_text(c->is, "since"));
+                      moves ? json_get_text(c->was, "since") : "", json_get_text(c->is, "since"));
     change.doubt =
         c->is_new || file_has_wording(c, since_was) ? NULL : doubt_about(c, ends_otherwise);
     if (!case_plan_change(c->plan, c->row, change)) {
         return;
     }
-    amend(c, moves ? recorded_text(c->was, "since") : NULL);
+    amend(c, moves ? json_get_text(c->was, "since") : NULL);
     if (moves) {
         json_array_set(c->wordings, c->index, c->is);
     } else {
@@ -326,7 +326,7 @@ static bool overrule_wording(struct comparison *c, size_t index)
         return !differs;
     }
     if (index + 1 == json_array_size(c->wordings)) {
-        json_object_set_new(c->is, "since", json_string(day));
+        json_set_text(c->is, "since", day);
         amend(c, NULL);
         json_array_set(c->wordings, index, c->is);
     } else {
@@ -385,7 +385,7 @@ void case_plan_agreement(struct case_plan *p, const struct case_record *agreemen
     }
     c.recorded = c.is_new ? enter(p, agreement) : c.recorded;
     c.wordings = json_object_get(c.recorded, "wordings");
-    if (strcmp(recorded_text(json_array_get(c.wordings, 0), "holder"), agreement->client->key) !=
+    if (strcmp(json_get_text(json_array_get(c.wordings, 0), "holder"), agreement->client->key) !=
         0) {
         find_fault(p->findings, PLAN_AT(p, agreement), bytes_text(agreement->key),
                    "this agreement is another client's, and its holder cannot change; end it, and "
@@ -409,7 +409,7 @@ static void share(struct case_plan *p, const struct case_record *agreement, cons
     const json_t *approvals =
         json_object_get(json_object_get(p->recorded->agreements, agreement->key), "approvals");
     for (size_t i = 0; i < json_array_size(approvals); i++) {
-        if (strcmp(recorded_text(json_array_get(approvals, i), "funder"), funder) == 0) {
+        if (strcmp(json_get_text(json_array_get(approvals, i), "funder"), funder) == 0) {
             return;
         }
     }
@@ -470,7 +470,7 @@ void case_plan_move(struct case_plan *p, const struct case_record *client)
         }
         share(p, a, funder);
         json_array_append_new(shared, json_pack("{ss ss}", "id", a->key, "caregiver",
-                                                recorded_text(newest, "caregiver")));
+                                                json_get_text(newest, "caregiver")));
     }
     json_array_append_new(p->moves, json_pack("{ss ss ss ss* so}", "client", client->key, "funder",
                                               funder, "last_day", last_day->text, "paid_through",

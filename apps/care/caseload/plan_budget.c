@@ -2,6 +2,7 @@
 #include "apps/care/caseload/plan.h"
 
 #include "apps/care/caseload/paid_days.h"
+#include "input/json_access.h"
 #include "rules/model/civil.h"
 
 /* What cannot change after the grant. The defaults pay nothing beyond budget and agreement, and
@@ -67,7 +68,7 @@ static void set_opening(struct case_plan *p, const struct case_record *b)
 static void grant(struct case_plan *p, const struct case_record *b)
 {
     json_t *args = period_and_amount(p, b);
-    json_object_set_new(args, "holder", json_string(b->client->key));
+    json_set_text(args, "holder", b->client->key);
     for (const struct term *t = TERMS; t < TERMS + TERM_COUNT; t++) {
         const char *text = b->facts[t->column] != NULL ? b->facts[t->column]->text : t->otherwise;
         if (text != NULL) {
@@ -87,7 +88,7 @@ static void grant(struct case_plan *p, const struct case_record *b)
 
 static void check_final_terms(struct case_plan *p, const struct case_record *b, const json_t *was)
 {
-    if (strcmp(recorded_text(was, "holder"), b->client->key) != 0) {
+    if (strcmp(json_get_text(was, "holder"), b->client->key) != 0) {
         find_fault(p->findings, PLAN_AT(p, b), bytes_text(b->key),
                    "this budget is another client's, and its holder cannot change; give the new "
                    "budget a number of its own");
@@ -121,7 +122,7 @@ static bool amends(struct case_plan *p, const struct case_record *b, const json_
         amount->number == recorded_cents(json_object_get(was, "awarded"), "amount")) {
         change.doubt = "this is the first amount, which was amended since";
     }
-    case_plan_compare(change.fields, "first day", recorded_text(was, "from"), first->text);
+    case_plan_compare(change.fields, "first day", json_get_text(was, "from"), first->text);
     if (case_plan_compare(change.fields, "last day", case_day_text(&p->arena, last_was),
                           last->text) &&
         last->number > last_was && last_was < p->today) {
@@ -138,14 +139,14 @@ static bool changes_opening(struct case_plan *p, const struct case_record *b, co
     const json_t *opening = json_object_get(was, "opening");
     const char *paid = paid_through_text(p, b);
     const int64_t before = recorded_cents(opening, "amount");
-    const int64_t spent = json_integer_value(json_object_get(was, "spent"));
+    const int64_t spent = json_get_int(was, "spent");
     if (b->facts[CASE_SPENT] == NULL) {
         return false;
     }
     struct change change = {"budget", b->key, json_array(), NULL, opening == NULL && spent == 0};
     case_plan_compare(change.fields, "already spent", case_cents_text(&p->arena, before, "EUR"),
                       b->facts[CASE_SPENT]->text);
-    case_plan_compare(change.fields, "paid through", recorded_text(opening, "paid_through"),
+    case_plan_compare(change.fields, "paid through", json_get_text(opening, "paid_through"),
                       paid == NULL ? "" : paid);
     if (spent > before && b->facts[CASE_SPENT]->number > before) {
         change.doubt = "the ledger has paid claims from this budget, which the amount may include";
@@ -173,7 +174,7 @@ static void plan_recorded(struct case_plan *p, const struct case_record *budget,
         return;
     }
     check_final_terms(p, budget, was);
-    const int64_t granted = -json_integer_value(json_object_get(was, "granted"));
+    const int64_t granted = -json_get_int(was, "granted");
     const int64_t opening = recorded_cents(json_object_get(was, "opening"), "amount");
     const bool is_amended = amends(p, budget, was, granted);
     const bool is_opened = changes_opening(p, budget, was);
@@ -189,7 +190,7 @@ static void plan_recorded(struct case_plan *p, const struct case_record *budget,
         set_opening(p, budget);
     }
     p->totals.granted += is_amended ? budget->facts[CASE_AMOUNT]->number : granted;
-    p->totals.spent += json_integer_value(json_object_get(was, "spent")) + more_spent;
+    p->totals.spent += json_get_int(was, "spent") + more_spent;
     p->affects_claims |= is_amended || is_opened;
     if (is_amended) {
         take_period(span, budget);
@@ -203,12 +204,12 @@ static struct budget_span recorded_span(const json_t *row)
 {
     const json_t *opening = json_object_get(row, "opening");
     return (struct budget_span){
-        .id = recorded_text(row, "id"),
-        .law = recorded_text(row, "law"),
+        .id = json_get_text(row, "id"),
+        .law = json_get_text(row, "law"),
         .first = recorded_day(row, "from"),
         .last = recorded_day(row, "before") - 1,
         .paid_through = opening == NULL ? CIVIL_DAY_MIN : recorded_day(opening, "paid_through"),
-        .is_granted = json_integer_value(json_object_get(row, "granted")) != 0,
+        .is_granted = json_get_int(row, "granted") != 0,
         .has_recorded_opening = opening != NULL};
 }
 

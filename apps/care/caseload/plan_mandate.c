@@ -3,6 +3,7 @@
 
 #include "base/hex.h"
 #include "crypto/random.h"
+#include "input/json_access.h"
 
 enum { ID_BYTES = 12, RENEWAL_DAYS = 365 };
 
@@ -29,12 +30,11 @@ static const json_t *find_attestation(const struct case_plan *p, const struct ca
     const json_t *all = json_object_get(p->recorded->mandates, m->client->key);
     const json_t *found = NULL;
     *ret_has_other = false;
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        const json_t *one = json_array_get(all, i);
-        if (strcmp(recorded_text(one, "agent"), m->key) != 0) {
+    JSON_EACH (one, all) {
+        if (strcmp(json_get_text(one, "agent"), m->key) != 0) {
             continue;
         }
-        if (strcmp(recorded_text(one, "type"), m->facts[CASE_RELATION]->text) != 0) {
+        if (strcmp(json_get_text(one, "type"), m->facts[CASE_RELATION]->text) != 0) {
             *ret_has_other |= end_of(one) >= p->today;
         } else if (found == NULL || end_of(one) > end_of(found)) {
             found = one;
@@ -98,7 +98,7 @@ static void shorten(struct case_plan *p, const struct case_record *m, const json
     const int32_t since = recorded_day(was, "from");
     if (moves_end(p, m, was, last, NULL)) {
         case_plan_add(p, m, SCHEME_MANDATES, "revoke",
-                      json_pack("{ss ss ss}", "id", recorded_text(was, "id"), "from_day",
+                      json_pack("{ss ss ss}", "id", json_get_text(was, "id"), "from_day",
                                 case_day_text(&p->arena, last < since ? since : last + 1), "reason",
                                 "end"));
     }
@@ -107,7 +107,7 @@ static void shorten(struct case_plan *p, const struct case_record *m, const json
 static void lengthen(struct case_plan *p, const struct case_record *m, const json_t *was,
                      int32_t last)
 {
-    const char *reason = recorded_text(was, "reason");
+    const char *reason = json_get_text(was, "reason");
     const struct fact *first = m->facts[CASE_MANDATE_FIRST];
     const int32_t end = end_of(was);
     const int32_t longest = longest_until(p, p->today);
@@ -122,7 +122,7 @@ static void lengthen(struct case_plan *p, const struct case_record *m, const jso
         }
     } else if ((last <= longest || end - p->today < RENEWAL_DAYS) && end < longest &&
                moves_end(p, m, was, fitted(p, m, p->today), NULL)) {
-        const char *id = recorded_text(was, "id");
+        const char *id = json_get_text(was, "id");
         case_plan_add(p, m, SCHEME_MANDATES, "prolong",
                       json_pack("{ss ss ss}", "id", id, "until",
                                 case_day_text(&p->arena, last < longest ? last : longest),
@@ -137,7 +137,7 @@ void case_plan_mandate(struct case_plan *p, const struct case_record *mandate)
     bool has_other = false;
     const json_t *was = find_attestation(p, mandate, &has_other);
     if (was != NULL && end_of(was) >= p->today && last < end_of(was) &&
-        strcmp(recorded_text(was, "state"), "active") == 0) {
+        strcmp(json_get_text(was, "state"), "active") == 0) {
         shorten(p, mandate, was, last);
     } else if (last < p->today) {
         find_notice(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),

@@ -2,28 +2,23 @@
 
 #include "apps/care/caseload/fact.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 #include "proto/methods.h"
 #include "proto/service.h"
 #include "rules/model/place.h"
 #include "rules/model/program.h"
 
-const char *recorded_text(const json_t *row, const char *field)
-{
-    const char *text = json_string_value(json_object_get(row, field));
-    return text == NULL ? "" : text;
-}
-
 int32_t recorded_day(const json_t *row, const char *field)
 {
     int32_t day = 0;
-    return civil_day_parse(bytes_text(recorded_text(row, field)), &day) == NUM_OK ? day
+    return civil_day_parse(bytes_text(json_get_text(row, field)), &day) == NUM_OK ? day
                                                                                   : CIVIL_DAY_MAX;
 }
 
 int64_t recorded_cents(const json_t *row, const char *field)
 {
     int64_t cents = 0;
-    return case_cents_parse(recorded_text(row, field), &cents) ? cents : 0;
+    return case_cents_parse(json_get_text(row, field), &cents) ? cents : 0;
 }
 
 bool recorded_has(const void *recorded, enum case_subject subject, const char *name)
@@ -42,15 +37,14 @@ json_t *recorded_clients_and_caregivers(const struct recorded *r)
     const json_t *one;
     json_object_foreach(r->budgets, id, one)
     {
-        json_object_set_new(parties, recorded_text(one, "holder"), json_true());
+        json_object_set_new(parties, json_get_text(one, "holder"), json_true());
     }
     json_object_foreach(r->agreements, id, one)
     {
         const json_t *wordings = json_object_get(one, "wordings");
-        for (size_t i = 0; i < json_array_size(wordings); i++) {
-            const json_t *w = json_array_get(wordings, i);
-            json_object_set_new(parties, recorded_text(w, "holder"), json_true());
-            json_object_set_new(parties, recorded_text(w, "caregiver"), json_true());
+        JSON_EACH (w, wordings) {
+            json_object_set_new(parties, json_get_text(w, "holder"), json_true());
+            json_object_set_new(parties, json_get_text(w, "caregiver"), json_true());
         }
     }
     return parties;
@@ -69,12 +63,12 @@ struct table_reading {
 
 static void keep_budget(const struct table_reading *t, json_t *row)
 {
-    json_object_set(t->result->budgets, recorded_text(row, "id"), row);
+    json_object_set(t->result->budgets, json_get_text(row, "id"), row);
 }
 
 static void add_to_budget(const struct table_reading *t, json_t *row)
 {
-    json_t *budget = json_object_get(t->result->budgets, recorded_text(row, "id"));
+    json_t *budget = json_object_get(t->result->budgets, json_get_text(row, "id"));
     if (budget != NULL) {
         json_object_set(budget, t->member, row);
     }
@@ -82,7 +76,7 @@ static void add_to_budget(const struct table_reading *t, json_t *row)
 
 static void add_to_agreement(const struct table_reading *t, json_t *row)
 {
-    const char *id = recorded_text(row, "id");
+    const char *id = json_get_text(row, "id");
     if (json_object_get(t->result->agreements, id) == NULL) {
         json_object_set_new(t->result->agreements, id,
                             json_pack("{s[] s[] s[]}", "wordings", "corrections", "approvals"));
@@ -95,7 +89,7 @@ static void add_to_agreement(const struct table_reading *t, json_t *row)
 
 static void keep_mandate(const struct table_reading *t, json_t *row)
 {
-    const char *holder = recorded_text(row, "holder");
+    const char *holder = json_get_text(row, "holder");
     if (json_object_get(t->result->mandates, holder) == NULL) {
         json_object_set_new(t->result->mandates, holder, json_array());
     }
@@ -104,22 +98,22 @@ static void keep_mandate(const struct table_reading *t, json_t *row)
 
 static void keep_death(const struct table_reading *t, json_t *row)
 {
-    json_object_set(t->result->deaths, recorded_text(row, "holder"), row);
+    json_object_set(t->result->deaths, json_get_text(row, "holder"), row);
 }
 
 static void keep_referral(const struct table_reading *t, json_t *row)
 {
-    const char *holder = recorded_text(row, "holder");
+    const char *holder = json_get_text(row, "holder");
     if (json_object_get(t->result->referred, holder) == NULL) {
         json_object_set_new(t->result->referred, holder, json_object());
     }
-    json_object_set_new(json_object_get(t->result->referred, holder), recorded_text(row, "funder"),
+    json_object_set_new(json_object_get(t->result->referred, holder), json_get_text(row, "funder"),
                         json_true());
 }
 
 static void keep_funder(const struct table_reading *t, json_t *row)
 {
-    json_object_set_new(t->result->admitted, recorded_text(row, "who"), json_true());
+    json_object_set_new(t->result->admitted, json_get_text(row, "who"), json_true());
 }
 
 static void on_row(void *ctx, struct table_row *row)
@@ -164,7 +158,7 @@ static void keep_balance(struct recorded *r, const char *family, const struct li
     if (rules_place_read(a->place, &arena, &place) && place.count == 1) {
         json_t *budget = json_object_get(r->budgets, arena_text(&arena, place.keys[0]));
         if (budget != NULL) {
-            json_object_set_new(budget, family, json_integer(a->quanta));
+            json_set_int(budget, family, a->quanta);
         }
     }
     arena_done(&arena);

@@ -31,9 +31,6 @@ bool recorded_has(const void *recorded, enum case_subject subject, const char *n
 /* The set of those whom the budgets and agreements name, as a new object. */
 json_t *recorded_clients_and_caregivers(const struct recorded *r);
 
-/* "" if the object, which may be NULL, has no such text. */
-const char *recorded_text(const json_t *row, const char *field);
-
 /* CIVIL_DAY_MAX without that field, as for an open end. */
 int32_t recorded_day(const json_t *row, const char *field);
 

@@ -4,6 +4,7 @@
 
 #include "apps/care/caseload/names.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 static const char *euros(struct case_plan *p, int64_t cents)
 {
@@ -12,21 +13,20 @@ static const char *euros(struct case_plan *p, int64_t cents)
 
 static const char *value_or_none(const json_t *field, const char *which)
 {
-    return recorded_text(field, which)[0] == '\0' ? "none" : recorded_text(field, which);
+    return json_get_text(field, which)[0] == '\0' ? "none" : json_get_text(field, which);
 }
 
 static void print_change(const json_t *change)
 {
     const json_t *fields = json_object_get(change, "fields");
-    printf("line %lld: %s %s\n", (long long)json_integer_value(json_object_get(change, "line")),
-           recorded_text(change, "what"), recorded_text(change, "id"));
-    for (size_t i = 0; i < json_array_size(fields); i++) {
-        const json_t *field = json_array_get(fields, i);
-        printf("  %s: %s -> %s\n", recorded_text(field, "field"), value_or_none(field, "old"),
+    printf("line %lld: %s %s\n", (long long)json_get_int(change, "line"),
+           json_get_text(change, "what"), json_get_text(change, "id"));
+    JSON_EACH (field, fields) {
+        printf("  %s: %s -> %s\n", json_get_text(field, "field"), value_or_none(field, "old"),
                value_or_none(field, "new"));
     }
     if (json_object_get(change, "held_back") != NULL) {
-        printf("  NOT CHANGED: %s\n", recorded_text(change, "held_back"));
+        printf("  NOT CHANGED: %s\n", json_get_text(change, "held_back"));
     }
 }
 
@@ -35,18 +35,17 @@ static void print_move(const json_t *move)
     const json_t *agreements = json_object_get(move, "agreements");
     printf("%s takes over after %s, and needs these numbers in its caseload:\n"
            "  client " CASE_IN_FULL "%s\n",
-           recorded_text(move, "funder"), recorded_text(move, "last_day"),
-           recorded_text(move, "client"));
-    for (size_t i = 0; i < json_array_size(agreements); i++) {
-        const json_t *one = json_array_get(agreements, i);
+           json_get_text(move, "funder"), json_get_text(move, "last_day"),
+           json_get_text(move, "client"));
+    JSON_EACH (one, agreements) {
         printf("  agreement " CASE_IN_FULL "%s, caregiver " CASE_IN_FULL "%s\n",
-               recorded_text(one, "id"), recorded_text(one, "caregiver"));
+               json_get_text(one, "id"), json_get_text(one, "caregiver"));
     }
     if (json_object_get(move, "paid_through") != NULL) {
         printf("  Days through %s were paid before the import, and are not paid again.\n"
                "  To hand their cost over, lower your 'Already spent' by it; %s enters it as its "
                "own,\n  with that 'Paid through', and repays you outside the scheme.\n",
-               recorded_text(move, "paid_through"), recorded_text(move, "funder"));
+               json_get_text(move, "paid_through"), json_get_text(move, "funder"));
     }
 }
 

@@ -9,6 +9,7 @@
 #include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 
 #define OTHER_MANDATE_CLAUSE "4" /* of `attest` */
 
@@ -85,7 +86,7 @@ static const char *remedy_for(struct bytes why)
 static void reject(struct case_plan *p, const struct planned_event *e, struct bytes why)
 {
     const char *id =
-        recorded_text(e->args, json_object_get(e->args, "agent") != NULL ? "agent" : "id");
+        json_get_text(e->args, json_object_get(e->args, "agent") != NULL ? "agent" : "id");
     find_fault(p->findings, PLAN_AT(p, e), bytes_text(id), "the ledger rejects %s: %.*s%s",
                e->action, (int)why.size, (const char *)why.data, remedy_for(why));
 }
@@ -128,7 +129,7 @@ static void judge(struct case_plan *p, const struct batch *b, const struct simul
         }
         if (o->end != END_ACCEPTED && e->may_exist &&
             bytes_equal(o->clause, bytes_text(OTHER_MANDATE_CLAUSE))) {
-            find_notice(p->findings, PLAN_AT(p, e), bytes_text(recorded_text(e->args, "agent")),
+            find_notice(p->findings, PLAN_AT(p, e), bytes_text(json_get_text(e->args, "agent")),
                         "this representative has a mandate from another issuer, which stays");
             e->is_dropped = true;
             p->totals.new_mandates--;

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "cli/common/option_values.h"
 #include "cli/common/profile_options.h"
+#include "input/json_access.h"
 #include "rules/model/program.h"
 
 #define CASEBOOK_ARENA_MAX ((size_t)16 << 30) /* a million claims take a tenth */
@@ -118,8 +119,7 @@ err casebook_ask_version(struct casebook *book, struct entry *entry)
 static void take_budget(void *ctx, struct table_row *row)
 {
     struct casebook *book = ctx;
-    json_object_set_new(book->budgets, field_text(row, "id"),
-                        json_string(field_text(row, "holder")));
+    json_set_text(book->budgets, field_text(row, "id"), field_text(row, "holder"));
 }
 
 static void take_claim(void *ctx, struct table_row *row)
@@ -142,7 +142,7 @@ static void take_claim(void *ctx, struct table_row *row)
                              .own = field_money(row, "own"),
                              .is_held = strcmp(status, "held") == 0};
     c->is_open = c->is_held || strcmp(status, "objected") == 0;
-    const char *holder = json_string_value(json_object_get(book->budgets, c->budget));
+    const char *holder = json_get_text_or_null(book->budgets, c->budget);
     c->client = field_has(row, "holder") ? keep(book, row, "holder")
                                          : arena_text(&book->arena, session_text(holder));
     if (c->is_open && field_has(row, "first") && field_has(row, "pay")) {

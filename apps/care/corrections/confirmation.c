@@ -7,6 +7,7 @@
 #include "apps/care/corrections/timesheets.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
+#include "input/json_access.h"
 
 static bool is_recalculated(const struct entry *e)
 {
@@ -335,7 +336,7 @@ err confirmation_find(struct confirmation *c)
 
 static void take_overpaid(void *amounts, struct table_row *row)
 {
-    json_object_set_new(amounts, field_text(row, "id"), json_integer(field_money(row, "amount")));
+    json_set_int(amounts, field_text(row, "id"), field_money(row, "amount"));
 }
 
 /* The bank file may have gone out since the dry run. A review writes no such row. */
@@ -346,7 +347,7 @@ static err find_overpaid(struct confirmation *c)
     for (size_t i = 0; i < c->ready.count && !failed(e); i++) {
         struct entry *entry = c->ready.items[i];
         if (!entry_is_review(entry) && entry->after < entry->before) {
-            entry->overpaid = json_integer_value(json_object_get(amounts, entry->claim->id));
+            entry->overpaid = json_get_int(amounts, entry->claim->id);
         }
         if (entry->overpaid > 0) {
             entries_add(&c->overpaid, entry);

@@ -5,9 +5,11 @@
 
 #include "apps/care/stored_names.h"
 #include "apps/formats/text/csv.h"
+#include "apps/formats/text/day_text.h"
 #include "cli/common/i18n.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 enum { CSV_BYTES_MAX = 1 << 30 };
 
@@ -30,17 +32,10 @@ static json_t *find_names(const struct listing *l)
 
 static const char *name_of(const struct listing *l, const char *party)
 {
-    return json_string_value(json_object_get(l->names, party));
+    return json_get_text_or_null(l->names, party);
 }
 
 /* ---- parts of an entry ---- */
-
-static const char *day_text(struct arena *a, int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    civil_day_print(day, text);
-    return arena_text(a, bytes_text(text));
-}
 
 static const char *causes_text(struct arena *a, const struct entry *entry)
 {
@@ -75,14 +70,14 @@ static json_t *entry_json(const struct listing *l, const struct entry *e)
                   c->id, "kind", entry_kind_name(e->kind), "client", c->client, "client_name",
                   name_of(l, c->client), "caregiver", c->caregiver, "caregiver_name",
                   name_of(l, c->caregiver), "agreement", c->agreement, "budget", c->budget, "from",
-                  day_text(a, c->from), "through", day_text(a, c->through), "causes",
+                  day_to_text(a, c->from), "through", day_to_text(a, c->through), "causes",
                   entry_causes_json(e->causes), "before", entry_money(a, e->before), "after",
                   entry_money(a, e->after), "difference", entry_money(a, e->after - e->before),
                   "moved", entry_money(a, e->moved), "to_budget", e->to_budget, "proposed_by",
                   e->proposed_by, "reason", e->reason, "more_minutes", (json_int_t)e->more_minutes,
                   "overpaid", entry_money(a, e->overpaid), "lacks_budget", entry_lacks_budget(e));
     if (e->alternative_to != NULL) {
-        json_object_set_new(json, "alternative_to", json_string(e->alternative_to));
+        json_set_text(json, "alternative_to", e->alternative_to);
     }
     if (entry_has_own(e)) {
         json_object_set_new(
@@ -92,7 +87,7 @@ static json_t *entry_json(const struct listing *l, const struct entry *e)
                       entry_money(a, c->own), "own_after", entry_money(a, e->own_after)));
     }
     if (entry_own_at_most(e) > 0) {
-        json_object_set_new(json, "own_at_most", json_string(entry_money(a, entry_own_at_most(e))));
+        json_set_text(json, "own_at_most", entry_money(a, entry_own_at_most(e)));
     }
     if (c->paper_minutes > 0) {
         json_object_set_new(json, "paper",
@@ -287,7 +282,7 @@ static const char *person(const struct listing *l, const char *party)
 
 static const char *period(struct arena *a, const struct care_claim *c)
 {
-    return arena_printf(a, "%s..%s", day_text(a, c->from), day_text(a, c->through));
+    return arena_printf(a, "%s..%s", day_to_text(a, c->from), day_to_text(a, c->through));
 }
 
 /* What the second officer compares with the paper. */

@@ -6,6 +6,7 @@
 #include "apps/care/corrections/tasks.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "input/json_access.h"
 #include "proto/methods.h"
 #include "proto/service.h"
 
@@ -42,14 +43,14 @@ static int64_t due_of(const struct task_step *step)
     int64_t cent_minutes = 0;
     size_t at = 0;
     for (const json_t *day; (day = step_next_row(step, "draft_line", &at)) != NULL;) {
-        const struct bytes rate = session_text(json_string_value(json_object_get(day, "rate")));
+        const struct bytes rate = session_text(json_get_text_or_null(day, "rate"));
         char per_hour[64] = "";
         int64_t cents = 0;
         if (rate.size > strlen("/h") && rate.size < sizeof per_hour) {
             memcpy(per_hour, rate.data, rate.size - strlen("/h"));
         }
         if (entry_money_parse(per_hour, &cents)) {
-            cent_minutes += cents * json_integer_value(json_object_get(day, "minutes"));
+            cent_minutes += cents * json_get_int(day, "minutes");
         }
     }
     return (cent_minutes + (MINUTES_PER_HOUR / 2)) / MINUTES_PER_HOUR;

@@ -13,6 +13,7 @@
 #include "cli/common/show.h"
 #include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
+#include "input/json_access.h"
 
 #define RECALCULATE "recalculate"
 #define BELOW_FLOOR "this lies before the retention floor"
@@ -52,7 +53,7 @@ void task_add_step(struct tasks *tasks, struct task *task, const char *event, js
 {
     require(task->step_count < TASK_STEPS_MAX);
     json_t *all = arguments == NULL ? json_object() : arguments;
-    json_object_set_new(all, "id", json_string(task->entry->claim->id));
+    json_set_text(all, "id", task->entry->claim->id);
     char *text = json_dumps(all, JSON_COMPACT);
     require(text != NULL);
     task->steps[task->step_count++] = (struct task_step){
@@ -83,8 +84,7 @@ static bool has_word(const json_t *effect, size_t index, const char *word)
 
 const json_t *step_emitted(const struct task_step *step, const char *name)
 {
-    for (size_t i = 0; i < json_array_size(step->effects); i++) {
-        const json_t *effect = json_array_get(step->effects, i);
+    JSON_EACH (effect, step->effects) {
         if (has_word(effect, 0, "emit") && has_word(effect, 3, name)) {
             return json_array_get(effect, 4);
         }
@@ -106,7 +106,7 @@ const json_t *step_next_row(const struct task_step *step, const char *table, siz
 int64_t step_money(const json_t *fields, const char *name)
 {
     int64_t cents = 0;
-    return entry_money_parse(json_string_value(json_object_get(fields, name)), &cents) ? cents : 0;
+    return entry_money_parse(json_get_text_or_null(fields, name), &cents) ? cents : 0;
 }
 
 struct entry *task_recalculated(struct casebook *book, const struct task *task,
@@ -115,13 +115,13 @@ struct entry *task_recalculated(struct casebook *book, const struct task *task,
     const struct care_claim *claim = task->entry->claim;
     const json_t *found = step_emitted(step, "recalculated");
     require(found != NULL); /* tasks_try has checked it */
-    const struct bytes budget = session_text(json_string_value(json_object_get(found, "budget")));
+    const struct bytes budget = session_text(json_get_text_or_null(found, "budget"));
     struct entry *entry = casebook_entry(book, claim, KIND_RECALCULATION);
     size_t at = 0;
     entry->before = step_money(found, "before");
     entry->after = step_money(found, "after");
     entry->causes = entry_causes_parse(json_object_get(found, "causes"));
-    entry->more_minutes = json_integer_value(json_object_get(found, "more_minutes"));
+    entry->more_minutes = json_get_int(found, "more_minutes");
     if (!bytes_equal(budget, bytes_text(claim->budget))) {
         entry->kind = KIND_MOVE;
         entry->to_budget = arena_text(&book->arena, budget);

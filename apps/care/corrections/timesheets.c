@@ -1,6 +1,7 @@
 #include "apps/care/corrections/timesheets.h"
 
 #include "clients/core/row_fields.h"
+#include "input/json_access.h"
 
 /* Minutes by day, whose ISO text is the key. */
 struct comparison {
@@ -19,7 +20,7 @@ static void take_sheet(void *ctx, struct table_row *row)
         char date[CIVIL_DATE_TEXT_MAX];
         civil_day_print(day, date);
         if (c->claim->from <= day && day <= c->claim->through) {
-            json_object_set_new(c->handed, date, json_integer(0));
+            json_set_int(c->handed, date, 0);
         }
     }
     for (size_t i = 0; i < json_array_size(lines); i++) {
@@ -32,7 +33,7 @@ static void take_sheet(void *ctx, struct table_row *row)
 static void take_line(void *ctx, struct table_row *row)
 {
     const struct comparison *c = ctx;
-    json_object_set_new(c->claimed, field_text(row, "day"), json_integer(field_int(row, "filed")));
+    json_set_int(c->claimed, field_text(row, "day"), field_int(row, "filed"));
     c->claim->paper_minutes += field_int(row, "filed");
 }
 
@@ -43,7 +44,7 @@ static struct sheet_difference difference_of(const struct comparison *c, struct 
          i = json_object_iter_next(c->handed, i)) {
         const char *day = json_object_iter_key(i);
         const int64_t handed = json_integer_value(json_object_iter_value(i));
-        const int64_t claimed = json_integer_value(json_object_get(c->claimed, day));
+        const int64_t claimed = json_get_int(c->claimed, day);
         d.handed_over += handed;
         d.claimed += claimed;
         if (handed != claimed && d.first_day == NULL) {

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "clients/core/rows.h"
 #include "crypto/random.h"
+#include "input/json_access.h"
 #include "rules/model/program.h"
 #include "rules/tools/contract_zone.h"
 
@@ -163,7 +164,7 @@ static void find_names(struct cases *c)
 
 const char *cases_name_of(const struct cases *c, const char *party)
 {
-    return json_string_value(json_object_get(c->names, party));
+    return json_get_text_or_null(c->names, party);
 }
 
 err cases_load(struct scheme *scheme, const char *signer, struct arena *a, struct cases *ret)
@@ -234,12 +235,12 @@ static json_t *kinds_on(struct cases *c, struct table_row *line, const json_t *p
         struct table_row part = {.json = line->json, .fields = json_array_get(parts, i)};
         if (field_day(&part, "day") == field_day(line, "day")) {
             const char *kind = field_text(&part, "care");
-            const json_int_t before = json_integer_value(json_object_get(kinds, kind));
+            const json_int_t before = json_get_int(kinds, kind);
             rest -= field_int(&part, "minutes");
-            json_object_set_new(kinds, kind, json_integer(before + field_int(&part, "minutes")));
+            json_set_int(kinds, kind, before + field_int(&part, "minutes"));
         }
     }
-    json_object_set_new(kinds, field_text(line, "care"), json_integer(rest));
+    json_set_int(kinds, field_text(line, "care"), rest);
     json_array_append_new(c->held, kinds);
     return kinds;
 }
@@ -338,7 +339,7 @@ static void on_claim(void *ctx, struct table_row *row)
 
 static void on_paper(void *papers, struct table_row *row)
 {
-    json_object_set_new(papers, field_text(row, "id"), json_integer(field_day(row, "received")));
+    json_set_int(papers, field_text(row, "id"), field_day(row, "received"));
 }
 
 static void on_draft(void *ctx, struct table_row *row)

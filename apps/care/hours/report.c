@@ -5,6 +5,7 @@
 #include "apps/care/corrections/entry.h"
 #include "apps/care/hours/handover.h"
 #include "apps/care/hours/requests.h"
+#include "apps/formats/text/day_text.h"
 #include "cli/common/show.h"
 
 static const char *const ACTIONS[] = {[PERIOD_UNCHANGED] = "unchanged",
@@ -20,13 +21,6 @@ struct totals {
     int64_t minutes, claimed, paid, waiting; /* of those that are sent */
     size_t for_holder, for_second_officer, for_review;
 };
-
-static const char *date(struct arena *a, int32_t day)
-{
-    char *text = arena_new(a, CIVIL_DATE_TEXT_MAX, 1);
-    civil_day_print(day, text);
-    return text;
-}
 
 static int64_t minutes_of(const struct period *p)
 {
@@ -189,10 +183,10 @@ void hours_report_print(const struct cases *c, const struct hours_plan *plan, bo
         const char *id = period_claim_id(p, a);
         if (p->action != PERIOD_UNCHANGED) {
             printf("%-28s %s to %s %4lld:%02lld h %13s  %s%s%s\n",
-                   id != NULL ? id : p->agreement->id, date(a, p->from), date(a, p->before - 1),
-                   (long long)(minutes_of(p) / 60), (long long)(minutes_of(p) % 60),
-                   entry_money(a, claimed_of(p)), outcome_text(a, p),
-                   p->is_estate ? ", estate" : "", people_text(c, p));
+                   id != NULL ? id : p->agreement->id, day_to_text(a, p->from),
+                   day_to_text(a, p->before - 1), (long long)(minutes_of(p) / 60),
+                   (long long)(minutes_of(p) % 60), entry_money(a, claimed_of(p)),
+                   outcome_text(a, p), p->is_estate ? ", estate" : "", people_text(c, p));
         }
     }
     printf("%zu %s, %zu unchanged", t.sent, is_preview ? "would be sent" : "sent", t.unchanged);
@@ -223,20 +217,21 @@ static json_t *period_json(const struct cases *c, const struct period *p)
     const char *caregiver = wording_of(p)->caregiver;
     const struct case_claim *claim = period_claim(p);
     const bool has_after = p->has_draft && p->draft_after != FIGURE_UNKNOWN;
-    return json_pack(
-        "{sI ss ss ss? ss? ss ss sI ss ss ss? ss? ss? ss? ss? ss? ss ss ss? ss? sb}", "line",
-        (json_int_t)p->days[0]->at.line, "holder", p->agreement->holder->party, "agreement",
-        p->agreement->id, "budget", p->budget ? p->budget->id : NULL, "claim",
-        period_claim_id(p, a), "since", date(a, p->from), "before", date(a, p->before), "minutes",
-        (json_int_t)minutes_of(p), "claimed", entry_money(a, claimed_of(p)), "action",
-        p->is_refused ? "refused" : ACTIONS[p->action], "status", claim ? claim->status : NULL,
-        "reasons", p->reasons, "paid", claim ? entry_money(a, claim->paid) : NULL, "waiting",
-        claim ? entry_money(a, claim->waiting) : NULL, "corrected_to",
-        has_after ? entry_money(a, p->draft_after) : NULL, "own",
-        claim ? entry_money(a, claim->own) : NULL, "own_at_most",
-        entry_money(a, period_own_at_most(p)), "caregiver", caregiver, "client_name",
-        cases_name_of(c, p->agreement->holder->party), "caregiver_name",
-        cases_name_of(c, caregiver), "estate", p->is_estate);
+    return json_pack("{sI ss ss ss? ss? ss ss sI ss ss ss? ss? ss? ss? ss? ss? ss ss ss? ss? sb}",
+                     "line", (json_int_t)p->days[0]->at.line, "holder", p->agreement->holder->party,
+                     "agreement", p->agreement->id, "budget", p->budget ? p->budget->id : NULL,
+                     "claim", period_claim_id(p, a), "since", day_to_text(a, p->from), "before",
+                     day_to_text(a, p->before), "minutes", (json_int_t)minutes_of(p), "claimed",
+                     entry_money(a, claimed_of(p)), "action",
+                     p->is_refused ? "refused" : ACTIONS[p->action], "status",
+                     claim ? claim->status : NULL, "reasons", p->reasons, "paid",
+                     claim ? entry_money(a, claim->paid) : NULL, "waiting",
+                     claim ? entry_money(a, claim->waiting) : NULL, "corrected_to",
+                     has_after ? entry_money(a, p->draft_after) : NULL, "own",
+                     claim ? entry_money(a, claim->own) : NULL, "own_at_most",
+                     entry_money(a, period_own_at_most(p)), "caregiver", caregiver, "client_name",
+                     cases_name_of(c, p->agreement->holder->party), "caregiver_name",
+                     cases_name_of(c, caregiver), "estate", p->is_estate);
 }
 
 json_t *hours_report_json(const struct cases *c, const struct hours_plan *plan, bool is_preview)

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "apps/formats/text/day_text.h"
 #include "base/require.h"
 #include "cli/common/ordered_submission.h"
 #include "cli/common/profile_options.h"
@@ -9,6 +10,7 @@
 #include "cli/common/show.h"
 #include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
+#include "input/json_access.h"
 
 enum {
     PERIOD_EVENTS_MAX = 2,
@@ -32,13 +34,6 @@ const char *period_claim_id(const struct period *p, struct arena *a)
 
 /* ---- arguments ---- */
 
-static json_t *day_json(int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    civil_day_print(day, text);
-    return json_string(text);
-}
-
 static json_t *lines_json(const struct period *p)
 {
     json_t *lines = json_array();
@@ -46,9 +41,9 @@ static json_t *lines_json(const struct period *p)
         const struct care_day *d = p->days[i];
         json_t *rate = json_sprintf("%lld.%02lld EUR/h", (long long)(d->rate / 100),
                                     (long long)(d->rate % 100));
-        json_array_append_new(lines, json_pack("{so sI so so}", "day", day_json(d->day), "minutes",
-                                               (json_int_t)d->minutes, "rate", rate, "care",
-                                               show_text(bytes_text(d->parts[0].kind))));
+        json_array_append_new(lines, json_pack("{so sI so so}", "day", day_to_json(d->day),
+                                               "minutes", (json_int_t)d->minutes, "rate", rate,
+                                               "care", show_text(bytes_text(d->parts[0].kind))));
     }
     return lines;
 }
@@ -68,9 +63,10 @@ static json_t *other_care_json(const struct period *p)
     for (size_t i = 0; i < p->day_count; i++) {
         const struct care_day *d = p->days[i];
         for (size_t k = 1; k < d->part_count; k++) {
-            json_array_append_new(parts, json_pack("{so sI so}", "day", day_json(d->day), "minutes",
-                                                   (json_int_t)d->parts[k].minutes, "care",
-                                                   show_text(bytes_text(d->parts[k].kind))));
+            json_array_append_new(parts,
+                                  json_pack("{so sI so}", "day", day_to_json(d->day), "minutes",
+                                            (json_int_t)d->parts[k].minutes, "care",
+                                            show_text(bytes_text(d->parts[k].kind))));
         }
     }
     return unless_empty(parts);
@@ -82,8 +78,8 @@ static json_t *correction_json(const struct hours_requests *r, const struct peri
     for (size_t i = 0; i < p->day_count; i++) {
         const json_int_t minutes = period_exception(p, p->days[i]);
         if (minutes > 0) {
-            json_array_append_new(
-                allow, json_pack("{so sI}", "day", day_json(p->days[i]->day), "minutes", minutes));
+            json_array_append_new(allow, json_pack("{so sI}", "day", day_to_json(p->days[i]->day),
+                                                   "minutes", minutes));
         }
     }
     return json_pack("{ss sI so so so*}", "id", p->recorded->id, "no", (json_int_t)p->no, "lines",
@@ -115,9 +111,9 @@ static json_t *claim_json(const struct hours_requests *r, const struct period *p
         "{so ss sI sI so so so so so* so* so*}", "agreement_id",
         show_text(bytes_text(p->agreement->id)), "budget_id",
         p->budget != NULL ? p->budget->id : p->recorded->budget, "no", (json_int_t)p->no, "attempt",
-        (json_int_t)p->attempt, "since", day_json(p->from), "before", day_json(p->before),
-        "handed_over", day_json(handed_over), "lines", lines_json(p), "other_care",
-        other_care_json(p), "received", p->role == ROLE_OFFICER ? day_json(received) : NULL,
+        (json_int_t)p->attempt, "since", day_to_json(p->from), "before", day_to_json(p->before),
+        "handed_over", day_to_json(handed_over), "lines", lines_json(p), "other_care",
+        other_care_json(p), "received", p->role == ROLE_OFFICER ? day_to_json(received) : NULL,
         "seen_revision", is_checked ? json_integer(sheet->revision) : NULL);
 }
 
@@ -154,7 +150,7 @@ static err events_of(const struct hours_requests *r, const struct period *p, str
     if (p->action == PERIOD_HAND_OVER) {
         return add_event(law, e,
                          json_pack("{ss so so so*}", "agreement_id", p->agreement->id, "since",
-                                   day_json(p->from), "lines", lines_json(p), "other_care",
+                                   day_to_json(p->from), "lines", lines_json(p), "other_care",
                                    other_care_json(p)),
                          a, ret);
     }
@@ -217,8 +213,7 @@ static json_t *rows_written(struct bytes text, const char *id, struct arena *scr
 {
     json_t *effects = json_loadb((const char *)text.data, text.size, 0, NULL);
     json_t *rows = json_object();
-    for (size_t i = 0; i < json_array_size(effects); i++) {
-        json_t *effect = json_array_get(effects, i);
+    JSON_EACH (effect, effects) {
         const json_t *keys = json_array_get(effect, 3);
         const char *table = json_string_value(json_array_get(effect, 2));
         const char *first = json_string_value(json_array_get(keys, 0));

@@ -5,6 +5,7 @@
 #include "apps/formats/text/locale.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "input/json_access.h"
 #include "proto/service.h"
 #include "rules/model/program.h"
 
@@ -60,8 +61,8 @@ err funder_books_balances(const struct law *law, const char *family, bool is_who
                 law->name);
         }
         for (size_t i = 0; i < r->account_count; i++) {
-            json_object_set_new(by_place, arena_text(&s->arena, r->accounts[i].place),
-                                json_integer(r->accounts[i].quanta));
+            json_set_int(by_place, arena_text(&s->arena, r->accounts[i].place),
+                         r->accounts[i].quanta);
         }
         more = session_next_page(s, r->next_page_token);
     }

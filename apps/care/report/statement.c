@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "apps/care/report/report_catalog.h"
+#include "input/json_access.h"
 
 OWED_ROWS(CATALOG_DECLARE)
 OWED_ROWS(CATALOG_DEFINE)
@@ -69,8 +70,7 @@ static json_t *account_json(const struct funder_books *b, const struct funder_ac
                                                funder_books_amount(b, l->cents)));
     }
     for (enum owed_item item = 0; item < ITEM_COUNT; item++) {
-        json_object_set_new(totals, OWED_ITEM_NAMES[item],
-                            json_string(funder_books_amount(b, sums[item])));
+        json_set_text(totals, OWED_ITEM_NAMES[item], funder_books_amount(b, sums[item]));
     }
     return json_pack("{ss ss so so ss}", "funder", a->funder, "opening",
                      funder_books_amount(b, a->opening_cents), "lines", lines, "totals", totals,
@@ -96,19 +96,12 @@ json_t *statement_of_bank(const struct funder_books *b, const struct reconciliat
         json_pack("{ss sb sO}", "balance", funder_books_amount(b, r->bank_cents), "reconciles",
                   r->parts[PART_UNCHARGED] == 0, "unassigned", r->unassigned);
     for (enum bank_part part = 0; part < PART_COUNT; part++) {
-        json_object_set_new(bank, PARTS[part].key,
-                            json_string(funder_books_amount(b, r->parts[part])));
+        json_set_text(bank, PARTS[part].key, funder_books_amount(b, r->parts[part]));
     }
     return bank;
 }
 
 /* ---- text ---- */
-
-static const char *text_of(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text == NULL ? "" : text;
-}
 
 static void print_sum(const char *label, const char *amount)
 {
@@ -126,19 +119,18 @@ static const char *item_label(const char *name)
 
 void statement_print_funders(const json_t *funders, struct month_range range)
 {
-    for (size_t i = 0; i < json_array_size(funders); i++) {
-        const json_t *funder = json_array_get(funders, i);
+    JSON_EACH (funder, funders) {
         const json_t *lines = json_object_get(funder, "lines");
-        printf("\n%s\n", text_of(funder, "funder"));
+        printf("\n%s\n", json_get_text(funder, "funder"));
         if (range.from != NULL) {
-            print_sum(OWED_OPENING->texts[RULES_ENGLISH], text_of(funder, "opening"));
+            print_sum(OWED_OPENING->texts[RULES_ENGLISH], json_get_text(funder, "opening"));
         }
-        for (size_t k = 0; k < json_array_size(lines); k++) {
-            const json_t *l = json_array_get(lines, k);
-            printf("  %s  %-14s %-20s %18s\n", text_of(l, "month"), item_label(text_of(l, "item")),
-                   text_of(l, "law"), text_of(l, "amount"));
+        JSON_EACH (l, lines) {
+            printf("  %s  %-14s %-20s %18s\n", json_get_text(l, "month"),
+                   item_label(json_get_text(l, "item")), json_get_text(l, "law"),
+                   json_get_text(l, "amount"));
         }
-        print_sum("owes the payer", text_of(funder, "owes"));
+        print_sum("owes the payer", json_get_text(funder, "owes"));
     }
     if (json_array_size(funders) == 0) {
         printf("\nno funder has been charged, or has paid an advance\n");
@@ -150,20 +142,19 @@ void statement_print_bank(const json_t *bank)
     const json_t *unassigned = json_object_get(bank, "unassigned");
     printf("\nthe payer's bank account, as booked until now\n");
     for (enum bank_part part = 0; part < PART_COUNT; part++) {
-        if (strcmp(text_of(bank, PARTS[part].key), "0.00 EUR") != 0) {
-            print_sum(PARTS[part].label, text_of(bank, PARTS[part].key));
+        if (strcmp(json_get_text(bank, PARTS[part].key), "0.00 EUR") != 0) {
+            print_sum(PARTS[part].label, json_get_text(bank, PARTS[part].key));
         }
     }
-    print_sum("balance", text_of(bank, "balance"));
+    print_sum("balance", json_get_text(bank, "balance"));
     if (json_array_size(unassigned) > 0) {
         printf(
             "\nfunding that is nobody's advance; name its funder with `concordat submit CONTRACT "
             "assign_advance`\n");
     }
-    for (size_t i = 0; i < json_array_size(unassigned); i++) {
-        const json_t *entry = json_array_get(unassigned, i);
-        printf("  %s %18s  %s, %s\n", text_of(entry, "day"), text_of(entry, "amount"),
-               text_of(entry, "contract"), text_of(entry, "ref"));
+    JSON_EACH (entry, unassigned) {
+        printf("  %s %18s  %s, %s\n", json_get_text(entry, "day"), json_get_text(entry, "amount"),
+               json_get_text(entry, "contract"), json_get_text(entry, "ref"));
     }
 }
 

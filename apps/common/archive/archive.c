@@ -11,6 +11,7 @@
 #include "base/require.h"
 #include "cli/common/command.h"
 #include "crypto/cert.h"
+#include "input/json_access.h"
 
 static bool certificate_names(const char *path, const char *party, bool if_none)
 {
@@ -118,15 +119,15 @@ static err check_record(const struct archive *a, const struct archive_id *id, co
                         "the archive has this number from another ledger; give each ledger its own "
                         "--directory");
     }
-    if (strcmp(archive_record_text(record, "contract"), a->request.law->name) != 0 ||
-        strcmp(archive_record_text(record, "who"), id->who) != 0 ||
-        strcmp(archive_record_text(record, "facts"), id->facts) != 0) {
+    if (strcmp(json_get_text(record, "contract"), a->request.law->name) != 0 ||
+        strcmp(json_get_text(record, "who"), id->who) != 0 ||
+        strcmp(json_get_text(record, "facts"), id->facts) != 0) {
         return err_fail(&s->why, ERR_CONFLICT,
                         "the archive has this number with another recipient, date or amount, as "
                         "after a recovery; compare the ledger with %s",
-                        archive_record_text(record, "file"));
+                        json_get_text(record, "file"));
     }
-    if (seal != NULL && strcmp(seal, archive_record_text(record, "seal")) != 0) {
+    if (seal != NULL && strcmp(seal, json_get_text(record, "seal")) != 0) {
         return err_fail(&s->why, ERR_CORRUPT,
                         "it differs from its seal on the ledger; use the archive that has the "
                         "original, or restore the backup");
@@ -148,7 +149,7 @@ static err find_next(struct archive *a, const struct archive_id *id, const json_
     char key[ARCHIVE_KEY_SIZE];
     json_t *record = NULL;
     archive_key(id, revision, key);
-    const char *seal = json_string_value(json_object_get(seals, key));
+    const char *seal = json_get_text_or_null(seals, key);
     err e = {ERR_NOT_FOUND};
     if (!a->unreadable) {
         e = archive_record_load(a->request.folder, key, &record, &cause);

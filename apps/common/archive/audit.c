@@ -4,8 +4,10 @@
 
 #include "apps/common/archive/record.h"
 #include "apps/common/archive/seals.h"
+#include "base/compare.h"
 #include "base/mem.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 #include "storage/folder_archive.h"
 
 struct audit {
@@ -41,11 +43,6 @@ static bool add_to_set(void *set, const char *file)
     return true;
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 /* Each record once, in the order of the files' names. */
 static err visit_all(struct audit *audit, visitor *visit)
 {
@@ -56,7 +53,7 @@ static err visit_all(struct audit *audit, visitor *visit)
     for (void *at = json_object_iter(set); at != NULL; at = json_object_iter_next(set, at)) {
         files[count++] = json_object_iter_key(at);
     }
-    qsort((void *)files, count, sizeof *files, compare_names);
+    qsort((void *)files, count, sizeof *files, compare_texts);
     for (size_t i = 0; i < count && !failed(e); i++) {
         e = visit_file(audit, files[i], visit);
     }
@@ -211,18 +208,17 @@ err archive_verify(struct archive *a, json_t **ret)
 
 static err match_hash(struct audit *audit, const char *key, const json_t *record)
 {
-    if (strcmp(archive_record_text(record, "sha256"), audit->wanted) != 0 ||
+    if (strcmp(json_get_text(record, "sha256"), audit->wanted) != 0 ||
         !archive_record_is_owned(audit->archive, record)) {
         return err_ok();
     }
-    const struct archive_id id = {
-        archive_record_text(record, "kind"), archive_record_text(record, "number"),
-        archive_record_text(record, "who"), archive_record_text(record, "facts")};
+    const struct archive_id id = {json_get_text(record, "kind"), json_get_text(record, "number"),
+                                  json_get_text(record, "who"), json_get_text(record, "facts")};
     struct archive_entry latest;
     TRY(archive_seals_read(audit->archive, key, audit->seals));
     TRY(check_document(audit, key, record));
     const err e = archive_find(audit->archive, &id, &latest);
-    const bool replaced = latest.revision > json_integer_value(json_object_get(record, "revision"));
+    const bool replaced = latest.revision > json_get_int(record, "revision");
     json_t *found = summary(record);
     json_object_set_new(found, "sealed", json_boolean(json_object_get(audit->seals, key) != NULL));
     json_object_set_new(found, "replaced", json_boolean(replaced));
@@ -254,11 +250,11 @@ static err match_age(struct audit *audit, const char *key, const json_t *record)
 {
     if (record != NULL && archive_record_is_owned(audit->archive, record) &&
         archive_record_of_ledger(record, &audit->archive->request.law->session->profile) &&
-        strcmp(archive_record_text(record, "archived"), audit->wanted) < 0) {
+        strcmp(json_get_text(record, "archived"), audit->wanted) < 0) {
         json_t *found = summary(record);
         json_object_update_new(found, json_pack("{ss ss ss sb}", "key", key, "file",
-                                                archive_record_text(record, "file"), "facts",
-                                                archive_record_text(record, "facts"), "sealed",
+                                                json_get_text(record, "file"), "facts",
+                                                json_get_text(record, "facts"), "sealed",
                                                 json_object_get(audit->seals, key) != NULL));
         json_array_append_new(audit->results, found);
     }
@@ -281,7 +277,7 @@ err archive_list_before(struct archive *a, int32_t day, json_t **ret)
 err archive_read_details(struct archive *a, const json_t *document, json_t **ret)
 {
     json_t *record = NULL;
-    TRY(archive_record_load(a->request.folder, archive_record_text(document, "key"), &record,
+    TRY(archive_record_load(a->request.folder, json_get_text(document, "key"), &record,
                             &a->request.law->session->why));
     *ret = json_incref(json_object_get(record, "details"));
     json_decref(record);
@@ -310,13 +306,13 @@ static err match_recipient(struct audit *audit, const char *key, const json_t *r
         return err_ok();
     }
     audit->unreadable += record == NULL;
-    if (record != NULL && strcmp(archive_record_text(record, "who"), audit->wanted) == 0 &&
-        strcmp(archive_record_text(record, "kind"), "bank") != 0 &&
+    if (record != NULL && strcmp(json_get_text(record, "who"), audit->wanted) == 0 &&
+        strcmp(json_get_text(record, "kind"), "bank") != 0 &&
         archive_record_is_owned(audit->archive, record) &&
         archive_record_of_ledger(record, &audit->archive->request.law->session->profile)) {
         json_t *found = summary(record);
         json_object_update_new(
-            found, json_pack("{ss ss}", "key", key, "file", archive_record_text(record, "file")));
+            found, json_pack("{ss ss}", "key", key, "file", json_get_text(record, "file")));
         json_array_append_new(audit->results, found);
     }
     return err_ok();
@@ -374,7 +370,7 @@ err archive_list_to(struct archive *a, const struct archive_search *search, json
 err archive_read_file(struct archive *a, const json_t *document, struct buf *ret)
 {
     struct audit audit = audit_of(a);
-    const char *key = archive_record_text(document, "key");
+    const char *key = json_get_text(document, "key");
     json_t *record = NULL;
     err e = archive_seals_read(a, key, audit.seals);
     e = failed(e) ? e : archive_record_load(audit.folder, key, &record, audit.why);
@@ -398,14 +394,14 @@ static err match_party(struct audit *audit, const char *key, const json_t *recor
         return err_fail(audit->why, ERR_CORRUPT,
                         "the archive is damaged; its owner can run `concordat directory verify`");
     }
-    if (strcmp(archive_record_text(record, "who"), audit->wanted) != 0) {
+    if (strcmp(json_get_text(record, "who"), audit->wanted) != 0) {
         return err_ok();
     }
     buf_init(&content, ARCHIVE_FILE_MAX);
     const err e = archive_record_content(audit->folder, record, &content, audit->why);
     buf_done(&content);
     TRY(e);
-    (void)folder_find(audit->folder, archive_record_text(record, "file"), path);
+    (void)folder_find(audit->folder, json_get_text(record, "file"), path);
     json_t *found = summary(record);
     json_object_set_new(found, "path", show_text(bytes_text(path)));
     json_array_append_new(audit->results, found);

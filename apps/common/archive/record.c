@@ -10,6 +10,7 @@
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
+#include "input/json_access.h"
 
 #define SEAL_TAG "concordat/archive/v1\n"
 
@@ -59,12 +60,6 @@ bool archive_key_of_file(const char *file, char ret[NAME_MAX + 1])
     return true;
 }
 
-const char *archive_record_text(const json_t *record, const char *name)
-{
-    const char *text = json_string_value(json_object_get(record, name));
-    return text == NULL ? "" : text;
-}
-
 /* Appends the file's text, and adds the seal to the record. */
 static void seal_record(json_t *record, struct buf *out)
 {
@@ -76,7 +71,7 @@ static void seal_record(json_t *record, struct buf *out)
     sha256_tagged(SEAL_TAG, &body, 1, digest);
     hex_encode(bytes_of(digest, sizeof digest), seal);
     buf_printf(out, "{\"seal\":\"%s\",\"record\":%s}\n", seal, text);
-    json_object_set_new(record, "seal", json_string(seal));
+    json_set_text(record, "seal", seal);
     free(text);
 }
 
@@ -113,9 +108,9 @@ err archive_record_load(const struct folder *folder, const char *key, json_t **r
     json_t *record = failed(e) ? NULL : intact_record(buf_bytes(&text));
     buf_done(&text);
     TRY(e);
-    if (strcmp(archive_record_text(record, "key"), key) != 0) {
+    if (strcmp(json_get_text(record, "key"), key) != 0) {
         e = err_fail(reterr, ERR_CORRUPT, "%s is damaged; restore it from the backup", name);
-    } else if (json_integer_value(json_object_get(record, "format")) != FORMAT) {
+    } else if (json_get_int(record, "format") != FORMAT) {
         e = err_fail(reterr, ERR_UNSUPPORTED, "%s needs a newer release of concordat", name);
     } else {
         *ret = json_incref(record);
@@ -127,7 +122,7 @@ err archive_record_load(const struct folder *folder, const char *key, json_t **r
 err archive_record_content(const struct folder *folder, const json_t *record, struct buf *ret,
                            struct errtext *reterr)
 {
-    const char *name = archive_record_text(record, "file");
+    const char *name = json_get_text(record, "file");
     char path[PATH_MAX];
     char hash[ARCHIVE_HASH_SIZE];
     buf_clear(ret);
@@ -136,7 +131,7 @@ err archive_record_content(const struct folder *folder, const json_t *record, st
     }
     TRY(keyfile_read_public(path, ret, reterr));
     archive_hash(buf_bytes(ret), hash);
-    if (strcmp(hash, archive_record_text(record, "sha256")) != 0) {
+    if (strcmp(hash, json_get_text(record, "sha256")) != 0) {
         return err_fail(reterr, ERR_CORRUPT, "%s is damaged; restore it from the backup", name);
     }
     return err_ok();
@@ -145,8 +140,8 @@ err archive_record_content(const struct folder *folder, const json_t *record, st
 err archive_record_remove(struct folder *folder, const json_t *record, struct errtext *reterr)
 {
     char name[NAME_SIZE];
-    const char *key = archive_record_text(record, "key");
-    TRY(folder_remove(folder, archive_record_text(record, "file"), reterr));
+    const char *key = json_get_text(record, "key");
+    TRY(folder_remove(folder, json_get_text(record, "file"), reterr));
     snprintf(name, sizeof name, FOLDER_ARCHIVE "%s.lost", key);
     TRY(folder_remove(folder, name, reterr));
     snprintf(name, sizeof name, FOLDER_ARCHIVE "%s" ARCHIVE_RECORD_SUFFIX, key);
@@ -173,7 +168,7 @@ bool archive_record_of_ledger(const json_t *record, const struct profile *profil
 {
     char ledger[ARCHIVE_HASH_SIZE];
     hex_encode(bytes_of(profile->ledger_id, sizeof profile->ledger_id), ledger);
-    return strcmp(ledger, archive_record_text(record, "ledger")) == 0;
+    return strcmp(ledger, json_get_text(record, "ledger")) == 0;
 }
 
 bool archive_record_is_owned(const struct archive *a, const json_t *record)
@@ -219,8 +214,7 @@ static err store_files(struct archive *a, json_t *record, struct bytes content, 
 {
     char name[NAME_SIZE];
     struct folder *folder = a->request.folder;
-    err e = folder_group_put(folder, &a->contents, archive_record_text(record, "file"), content,
-                             reterr);
+    err e = folder_group_put(folder, &a->contents, json_get_text(record, "file"), content, reterr);
     if (err_is(e, ERR_EXISTS)) { /* left by an interrupted run */
         e = archive_record_content(folder, record, scratch, reterr);
     }
@@ -229,7 +223,7 @@ static err store_files(struct archive *a, json_t *record, struct bytes content, 
     seal_record(record, scratch);
     require(!scratch->overflow);
     snprintf(name, sizeof name, FOLDER_ARCHIVE "%s" ARCHIVE_RECORD_SUFFIX,
-             archive_record_text(record, "key"));
+             json_get_text(record, "key"));
     return folder_group_put(folder, &a->records, name, buf_bytes(scratch), reterr);
 }
 

@@ -19,9 +19,6 @@ bool archive_key_of_file(const char *file, char ret[NAME_MAX + 1]);
 
 void archive_hash(struct bytes content, char ret[ARCHIVE_HASH_SIZE]);
 
-/* "" if the record lacks it. */
-const char *archive_record_text(const json_t *record, const char *name);
-
 /* *ret is the new record, with "seal" added. NOT_FOUND, CORRUPT, UNSUPPORTED, IO. */
 err archive_record_load(const struct folder *folder, const char *key, json_t **ret,
                         struct errtext *reterr) ERR_MUST_USE;

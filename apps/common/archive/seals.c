@@ -11,6 +11,7 @@
 #include "cli/common/unsigned.h"
 #include "clients/core/request.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 #include "rules/host/row_filter.h"
 
 #define SEALS_CONTRACT "registry.directory"
@@ -41,8 +42,8 @@ static err read_owner(struct archive *a, const char *owner, const char *key, con
     }
     rows_open(&rows, a->request.law->session, &query);
     while (rows_next(&rows)) {
-        json_object_set_new(seals, json_string_value(json_array_get(rows.row.keys, NUMBER_KEY)),
-                            json_string(field_text(&rows.row, "seal")));
+        json_set_text(seals, json_string_value(json_array_get(rows.row.keys, NUMBER_KEY)),
+                      field_text(&rows.row, "seal"));
     }
     arena_done(&arena);
     return rows_close(&rows);
@@ -74,12 +75,12 @@ err archive_seals_check_pause(struct archive *a)
 
 void archive_seals_queue(struct archive *a, const json_t *record)
 {
-    const char *key = archive_record_text(record, "key");
+    const char *key = json_get_text(record, "key");
     if (a->request.registered && a->as_issuer) {
         json_object_set_new(a->unsealed, key,
                             json_pack("{ss ss ss}", "number", key, "who",
-                                      archive_record_text(record, "who"), "seal",
-                                      archive_record_text(record, "seal")));
+                                      json_get_text(record, "who"), "seal",
+                                      json_get_text(record, "seal")));
     }
 }
 

@@ -7,11 +7,13 @@
 #include <time.h>
 
 #include "apps/common/archive/record.h"
+#include "apps/formats/text/day_text.h"
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/require.h"
 #include "clients/core/mail_state.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 #include "rules/model/civil.h"
 #include "storage/folder_archive.h"
 
@@ -48,7 +50,7 @@ static bool has_only_times(json_t *by_key)
 static err check_marks(const struct archive *a, const char *channel, struct marks *m)
 {
     const json_t *since = json_object_get(m->file, "since");
-    const json_int_t format = json_integer_value(json_object_get(m->file, "format"));
+    const json_int_t format = json_get_int(m->file, "format");
     if (format > FORMAT) {
         return err_fail(why_of(a), ERR_UNSUPPORTED,
                         "%s/" MARKS_FILE " needs a newer release of concordat", m->folder->path);
@@ -56,7 +58,7 @@ static err check_marks(const struct archive *a, const char *channel, struct mark
     m->times = json_object_get(m->file, channel);
     if (format != FORMAT || !has_only_times(m->times) ||
         (since != NULL &&
-         civil_day_parse(bytes_text(archive_record_text(m->file, "since")), &m->since) != NUM_OK)) {
+         civil_day_parse(bytes_text(json_get_text(m->file, "since")), &m->since) != NUM_OK)) {
         return err_fail(why_of(a), ERR_CORRUPT,
                         "%s/" MARKS_FILE " is damaged; restore it from the backup",
                         m->folder->path);
@@ -115,13 +117,7 @@ static bool is_of_this_ledger(const struct archive *a, const json_t *file)
     const struct profile *profile = &a->request.law->session->profile;
     char ledger[FOLDER_LEDGER_SIZE];
     hex_encode(bytes_of(profile->ledger_id, sizeof profile->ledger_id), ledger);
-    return strcmp(archive_record_text(file, "ledger"), ledger) == 0;
-}
-
-static json_t *day_json(int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    return json_stringn(text, civil_day_print(day, text));
+    return strcmp(json_get_text(file, "ledger"), ledger) == 0;
 }
 
 /* ---- the mail service's queue ---- */
@@ -144,7 +140,7 @@ static bool has_warning(const json_t *queue, const char *key)
 {
     const json_t *warnings = json_object_get(queue, "warnings");
     for (size_t i = 0; i < json_array_size(warnings); i++) {
-        if (strcmp(archive_record_text(json_array_get(warnings, i), "document"), key) == 0) {
+        if (strcmp(json_get_text(json_array_get(warnings, i), "document"), key) == 0) {
             return true;
         }
     }
@@ -158,18 +154,16 @@ static void add_queue(const struct archive *a, const struct marks *posted, json_
     json_t *open = json_array();
     const json_t *warnings = json_object_get(queue, "warnings");
     const json_t *warned = json_object_get(posted->file, "warned");
-    for (size_t i = 0; i < json_array_size(warnings); i++) {
-        json_t *one = json_array_get(warnings, i);
-        if (json_object_get(warned, archive_record_text(one, "document")) == NULL) {
+    JSON_EACH (one, warnings) {
+        if (json_object_get(warned, json_get_text(one, "document")) == NULL) {
             json_array_append(open, one);
         }
     }
     json_object_set_new(report, "warnings", open);
     const json_t *letters = json_object_get(report, "letters");
-    for (size_t i = 0; i < json_array_size(letters); i++) {
-        json_t *letter = json_array_get(letters, i);
-        json_t *fate = json_object_get(json_object_get(queue, "documents"),
-                                       archive_record_text(letter, "document"));
+    JSON_EACH (letter, letters) {
+        json_t *fate =
+            json_object_get(json_object_get(queue, "documents"), json_get_text(letter, "document"));
         if (json_is_string(fate)) {
             json_object_set(letter, "mail", fate);
         }
@@ -193,20 +187,19 @@ static bool find_record(const struct archive *a, const char *key, char ret[PATH_
 
 static struct archive_id id_of(const json_t *record)
 {
-    return (struct archive_id){
-        archive_record_text(record, "kind"), archive_record_text(record, "number"),
-        archive_record_text(record, "who"), archive_record_text(record, "facts")};
+    return (struct archive_id){json_get_text(record, "kind"), json_get_text(record, "number"),
+                               json_get_text(record, "who"), json_get_text(record, "facts")};
 }
 
 static uint32_t revision_of(const json_t *record)
 {
-    return (uint32_t)json_integer_value(json_object_get(record, "revision"));
+    return (uint32_t)json_get_int(record, "revision");
 }
 
 /* A bank file is the only document that is not a PDF. */
 static bool is_own_letter(const struct archive *a, const json_t *record)
 {
-    const char *extension = strrchr(archive_record_text(record, "file"), '.');
+    const char *extension = strrchr(json_get_text(record, "file"), '.');
     return extension != NULL && strcmp(extension, ".pdf") == 0 &&
            archive_record_is_owned(a, record) &&
            archive_record_of_ledger(record, &a->request.law->session->profile);
@@ -239,7 +232,7 @@ static bool latest_states(const struct archive *a, const struct archive_id *id, 
     archive_key(id, revision - 1, key);
     bool found = failed(archive_record_load(a->request.folder, key, &record, &ignored));
     const json_t *state = json_object_get(json_object_get(record, "details"), "state");
-    const char *at = archive_record_text(state, "ledger");
+    const char *at = json_get_text(state, "ledger");
     for (size_t size = 0; *at != '\0' && !found; at += size + (at[size] == ' ')) {
         size = strcspn(at, " ");
         found = bytes_equal(bytes_of(at, size), bytes_text(word));
@@ -282,7 +275,7 @@ static err read_latest(struct archive *a, const json_t *record, struct buf *ret)
         e = (err){ERR_CORRUPT}; /* archive_find has said why */
     } else if (!failed(e) && latest.revision != revision_of(record)) {
         e = err_fail(why_of(a), ERR_CONFLICT, "%s has a newer version; list the letters again",
-                     archive_record_text(record, "key"));
+                     json_get_text(record, "key"));
     }
     e = failed(e) ? e : archive_content(a, &latest, ret);
     archive_entry_done(&latest);
@@ -331,7 +324,7 @@ static bool note_candidate(void *ctx, const char *file)
  * later version that exists only because she asked for it is not. */
 static bool calls_for_sending(const json_t *record)
 {
-    return !json_is_true(json_object_get(record, "downloaded")) ||
+    return !json_get_bool(record, "downloaded") ||
            (revision_of(record) == 1 && strcmp(id_of(record).kind, "statement") != 0);
 }
 
@@ -339,7 +332,7 @@ static bool is_recent(const struct listing *l, const json_t *record)
 {
     char since[CIVIL_DATE_TEXT_MAX];
     civil_day_print(l->posted.since, since);
-    return strcmp(archive_record_text(record, "archived"), since) >= 0;
+    return strcmp(json_get_text(record, "archived"), since) >= 0;
 }
 
 /* Only the latest version waits: if it, or one that it replaces, calls for sending, and none has
@@ -352,7 +345,7 @@ static bool is_waiting(const struct listing *l, const json_t *latest)
     char path[PATH_MAX];
     archive_key(&id, revision_of(latest) + 1, key);
     if (!is_own_letter(l->archive, latest) || find_record(l->archive, key, path) ||
-        archive_is_written_off(folder, archive_record_text(latest, "key"))) {
+        archive_is_written_off(folder, json_get_text(latest, "key"))) {
         return false;
     }
     bool waits = is_recent(l, latest) && calls_for_sending(latest);
@@ -376,10 +369,10 @@ static err add_if_waiting(const struct listing *l, const char *key, json_t *lett
     const err e = archive_record_load(folder, key, &record, why_of(l->archive));
     if (!failed(e) && is_waiting(l, record)) {
         const struct archive_id id = id_of(record);
-        json_array_append_new(
-            letters, json_pack("{ss ss ss sI ss ss}", "document", key, "kind", id.kind, "number",
-                               id.number, "revision", (json_int_t)revision_of(record), "who",
-                               id.who, "archived", archive_record_text(record, "archived")));
+        json_array_append_new(letters, json_pack("{ss ss ss sI ss ss}", "document", key, "kind",
+                                                 id.kind, "number", id.number, "revision",
+                                                 (json_int_t)revision_of(record), "who", id.who,
+                                                 "archived", json_get_text(record, "archived")));
     }
     json_decref(record);
     return archive_is_written_off(folder, key) ? err_ok() : e;
@@ -446,7 +439,7 @@ err sent_list_waiting(struct archive *a, size_t limit, json_t **ret)
     e = failed(e) ? e : find_waiting(&l, limit, letters);
     if (!failed(e)) {
         const bool more = json_array_remove(letters, limit) == 0;
-        *ret = json_pack("{so sb sO so}", "since", day_json(l.posted.since), "more", more,
+        *ret = json_pack("{so sb sO so}", "since", day_to_json(l.posted.since), "more", more,
                          "letters", letters, "last_posted", last_posted(l.posted.times));
         add_queue(a, &l.posted, *ret);
     }
@@ -500,12 +493,12 @@ static err change_marks(struct archive *a, const struct sent_change *change, str
         if (change->undo) {
             *changed += json_object_del(times, key) == 0;
         } else if (json_object_get(times, key) == NULL) {
-            json_object_set_new(times, key, json_string(now));
+            json_set_text(times, key, now);
             (*changed)++;
         }
     }
     /* From the first mark on, a letter waits however long it takes. */
-    json_object_set_new(m->file, "since", day_json(m->since));
+    json_object_set_new(m->file, "since", day_to_json(m->since));
     return *changed == 0 || change->dry_run ? err_ok() : write_marks(a, m);
 }
 

@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "apps/common/archive/record.h"
+#include "input/json_access.h"
 
 /* With a slash and five digits, that is the 35 characters of the French rule BR-FR-01. The limit
  * is on the series, so that it stays the same as the serial number grows. */
@@ -60,7 +61,7 @@ const char *series_issued_number(struct arena *a, struct serial s, const struct 
         return NULL;
     }
     const json_t *state = json_object_get(json_object_get(record, "details"), "state");
-    const char *own = json_string_value(json_object_get(state, SERIES_ARCHIVED_NUMBER));
+    const char *own = json_get_text_or_null(state, SERIES_ARCHIVED_NUMBER);
     const char *number = own != NULL ? arena_text(a, bytes_text(own)) : series_number(a, s);
     json_decref(record);
     return number;

@@ -1,5 +1,7 @@
 #include "apps/common/directory/bank_identity.h"
 
+#include "input/json_access.h"
+
 #include <ctype.h>
 #include <stdio.h>
 
@@ -58,12 +60,6 @@ static json_t *fold_like_iban(const char *text)
     return json_stringn(folded, size);
 }
 
-static const char *text_of(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-    return text == NULL ? "" : text;
-}
-
 const char *const PAYMENT_IDS[PAYMENT_ID_COUNT] = {"end_to_end", "batch", "message", "mandate"};
 
 static json_t *fold_id(const char *id)
@@ -75,14 +71,14 @@ json_t *bank_identity_fold(const json_t *payment)
 {
     json_t *ids = json_array();
     for (size_t i = 0; i < PAYMENT_ID_COUNT; i++) {
-        if (text_of(payment, PAYMENT_IDS[i])[0] != '\0') {
-            json_array_append_new(ids, fold_id(text_of(payment, PAYMENT_IDS[i])));
+        if (json_get_text(payment, PAYMENT_IDS[i])[0] != '\0') {
+            json_array_append_new(ids, fold_id(json_get_text(payment, PAYMENT_IDS[i])));
         }
     }
-    return json_pack("{ss so so so so}", "iban", text_of(payment, "iban"), "name",
-                     fold_words(text_of(payment, "name")), "text",
-                     fold_words(text_of(payment, "text")), "compact_text",
-                     fold_like_iban(text_of(payment, "text")), "ids", ids);
+    return json_pack("{ss so so so so}", "iban", json_get_text(payment, "iban"), "name",
+                     fold_words(json_get_text(payment, "name")), "text",
+                     fold_words(json_get_text(payment, "text")), "compact_text",
+                     fold_like_iban(json_get_text(payment, "text")), "ids", ids);
 }
 
 /* ---- her identity ---- */
@@ -244,11 +240,11 @@ static bool is_in_folded_id(const struct bank_identity *identity, const json_t *
     const json_t *unused;
     json_object_foreach(identity->names, name, unused)
     {
-        if (id_has_name(text_of(folded, "words"), name)) {
+        if (id_has_name(json_get_text(folded, "words"), name)) {
             return true;
         }
     }
-    return has_account(identity, text_of(folded, "compact"));
+    return has_account(identity, json_get_text(folded, "compact"));
 }
 
 bool bank_identity_is_in_id(const struct bank_identity *identity, const char *id)
@@ -261,8 +257,8 @@ bool bank_identity_is_in_id(const struct bank_identity *identity, const char *id
 
 enum payment_link bank_identity_link(const struct bank_identity *identity, const json_t *folded)
 {
-    const char *iban = text_of(folded, "iban");
-    const char *payer = text_of(folded, "name");
+    const char *iban = json_get_text(folded, "iban");
+    const char *payer = json_get_text(folded, "name");
     const char *key;
     const json_t *unused;
     if (json_object_get(identity->accounts, iban) != NULL) {
@@ -271,7 +267,7 @@ enum payment_link bank_identity_link(const struct bank_identity *identity, const
     json_object_foreach(identity->names, key, unused)
     {
         if (strcmp(payer, key) == 0 || mentions(payer, key) || is_part_of(payer, key) ||
-            mentions(text_of(folded, "text"), key)) {
+            mentions(json_get_text(folded, "text"), key)) {
             return PAYMENT_MAY_BE_HERS;
         }
     }
@@ -281,6 +277,6 @@ enum payment_link bank_identity_link(const struct bank_identity *identity, const
             return PAYMENT_MAY_BE_HERS;
         }
     }
-    return has_account(identity, text_of(folded, "compact_text")) ? PAYMENT_MAY_BE_HERS
-                                                                  : PAYMENT_NOT_HERS;
+    return has_account(identity, json_get_text(folded, "compact_text")) ? PAYMENT_MAY_BE_HERS
+                                                                        : PAYMENT_NOT_HERS;
 }

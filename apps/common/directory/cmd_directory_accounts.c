@@ -9,27 +9,22 @@
 #include "apps/common/retention/hold_events.h"
 #include "apps/formats/bank/sepa.h"
 #include "cli/common/show.h"
-
-static const char *text_of(const json_t *account, const char *key)
-{
-    const char *text = json_string_value(json_object_get(account, key));
-    return text == NULL ? "" : text;
-}
+#include "input/json_access.h"
 
 static void print_account(const json_t *account)
 {
-    printf("%s: %s", text_of(account, "party"), text_of(account, "state"));
+    printf("%s: %s", json_get_text(account, "party"), json_get_text(account, "state"));
     if (json_object_get(account, "payable") != NULL) {
-        printf(" until %s", text_of(account, "payable"));
+        printf(" until %s", json_get_text(account, "payable"));
     }
     if (json_object_get(account, "proof") == NULL) {
         puts("; this directory does not have the account");
         return;
     }
-    printf("; %s, holder ", text_of(account, "iban"));
+    printf("; %s, holder ", json_get_text(account, "iban"));
     json_dumpf(json_object_get(account, "holder"), stdout, JSON_ENCODE_ANY);
     if (json_object_get(account, "old_iban") != NULL) {
-        printf("; previously %s", text_of(account, "old_iban"));
+        printf("; previously %s", json_get_text(account, "old_iban"));
     }
     putchar('\n');
 }
@@ -163,8 +158,9 @@ static err take_proof(struct directory_command *c, const char *path, json_t *acc
     bool proven = false;
     for (size_t i = 0; i < json_array_size(accounts) && !proven; i++) {
         json_t *proof = json_object_get(json_array_get(accounts, i), "proof");
-        struct person p = {.cells[PEOPLE_PARTY] = text_of(account, "party")};
-        proven = commitment_check_proof(c->law.name, proof, text_of(account, "commitment"), &p);
+        struct person p = {.cells[PEOPLE_PARTY] = json_get_text(account, "party")};
+        proven =
+            commitment_check_proof(c->law.name, proof, json_get_text(account, "commitment"), &p);
         if (proven) {
             json_object_update_new(account, json_pack("{sO ss ss}", "proof", proof, "iban",
                                                       p.cells[PEOPLE_IBAN], "holder",
@@ -213,13 +209,13 @@ static err check_iban(struct directory_command *c, const json_t *account)
             "the account cannot be checked here; ask the list's owner for the output of "
             "`concordat directory list-waiting %s --reader %s --json`, and give that file as "
             "--proof",
-            c->law.name, text_of(account, "party"));
+            c->law.name, json_get_text(account, "party"));
     }
-    if (strcmp(iban, text_of(account, "iban")) != 0) {
+    if (strcmp(iban, json_get_text(account, "iban")) != 0) {
         return err_fail(&c->session.why, ERR_CONFLICT,
                         "the list has another account for %s: '%s'; if that is wrong, run "
                         "`concordat directory dispute`",
-                        text_of(account, "party"), text_of(account, "iban"));
+                        json_get_text(account, "party"), json_get_text(account, "iban"));
     }
     return err_ok();
 }
@@ -227,12 +223,12 @@ static err check_iban(struct directory_command *c, const json_t *account)
 static err find_signer(struct directory_command *c, const json_t *account, const char **ret)
 {
     const struct profile *profile = &c->session.profile;
-    const char *const candidates[] = {text_of(account, "party"), text_of(account, "checker"),
-                                      profile->party};
+    const char *const candidates[] = {json_get_text(account, "party"),
+                                      json_get_text(account, "checker"), profile->party};
     *ret = given_value(c->given, "as");
     for (size_t i = 0; *ret == NULL && i < sizeof candidates / sizeof *candidates; i++) {
         if (candidates[i] != NULL && profile_key_path(profile, candidates[i]) != NULL &&
-            strcmp(candidates[i], text_of(account, "owner")) != 0) {
+            strcmp(candidates[i], json_get_text(account, "owner")) != 0) {
             *ret = candidates[i];
         }
     }
@@ -323,13 +319,13 @@ static err respond_with(struct directory_command *c, json_t *accounts, json_t *i
         TRY(withdraw_elsewhere(c, interim, w, &is_elsewhere));
     }
     if (withdraws && is_elsewhere) {
-        TRY(may_withdraw(c, signer, text_of(account, "owner"), &is_here));
+        TRY(may_withdraw(c, signer, json_get_text(account, "owner"), &is_here));
     }
     if (is_here) {
         TRY(sender_add(&w->sender, confirms ? "confirm" : objection,
-                       json_pack("{ss ss ss ss*}", "owner", text_of(account, "owner"), "list_of",
-                                 c->law.name, "who", text_of(account, "party"), "iban",
-                                 confirms ? text_of(account, "commitment") : NULL)));
+                       json_pack("{ss ss ss ss*}", "owner", json_get_text(account, "owner"),
+                                 "list_of", c->law.name, "who", json_get_text(account, "party"),
+                                 "iban", confirms ? json_get_text(account, "commitment") : NULL)));
     }
     TRY(sender_flush(&w->sender));
     return find_account(c, accounts, NULL);
@@ -360,7 +356,7 @@ static err respond(struct directory_command *c)
         print_account(json_array_get(accounts, 0));
     }
     if (!failed(e) && c->given->command == &DIRECTORY_CONFIRM) {
-        explain_state(text_of(json_array_get(accounts, 0), "state"));
+        explain_state(json_get_text(json_array_get(accounts, 0), "state"));
     }
     registry_writer_done(&writer);
     json_decref(interim);

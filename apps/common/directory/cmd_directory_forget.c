@@ -12,6 +12,7 @@
 #include "apps/common/retention/hold_register.h"
 #include "apps/common/retention/retention.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 static const struct option OPTIONS[] = {
     {"contract", "NAME", "contract of the list", false},
@@ -112,19 +113,14 @@ static void find_remains(struct directory_command *c, struct erasure *x)
     }
 }
 
-static const char *text_of(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
-
 /* A new object with the number of documents in each contract. */
 static json_t *count_documents(const json_t *documents)
 {
     json_t *counts = json_object();
     for (size_t i = 0; i < json_array_size(documents); i++) {
-        const char *contract = text_of(json_array_get(documents, i), "contract");
-        const json_int_t count = json_integer_value(json_object_get(counts, contract));
-        json_object_set_new(counts, contract, json_integer(count + 1));
+        const char *contract = json_get_text_or_null(json_array_get(documents, i), "contract");
+        const json_int_t count = json_get_int(counts, contract);
+        json_set_int(counts, contract, count + 1);
     }
     return counts;
 }
@@ -143,12 +139,11 @@ static json_t *remains_json(const struct personal_files *remains)
 static void print_remains(const struct erasure *x, const struct given *g)
 {
     const struct personal_files *remains = &x->remains;
-    for (size_t i = 0; i < json_array_size(remains->lists); i++) {
-        const json_t *list = json_array_get(remains->lists, i);
+    JSON_EACH (list, remains->lists) {
         printf("She is still in another list. To erase her there, run%s:\n"
                "  concordat directory forget %s --contract %s --owner %s\n",
                given_has(g, "directory") ? " with the same --directory" : "", x->who,
-               text_of(list, "contract"), text_of(list, "owner"));
+               json_get_text_or_null(list, "contract"), json_get_text_or_null(list, "owner"));
     }
     json_t *counts = count_documents(remains->documents);
     for (void *at = json_object_iter(counts); at != NULL; at = json_object_iter_next(counts, at)) {

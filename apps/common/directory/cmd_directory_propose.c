@@ -11,6 +11,7 @@
 #include "apps/common/people/counterparties.h"
 #include "cli/common/show.h"
 #include "input/iban.h"
+#include "input/json_access.h"
 #include "proto/methods.h"
 #include "proto/persons.h"
 
@@ -240,11 +241,9 @@ static void show_proposal(const struct proposal *p)
         return;
     }
     puts(p->party);
-    for (size_t i = 0; i < json_array_size(p->similar); i++) {
-        const json_t *person = json_array_get(p->similar, i);
-        complain(EXIT_DONE, "warning: %s has the same %s",
-                 json_string_value(json_object_get(person, "party")),
-                 json_is_true(json_object_get(person, "same_name")) ? "name" : "IBAN");
+    JSON_EACH (person, p->similar) {
+        complain(EXIT_DONE, "warning: %s has the same %s", json_get_text_or_null(person, "party"),
+                 json_get_bool(person, "same_name") ? "name" : "IBAN");
     }
 }
 

@@ -9,6 +9,7 @@
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/lost_change.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 static const struct option OPTIONS[] = {
     {"meters", NULL, "also her meters in a member list; reads the whole list", false},
@@ -141,28 +142,27 @@ static void print_person(const json_t *person)
     const json_t *lost = json_object_get(person, "lost");
     const json_t *meters = json_object_get(person, "meters");
     const json_t *versions = json_object_get(person, "versions");
-    const char *until = json_string_value(json_object_get(account, "payable"));
-    const char *old = json_string_value(json_object_get(account, "old_iban"));
+    const char *until = json_get_text_or_null(account, "payable");
+    const char *old = json_get_text_or_null(account, "old_iban");
     show_plain_output();
-    printf("%s %s the list of %s\n", json_string_value(json_object_get(person, "party")),
-           json_is_true(json_object_get(person, "listed")) ? "is in" : "is not in",
-           json_string_value(json_object_get(person, "owner")));
+    printf("%s %s the list of %s\n", json_get_text_or_null(person, "party"),
+           json_get_bool(person, "listed") ? "is in" : "is not in",
+           json_get_text_or_null(person, "owner"));
     if (lost != NULL) {
-        printf("%s\nher last known row, which is outdated:\n",
-               json_string_value(json_object_get(lost, "text")));
+        printf("%s\nher last known row, which is outdated:\n", json_get_text_or_null(lost, "text"));
     }
     print_values(json_object_get(person, "fields"));
     for (size_t i = 0; i < json_array_size(meters); i++) {
         print_values(json_array_get(meters, i));
     }
     if (account != NULL) {
-        printf("account: %s%s%s%s%s\n", json_string_value(json_object_get(account, "state")),
+        printf("account: %s%s%s%s%s\n", json_get_text_or_null(account, "state"),
                until == NULL ? "" : " until ", until == NULL ? "" : until,
                old == NULL ? "" : "; before it was ", old == NULL ? "" : old);
     }
     for (size_t i = 0; i < json_array_size(versions); i++) {
         json_t *one = json_pack("[O]", json_array_get(versions, i));
-        printf("%s ", json_string_value(json_object_get(json_array_get(versions, i), "day")));
+        printf("%s ", json_get_text_or_null(json_array_get(versions, i), "day"));
         list_changes_print(one);
         json_decref(one);
     }
@@ -186,7 +186,7 @@ static err show(struct directory_command *c)
         print_person(person);
     }
     const bool is_current =
-        json_is_true(json_object_get(person, "listed")) && json_object_get(person, "lost") == NULL;
+        json_get_bool(person, "listed") && json_object_get(person, "lost") == NULL;
     c->code = is_current ? EXIT_DONE : EXIT_REFUSED;
     json_decref(person);
     in_force_done(&list);

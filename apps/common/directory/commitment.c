@@ -7,6 +7,7 @@
 #include "apps/formats/bank/sepa.h"
 #include "base/hex.h"
 #include "crypto/sha256.h"
+#include "input/json_access.h"
 
 /* Each ends with PEOPLE_COLUMNS. clients/python/concordat/mail_directory.py hashes rows too. */
 static const enum people_column ACCOUNT[] = {PEOPLE_IBAN,    PEOPLE_BIC,    PEOPLE_HOLDER,
@@ -207,7 +208,7 @@ bool commitment_check_proof(const char *contract, const json_t *proof, const cha
                             struct person *p)
 {
     char computed[COMMITMENT_TEXT_SIZE];
-    const char *salt = json_string_value(json_object_get(proof, "salt"));
+    const char *salt = json_get_text_or_null(proof, "salt");
     bool complete = salt != NULL;
     p->cells[PEOPLE_NAME] = "";
     for (size_t i = 0; ACCOUNT[i] != PEOPLE_COLUMNS; i++) {

@@ -5,6 +5,7 @@
 #include "apps/common/directory/stored_list.h"
 #include "apps/common/people/counterparties.h"
 #include "base/name.h"
+#include "input/json_access.h"
 
 static err open_contract(struct directory_command *c, const char *contract)
 {
@@ -86,11 +87,6 @@ void directory_print_names(const char *indent, const char *heading, const json_t
     }
 }
 
-static const char *text_of(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
-
 void directory_print_entries(const char *indent, const json_t *entries)
 {
     if (json_array_size(entries) == 0) {
@@ -100,10 +96,9 @@ void directory_print_entries(const char *indent, const json_t *entries)
         "%sThese unbooked bank entries may be of an erased person. They keep their details until "
         "`concordat bank import` books or skips them:\n",
         indent);
-    for (size_t i = 0; i < json_array_size(entries); i++) {
-        const json_t *entry = json_array_get(entries, i);
-        printf("%s  %s  %s  %s  %s  %s\n", indent, text_of(entry, "contract"),
-               text_of(entry, "ref"), text_of(entry, "day"), text_of(entry, "amount"),
-               text_of(entry, "name"));
+    JSON_EACH (entry, entries) {
+        printf("%s  %s  %s  %s  %s  %s\n", indent, json_get_text_or_null(entry, "contract"),
+               json_get_text_or_null(entry, "ref"), json_get_text_or_null(entry, "day"),
+               json_get_text_or_null(entry, "amount"), json_get_text_or_null(entry, "name"));
     }
 }

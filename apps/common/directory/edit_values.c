@@ -6,6 +6,7 @@
 #include "apps/common/directory/list_store.h"
 #include "apps/formats/document/contact.h"
 #include "apps/formats/document/mail.h"
+#include "input/json_access.h"
 
 static enum people_column column_named(const char *name)
 {
@@ -74,7 +75,7 @@ err edit_values_add(struct edit_values *v, const char *text, struct arena *a,
         return err_ok();
     }
     v->meter = v->meter != NULL ? v->meter : json_object();
-    json_object_set_new(v->meter, of_meter, json_string(value));
+    json_set_text(v->meter, of_meter, value);
     return err_ok();
 }
 

@@ -9,6 +9,7 @@
 #include "apps/formats/table/meter_number.h"
 #include "apps/formats/table/number.h"
 #include "base/mem.h"
+#include "input/json_access.h"
 
 /* clang-format off */
 static const char *const HEADINGS[] = {
@@ -100,9 +101,8 @@ static size_t row_at(const json_t *rows, size_t i)
 
 static bool is_row_of(const struct patching *p, size_t row, const json_t *meter)
 {
-    return has_meter(&p->table->list.rows[row], &p->columns,
-                     json_string_value(json_object_get(meter, "meter")),
-                     json_is_true(json_object_get(meter, "produces")));
+    return has_meter(&p->table->list.rows[row], &p->columns, json_get_text_or_null(meter, "meter"),
+                     json_get_bool(meter, "produces"));
 }
 
 /* The last row of this meter, else one of hers without a meter, else SIZE_MAX. */
@@ -160,7 +160,7 @@ static void remove_meter(struct patching *p, json_t *rows, json_t *meter)
 static void apply_cell(struct patching *p, size_t row, size_t column, json_t *meter, bool is_new)
 {
     json_t *cell = json_object_get(json_object_get(meter, "cells"), HEADINGS[column]);
-    const char *is = json_string_value(json_object_get(cell, "is"));
+    const char *is = json_get_text_or_null(cell, "is");
     const struct bytes text = list_text(&p->table->list.rows[row], p->columns.at[column]);
     if (is != NULL && !bytes_equal(text, bytes_text(is)) && (is_new || had_value(cell, text))) {
         set_meter_cell(p, row, column, is);
@@ -171,13 +171,13 @@ static void apply_cell(struct patching *p, size_t row, size_t column, json_t *me
 /* A meter that has returned has a row for each span. They differ only in their days. */
 static void apply_meter(struct patching *p, const char *name, json_t *rows, json_t *meter)
 {
-    if (json_is_true(json_object_get(meter, "removed"))) {
+    if (json_get_bool(meter, "removed")) {
         remove_meter(p, rows, meter);
         return;
     }
     bool is_there = false;
     size_t row = find_row(p, rows, meter, &is_there);
-    if (!is_there && !json_is_true(json_object_get(meter, "added"))) {
+    if (!is_there && !json_get_bool(meter, "added")) {
         return;
     }
     if (row == SIZE_MAX) {
@@ -185,7 +185,7 @@ static void apply_meter(struct patching *p, const char *name, json_t *rows, json
         json_array_append_new(rows, json_integer((json_int_t)row));
     }
     if (!is_there) {
-        set_meter_cell(p, row, METER, json_string_value(json_object_get(meter, "meter")));
+        set_meter_cell(p, row, METER, json_get_text_or_null(meter, "meter"));
         list_edits_mark(meter);
     }
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -297,8 +297,7 @@ json_t *edited_table_report_kept(json_t *edits, struct findings *f)
     json_object_foreach(edits, party, record)
     {
         const json_t *meters = json_object_get(record, "meters");
-        for (size_t i = 0; i < json_array_size(meters); i++) {
-            const json_t *meter = json_array_get(meters, i);
+        JSON_EACH (meter, meters) {
             bool is_kept = list_edits_is_marked(meter);
             for (size_t k = 0; k < METER_COLUMNS; k++) {
                 is_kept |= list_edits_is_marked(
@@ -306,7 +305,7 @@ json_t *edited_table_report_kept(json_t *edits, struct findings *f)
             }
             if (is_kept) {
                 json_array_append(numbers, json_object_get(meter, "meter"));
-                find_notice(f, NULL, bytes_text(json_string_value(json_object_get(meter, "meter"))),
+                find_notice(f, NULL, bytes_text(json_get_text_or_null(meter, "meter")),
                             "the file lacks a later edit of this meter, which stays in the list");
             }
         }

@@ -7,14 +7,14 @@
 #include "apps/common/directory/kept_entries.h"
 #include "apps/common/directory/stored_list.h"
 #include "base/require.h"
+#include "input/json_access.h"
 
 /* ---- kept entries ---- */
 
 static bool is_before(const json_t *dated, int32_t floor)
 {
     int32_t day = 0;
-    return rules_day_parse(session_text(json_string_value(json_object_get(dated, "day"))), &day) &&
-           day < floor;
+    return rules_day_parse(session_text(json_get_text_or_null(dated, "day")), &day) && day < floor;
 }
 
 static json_t *payments_of(const json_t *old)
@@ -24,7 +24,7 @@ static json_t *payments_of(const json_t *old)
 
 static bool stays(const json_t *old)
 {
-    return json_is_true(json_object_get(old, "stays"));
+    return json_get_bool(old, "stays");
 }
 
 static json_t *fold_payments(const json_t *entry)
@@ -44,8 +44,7 @@ err expired_entries_find(struct expired_entries *e)
     const json_t *statements = json_object_get(e->file, "statements");
     for (size_t i = 0; i < json_array_size(statements); i++) {
         const json_t *entries = json_object_get(json_array_get(statements, i), "entries");
-        for (size_t k = 0; k < json_array_size(entries); k++) {
-            json_t *entry = json_array_get(entries, k);
+        JSON_EACH (entry, entries) {
             if (is_before(entry, e->floor)) {
                 json_array_append_new(e->old, json_pack("{sO so s{}}", "entry", entry, "folded",
                                                         fold_payments(entry), "payers"));
@@ -66,8 +65,7 @@ static void on_person(void *context, const char *party)
     const struct payer_search *search = context;
     struct bank_identity identity = bank_identity_new();
     bank_identity_add(&identity, index_versions(search->list, party));
-    for (size_t i = 0; i < json_array_size(search->old); i++) {
-        const json_t *old = json_array_get(search->old, i);
+    JSON_EACH (old, search->old) {
         const json_t *folded = json_object_get(old, "folded");
         for (size_t k = 0; k < json_array_size(folded); k++) {
             if (bank_identity_link(&identity, json_array_get(folded, k)) != PAYMENT_NOT_HERS) {
@@ -112,7 +110,7 @@ static bool quotes_any(const json_t *old, json_t *numbers)
 {
     for (size_t i = 0; i < json_array_size(payments_of(old)); i++) {
         const json_t *payment = json_array_get(payments_of(old), i);
-        const char *text = json_string_value(json_object_get(payment, "text"));
+        const char *text = json_get_text_or_null(payment, "text");
         for (void *at = json_object_iter(numbers); at != NULL && text != NULL;
              at = json_object_iter_next(numbers, at)) {
             if (strcasestr(text, json_object_iter_key(at)) != NULL) {
@@ -125,8 +123,7 @@ static bool quotes_any(const json_t *old, json_t *numbers)
 
 void expired_entries_spare(struct expired_entries *e, const json_t *held, json_t *numbers)
 {
-    for (size_t i = 0; i < json_array_size(e->old); i++) {
-        json_t *old = json_array_get(e->old, i);
+    JSON_EACH (old, e->old) {
         json_t *payers = json_object_get(old, "payers");
         bool is_needed = stays(old) || quotes_any(old, numbers);
         for (void *at = json_object_iter(payers); at != NULL && !is_needed;
@@ -234,7 +231,7 @@ static err delete_rejections(struct folder *folder, const json_t *batches, struc
     }
     json_t *file = json_load_file(path, 0, NULL);
     json_t *orders = json_object_get(file, "orders");
-    err e = json_is_object(orders) && json_integer_value(json_object_get(file, "version")) == 1
+    err e = json_is_object(orders) && json_get_int(file, "version") == 1
                 ? err_ok()
                 : err_fail(reterr, ERR_CORRUPT, "%s is damaged or of a later release", path);
     size_t count = delete_keys(orders, has_expired, batches);

@@ -4,17 +4,12 @@
 
 #include "base/limits.h"
 #include "base/name.h"
-
-static const char *text_of(const json_t *document, const char *name)
-{
-    const char *text = json_string_value(json_object_get(document, name));
-    return text == NULL ? "" : text;
-}
+#include "input/json_access.h"
 
 static bool ends_with_recipient(const json_t *document)
 {
-    const char *number = text_of(document, "number");
-    const char *who = text_of(document, "who");
+    const char *number = json_get_text(document, "number");
+    const char *who = json_get_text(document, "who");
     if (strlen(number) <= strlen(who)) {
         return false;
     }
@@ -26,9 +21,8 @@ err expired_documents_begin(struct archive *archive, int32_t floor, struct expir
 {
     *ret = (struct expired_documents){.by_recipient = json_object(), .needed = json_object()};
     TRY(archive_list_before(archive, floor, &ret->old));
-    for (size_t i = 0; i < json_array_size(ret->old); i++) {
-        json_t *document = json_array_get(ret->old, i);
-        const char *who = text_of(document, "who");
+    JSON_EACH (document, ret->old) {
+        const char *who = json_get_text(document, "who");
         if (!ends_with_recipient(document)) {
             continue;
         }
@@ -81,11 +75,10 @@ void expired_documents_see(void *documents, struct table_row *row, json_t *its_t
     for (void *at = json_object_iter(its_texts); at != NULL;
          at = json_object_iter_next(its_texts, at)) {
         const json_t *hers = json_object_get(d->by_recipient, json_object_iter_key(at));
-        for (size_t i = 0; i < json_array_size(hers); i++) {
-            const json_t *document = json_array_get(hers, i);
-            if (has_start_of(its_texts, text_of(document, "number")) ||
-                has_first_fact(row, text_of(document, "facts"))) {
-                json_object_set_new(d->needed, text_of(document, "key"), json_true());
+        JSON_EACH (document, hers) {
+            if (has_start_of(its_texts, json_get_text(document, "number")) ||
+                has_first_fact(row, json_get_text(document, "facts"))) {
+                json_object_set_new(d->needed, json_get_text(document, "key"), json_true());
             }
         }
     }
@@ -94,12 +87,12 @@ void expired_documents_see(void *documents, struct table_row *row, json_t *its_t
 static bool is_needed(const struct expired_documents *d, const json_t *texts,
                       const json_t *document)
 {
-    const char *number = text_of(document, "number");
+    const char *number = json_get_text(document, "number");
     if (!ends_with_recipient(document)) {
         return has_start_of(texts, number);
     }
     return json_object_get(texts, number) != NULL ||
-           json_object_get(d->needed, text_of(document, "key")) != NULL;
+           json_object_get(d->needed, json_get_text(document, "key")) != NULL;
 }
 
 void expired_documents_list(const struct expired_documents *d, const json_t *texts, json_t *ret)
@@ -138,7 +131,7 @@ err expired_documents_find_people(struct archive *archive, struct list_index *li
 {
     json_t *details = NULL;
     TRY(archive_read_details(archive, document, &details));
-    json_object_set_new(people, text_of(document, "who"), json_true());
+    json_object_set_new(people, json_get_text(document, "who"), json_true());
     add_named(list, details, people);
     json_decref(details);
     return err_ok();

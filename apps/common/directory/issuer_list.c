@@ -14,6 +14,7 @@
 #include "cli/common/command.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 enum { CHANGES_DAYS = 35, NAMED_MAX = 50 }; /* a monthly run sees each change; lines of a message */
@@ -422,14 +423,9 @@ struct account_status issuer_list_account(const struct issuer_list *list, const 
     return p == NULL ? payable : list->accounts[p - list->people.list];
 }
 
-static const char *change_text(const json_t *change, const char *name)
-{
-    return json_string_value(json_object_get(change, name));
-}
-
 static int32_t change_day(const json_t *change)
 {
-    return (int32_t)json_integer_value(json_object_get(change, "day"));
+    return (int32_t)json_get_int(change, "day");
 }
 
 const char *issuer_list_replaced_iban(const struct issuer_list *list, const char *party,
@@ -439,8 +435,8 @@ const char *issuer_list_replaced_iban(const struct issuer_list *list, const char
     if (change == NULL || change_day(change) <= day) {
         return NULL;
     }
-    const char *old = change_text(change, "old");
-    return old[0] == '\0' || strcmp(old, change_text(change, "new")) == 0 ? NULL : old;
+    const char *old = json_get_text_or_null(change, "old");
+    return old[0] == '\0' || strcmp(old, json_get_text_or_null(change, "new")) == 0 ? NULL : old;
 }
 
 void issuer_list_warn(const struct issuer_list *list, const struct law *law)
@@ -452,7 +448,7 @@ void issuer_list_warn(const struct issuer_list *list, const struct law *law)
     char day[CIVIL_DATE_TEXT_MAX];
     civil_day_print(change_day(change), day);
     complain(EXIT_DONE, "the account of %s changed on %s from %s to %s", list->owner, day,
-             change_text(change, "old"), change_text(change, "new"));
+             json_get_text_or_null(change, "old"), json_get_text_or_null(change, "new"));
 }
 
 void issuer_list_done(struct issuer_list *list)

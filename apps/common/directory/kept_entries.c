@@ -4,16 +4,11 @@
 
 #include "apps/formats/bank/sepa.h"
 #include "base/require.h"
+#include "input/json_access.h"
 
 enum { FILE_VERSION = 1 };
 
 static const char *const PERSONAL[] = {"name", "iban", "mandate", "text"};
-
-static const char *text_of(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-    return text == NULL ? "" : text;
-}
 
 err kept_entries_damaged(const struct folder *folder, struct errtext *reterr)
 {
@@ -31,7 +26,7 @@ err kept_entries_load(const struct folder *folder, json_t **ret, struct errtext 
         folder_find(folder, KEPT_ENTRIES_FILE, path)
             ? json_load_file(path, 0, NULL)
             : json_pack("{s:i,s:[],s:[]}", "version", FILE_VERSION, "statements", "decisions");
-    if (json_integer_value(json_object_get(file, "version")) != FILE_VERSION ||
+    if (json_get_int(file, "version") != FILE_VERSION ||
         !json_is_array(json_object_get(file, "statements")) ||
         !json_is_array(json_object_get(file, "decisions"))) {
         json_decref(file);
@@ -53,8 +48,7 @@ err kept_entries_save(struct folder *folder, const json_t *file, struct errtext 
 void kept_entries_each(const json_t *statement, kept_entries_visitor *visit, void *context)
 {
     const json_t *entries = json_object_get(statement, "entries");
-    for (size_t i = 0; i < json_array_size(entries); i++) {
-        const json_t *entry = json_array_get(entries, i);
+    JSON_EACH (entry, entries) {
         const json_t *payments = json_object_get(entry, "payments");
         for (size_t k = 0; k < json_array_size(payments); k++) {
             visit(context, entry, json_array_get(payments, k));
@@ -65,8 +59,8 @@ void kept_entries_each(const json_t *statement, kept_entries_visitor *visit, voi
 static void note_day(void *context, const json_t *entry, json_t *payment)
 {
     const char **oldest = context;
-    if (*oldest == NULL || strcmp(text_of(entry, "day"), *oldest) < 0) {
-        *oldest = text_of(entry, "day");
+    if (*oldest == NULL || strcmp(json_get_text(entry, "day"), *oldest) < 0) {
+        *oldest = json_get_text(entry, "day");
     }
 }
 
@@ -97,7 +91,7 @@ static err visit_file(const struct folder *folder, kept_entries_visitor *visit, 
 
 static void note_account(void *accounts, const json_t *entry, json_t *payment)
 {
-    json_object_set_new(accounts, text_of(payment, "iban"), json_true());
+    json_object_set_new(accounts, json_get_text(payment, "iban"), json_true());
 }
 
 err kept_entries_accounts(const struct folder *folder, json_t *ret, struct errtext *reterr)
@@ -125,16 +119,16 @@ static void collect(void *context, const json_t *entry, json_t *payment)
         return;
     }
     /* The reference that --assign and --skip take. */
-    const char *ref = text_of(json_array_get(json_object_get(payment, "open"), 0), "ref");
-    sepa_amount(json_integer_value(json_object_get(payment, "cents")), amount);
-    json_t *one =
-        json_pack("{ss ss ss ss+ ss}", "contract", search->contract, "day", text_of(entry, "day"),
-                  "ref", ref, "amount", amount, " EUR", "name", text_of(payment, "name"));
+    const char *ref = json_get_text(json_array_get(json_object_get(payment, "open"), 0), "ref");
+    sepa_amount(json_get_int(payment, "cents"), amount);
+    json_t *one = json_pack("{ss ss ss ss+ ss}", "contract", search->contract, "day",
+                            json_get_text(entry, "day"), "ref", ref, "amount", amount, " EUR",
+                            "name", json_get_text(payment, "name"));
     for (size_t i = 0; i < sizeof PERSONAL / sizeof *PERSONAL && link == PAYMENT_HERS; i++) {
-        json_object_set_new(one, PERSONAL[i], json_string(text_of(payment, PERSONAL[i])));
+        json_set_text(one, PERSONAL[i], json_get_text(payment, PERSONAL[i]));
     }
     for (size_t i = 0; i < PAYMENT_ID_COUNT && link == PAYMENT_HERS; i++) {
-        json_object_set_new(one, PAYMENT_IDS[i], json_string(text_of(payment, PAYMENT_IDS[i])));
+        json_set_text(one, PAYMENT_IDS[i], json_get_text(payment, PAYMENT_IDS[i]));
     }
     json_array_append_new(found, one);
 }
@@ -162,8 +156,8 @@ static void erase(void *context, const json_t *entry, json_t *payment)
     }
     /* Other ids may name an order. And a payment without any may be matched by its amount. */
     for (size_t i = 0; i < PAYMENT_ID_COUNT; i++) {
-        if (bank_identity_is_in_id(erasing->identity, text_of(payment, PAYMENT_IDS[i]))) {
-            json_object_set_new(payment, PAYMENT_IDS[i], json_string("erased"));
+        if (bank_identity_is_in_id(erasing->identity, json_get_text(payment, PAYMENT_IDS[i]))) {
+            json_set_text(payment, PAYMENT_IDS[i], "erased");
         }
     }
     erasing->changed = true;

@@ -1,6 +1,7 @@
 #include "apps/common/directory/list_adoption.h"
 
 #include "apps/common/directory/list_edits.h"
+#include "input/json_access.h"
 
 void list_adopt(struct list_index *index, const char *party, int64_t version)
 {
@@ -30,7 +31,7 @@ err list_adopt_if_signed(struct list_in_force *list, const char *party)
     }
     TRY(in_force_read_entries(list, party));
     json_t *record = index_edit_of(index, party);
-    const bool is_removing = json_is_true(json_object_get(record, "removing"));
+    const bool is_removing = json_get_bool(record, "removing");
     json_decref(record);
     const struct index_row *row = in_force_row(list, index_versions(index, party));
     if (row != NULL && row->abandoned) {

@@ -6,6 +6,7 @@
 #include "base/require.h"
 #include "cli/common/command.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 enum { WARNINGS_MAX = 50, WARNING_PARTIES_MAX = 5, WARNING_BYTES_MAX = 4096 };
 
@@ -150,15 +151,9 @@ static void print_quoted(const json_t *object, const char *key, const char *afte
     fputs(after, stdout);
 }
 
-static const char *text_of(const json_t *object, const char *key)
-{
-    return json_string_value(json_object_get(object, key));
-}
-
 static bool has_new_account(const json_t *item)
 {
-    return json_is_true(json_object_get(item, "account")) &&
-           json_object_get(item, "mandate_removed") == NULL;
+    return json_get_bool(item, "account") && json_object_get(item, "mandate_removed") == NULL;
 }
 
 const char *list_changes_waiting(const json_t *items)
@@ -168,27 +163,25 @@ const char *list_changes_waiting(const json_t *items)
             return "New bank details wait for confirmation";
         }
     }
-    return json_is_true(json_object_get(json_array_get(items, 0), "account"))
+    return json_get_bool(json_array_get(items, 0), "account")
                ? "Without a mandate, direct debits end at once; transfers wait for confirmation"
                : NULL;
 }
 
 void list_changes_print(const json_t *items)
 {
-    for (size_t i = 0; i < json_array_size(items); i++) {
-        const json_t *item = json_array_get(items, i);
+    JSON_EACH (item, items) {
         const json_t *fields = json_object_get(item, "fields");
-        const bool account = json_is_true(json_object_get(item, "account"));
-        printf("%s %s ", text_of(item, "kind"), text_of(item, "party"));
+        const bool account = json_get_bool(item, "account");
+        printf("%s %s ", json_get_text_or_null(item, "kind"), json_get_text_or_null(item, "party"));
         const char *other = account ? ": mandate removed\n" : "\n";
         print_quoted(item, "name", has_new_account(item) ? ": new bank details\n" : other);
-        if (json_is_true(json_object_get(item, "lost"))) {
+        if (json_get_bool(item, "lost")) {
             puts(
                 "  compared with her last known row; this discards a change made after the backup");
         }
-        for (size_t k = 0; k < json_array_size(fields); k++) {
-            const json_t *field = json_array_get(fields, k);
-            printf("  %-8s ", text_of(field, "field"));
+        JSON_EACH (field, fields) {
+            printf("  %-8s ", json_get_text_or_null(field, "field"));
             print_quoted(field, "old", " -> ");
             print_quoted(field, "new", "\n");
         }
@@ -238,7 +231,7 @@ void shared_accounts_warn(const json_t *shared)
             buf_printf(&names, "%s%s", k == 0 ? "" : ", ", k < WARNING_PARTIES_MAX ? party : "...");
         }
         complain(EXIT_DONE, "%zu people share the account %s: %.*s", json_array_size(parties),
-                 text_of(group, "iban"), (int)names.size, (const char *)names.data);
+                 json_get_text_or_null(group, "iban"), (int)names.size, (const char *)names.data);
         buf_done(&names);
     }
     if (count > WARNINGS_MAX) {

@@ -4,13 +4,9 @@
 #include "apps/common/directory/list_changes.h"
 #include "base/require.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 #define MARK "kept"
-
-static bool is_set(const json_t *object, const char *key)
-{
-    return json_is_true(json_object_get(object, key));
-}
 
 static const char *text_or_blank(const json_t *text)
 {
@@ -38,7 +34,7 @@ bool list_edits_same(enum people_column column, const char *a, const char *b)
 
 const char *list_edits_name(const char *party, const json_t *record)
 {
-    const char *role = json_string_value(json_object_get(record, "role"));
+    const char *role = json_get_text_or_null(record, "role");
     return role != NULL ? role : party;
 }
 
@@ -118,7 +114,7 @@ static enum people_column group_of(enum people_column c)
 static bool is_somebody_else(const json_t *record, const struct person *p)
 {
     static const enum people_column TELLING[] = {PEOPLE_NAME, PEOPLE_EMAIL, PEOPLE_IBAN};
-    bool agrees = !is_set(record, "added") || p->cells[PEOPLE_NAME][0] == '\0';
+    bool agrees = !json_get_bool(record, "added") || p->cells[PEOPLE_NAME][0] == '\0';
     for (size_t i = 0; i < sizeof TELLING / sizeof *TELLING; i++) {
         const enum verdict verdict = judge(record, p, TELLING[i]);
         agrees |= p->cells[TELLING[i]][0] != '\0' && (verdict == CURRENT || verdict == OUTDATED);
@@ -202,10 +198,10 @@ void list_edits_apply(json_t *edits, struct people *people, struct edits_upload 
         const char *name = list_edits_name(party, record);
         struct person *p = map_get(&people->by_party, bytes_text(name));
         if (p == NULL) {
-            if (is_set(record, "added") && (upload == NULL || !upload->is_partial)) {
+            if (json_get_bool(record, "added") && (upload == NULL || !upload->is_partial)) {
                 append(record, name, people, upload);
             }
-        } else if (is_set(record, "removed")) {
+        } else if (json_get_bool(record, "removed")) {
             (void)map_put(&removed, bytes_text(name), record);
             list_edits_mark(record);
             report_kept(upload, p, NULL);
@@ -241,7 +237,7 @@ void list_edits_overwrite(json_t *edits, const struct people *people)
 
 bool list_edits_is_marked(const json_t *part)
 {
-    return is_set(part, MARK);
+    return json_get_bool(part, MARK);
 }
 
 static bool take_mark(json_t *part)

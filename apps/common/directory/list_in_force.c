@@ -7,6 +7,7 @@
 #include "apps/common/directory/returning_owner.h"
 #include "apps/common/people/counterparties.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 static const char *first_with_file(const struct folder *folder, const struct succession *line)
 {
@@ -184,7 +185,7 @@ json_t *in_force_account(const struct list_in_force *list, const struct registry
     if (entry->status.state == ACCOUNT_WAITING) {
         char day[CIVIL_DATE_TEXT_MAX];
         civil_day_print(entry->status.payable_from, day);
-        json_object_set_new(account, "payable", json_string(day));
+        json_set_text(account, "payable", day);
         json_object_set_new(account, "payable_at",
                             show_time_json((uint64_t)entry->status.payable_s * NS_PER_S));
     }

@@ -5,6 +5,7 @@
 
 #include "apps/common/directory/index_db.h"
 #include "base/require.h"
+#include "input/json_access.h"
 
 /* Each edit copies this many rows at most, and one in several hundred rewrites the whole index. */
 enum { RECENT_VERSIONS_MAX = 1000, PRAGMA_SIZE = 64 };
@@ -170,7 +171,7 @@ void index_put_edit(struct list_index *target, const char *party, const json_t *
     require(text != NULL);
     sqlite3_stmt *insert = db_prepare(target, PUT_EDIT);
     db_bind_text(insert, 1, party);
-    sqlite3_bind_int64(insert, 2, json_integer_value(json_object_get(record, "pending")));
+    sqlite3_bind_int64(insert, 2, json_get_int(record, "pending"));
     db_bind_text(insert, 3, text);
     db_run(target, insert);
     free(text);

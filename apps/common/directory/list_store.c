@@ -17,6 +17,7 @@
 #include "base/require.h"
 #include "cli/common/show.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 enum { PROGRESS_PEOPLE = 100000 };
@@ -482,9 +483,9 @@ static err send_opening(struct list_store *s, const char *code)
     const struct registration *inherited = &s->list.registration;
     json_t *args = json_pack("{ss ss}", "list_of", s->request.law->name, "code", code);
     if (inherited->registered) {
-        json_object_set_new(args, "predecessor", json_string(inherited->owner));
+        json_set_text(args, "predecessor", inherited->owner);
     } else if (s->request.checker != NULL) {
-        json_object_set_new(args, "checker", json_string(s->request.checker));
+        json_set_text(args, "checker", s->request.checker);
     }
     return sender_add(&s->writer.sender, "open", args);
 }

@@ -4,6 +4,7 @@
 #include "apps/common/directory/lost_change.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 struct verifying {
     struct list_in_force *list;
@@ -112,8 +113,7 @@ static void check_file(struct verifying *v)
         findings_write(&findings);
         add_problem(v, NULL, "damaged", "the stored file has errors; store the list again");
     }
-    for (size_t i = 0; i < json_array_size(parties); i++) {
-        json_t *party = json_array_get(parties, i);
+    JSON_EACH (party, parties) {
         if (lost_change_exists(v->list, json_string_value(party))) {
             continue;
         }

@@ -10,6 +10,7 @@
 #include "cli/common/submission.h"
 #include "clients/core/rows.h"
 #include "input/figures.h"
+#include "input/json_access.h"
 #include "proto/service.h"
 #include "rules/host/lookup.h"
 #include "rules/model/place.h"
@@ -167,7 +168,7 @@ static err check_balances(const struct law *law, const char *party, json_t *hidd
     json_t *parties = json_pack("[s]", party);
     json_t *found = json_object();
     err e = find_balances(law, parties, found, hidden);
-    const char *balance = json_string_value(json_object_get(found, party));
+    const char *balance = json_get_text_or_null(found, party);
     if (!failed(e) && balance != NULL) {
         e = err_fail(&law->session->why, ERR_CONFLICT, "%s", balance);
     }

@@ -10,6 +10,7 @@
 #include "apps/common/directory/lost_change.h"
 #include "apps/formats/table/meter_number.h"
 #include "base/require.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 /* Of other people's edits that await a signature, each edit looks at the latest few. */
@@ -38,12 +39,6 @@ static bool sets_cells(const struct person_edit_request *r)
         sets |= r->set->cells[c] != NULL;
     }
     return sets;
-}
-
-static const char *text_in(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text == NULL ? "" : text;
 }
 
 /* ---- the list ---- */
@@ -227,7 +222,7 @@ static void find_changes(struct person_edit *e)
         json_object_del(item, "lost");
     }
     json_array_append_new(e->changes, item);
-    if (json_is_true(json_object_get(item, "account"))) {
+    if (json_get_bool(item, "account")) {
         find_shared_account(e);
     }
 }
@@ -289,7 +284,7 @@ static err find_role(struct person_edit *e)
     for (size_t i = 0; needs_role && i < sizeof ROLES / sizeof *ROLES; i++) {
         if (bytes_equal(rules_party_in_role(e->list.stored.header, bytes_text(ROLES[i])),
                         bytes_text(e->party))) {
-            json_object_set_new(e->record, "role", json_string(ROLES[i]));
+            json_set_text(e->record, "role", ROLES[i]);
             e->next.is_role = true;
             return err_ok();
         }
@@ -304,10 +299,9 @@ static json_t *meter_record(struct person_edit *e, const char *meter, bool produ
 {
     json_object_update_missing_new(e->record, json_pack("{s[]}", "meters"));
     json_t *meters = json_object_get(e->record, "meters");
-    for (size_t i = 0; i < json_array_size(meters); i++) {
-        json_t *one = json_array_get(meters, i);
-        if (meter_number_equal(text_in(one, "meter"), meter) &&
-            json_is_true(json_object_get(one, "produces")) == produces) {
+    JSON_EACH (one, meters) {
+        if (meter_number_equal(json_get_text(one, "meter"), meter) &&
+            json_get_bool(one, "produces") == produces) {
             return one;
         }
     }
@@ -329,8 +323,8 @@ static err change_meter(struct person_edit *e, const json_t *row, const char *me
     }
     json_object_foreach(e->request.set->meter, heading, value)
     {
-        const char *current = text_in(row, heading);
-        const char *was = json_string_value(json_object_get(e->request.was->meter, heading));
+        const char *current = json_get_text(row, heading);
+        const char *was = json_get_text_or_null(e->request.was->meter, heading);
         if (strcmp(heading, "meter") == 0 || strcmp(current, json_string_value(value)) == 0) {
             continue;
         }
@@ -349,7 +343,7 @@ static void remove_meter(struct person_edit *e, const json_t *row, bool produces
 {
     const char *heading;
     const json_t *value;
-    json_t *record = meter_record(e, text_in(row, "meter"), produces);
+    json_t *record = meter_record(e, json_get_text(row, "meter"), produces);
     json_object_foreach((json_t *)row, heading, value)
     {
         list_edits_note_cell(json_object_get(record, "cells"), heading, json_string_value(value),
@@ -365,18 +359,17 @@ static err change_meters(struct person_edit *e, const struct people_table *table
                          const json_t *rows)
 {
     const json_t *set = e->request.set->meter;
-    const char *meter = text_in(set, "meter");
-    const bool produces = text_in(set, "price")[0] != '\0';
+    const char *meter = json_get_text(set, "meter");
+    const bool produces = json_get_text(set, "price")[0] != '\0';
     bool found = false;
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
+    JSON_EACH (row, rows) {
         const bool has_price = json_object_get(row, "price") != NULL;
-        if (meter_number_equal(text_in(row, "meter"), meter) &&
+        if (meter_number_equal(json_get_text(row, "meter"), meter) &&
             (json_object_get(set, "price") == NULL || has_price == produces)) {
             if (e->request.removes_meter) {
                 remove_meter(e, row, has_price);
             } else {
-                TRY(change_meter(e, row, text_in(row, "meter"), has_price));
+                TRY(change_meter(e, row, json_get_text(row, "meter"), has_price));
             }
             found = true;
         }
@@ -384,10 +377,10 @@ static err change_meters(struct person_edit *e, const struct people_table *table
     if (e->request.removes_meter) {
         return err_ok();
     }
-    const char *holder =
-        found || table == NULL
-            ? NULL
-            : edited_table_other_holder(table, e->party, meter, produces, text_in(set, "since"));
+    const char *holder = found || table == NULL
+                             ? NULL
+                             : edited_table_other_holder(table, e->party, meter, produces,
+                                                         json_get_text(set, "since"));
     if (holder != NULL) {
         e->column = "meter";
         return err_fail(why(e), ERR_CONFLICT,
@@ -404,7 +397,7 @@ static err edit_meters(struct person_edit *e)
     if (e->request.set->meter == NULL) {
         return err_ok();
     }
-    if (text_in(e->request.set->meter, "meter")[0] == '\0') {
+    if (json_get_text(e->request.set->meter, "meter")[0] == '\0') {
         return err_fail(why(e), ERR_INVALID, "say which meter is meant, with --set meter=NUMBER");
     }
     err result = e->list.stored.has_file ? stored_list_table(&e->list.stored, &table) : err_ok();
@@ -455,7 +448,7 @@ static int64_t add_version(struct person_edit *e)
 {
     const struct registry_entry *entry = registry_entries_find(&e->list.entries, e->party);
     struct list_index *target = index_begin_edit(e->list.stored.index, e->party);
-    json_object_set_new(e->record, "pending", json_integer(time(NULL)));
+    json_set_int(e->record, "pending", time(NULL));
     if (e->request.removes) {
         json_object_set_new(e->record, "removing", json_true());
     }

@@ -11,6 +11,7 @@
 #include "base/mem.h"
 #include "cli/common/show.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 
 /* Thirty years of monthly invoices. Encoded twice, they still fit a job's response. */
 enum { CONTENT_BYTES_MAX = 12 << 20 };
@@ -103,7 +104,7 @@ static err add_list(struct collecting *c, struct stored_list *list)
 
 static void add_content(struct collecting *c, json_t *document)
 {
-    const char *path = json_string_value(json_object_get(document, "path"));
+    const char *path = json_get_text_or_null(document, "path");
     struct buf content;
     buf_init(&content, CONTENT_BYTES_MAX);
     if (failed(keyfile_read_public(path, &content, &c->session->why)) || content.size > c->room) {
@@ -111,7 +112,7 @@ static void add_content(struct collecting *c, json_t *document)
     } else {
         char *text = mem_new(base64_length(content.size) + 1, 1);
         base64_encode(buf_bytes(&content), text);
-        json_object_set_new(document, "content", json_string(text));
+        json_set_text(document, "content", text);
         c->room -= content.size;
         free(text);
     }
@@ -120,12 +121,12 @@ static void add_content(struct collecting *c, json_t *document)
 
 static void add_document(struct collecting *c, json_t *document)
 {
-    const char *path = json_string_value(json_object_get(document, "path"));
+    const char *path = json_get_text_or_null(document, "path");
     if (c->search->with_content) {
         add_content(c, document);
     }
-    json_object_set_new(document, "contract", json_string(c->law.name));
-    json_object_set_new(document, "file", json_string(strrchr(path, '/') + 1));
+    json_set_text(document, "contract", c->law.name);
+    json_set_text(document, "file", strrchr(path, '/') + 1);
     json_object_del(document, "path");
     json_array_append(c->files.documents, document);
 }
@@ -134,10 +135,8 @@ static err add_documents(struct collecting *c)
 {
     json_t *documents = NULL;
     const err e = archive_documents_of(&c->folder, c->search->party, &documents, &c->session->why);
-    for (size_t i = 0; i < json_array_size(documents); i++) {
-        json_t *document = json_array_get(documents, i);
-        const struct bytes kind =
-            session_text(json_string_value(json_object_get(document, "kind")));
+    JSON_EACH (document, documents) {
+        const struct bytes kind = session_text(json_get_text_or_null(document, "kind"));
         if (!bytes_equal(kind, bytes_text("bank"))) { /* filed under its issuer, but about others */
             add_document(c, document);
         }

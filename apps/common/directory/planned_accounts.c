@@ -3,12 +3,12 @@
 #include <stdlib.h>
 
 #include "base/require.h"
+#include "input/json_access.h"
 
 static void forget_in_plan(json_t *plan, const json_t *parties)
 {
     json_t *accounts = json_object_get(plan, "accounts");
-    for (size_t i = 0; i < json_array_size(parties); i++) {
-        const json_t *party = json_array_get(parties, i);
+    JSON_EACH (party, parties) {
         if (json_object_get(accounts, json_string_value(party)) != NULL) {
             json_object_set_new(accounts, json_string_value(party), json_null());
         }

@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "base/require.h"
 #include "crypto/sha256.h"
+#include "input/json_access.h"
 
 enum { FORMAT_VERSION = 1, KEY_SIZE = (2 * SHA256_SIZE) + 1 };
 
@@ -28,7 +29,7 @@ err pruned_people_load(const struct folder *folder, json_t **ret, struct errtext
         return err_ok();
     }
     json_t *file = json_load_file(path, 0, NULL);
-    const bool is_known = json_integer_value(json_object_get(file, "version")) == FORMAT_VERSION;
+    const bool is_known = json_get_int(file, "version") == FORMAT_VERSION;
     *ret = json_incref(json_object_get(file, "people"));
     json_decref(file);
     return is_known && json_is_object(*ret)
@@ -46,9 +47,9 @@ enum pruned_return pruned_people_find(const json_t *loaded, const struct success
         key_of(owners->parties[i], party, key);
         entry = json_object_get(loaded, key);
     }
-    return entry == NULL                                           ? PRUNED_NOT
-           : json_is_true(json_object_get(entry, "needs_readmit")) ? PRUNED_NEEDS_READMIT
-                                                                   : PRUNED_WARNS;
+    return entry == NULL                           ? PRUNED_NOT
+           : json_get_bool(entry, "needs_readmit") ? PRUNED_NEEDS_READMIT
+                                                   : PRUNED_WARNS;
 }
 
 /* Returns whether anything has changed. */
@@ -60,7 +61,7 @@ static bool update(json_t *people, const struct pruned_people *pruned)
     void *next;
     json_object_foreach_safe(people, next, old, entry)
     {
-        if (json_integer_value(json_object_get(entry, "day")) < pruned->floor) {
+        if (json_get_int(entry, "day") < pruned->floor) {
             json_object_del(people, old);
         }
     }

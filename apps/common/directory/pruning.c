@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/require.h"
 #include "cli/common/submission.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 enum { SEALS_PER_EVENT = 500 };
@@ -263,7 +264,7 @@ static void remove_held(json_t *people, const json_t *held)
 
 static const char *number_at(const json_t *documents, size_t index)
 {
-    return json_string_value(json_object_get(json_array_get(documents, index), "number"));
+    return json_get_text_or_null(json_array_get(documents, index), "number");
 }
 
 /* `concerns` has a set of people for each item. */
@@ -320,7 +321,7 @@ static err spare_held(struct pruning *p, const json_t *held, struct hold_registe
 
 static const char *key_at(const json_t *documents, size_t index)
 {
-    return json_string_value(json_object_get(json_array_get(documents, index), "key"));
+    return json_get_text_or_null(json_array_get(documents, index), "key");
 }
 
 /* A bank file names all its payees, and stays whole as long as one of them needs it. */
@@ -403,9 +404,8 @@ static err send_items(struct pruning *p, const char *action, json_t *fixed, cons
 static err unseal(struct pruning *p, const char *issuer)
 {
     json_t *keys = json_array();
-    for (size_t i = 0; i < json_array_size(p->documents); i++) {
-        const json_t *document = json_array_get(p->documents, i);
-        if (json_is_true(json_object_get(document, "sealed"))) {
+    JSON_EACH (document, p->documents) {
+        if (json_get_bool(document, "sealed")) {
             json_array_append(keys, json_object_get(document, "key"));
         }
     }

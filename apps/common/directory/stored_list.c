@@ -13,6 +13,7 @@
 #include "base/name.h"
 #include "crypto/keyfile.h"
 #include "crypto/sha256.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 enum { READ_BYTES = 16 << 10 };
@@ -341,8 +342,7 @@ static err find_lines(const struct stored_list *list, const json_t *parties, str
     people_read(list->path, list->law->name, &people, &findings);
     people_bind_roles(&people, list->header);
     const err e = refuse_faults(list, &findings);
-    for (size_t i = 0; i < json_array_size(parties); i++) {
-        json_t *party = json_array_get(parties, i);
+    JSON_EACH (party, parties) {
         const struct person *p = people_find(&people, json_string_value(party));
         if (p != NULL) {
             (void)map_put(lines, bytes_of(&p->at.line, sizeof p->at.line), party);

@@ -6,6 +6,7 @@
 #include "base/require.h"
 #include "clients/core/rows.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 #include "proto/service.h"
 
 /* What bank_order does for her in one direction. */
@@ -24,7 +25,7 @@ static err take_trial(struct bank_tables *b, const struct rules_out *out, struct
     }
     for (const struct rules_emit *emit = out->emits; emit < out->emits + out->emit_count; emit++) {
         json_t *fields = json_loadb((const char *)emit->json.data, emit->json.size, 0, NULL);
-        const char *why = json_string_value(json_object_get(fields, "why"));
+        const char *why = json_get_text_or_null(fields, "why");
         int64_t cents = 0;
         if (bytes_equal(emit->name, bytes_text("order_waits")) && why != NULL &&
             bank_tables_cents(json_object_get(fields, "amount"), &cents)) {

@@ -4,6 +4,7 @@
 #include "apps/common/bank/tables/bank_obstacle.h"
 #include "apps/common/dues/dues_run.h"
 #include "input/figures.h"
+#include "input/json_access.h"
 
 static const struct bank_tables_batch NEXT = {.made_s = BANK_NOT_ORDERED};
 
@@ -61,8 +62,7 @@ static err take_rejection(struct bank_tables *b, void *ctx, const json_t *key, c
 {
     struct replacement *r = ctx;
     int32_t day = 0;
-    if (rules_day_parse(session_text(json_string_value(json_object_get(row, "day"))), &day) &&
-        day < r->since) {
+    if (rules_day_parse(session_text(json_get_text_or_null(row, "day")), &day) && day < r->since) {
         r->since = day;
     }
     return err_ok();

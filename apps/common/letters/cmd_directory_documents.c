@@ -8,6 +8,7 @@
 #include "apps/common/directory/list_in_force.h"
 #include "apps/common/letters/document_output.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 enum { FILE_BYTES_MAX = 1 << 30 };
 
@@ -21,11 +22,6 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-static const char *text_of(const json_t *object, const char *key)
-{
-    return json_string_value(json_object_get(object, key));
-}
-
 static err save_files(struct archive *archive, const json_t *documents, const char *folder,
                       struct errtext *reterr)
 {
@@ -35,9 +31,9 @@ static err save_files(struct archive *archive, const json_t *documents, const ch
     err e = err_ok();
     for (size_t i = 0; i < json_array_size(documents) && !failed(e); i++) {
         const json_t *document = json_array_get(documents, i);
-        const char *ending = strrchr(text_of(document, "file"), '.');
+        const char *ending = strrchr(json_get_text_or_null(document, "file"), '.');
         char path[PATH_MAX];
-        snprintf(path, sizeof path, "%s/%s%s", folder, text_of(document, "key"),
+        snprintf(path, sizeof path, "%s/%s%s", folder, json_get_text_or_null(document, "key"),
                  ending == NULL || strchr(ending, '/') != NULL ? "" : ending);
         e = archive_read_file(archive, document, &content);
         e = failed(e) ? e : output_keep_previous(path, buf_bytes(&content), reterr);
@@ -50,14 +46,14 @@ static err save_files(struct archive *archive, const json_t *documents, const ch
 static void print_found(const json_t *found)
 {
     const json_t *documents = json_object_get(found, "documents");
-    const long long unreadable = json_integer_value(json_object_get(found, "unreadable"));
+    const long long unreadable = json_get_int(found, "unreadable");
     show_plain_output();
-    for (size_t i = 0; i < json_array_size(documents); i++) {
-        const json_t *document = json_array_get(documents, i);
-        printf("%.10s  %s\n", text_of(document, "archived"), text_of(document, "key"));
+    JSON_EACH (document, documents) {
+        printf("%.10s  %s\n", json_get_text_or_null(document, "archived"),
+               json_get_text_or_null(document, "key"));
     }
     printf("documents: %zu\n", json_array_size(documents));
-    if (!json_is_true(json_object_get(found, "complete"))) {
+    if (!json_get_bool(found, "complete")) {
         puts("the archive is large, so only sealed documents were looked up; --all finds the rest");
     }
     if (unreadable > 0) {

@@ -10,6 +10,7 @@
 #include "apps/common/letters/overtaken.h"
 #include "apps/formats/document/pdf.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 enum { LIMIT_DEFAULT = OUTPUT_VOLUME_MAX, LIMIT_MAX = 1000000, PDF_BYTES_MAX = 1 << 30 };
 
@@ -55,24 +56,18 @@ static err with_archive(struct directory_command *c,
 
 /* ---- list-waiting ---- */
 
-static const char *text_of(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
-
 static void print_mail(const json_t *report)
 {
     const json_t *mail = json_object_get(report, "mail");
     const json_t *warnings = json_object_get(report, "warnings");
-    if (json_is_true(json_object_get(mail, "stuck"))) {
+    if (json_get_bool(mail, "stuck")) {
         printf("e-mails that wait while the mail service fails: %lld; tell its operator\n",
-               json_integer_value(json_object_get(mail, "waiting")));
+               json_get_int(mail, "waiting"));
     }
-    for (size_t i = 0; i < json_array_size(warnings); i++) {
-        const json_t *one = json_array_get(warnings, i);
+    JSON_EACH (one, warnings) {
         printf("%s was not told of her changed %s; tell her, and mark %s as posted\n",
-               archive_record_text(one, "who"), archive_record_text(one, "kind"),
-               archive_record_text(one, "document"));
+               json_get_text(one, "who"), json_get_text(one, "kind"),
+               json_get_text(one, "document"));
     }
 }
 
@@ -100,27 +95,27 @@ static void print_waiting(const json_t *report)
     const json_t *to_correct = json_object_get(report, "to_correct");
     show_plain_output();
     if (json_array_size(letters) == 0) {
-        printf("no letter waits that was issued since %s\n", text_of(report, "since"));
+        printf("no letter waits that was issued since %s\n",
+               json_get_text_or_null(report, "since"));
     } else {
         printf("%-40s %-10s  %s\n", "DOCUMENT", "ISSUED", "RECIPIENT");
     }
-    for (size_t i = 0; i < json_array_size(letters); i++) {
-        const json_t *one = json_array_get(letters, i);
-        const char *mail = text_of(one, "mail");
-        printf("%-40s %.10s  %s%s%s%s\n", text_of(one, "document"), text_of(one, "archived"),
-               text_of(one, "who"), remark_on(one),
-               mail == NULL ? "" : "; e-mail: ", mail == NULL ? "" : mail);
+    JSON_EACH (one, letters) {
+        const char *mail = json_get_text_or_null(one, "mail");
+        printf("%-40s %.10s  %s%s%s%s\n", json_get_text_or_null(one, "document"),
+               json_get_text_or_null(one, "archived"), json_get_text_or_null(one, "who"),
+               remark_on(one), mail == NULL ? "" : "; e-mail: ", mail == NULL ? "" : mail);
     }
-    if (json_is_true(json_object_get(report, "more"))) {
+    if (json_get_bool(report, "more")) {
         complain(EXIT_DONE, "more letters wait; post these first, or raise --limit");
     }
     for (size_t i = 0; i < json_array_size(unwritten); i++) {
         printf("not written yet: %s\n", json_string_value(json_array_get(unwritten, i)));
     }
-    for (size_t i = 0; i < json_array_size(to_correct); i++) {
-        const json_t *one = json_array_get(to_correct, i);
-        printf("%s is outdated: %s %s; write a new %s\n", text_of(one, "document"),
-               text_of(one, "who"), change_text(text_of(one, "change")), text_of(one, "write"));
+    JSON_EACH (one, to_correct) {
+        printf("%s is outdated: %s %s; write a new %s\n", json_get_text_or_null(one, "document"),
+               json_get_text_or_null(one, "who"), change_text(json_get_text_or_null(one, "change")),
+               json_get_text_or_null(one, "write"));
     }
     print_mail(report);
 }
@@ -218,18 +213,18 @@ static void warn_of_outdated(struct directory_command *c, struct archive *a)
     if (failed(overtaken_add(a, given_value(c->given, "directory"), true, report))) {
         complain(EXIT_DONE, "warning: the letters may be outdated: %s", c->session.why.text);
     }
-    for (size_t i = 0; i < json_array_size(letters); i++) {
-        const json_t *one = json_array_get(letters, i);
+    JSON_EACH (one, letters) {
         if (json_object_get(one, "outdated") != NULL) {
             complain(EXIT_DONE,
                      "warning: the payments of %s have changed since it was written; write it "
                      "again with `concordat letter write`, and post that version",
-                     text_of(one, "document"));
+                     json_get_text_or_null(one, "document"));
         } else if (json_object_get(one, "change") != NULL) {
             complain(EXIT_DONE,
                      "warning: the recipient of %s %s; post it with a new statement from "
                      "`concordat letter write statement`",
-                     text_of(one, "document"), change_text(text_of(one, "change")));
+                     json_get_text_or_null(one, "document"),
+                     change_text(json_get_text_or_null(one, "change")));
         }
     }
     json_decref(report);

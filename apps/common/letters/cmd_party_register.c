@@ -13,6 +13,7 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
+#include "input/json_access.h"
 #include "ledger/state/level.h"
 
 enum { DEFAULT_DAYS = 30, LIMIT_MAX = 1000000 };
@@ -186,10 +187,9 @@ static void show_people(const struct registrar *r)
         show_json_line(json_pack("{sO ss*}", "people", r->people, "last_day", last_day));
         return;
     }
-    for (size_t i = 0; i < json_array_size(r->people); i++) {
-        const json_t *person = json_array_get(r->people, i);
-        printf("%s\t%s\n", json_string_value(json_object_get(person, "party")),
-               json_string_value(json_object_get(person, "state")));
+    JSON_EACH (person, r->people) {
+        printf("%s\t%s\n", json_get_text_or_null(person, "party"),
+               json_get_text_or_null(person, "state"));
     }
 }
 

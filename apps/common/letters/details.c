@@ -3,6 +3,7 @@
 #include "apps/common/people/contacts.h"
 #include "apps/formats/text/locale.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 struct details details_part(struct details d, const char *name)
 {
@@ -15,7 +16,7 @@ struct details details_part(struct details d, const char *name)
 void details_text(struct details d, const char *name, const char **text)
 {
     if (d.restoring) {
-        *text = json_string_value(json_object_get(d.object, name));
+        *text = json_get_text_or_null(d.object, name);
     } else if (*text != NULL && **text != '\0') {
         json_object_set_new(d.object, name, show_text(bytes_text(*text)));
     }
@@ -24,9 +25,9 @@ void details_text(struct details d, const char *name, const char **text)
 void details_number(struct details d, const char *name, int64_t *number)
 {
     if (d.restoring) {
-        *number = json_integer_value(json_object_get(d.object, name));
+        *number = json_get_int(d.object, name);
     } else {
-        json_object_set_new(d.object, name, json_integer(*number));
+        json_set_int(d.object, name, *number);
     }
 }
 

@@ -2,6 +2,7 @@
 
 #include "cli/template/modules.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 #include "input/plain_text.h"
 #include "rules/explain/placeholders.h"
 #include "rules/model/program.h"
@@ -114,8 +115,8 @@ const char *labels_phrase(const struct labels *labels, const struct locale *loca
                           const char *source)
 {
     const json_t *texts = json_object_get(labels->phrases, source);
-    const char *text = json_string_value(json_object_get(texts, locale_tag(locale)));
-    text = text != NULL ? text : json_string_value(json_object_get(texts, "en"));
+    const char *text = json_get_text_or_null(texts, locale_tag(locale));
+    text = text != NULL ? text : json_get_text_or_null(texts, "en");
     return text != NULL ? text : source;
 }
 

@@ -6,6 +6,7 @@
 
 #include "apps/common/archive/record.h"
 #include "apps/common/letters/letters.h"
+#include "input/json_access.h"
 #include "storage/folder_archive.h"
 
 /* Instalments run for a year. An account has a new document long before that. */
@@ -22,7 +23,7 @@ struct search {
 
 static bool is_kind(const json_t *record, const char *kind)
 {
-    return strcmp(archive_record_text(record, "kind"), kind) == 0;
+    return strcmp(json_get_text(record, "kind"), kind) == 0;
 }
 
 static bool is_about_bill(const json_t *record)
@@ -33,12 +34,12 @@ static bool is_about_bill(const json_t *record)
 /* A tax reminder's number is BILL-NO. */
 static const char *case_of(const json_t *record, struct arena *a)
 {
-    const char *number = archive_record_text(record, "number");
+    const char *number = json_get_text(record, "number");
     const char *dash = strrchr(number, '-');
     if (is_kind(record, "reminder") && dash != NULL) {
         return arena_text(a, bytes_of(number, (size_t)(dash - number)));
     }
-    return is_kind(record, "notice") ? number : archive_record_text(record, "who");
+    return is_kind(record, "notice") ? number : json_get_text(record, "who");
 }
 
 static const json_t *detail(const json_t *record, const char *part, const char *name)
@@ -51,7 +52,7 @@ static enum payment_method announced_method(const json_t *record)
 {
     const json_t *payment = detail(record, "mail", "payment");
     const json_t *transfer = json_object_get(payment, "transfer");
-    if (json_integer_value(json_object_get(payment, "cents")) <= 0 || !json_is_boolean(transfer)) {
+    if (json_get_int(payment, "cents") <= 0 || !json_is_boolean(transfer)) {
         return PAYMENT_UNKNOWN;
     }
     return json_is_true(transfer) ? PAYMENT_TRANSFER : PAYMENT_DEBIT;
@@ -59,15 +60,14 @@ static enum payment_method announced_method(const json_t *record)
 
 static int compare_texts(const json_t *record, const json_t *other, const char *name)
 {
-    return strcmp(archive_record_text(record, name), archive_record_text(other, name));
+    return strcmp(json_get_text(record, name), json_get_text(other, name));
 }
 
 /* Times are cut to seconds. Of two documents in one second, that with the transfer counts. */
 static bool is_later(const json_t *record, const json_t *other)
 {
     if (compare_texts(record, other, "kind") == 0 && compare_texts(record, other, "number") == 0) {
-        return json_integer_value(json_object_get(record, "revision")) >
-               json_integer_value(json_object_get(other, "revision"));
+        return json_get_int(record, "revision") > json_get_int(other, "revision");
     }
     const int order = compare_texts(record, other, "archived");
     return order != 0 ? order > 0 : announced_method(record) != PAYMENT_DEBIT;
@@ -112,7 +112,7 @@ static err find_case(struct search *s, const json_t *record, const struct dues_c
     struct dues_cases cases = {0};
     arena_reset(&s->arena);
     const char *id = case_of(record, &s->arena);
-    TRY(dues_of_party(s->dues, archive_record_text(record, "who"), &s->arena, &cases));
+    TRY(dues_of_party(s->dues, json_get_text(record, "who"), &s->arena, &cases));
     *ret = NULL;
     for (size_t i = 0; i < cases.count; i++) {
         *ret = strcmp(cases.list[i].id, id) == 0 ? &cases.list[i] : *ret;
@@ -138,11 +138,11 @@ static err find_other_method(struct search *s, const json_t *record, const char 
     const struct dues_case *c = NULL;
     struct dues_means means;
     arena_reset(&s->arena);
-    TRY(dues_means_of_debt(s->dues, archive_record_text(record, "who"), s->today, &means));
+    TRY(dues_means_of_debt(s->dues, json_get_text(record, "who"), s->today, &means));
     bool may_have_missed = false;
     if (is_about_bill(record) && means.method == PAYMENT_DEBIT && stated != NULL) {
         int32_t last_debit = NO_DAY;
-        TRY(dues_last_debit(s->dues, archive_record_text(record, "who"), case_of(record, &s->arena),
+        TRY(dues_last_debit(s->dues, json_get_text(record, "who"), case_of(record, &s->arena),
                             &last_debit));
         may_have_missed = letters_announces_missed_debit(stated, last_debit, &means, s->today);
     }
@@ -172,8 +172,8 @@ static err find_other_order(struct search *s, const json_t *record, const char *
         return err_ok();
     }
     arena_reset(&s->arena);
-    TRY(dues_of_orders(s->dues, archive_record_text(record, "who"), case_of(record, &s->arena),
-                       &s->arena, &ordered));
+    TRY(dues_of_orders(s->dues, json_get_text(record, "who"), case_of(record, &s->arena), &s->arena,
+                       &ordered));
     for (size_t i = 0; i < ordered.count; i++) {
         const struct payment *order = &ordered.payments[i];
         if (order->cents > 0 && !letters_announces_debit(stated, order, &s->arena)) {
@@ -190,10 +190,9 @@ static err add_if_changed(struct search *s, const json_t *record, json_t *found)
     TRY(change == NULL ? find_other_order(s, record, &change) : err_ok());
     if (change != NULL) {
         const bool is_bill = is_about_bill(record);
-        json_t *one =
-            json_pack("{ss ss ss ss ss}", "document", archive_record_text(record, "key"), "who",
-                      archive_record_text(record, "who"), "case", case_of(record, &s->arena),
-                      "write", is_bill ? "notice" : "statement", "change", change);
+        json_t *one = json_pack("{ss ss ss ss ss}", "document", json_get_text(record, "key"), "who",
+                                json_get_text(record, "who"), "case", case_of(record, &s->arena),
+                                "write", is_bill ? "notice" : "statement", "change", change);
         json_array_append_new(found, one);
     }
     return err_ok();
@@ -204,7 +203,7 @@ static err mark_if_outdated(struct search *s, json_t *letter)
     const struct archive_request *request = &s->archive->request;
     const struct dues_case *c = NULL;
     json_t *record = NULL;
-    TRY(archive_record_load(request->folder, archive_record_text(letter, "document"), &record,
+    TRY(archive_record_load(request->folder, json_get_text(letter, "document"), &record,
                             &request->law->session->why));
     err e = detail(record, "state", "payments") == NULL ? err_ok() : find_case(s, record, &c);
     if (states_other_payments(s, record, c)) {
@@ -215,7 +214,7 @@ static err mark_if_outdated(struct search *s, json_t *letter)
         e = find_other_method(s, record, &change);
     }
     if (change != NULL) { /* it cannot be written again, and must be sent all the same */
-        json_object_set_new(letter, "change", json_string(change));
+        json_set_text(letter, "change", change);
     }
     json_decref(record);
     return e;

@@ -8,6 +8,7 @@
 #include "cli/common/profile_options.h"
 #include "clients/core/profile.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 #include "input/plain_text.h"
 
 enum {
@@ -117,7 +118,7 @@ static err read_folder(const char *folder, bool with_logo, struct arena *a, stru
         return err_fail(reterr, ERR_INVALID, "the letterhead %s is left out: %s", path, cause);
     }
     err e = take_members(path, file, a, l, reterr);
-    const char *logo = json_string_value(json_object_get(file, "logo"));
+    const char *logo = json_get_text_or_null(file, "logo");
     if (with_logo && logo != NULL && strchr(logo, '/') == NULL) {
         const err drawn = read_logo(arena_printf(a, "%s/%s", folder, logo), a, l, reterr);
         e = failed(drawn) ? drawn : e;

@@ -10,6 +10,7 @@
 #include "base/limits.h"
 #include "base/map.h"
 #include "cli/common/record_scan.h"
+#include "input/json_access.h"
 
 struct comparison {
     struct list_import *import;
@@ -192,8 +193,7 @@ static struct overlap overlap_of(json_t *sought, json_t *among)
         (void)look_up(equal, json_array_get(among, i), NULL, true);
         (void)look_up_similar(similar, json_array_get(among, i), true);
     }
-    for (size_t i = 0; i < json_array_size(sought); i++) {
-        json_t *line = json_array_get(sought, i);
+    JSON_EACH (line, sought) {
         const bool is_equal = look_up(equal, line, NULL, false);
         o.equal += is_equal;
         o.similar += look_up_similar(similar, line, false);

@@ -6,6 +6,7 @@
 #include "apps/formats/text/name_list.h"
 #include "base/map.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 /* ---- parties ---- */
@@ -75,7 +76,7 @@ struct references {
 
 static const char *id_of(const struct import_row *row)
 {
-    const char *id = json_string_value(json_object_get(row->args, "id"));
+    const char *id = json_get_text_or_null(row->args, "id");
     return id == NULL ? "" : id;
 }
 

@@ -6,6 +6,7 @@
 #include "apps/formats/list/events.h"
 #include "base/require.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 
 enum { IMPORT_ARENA = 1 << 30, ARGS_TOTAL_MAX = IMPORT_ARENA / 4 };
 
@@ -120,11 +121,9 @@ static err type_row(struct list_import *m, struct import_row *row)
 static err type_rows(struct list_import *m)
 {
     m->rows = arena_new(&m->arena, json_array_size(m->events) + 1, sizeof *m->rows);
-    for (size_t i = 0; i < json_array_size(m->events); i++) {
-        const json_t *event = json_array_get(m->events, i);
+    JSON_EACH (event, m->events) {
         struct import_row row = {
-            .at = {.file = m->path,
-                   .line = (uint64_t)json_integer_value(json_object_get(event, "line"))},
+            .at = {.file = m->path, .line = (uint64_t)json_get_int(event, "line")},
             .args = json_object_get(event, "args"),
             .extra = json_object_get(event, "extra")};
         const err e = type_row(m, &row);
@@ -262,7 +261,7 @@ static void append_row(struct list_import *m, const struct import_row *row)
 err list_import_replace(struct list_import *m, struct import_row *row, const char *name,
                         const char *text)
 {
-    json_object_set_new(row->args, name, json_string(text));
+    json_set_text(row->args, name, text);
     row->typed = (struct law_event){0};
     return type_row(m, row);
 }
@@ -277,7 +276,7 @@ err list_import_omit(struct list_import *m, struct import_row *row, const char *
 err list_import_put(struct list_import *m, struct import_row *row, const char *name,
                     const char *value)
 {
-    json_object_set_new(row->args, name, json_string(value));
+    json_set_text(row->args, name, value);
     row->typed = (struct law_event){0};
     return type_row(m, row);
 }

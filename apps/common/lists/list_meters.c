@@ -3,6 +3,7 @@
 #include "apps/formats/list/meter_names.h"
 #include "clients/core/row_fields.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 
 static void on_point(void *names, struct table_row *row)
 {
@@ -17,18 +18,17 @@ static bool is_recorded(const void *names, const char *name)
 static void rename_meter(struct list_import *m, json_t *event, const json_t *names, bool partial)
 {
     json_t *args = json_object_get(event, "args");
-    const struct bytes cell = session_text(json_string_value(json_object_get(event, "number")));
+    const struct bytes cell = session_text(json_get_text_or_null(event, "number"));
     struct listed_meter meter = meter_names_read_number(cell, &m->arena);
-    meter.name = json_string_value(json_object_get(args, "meter"));
+    meter.name = json_get_text_or_null(args, "meter");
     const char *name = meter_names_recorded(&meter, is_recorded, names, &m->arena);
     if (partial && meter.decimals > 0 && !is_recorded(names, name)) {
-        const struct place at = {
-            .file = m->path, .line = (uint64_t)json_integer_value(json_object_get(event, "line"))};
+        const struct place at = {.file = m->path, .line = (uint64_t)json_get_int(event, "line")};
         find_fault(&m->findings, &at, cell,
                    "this meter number has decimals, and this profile cannot read whether it was "
                    "admitted with them; use the organiser's profile");
     }
-    json_object_set_new(args, "meter", json_string(name));
+    json_set_text(args, "meter", name);
     json_object_del(event, "number");
 }
 

@@ -4,6 +4,7 @@
 
 #include "apps/common/lists/list_import.h"
 #include "apps/common/retention/retention.h"
+#include "input/json_access.h"
 #include "proto/methods.h"
 #include "proto/persons.h"
 
@@ -105,7 +106,7 @@ json_t *list_import_new_parties(const struct list_import *m)
                 json_object_getn(row->args, (const char *)a->name.data, a->name.size));
             if (name != NULL && bytes_equal(a->type, bytes_text("party")) &&
                 json_object_get(parties, name) == NULL) {
-                json_object_set_new(parties, name, json_integer((json_int_t)row->at.line));
+                json_set_int(parties, name, (json_int_t)row->at.line);
             }
         }
     }

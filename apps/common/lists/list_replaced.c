@@ -8,6 +8,7 @@
 #include "apps/common/lists/list_import.h"
 #include "base/map.h"
 #include "base/mem.h"
+#include "input/json_access.h"
 
 enum { PUT_TABLE = 2, PUT_KEY = 3 }; /* ["put", line, table, key, row] */
 
@@ -21,8 +22,7 @@ static bool is_kind(const json_t *effect, const char *kind)
 static json_t *written_keys(const json_t *effects)
 {
     json_t *keys = json_array();
-    for (size_t i = 0; i < json_array_size(effects); i++) {
-        const json_t *effect = json_array_get(effects, i);
+    JSON_EACH (effect, effects) {
         if (is_kind(effect, "put")) {
             json_array_append(keys, json_array_get(effect, PUT_TABLE));
             json_array_append(keys, json_array_get(effect, PUT_KEY));

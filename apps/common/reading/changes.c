@@ -4,6 +4,7 @@
 #include "base/require.h"
 #include "cli/common/show.h"
 #include "cli/template/tokens.h"
+#include "input/json_access.h"
 
 /* ---- what titles and values do not show ---- */
 
@@ -108,35 +109,35 @@ struct section {
 static const char *own_label(const struct locale *locale, const json_t *entry)
 {
     (void)locale;
-    return reading_text(entry, "label");
+    return json_get_text(entry, "label");
 }
 
 static const char *own_value(const struct locale *locale, const json_t *entry)
 {
     (void)locale;
-    return reading_text(entry, "value");
+    return json_get_text(entry, "value");
 }
 
 static const char *clause_label(const struct locale *locale, const json_t *clause)
 {
-    return SAID(locale, READING_CLAUSE, reading_text(clause, "number"));
+    return SAID(locale, READING_CLAUSE, json_get_text(clause, "number"));
 }
 
 static const char *clause_value(const struct locale *locale, const json_t *clause)
 {
     (void)locale;
-    return reading_text(clause, "title");
+    return json_get_text(clause, "title");
 }
 
 static const char *action_label(const struct locale *locale, const json_t *action)
 {
-    return SAID(locale, READING_WHO_MAY, reading_text(action, "label"));
+    return SAID(locale, READING_WHO_MAY, json_get_text(action, "label"));
 }
 
 static const char *action_value(const struct locale *locale, const json_t *action)
 {
     const json_t *refusals = json_object_get(action, "refusals");
-    const char *text = reading_text(action, "signers");
+    const char *text = json_get_text(action, "signers");
     for (size_t i = 0; i < json_array_size(refusals); i++) {
         text = arena_printf(
             locale->arena, "%s%s%s %s", text, i == 0 ? " " : ";",
@@ -173,20 +174,20 @@ static void compare_entry(const struct comparison *c, const struct section *s, c
     const char *after = new == NULL ? NULL : s->value(c->locale, new);
     const bool is_kept = before != NULL && after != NULL;
     if (is_kept && strcmp(before, after) == 0 && json_object_get(entry, "history") != NULL) {
-        before = reading_text(old, "history"); /* a clause may read a term at an earlier date */
-        after = reading_text(new, "history");
+        before = json_get_text(old, "history"); /* a clause may read a term at an earlier date */
+        after = json_get_text(new, "history");
     }
     const bool is_reworked =
-        is_kept && json_object_get(c->reworked, reading_text(entry, "number")) != NULL;
+        is_kept && json_object_get(c->reworked, json_get_text(entry, "number")) != NULL;
     if (is_kept && !is_reworked && strcmp(before, after) == 0) {
         return;
     }
     json_array_append_new(
         c->items, json_pack("{s:s,s:s,s:s,s:s?,s:s?,s:s?,s:s?}", "section", s->name, "name",
-                            reading_text(entry, s->key), "label", s->label(c->locale, entry),
+                            json_get_text(entry, s->key), "label", s->label(c->locale, entry),
                             "before", before, "after", after, "note",
                             is_reworked ? locale_word(c->locale, READING_REWORKED) : NULL, "annex",
-                            json_string_value(json_object_get(entry, "annex"))));
+                            json_get_text_or_null(entry, "annex")));
 }
 
 static void compare_section(const struct comparison *c, const struct section *s,
@@ -194,8 +195,7 @@ static void compare_section(const struct comparison *c, const struct section *s,
 {
     const json_t *old = json_object_get(before, s->name);
     const json_t *new = json_object_get(after, s->name);
-    for (size_t i = 0; i < json_array_size(new); i++) {
-        const json_t *item = json_array_get(new, i);
+    JSON_EACH (item, new) {
         compare_entry(c, s, find_entry(old, s->key, item), item);
     }
     for (size_t i = 0; i < json_array_size(old); i++) {
@@ -214,7 +214,7 @@ json_t *reading_changes(const json_t *before, struct bytes before_text, const js
     json_t *titles[2];
     for (size_t i = 0; i < 2; i++) {
         titles[i] = json_pack("{s:s,s:s}", "label", locale_word(locale, READING_TITLE), "value",
-                              reading_text(i == 0 ? before : after, "title"));
+                              json_get_text(i == 0 ? before : after, "title"));
     }
     compare_entry(&c, &title, titles[0], titles[1]);
     for (size_t i = 0; i < sizeof SECTIONS / sizeof *SECTIONS; i++) {

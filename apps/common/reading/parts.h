@@ -22,9 +22,6 @@ struct reading_subject {
 
 /* ---- wording.c ---- */
 
-/* The member's text; "" if it is none. */
-const char *reading_text(const json_t *object, const char *key);
-
 /* Appends a text to an array, unless it is there. */
 void reading_add_once(json_t *texts, const char *text);
 

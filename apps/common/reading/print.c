@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "apps/common/reading/parts.h"
+#include "input/json_access.h"
 
 enum { LINE_WIDTH = 100, INDENT = 2, DETAIL_INDENT = 6, CLAUSE_INDENT = 9 };
 
@@ -49,10 +50,9 @@ static void print_texts(const json_t *texts, const char *mark, size_t indent)
 
 static void print_facts(const json_t *facts, size_t indent, const struct locale *l)
 {
-    for (size_t i = 0; i < json_array_size(facts); i++) {
-        const json_t *f = json_array_get(facts, i);
+    JSON_EACH (f, facts) {
         paragraph("", indent,
-                  SAID(l, LABEL_PAIR, reading_text(f, "label"), reading_text(f, "value")));
+                  SAID(l, LABEL_PAIR, json_get_text(f, "label"), json_get_text(f, "value")));
     }
 }
 
@@ -67,9 +67,9 @@ static void print_section(const struct translation *title, const json_t *facts,
 
 static void print_change(const json_t *item, const struct locale *l)
 {
-    const char *before = json_string_value(json_object_get(item, "before"));
-    const char *after = json_string_value(json_object_get(item, "after"));
-    paragraph("", INDENT, reading_text(item, "label"));
+    const char *before = json_get_text_or_null(item, "before");
+    const char *after = json_get_text_or_null(item, "after");
+    paragraph("", INDENT, json_get_text(item, "label"));
     if (before == NULL || after == NULL) {
         paragraph("", DETAIL_INDENT,
                   before == NULL ? SAID(l, READING_NEW, after) : SAID(l, READING_GONE, before));
@@ -79,14 +79,14 @@ static void print_change(const json_t *item, const struct locale *l)
         paragraph("", DETAIL_INDENT, SAID(l, READING_BEFORE, before));
         paragraph("", DETAIL_INDENT, SAID(l, READING_AFTER, after));
     }
-    if (reading_text(item, "note")[0] != '\0') {
-        paragraph("", DETAIL_INDENT, reading_text(item, "note"));
+    if (json_get_text(item, "note")[0] != '\0') {
+        paragraph("", DETAIL_INDENT, json_get_text(item, "note"));
     }
 }
 
 static const char *number_in(const json_t *object, const char *key, const struct locale *l)
 {
-    return locale_digits(l->arena, json_integer_value(json_object_get(object, key)), 0, 0);
+    return locale_digits(l->arena, json_get_int(object, key), 0, 0);
 }
 
 static void print_changes(const json_t *changes, const struct locale *l)
@@ -99,7 +99,7 @@ static void print_changes(const json_t *changes, const struct locale *l)
     if (json_array_size(items) == 0) {
         paragraph("", INDENT, locale_word(l, READING_NO_CHANGES));
     }
-    if (json_integer_value(json_object_get(changes, "other_parts")) > 0) {
+    if (json_get_int(changes, "other_parts") > 0) {
         paragraph("", INDENT, SAID(l, READING_OTHER_CHANGES, number_in(changes, "other_parts", l)));
     }
 }
@@ -108,19 +108,18 @@ static void print_changes(const json_t *changes, const struct locale *l)
 static void print_clauses(const json_t *clauses, const char *annex, const char *title,
                           const struct locale *l)
 {
-    for (size_t i = 0; i < json_array_size(clauses); i++) {
-        const json_t *c = json_array_get(clauses, i);
-        if (strcmp(reading_text(c, "annex"), annex) != 0) {
+    JSON_EACH (c, clauses) {
+        if (strcmp(json_get_text(c, "annex"), annex) != 0) {
             continue;
         }
         if (title != NULL) {
             heading(title);
             title = NULL;
         }
-        paragraph(arena_printf(l->arena, "  %s ", reading_text(c, "number")), CLAUSE_INDENT,
-                  reading_text(c, "title"));
-        if (reading_text(c, "note")[0] != '\0') {
-            paragraph("", CLAUSE_INDENT + INDENT, reading_text(c, "note"));
+        paragraph(arena_printf(l->arena, "  %s ", json_get_text(c, "number")), CLAUSE_INDENT,
+                  json_get_text(c, "title"));
+        if (json_get_text(c, "note")[0] != '\0') {
+            paragraph("", CLAUSE_INDENT + INDENT, json_get_text(c, "note"));
         }
     }
 }
@@ -128,11 +127,11 @@ static void print_clauses(const json_t *clauses, const char *annex, const char *
 static void print_action(const json_t *a, const struct locale *l)
 {
     const json_t *refusals = json_object_get(a, "refusals");
-    const char *label = reading_text(a, "label");
-    const char *clause = reading_text(a, "clause");
+    const char *label = json_get_text(a, "label");
+    const char *clause = json_get_text(a, "clause");
     const char *text =
         SAID(l, LABEL_PAIR, clause[0] == '\0' ? label : SAID(l, READING_CITES, label, clause),
-             reading_text(a, "signers"));
+             json_get_text(a, "signers"));
     if (json_array_size(refusals) > 0) {
         text = arena_printf(l->arena, "%s %s", text, locale_word(l, READING_REFUSALS));
     }
@@ -150,7 +149,7 @@ static void print_part(const json_t *reading, const char *annex, const struct tr
     bool is_first = true;
     print_clauses(json_object_get(reading, "clauses"), annex, locale_word(l, title), l);
     for (size_t i = 0; i < json_array_size(actions); i++) {
-        if (strcmp(reading_text(json_array_get(actions, i), "annex"), annex) == 0) {
+        if (strcmp(json_get_text(json_array_get(actions, i), "annex"), annex) == 0) {
             if (is_first) {
                 printf("\n%s %s\n\n", annex[0] == '\0' ? "==" : "--",
                        locale_word(l, READING_ACTIONS));
@@ -169,7 +168,7 @@ static void print_example(const json_t *steps, const struct locale *l)
             heading(locale_word(l, READING_EXAMPLE));
         }
         paragraph(arena_printf(l->arena, "%2zu.", i + 1), INDENT + INDENT,
-                  reading_text(step, "label"));
+                  json_get_text(step, "label"));
         print_facts(json_object_get(step, "facts"), DETAIL_INDENT, l);
         print_texts(json_object_get(step, "results"), "    >", DETAIL_INDENT);
     }
@@ -187,10 +186,10 @@ void reading_print_changes(const json_t *reading, const struct locale *locale)
 void reading_print(const json_t *reading, const struct locale *locale)
 {
     const json_t *retention = json_object_get(reading, "retention");
-    const char *name = reading_text(reading, "contract");
-    const char *title = reading_text(reading, "title");
+    const char *name = json_get_text(reading, "contract");
+    const char *title = json_get_text(reading, "title");
     int32_t effective = 0;
-    (void)rules_day_parse(bytes_text(reading_text(reading, "effective")), &effective);
+    (void)rules_day_parse(bytes_text(json_get_text(reading, "effective")), &effective);
     paragraph("", 0, title[0] == '\0' ? name : SAID(locale, LABEL_PAIR, name, title));
     paragraph("", 0,
               SAID(locale, READING_VERSION, number_in(reading, "version", locale),

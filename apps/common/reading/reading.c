@@ -8,15 +8,11 @@
 #include "cli/common/show.h"
 #include "cli/template/modules.h"
 #include "cli/template/provenance.h"
+#include "input/json_access.h"
 #include "rules/model/canon.h"
 #include "rules/model/span.h"
 #include "rules/tools/event_summary.h"
 #include "rules/tools/retention.h"
-
-static const char *text_in(const struct reading_subject *c, struct bytes text)
-{
-    return arena_text(c->locale->arena, text);
-}
 
 /* ---- roles and settings ---- */
 
@@ -115,8 +111,8 @@ static const char *annex_of(const struct reading_subject *c, struct bytes event)
 static void insert_by_number(json_t *list, const char *key, json_t *item)
 {
     size_t at = json_array_size(list);
-    while (at > 0 && strverscmp(reading_text(json_array_get(list, at - 1), key),
-                                reading_text(item, key)) > 0) {
+    while (at > 0 && strverscmp(json_get_text(json_array_get(list, at - 1), key),
+                                json_get_text(item, key)) > 0) {
         at--;
     }
     json_array_insert_new(list, at, item);
@@ -129,7 +125,7 @@ static const char *role_of(const struct reading_subject *c, struct bytes party)
             return reading_label(c, "parties", c->program->parties[i]->name);
         }
     }
-    return text_in(c, party);
+    return json_get_text(c, party);
 }
 
 static const char *joined(const struct reading_subject *c, const char *list,
@@ -162,10 +158,9 @@ static const char *signers_text(const struct reading_subject *c, const struct ev
 /* The many events that delete expired rows are one action for each kind of signer. */
 static bool repeats_deletion(const json_t *actions, const json_t *action)
 {
-    for (size_t i = 0; i < json_array_size(actions); i++) {
-        const json_t *other = json_array_get(actions, i);
-        if (strcmp(reading_text(other, "label"), reading_text(action, "label")) == 0 &&
-            strcmp(reading_text(other, "signers"), reading_text(action, "signers")) == 0 &&
+    JSON_EACH (other, actions) {
+        if (strcmp(json_get_text(other, "label"), json_get_text(action, "label")) == 0 &&
+            strcmp(json_get_text(other, "signers"), json_get_text(action, "signers")) == 0 &&
             json_equal(json_object_get(other, "refusals"), json_object_get(action, "refusals"))) {
             return true;
         }
@@ -207,22 +202,22 @@ static void add_event(const struct reading_subject *c, size_t index, json_t *cla
 static void add_table_notes(const struct reading_subject *c, const json_t *table, json_t *starts,
                             json_t *notes)
 {
-    const char *fate = reading_text(table, "fate");
+    const char *fate = json_get_text(table, "fate");
     const json_t *remover = json_array_get(json_object_get(table, "removed_by"), 0);
-    const char *forever = reading_text(table, "kept_forever");
-    const char *until = reading_text(table, "kept_until");
-    const char *start = reading_text(remover, "period_starts");
-    const char *clause = reading_text(remover, "clause");
+    const char *forever = json_get_text(table, "kept_forever");
+    const char *until = json_get_text(table, "kept_until");
+    const char *start = json_get_text(remover, "period_starts");
+    const char *clause = json_get_text(remover, "clause");
     if (start[0] != '\0' && json_object_get(starts, clause) == NULL) {
-        json_object_set_new(starts, clause, json_string(SAID(c->locale, SCHEDULE_STARTS, start)));
+        json_set_text(starts, clause, SAID(c->locale, SCHEDULE_STARTS, start));
     }
-    if (json_is_true(json_object_get(table, "names_parties")) &&
+    if (json_get_bool(table, "names_parties") &&
         (strcmp(fate, "stays") == 0 || strcmp(fate, "removed") == 0)) {
         const char *why = forever[0] != '\0' ? SAID(c->locale, SCHEDULE_FOREVER, forever)
                           : until[0] != '\0' ? SAID(c->locale, SCHEDULE_UNTIL, until)
                                              : locale_word(c->locale, READING_NO_REASON);
         reading_add_once(notes,
-                         SAID(c->locale, READING_NO_PERIOD, reading_text(table, "table"), why));
+                         SAID(c->locale, READING_NO_PERIOD, json_get_text(table, "table"), why));
     }
 }
 
@@ -236,12 +231,11 @@ static json_t *retention_json(const struct reading_subject *c, json_t *clauses)
     json_t *notes = json_array();
     json_t *unlimited = json_array();
     json_t *starts = json_object();
-    for (size_t i = 0; i < json_array_size(kinds); i++) {
-        const json_t *kind = json_array_get(kinds, i);
+    JSON_EACH (kind, kinds) {
         const json_t *years = json_object_get(kind, "years");
         json_array_append_new(
-            periods, json_pack("{s:s,s:s,s:s}", "name", reading_text(kind, "kind"), "label",
-                               reading_text(kind, "label"), "value",
+            periods, json_pack("{s:s,s:s,s:s}", "name", json_get_text(kind, "kind"), "label",
+                               json_get_text(kind, "label"), "value",
                                json_is_null(years)
                                    ? locale_word(c->locale, SCHEDULE_NOT_STATED)
                                    : reading_count(c->locale, json_integer_value(years), "years")));
@@ -255,9 +249,8 @@ static json_t *retention_json(const struct reading_subject *c, json_t *clauses)
     if (json_array_size(unlimited) > 0) {
         reading_add_once(notes, locale_word(c->locale, READING_SOME_UNLIMITED));
     }
-    for (size_t i = 0; i < json_array_size(clauses); i++) {
-        json_t *clause = json_array_get(clauses, i);
-        json_t *start = json_object_get(starts, reading_text(clause, "number"));
+    JSON_EACH (clause, clauses) {
+        json_t *start = json_object_get(starts, json_get_text(clause, "number"));
         json_object_set(clause, "note", start != NULL ? start : json_null());
     }
     json_decref(starts);

@@ -6,6 +6,7 @@
 
 #include "base/limits.h"
 #include "cli/common/i18n.h"
+#include "input/json_access.h"
 #include "input/plain_text.h"
 #include "rules/explain/placeholders.h"
 
@@ -27,12 +28,6 @@ static const struct time_unit {
 };
 
 enum { TIME_UNIT_COUNT = sizeof TIME_UNITS / sizeof *TIME_UNITS };
-
-const char *reading_text(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text == NULL ? "" : text;
-}
 
 void reading_add_once(json_t *texts, const char *text)
 {

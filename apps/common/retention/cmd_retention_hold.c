@@ -12,6 +12,7 @@
 #include "base/name.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 #include "proto/methods.h"
 #include "proto/persons.h"
 #include "rules/host/lookup.h"
@@ -126,7 +127,7 @@ static err search_rows(void *ctx, struct law *law)
     }
     json_t *wanted = json_pack("{sb}", h->who, false);
     const err e = counterparties_among(law, wanted);
-    h->known = json_is_true(json_object_get(wanted, h->who));
+    h->known = json_get_bool(wanted, h->who);
     json_decref(wanted);
     return e;
 }

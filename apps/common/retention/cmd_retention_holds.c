@@ -9,12 +9,7 @@
 #include "apps/common/retention/hold_register.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
-
-static const char *text_of(const json_t *hold, const char *key)
-{
-    const char *text = json_string_value(json_object_get(hold, key));
-    return text == NULL ? "" : text;
-}
+#include "input/json_access.h"
 
 static int run_with_holds(const struct given *g, err (*work)(struct session *s, json_t *holds))
 {
@@ -35,14 +30,13 @@ static int run_with_holds(const struct given *g, err (*work)(struct session *s, 
 static void print_hold(const json_t *hold)
 {
     const json_t *inquiries = json_object_get(hold, "inquiries");
-    printf("%-24s %-20s %-24s %.10s%s%s\n", text_of(hold, "who"), text_of(hold, "contract"),
-           text_of(hold, "by"), text_of(hold, "since"),
-           text_of(hold, "grounds")[0] == '\0' ? "" : " ", text_of(hold, "grounds"));
-    for (size_t i = 0; i < json_array_size(inquiries); i++) {
-        const json_t *inquiry = json_array_get(inquiries, i);
-        printf("  %s knows of it; questions: %lld, the last on %.10s\n", text_of(inquiry, "by"),
-               (long long)json_integer_value(json_object_get(inquiry, "times")),
-               text_of(inquiry, "last"));
+    printf("%-24s %-20s %-24s %.10s%s%s\n", json_get_text(hold, "who"),
+           json_get_text(hold, "contract"), json_get_text(hold, "by"), json_get_text(hold, "since"),
+           json_get_text(hold, "grounds")[0] == '\0' ? "" : " ", json_get_text(hold, "grounds"));
+    JSON_EACH (inquiry, inquiries) {
+        printf("  %s knows of it; questions: %lld, the last on %.10s\n",
+               json_get_text(inquiry, "by"), (long long)json_get_int(inquiry, "times"),
+               json_get_text(inquiry, "last"));
     }
 }
 
@@ -90,25 +84,15 @@ const struct command RETENTION_HOLDS = {
 static err lift_one(struct session *s, const json_t *hold)
 {
     struct law law;
-    TRY(law_load(s, text_of(hold, "contract"), &law));
-    const err e =
-        hold_event_submit(json_is_true(json_object_get(hold, "register"))
-                              ? (struct hold_event){&law, text_of(hold, "signer"), "lift",
-                                                    json_pack("{ss}", "who", text_of(hold, "who"))}
-                              : hold_event_for(&law, "lift_hold", hold),
-                          NULL);
+    TRY(law_load(s, json_get_text(hold, "contract"), &law));
+    const err e = hold_event_submit(
+        json_get_bool(hold, "register")
+            ? (struct hold_event){&law, json_get_text(hold, "signer"), "lift",
+                                  json_pack("{ss}", "who", json_get_text(hold, "who"))}
+            : hold_event_for(&law, "lift_hold", hold),
+        NULL);
     law_done(&law);
     return e;
-}
-
-static bool is_among(const json_t *lifted, const json_t *item)
-{
-    for (size_t i = 0; i < json_array_size(lifted); i++) {
-        if (json_equal(json_array_get(lifted, i), item)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* The list has the register last, so that no hold counts as shared after the register's is gone.
@@ -117,20 +101,19 @@ static err lift_each(struct session *s, const json_t *holds, json_t *lifted)
 {
     const char *who = s->given->arguments[0];
     const char *named = given_value(s->given, "as");
-    for (size_t i = 0; i < json_array_size(holds); i++) {
-        const json_t *hold = json_array_get(holds, i);
-        json_t *item =
-            json_pack("{ss ss}", "contract", text_of(hold, "contract"), "by", text_of(hold, "by"));
-        if (strcmp(text_of(hold, "who"), who) != 0 || is_among(lifted, item) ||
-            (named != NULL && strcmp(text_of(hold, "signer"), named) != 0)) {
+    JSON_EACH (hold, holds) {
+        json_t *item = json_pack("{ss ss}", "contract", json_get_text(hold, "contract"), "by",
+                                 json_get_text(hold, "by"));
+        if (strcmp(json_get_text(hold, "who"), who) != 0 || json_array_has(lifted, item) ||
+            (named != NULL && strcmp(json_get_text(hold, "signer"), named) != 0)) {
             json_decref(item);
             continue;
         }
         json_array_append_new(lifted, item);
         TRY(lift_one(s, hold));
         if (!s->given->json) {
-            printf("lifted the hold of %s on %s in %s\n", text_of(hold, "by"), who,
-                   text_of(hold, "contract"));
+            printf("lifted the hold of %s on %s in %s\n", json_get_text(hold, "by"), who,
+                   json_get_text(hold, "contract"));
         }
     }
     return json_array_size(lifted) > 0

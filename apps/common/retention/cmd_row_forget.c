@@ -10,6 +10,7 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 static const struct option OPTIONS[] = {
     {"as", "PARTY", "signer; default: the profile's party in the contract", false},
@@ -55,9 +56,8 @@ static err find_signer(struct forgetting *f)
 static void print_kept(const json_t *group)
 {
     const json_t *examples = json_object_get(group, "examples");
-    const json_int_t count = json_integer_value(json_object_get(group, "count"));
-    printf("  kept %lld: %s\n", (long long)count,
-           json_string_value(json_object_get(group, "reason")));
+    const json_int_t count = json_get_int(group, "count");
+    printf("  kept %lld: %s\n", (long long)count, json_get_text_or_null(group, "reason"));
     for (size_t i = 0; i < json_array_size(examples) && i < EXAMPLES_SHOWN; i++) {
         printf("    %s\n", json_string_value(json_array_get(examples, i)));
     }
@@ -71,12 +71,11 @@ static void print_report(const struct forgetting *f, bool dry_run)
     long long total = 0;
     show_plain_output();
     printf("%-20s %10s %12s\n", "TABLE", dry_run ? "TO FORGET" : "FORGOTTEN", "NOT EXPIRED");
-    for (size_t i = 0; i < json_array_size(f->tables); i++) {
-        const json_t *table = json_array_get(f->tables, i);
+    JSON_EACH (table, f->tables) {
         const json_t *kept = json_object_get(table, "kept");
-        const long long forgotten = json_integer_value(json_object_get(table, "forgotten"));
-        printf("%-20s %10lld %12lld\n", json_string_value(json_object_get(table, "table")),
-               forgotten, (long long)json_integer_value(json_object_get(table, "retained")));
+        const long long forgotten = json_get_int(table, "forgotten");
+        printf("%-20s %10lld %12lld\n", json_get_text_or_null(table, "table"), forgotten,
+               (long long)json_get_int(table, "retained"));
         for (size_t k = 0; k < json_array_size(kept); k++) {
             print_kept(json_array_get(kept, k));
         }

@@ -7,6 +7,7 @@
 #include "apps/common/retention/retention.h"
 #include "base/require.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 #include "rules/tools/retention.h"
 
 enum { PERIOD_YEARS_MAX = 200 }; /* ends the search in a contract that allows no floor */
@@ -113,7 +114,7 @@ static void on_consent(void *ctx, struct table_row *row)
 {
     const struct consents *c = ctx;
     if (strcmp(field_text(row, "kind"), c->kind) == 0) {
-        json_object_set_new(c->days, field_text(row, "by"), json_integer(field_day(row, "before")));
+        json_set_int(c->days, field_text(row, "by"), field_day(row, "before"));
     }
 }
 
@@ -129,8 +130,7 @@ static int32_t sort_deciders(const struct law *law, const struct floor *floor,
 {
     json_t *deciders = floors_deciders(law);
     int32_t agreed = floor->proposed;
-    for (size_t i = 0; i < json_array_size(deciders); i++) {
-        json_t *party = json_array_get(deciders, i);
+    JSON_EACH (party, deciders) {
         const int32_t consent = consent_of(consents, party);
         if (profile_key_path(&law->session->profile, json_string_value(party)) != NULL) {
             json_array_append(own, party);

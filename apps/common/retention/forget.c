@@ -10,6 +10,7 @@
 #include "cli/common/submission.h"
 #include "clients/core/rows.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 #include "rules/tools/retention.h"
@@ -303,13 +304,11 @@ static void report(struct pass *p, json_t *table)
     const json_int_t old = (json_int_t)(p->cases - p->recent);
     json_t *kept = json_array();
     if (json_object_get(table, "old") == NULL) {
-        json_object_set_new(table, "old", json_integer(old));
+        json_set_int(table, "old", old);
     }
-    const json_int_t gone = json_integer_value(json_object_get(table, "old")) - old;
-    json_object_set_new(table, "forgotten",
-                        json_integer((gone > 0 ? gone : 0) + (json_int_t)p->accepted));
-    json_object_set_new(table, "retained",
-                        json_integer((json_int_t)p->recent + json_integer_value(retained)));
+    const json_int_t gone = json_get_int(table, "old") - old;
+    json_set_int(table, "forgotten", (gone > 0 ? gone : 0) + (json_int_t)p->accepted);
+    json_set_int(table, "retained", (json_int_t)p->recent + json_integer_value(retained));
     json_object_del(p->kept, FORGET_NOT_EXPIRED);
     for (void *at = json_object_iter(p->kept); at != NULL;
          at = json_object_iter_next(p->kept, at)) {
@@ -338,8 +337,7 @@ static err run_round(const struct forget_request *request, json_t *tables, size_
         json_t *table = json_array_get(tables, count++);
         p.kept = json_object();
         arena_init(&p.arena, BATCH_ARENA);
-        progress_begin(&p.progress, json_string_value(json_object_get(table, "table")), 0,
-                       request->silent);
+        progress_begin(&p.progress, json_get_text_or_null(table, "table"), 0, request->silent);
         e = run_pass(&p);
         progress_end(&p.progress, p.cases, "");
         report(&p, table);

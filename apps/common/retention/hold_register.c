@@ -6,6 +6,7 @@
 #include "apps/common/retention/hold_events.h"
 #include "apps/common/retention/retention.h"
 #include "base/require.h"
+#include "input/json_access.h"
 #include "proto/chunks.h"
 #include "proto/methods.h"
 #include "rules/host/lookup.h"
@@ -156,8 +157,7 @@ struct answer {
 static void take_effects(struct answer *a, struct bytes text)
 {
     json_t *effects = json_loadb((const char *)text.data, text.size, 0, NULL);
-    for (size_t i = 0; i < json_array_size(effects); i++) {
-        const json_t *effect = json_array_get(effects, i);
+    JSON_EACH (effect, effects) {
         const char *kind = json_string_value(json_array_get(effect, 0));
         const char *name = json_string_value(json_array_get(effect, 3));
         const json_t *people = json_object_get(json_array_get(effect, 4), "people");
@@ -269,7 +269,7 @@ err hold_register_release(struct hold_register *r, const char *archivist, json_t
 static err copy_hold(struct hold_register *r, struct law *law, const json_t *hold,
                      const json_t *custodians)
 {
-    const char *placer = json_string_value(json_object_get(hold, "signer"));
+    const char *placer = json_get_text_or_null(hold, "signer");
     const char *custodian =
         contains(custodians, placer) ? placer : json_string_value(json_array_get(custodians, 0));
     json_t *arguments = json_pack("{sO}", "who", json_object_get(hold, "who"));
@@ -287,7 +287,7 @@ err hold_register_copy(struct hold_register *r, struct law *law, bool dry_run, s
     *ret_count = 0;
     for (size_t i = 0; i < json_array_size(holds) && !failed(e); i++) {
         const json_t *hold = json_array_get(holds, i);
-        if (!json_is_true(json_object_get(hold, "shared"))) {
+        if (!json_get_bool(hold, "shared")) {
             e = dry_run ? err_ok() : copy_hold(r, law, hold, custodians);
             *ret_count += !failed(e);
         }

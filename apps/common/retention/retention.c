@@ -6,6 +6,7 @@
 #include "base/require.h"
 #include "cli/template/header.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 #include "rules/model/civil.h"
 #include "rules/tools/retention.h"
 
@@ -168,8 +169,7 @@ err retention_add_forgotten(const struct law *law, int64_t *cents, bool *ret_is_
 static void on_hold(void *held, struct table_row *row)
 {
     const char *who = field_text(row, "who");
-    json_object_set_new(held, who,
-                        json_integer(json_integer_value(json_object_get(held, who)) + 1));
+    json_set_int(held, who, json_get_int(held, who) + 1);
 }
 
 static err read_holds(const struct law *law, json_t *held)

@@ -12,6 +12,7 @@
 #include "cli/common/show.h"
 #include "cli/common/submission.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 #include "rules/tools/retention.h"
 
 #define PASS_REPLACED "another pass has begun"
@@ -324,13 +325,13 @@ static json_t *table_json(const struct swept_table *t)
 static void continue_table(struct swept_table *t, const json_t *earlier)
 {
     t->passes = 1;
-    t->due = json_integer_value(json_object_get(earlier, "due"));
-    t->in_part = json_integer_value(json_object_get(earlier, "in_part"));
-    t->last.open = json_integer_value(json_object_get(earlier, "open"));
-    t->last.waiting = json_integer_value(json_object_get(earlier, "waiting"));
-    t->last.older = json_integer_value(json_object_get(earlier, "older"));
+    t->due = json_get_int(earlier, "due");
+    t->in_part = json_get_int(earlier, "in_part");
+    t->last.open = json_get_int(earlier, "open");
+    t->last.waiting = json_get_int(earlier, "waiting");
+    t->last.older = json_get_int(earlier, "older");
     t->fault = json_incref(json_object_get(earlier, "fault"));
-    t->restarts = json_is_true(json_object_get(earlier, "contested")) ? RESTARTS_MAX + 1 : 0;
+    t->restarts = json_get_bool(earlier, "contested") ? RESTARTS_MAX + 1 : 0;
     t->was_resumed = t->last.waiting > 0;
 }
 
@@ -342,9 +343,8 @@ err sweep_contract(const struct sweep_request *request, json_t *tables)
     for (struct swept_table *t = s.tables; t < s.tables + s.count; t++) {
         const struct floor *floor = floors_find(request->floors, t->kind);
         t->before = floor == NULL ? NO_DAY : request->deletes ? floor->present : floor->proposed;
-        for (size_t i = 0; i < json_array_size(tables); i++) {
-            const json_t *earlier = json_array_get(tables, i);
-            if (strcmp(json_string_value(json_object_get(earlier, "table")), t->name) == 0) {
+        JSON_EACH (earlier, tables) {
+            if (strcmp(json_get_text_or_null(earlier, "table"), t->name) == 0) {
                 continue_table(t, earlier);
             }
         }

@@ -5,6 +5,7 @@
 #include "cli/governance/version_list.h"
 #include "clients/core/contract_fetch.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
@@ -106,7 +107,7 @@ static void note_changes(const struct subject *c, const struct rules_program *p,
                          json_t *kind)
 {
     const int32_t until = version_next_date(&c->versions->history, day);
-    const char *name = json_string_value(json_object_get(kind, "kind"));
+    const char *name = json_get_text_or_null(kind, "kind");
     const struct term *t = period_term(p, bytes_text(name), c->locale->arena);
     note_years(c, kind, day, years_on(p, t, day));
     for (size_t i = 0; t != NULL && i < t->count; i++) {
@@ -133,11 +134,9 @@ static err add_changes(const struct subject *c, int32_t first_day, json_t *kinds
 
 static void on_floor(void *kinds, struct table_row *row)
 {
-    for (size_t i = 0; i < json_array_size(kinds); i++) {
-        json_t *kind = json_array_get(kinds, i);
-        if (strcmp(json_string_value(json_object_get(kind, "kind")), field_text(row, "kind")) ==
-            0) {
-            json_object_set_new(kind, "floor", json_string(field_text(row, "before")));
+    JSON_EACH (kind, kinds) {
+        if (strcmp(json_get_text_or_null(kind, "kind"), field_text(row, "kind")) == 0) {
+            json_set_text(kind, "floor", field_text(row, "before"));
         }
     }
 }
@@ -330,10 +329,9 @@ static err ask_history_days(struct session *s, uint64_t *ret)
 static bool keeps_names(const json_t *contract)
 {
     const json_t *tables = json_object_get(contract, "tables");
-    for (size_t i = 0; i < json_array_size(tables); i++) {
-        const json_t *t = json_array_get(tables, i);
-        const char *fate = json_string_value(json_object_get(t, "fate"));
-        if (json_is_true(json_object_get(t, "names_parties")) &&
+    JSON_EACH (t, tables) {
+        const char *fate = json_get_text_or_null(t, "fate");
+        if (json_get_bool(t, "names_parties") &&
             (strcmp(fate, "stays") == 0 || strcmp(fate, "removed") == 0) &&
             json_is_null(json_object_get(t, "kept_forever")) &&
             json_is_null(json_object_get(t, "kept_until"))) {
@@ -372,8 +370,7 @@ err schedule_read(struct session *s, const struct schedule_request *request, jso
     TRY(add_contracts(s, request, contracts));
     TRY(law_ledger_day(s, &today));
     TRY(ask_history_days(s, &history_days));
-    for (size_t i = 0; i < json_array_size(contracts); i++) {
-        const json_t *contract = json_array_get(contracts, i);
+    JSON_EACH (contract, contracts) {
         if (keeps_names(contract)) {
             json_array_append(unlimited, json_object_get(contract, "contract"));
         }

@@ -2,18 +2,13 @@
 #include "apps/common/schedule/schedule.h"
 
 #include "apps/common/schedule/schedule_catalog.h"
+#include "input/json_access.h"
 
 SCHEDULE_ROWS(CATALOG_DECLARE)
 SCHEDULE_ROWS(CATALOG_DEFINE)
 
 #define WORD(d, w) locale_word(&(d)->locale, w)
 #define WORDS(d, w, ...) SAID(&(d)->locale, w, __VA_ARGS__)
-
-/* NULL if the value is null. */
-static const char *text_of(const json_t *object, const char *key)
-{
-    return json_string_value(json_object_get(object, key));
-}
 
 static const char *number_of(const struct document *d, const json_t *object, const char *key)
 {
@@ -24,7 +19,7 @@ static const char *number_of(const struct document *d, const json_t *object, con
 
 static const char *date_of(const struct document *d, const json_t *object, const char *key)
 {
-    const char *text = text_of(object, key);
+    const char *text = json_get_text_or_null(object, key);
     int32_t day = 0;
     return text != NULL && rules_day_parse(bytes_text(text), &day) ? locale_day(&d->locale, day)
                                                                    : NULL;
@@ -60,23 +55,21 @@ static const char *period_text(const struct document *d, const json_t *period)
 static void add_periods(struct document *d, const json_t *contract)
 {
     const json_t *kinds = json_object_get(contract, "kinds");
-    const bool is_hidden = json_is_true(json_object_get(contract, "floors_hidden"));
+    const bool is_hidden = json_get_bool(contract, "floors_hidden");
     document_table(d, "lll");
     DOCUMENT_ROW(d, STYLE_HEADING, WORD(d, SCHEDULE_DATA), WORD(d, SCHEDULE_PERIOD),
                  WORD(d, SCHEDULE_FLOOR));
-    for (size_t i = 0; i < json_array_size(kinds); i++) {
-        const json_t *kind = json_array_get(kinds, i);
+    JSON_EACH (kind, kinds) {
         const json_t *changes = json_object_get(kind, "changes");
         const char *period = period_text(d, kind);
         const char *floor = date_of(d, kind, "floor");
-        for (size_t k = 0; k < json_array_size(changes); k++) {
-            const json_t *change = json_array_get(changes, k);
+        JSON_EACH (change, changes) {
             period =
                 join(d, period, "\n",
                      WORDS(d, SCHEDULE_CHANGE, date_of(d, change, "from"), period_text(d, change)));
         }
         DOCUMENT_ROW(
-            d, STYLE_NORMAL, text_of(kind, "label"), period,
+            d, STYLE_NORMAL, json_get_text_or_null(kind, "label"), period,
             floor != NULL ? floor : WORD(d, is_hidden ? SCHEDULE_FLOOR_HIDDEN : SCHEDULE_NO_FLOOR));
     }
 }
@@ -85,8 +78,8 @@ static const char *label_of_kind(const json_t *contract, const char *name)
 {
     const json_t *kinds = json_object_get(contract, "kinds");
     for (size_t i = 0; name != NULL && i < json_array_size(kinds); i++) {
-        if (strcmp(text_of(json_array_get(kinds, i), "kind"), name) == 0) {
-            return text_of(json_array_get(kinds, i), "label");
+        if (strcmp(json_get_text_or_null(json_array_get(kinds, i), "kind"), name) == 0) {
+            return json_get_text_or_null(json_array_get(kinds, i), "label");
         }
     }
     return NULL;
@@ -94,17 +87,17 @@ static const char *label_of_kind(const json_t *contract, const char *name)
 
 static const char *verdict(const struct document *d, const json_t *contract, const json_t *table)
 {
-    const char *fate = text_of(table, "fate");
+    const char *fate = json_get_text_or_null(table, "fate");
     const json_t *first = json_array_get(json_object_get(table, "removed_by"), 0);
     if (strcmp(fate, "expires") == 0) {
-        const char *label = label_of_kind(contract, text_of(first, "kind"));
+        const char *label = label_of_kind(contract, json_get_text_or_null(first, "kind"));
         return label != NULL ? WORDS(d, SCHEDULE_EXPIRES_AS, label) : WORD(d, SCHEDULE_EXPIRES);
     }
-    if (text_of(table, "kept_forever") != NULL) {
-        return WORDS(d, SCHEDULE_FOREVER, text_of(table, "kept_forever"));
+    if (json_get_text_or_null(table, "kept_forever") != NULL) {
+        return WORDS(d, SCHEDULE_FOREVER, json_get_text_or_null(table, "kept_forever"));
     }
-    if (text_of(table, "kept_until") != NULL) {
-        return WORDS(d, SCHEDULE_UNTIL, text_of(table, "kept_until"));
+    if (json_get_text_or_null(table, "kept_until") != NULL) {
+        return WORDS(d, SCHEDULE_UNTIL, json_get_text_or_null(table, "kept_until"));
     }
     return WORD(d, first != NULL ? SCHEDULE_REMOVED : SCHEDULE_STAYS);
 }
@@ -114,19 +107,22 @@ static void add_table(struct document *d, const json_t *contract, const json_t *
     const json_t *removers = json_object_get(table, "removed_by");
     const char *end = verdict(d, contract, table);
     /* An event may correct a permanent table, but that is no time limit. */
-    const size_t count = text_of(table, "kept_forever") != NULL ? 0 : json_array_size(removers);
+    const size_t count =
+        json_get_text_or_null(table, "kept_forever") != NULL ? 0 : json_array_size(removers);
     for (size_t i = 0; i < count; i++) {
         const json_t *r = json_array_get(removers, i);
         end = join(d, end, "\n",
-                   text_of(r, "title") == NULL
-                       ? WORDS(d, SCHEDULE_EVENT, text_of(r, "event"))
-                       : WORDS(d, SCHEDULE_CLAUSE, text_of(r, "clause"), text_of(r, "title")));
-        if (text_of(r, "period_starts") != NULL) {
-            end = join(d, end, "\n", WORDS(d, SCHEDULE_STARTS, text_of(r, "period_starts")));
+                   json_get_text_or_null(r, "title") == NULL
+                       ? WORDS(d, SCHEDULE_EVENT, json_get_text_or_null(r, "event"))
+                       : WORDS(d, SCHEDULE_CLAUSE, json_get_text_or_null(r, "clause"),
+                               json_get_text_or_null(r, "title")));
+        if (json_get_text_or_null(r, "period_starts") != NULL) {
+            end = join(d, end, "\n",
+                       WORDS(d, SCHEDULE_STARTS, json_get_text_or_null(r, "period_starts")));
         }
     }
-    const bool names_parties = json_is_true(json_object_get(table, "names_parties"));
-    DOCUMENT_ROW(d, STYLE_NORMAL, text_of(table, "table"),
+    const bool names_parties = json_get_bool(table, "names_parties");
+    DOCUMENT_ROW(d, STYLE_NORMAL, json_get_text_or_null(table, "table"),
                  WORD(d, names_parties ? SCHEDULE_YES : SCHEDULE_NO), end);
 }
 
@@ -141,10 +137,9 @@ static void add_tables(struct document *d, const json_t *contract)
     document_table(d, "lll");
     DOCUMENT_ROW(d, STYLE_HEADING, WORD(d, SCHEDULE_TABLE), WORD(d, SCHEDULE_NAMES_PARTIES),
                  WORD(d, SCHEDULE_DELETION));
-    for (size_t i = 0; i < json_array_size(tables); i++) {
-        const json_t *table = json_array_get(tables, i);
-        if (strcmp(text_of(table, "fate"), "cursor") == 0) {
-            cursors = join(d, cursors, ", ", text_of(table, "table"));
+    JSON_EACH (table, tables) {
+        if (strcmp(json_get_text_or_null(table, "fate"), "cursor") == 0) {
+            cursors = join(d, cursors, ", ", json_get_text_or_null(table, "table"));
         } else {
             add_table(d, contract, table);
         }
@@ -154,15 +149,16 @@ static void add_tables(struct document *d, const json_t *contract)
 
 static void add_contract(struct document *d, const json_t *contract)
 {
-    const char *name = text_of(contract, "contract");
-    const char *title = text_of(contract, "title");
-    const char *holds = text_of(contract, "register");
+    const char *name = json_get_text_or_null(contract, "contract");
+    const char *title = json_get_text_or_null(contract, "title");
+    const char *holds = json_get_text_or_null(contract, "register");
     const char *deciders = list_of(d, contract, "deciders");
     const char *kept_before = date_of(d, contract, "kept_before");
     document_text(d, STYLE_HEADING, title == NULL ? name : WORDS(d, LABEL_PAIR, name, title));
     document_text(d, STYLE_SMALL,
                   WORDS(d, SCHEDULE_VERSION, number_of(d, contract, "version"),
-                        date_of(d, contract, "effective"), text_of(contract, "hash")));
+                        date_of(d, contract, "effective"),
+                        json_get_text_or_null(contract, "hash")));
     if (json_array_size(json_object_get(contract, "kinds")) == 0) {
         document_text(d, STYLE_NORMAL, WORD(d, SCHEDULE_NO_RETENTION));
     } else {
@@ -211,7 +207,7 @@ static void add_total(struct document *d, const json_t *schedule)
     } else if (json_is_null(years)) {
         document_text(d, STYLE_NORMAL, WORDS(d, SCHEDULE_TOTAL_HISTORY, days));
     } else {
-        const json_int_t history = json_integer_value(json_object_get(schedule, "history_days"));
+        const json_int_t history = json_get_int(schedule, "history_days");
         /* In tenths of a year, rounded up. */
         const int128 tenths =
             ((int128)json_integer_value(years) * 10) + (((history * 40) + 1460) / 1461);
@@ -231,10 +227,11 @@ void schedule_document(const json_t *schedule, const struct locale *locale, cons
     document_init(ret, locale, &(struct contact){.name = controller}, &(struct contact){0});
     document_title(ret, WORD(ret, SCHEDULE_TITLE));
     document_fact(ret, WORD(ret, LABEL_DATE), date_of(ret, schedule, "date"));
-    document_text(ret, STYLE_SMALL, WORDS(ret, SCHEDULE_LEDGER, text_of(schedule, "ledger")));
+    document_text(ret, STYLE_SMALL,
+                  WORDS(ret, SCHEDULE_LEDGER, json_get_text_or_null(schedule, "ledger")));
     document_text(ret, STYLE_NORMAL, WORD(ret, SCHEDULE_INTRODUCTION));
     document_text(ret, STYLE_NORMAL, WORD(ret, SCHEDULE_METHOD));
-    if (!json_is_true(json_object_get(schedule, "all_contracts"))) {
+    if (!json_get_bool(schedule, "all_contracts")) {
         document_text(ret, STYLE_NOTICE, WORD(ret, SCHEDULE_SELECTION));
     }
     for (size_t i = 0; i < json_array_size(contracts); i++) {

@@ -7,6 +7,7 @@
 
 #include "apps/common/retention/hold_events.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 struct ending {
@@ -54,7 +55,7 @@ static void on_agreement(void *ctx, struct table_row *row)
     const bool has_ended =
         json_is_string(json_object_get(row->fields, "until")) && field_day(row, "until") < e->floor;
     if (first_day < e->floor && !has_ended) {
-        json_object_set_new(e->old, field_text(row, "id"), json_integer(first_day));
+        json_set_int(e->old, field_text(row, "id"), first_day);
     }
 }
 

@@ -2,6 +2,7 @@
 #include "apps/common/yearly/yearly.h"
 
 #include "apps/common/retention/hold_events.h"
+#include "input/json_access.h"
 #include "rules/tools/retention.h"
 
 static bool has_own_holds(const struct surveyed *is)
@@ -23,7 +24,7 @@ static err check_own_holds_can_be_copied(struct yearly *y, const struct yearly_c
     const bool lacks_role = can_share(y, c) && json_array_size(custodians) == 0;
     const err e = lacks_role ? hold_list_own(&c->is->law, holds) : err_ok();
     for (size_t i = 0; i < json_array_size(holds) && !given_has(y->given, "holds-checked"); i++) {
-        if (!json_is_true(json_object_get(json_array_get(holds, i), "shared"))) {
+        if (!json_get_bool(json_array_get(holds, i), "shared")) {
             yearly_tell(y, "waits", c,
                         "this profile's legal holds are not in %s, where it is no "
                         "custodian. " HOLD_SEAT_REMEDY,
@@ -78,8 +79,7 @@ static err count_holds(struct yearly *y, struct yearly_contract *c)
 err holds_step_count(struct yearly *y)
 {
     TRY(hold_register_has_holds(y->holds, &y->register_has_holds));
-    y->register_has_holds =
-        y->register_has_holds || json_integer_value(json_object_get(y->report, "holds_copied")) > 0;
+    y->register_has_holds = y->register_has_holds || json_get_int(y->report, "holds_copied") > 0;
     for (struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
         arena_reset(&y->session->arena);
         TRY(count_holds(y, c));

@@ -6,16 +6,12 @@
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/pruning.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 static const char *text_of(const json_t *object, const char *name)
 {
-    const char *text = json_string_value(json_object_get(object, name));
+    const char *text = json_get_text_or_null(object, name);
     return text == NULL ? "none" : text;
-}
-
-static long long number_of(const json_t *object, const char *name)
-{
-    return json_integer_value(json_object_get(object, name));
 }
 
 static size_t size_of(const json_t *object, const char *name)
@@ -62,8 +58,8 @@ static void print_swept(const json_t *contract, bool is_preview)
     bool has_lines = false;
     for (size_t i = 0; i < size_of(contract, "tables"); i++) {
         const json_t *t = item_of(contract, "tables", i);
-        const long long counts[] = {number_of(t, "due"), number_of(t, "open"),
-                                    number_of(t, "waiting"), number_of(t, "older")};
+        const long long counts[] = {json_get_int(t, "due"), json_get_int(t, "open"),
+                                    json_get_int(t, "waiting"), json_get_int(t, "older")};
         if (counts[0] + counts[1] + counts[2] + counts[3] == 0) {
             continue;
         }
@@ -77,8 +73,8 @@ static void print_swept(const json_t *contract, bool is_preview)
     }
     for (size_t i = 0; i < size_of(contract, "tables"); i++) {
         const json_t *t = item_of(contract, "tables", i);
-        if (number_of(t, "in_part") > 0) {
-            printf("  %s: %lld deleted in part\n", text_of(t, "table"), number_of(t, "in_part"));
+        if (json_get_int(t, "in_part") > 0) {
+            printf("  %s: %lld deleted in part\n", text_of(t, "table"), json_get_int(t, "in_part"));
             has_lines = true;
         }
         if (json_object_get(t, "fault") != NULL || json_object_get(t, "contested") != NULL) {
@@ -93,15 +89,15 @@ static void print_swept(const json_t *contract, bool is_preview)
 
 static void print_forgotten(const json_t *table, bool is_preview)
 {
-    if (number_of(table, "forgotten") > 0) {
-        printf("  %s: %lld %s\n", text_of(table, "table"), number_of(table, "forgotten"),
+    if (json_get_int(table, "forgotten") > 0) {
+        printf("  %s: %lld %s\n", text_of(table, "table"), json_get_int(table, "forgotten"),
                is_preview ? "to delete" : "deleted");
     }
     for (size_t i = 0; i < size_of(table, "kept"); i++) {
         const json_t *group = item_of(table, "kept", i);
-        printf("  %s: %lld kept: %s\n", text_of(table, "table"), number_of(group, "count"),
-               json_is_true(json_object_get(group, "needs_upgrade")) ? "until an upgrade"
-                                                                     : text_of(group, "reason"));
+        printf("  %s: %lld kept: %s\n", text_of(table, "table"), json_get_int(group, "count"),
+               json_get_bool(group, "needs_upgrade") ? "until an upgrade"
+                                                     : text_of(group, "reason"));
     }
 }
 
@@ -110,14 +106,14 @@ static void print_directory(const json_t *d, bool is_preview)
     const long long documents = (long long)size_of(d, "documents");
     printf("  directory of %s, before %s\n", text_of(d, "owner"), text_of(d, "floor"));
     printf("    documents %s: %lld", is_preview ? "to delete" : "deleted", documents);
-    if (number_of(d, "old_documents") > documents) {
+    if (json_get_int(d, "old_documents") > documents) {
         printf(is_preview ? ", and up to %lld more once their rows are gone" : "; %lld stay",
-               number_of(d, "old_documents") - documents);
+               json_get_int(d, "old_documents") - documents);
     }
     printf("\n");
-    if (number_of(d, "kept_entries") > 0) {
+    if (json_get_int(d, "kept_entries") > 0) {
         printf("    unbooked bank entries %s: %lld\n", is_preview ? "to delete" : "deleted",
-               number_of(d, "kept_entries"));
+               json_get_int(d, "kept_entries"));
     }
     directory_print_names("    ", is_preview ? "people to erase" : "people erased",
                           json_object_get(d, "people"));
@@ -125,9 +121,9 @@ static void print_directory(const json_t *d, bool is_preview)
         directory_print_names("    ", PRUNING_STILL_NAMED, json_object_get(d, "still_named"));
     }
     directory_print_entries("    ", json_object_get(d, "doubtful_entries"));
-    if (number_of(d, "former_people") > 0) {
+    if (json_get_int(d, "former_people") > 0) {
         printf("    former people who stay until their rows are gone: %lld\n",
-               number_of(d, "former_people"));
+               json_get_int(d, "former_people"));
     }
     if (size_of(d, "listed_without_rows") > 0) {
         directory_print_names("    ", "still listed, although no row names them",
@@ -189,9 +185,9 @@ static void print_parties(const json_t *parties, bool is_preview)
 
 static void print_history(const json_t *history)
 {
-    if (number_of(history, "proposal") > 0) {
+    if (json_get_int(history, "proposal") > 0) {
         printf("Proposal %lld prunes history, and is open for votes.\n",
-               number_of(history, "proposal"));
+               json_get_int(history, "proposal"));
     } else if (history != NULL) {
         printf("History is due. One institution proposes: concordat history prune --before %s\n",
                text_of(history, "before"));
@@ -207,7 +203,7 @@ static void print_next_step(const json_t *report, bool is_preview)
         return;
     }
     printf("SQL mirrors and mail outboxes follow by themselves when they next run.\n");
-    if (json_is_true(json_object_get(report, "complete"))) {
+    if (json_get_bool(report, "complete")) {
         printf("Nothing waits: this profile's part of the year is done.\n");
     } else {
         printf("Next: run this again once %s.\n",
@@ -217,15 +213,15 @@ static void print_next_step(const json_t *report, bool is_preview)
 
 void yearly_report_print(const json_t *report)
 {
-    const bool is_preview = json_is_true(json_object_get(report, "dry_run"));
+    const bool is_preview = json_get_bool(report, "dry_run");
     show_plain_output();
-    if (number_of(report, "holds_copied") > 0) {
+    if (json_get_int(report, "holds_copied") > 0) {
         printf("legal holds %s into the register: %lld\n\n", is_preview ? "to copy" : "copied",
-               number_of(report, "holds_copied"));
+               json_get_int(report, "holds_copied"));
     }
-    if (number_of(report, "agreements_ended") > 0) {
+    if (json_get_int(report, "agreements_ended") > 0) {
         printf("agreements of people who have died or left, %s: %lld\n\n",
-               is_preview ? "to end" : "ended", number_of(report, "agreements_ended"));
+               is_preview ? "to end" : "ended", json_get_int(report, "agreements_ended"));
     }
     for (size_t i = 0; i < size_of(report, "contracts"); i++) {
         print_contract(item_of(report, "contracts", i), is_preview);

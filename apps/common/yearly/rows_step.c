@@ -6,12 +6,8 @@
 #include "apps/common/retention/sweep.h"
 #include "cli/common/profile_options.h"
 #include "clients/core/request.h"
+#include "input/json_access.h"
 #include "rules/tools/retention.h"
-
-static const char *text_of(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
 
 /* ---- readers ---- */
 
@@ -77,8 +73,8 @@ static err check_readers(struct yearly *y, const struct yearly_contract *c, bool
 
 static void note_counts(struct yearly *y, const struct yearly_contract *c, const json_t *table)
 {
-    const long long due = json_integer_value(json_object_get(table, "due"));
-    if (json_integer_value(json_object_get(table, "open")) > 0) {
+    const long long due = json_get_int(table, "due");
+    if (json_get_int(table, "open") > 0) {
         yearly_tell(
             y, "notes", c,
             "STILL OPEN counts old rows whose case is undecided, unpaid or still running, or "
@@ -86,7 +82,7 @@ static void note_counts(struct yearly *y, const struct yearly_contract *c, const
             "some, with the reason, once the floor has risen");
     }
     /* Care cannot read the recovery contract, so only its funders can tell. */
-    if (due > 0 && strcmp(text_of(table, "table"), "overpaid") == 0) {
+    if (due > 0 && strcmp(json_get_text_or_null(table, "table"), "overpaid") == 0) {
         yearly_tell(y, "notes", c,
                     "claims with an overpayment %s: %lld. A recovery that has been proposed stays, "
                     "but no other can be proposed afterwards%s",
@@ -104,17 +100,17 @@ static void tell_of_table(struct yearly *y, const struct yearly_contract *c, con
             y, "problems", c,
             "the sweep of %s stopped at record %lld, by clause %s: %s. To find the row, run "
             "`concordat row forget %s --dry-run` with a profile that reads the table",
-            text_of(table, "table"),
-            (long long)json_integer_value(json_object_get(fault, "position")),
-            text_of(fault, "clause"), text_of(fault, "reason"), c->is->name);
+            json_get_text_or_null(table, "table"), (long long)json_get_int(fault, "position"),
+            json_get_text_or_null(fault, "clause"), json_get_text_or_null(fault, "reason"),
+            c->is->name);
     } else if (fault != NULL) {
-        yearly_tell(y, "problems", c, "the sweep of %s stopped: %s", text_of(table, "table"),
-                    text_of(fault, "reason"));
+        yearly_tell(y, "problems", c, "the sweep of %s stopped: %s",
+                    json_get_text_or_null(table, "table"), json_get_text_or_null(fault, "reason"));
     }
-    if (json_is_true(json_object_get(table, "contested"))) {
+    if (json_get_bool(table, "contested")) {
         yearly_tell(y, "waits", c, "another institution's run is sweeping it; let that end");
     }
-    if (json_integer_value(json_object_get(table, "older")) > 0) {
+    if (json_get_int(table, "older") > 0) {
         yearly_tell(
             y, "waits", c,
             "rows stay that a version without retention could accept again. Replace it with %s",
@@ -179,11 +175,10 @@ static bool tell_of_kept(struct yearly *y, const struct yearly_contract *c, cons
 {
     for (size_t i = 0; i < json_array_size(tables); i++) {
         const json_t *kept = json_object_get(json_array_get(tables, i), "kept");
-        for (size_t k = 0; k < json_array_size(kept); k++) {
-            const json_t *group = json_array_get(kept, k);
-            if (json_is_true(json_object_get(group, "needs_upgrade"))) {
-                yearly_tell(y, "waits", c, "rows stay: %s", text_of(group, "reason"));
-            } else if (strcmp(text_of(group, "reason"), FORGET_NOT_CUSTODIAN) == 0) {
+        JSON_EACH (group, kept) {
+            if (json_get_bool(group, "needs_upgrade")) {
+                yearly_tell(y, "waits", c, "rows stay: %s", json_get_text_or_null(group, "reason"));
+            } else if (strcmp(json_get_text_or_null(group, "reason"), FORGET_NOT_CUSTODIAN) == 0) {
                 return true;
             }
         }
@@ -293,7 +288,7 @@ static json_int_t sum_of(const json_t *tables, const char *count)
 {
     json_int_t sum = 0;
     for (size_t i = 0; i < json_array_size(tables); i++) {
-        sum += json_integer_value(json_object_get(json_array_get(tables, i), count));
+        sum += json_get_int(json_array_get(tables, i), count);
     }
     return sum;
 }

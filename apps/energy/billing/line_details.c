@@ -5,6 +5,7 @@
 
 #include "apps/energy/invoice/exemption.h"
 #include "base/limits.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 #include "rules/model/program.h"
 
@@ -130,7 +131,7 @@ static struct bytes band_key(struct band_key *key, int32_t month, const char *wh
 /* It can exceed what field_price accepts. */
 static int128 cost_of(struct table_row *row, const json_t *band)
 {
-    const char *text = json_string_value(json_object_get(band, "weighted"));
+    const char *text = json_get_text_or_null(band, "weighted");
     int128 count = 0;
     unsigned decimals = 0;
     if (text == NULL ||
@@ -147,11 +148,9 @@ void line_details_add_bands(struct seller *s, struct table_row *row)
     const json_t *bands = json_object_get(row->fields, "bands");
     struct band *first = NULL;
     struct band_key key;
-    for (size_t i = 0; i < json_array_size(bands); i++) {
-        const json_t *one = json_array_get(bands, i);
+    JSON_EACH (one, bands) {
         struct band *band = arena_new(&s->month.arena, 1, sizeof *band);
-        *band = (struct band){json_integer_value(json_object_get(one, "energy")), cost_of(row, one),
-                              first};
+        *band = (struct band){json_get_int(one, "energy"), cost_of(row, one), first};
         first = band;
     }
     if (first != NULL) {

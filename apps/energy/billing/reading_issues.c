@@ -1,6 +1,8 @@
 #include "apps/energy/billing/reading_issues.h"
 
+#include "apps/formats/text/day_text.h"
 #include "cli/common/session.h"
+#include "input/json_access.h"
 
 enum { RANGES_BYTES_MAX = 256 };
 
@@ -12,18 +14,13 @@ static const char *const TEXTS[READING_ISSUES] = {
     [READING_SUBSTITUTES] = "estimated or provisional readings",
     [READING_OUTSIDE] = "readings outside the membership"};
 
-static json_t *day_json(int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    return json_stringn(text, civil_day_print(day, text));
-}
-
 static json_t *ranges_json(const struct seller_days *days)
 {
     json_t *ranges = json_array();
     for (int32_t i = 0; i < days->range_count && i < SELLER_RANGES_MAX; i++) {
-        json_array_append_new(ranges, json_pack("{so so}", "first", day_json(days->ranges[i].first),
-                                                "last", day_json(days->ranges[i].last)));
+        json_array_append_new(ranges,
+                              json_pack("{so so}", "first", day_to_json(days->ranges[i].first),
+                                        "last", day_to_json(days->ranges[i].last)));
     }
     return ranges;
 }
@@ -34,19 +31,14 @@ void reading_issues_append(const struct seller_member *member, json_t *all)
         for (size_t i = 0; i < READING_ISSUES; i++) {
             const struct seller_days *days = &meter->issues[i];
             if (days->count > 0) {
-                json_array_append_new(all,
-                                      json_pack("{ss ss ss si so so so}", "party", member->party,
-                                                "meter", meter->name, "issue", CODES[i], "days",
-                                                days->count, "first", day_json(days->first), "last",
-                                                day_json(days->last), "ranges", ranges_json(days)));
+                json_array_append_new(
+                    all, json_pack("{ss ss ss si so so so}", "party", member->party, "meter",
+                                   meter->name, "issue", CODES[i], "days", days->count, "first",
+                                   day_to_json(days->first), "last", day_to_json(days->last),
+                                   "ranges", ranges_json(days)));
             }
         }
     }
-}
-
-static const char *text_of(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
 }
 
 /* "2026-05-15..2026-05-31, 2026-06-30" */
@@ -55,33 +47,33 @@ static void print_ranges(const json_t *issue, struct buf *out)
     const json_t *ranges = json_object_get(issue, "ranges");
     const char *last = "";
     for (size_t i = 0; i < json_array_size(ranges); i++) {
-        const char *first = text_of(json_array_get(ranges, i), "first");
-        last = text_of(json_array_get(ranges, i), "last");
+        const char *first = json_get_text_or_null(json_array_get(ranges, i), "first");
+        last = json_get_text_or_null(json_array_get(ranges, i), "last");
         buf_printf(out, "%s%s", i > 0 ? ", " : "", first);
         if (strcmp(first, last) != 0) {
             buf_printf(out, "..%s", last);
         }
     }
-    if (strcmp(last, text_of(issue, "last")) != 0) {
-        buf_printf(out, " and more until %s", text_of(issue, "last"));
+    if (strcmp(last, json_get_text_or_null(issue, "last")) != 0) {
+        buf_printf(out, " and more until %s", json_get_text_or_null(issue, "last"));
     }
 }
 
 void reading_issues_print(const json_t *all)
 {
-    for (size_t i = 0; i < json_array_size(all); i++) {
-        const json_t *one = json_array_get(all, i);
-        const json_int_t days = json_integer_value(json_object_get(one, "days"));
+    JSON_EACH (one, all) {
+        const json_int_t days = json_get_int(one, "days");
         size_t issue = 0;
-        while (strcmp(CODES[issue], text_of(one, "issue")) != 0) {
+        while (strcmp(CODES[issue], json_get_text_or_null(one, "issue")) != 0) {
             issue++;
         }
         struct buf ranges;
         buf_init(&ranges, RANGES_BYTES_MAX);
         print_ranges(one, &ranges);
-        complain(EXIT_DONE, "%s, meter %s: %s on %lld day%s, %.*s", text_of(one, "party"),
-                 text_of(one, "meter"), TEXTS[issue], (long long)days, days == 1 ? "" : "s",
-                 (int)ranges.size, (const char *)ranges.data);
+        complain(EXIT_DONE, "%s, meter %s: %s on %lld day%s, %.*s",
+                 json_get_text_or_null(one, "party"), json_get_text_or_null(one, "meter"),
+                 TEXTS[issue], (long long)days, days == 1 ? "" : "s", (int)ranges.size,
+                 (const char *)ranges.data);
         buf_done(&ranges);
     }
 }

@@ -2,17 +2,12 @@
 
 #include "apps/energy/billing/invoice_files.h"
 #include "apps/energy/billing/reading_issues.h"
+#include "apps/formats/text/day_text.h"
 #include "cli/common/show.h"
 
 static json_t *text_json(const char *text)
 {
     return text == NULL || text[0] == '\0' ? json_null() : show_text(bytes_text(text));
-}
-
-static json_t *day_json(int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    return json_stringn(text, civil_day_print(day, text));
 }
 
 static json_t *lines_json(struct arena *a, const struct invoice *in, bool undone)
@@ -25,8 +20,8 @@ static json_t *lines_json(struct arena *a, const struct invoice *in, bool undone
                 all,
                 json_pack("{ss so so so so sI ss sI ss sb so sb so}", "kind", SELLER_ITEMS[l->item],
                           "meter", text_json(l->meter), "text", text_json(l->text), "first",
-                          day_json(l->first == 0 ? in->first : l->first), "last",
-                          day_json(l->last == 0 ? in->last : l->last), "mwh", sign * l->quantity,
+                          day_to_json(l->first == 0 ? in->first : l->first), "last",
+                          day_to_json(l->last == 0 ? in->last : l->last), "mwh", sign * l->quantity,
                           "eur_per_kwh", locale_digits(a, l->price, PRICE_DECIMALS, 0), "net_cents",
                           sign * l->net, "vat_pct", locale_digits(a, l->rate, RATE_DECIMALS, 0),
                           "reverse_charge", l->reverse, "band", text_json(l->band), "average_price",
@@ -71,7 +66,7 @@ static json_t *document_json(struct arena *a, const struct invoice *in)
 {
     return json_pack("{ss sb so so so so sI sI sI so so so}", "kind", kind_of(in), "draft",
                      in->draft, "number", text_json(in->number), "cites", text_json(in->corrects),
-                     "issued", day_json(in->issued), "due", day_json(in->due), "net_cents",
+                     "issued", day_to_json(in->issued), "due", day_to_json(in->due), "net_cents",
                      (json_int_t)in->net, "vat_cents", (json_int_t)in->tax, "gross_cents",
                      (json_int_t)in->net + in->tax, "lines", lines_json(a, in, false), "undone",
                      lines_json(a, in, true), "vat", vat_json(a, in));
@@ -145,15 +140,16 @@ json_t *seller_json(const struct output *o, const struct statement *st)
                                                      "text", NOTICE_TEXTS[i].text));
         }
     }
-    return json_pack(
-        "{ss so si so ss so so sI sI sI sI sI sI so so so so so so}", "contract", s->law->name,
-        "period", day_json(s->period.first), "months", s->period.months, "today",
-        day_json(s->month.today), "party", st->member->party, "name", text_json(st->contact.name),
-        "notices", notices, "bought_gross_cents", (json_int_t)st->gross[BILL_USED],
-        "sold_net_cents", (json_int_t)st->net[BILL_MADE], "sold_gross_cents",
-        (json_int_t)st->gross[BILL_MADE], "owed_cents", balance < 0 ? -balance : 0, "credit_cents",
-        balance > 0 ? balance : 0, "being_collected_cents", (json_int_t)st->member->asked, "used",
-        energy_json(&st->energy[BILL_USED]), "made", energy_json(&st->energy[BILL_MADE]), "bought",
-        documents_json(o, st, false), "sold", documents_json(o, st, true), "readings", readings,
-        "sales", sales_json(o, st->sales));
+    return json_pack("{ss so si so ss so so sI sI sI sI sI sI so so so so so so}", "contract",
+                     s->law->name, "period", day_to_json(s->period.first), "months",
+                     s->period.months, "today", day_to_json(s->month.today), "party",
+                     st->member->party, "name", text_json(st->contact.name), "notices", notices,
+                     "bought_gross_cents", (json_int_t)st->gross[BILL_USED], "sold_net_cents",
+                     (json_int_t)st->net[BILL_MADE], "sold_gross_cents",
+                     (json_int_t)st->gross[BILL_MADE], "owed_cents", balance < 0 ? -balance : 0,
+                     "credit_cents", balance > 0 ? balance : 0, "being_collected_cents",
+                     (json_int_t)st->member->asked, "used", energy_json(&st->energy[BILL_USED]),
+                     "made", energy_json(&st->energy[BILL_MADE]), "bought",
+                     documents_json(o, st, false), "sold", documents_json(o, st, true), "readings",
+                     readings, "sales", sales_json(o, st->sales));
 }

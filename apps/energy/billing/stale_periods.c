@@ -9,6 +9,7 @@
 #include "base/limits.h"
 #include "cli/common/record_scan.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 #include "proto/service.h"
 #include "rules/host/lookup.h"
 
@@ -79,7 +80,7 @@ static int32_t day_in(struct bytes json, const char *const *names)
                          : json_loadb((const char *)json.data, json.size, JSON_ALLOW_NUL, NULL);
     int32_t day = NO_DAY;
     for (; *names != NULL && day == NO_DAY; names++) {
-        const struct bytes text = session_text(json_string_value(json_object_get(object, *names)));
+        const struct bytes text = session_text(json_get_text_or_null(object, *names));
         day = civil_day_parse(text, &day) == NUM_OK ? day : NO_DAY;
     }
     json_decref(object);

@@ -2,6 +2,7 @@
 
 #include "apps/common/letters/letters.h"
 #include "apps/energy/books/books_fetch.h"
+#include "apps/formats/text/day_text.h"
 #include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 
@@ -19,12 +20,6 @@ struct statement {
     int64_t failed_debit; /* 0 unless she is asked to pay after one */
     bool is_reminder;
 };
-
-static const char *day_text(struct arena *a, int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    return arena_text(a, bytes_of(text, civil_day_print(day, text)));
-}
 
 /* Whether the office took that payment out of her account again. */
 static bool is_taken_out_by(const struct journal_entry *booked, const struct journal_entry *undo)
@@ -258,9 +253,9 @@ static err write_statement(struct letters *l, struct statement *st, const char *
 {
     struct arena *a = &l->arena;
     const char *party = st->party->party;
-    const char *name =
-        arena_printf(a, "%s-%s%s%s-%s", day_text(a, l->date), period, period[0] == '\0' ? "" : "-",
-                     st->is_reminder ? "reminder" : "statement", party);
+    const char *name = arena_printf(a, "%s-%s%s%s-%s", day_to_text(a, l->date), period,
+                                    period[0] == '\0' ? "" : "-",
+                                    st->is_reminder ? "reminder" : "statement", party);
     struct dues_cases cases = {0};
     struct dues *dues = issuing_dues(&l->issuing, st->today);
     if (dues == NULL) {

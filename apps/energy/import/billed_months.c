@@ -6,6 +6,7 @@
 #include "apps/common/retention/retention.h"
 #include "cli/common/command.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 
 enum { MONTH_SIZE = sizeof "YYYY-MM" - 1 };
 
@@ -20,10 +21,9 @@ struct billed {
 static const char *earliest_change(const json_t *changes)
 {
     const char *earliest = NULL;
-    for (size_t i = 0; i < json_array_size(changes); i++) {
-        const json_t *change = json_array_get(changes, i);
-        const char *field = json_string_value(json_object_get(change, "field"));
-        const char *since = json_string_value(json_object_get(change, "since"));
+    JSON_EACH (change, changes) {
+        const char *field = json_get_text_or_null(change, "field");
+        const char *since = json_get_text_or_null(change, "since");
         since = since != NULL ? since : "";
         if (strcmp(field, "opening_balance") != 0 && strcmp(field, "invoice_prefix") != 0 &&
             strcmp(field, "first_number") != 0 &&

@@ -1,8 +1,10 @@
 #include "apps/energy/import/dated_values.h"
 
 #include "apps/energy/import/member_list.h"
+#include "apps/formats/text/day_text.h"
 #include "base/map.h"
 #include "base/require.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 struct comparison {
@@ -126,7 +128,7 @@ static void describe(const struct comparison *c, const struct dated_meter *meter
             json_array_append_new(c->changes,
                                   json_pack("{ss ss* ss sO? sO? so}", "meter", meter->meter,
                                             "number", meter->number, "field", column, "old", before,
-                                            "new", after, "since", member_list_day_json(day)));
+                                            "new", after, "since", day_to_json(day)));
         }
     }
     json_decref(columns);
@@ -166,8 +168,7 @@ static err send_value(const struct comparison *c, const struct dated_meter *mete
 {
     struct member_event event = {.at = meter->at,
                                  .args = json_pack("{ss so ss}", "meter", meter->meter, "since",
-                                                   member_list_day_json(day), "reason",
-                                                   MEMBER_LIST_REASON),
+                                                   day_to_json(day), "reason", MEMBER_LIST_REASON),
                                  .quiet = course->may_skip && day < c->coming_month};
     bool sent = false;
     err e = c->kind->make_event(meter, day, value, &event);
@@ -324,7 +325,7 @@ static err plan_row(struct comparison *c, const struct import_row *row, const js
         .at = row->at,
         .meter = member_list_party(m, row, "meter"),
         .owner = member_list_party(m, row, "owner"),
-        .number = json_string_value(json_object_get(row->extra, "number")),
+        .number = json_get_text_or_null(row->extra, "number"),
         .cells = json_object(),
         .since = member_list_day(m, row, json_object_get(row->extra, c->kind->since), NO_DAY),
         .first_day = member_list_day(m, row, json_object_get(row->args, "since"), NO_DAY)};

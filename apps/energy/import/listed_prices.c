@@ -3,6 +3,7 @@
 #include "apps/energy/import/dated_values.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/formats/table/number.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 /* The amounts of a price by time. */
@@ -11,11 +12,6 @@ static const struct {
 } AMOUNTS[] = {{"markup", "markup"}, {"lowest_price", "lowest"}, {"highest_price", "highest"}};
 
 enum { AMOUNT_COUNT = sizeof AMOUNTS / sizeof *AMOUNTS };
-
-static const char *text_of(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
 
 /* ---- rows ---- */
 
@@ -44,7 +40,7 @@ static void read_consumer_row(struct list_import *m, const struct import_row *ro
     const json_t *price = json_object_get(row->extra, "consumer_price");
     json_object_set_new(cells, "consumer_price", member_list_price(m, row, price));
     read_schedule(m, row, cells);
-    if (json_is_string(price) && text_of(cells, "schedule") != NULL) {
+    if (json_is_string(price) && json_get_text_or_null(cells, "schedule") != NULL) {
         find_fault(&m->findings, &row->at, bytes_text(json_string_value(price)),
                    "a meter has a consumer price or a schedule, not both; empty one of the cells");
     }
@@ -59,7 +55,7 @@ static void read_producer_row(struct list_import *m, const struct import_row *ro
 static err check_schedule(const struct dated_meter *meter, const struct dated_kind *kind)
 {
     struct list_import *m = meter->trial->import;
-    const char *name = text_of(meter->cells, "schedule");
+    const char *name = json_get_text_or_null(meter->cells, "schedule");
     json_t *months = NULL;
     bool is_known = false;
     if (name == NULL) {
@@ -126,13 +122,13 @@ static err normalize(const struct dated_meter *meter, int32_t day, json_t *value
 {
     struct list_import *m = meter->trial->import;
     const struct rules_program *in_force = NULL;
-    const bool by_time = text_of(value, "schedule") != NULL;
+    const bool by_time = json_get_text_or_null(value, "schedule") != NULL;
     TRY(law_in_force(m->law, day, &in_force));
     for (size_t i = 0; i < AMOUNT_COUNT; i++) {
         const char *column = AMOUNTS[i].column;
         if (!by_time) {
             json_object_del(value, column);
-        } else if (text_of(value, column) == NULL) {
+        } else if (json_get_text_or_null(value, column) == NULL) {
             const bool is_cap = strcmp(column, "highest_price") == 0;
             const int64_t cap = rules_term_number(in_force, bytes_text("highest_price"), day);
             json_object_set_new(value, column, price_json(is_cap ? cap : 0));
@@ -171,7 +167,7 @@ static err make_consumer_event(const struct dated_meter *meter, int32_t day, con
             "the producers sell, so a consuming meter's own price or schedule has no effect; "
             "empty the cell, and import a price between two members with `concordat "
             "community import prices`");
-    } else if (text_of(value, "schedule") != NULL) {
+    } else if (json_get_text_or_null(value, "schedule") != NULL) {
         make_time_price(value, event);
     } else {
         event->name = "set_meter_price";
@@ -185,7 +181,7 @@ static err make_producer_event(const struct dated_meter *meter, int32_t day, con
                                struct member_event *event)
 {
     json_t *rows = NULL;
-    if (text_of(value, "schedule") != NULL) {
+    if (json_get_text_or_null(value, "schedule") != NULL) {
         make_time_price(value, event);
         return err_ok();
     }
@@ -219,7 +215,8 @@ err listed_prices_plan(struct member_trial *t, json_t *changes)
 {
     struct list_import *m = t->import;
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count - m->derived; row++) {
-        if (text_of(row->args, "price") != NULL && text_of(row->extra, "consumer_price") != NULL) {
+        if (json_get_text_or_null(row->args, "price") != NULL &&
+            json_get_text_or_null(row->extra, "consumer_price") != NULL) {
             find_notice(&m->findings, &row->at, bytes_of(NULL, 0),
                         "this row has a producer's price, so its consumer price is not used");
         }

@@ -15,8 +15,10 @@
 #include "apps/energy/import/opening_balances.h"
 #include "apps/formats/list/meter_names.h"
 #include "apps/formats/table/meter_number.h"
+#include "apps/formats/text/day_text.h"
 #include "base/map.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 
 enum { METER_ROWS_MAX = 100 };
 
@@ -73,11 +75,6 @@ bool member_changes_take_terms(const struct law *law)
 {
     return program_has_field(law->programs[0], "key_part", "share") &&
            program_has_field(law->programs[0], "meter_tax", "excise");
-}
-
-static const char *text_of(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
 }
 
 static struct held_meter *meter_named(struct comparison *c, const char *name)
@@ -220,12 +217,13 @@ static void add_days(struct comparison *c, struct held_meter *meter, const struc
     const int32_t last =
         member_list_day(c->import, row, json_object_get(row->extra, "last_day"), SPAN_NEVER);
     struct span days = {since, last == SPAN_NEVER ? last : last + 1};
-    if (since == CIVIL_DAY_MIN && !json_is_true(json_object_get(row->extra, "has_since")) &&
+    if (since == CIVIL_DAY_MIN && !json_get_bool(row->extra, "has_since") &&
         meter->before.count > 0) {
         days.since = meter->before.items[meter->before.count - 1].since;
     }
     if (days.until < days.since) {
-        find_fault(&c->import->findings, &row->at, session_text(text_of(row->extra, "last_day")),
+        find_fault(&c->import->findings, &row->at,
+                   session_text(json_get_text_or_null(row->extra, "last_day")),
                    "the last day is before the first day");
     }
     meter->cancelled |= days.until == days.since;
@@ -251,12 +249,12 @@ static bool is_recorded(const void *ctx, const char *name)
 /* "...001.0" and "...001" are one meter, under whichever name it was admitted. */
 static err use_recorded_name(struct comparison *c, struct import_row *row)
 {
-    const char *number = text_of(row->extra, "number");
+    const char *number = json_get_text_or_null(row->extra, "number");
     if (number == NULL) {
         return err_ok();
     }
     struct meter_known listed = member_points_number(bytes_text(number), c->arena);
-    listed.point = text_of(row->args, "meter");
+    listed.point = json_get_text_or_null(row->args, "meter");
     const char *name = member_points_recorded_name(&listed, is_recorded, c, c->arena);
     return name == listed.point || strcmp(name, listed.point) == 0
                ? err_ok()
@@ -267,7 +265,7 @@ static err use_recorded_name(struct comparison *c, struct import_row *row)
 static err keep_later_price(struct comparison *c, const struct held_meter *meter,
                             struct import_row *row)
 {
-    const char *day = text_of(row->extra, "price_since");
+    const char *day = json_get_text_or_null(row->extra, "price_since");
     if (day == NULL || meter->coming_price == NULL || meter->last_price_day == NULL ||
         strcmp(day, meter->last_price_day) != 0) {
         return err_ok();
@@ -286,7 +284,7 @@ static err keep_later_price(struct comparison *c, const struct held_meter *meter
 static err read_row(struct comparison *c, struct import_row *row)
 {
     TRY(use_recorded_name(c, row));
-    struct held_meter *meter = meter_named(c, text_of(row->args, "meter"));
+    struct held_meter *meter = meter_named(c, json_get_text_or_null(row->args, "meter"));
     const int32_t since =
         member_list_day(c->import, row, json_object_get(row->args, "since"), CIVIL_DAY_MIN);
     if (++meter->row_count > METER_ROWS_MAX) {
@@ -295,14 +293,14 @@ static err read_row(struct comparison *c, struct import_row *row)
         return err_ok();
     }
     if (c->per_meter && meter->recorded && meter->row_count == 1 && meter->price == NULL &&
-        text_of(row->args, "price") != NULL) {
+        json_get_text_or_null(row->args, "price") != NULL) {
         report_consumer_with_price(c, &row->at, meter->name);
     }
     TRY(keep_later_price(c, meter, row));
     meter->at = row->at;
-    meter->owner = c->per_meter ? text_of(row->args, "owner") : meter->name;
-    meter->price = text_of(row->args, "price");
-    meter->number = text_of(row->extra, "number");
+    meter->owner = c->per_meter ? json_get_text_or_null(row->args, "owner") : meter->name;
+    meter->price = json_get_text_or_null(row->args, "price");
+    meter->number = json_get_text_or_null(row->extra, "number");
     (void)map_put(&c->listed_owners, session_text(meter->owner), meter);
     if (meter->number != NULL) {
         add_holder(c, meter);
@@ -479,9 +477,9 @@ static json_t *spans_json(struct spans days)
     for (size_t i = 0; i < days.count; i++) {
         const struct span s = days.items[i];
         json_array_append_new(
-            all, json_pack("{so* so*}", "first",
-                           s.since == SPAN_ALWAYS ? NULL : member_list_day_json(s.since), "last",
-                           s.until == SPAN_NEVER ? NULL : member_list_day_json(s.until - 1)));
+            all,
+            json_pack("{so* so*}", "first", s.since == SPAN_ALWAYS ? NULL : day_to_json(s.since),
+                      "last", s.until == SPAN_NEVER ? NULL : day_to_json(s.until - 1)));
     }
     return all;
 }
@@ -490,20 +488,20 @@ static err add_results(struct comparison *c, const struct held_meter *meter, jso
 {
     const char *owner = c->per_meter ? meter->owner : NULL;
     for (const struct membership_step *s = meter->membership.steps; s != NULL; s = s->next) {
-        json_t *args = s->admits ? json_pack("{ss* ss* so}", "owner", owner, "price", meter->price,
-                                             "since", member_list_day_json(s->day))
-                                 : json_pack("{ss* so}", "who", owner, "last_day",
-                                             member_list_day_json(s->day));
-        json_object_set_new(args, "meter", json_string(meter->name));
+        json_t *args = s->admits
+                           ? json_pack("{ss* ss* so}", "owner", owner, "price", meter->price,
+                                       "since", day_to_json(s->day))
+                           : json_pack("{ss* so}", "who", owner, "last_day", day_to_json(s->day));
+        json_set_text(args, "meter", meter->name);
         TRY(list_import_derive(c->import, meter->at, s->admits ? "admit" : "leave", args));
     }
     const int32_t since = spans_first_difference(meter->before, meter->after);
     if (since != SPAN_NEVER && (meter->recorded || meter->membership.steps != NULL)) {
-        json_array_append_new(
-            changes, json_pack("{ss ss* ss so so so*}", "meter", meter->name, "number",
-                               meter->number, "field", "days", "old", spans_json(meter->before),
-                               "new", spans_json(meter->after), "since",
-                               since == SPAN_ALWAYS ? NULL : member_list_day_json(since)));
+        json_array_append_new(changes,
+                              json_pack("{ss ss* ss so so so*}", "meter", meter->name, "number",
+                                        meter->number, "field", "days", "old",
+                                        spans_json(meter->before), "new", spans_json(meter->after),
+                                        "since", since == SPAN_ALWAYS ? NULL : day_to_json(since)));
     }
     return err_ok();
 }
@@ -616,7 +614,7 @@ err member_changes_plan(struct list_import *m, bool remove_missing,
 
 static const char *text_or(const json_t *object, const char *name, const char *otherwise)
 {
-    const char *text = text_of(object, name);
+    const char *text = json_get_text_or_null(object, name);
     return text != NULL ? text : otherwise;
 }
 
@@ -647,13 +645,12 @@ static void print_value(const char *field, const json_t *value)
 void member_changes_print(const json_t *changes)
 {
     bool days = false;
-    for (size_t i = 0; i < json_array_size(changes); i++) {
-        const json_t *change = json_array_get(changes, i);
+    JSON_EACH (change, changes) {
         const char *field = text_or(change, "field", "");
         printf("%s: %s ", text_or(change, "meter", ""), field);
         print_value(field, json_object_get(change, "old"));
-        if (text_of(change, "old_since") != NULL) {
-            printf(" on %s", text_of(change, "old_since"));
+        if (json_get_text_or_null(change, "old_since") != NULL) {
+            printf(" on %s", json_get_text_or_null(change, "old_since"));
         }
         printf(" -> ");
         print_value(field, json_object_get(change, "new"));

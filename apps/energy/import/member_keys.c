@@ -3,7 +3,9 @@
 #include "apps/common/retention/retention.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/membership.h"
+#include "apps/formats/text/day_text.h"
 #include "base/map.h"
+#include "input/json_access.h"
 
 enum { WHOLE_MILLIONTHS = 1000000, KEY_PARTS_MAX = 300 }; /* the limits of `set_key` */
 
@@ -40,20 +42,13 @@ struct keying {
 static int32_t day_of(const json_t *row, const char *field)
 {
     int32_t day = CIVIL_DAY_MAX;
-    return rules_day_parse(session_text(json_string_value(json_object_get(row, field))), &day)
-               ? day
-               : CIVIL_DAY_MAX;
-}
-
-static const char *day_text(struct keying *k, int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    return arena_text(&k->import->arena, bytes_of(text, civil_day_print(day, text)));
+    return rules_day_parse(session_text(json_get_text_or_null(row, field)), &day) ? day
+                                                                                  : CIVIL_DAY_MAX;
 }
 
 static int64_t millionths_of(const json_t *part)
 {
-    const char *share = json_string_value(json_object_get(part, "share"));
+    const char *share = json_get_text_or_null(part, "share");
     int64_t millionths = 0;
     return share != NULL && member_list_millionths(share, &millionths) ? millionths : 0;
 }
@@ -70,16 +65,14 @@ static err read_meters(struct keying *k)
     struct arena *arena = &k->import->arena;
     json_t *stays = NULL;
     TRY(member_trial_rows(k->trial, MEMBER_PLANNED, &k->points, "point[\"used\"]"));
-    for (size_t i = 0; i < json_array_size(k->points); i++) {
-        const json_t *point = json_array_get(k->points, i);
+    JSON_EACH (point, k->points) {
         struct membership *membership = arena_new(arena, 1, sizeof *membership);
         *membership = (struct membership){
             .arena = arena, .has_current = true, .admitted = true, .current = span_of(point)};
         (void)map_put(&k->memberships, bytes_text(member_row_key(point)), membership);
     }
     TRY(member_trial_rows(k->trial, MEMBER_PLANNED, &stays, "stay"));
-    for (size_t i = 0; i < json_array_size(stays); i++) {
-        const json_t *stay = json_array_get(stays, i);
+    JSON_EACH (stay, stays) {
         const char *meter = json_string_value(json_array_get(json_object_get(stay, "keys"), 0));
         struct membership *membership = map_get(&k->memberships, bytes_text(meter));
         if (membership != NULL) {
@@ -200,8 +193,7 @@ static void normalize(const struct keying *k, int32_t day, struct key *key)
 {
     json_t *parts = json_object();
     bool has_shares = false;
-    for (size_t i = 0; i < json_array_size(k->points); i++) {
-        const json_t *point = json_array_get(k->points, i);
+    JSON_EACH (point, k->points) {
         json_t *part = json_object_get(key->parts, member_row_key(point));
         if (json_object_size(part) > 0 && day_of(point, "until") > day) {
             json_object_set(parts, member_row_key(point), part);
@@ -220,7 +212,7 @@ static err read_key(struct keying *k, int32_t day, struct key *ret, int32_t *ret
     TRY(member_trial_rows(k->trial, MEMBER_PLANNED, &rows, "allocation_key"));
     const json_t *head = member_rows_on(rows, day);
     struct key key = {.since = head == NULL ? NO_DAY : member_row_day(head),
-                      .rounds = json_integer_value(json_object_get(head, "rounds"))};
+                      .rounds = json_get_int(head, "rounds")};
     *ret_next = CIVIL_DAY_MAX;
     for (size_t i = json_array_size(rows); i > 0 && json_array_get(rows, i - 1) != head; i--) {
         *ret_next = member_row_day(json_array_get(rows, i - 1));
@@ -229,11 +221,10 @@ static err read_key(struct keying *k, int32_t day, struct key *ret, int32_t *ret
     rows = NULL;
     if (key.since != NO_DAY) {
         TRY(member_trial_rows(k->trial, MEMBER_PLANNED, &rows, "key_part[%s]",
-                              day_text(k, key.since)));
+                              day_to_text(&k->import->arena, key.since)));
     }
     key.parts = json_object();
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *row = json_array_get(rows, i);
+    JSON_EACH (row, rows) {
         put_cell(key.parts, member_row_key(row), "share", json_object_get(row, "share"));
         put_cell(key.parts, member_row_key(row), "rank", json_object_get(row, "rank"));
     }
@@ -292,10 +283,10 @@ static void describe_field(struct keying *k, const char *meter, const char *fiel
                            json_t *const values[2])
 {
     if (values[0] != values[1] && !json_equal(values[0], values[1])) {
-        json_array_append_new(k->changes, json_pack("{ss sO* ss sO? sO? so}", "meter", meter,
-                                                    "number", json_object_get(k->numbers, meter),
-                                                    "field", field, "old", values[0], "new",
-                                                    values[1], "since", member_list_day_json(day)));
+        json_array_append_new(k->changes,
+                              json_pack("{ss sO* ss sO? sO? so}", "meter", meter, "number",
+                                        json_object_get(k->numbers, meter), "field", field, "old",
+                                        values[0], "new", values[1], "since", day_to_json(day)));
     }
     json_decref(values[0]);
     json_decref(values[1]);
@@ -310,10 +301,9 @@ static void describe(struct keying *k, int32_t day, const struct key *old, const
         describe_field(k, meter, "share", day,
                        (json_t *[]){json_incref(json_object_get(before, "share")),
                                     json_incref(json_object_get(after, "share"))});
-        describe_field(
-            k, meter, "rank", day,
-            (json_t *[]){count_text(json_integer_value(json_object_get(before, "rank"))),
-                         count_text(json_integer_value(json_object_get(after, "rank")))});
+        describe_field(k, meter, "rank", day,
+                       (json_t *[]){count_text(json_get_int(before, "rank")),
+                                    count_text(json_get_int(after, "rank"))});
     }
     describe_field(k, k->import->law->name, "rounds", day,
                    (json_t *[]){count_text(old->rounds), count_text(new->rounds)});
@@ -323,8 +313,8 @@ static void describe(struct keying *k, int32_t day, const struct key *old, const
 static err send_event(struct keying *k, struct member_event event, int32_t day)
 {
     bool accepted = false;
-    json_object_set_new(event.args, "since", member_list_day_json(day));
-    json_object_set_new(event.args, "reason", json_string(MEMBER_LIST_REASON));
+    json_object_set_new(event.args, "since", day_to_json(day));
+    json_set_text(event.args, "reason", MEMBER_LIST_REASON);
     k->first_changed = day < k->first_changed ? day : k->first_changed;
     return member_trial_send(k->trial, event, &accepted);
 }
@@ -338,7 +328,7 @@ static err send_key(struct keying *k, struct place at, int32_t day, const struct
         const char *begins = NULL;
         TRY(member_list_event_begins(m, "set_key", day, &begins));
         find_fault(
-            &m->findings, &at, bytes_text(day_text(k, day)),
+            &m->findings, &at, bytes_text(day_to_text(&k->import->arena, day)),
             "the contract has keys only from %s; enter that day or a later one in 'Key since', "
             "or upgrade the earlier days with `concordat proposal new upgrades community --repair "
             "--effective DATE`",
@@ -349,14 +339,16 @@ static err send_key(struct keying *k, struct place at, int32_t day, const struct
         find_fault(&m->findings, &at, bytes_of(NULL, 0),
                    "the shares from %s add up to %s, with those that other meters keep; lower some "
                    "from that day, so that they are at most 100 percent",
-                   day_text(k, day), member_list_percentage_text(m, total_of(key)));
+                   day_to_text(&k->import->arena, day),
+                   member_list_percentage_text(m, total_of(key)));
         return err_ok();
     }
     if (json_object_size(key->parts) > KEY_PARTS_MAX) {
         find_fault(&m->findings, &at, bytes_of(NULL, 0),
                    "the key from %s has %zu meters, but a key has at most %d; take some out of it, "
                    "or bill the grid operator's shares without a key",
-                   day_text(k, day), json_object_size(key->parts), KEY_PARTS_MAX);
+                   day_to_text(&k->import->arena, day), json_object_size(key->parts),
+                   KEY_PARTS_MAX);
         return err_ok();
     }
     json_t *parts = json_array();
@@ -411,7 +403,8 @@ static err plan_day(struct keying *k, int32_t day, size_t count, int32_t *ret_ne
         find_notice(&k->import->findings, &last->at, bytes_of(NULL, 0),
                     "the key of %s is already recorded from %s; if that day is wrong, give "
                     "--withdraw-key %s",
-                    day_text(k, day), day_text(k, old.since), day_text(k, old.since));
+                    day_to_text(&k->import->arena, day), day_to_text(&k->import->arena, old.since),
+                    day_to_text(&k->import->arena, old.since));
     }
     json_decref(old.parts);
     json_decref(wanted.parts);
@@ -459,7 +452,7 @@ static err withdraw(struct keying *k, const char *text)
                     "--withdraw-key: no key begins on these days");
         return err_ok();
     }
-    describe_field(k, m->law->name, "key", day, (json_t *[]){member_list_day_json(day), NULL});
+    describe_field(k, m->law->name, "key", day, (json_t *[]){day_to_json(day), NULL});
     return send_event(
         k, (struct member_event){.at = at, .name = "withdraw_key", .args = json_object()}, day);
 }
@@ -471,8 +464,7 @@ static void check_key(struct keying *k, const struct key *key, int32_t day, int3
 {
     struct list_import *m = k->import;
     bool has_ranks = false;
-    for (size_t i = 0; i < json_array_size(k->points); i++) {
-        const json_t *point = json_array_get(k->points, i);
+    JSON_EACH (point, k->points) {
         const json_t *part = json_object_get(key->parts, member_row_key(point));
         const bool has_rank = json_object_get(part, "rank") != NULL;
         has_ranks |= has_rank;
@@ -481,22 +473,22 @@ static void check_key(struct keying *k, const struct key *key, int32_t day, int3
             find_notice(&m->findings, NULL, bytes_text(member_row_key(point)),
                         "these meters get NO energy under the key of %s; give them a share or a "
                         "rank",
-                        day_text(k, key->since));
+                        day_to_text(&k->import->arena, key->since));
         }
     }
     if (!has_ranks && total_of(key) < WHOLE_MILLIONTHS) {
         find_notice(&m->findings, NULL, bytes_of(NULL, 0),
                     "the shares of the key of %s add up to only %s; what its rounds leave is "
                     "surplus, unless meters have a rank",
-                    day_text(k, key->since), member_list_percentage_text(m, total_of(key)));
+                    day_to_text(&k->import->arena, key->since),
+                    member_list_percentage_text(m, total_of(key)));
     }
 }
 
 /* A meter whose days have changed may now take part under a past key that lacks it. */
 static void note_changed_days(struct keying *k)
 {
-    for (size_t i = 0; i < json_array_size(k->changes); i++) {
-        const json_t *change = json_array_get(k->changes, i);
+    JSON_EACH (change, k->changes) {
         const int32_t day = day_of(change, "since");
         if (json_is_array(json_object_get(change, "new")) && day < k->first_changed) {
             k->first_changed = day;

@@ -10,6 +10,7 @@
 #include "apps/formats/list/schema.h"
 #include "apps/formats/table/decimal.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 #include "rules/model/civil.h"
 #include "rules/tools/contract_zone.h"
@@ -88,7 +89,7 @@ static bool is_there(struct list_import *m, const struct rules_store *store, jso
         buf_put_bytes(&text, places[i].table);
         for (uint32_t k = 0; k < places[i].key_count; k++) {
             const char *name = arena_text(&m->arena, places[i].keys[k]);
-            const char *value = json_string_value(json_object_get(arguments, name));
+            const char *value = json_get_text_or_null(arguments, name);
             buf_printf(&text, "%s\"%s\"", k == 0 ? "[" : ", ", value == NULL ? "" : value);
         }
         buf_put_text(&text, "]");
@@ -169,7 +170,7 @@ static json_t *typed_arguments(const struct law_event *event)
 struct bytes member_list_meter(struct list_import *m, const struct import_row *event)
 {
     json_t *args = typed_arguments(&event->typed);
-    const char *meter = json_string_value(json_object_get(args, "meter"));
+    const char *meter = json_get_text_or_null(args, "meter");
     const struct bytes name = arena_copy(&m->arena, session_text(meter));
     json_decref(args);
     return name;
@@ -201,7 +202,7 @@ static bool report_high_price(struct list_import *m, const struct import_row *ev
 static bool report_mid_month(struct list_import *m, const struct import_row *event,
                              const json_t *args)
 {
-    const struct bytes since = session_text(json_string_value(json_object_get(args, "since")));
+    const struct bytes since = session_text(json_get_text_or_null(args, "since"));
     const bool is_tax = bytes_equal(event->typed.action, bytes_text("set_meter_tax"));
     const bool is_price = bytes_equal(event->typed.action, bytes_text("correct_price")) ||
                           bytes_equal(event->typed.action, bytes_text("set_meter_price")) ||
@@ -275,16 +276,10 @@ int32_t member_list_day(struct list_import *m, const struct import_row *row, con
     return day;
 }
 
-json_t *member_list_day_json(int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    return json_stringn(text, civil_day_print(day, text));
-}
-
 const char *member_list_party(struct list_import *m, const struct import_row *row,
                               const char *argument)
 {
-    const char *given = json_string_value(json_object_get(row->args, argument));
+    const char *given = json_get_text_or_null(row->args, argument);
     char *party = arena_text(&m->arena, session_text(given));
     for (char *at = party; *at != '\0'; at++) {
         *at = (char)tolower((unsigned char)*at);

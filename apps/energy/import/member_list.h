@@ -26,9 +26,6 @@ void member_list_read_people(const struct list_import *m, struct people *ret);
 int32_t member_list_day(struct list_import *m, const struct import_row *row, const json_t *value,
                         int32_t blank);
 
-/* A new string, such as "2027-03-14". */
-json_t *member_list_day_json(int32_t day);
-
 /* The party in one of a row's arguments, as the ledger writes it; in the import's arena. */
 const char *member_list_party(struct list_import *m, const struct import_row *row,
                               const char *argument);

@@ -2,6 +2,8 @@
 
 #include "apps/energy/import/member_list.h"
 #include "apps/formats/table/number.h"
+#include "apps/formats/text/day_text.h"
+#include "input/json_access.h"
 
 struct numbering {
     struct member_trial *trial;
@@ -40,10 +42,9 @@ static err change(struct numbering *n, const struct stated *s, const json_t *old
         .name = "set_sale_numbers",
         .args = json_pack("{ss sO}", "producer", s->owner, s->argument, s->value)};
     TRY(member_trial_send(n->trial, event, &accepted));
-    json_array_append_new(n->changes,
-                          json_pack("{ss ss so? so so}", "meter", s->owner, "field", s->column,
-                                    "old", as_text(old), "new", as_text(s->value), "since",
-                                    member_list_day_json(n->today)));
+    json_array_append_new(n->changes, json_pack("{ss ss so? so so}", "meter", s->owner, "field",
+                                                s->column, "old", as_text(old), "new",
+                                                as_text(s->value), "since", day_to_json(n->today)));
     return err_ok();
 }
 
@@ -65,13 +66,12 @@ static err plan_first_number(struct numbering *n, const struct stated *s)
     bool was_stated = false;
     bool year_has_documents = false;
     TRY(member_trial_rows(n->trial, MEMBER_RECORDED, &rows, "sale_series[\"%s\"]", s->owner));
-    for (size_t i = 0; i < json_array_size(rows); i++) {
-        const json_t *series = json_array_get(rows, i);
+    JSON_EACH (series, rows) {
         const json_t *stated = json_object_get(series, "first");
         const int64_t first = json_is_integer(stated) ? json_integer_value(stated) : 1;
         const int64_t year = json_integer_value(json_array_get(json_object_get(series, "keys"), 1));
         const bool is_current = year == civil_day_split(n->today).year;
-        const bool is_used = json_integer_value(json_object_get(series, "last")) >= first;
+        const bool is_used = json_get_int(series, "last") >= first;
         is_recorded |= (is_current || is_used) && first == json_integer_value(s->value);
         was_stated |= json_equal(stated, s->value);
         year_has_documents |= is_current && is_used;

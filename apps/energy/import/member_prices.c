@@ -4,6 +4,7 @@
 #include "apps/energy/import/member_trial.h"
 #include "clients/core/rows.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 #include "rules/model/civil.h"
 
 enum { ROW_TEXT_MAX = 4096 };
@@ -22,7 +23,7 @@ static void remember(json_t *all, const char *party, const char *since, const ch
     if (json_object_get(all, party) == NULL) {
         json_object_set_new(all, party, json_object());
     }
-    json_object_set_new(json_object_get(all, party), since, json_string(value));
+    json_set_text(json_object_get(all, party), since, value);
 }
 
 static void on_price(void *ctx, struct table_row *row)
@@ -72,7 +73,7 @@ static bool describe(struct pricing *p, const struct import_row *row, json_t *wr
     }
     json_t *old =
         value_on(json_object_get(price != NULL ? p->prices : p->meter_rates, party), since);
-    const char *owner = json_string_value(json_object_get(row->args, "owner"));
+    const char *owner = json_get_text_or_null(row->args, "owner");
     if (price == NULL && json_string_length(old) == 0 && owner != NULL) {
         old = value_on(json_object_get(p->rates, owner), since);
     }
@@ -88,7 +89,7 @@ static bool describe(struct pricing *p, const struct import_row *row, json_t *wr
         json_array_append(p->changes, change);
     }
     json_decref(change);
-    const char *listed = json_string_value(json_object_get(row->extra, "price_since"));
+    const char *listed = json_get_text_or_null(row->extra, "price_since");
     if (price != NULL && listed != NULL && strcmp(since, listed) < 0) {
         find_fault(&p->import->findings, &row->at, bytes_text(listed),
                    "this price would already apply from %s; enter it in the month before it "
@@ -173,8 +174,7 @@ static err correct_history(struct pricing *p, const struct import_row *row)
             "this date is not used; this contract corrects a price for one month at a time");
         return err_ok();
     }
-    json_t *history =
-        json_object_get(p->prices, json_string_value(json_object_get(row->args, "meter")));
+    json_t *history = json_object_get(p->prices, json_get_text_or_null(row->args, "meter"));
     const char *since = NULL;
     json_t *old = value_on(history, first);
     if (old != NULL) {

@@ -3,14 +3,10 @@
 #include "apps/energy/import/dated_values.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/formats/table/number.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 #define TAX_EVENT "set_meter_tax"
-
-static const char *text_of(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
 
 static bool produces(const struct import_row *row)
 {
@@ -42,7 +38,7 @@ static err check_single_rate(struct list_import *m)
     const int64_t billed =
         rules_term_number(program, bytes_text("vat"), today < effective ? effective : today);
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
-        const char *rate = text_of(row->extra, "vat_rate");
+        const char *rate = json_get_text_or_null(row->extra, "vat_rate");
         int64_t stated = 0;
         if (produces(row) && rate != NULL &&
             (!member_list_millionths(rate, &stated) || stated != billed)) {
@@ -99,21 +95,23 @@ static err prepare_row(struct preparation *p, struct import_row *row)
     json_t *owners_rate = json_object_get(p->owners_rates, owner);
     if (json_is_false(owners_rate) && !p->by_meter) {
         report_two_rates(m, row, owner);
-    } else if (json_is_false(owners_rate) && text_of(p->rates, meter) == NULL) {
+    } else if (json_is_false(owners_rate) && json_get_text_or_null(p->rates, meter) == NULL) {
         find_fault(&m->findings, &row->at, bytes_text(owner),
                    "this member's other meters have different VAT rates; state this one's too");
-    } else if (owners_rate != NULL && text_of(p->rates, meter) == NULL) {
+    } else if (owners_rate != NULL && json_get_text_or_null(p->rates, meter) == NULL) {
         json_object_set(p->rates, meter, owners_rate);
     }
-    const char *rate = text_of(p->rates, meter);
+    const char *rate = json_get_text_or_null(p->rates, meter);
     if (!p->by_meter || rate == NULL) {
         return err_ok();
     }
-    if (text_of(row->extra, "tax_since") != NULL && json_object_get(p->recorded, meter) != NULL) {
+    if (json_get_text_or_null(row->extra, "tax_since") != NULL &&
+        json_object_get(p->recorded, meter) != NULL) {
         return list_import_omit(m, row, "vat_rate"); /* it would apply from the coming month */
     }
-    return text_of(row->args, "vat_rate") == NULL ? list_import_put(m, row, "vat_rate", rate)
-                                                  : err_ok();
+    return json_get_text_or_null(row->args, "vat_rate") == NULL
+               ? list_import_put(m, row, "vat_rate", rate)
+               : err_ok();
 }
 
 static err prepare_rows(struct preparation *p)
@@ -179,7 +177,7 @@ static err read_owners_rate(const struct dated_meter *meter, enum member_state s
     } else {
         const int64_t in_text = rules_term_number(in_force, bytes_text("producer_vat"), day);
         general = general != NULL ? general : member_list_percentage_text(m, in_text);
-        json_object_set_new(value, "vat_rate", json_string(general));
+        json_set_text(value, "vat_rate", general);
     }
     json_decref(rows);
     return err_ok();
@@ -188,11 +186,11 @@ static err read_owners_rate(const struct dated_meter *meter, enum member_state s
 /* An excise of 0 and an empty reason are the same as none. */
 static err normalize(const struct dated_meter *meter, int32_t day, json_t *value)
 {
-    const char *excise = text_of(value, "excise");
+    const char *excise = json_get_text_or_null(value, "excise");
     if (excise != NULL && excise[strspn(excise, "0.")] == ' ') {
         json_object_del(value, "excise");
     }
-    if (number_blank(session_text(text_of(value, "vat_exemption")))) {
+    if (number_blank(session_text(json_get_text_or_null(value, "vat_exemption")))) {
         json_object_del(value, "vat_exemption");
     }
     return err_ok();
@@ -202,7 +200,7 @@ static err read_value(const struct dated_meter *meter, enum member_state state, 
                       const json_t *row, json_t *value)
 {
     dated_value_copy(row, "rate", value, "vat_rate");
-    if (text_of(value, "vat_rate") == NULL) {
+    if (json_get_text_or_null(value, "vat_rate") == NULL) {
         TRY(read_owners_rate(meter, state, day, value));
     }
     dated_value_copy(row, "exemption", value, "vat_exemption");
@@ -216,7 +214,7 @@ static err make_event(const struct dated_meter *meter, int32_t day, const json_t
 {
     json_t *rows = NULL;
     TRY(member_trial_rows(meter->trial, MEMBER_PLANNED, &rows, "meter_tax[\"%s\"]", meter->meter));
-    const bool has_own_rate = text_of(member_rows_on(rows, day), "rate") != NULL;
+    const bool has_own_rate = json_get_text_or_null(member_rows_on(rows, day), "rate") != NULL;
     json_decref(rows);
     json_t *owners = json_object();
     const err e = read_owners_rate(meter, MEMBER_PLANNED, day, owners);
@@ -245,7 +243,7 @@ static err check_first_month(const struct dated_meter *meter, const struct dated
     first = meter->first_day > first ? civil_day_month(meter->first_day) : first;
     TRY(member_list_has_event(m, TAX_EVENT, first, &by_meter));
     TRY(member_trial_rows(meter->trial, MEMBER_PLANNED, &rows, "meter_tax[\"%s\"]", meter->meter));
-    if (!by_meter && text_of(member_rows_on(rows, first), "rate") != NULL) {
+    if (!by_meter && json_get_text_or_null(member_rows_on(rows, first), "rate") != NULL) {
         find_fault(&m->findings, &meter->at, session_text(meter->number),
                    "this meter's VAT rate is not its owner's, and months before version 3 of the "
                    "template bill one rate for a member; enter a first day in a later month in "
@@ -273,12 +271,11 @@ static bool changes_only_tax_after(const json_t *changes, const char *meter, con
 {
     bool tax = false;
     bool price = false;
-    for (size_t i = 0; i < json_array_size(changes); i++) {
-        const json_t *change = json_array_get(changes, i);
-        const char *field = text_of(change, "field");
-        const char *since = text_of(change, "since");
+    JSON_EACH (change, changes) {
+        const char *field = json_get_text_or_null(change, "field");
+        const char *since = json_get_text_or_null(change, "since");
         if (since == NULL ||
-            !bytes_equal(session_text(text_of(change, "meter")), bytes_text(meter))) {
+            !bytes_equal(session_text(json_get_text_or_null(change, "meter")), bytes_text(meter))) {
             continue;
         }
         const bool is_tax = strncmp(field, "vat_", 4) == 0 || strcmp(field, "excise") == 0;
@@ -291,10 +288,10 @@ static bool changes_only_tax_after(const json_t *changes, const char *meter, con
 static void check_tax_day(struct list_import *m, const struct import_row *row,
                           const json_t *changes, int32_t today)
 {
-    const char *listed = text_of(row->extra, "price_since");
+    const char *listed = json_get_text_or_null(row->extra, "price_since");
     int32_t day = 0;
-    if (text_of(row->extra, "tax_since") == NULL && rules_day_parse(session_text(listed), &day) &&
-        day < today &&
+    if (json_get_text_or_null(row->extra, "tax_since") == NULL &&
+        rules_day_parse(session_text(listed), &day) && day < today &&
         changes_only_tax_after(changes, member_list_party(m, row, "meter"), listed)) {
         find_notice(&m->findings, &row->at, bytes_text(listed),
                     "'Price since' does not date a tax, so earlier months keep theirs; to correct "
@@ -317,7 +314,7 @@ static err check_rate(struct member_trial *t, const struct import_row *row, cons
     (void)member_list_millionths(rate, &millionths);
     TRY(dated_values_producers_sell(t, CIVIL_DAY_MAX, &producers_sell));
     TRY(dated_value_on(&meter, &TAXES, MEMBER_PLANNED, CIVIL_DAY_MAX, &latest));
-    const bool has_reason = text_of(latest, "vat_exemption") != NULL;
+    const bool has_reason = json_get_text_or_null(latest, "vat_exemption") != NULL;
     json_decref(latest);
     if (millionths > 0 && millionths < ONE_PERCENT) {
         find_notice(&m->findings, &row->at, bytes_text(rate),
@@ -351,7 +348,7 @@ static err check_doubtful(struct member_trial *t, const json_t *rates, const jso
     }
     for (size_t i = 0; i < m->row_count - m->derived && !failed(e); i++) {
         const struct import_row *row = &m->rows[i];
-        const char *rate = text_of(rates, member_list_party(m, row, "meter"));
+        const char *rate = json_get_text_or_null(rates, member_list_party(m, row, "meter"));
         const char *owner = member_list_party(m, row, "owner");
         const struct person *seller = people.count > 0 ? people_find(&people, owner) : NULL;
         const bool is_named = seller != NULL && seller->cells[PEOPLE_NAME][0] != '\0';
@@ -370,10 +367,9 @@ static err check_doubtful(struct member_trial *t, const json_t *rates, const jso
 static bool has_unlisted_meter(const json_t *points, const char *owner, const json_t *rates)
 {
     bool has = false;
-    for (size_t i = 0; i < json_array_size(points); i++) {
-        const json_t *point = json_array_get(points, i);
-        has |= strcmp(text_of(point, "owner"), owner) == 0 &&
-               strcmp(text_of(point, "until"), "9999-12-31") == 0 &&
+    JSON_EACH (point, points) {
+        has |= strcmp(json_get_text_or_null(point, "owner"), owner) == 0 &&
+               strcmp(json_get_text_or_null(point, "until"), "9999-12-31") == 0 &&
                json_object_get(rates, member_row_key(point)) == NULL;
     }
     return has;
@@ -420,8 +416,8 @@ err member_taxes_plan(struct member_trial *t, const json_t *rates, json_t *chang
 {
     struct list_import *m = t->import;
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count - m->derived; row++) {
-        if (!produces(row) && (text_of(row->extra, "vat_exemption") != NULL ||
-                               text_of(row->extra, "excise") != NULL)) {
+        if (!produces(row) && (json_get_text_or_null(row->extra, "vat_exemption") != NULL ||
+                               json_get_text_or_null(row->extra, "excise") != NULL)) {
             find_notice(&m->findings, &row->at, bytes_of(NULL, 0),
                         "an exemption and an excise belong to the selling meter, so they are not "
                         "used in a consumer's row");

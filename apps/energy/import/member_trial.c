@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "clients/core/row_fields.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 enum { ROW_TEXT_MAX = 4096 };
@@ -50,7 +51,7 @@ static err find_value(struct member_trial *t, const struct member_event *event,
         buf_init_in(&text, &t->scratch, ROW_TEXT_MAX);
         TRY(rules_row_print(program, c->table, c->row, &text));
         json_t *fields = json_loadb((const char *)text.data, text.size, 0, NULL);
-        const char *value = json_string_value(json_object_get(fields, event->field));
+        const char *value = json_get_text_or_null(fields, event->field);
         *ret = value == NULL ? NULL : arena_text(&t->import->arena, bytes_text(value));
         json_decref(fields);
     }
@@ -198,8 +199,7 @@ err member_trial_parameter(struct member_trial *t, const struct rules_program *p
     TRY(member_trial_rows(t, MEMBER_RECORDED, &rows, "%s", name));
     const json_t *row = member_rows_on(rows, day);
     if (row != NULL && member_row_day(row) >= rules_term_since(program, bytes_text(name), day)) {
-        *ret = arena_text(&t->import->arena,
-                          session_text(json_string_value(json_object_get(row, "value"))));
+        *ret = arena_text(&t->import->arena, session_text(json_get_text_or_null(row, "value")));
     }
     json_decref(rows);
     return err_ok();

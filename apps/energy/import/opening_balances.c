@@ -2,8 +2,10 @@
 
 #include "apps/common/retention/retention.h"
 #include "apps/energy/import/member_list.h"
+#include "apps/formats/text/day_text.h"
 #include "base/map.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 
 #define NO_AMOUNT "0.00 EUR"
 
@@ -66,8 +68,8 @@ static struct member_event event_of(const struct member_account *account, const 
     return (struct member_event){.at = account->at,
                                  .name = "adjust",
                                  .args = json_pack("{ss so ss ss ss}", "who", account->party, "day",
-                                                   member_list_day_json(day), "kind", "opening",
-                                                   "amount", amount, "reason", MEMBER_LIST_REASON),
+                                                   day_to_json(day), "kind", "opening", "amount",
+                                                   amount, "reason", MEMBER_LIST_REASON),
                                  .table = "adjustment",
                                  .field = "amount"};
 }
@@ -86,7 +88,7 @@ static err read_row(struct opening *o, const struct import_row *row)
     struct list_import *m = o->import;
     struct member_account *account = account_of(o, member_list_party(m, row, "owner"));
     struct balance *listed = &account->listed;
-    const char *cell = json_string_value(json_object_get(row->extra, "opening_balance"));
+    const char *cell = json_get_text_or_null(row->extra, "opening_balance");
     const int32_t day = member_list_day(m, row, json_object_get(row->extra, "opening_day"), NO_DAY);
     struct member_outcome amount = {.value = cell == NULL ? NULL : NO_AMOUNT};
     if (account->at.line == 0) {
@@ -99,7 +101,7 @@ static err read_row(struct opening *o, const struct import_row *row)
     if (cell != NULL && !is_zero(cell)) {
         /* For the ledger's notation. Unlike an opening balance, a sale always changes a row. */
         const struct member_event probe = event_of(account, cell, o->today);
-        json_object_set_new(probe.args, "kind", json_string("sale"));
+        json_set_text(probe.args, "kind", "sale");
         TRY(member_trial_run(o->trial, probe, &amount));
     }
     if (amount.malformed) {
@@ -136,11 +138,11 @@ static err change(struct opening *o, const struct member_account *account, struc
         find_notice(&o->import->findings, NULL, bytes_of(NULL, 0),
                     "a positive opening balance is a member's debt, and a negative one her credit");
     }
-    json_array_append_new(
-        o->changes, json_pack("{ss ss ss? ss? so so*}", "meter", account->party, "field",
-                              "opening_balance", "old", old == NULL ? NULL : old->amount, "new",
-                              wanted.amount, "since", member_list_day_json(wanted.day), "old_since",
-                              old == NULL ? NULL : member_list_day_json(old->day)));
+    json_array_append_new(o->changes,
+                          json_pack("{ss ss ss? ss? so so*}", "meter", account->party, "field",
+                                    "opening_balance", "old", old == NULL ? NULL : old->amount,
+                                    "new", wanted.amount, "since", day_to_json(wanted.day),
+                                    "old_since", old == NULL ? NULL : day_to_json(old->day)));
     return err_ok();
 }
 

@@ -6,6 +6,7 @@
 #include "apps/energy/import/price_changes.h"
 #include "apps/formats/list/meter_names.h"
 #include "apps/formats/table/meter_number.h"
+#include "apps/formats/text/day_text.h"
 #include "rules/host/lookup.h"
 
 static const struct pair_terms NO_TERMS = {FIGURE_UNKNOWN, NULL, FIGURE_UNKNOWN, FIGURE_UNKNOWN,
@@ -188,7 +189,7 @@ static struct member_event event_of(const struct planner *p, const struct pair *
         .at = listed->row->at,
         .name = t->schedule != NULL ? "set_time_price" : "set_pair_price",
         .args = json_pack("{ss ss so ss* ss* ss* ss* ss* ss*}", "meter", pair->meter, "who",
-                          pair->buyer, "since", member_list_day_json(listed->since), "price",
+                          pair->buyer, "since", day_to_json(listed->since), "price",
                           amount_or_null(t->price, a), "prices", t->schedule, "markup",
                           amount_or_null(t->markup, a), "lowest", amount_or_null(t->lowest, a),
                           "highest", amount_or_null(t->highest, a), "reason", reason)};
@@ -219,10 +220,10 @@ static err change(struct planner *p, const struct pair *pair, const struct dated
     TRY(member_trial_send(c->trial, event_of(p, pair, listed), &accepted));
     const struct dated_terms *later = first_after(pair->recorded, listed->since);
     price_changes_reprice(c, listed->since, later == NULL ? CIVIL_DAY_MAX : later->since - 1);
-    json_array_append_new(
-        c->pairs, json_pack("{ss ss so ss ss}", "meter", pair->meter, "buyer", pair->buyer, "since",
-                            member_list_day_json(listed->since), "old", pair_terms_text(old, a),
-                            "new", pair_terms_text(&listed->terms, a)));
+    json_array_append_new(c->pairs, json_pack("{ss ss so ss ss}", "meter", pair->meter, "buyer",
+                                              pair->buyer, "since", day_to_json(listed->since),
+                                              "old", pair_terms_text(old, a), "new",
+                                              pair_terms_text(&listed->terms, a)));
     return err_ok();
 }
 

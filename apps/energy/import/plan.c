@@ -20,8 +20,6 @@ enum { PLAN_ARENA = 64 << 20, PLAN_MESSAGES_MAX = 10000, PLAN_MESSAGE_BYTES_MAX 
 /* What --event was before contracts were read: it still decides where several events would do. */
 static const char FORMER_EVENT[] = "metering";
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 /* ---- what people are told ---- */
 
 /* Returns NULL if the list is full. */
@@ -126,7 +124,7 @@ static err choose_events(struct plan *p)
         return err_fail(&p->session->why, ERR_INVALID,
                         "several events of %s take readings; which one? Give --event %.*s or "
                         "another",
-                        p->law->name, TEXT(first->event));
+                        p->law->name, BYTES_ARG(first->event));
     }
     event = event.size == 0 && several ? bytes_text(FORMER_EVENT) : event;
     size_t kept = 0;

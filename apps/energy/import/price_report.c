@@ -3,12 +3,9 @@
 #include <stdio.h>
 
 #include "apps/energy/import/member_list.h"
+#include "apps/formats/text/day_text.h"
 #include "cli/common/show.h"
-
-static const char *text_of(const json_t *object, const char *key)
-{
-    return json_string_value(json_object_get(object, key));
-}
+#include "input/json_access.h"
 
 /* Takes the reference. */
 static void print_line(json_t *line, bool json)
@@ -42,7 +39,7 @@ static void print_day(const struct schedules *all, const char *name, const struc
             end++;
         }
         print_line(json_pack("{ss so ss ss ss? ss?}", "schedule", name, "day",
-                             member_list_day_json(d->local.day), "from",
+                             day_to_json(d->local.day), "from",
                              local_day_clock(all->zone, &d->local, begin, from), "to",
                              local_day_clock(all->zone, &d->local, end, to), "band", slot.band,
                              "price", slot.band == NULL ? NULL : price_text(slot.price, &arena)),
@@ -65,8 +62,8 @@ void price_report_files(const struct price_files *files, bool json)
         arena_reset(&arena);
         print_line(json_pack("{so ss so ss}", "producer", show_text(bytes_text(row->producer)),
                              "buyer", row->buyer, "since",
-                             row->since == NO_DAY ? json_null() : member_list_day_json(row->since),
-                             "price", pair_terms_text(&row->terms, &arena)),
+                             row->since == NO_DAY ? json_null() : day_to_json(row->since), "price",
+                             pair_terms_text(&row->terms, &arena)),
                    json);
     }
     arena_done(&arena);
@@ -77,14 +74,15 @@ static void print_month(const json_t *month)
     const json_t *change = json_object_get(month, "first_change");
     const json_t *old = json_object_get(change, "old");
     const json_t *new = json_object_get(change, "new");
-    printf("%s %s: %lld days added, %lld changed; %s to %s\n", text_of(month, "schedule"),
-           text_of(month, "month"), json_integer_value(json_object_get(month, "added")),
-           json_integer_value(json_object_get(month, "changed")), text_of(month, "lowest"),
-           text_of(month, "highest"));
+    printf("%s %s: %lld days added, %lld changed; %s to %s\n",
+           json_get_text_or_null(month, "schedule"), json_get_text_or_null(month, "month"),
+           json_get_int(month, "added"), json_get_int(month, "changed"),
+           json_get_text_or_null(month, "lowest"), json_get_text_or_null(month, "highest"));
     if (change != NULL) {
-        printf("  first on %s at %s: %s (%s) becomes %s (%s)\n", text_of(change, "day"),
-               text_of(change, "time"), text_of(old, "price"), text_of(old, "band"),
-               text_of(new, "price"), text_of(new, "band"));
+        printf("  first on %s at %s: %s (%s) becomes %s (%s)\n",
+               json_get_text_or_null(change, "day"), json_get_text_or_null(change, "time"),
+               json_get_text_or_null(old, "price"), json_get_text_or_null(old, "band"),
+               json_get_text_or_null(new, "price"), json_get_text_or_null(new, "band"));
     }
 }
 
@@ -93,9 +91,9 @@ void price_report_changes(const struct price_changes *c)
     for (size_t i = 0; i < json_array_size(c->schedules); i++) {
         print_month(json_array_get(c->schedules, i));
     }
-    for (size_t i = 0; i < json_array_size(c->pairs); i++) {
-        const json_t *pair = json_array_get(c->pairs, i);
-        printf("%s to %s from %s: %s becomes %s\n", text_of(pair, "meter"), text_of(pair, "buyer"),
-               text_of(pair, "since"), text_of(pair, "old"), text_of(pair, "new"));
+    JSON_EACH (pair, c->pairs) {
+        printf("%s to %s from %s: %s becomes %s\n", json_get_text_or_null(pair, "meter"),
+               json_get_text_or_null(pair, "buyer"), json_get_text_or_null(pair, "since"),
+               json_get_text_or_null(pair, "old"), json_get_text_or_null(pair, "new"));
     }
 }

@@ -5,6 +5,7 @@
 
 #include <jansson.h>
 
+#include "base/compare.h"
 #include "base/limits.h"
 #include "clients/core/rows.h"
 #include "proto/service.h"
@@ -50,11 +51,6 @@ static err read_table(struct session *s, const char *contract, const struct inta
     return err_ok();
 }
 
-static int compare_names(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 err roster_read(struct session *s, const char *contract, const struct intake_inlet *from,
                 struct arena *a, struct roster *ret)
 {
@@ -66,7 +62,7 @@ err roster_read(struct session *s, const char *contract, const struct intake_inl
     }
     size_t rows = ret->count;
     if (rows > 0) {
-        qsort(ret->list, rows, sizeof *ret->list, compare_names);
+        qsort(ret->list, rows, sizeof *ret->list, compare_texts);
         ret->count = 1;
     }
     for (size_t i = 1; i < rows; i++) {

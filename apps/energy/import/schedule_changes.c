@@ -3,6 +3,7 @@
 
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/price_changes.h"
+#include "apps/formats/text/day_text.h"
 #include "rules/host/lookup.h"
 
 enum {
@@ -71,7 +72,7 @@ static void take_day(struct month *m, struct table_row *row)
 /* In JSON, since only that form takes any name. */
 static struct bytes place_of(struct month *m, const char *table, int32_t day)
 {
-    json_t *place = json_pack("[sso]", table, m->stated->name, member_list_day_json(day));
+    json_t *place = json_pack("[sso]", table, m->stated->name, day_to_json(day));
     char *text = json_dumps(place, JSON_COMPACT);
     const struct bytes copy = arena_copy(&m->arena, bytes_text(text));
     free(text);
@@ -283,9 +284,8 @@ static json_t *days_json(struct month *m)
             json_array_append_new(bands,
                                   json_integer((json_int_t)band_number(m, d->slots[i].band)));
         }
-        json_array_append_new(days,
-                              json_pack("{so so so}", "day", member_list_day_json(d->local.day),
-                                        "prices", prices, "bands", bands));
+        json_array_append_new(days, json_pack("{so so so}", "day", day_to_json(d->local.day),
+                                              "prices", prices, "bands", bands));
     }
     return days;
 }
@@ -298,8 +298,8 @@ static err add_event(struct month *m)
         .at = m->at,
         .name = SCHEDULE_EVENT,
         .args = json_pack("{ss so so so ss*}", "name", m->stated->name, "period",
-                          member_list_day_json(m->first), "bands", bands_json(m), "days",
-                          days_json(m), "reason", m->changed > 0 ? c->reason : NULL)};
+                          day_to_json(m->first), "bands", bands_json(m), "days", days_json(m),
+                          "reason", m->changed > 0 ? c->reason : NULL)};
     TRY(member_trial_send(c->trial, event, &accepted));
     json_array_append_new(
         c->schedules,

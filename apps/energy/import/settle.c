@@ -9,6 +9,7 @@
 #include "cli/common/sender.h"
 #include "cli/common/submission.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 #include "rules/tools/contract_zone.h"
 
@@ -281,7 +282,7 @@ static const char *rejection_of(const struct settling *s, int32_t day)
 {
     char text[CIVIL_DATE_TEXT_MAX];
     civil_day_print(day, text);
-    return json_string_value(json_object_get(s->rejections, text));
+    return json_get_text_or_null(s->rejections, text);
 }
 
 static err submit(struct batch *b, const struct body *body)
@@ -301,7 +302,7 @@ static err submit(struct batch *b, const struct body *body)
             char day[CIVIL_DATE_TEXT_MAX];
             civil_day_print(b->days[i], day);
             const char *reason = arena_text(&session->arena, outcome_reason(o));
-            json_object_set_new(s->rejections, day, json_string(reason));
+            json_set_text(s->rejections, day, reason);
         }
     }
     s->answered += body->event_count;

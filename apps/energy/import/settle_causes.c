@@ -1,6 +1,7 @@
 #include "apps/energy/import/settle_causes.h"
 
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 
 #define LACKS_PRICES "a price schedule lacks this day"
 
@@ -133,7 +134,7 @@ static err report_day(struct schedules *s, int32_t day, const json_t *rejections
     char date[CIVIL_DATE_TEXT_MAX];
     bool is_reported = false;
     civil_day_print(day, date);
-    const char *reason = json_string_value(json_object_get(rejections, date));
+    const char *reason = json_get_text_or_null(rejections, date);
     if (reason == NULL) {
         find_fault(findings, NULL, bytes_text(date),
                    "not settled, because the day keeps changing; run `concordat community settle "

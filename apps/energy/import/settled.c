@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/require.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 #include "proto/service.h"
 #include "rules/model/civil.h"
 
@@ -187,7 +188,7 @@ static int64_t energy_of(const struct intake_record *r, const json_t *row)
 {
     char name[NAME_BYTES_MAX + 1];
     snprintf(name, sizeof name, "%.*s", (int)r->energy.size, (const char *)r->energy.data);
-    const char *text = json_string_value(json_object_get(json_object_get(row, "row"), name));
+    const char *text = json_get_text_or_null(json_object_get(row, "row"), name);
     return text == NULL ? SETTLED_UNKNOWN : parse_mwh(text);
 }
 
@@ -219,8 +220,7 @@ err settled_read(struct settled *s, const struct intake_inlet *inlet, const char
         return err_ok();
     }
     TRY(advance(s, w, start_s));
-    for (size_t i = 0; i < json_array_size(w->slot); i++) {
-        const json_t *row = json_array_get(w->slot, i);
+    JSON_EACH (row, w->slot) {
         const char *of = party_of(r, row);
         if (of == NULL || (party != NULL && strcmp(of, party) != 0)) {
             continue;
@@ -229,7 +229,7 @@ err settled_read(struct settled *s, const struct intake_inlet *inlet, const char
             s->room = s->room == 0 ? 256 : 2 * s->room;
             s->found = mem_resize(s->found, s->room, sizeof *s->found);
         }
-        bool marked = json_is_true(json_object_get(json_object_get(row, "row"), INTAKE_MARK));
+        bool marked = json_get_bool(json_object_get(row, "row"), INTAKE_MARK);
         s->found[count++] = (struct settled_reading){of, energy_of(r, row), marked};
     }
     *ret = s->found;

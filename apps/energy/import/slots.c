@@ -9,8 +9,6 @@
 #include "base/require.h"
 #include "rules/model/civil.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 /* ---- slots ---- */
 
 void slots_init(struct slots *s, const struct plan *plan, struct meter *m)
@@ -232,15 +230,15 @@ static void put_list(const struct slot_event *e, size_t index, struct buf *out)
 {
     const struct intake_inlet *inlet = &e->intake->inlets[index];
     bool first = true;
-    buf_printf(out, ",\"%.*s\":[", TEXT(inlet->list));
+    buf_printf(out, ",\"%.*s\":[", BYTES_ARG(inlet->list));
     for (size_t i = 0; i < e->count; i++) {
         const struct slot_value *v = &e->values[i];
         if ((size_t)(v->inlet->in - v->inlet->intake->inlets) != index) {
             continue;
         }
         buf_printf(out, "%s{\"%.*s\":\"%s\",\"%.*s\":\"%lld.%03lld Wh\"", first ? "" : ",",
-                   TEXT(inlet->meter), v->party, TEXT(inlet->energy), (long long)(v->mwh / 1000),
-                   (long long)(v->mwh % 1000));
+                   BYTES_ARG(inlet->meter), v->party, BYTES_ARG(inlet->energy),
+                   (long long)(v->mwh / 1000), (long long)(v->mwh % 1000));
         buf_put_text(out, inlet->marks && v->substitute ? ",\"" INTAKE_MARK "\":true}" : "}");
         first = false;
     }
@@ -252,16 +250,16 @@ void slot_event_json(const struct slot_event *e, const char *arguments, struct b
     const struct intake *in = e->intake;
     char start[CIVIL_TIME_TEXT_MAX];
     civil_time_print((struct civil_time){.seconds = e->start_s}, start);
-    buf_printf(out, "{\"%.*s\":\"%s\"", TEXT(in->start), start);
+    buf_printf(out, "{\"%.*s\":\"%s\"", BYTES_ARG(in->start), start);
     if (in->number.size > 0) {
-        buf_printf(out, ",\"%.*s\":%lld", TEXT(in->number), (long long)e->number);
+        buf_printf(out, ",\"%.*s\":%lld", BYTES_ARG(in->number), (long long)e->number);
     }
     if (in->inlets[0].list.size == 0) {
         const struct slot_value *v = &e->values[0];
         require(e->count == 1);
-        buf_printf(out, ",\"%.*s\":\"%s\",\"%.*s\":\"%lld.%03lld Wh\"", TEXT(in->inlets[0].meter),
-                   v->party, TEXT(in->inlets[0].energy), (long long)(v->mwh / 1000),
-                   (long long)(v->mwh % 1000));
+        buf_printf(out, ",\"%.*s\":\"%s\",\"%.*s\":\"%lld.%03lld Wh\"",
+                   BYTES_ARG(in->inlets[0].meter), v->party, BYTES_ARG(in->inlets[0].energy),
+                   (long long)(v->mwh / 1000), (long long)(v->mwh % 1000));
     }
     for (size_t i = 0; i < in->inlet_count && in->inlets[0].list.size > 0; i++) {
         put_list(e, i, out);

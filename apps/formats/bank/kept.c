@@ -5,7 +5,9 @@
 
 #include "apps/formats/bank/match_floor.h"
 #include "apps/formats/bank/statement.h"
+#include "apps/formats/text/day_text.h"
 #include "base/require.h"
+#include "input/json_access.h"
 #include "rules/model/civil.h"
 
 enum { KEY_SIZE = 96 };
@@ -42,13 +44,6 @@ struct keeping {
     /* Their values are objects in `statements`. */
     struct map by_statement, by_movement, by_payment, by_likeness;
 };
-
-static json_t *day_json(int32_t day)
-{
-    char text[CIVIL_DATE_TEXT_MAX];
-    civil_day_print(day, text);
-    return json_string(text);
-}
 
 /* A text of a damaged file may not be UTF-8. */
 static json_t *text_json(const char *text)
@@ -97,19 +92,19 @@ static json_t *statement_of(struct keeping *k, const struct camt_statement *s)
     const struct camt_statement *first = first_page(s);
     json_t *statement = map_get(&k->by_statement, ADDRESS(first));
     if (statement == NULL) {
-        statement =
-            json_pack("{s:s,s:b,s:o,s:[],s:[]}", "format", FORMATS[s->format], "partial",
-                      s->partial, "opening_day", day_json(first->opening_day), "peers", "entries");
+        statement = json_pack("{s:s,s:b,s:o,s:[],s:[]}", "format", FORMATS[s->format], "partial",
+                              s->partial, "opening_day", day_to_json(first->opening_day), "peers",
+                              "entries");
         if (camt_file_name(first) != NULL) {
             json_object_set_new(statement, "file", text_json(camt_file_name(first)));
         }
         json_array_append_new(k->statements, statement);
         map_put(&k->by_statement, ADDRESS(first), statement);
     }
-    json_object_set_new(statement, "closing_day", day_json(s->closing_day));
+    json_object_set_new(statement, "closing_day", day_to_json(s->closing_day));
     if (s->has_balances) {
-        json_object_set_new(statement, "opening", json_integer(first->opening));
-        json_object_set_new(statement, "closing", json_integer(s->closing));
+        json_set_int(statement, "opening", first->opening);
+        json_set_int(statement, "closing", s->closing);
     }
     return statement;
 }
@@ -143,7 +138,7 @@ static json_t *entry_of(struct keeping *k, const struct movement *v)
         /* The next import must ask again about the booking that has its bank reference. */
         const char *own = generated && v->renamed && v->doubt != NULL ? e->ref : ref;
         entry = json_pack("{s:s,s:s,s:o,s:b,s:I,s:b,s:[]}", "ref", own, "spare",
-                          generated ? ref : e->spare, "day", day_json(e->day), "value_dated",
+                          generated ? ref : e->spare, "day", day_to_json(e->day), "value_dated",
                           e->value_dated, "cents", (json_int_t)e->cents, "itemized", e->count > 1,
                           "payments");
         json_array_append_new(json_object_get(statement, "entries"), entry);
@@ -228,7 +223,7 @@ json_t *kept_statements(const struct match *m, const char *const *whys)
 
 json_t *kept_decision(const struct match_decision *d)
 {
-    return json_pack("{s:o,s:o,s:I,s:s*}", "ref", text_json(d->ref), "day", day_json(d->day),
+    return json_pack("{s:o,s:o,s:I,s:s*}", "ref", text_json(d->ref), "day", day_to_json(d->day),
                      "cents", (json_int_t)d->cents, "order", d->order);
 }
 
@@ -236,7 +231,7 @@ json_t *kept_decision(const struct match_decision *d)
 
 static bool read_day(const json_t *object, const char *name, int32_t *ret)
 {
-    const char *text = json_string_value(json_object_get(object, name));
+    const char *text = json_get_text_or_null(object, name);
     return text != NULL && civil_day_parse(bytes_text(text), ret) == NUM_OK;
 }
 
@@ -260,7 +255,7 @@ static bool read_text(const json_t *object, const char *name, char *ret, size_t 
 static bool read_member(const json_t *payment, const struct member *member, struct camt_payment *p)
 {
     char *at = (char *)p + member->offset;
-    const bool flag = json_is_true(json_object_get(payment, member->name));
+    const bool flag = json_get_bool(payment, member->name);
     int64_t cents = 0;
     switch (member->kind) {
     case TEXT:
@@ -278,7 +273,7 @@ static bool read_member(const json_t *payment, const struct member *member, stru
 
 static bool add_payment(struct camt *c, const struct place *at, const json_t *payment)
 {
-    const json_int_t no = json_integer_value(json_object_get(payment, "no"));
+    const json_int_t no = json_get_int(payment, "no");
     struct camt_payment p = {.no = (uint32_t)no};
     bool valid = no > 0 && no <= CAMT_ITEMS_MAX;
     for (const struct member *member = MEMBERS; member < MEMBERS_END; member++) {
@@ -290,9 +285,9 @@ static bool add_payment(struct camt *c, const struct place *at, const json_t *pa
 static bool add_entry(struct camt *c, const struct place *at, const json_t *entry)
 {
     const json_t *payments = json_object_get(entry, "payments");
-    const bool itemized = json_is_true(json_object_get(entry, "itemized"));
+    const bool itemized = json_get_bool(entry, "itemized");
     struct camt_entry e = {.first = c->payment_count,
-                           .value_dated = json_is_true(json_object_get(entry, "value_dated"))};
+                           .value_dated = json_get_bool(entry, "value_dated")};
     bool valid = read_text(entry, "ref", e.ref, sizeof e.ref) && e.ref[0] != '\0' &&
                  read_text(entry, "spare", e.spare, sizeof e.spare) &&
                  strchr(e.spare, '-') != NULL && read_day(entry, "day", &e.day) &&
@@ -308,7 +303,7 @@ static bool add_entry(struct camt *c, const struct place *at, const json_t *entr
 
 static bool read_format(const json_t *statement, enum camt_format *ret)
 {
-    const char *name = json_string_value(json_object_get(statement, "format"));
+    const char *name = json_get_text_or_null(statement, "format");
     for (size_t i = 0; i < sizeof FORMATS / sizeof *FORMATS && name != NULL; i++) {
         if (strcmp(name, FORMATS[i]) == 0) {
             *ret = (enum camt_format)i;
@@ -324,7 +319,7 @@ bool kept_add_statement(struct camt *c, const json_t *statement)
     const json_t *peers = json_object_get(statement, "peers");
     struct camt_statement s = {.kept = true,
                                .first = c->entry_count,
-                               .partial = json_is_true(json_object_get(statement, "partial")),
+                               .partial = json_get_bool(statement, "partial"),
                                .has_balances = json_object_get(statement, "opening") != NULL,
                                .peer_count = json_array_size(peers)};
     bool valid = read_format(statement, &s.format) &&
@@ -332,7 +327,7 @@ bool kept_add_statement(struct camt *c, const json_t *statement)
                  read_day(statement, "closing_day", &s.closing_day) &&
                  read_cents(statement, "opening", &s.opening) &&
                  read_cents(statement, "closing", &s.closing) && json_array_size(entries) > 0;
-    const char *file = json_string_value(json_object_get(statement, "file"));
+    const char *file = json_get_text_or_null(statement, "file");
     s.at.file = file == NULL ? NULL : arena_text(&c->names, bytes_text(file));
     s.peers = (const char **)arena_new(&c->names, s.peer_count + 1, sizeof *s.peers);
     for (size_t i = 0; i < s.peer_count && valid; i++) {
@@ -348,8 +343,8 @@ bool kept_add_statement(struct camt *c, const json_t *statement)
 
 bool kept_read_decision(const json_t *decision, struct match_decision *ret)
 {
-    *ret = (struct match_decision){.ref = json_string_value(json_object_get(decision, "ref")),
-                                   .order = json_string_value(json_object_get(decision, "order"))};
+    *ret = (struct match_decision){.ref = json_get_text_or_null(decision, "ref"),
+                                   .order = json_get_text_or_null(decision, "order")};
     return ret->ref != NULL && read_day(decision, "day", &ret->day) &&
            read_cents(decision, "cents", &ret->cents) && ret->cents != 0;
 }

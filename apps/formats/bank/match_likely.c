@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "apps/formats/bank/match_payer.h"
+#include "base/compare.h"
 
 /* The payments that are left with one account, or with one name. */
 struct sharing {
@@ -12,11 +13,6 @@ struct sharing {
 };
 
 enum { WORDS_MAX = SEPA_NAME_SIZE / 2 + 1 };
-
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
 
 /* "MARTIN, Léa" and "Lea Martin" both become "lea martin ". Of three words or more, the one at
  * `omitted` is left out, since banks drop middle names; WORDS_MAX omits none. The result is empty
@@ -40,7 +36,7 @@ static struct bytes name_key(const char *name, size_t omitted, char ret[SEPA_NAM
         }
         words[omitted] = words[--count];
     }
-    qsort((void *)words, count, sizeof *words, by_text);
+    qsort((void *)words, count, sizeof *words, compare_texts);
     for (size_t i = 0; i < count; i++) {
         memcpy(ret + size, words[i], strlen(words[i]));
         size += strlen(words[i]);

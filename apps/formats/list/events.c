@@ -6,6 +6,7 @@
 #include "apps/formats/list/shares.h"
 #include "apps/formats/table/number.h"
 #include "base/mem.h"
+#include "input/json_access.h"
 
 enum { METER_DIGITS_MIN = 11 }; /* a German market location; other countries have more */
 
@@ -157,7 +158,7 @@ static void check_key_is_new(const struct conversion *c, const struct row *row, 
     if (key == NULL) {
         return;
     }
-    const unsigned long long first = (uint64_t)json_integer_value(json_object_get(lines, key));
+    const unsigned long long first = (uint64_t)json_get_int(lines, key);
     const struct bytes shown = bytes_text(json_is_string(value) ? json_string_value(value) : key);
     if (first == 0) {
         json_object_set_new_nocheck(lines, key, json_integer((json_int_t)row->line));

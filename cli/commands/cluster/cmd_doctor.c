@@ -14,6 +14,7 @@
 #include "cli/doctor/instances.h"
 #include "cli/doctor/verdict.h"
 #include "clients/core/addresses.h"
+#include "input/json_access.h"
 
 enum { ARENA_BYTES_MAX = 256 << 20 };
 
@@ -141,8 +142,7 @@ static bool is_part(const json_t *finding)
 static size_t count_level(const json_t *findings, enum diagnosis_level level)
 {
     size_t count = 0;
-    for (size_t i = 0; i < json_array_size(findings); i++) {
-        const json_t *f = json_array_get(findings, i);
+    JSON_EACH (f, findings) {
         count += diagnosis_is(f, level) && !is_part(f);
     }
     return count;

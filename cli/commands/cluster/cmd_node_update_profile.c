@@ -14,6 +14,7 @@
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/node_table.h"
+#include "input/json_access.h"
 
 static const struct option OPTIONS[] = {
     {"dry-run", NULL, "only show what would change", false},
@@ -30,18 +31,12 @@ struct update {
     json_t *changes; /* texts */
 };
 
-static const char *text_of(const json_t *object, const char *member)
-{
-    const char *text = json_string_value(json_object_get(object, member));
-    return text == NULL ? "" : text;
-}
-
 static void note(struct update *u, const char *verb, const json_t *entry)
 {
-    const char *gateway = text_of(entry, "gateway");
+    const char *gateway = json_get_text(entry, "gateway");
     json_array_append_new(u->changes,
-                          json_sprintf("%s %s (%s%s%s)", verb, text_of(entry, "name"),
-                                       text_of(entry, "address"),
+                          json_sprintf("%s %s (%s%s%s)", verb, json_get_text(entry, "name"),
+                                       json_get_text(entry, "address"),
                                        gateway[0] == '\0' ? "" : ", gateway ", gateway));
 }
 
@@ -49,7 +44,7 @@ static void note(struct update *u, const char *verb, const json_t *entry)
 static const struct node_entry_shown *row_of(const struct update *u, const json_t *entry)
 {
     const struct node_entry_shown *row =
-        node_table_find(u->table, text_of(entry, "name"), text_of(entry, "address"));
+        node_table_find(u->table, json_get_text(entry, "name"), json_get_text(entry, "address"));
     for (size_t i = 0; row != NULL && i < u->table->node_count; i++) { /* ids ascend */
         if (row->wish == NODE_WISH_REMOVED && u->table->nodes[i].id == row->successor) {
             row = &u->table->nodes[i];
@@ -74,7 +69,7 @@ static void update_entry(struct update *u, json_t *entry)
         return;
     }
     *placed = json_deep_copy(entry);
-    if (!node_table_is_called(row, text_of(entry, "name"))) {
+    if (!node_table_is_called(row, json_get_text(entry, "name"))) {
         json_object_set_new(*placed, "name", show_text(row->name));
     }
     if (u->is_direct) {
@@ -92,7 +87,8 @@ static void update_entries(struct update *u, const json_t *entries)
     const struct nodes_reply *table = u->table;
     for (size_t i = 0; i < json_array_size(entries); i++) {
         u->is_direct |=
-            node_table_find(table, "", text_of(json_array_get(entries, i), "address")) != NULL;
+            node_table_find(table, "", json_get_text(json_array_get(entries, i), "address")) !=
+            NULL;
     }
     for (size_t i = 0; i < json_array_size(entries); i++) {
         update_entry(u, json_array_get(entries, i));
@@ -137,7 +133,7 @@ static err read_profile(struct session *s, const char *path, json_t **ret)
     if (*ret == NULL) {
         return err_fail(&s->why, ERR_INVALID, "%s: %s", path, where.text);
     }
-    if (failed(hex_decode(bytes_text(text_of(*ret, "ledger_id")), id, sizeof id)) ||
+    if (failed(hex_decode(bytes_text(json_get_text(*ret, "ledger_id")), id, sizeof id)) ||
         memcmp(id, s->profile.ledger_id, sizeof id) != 0) {
         return err_fail(&s->why, ERR_INVALID, "%s is no profile of the ledger %s", path,
                         s->profile.origin);

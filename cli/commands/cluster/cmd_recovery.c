@@ -21,6 +21,7 @@
 #include "cli/recovery/recovery_height.h"
 #include "cli/recovery/recovery_hosts.h"
 #include "cli/recovery/recovery_members.h"
+#include "input/json_access.h"
 #include "storage/dir.h"
 
 #define FUTURE_NS (NS_PER_S * 3600) /* more than the clocks of two machines plausibly differ */
@@ -90,7 +91,7 @@ static err base_choose(struct plan *p, const char *scratch)
         logs += p->sources[i].readable && p->sources[i].has_log;
     }
     json_object_set_new(p->annex, "members", recovery_members_new(p->base->ledger));
-    json_object_set_new(p->annex, "logs", json_integer(logs));
+    json_set_int(p->annex, "logs", logs);
     return err_ok();
 }
 
@@ -182,8 +183,8 @@ static void tell_json(struct plan *p, json_t *proposed)
                           show_hex(bytes_of(ledger_id(p->best->ledger), 32)), "best",
                           show_text(bytes_text(p->best->name)), "sources", sources, "receipts",
                           p->receipts);
-    json_object_set_new(j, "height", json_integer((json_int_t)p->base->head.height));
-    json_object_set_new(j, "records", json_integer((json_int_t)p->base->head.position));
+    json_set_int(j, "height", (json_int_t)p->base->head.height);
+    json_set_int(j, "records", (json_int_t)p->base->head.position);
     json_object_set(j, "annex", p->annex);
     if (given_has(p->given, "than")) {
         json_object_set_new(j, "than", show_text(bytes_text(p->than->name)));
@@ -246,9 +247,8 @@ static void tell_receipts(const struct plan *p)
     json_array_foreach(p->receipts, i, r)
     {
         printf("%sreceipt %s: record %lld is %s %s\n", i == 0 ? "\n" : "",
-               json_string_value(json_object_get(r, "file")),
-               (long long)json_integer_value(json_object_get(r, "position")),
-               json_is_true(json_object_get(r, "kept")) ? "kept in" : "NOT in",
+               json_get_text_or_null(r, "file"), (long long)json_get_int(r, "position"),
+               json_get_bool(r, "kept") ? "kept in" : "NOT in",
                goes_back(p)      ? "the blocks that are kept"
                : p->than != NULL ? p->than->name
                                  : p->best->name);

@@ -18,8 +18,6 @@
 
 enum { STATUS_ARENA = 16 << 20, WHY_SIZE = 256 };
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 struct upgrade {
     const struct status_reply *status;
     struct release newest; /* of all nodes and this command */
@@ -48,12 +46,12 @@ static void wait_find(struct upgrade *u)
         const struct node_status *n = &r->nodes[i];
         if (!n->connected) {
             snprintf(u->wait, sizeof(u->wait), "%.*s does not answer: start it, or look at its log",
-                     TEXT(n->name));
+                     BYTES_ARG(n->name));
         } else if (n->role == NODE_ROLE_CATCHING_UP) {
             snprintf(u->wait, sizeof(u->wait),
                      "%.*s is %" PRIu64 " blocks behind: wait until it "
                      "has caught up",
-                     TEXT(n->name), n->lag);
+                     BYTES_ARG(n->name), n->lag);
         }
     }
     if (u->wait[0] == '\0' && r->failures_survived == 0) {
@@ -66,7 +64,7 @@ static void wait_find(struct upgrade *u)
         if (r->nodes[i].building_row_index) {
             snprintf(u->wait, sizeof(u->wait),
                      "%.*s is building its row index; until then its lists are slow",
-                     TEXT(r->nodes[i].name));
+                     BYTES_ARG(r->nodes[i].name));
         }
     }
 }
@@ -146,7 +144,7 @@ static void tell_levels(const struct status_reply *r)
     for (size_t i = 0; i < r->node_count; i++) {
         const struct node_status *n = &r->nodes[i];
         if (!node_knows(n, next->level)) {
-            printf(" %.*s%s", TEXT(n->name), n->connected ? "" : " (silent)");
+            printf(" %.*s%s", BYTES_ARG(n->name), n->connected ? "" : " (silent)");
         }
     }
     printf("\n");
@@ -195,7 +193,7 @@ static void tell_next(const struct upgrade *u, const char *newest)
     printf("Next: %.*s%s\n"
            "  apt install ./concordat-node_%s_*.deb      (this starts it again)\n"
            "Then run this command again, and go on when it names the next one.\n",
-           TEXT(u->next->name),
+           BYTES_ARG(u->next->name),
            u->next->role == NODE_ROLE_LEADER ? ", which leads and hands over when it is stopped"
                                              : "",
            newest);
@@ -218,9 +216,9 @@ static void tell(const struct upgrade *u)
     for (size_t i = 0; i < u->status->node_count; i++) {
         const struct node_status *n = &u->status->nodes[i];
         const bool known = n->software_version.size > 0;
-        printf("%-14.*s %-14.*s %-12s %.*s%s%s\n", TEXT(n->institution), TEXT(n->name),
+        printf("%-14.*s %-14.*s %-12s %.*s%s%s\n", BYTES_ARG(n->institution), BYTES_ARG(n->name),
                status_role(n->role),
-               TEXT(known ? n->software_version : bytes_text("not heard yet")),
+               BYTES_ARG(known ? n->software_version : bytes_text("not heard yet")),
                known ? age_words(u, n) : "",
                known && !n->connected ? "  (when it was last heard)" : "");
     }

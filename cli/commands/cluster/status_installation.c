@@ -6,6 +6,7 @@
 #include "cli/common/show.h"
 #include "cli/doctor/verdict.h"
 #include "clients/core/diagnosis.h"
+#include "input/json_access.h"
 #include "proto/methods.h"
 
 enum { PAGE_ARENA_BYTES = 16 << 20, MESSAGE_BYTES_MAX = 4096 };
@@ -196,11 +197,6 @@ json_t *status_installation(const struct profile *p, const struct status_reply *
                      paused_json(p, r));
 }
 
-static json_int_t number(const json_t *object, const char *member)
-{
-    return json_integer_value(json_object_get(object, member));
-}
-
 static void print_gateways(const json_t *gateways)
 {
     if (json_array_size(gateways) > 0) {
@@ -211,7 +207,7 @@ static void print_gateways(const json_t *gateways)
         const char *version = diagnosis_text(g, "version");
         char days[VERDICT_DURATION_SIZE] = "-";
         if (json_is_integer(json_object_get(g, "certificate_days_left"))) {
-            (void)snprintf(days, sizeof days, "%lld d", number(g, "certificate_days_left"));
+            (void)snprintf(days, sizeof days, "%lld d", json_get_int(g, "certificate_days_left"));
         }
         printf("%-14s %-12s %7s  %-16s %s\n%s", diagnosis_text(g, "node"),
                diagnosis_text(g, "state"), days, version[0] != '\0' ? version : "-",
@@ -227,12 +223,13 @@ static void print_services(const json_t *gateway)
     char age[VERDICT_DURATION_SIZE];
     if (json_is_integer(json_object_get(directory, "backup_age_s"))) {
         printf("directory  at %s: backed up %s ago\n", node,
-               verdict_duration(number(directory, "backup_age_s"), age));
+               verdict_duration(json_get_int(directory, "backup_age_s"), age));
     }
     if (json_is_integer(json_object_get(mail, "round_age_s"))) {
         char queue[VERDICT_MAIL_SIZE];
         printf("mail       at %s: last round %s ago, %s\n", node,
-               verdict_duration(number(mail, "round_age_s"), age), verdict_mail_queue(mail, queue));
+               verdict_duration(json_get_int(mail, "round_age_s"), age),
+               verdict_mail_queue(mail, queue));
     }
 }
 
@@ -245,22 +242,19 @@ void status_print_installation(const json_t *installation)
     char age[VERDICT_DURATION_SIZE];
     putchar('\n');
     print_gateways(gateways);
-    for (size_t i = 0; i < json_array_size(backups); i++) {
-        const json_t *b = json_array_get(backups, i);
+    JSON_EACH (b, backups) {
         printf("backed up  %s: %s ago, %lld records\n", diagnosis_text(b, "node"),
-               verdict_duration(number(b, "age_s"), age), number(b, "records"));
+               verdict_duration(json_get_int(b, "age_s"), age), json_get_int(b, "records"));
     }
     for (size_t i = 0; i < json_array_size(gateways); i++) {
         print_services(json_array_get(gateways, i));
     }
-    for (size_t i = 0; i < json_array_size(paused); i++) {
-        const json_t *one = json_array_get(paused, i);
+    JSON_EACH (one, paused) {
         printf("paused     %s, since %s\n", diagnosis_text(one, "contract"),
                diagnosis_text(one, "since"));
     }
     printf("verdict    installation: %s\n", diagnosis_text(installation, "verdict"));
-    for (size_t i = 0; i < json_array_size(findings); i++) {
-        const json_t *f = json_array_get(findings, i);
+    JSON_EACH (f, findings) {
         printf("* %s: %s\n    fix: %s\n", diagnosis_text(f, "code"), diagnosis_text(f, "text"),
                diagnosis_text(f, "remedy"));
     }

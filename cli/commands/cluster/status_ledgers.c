@@ -10,6 +10,7 @@
 #include "cli/common/show.h"
 #include "cli/doctor/instances.h"
 #include "clients/core/diagnosis.h"
+#include "input/json_access.h"
 
 enum { ARENA_BYTES_MAX = 16 << 20 };
 
@@ -90,8 +91,7 @@ static void print_summary(const json_t *ledgers)
 {
     show_plain_output();
     printf("%-32s %-12s %s\n", "LEDGER", "STATE", "PROFILE");
-    for (size_t i = 0; i < json_array_size(ledgers); i++) {
-        const json_t *one = json_array_get(ledgers, i);
+    JSON_EACH (one, ledgers) {
         const char *origin = diagnosis_text(one, "origin");
         printf("%-32s %-12s %s\n", origin[0] != '\0' ? origin : "-", diagnosis_text(one, "state"),
                diagnosis_text(one, "profile"));

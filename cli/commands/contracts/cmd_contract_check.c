@@ -13,6 +13,7 @@
 #include "cli/common/source_map.h"
 #include "cli/common/source_print.h"
 #include "cli/governance/proposal_diff.h"
+#include "input/json_access.h"
 #include "rules/model/compile.h"
 #include "rules/tools/lint.h"
 #include "rules/tools/quotients.h"
@@ -206,7 +207,7 @@ static int print_variant(void *ctx, const struct variant *v)
          plain->lists_variants && v->is_single && i < rules_program_facts(p)->event_count; i++) {
         json_t *line = event_json(p, i, plain->map);
         if (is_news(line, plain->program, rules_program_event(p, i)->name, plain->map)) {
-            json_object_set_new(line, "with", json_string(v->contracts));
+            json_set_text(line, "with", v->contracts);
             show_json_line(json_incref(line));
         }
         json_decref(line);
@@ -259,7 +260,7 @@ static void drop_parts_of_folder(json_t *parts, struct bytes old, struct bytes n
     json_t *without_folder = proposal_diff_of_texts(old, new);
     for (size_t i = json_array_size(parts); i-- > 0;) {
         const json_t *part = json_array_get(parts, i);
-        if (strcmp(json_string_value(json_object_get(part, "change")), "new") == 0 &&
+        if (strcmp(json_get_text_or_null(part, "change"), "new") == 0 &&
             !has_part(without_folder, part)) {
             json_array_remove(parts, i);
         }
@@ -298,7 +299,7 @@ static err compare(const struct law_file *old, const struct law_file *new, struc
     }
     if (json_is_null(json_object_get(*ret, "refused")) &&
         !test_folder_passes(new->path, new->program)) {
-        json_object_set_new(*ret, "refused", json_string("its test folder fails"));
+        json_set_text(*ret, "refused", "its test folder fails");
     }
     return err_ok();
 }

@@ -17,6 +17,7 @@
 #include "cli/governance/version_review.h"
 #include "cli/template/tokens.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 
 enum { REQUEST_FRAME_BYTES = 16 << 10 }; /* room for all but the events' arguments */
 
@@ -34,7 +35,7 @@ static json_t *changed_parts(const struct restoration_step *step)
 {
     json_t *parts = proposal_diff_of_texts(step->displaced_text, step->version.text);
     for (size_t i = json_array_size(parts); i-- > 0;) {
-        const char *title = json_string_value(json_object_get(json_array_get(parts, i), "part"));
+        const char *title = json_get_text_or_null(json_array_get(parts, i), "part");
         if (strncmp(title, "test ", 5) == 0 || strncmp(title, "//", 2) == 0) {
             json_array_remove(parts, i);
         }
@@ -74,10 +75,9 @@ static void print_steps(struct restoration *r, const json_t *restores)
         const struct restoration_step *step = &r->steps[i];
         const json_t *one = json_array_get(restores, i);
         printf("From %s, version %lld replaces %sversion %lld with the rules of version %lld:\n",
-               json_string_value(json_object_get(one, "effective")),
-               (long long)json_integer_value(json_object_get(one, "version")),
-               json_is_true(json_object_get(one, "planned")) ? "the planned " : "",
-               (long long)step->displaces, (long long)step->rules_of);
+               json_get_text_or_null(one, "effective"), (long long)json_get_int(one, "version"),
+               json_get_bool(one, "planned") ? "the planned " : "", (long long)step->displaces,
+               (long long)step->rules_of);
         proposal_diff_print_parts(json_object_get(one, "parts"), &english);
         if (step->version.tests_removed > 0) {
             printf("\ntests removed, because they fail with the new date or limits: %zu\n",
@@ -140,7 +140,7 @@ static err report(struct session *s, struct restoration *r, size_t taken)
         args[i] = r->steps[i].args;
     }
     json_t *j = taken > 0 ? version_review_json(s, args, taken) : json_object();
-    json_object_set_new(j, "contract", json_string(r->contract->name));
+    json_set_text(j, "contract", r->contract->name);
     const err e = add_steps(r, taken, j);
     const json_t *remaining = json_object_get(j, "remaining");
     if (failed(e)) {

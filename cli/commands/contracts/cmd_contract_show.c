@@ -18,8 +18,6 @@
 #include "rules/explain/placeholders.h"
 #include "rules/tools/event_summary.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 enum { SHOW_ARENA = RULES_RIGHTS_ARENA_MAX };
 
 static const struct option SHOW_OPTIONS[] = {
@@ -44,7 +42,7 @@ static void print_conditions(const struct rules_program *p, size_t event, struct
     const struct rules_event_summary s = rules_event_summary(p, event, a);
     printf("%s", s.one_of != NULL ? "" : s.reasons != NULL ? "one party" : "any one party");
     for (const struct rules_text_list *one = s.one_of; one != NULL; one = one->next) {
-        printf("%s%.*s", one == s.one_of ? "" : " or ", TEXT(one->text));
+        printf("%s%.*s", one == s.one_of ? "" : " or ", BYTES_ARG(one->text));
     }
     for (const struct rules_text_list *r = s.reasons; r != NULL; r = r->next) {
         printf("%s\n        %s", r == s.reasons ? ", unless it is rejected with:" : "",
@@ -55,13 +53,13 @@ static void print_conditions(const struct rules_program *p, size_t event, struct
 static void print_event(const struct rules_program *p, size_t index, struct arena *a)
 {
     const struct rules_event_facts *e = rules_program_event(p, index);
-    printf("%.*s\n    signed by %s", TEXT(e->signature),
+    printf("%.*s\n    signed by %s", BYTES_ARG(e->signature),
            e->clock ? "nobody: the ledger does it in time" : "");
     if (e->anyone) {
         print_conditions(p, index, a);
     }
     for (size_t i = 0; i < e->signer_count; i++) {
-        printf("%s%.*s", i == 0 ? "" : " and ", TEXT(e->signers[i]));
+        printf("%s%.*s", i == 0 ? "" : " and ", BYTES_ARG(e->signers[i]));
     }
     printf("\n");
 }
@@ -71,8 +69,8 @@ static void print_contract(const struct rules_program *p, struct arena *a)
     const struct rules_facts *f = rules_program_facts(p);
     char day[11];
     rules_day_print(f->effective, day);
-    printf("%.*s, version %lld, from %s\n%s\n\n", TEXT(f->contract), (long long)f->version, day,
-           rules_filled(f->title, p, 0, RULES_ENGLISH, a));
+    printf("%.*s, version %lld, from %s\n%s\n\n", BYTES_ARG(f->contract), (long long)f->version,
+           day, rules_filled(f->title, p, 0, RULES_ENGLISH, a));
     for (size_t i = 0; i < f->event_count; i++) {
         print_event(p, i, a);
     }
@@ -87,12 +85,12 @@ static void print_names(const struct rules_program *p, const bool *tables, const
     for (size_t i = 0; i < f->table_count; i++) {
         const struct rules_table_facts *t = rules_program_table(p, i);
         if (tables[i] == is && bytes_equal(t->owner, f->contract)) {
-            printf("%s%.*s", count++ == 0 ? "" : ", ", TEXT(t->name));
+            printf("%s%.*s", count++ == 0 ? "" : ", ", BYTES_ARG(t->name));
         }
     }
     for (size_t i = 0; i < f->family_count; i++) {
         if (families[i] == is) {
-            printf("%s%.*s", count++ == 0 ? "" : ", ", TEXT(rules_program_family(p, i)->name));
+            printf("%s%.*s", count++ == 0 ? "" : ", ", BYTES_ARG(rules_program_family(p, i)->name));
         }
     }
     printf("%s\n", count == 0 ? "nothing" : "");
@@ -103,7 +101,7 @@ static void print_rights(const struct rules_program *p, const struct rules_right
     printf("With read access control on (see `concordat status`):\n\n");
     printf("%-28s  %s\n", "WHO", "READS ALL ROWS AND ACCOUNTS OF");
     for (size_t i = 0; i < s->viewer_count; i++) {
-        printf("%-28.*s  ", TEXT(s->viewers[i].party));
+        printf("%-28.*s  ", BYTES_ARG(s->viewers[i].party));
         print_names(p, s->viewers[i].tables, s->viewers[i].families, true);
     }
     printf("\neach party reads the rows and accounts that name it, in\n  ");

@@ -11,8 +11,6 @@
 #include "crypto/cert.h"
 #include "rules/rules.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 static const struct option OPTIONS[] = {
     {"as", "INSTITUTION", "owner of the CA; signs with its governance key from the profile", false},
     SESSION_OPTIONS,
@@ -94,7 +92,7 @@ static void print_one(const struct institution_shown *of, const struct authority
     char day[16];
     hex_encode(bytes_of(one->fingerprint, 32), fingerprint);
     last_day(one->certificate, day);
-    printf("%-14.*s %.16s  %8llu  ", TEXT(of->name), fingerprint,
+    printf("%-14.*s %.16s  %8llu  ", BYTES_ARG(of->name), fingerprint,
            (unsigned long long)one->added_height);
     if (one->ended_height == 0) {
         printf("until %s\n", day);

@@ -9,8 +9,6 @@
 #include "clients/core/node_table.h"
 #include "rules/rules.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 #define SIGN_OPTIONS                                                                               \
     {"key", "INSTITUTION=FILE", "governance key; default: all governance keys in the profile",     \
      true},                                                                                        \
@@ -113,7 +111,7 @@ static void print_hosts(const struct institutions_reply *r, const struct nodes_r
     }
     for (size_t i = 0; i < r->institution_count && !all; i++) {
         if (is_host(table, r->institutions[i].name)) {
-            printf("%s%.*s", before, TEXT(r->institutions[i].name));
+            printf("%s%.*s", before, BYTES_ARG(r->institutions[i].name));
             before = ", ";
         }
     }
@@ -125,7 +123,7 @@ static void print_table(const struct institutions_reply *r, const struct nodes_r
     printf("%-14s %8s  %s\n", "INSTITUTION", "SINCE", "UNTIL");
     for (size_t i = 0; i < r->institution_count; i++) {
         const struct institution_shown *one = &r->institutions[i];
-        printf("%-14.*s %8llu  ", TEXT(one->name), (unsigned long long)one->joined_height);
+        printf("%-14.*s %8llu  ", BYTES_ARG(one->name), (unsigned long long)one->joined_height);
         if (one->left_height == 0) {
             printf("takes part\n");
         } else {

@@ -8,8 +8,6 @@
 #include "cli/governance/govern.h"
 #include "proto/service.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 static const struct option OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL, false}};
 
 static void print_table(const struct institutions_reply *r, const struct measures_reply *m)
@@ -17,12 +15,12 @@ static void print_table(const struct institutions_reply *r, const struct measure
     printf("%-26s %-18s %8s  %s\n", "SETTING", "VALUE", "SINCE", "WHAT IT IS");
     for (size_t i = 0; i < r->setting_count; i++) {
         const struct setting_shown *one = &r->settings[i];
-        printf("%-26.*s %-18.*s %8llu  %.*s\n", TEXT(one->name), TEXT(one->value),
-               (unsigned long long)one->changed_height, TEXT(one->is));
+        printf("%-26.*s %-18.*s %8llu  %.*s\n", BYTES_ARG(one->name), BYTES_ARG(one->value),
+               (unsigned long long)one->changed_height, BYTES_ARG(one->is));
     }
     printf("\n%-45s %8s\n", "WHAT CONTRACTS COUNT IN", "SINCE");
     for (size_t i = 0; i < m->measure_count; i++) {
-        printf("%-45.*s %8llu\n", TEXT(m->measures[i].line),
+        printf("%-45.*s %8llu\n", BYTES_ARG(m->measures[i].line),
                (unsigned long long)m->measures[i].added_height);
     }
 }

@@ -9,11 +9,10 @@
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
+#include "input/json_access.h"
 #include "proto/timers.h"
 #include "rules/model/civil.h"
 #include "rules/rules.h"
-
-#define TEXT(b) (int)(b).size, (const char *)(b).data
 
 enum { AT_ONCE_MAX = 1000 }; /* timers in one request */
 
@@ -50,7 +49,7 @@ static void print_json(const struct timer_shown *t, const char *due)
                           t->refused ? "refused" : "waiting", "due", due, "legal", day,
                           "scheduled_by", (json_int_t)t->scheduled_position);
     if (t->refused) {
-        json_object_set_new(j, "position", json_integer((json_int_t)t->outcome.position));
+        json_set_int(j, "position", (json_int_t)t->outcome.position);
     }
     if (t->event.size > 0) {
         json_object_set_new(j, "event", show_text(t->event));
@@ -73,16 +72,16 @@ static void print_line(const struct timer_shown *t, const char *due)
     } else {
         printf("waiting  %8s", "");
     }
-    printf("  %-20s  %.*s", due, TEXT(t->contract));
+    printf("  %-20s  %.*s", due, BYTES_ARG(t->contract));
     if (t->event.size == 0) {
         printf("  (concerns others)\n");
         return;
     }
-    printf(".%.*s %.*s\n", TEXT(t->event), TEXT(t->args_json));
+    printf(".%.*s %.*s\n", BYTES_ARG(t->event), BYTES_ARG(t->args_json));
     if (t->refused && o->end == END_FAULT) {
-        printf("%19sfault in line %u: %.*s\n", "", o->line, TEXT(o->kind));
+        printf("%19sfault in line %u: %.*s\n", "", o->line, BYTES_ARG(o->kind));
     } else if (t->refused) {
-        printf("%19sclause %.*s: %.*s\n", "", TEXT(o->clause), TEXT(o->text));
+        printf("%19sclause %.*s: %.*s\n", "", BYTES_ARG(o->clause), BYTES_ARG(o->text));
     }
 }
 

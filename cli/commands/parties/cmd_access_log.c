@@ -7,6 +7,7 @@
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/addresses.h"
+#include "input/json_access.h"
 #include "proto/persons.h"
 
 enum { DEADLINE_S = 3, PAGES_MAX = 4096 }; /* what a node with the largest looks_mib may need */
@@ -19,7 +20,7 @@ static const struct option OPTIONS[] = {
 
 static void take_page(const struct looks_reply *r, json_t *node)
 {
-    json_object_set_new(node, "kept_days", json_integer(r->kept_days));
+    json_set_int(node, "kept_days", r->kept_days);
     json_object_set_new(node, "since",
                         r->since_ns == 0 ? json_null() : show_time_json(r->since_ns));
     json_object_set_new(node, "open_books", json_boolean(r->open_books));
@@ -69,39 +70,32 @@ static err ask_node(struct session *s, const char *name, uint64_t deadline_s, js
     return e;
 }
 
-static const char *text_at(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text == NULL ? "" : text;
-}
-
 static void print_look(const json_t *l)
 {
-    if (strcmp(text_at(l, "kind"), "lost") == 0) {
-        printf("  %.19sZ  notes of about this time were lost\n", text_at(l, "time"));
+    if (strcmp(json_get_text(l, "kind"), "lost") == 0) {
+        printf("  %.19sZ  notes of about this time were lost\n", json_get_text(l, "time"));
         return;
     }
-    printf("  %.19sZ  %-28s %-11s %s%s\n", text_at(l, "time"), text_at(l, "reader"),
-           text_at(l, "kind"), text_at(l, "contract"),
-           json_is_true(json_object_get(l, "everybody")) ? " (of many; yours may be among them)"
-                                                         : "");
+    printf("  %.19sZ  %-28s %-11s %s%s\n", json_get_text(l, "time"), json_get_text(l, "reader"),
+           json_get_text(l, "kind"), json_get_text(l, "contract"),
+           json_get_bool(l, "everybody") ? " (of many; yours may be among them)" : "");
 }
 
 static void print_node(const json_t *node)
 {
     const json_t *looks = json_object_get(node, "looks");
-    const long long days = json_integer_value(json_object_get(node, "kept_days"));
-    const char *since = text_at(node, "since");
-    printf("node %s: ", text_at(node, "node"));
+    const long long days = json_get_int(node, "kept_days");
+    const char *since = json_get_text(node, "since");
+    printf("node %s: ", json_get_text(node, "node"));
     if (json_object_get(node, "error") != NULL) {
-        printf("not known: %s\n", text_at(node, "error"));
+        printf("not known: %s\n", json_get_text(node, "error"));
     } else if (days == 0) {
         printf("keeps no access log\n");
     } else {
         printf("%zu entries%s%.10s; entries are kept for %lld days\n", json_array_size(looks),
                since[0] == '\0' ? "" : " since ", since, days);
     }
-    if (json_is_true(json_object_get(node, "open_books"))) {
+    if (json_get_bool(node, "open_books")) {
         printf("  read access control is off, so institutions' reads are not logged\n");
     }
     for (size_t i = 0; i < json_array_size(looks); i++) {

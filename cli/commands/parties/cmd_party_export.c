@@ -12,6 +12,7 @@
 #include "clients/core/contract_fetch.h"
 #include "clients/core/rows.h"
 #include "crypto/keyfile.h"
+#include "input/json_access.h"
 #include "ledger/state/level.h"
 #include "proto/reason.h"
 #include "rules/model/place.h"
@@ -55,8 +56,7 @@ static void put_line(void *ctx, const char *type, json_t *fields)
     (void)json_dump_callback(line, on_text, &x->text, JSON_COMPACT);
     buf_put_u8(&x->text, '\n');
     json_decref(line);
-    json_object_set_new(x->counts, type,
-                        json_integer(json_integer_value(json_object_get(x->counts, type)) + 1));
+    json_set_int(x->counts, type, json_get_int(x->counts, type) + 1);
 }
 
 static void put_omission(void *ctx, const char *what, const char *text)
@@ -127,8 +127,7 @@ static bool concerns(const json_t *record, const char *party)
     static const char *const ACTIONS[] = {"party_add", "key_add", "key_revoke", "sight_grant",
                                           "name_assign"};
     const json_t *effects = json_object_get(record, "effects");
-    for (size_t i = 0; i < json_array_size(effects); i++) {
-        const json_t *effect = json_array_get(effects, i);
+    JSON_EACH (effect, effects) {
         for (size_t k = 0; k < sizeof ACTIONS / sizeof *ACTIONS; k++) {
             if (part_is(effect, 0, ACTIONS[k]) && part_is(effect, 3, party)) {
                 return true;
@@ -136,9 +135,9 @@ static bool concerns(const json_t *record, const char *party)
         }
     }
     /* An erased record hides its signer; without effects, it was sent because it is her own. */
-    return json_integer_value(json_object_get(record, "relation")) != RELATION_UNRELATED ||
-           strcmp(personal_text(record, "party"), party) == 0 ||
-           (json_is_true(json_object_get(record, "erased")) && json_array_size(effects) == 0);
+    return json_get_int(record, "relation") != RELATION_UNRELATED ||
+           strcmp(json_get_text(record, "party"), party) == 0 ||
+           (json_get_bool(record, "erased") && json_array_size(effects) == 0);
 }
 
 static err put_records(struct exporting *x)
@@ -156,7 +155,7 @@ static err put_records(struct exporting *x)
         json_object_del(record, "relation");
         put_line(x, "record", json_incref(record));
         for (size_t k = 0; k < json_array_size(effects); k++) {
-            take_effect(x, personal_text(record, "contract"), json_array_get(effects, k));
+            take_effect(x, json_get_text(record, "contract"), json_array_get(effects, k));
         }
     }
     json_decref(records);
@@ -373,13 +372,12 @@ static void put_access_log(struct exporting *x)
     json_t *nodes = json_array();
     (void)given_number(g, "deadline", 1, UINT32_MAX, &deadline_s); /* session_open checked it */
     x->log_missing = !access_log_collect(x->s, deadline_s, nodes);
-    for (size_t i = 0; i < json_array_size(nodes); i++) {
-        json_t *node = json_array_get(nodes, i);
+    JSON_EACH (node, nodes) {
         put_line(x, "access_log", json_incref(node));
         if (json_object_get(node, "error") != NULL) {
             put_omission(x, "access_log",
                          arena_printf(&x->s->arena, "The access log of node %s. Retry later.",
-                                      personal_text(node, "node")));
+                                      json_get_text(node, "node")));
         }
     }
     if (given_has(g, "node")) {
@@ -441,8 +439,7 @@ static void print_summary(const struct exporting *x, const char *path)
     }
     printf("Wrote %s:\n", path);
     for (size_t i = 0; i < sizeof TYPES / sizeof *TYPES; i++) {
-        printf("  %-10s %7lld\n", TYPES[i],
-               json_integer_value(json_object_get(x->counts, TYPES[i])));
+        printf("  %-10s %7lld\n", TYPES[i], json_get_int(x->counts, TYPES[i]));
     }
     puts("Not included:");
     for (size_t i = 0; i < json_array_size(x->omissions); i++) {

@@ -10,8 +10,6 @@
 #include "proto/persons.h"
 #include "rules/model/civil.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 static json_t *time_json(uint64_t unix_ns)
 {
     return unix_ns == 0 ? NULL : show_time_json(unix_ns);
@@ -59,8 +57,8 @@ static void print_keys(struct arena *a, const struct keys_reply *r)
     for (const struct held_key *k = r->keys; k < r->keys + r->key_count; k++) {
         char text[SIGN_PUBLIC_TEXT_SIZE];
         sign_public_print(k->public_key, text);
-        printf("%-52s  %-10.*s  %-10.*s  %-20s  %s\n", text, TEXT(or_dash(k->purpose)),
-               TEXT(or_dash(k->label)), time_text(a, k->added_ns, "genesis"),
+        printf("%-52s  %-10.*s  %-10.*s  %-20s  %s\n", text, BYTES_ARG(or_dash(k->purpose)),
+               BYTES_ARG(or_dash(k->label)), time_text(a, k->added_ns, "genesis"),
                time_text(a, k->expires_ns, "never"));
     }
 }
@@ -126,11 +124,12 @@ static void print_party(const struct registered_party *p, bool json)
                                  keys_json(p->keys, p->key_count)));
         return;
     }
-    printf("%-32.*s %-14.*s %s", TEXT(p->name), TEXT(p->institution), p->key_count ? "" : "none");
+    printf("%-32.*s %-14.*s %s", BYTES_ARG(p->name), BYTES_ARG(p->institution),
+           p->key_count ? "" : "none");
     for (size_t i = 0; i < p->key_count; i++) {
         const struct bytes purpose = p->keys[i].purpose;
         printf("%s%.*s", i > 0 ? ", " : "",
-               TEXT(purpose.size > 0 ? purpose : bytes_text("no purpose")));
+               BYTES_ARG(purpose.size > 0 ? purpose : bytes_text("no purpose")));
     }
     putchar('\n');
 }

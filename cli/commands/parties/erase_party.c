@@ -7,6 +7,7 @@
 #include "base/hex.h"
 #include "cli/commands/parties/erase.h"
 #include "cli/commands/records/personal_data.h"
+#include "input/json_access.h"
 #include "ledger/state/level.h"
 #include "rules/model/num.h"
 
@@ -35,22 +36,17 @@ struct erasure_plan {
     bool begun, ended;
 };
 
-static json_int_t number_at(const json_t *object, const char *key)
-{
-    return json_integer_value(json_object_get(object, key));
-}
-
 /* `record` has a position, a contract and an action. */
 static void report(struct erasure_plan *p, enum group_id group, const json_t *record)
 {
     json_t *kinds = json_object_get(p->kinds, GROUPS[group].key);
     json_t *kind =
-        json_sprintf("%s %s", personal_text(record, "contract"), personal_text(record, "action"));
+        json_sprintf("%s %s", json_get_text(record, "contract"), json_get_text(record, "action"));
     const char *key = json_string_value(kind);
-    json_object_set_new(kinds, key, json_integer(number_at(kinds, key) + 1));
+    json_set_int(kinds, key, json_get_int(kinds, key) + 1);
     json_decref(kind);
     json_array_append_new(json_object_get(p->report, GROUPS[group].key),
-                          json_integer(number_at(record, "position")));
+                          json_integer(json_get_int(record, "position")));
 }
 
 static err check_header(const struct erasure_plan *p, const json_t *line)
@@ -58,13 +54,13 @@ static err check_header(const struct erasure_plan *p, const json_t *line)
     struct session *s = p->s;
     char id[(2 * sizeof s->profile.ledger_id) + 1];
     hex_encode(bytes_of(s->profile.ledger_id, sizeof s->profile.ledger_id), id);
-    if (number_at(line, "format") != PERSONAL_EXPORT_FORMAT) {
+    if (json_get_int(line, "format") != PERSONAL_EXPORT_FORMAT) {
         return err_fail(&s->why, ERR_INVALID, "not a file of `concordat party export`");
     }
-    if (strcmp(personal_text(line, "ledger_id"), id) != 0) {
+    if (strcmp(json_get_text(line, "ledger_id"), id) != 0) {
         return err_fail(&s->why, ERR_INVALID, "an export of another ledger; check --profile");
     }
-    return strcmp(personal_text(line, "party"), p->party) == 0
+    return strcmp(json_get_text(line, "party"), p->party) == 0
                ? err_ok()
                : err_fail(&s->why, ERR_INVALID, "not the export of %s", p->party);
 }
@@ -78,24 +74,24 @@ static err take_line(struct erasure_plan *p, const json_t *line)
     if (!json_is_object(line)) {
         return err_fail(&p->s->why, ERR_INVALID, "not a JSON object; export the data again");
     }
-    p->ended = strcmp(personal_text(line, "type"), "end") == 0;
-    if (strcmp(personal_text(line, "type"), "record") != 0) {
+    p->ended = strcmp(json_get_text(line, "type"), "end") == 0;
+    if (strcmp(json_get_text(line, "type"), "record") != 0) {
         return err_ok();
     }
-    const json_int_t position = number_at(line, "position");
-    const char *hash = personal_text(line, "request_hash");
+    const json_int_t position = json_get_int(line, "position");
+    const char *hash = json_get_text(line, "request_hash");
     const json_t *previous = json_array_get(p->requests, json_array_size(p->requests) - 1);
     if (position <= p->last) {
         return err_fail(&p->s->why, ERR_INVALID, "records out of order; export the data again");
     }
     p->last = position;
-    if (strcmp(personal_text(line, "kind"), "event") != 0) {
+    if (strcmp(json_get_text(line, "kind"), "event") != 0) {
         report(p, PERMANENT, line);
-    } else if (previous == NULL || strcmp(personal_text(previous, "request_hash"), hash) != 0) {
+    } else if (previous == NULL || strcmp(json_get_text(previous, "request_hash"), hash) != 0) {
         json_array_append_new(p->requests,
                               json_pack("{sI ss ss ss}", "position", position, "request_hash", hash,
-                                        "contract", personal_text(line, "contract"), "action",
-                                        personal_text(line, "action")));
+                                        "contract", json_get_text(line, "contract"), "action",
+                                        json_get_text(line, "action")));
     }
     return err_ok();
 }
@@ -131,7 +127,7 @@ static err mark_kept(struct erasure_plan *p, const char *text)
     int64_t position = 0;
     const bool valid = num_int_parse(bytes_text(text), &position) == NUM_OK;
     for (size_t i = 0; valid && i < json_array_size(p->requests); i++) {
-        if (number_at(json_array_get(p->requests, i), "position") == position) {
+        if (json_get_int(json_array_get(p->requests, i), "position") == position) {
             json_object_set_new(json_array_get(p->requests, i), "keep", json_true());
             return err_ok();
         }
@@ -142,7 +138,7 @@ static err mark_kept(struct erasure_plan *p, const char *text)
 
 static enum group_id group_of(const json_t *request, bool erase_shared)
 {
-    const json_int_t relation = number_at(request, "relation");
+    const json_int_t relation = json_get_int(request, "relation");
     if (relation != RELATION_OWN && relation != RELATION_JOINT && relation != RELATION_SHARED) {
         return relation == RELATION_ERASED ? ERASED : UNRELATED;
     }
@@ -165,16 +161,15 @@ static err choose(struct erasure_plan *p, struct erase_list *list)
     TRY(personal_classify(p->s, p->party, true, p->requests));
     const size_t count_max = level < LEVEL_3 ? 1 : ERASURES_A_LIST_MAX;
     list->count = 0;
-    for (size_t i = 0; i < json_array_size(p->requests); i++) {
-        const json_t *request = json_array_get(p->requests, i);
-        const json_int_t position = number_at(request, "position");
+    JSON_EACH (request, p->requests) {
+        const json_int_t position = json_get_int(request, "position");
         enum group_id group = group_of(request, given_has(g, "shared"));
         group = group == PROPOSED && list->count == count_max ? LATER : group;
         report(p, group, request);
         if (group == PROPOSED) {
             list->positions[list->count++] = (uint64_t)position;
         }
-        if (group == PROPOSED && number_at(request, "relation") != RELATION_OWN) {
+        if (group == PROPOSED && json_get_int(request, "relation") != RELATION_OWN) {
             report(p, JOINT, request);
         }
     }

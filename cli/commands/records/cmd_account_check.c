@@ -9,8 +9,6 @@
 #include "cli/common/show.h"
 #include "rules/model/num.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 static const struct option OPTIONS[] = {LOCAL_OPTION, SESSION_OPTIONS, {NULL, NULL, NULL, false}};
 
 static json_t *line_json(const struct trial_balance_line *t)
@@ -73,8 +71,8 @@ static err add_total(struct trial *t, const struct trial_balance_line *l)
     struct total one = {.sum = l->sum_quanta, .filtered = l->filtered};
     one.scale = l->debit_quanta != 0 ? scale_of(l->debit, l->debit_quanta)
                                      : scale_of(l->credit, l->credit_quanta);
-    snprintf(one.contract, sizeof one.contract, "%.*s", TEXT(l->contract));
-    snprintf(one.measure, sizeof one.measure, "%.*s", TEXT(l->measure));
+    snprintf(one.contract, sizeof one.contract, "%.*s", BYTES_ARG(l->contract));
+    snprintf(one.measure, sizeof one.measure, "%.*s", BYTES_ARG(l->measure));
     for (size_t i = 0; i < t->total_count; i++) {
         struct total *have = &t->totals[i];
         if (strcmp(have->contract, one.contract) == 0 && strcmp(have->measure, one.measure) == 0) {
@@ -107,8 +105,9 @@ static err trial_page(struct trial *t, bool *ret_more)
         TRY(add_total(t, l));
         json_array_append_new(t->lines, show_filtered(line_json(l), l->filtered));
         if (!s->given->json) {
-            printf("%-24.*s %-14.*s %9llu %20.*s %20.*s\n", TEXT(l->contract), TEXT(l->family),
-                   (unsigned long long)l->accounts, TEXT(l->debit), TEXT(l->credit));
+            printf("%-24.*s %-14.*s %9llu %20.*s %20.*s\n", BYTES_ARG(l->contract),
+                   BYTES_ARG(l->family), (unsigned long long)l->accounts, BYTES_ARG(l->debit),
+                   BYTES_ARG(l->credit));
         }
     }
     t->filtered = t->filtered || r->filtered;

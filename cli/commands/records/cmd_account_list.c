@@ -6,8 +6,6 @@
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 
-#define TEXT(b) (int)(b).size, (const char *)(b).data
-
 static const struct option OPTIONS[] = {
     {"negative", NULL, "only accounts below zero, such as those who owe", false},
     {"positive", NULL, "only accounts above zero", false},
@@ -27,7 +25,7 @@ static void print_account(const struct given *g, const struct accounts_reply *pa
                           const struct listed_account *one)
 {
     if (!g->json) {
-        printf("%-44.*s %20.*s %9llu\n", TEXT(one->place), TEXT(one->amount),
+        printf("%-44.*s %20.*s %9llu\n", BYTES_ARG(one->place), BYTES_ARG(one->amount),
                (unsigned long long)one->postings);
         return;
     }

@@ -2,12 +2,7 @@
 
 #include "base/hex.h"
 #include "cli/common/query_options.h"
-
-const char *personal_text(const json_t *object, const char *key)
-{
-    const char *text = json_string_value(json_object_get(object, key));
-    return text == NULL ? "" : text;
-}
+#include "input/json_access.h"
 
 static err classify_page(struct session *s, struct classify_request q, json_t *records, size_t from)
 {
@@ -21,7 +16,7 @@ static err classify_page(struct session *s, struct classify_request q, json_t *r
         struct record_ref *ref = &refs[q.record_count++];
         ref->position = (uint64_t)json_integer_value(position);
         if (!json_is_integer(position) ||
-            failed(hex_decode(bytes_text(personal_text(record, "request_hash")), ref->request_hash,
+            failed(hex_decode(bytes_text(json_get_text(record, "request_hash")), ref->request_hash,
                               sizeof ref->request_hash))) {
             return err_fail(&s->why, ERR_INVALID, "a record has no valid position or request_hash");
         }
@@ -33,8 +28,7 @@ static err classify_page(struct session *s, struct classify_request q, json_t *r
         return err_fail(&s->why, ERR_CORRUPT, "the node did not classify all records");
     }
     for (size_t i = 0; i < r->relation_count; i++) {
-        json_object_set_new(json_array_get(records, from + i), "relation",
-                            json_integer(r->relations[i]));
+        json_set_int(json_array_get(records, from + i), "relation", r->relations[i]);
     }
     return err_ok();
 }

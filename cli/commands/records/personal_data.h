@@ -25,9 +25,6 @@ bool access_log_collect(struct session *s, uint64_t deadline_s, json_t *nodes);
 /* A line of `statement show --json`. */
 json_t *posting_json(const struct posting *p);
 
-/* A member of an object; "" if it is not a string. */
-const char *personal_text(const json_t *object, const char *key);
-
 /* Selects a node that classifies records and shows their requests. UNSUPPORTED: there is none. */
 err personal_find_node(struct session *s) ERR_MUST_USE;
 

@@ -6,6 +6,7 @@
 #include "base/limits.h"
 #include "cli/common/show.h"
 #include "input/csv_cell.h"
+#include "input/json_access.h"
 #include "rules/model/program.h"
 
 /* `posting` counts within a record. With `position`, it tells equal postings apart. */
@@ -90,8 +91,7 @@ void posting_list_print(const struct watch_entry *entry, bool json, struct arena
 {
     json_t *effects = show_parsed(entry->effects);
     json_int_t count = 0;
-    for (size_t i = 0; i < json_array_size(effects); i++) {
-        const json_t *effect = json_array_get(effects, i);
+    JSON_EACH (effect, effects) {
         const char *kind = text_of(json_array_get(effect, EFFECT_KIND), scratch);
         const bool issue = strcmp(kind, "issue") == 0;
         const bool retire = strcmp(kind, "retire") == 0;

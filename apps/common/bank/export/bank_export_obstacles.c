@@ -3,6 +3,7 @@
 #include "apps/common/bank/orders/bank_rejections.h"
 #include "apps/common/bank/statements/bank_kept.h"
 #include "input/figures.h"
+#include "input/json_access.h"
 
 static struct bank_obstacle on_hold(struct bank_tables *b, const struct match_order *hold,
                                     const char *holder)
@@ -85,7 +86,7 @@ static void add_unbooked(struct bank_export *x, const struct folder *folder, jso
 
 static const char *paid_unbooked(const struct bank_export *x, const struct match_order *o)
 {
-    return json_string_value(json_object_get(x->paid_unbooked, o->holder));
+    return json_get_text_or_null(x->paid_unbooked, o->holder);
 }
 
 void bank_export_find_paid_unbooked(struct bank_export *x)
@@ -99,7 +100,7 @@ void bank_export_find_paid_unbooked(struct bank_export *x)
     }
     for (const struct match_order *o = b->orders; o < end; o++) {
         if (o->state == MATCH_WITHDRAWN && json_object_get(ids, o->id) != NULL) {
-            json_object_set_new(x->paid_unbooked, o->holder, json_string(o->id));
+            json_set_text(x->paid_unbooked, o->holder, o->id);
         }
     }
     json_decref(ids);
@@ -137,7 +138,7 @@ err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_ba
                                 paid_unbooked(x, o), o->holder)};
         return err_ok();
     }
-    const char *revived = json_string_value(json_object_get(x->revived, o->who));
+    const char *revived = json_get_text_or_null(x->revived, o->who);
     if (revived != NULL) {
         *ret = (struct bank_obstacle){
             .cause = "accepted",

@@ -3,6 +3,7 @@
 
 #include "apps/common/bank/export/bank_export_run.h"
 #include "apps/formats/text/name_list.h"
+#include "input/json_access.h"
 
 void bank_export_leave(struct bank_export *x, const char *who, bool collects, int64_t cents,
                        struct bank_obstacle obstacle)
@@ -31,7 +32,7 @@ static err describe_order(struct bank_export *x, const struct bank_tables_batch 
         return err_ok();
     }
     if (strcmp(listed->iban, account->iban) != 0) {
-        json_object_set_new(order, "current_iban", json_string(listed->iban));
+        json_set_text(order, "current_iban", listed->iban);
         return err_ok();
     }
     holders_warn_of_lost_text(&b->holders, listed->party);
@@ -42,7 +43,7 @@ static err describe_order(struct bank_export *x, const struct bank_tables_batch 
     /* A new order is checked before it is recorded; this hold became known later. */
     if (past.hold != NULL && !(issued != NULL && issued->released) &&
         !bank_export_names(&x->options->release, o)) {
-        json_object_set_new(order, "return_code", json_string(past.hold->return_code));
+        json_set_text(order, "return_code", past.hold->return_code);
     }
     return err_ok();
 }
@@ -98,10 +99,9 @@ static const char *parties_with(const json_t *batch, const char *key, struct are
 {
     const json_t *orders = json_object_get(batch, "orders");
     struct name_list names = {0};
-    for (size_t i = 0; i < json_array_size(orders); i++) {
-        const json_t *order = json_array_get(orders, i);
+    JSON_EACH (order, orders) {
         if (json_object_get(order, key) != NULL) {
-            name_list_add(&names, json_string_value(json_object_get(order, "who")), a);
+            name_list_add(&names, json_get_text_or_null(order, "who"), a);
         }
     }
     return names.count == 0 ? NULL : name_list_text(&names, a);
@@ -109,14 +109,13 @@ static const char *parties_with(const json_t *batch, const char *key, struct are
 
 static void warn_of_holds(const json_t *batches, struct arena *a)
 {
-    for (size_t i = 0; i < json_array_size(batches); i++) {
-        const json_t *batch = json_array_get(batches, i);
+    JSON_EACH (batch, batches) {
         const char *held = parties_with(batch, "return_code", a);
         if (held != NULL) {
             complain(EXIT_DONE,
                      "warning: %s has an order for %s, now on hold; withdraw it unless the bank "
                      "has the file",
-                     json_string_value(json_object_get(batch, "batch")), held);
+                     json_get_text_or_null(batch, "batch"), held);
         }
     }
 }
@@ -126,12 +125,11 @@ void bank_export_warn_accounts(const struct bank_export *x)
     struct bank_tables *b = x->tables;
     warn_of_holds(x->report->batches, &b->arena);
     warn_of_holds(x->report->open, &b->arena);
-    for (size_t i = 0; i < json_array_size(x->report->batches); i++) {
-        const json_t *batch = json_array_get(x->report->batches, i);
-        const char *name = json_string_value(json_object_get(batch, "batch"));
+    JSON_EACH (batch, x->report->batches) {
+        const char *name = json_get_text_or_null(batch, "batch");
         const char *changed = parties_with(batch, "previous_iban", &b->arena);
         const char *outdated = parties_with(batch, "current_iban", &b->arena);
-        const char *upload_from = json_string_value(json_object_get(batch, "upload_from"));
+        const char *upload_from = json_get_text_or_null(batch, "upload_from");
         if (upload_from != NULL && !x->options->json) {
             complain(EXIT_DONE,
                      "upload %s on %s or later, unless your bank takes direct debits more than %d "

@@ -4,6 +4,7 @@
 #include "base/limits.h"
 #include "base/progress.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 
 err bank_export_try(struct bank_tables *b, struct state_cache *mirror,
                     struct bank_tables_event event, struct arena *a, struct rules_out *ret)
@@ -109,8 +110,8 @@ static err take_emit(struct bank_export *x, bool collects, const struct rules_em
         return err_ok();
     }
     json_t *fields = json_loadb((const char *)emit->json.data, emit->json.size, 0, NULL);
-    const char *who = json_string_value(json_object_get(fields, "who"));
-    const char *cause = json_string_value(json_object_get(fields, "why"));
+    const char *who = json_get_text_or_null(fields, "who");
+    const char *cause = json_get_text_or_null(fields, "why");
     int64_t cents = 0;
     const bool fits = who != NULL && bank_tables_cents(json_object_get(fields, "amount"), &cents) &&
                       (!waits || cause != NULL);

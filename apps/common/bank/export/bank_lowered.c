@@ -11,6 +11,7 @@
 #include "apps/common/bank/statements/bank_excess.h"
 #include "base/limits.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 #include "proto/service.h"
 #include "rules/model/place.h"
 
@@ -35,16 +36,11 @@ static const char *key_text(struct bank_tables *b, const json_t *key, size_t pla
                : arena_printf(&b->arena, "%lld", (long long)json_integer_value(part));
 }
 
-static int64_t cents_at(const json_t *by_claim, const char *id)
-{
-    return json_integer_value(json_object_get(by_claim, id));
-}
-
 static void add_cents(json_t *by_claim, const char *id, const json_t *amount)
 {
     int64_t cents = 0;
     if (bank_tables_cents(amount, &cents) && cents != 0) {
-        json_object_set_new(by_claim, id, json_integer(cents_at(by_claim, id) + cents));
+        json_set_int(by_claim, id, json_get_int(by_claim, id) + cents);
     }
 }
 
@@ -87,21 +83,20 @@ static err take_carried(struct bank_tables *b, void *ctx, const json_t *key, con
 static err take_open(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     const struct lowered *l = ctx;
-    json_object_set_new(
-        l->open, key_text(b, key, 0),
-        json_sprintf("%lld", (long long)json_integer_value(json_object_get(row, "no"))));
+    json_object_set_new(l->open, key_text(b, key, 0),
+                        json_sprintf("%lld", (long long)json_get_int(row, "no")));
     return err_ok();
 }
 
 static err take_credit(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     const struct lowered *l = ctx;
-    const char *who = json_string_value(json_object_get(l->payees, key_text(b, key, 0)));
+    const char *who = json_get_text_or_null(l->payees, key_text(b, key, 0));
     if (who == NULL) {
         return err_ok();
     }
     const char *id = key_text(b, key, 1);
-    const char *from = json_string_value(json_object_get(row, "from"));
+    const char *from = json_get_text_or_null(row, "from");
     add_cents(json_object_get(l->credits, who), id, json_object_get(row, "amount"));
     if (l->withholds_from == NULL ||
         (l->has_earlier && from != NULL && strcmp(from, l->withholds_from) < 0)) {
@@ -128,8 +123,7 @@ static void take_stopped(struct bank_tables *b, const struct listed_account *acc
     struct rules_place place;
     if (account->quanta != 0 && rules_place_read(account->place, &b->arena, &place) &&
         place.count == 1) {
-        json_object_set_new(ret, arena_text(&b->arena, place.keys[0]),
-                            json_integer(account->quanta));
+        json_set_int(ret, arena_text(&b->arena, place.keys[0]), account->quanta);
     }
 }
 
@@ -163,8 +157,7 @@ static err subtract_stopped(struct lowered *l)
     for (void *at = json_object_iter(stopped); at != NULL;
          at = json_object_iter_next(stopped, at)) {
         const char *id = json_object_iter_key(at);
-        json_object_set_new(l->excess, id,
-                            json_integer(cents_at(l->excess, id) - cents_at(stopped, id)));
+        json_set_int(l->excess, id, json_get_int(l->excess, id) - json_get_int(stopped, id));
     }
     json_decref(stopped);
     return e;
@@ -181,7 +174,7 @@ err bank_lowered_list_stopped(struct bank_tables *b, json_t *ret)
          at = json_object_iter_next(stopped, at)) {
         const char *id = json_object_iter_key(at);
         json_array_append_new(ret, json_pack("{s:s,s:s}", "claim", id, "amount",
-                                             bank_tables_amount(b, cents_at(stopped, id))));
+                                             bank_tables_amount(b, json_get_int(stopped, id))));
     }
     json_decref(stopped);
     return err_is(e, ERR_DENIED) ? err_ok() : e;
@@ -231,7 +224,7 @@ static void add_payouts(struct lowered *l, const char *who, bool is_wanted)
     json_object_set_new(l->credits, who, json_object());
     for (size_t i = 0; i < json_array_size(payouts); i++) {
         const char *no = json_string_value(json_array_get(payouts, i));
-        json_object_set_new(l->payees, no, json_string(who));
+        json_set_text(l->payees, no, who);
         if (json_object_get(l->carried, no) != NULL) {
             json_array_extend(payouts, json_object_get(l->carried, no));
         }
@@ -269,9 +262,9 @@ static bool check_caregiver(struct lowered *l, const char *who)
          at = json_object_iter_next(credits, at)) {
         const char *id = json_object_iter_key(at);
         const bool is_earlier = json_object_get(l->earlier, id) != NULL;
-        const int64_t waiting = cents_at(credits, id);
+        const int64_t waiting = json_get_int(credits, id);
         const int64_t excess =
-            cents_at(l->excess, id) + (is_earlier ? cents_at(l->flagged, id) : 0);
+            json_get_int(l->excess, id) + (is_earlier ? json_get_int(l->flagged, id) : 0);
         has_earlier |= is_earlier && waiting > 0;
         if (waiting > 0 && excess > 0) {
             complain(EXIT_DONE,
@@ -409,16 +402,14 @@ err bank_lowered_warn_ordered(const struct bank_export *x)
 {
     json_t *orders = json_array();
     const err e = bank_lowered_list_ordered(x->tables, x->report->batches, orders);
-    for (size_t i = 0; i < json_array_size(orders); i++) {
-        const json_t *one = json_array_get(orders, i);
-        const char *batch = json_string_value(json_object_get(one, "batch"));
-        const char *who = json_string_value(json_object_get(one, "who"));
+    JSON_EACH (one, orders) {
+        const char *batch = json_get_text_or_null(one, "batch");
+        const char *who = json_get_text_or_null(one, "who");
         complain(EXIT_DONE,
                  "warning: %s transfers %s to %s, and officers have since found a part of that too "
                  "much; unless the bank has the file and cannot stop it, run `concordat bank "
                  "withdraw %s %s %s` and export again",
-                 batch, json_string_value(json_object_get(one, "amount")), who, x->tables->law.name,
-                 batch, who);
+                 batch, json_get_text_or_null(one, "amount"), who, x->tables->law.name, batch, who);
     }
     json_decref(orders);
     return e;

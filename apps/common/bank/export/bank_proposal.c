@@ -7,6 +7,7 @@
 #include "clients/core/rows.h"
 #include "clients/core/state_cache.h"
 #include "input/figures.h"
+#include "input/json_access.h"
 
 enum {
     NOTICE_DAYS = 14, /* SEPA's default for telling a debtor, if no document has */
@@ -90,7 +91,7 @@ static err day_of_instalments(struct bank_export *x, bool (*holds)(const struct 
 /* Nobody need act on an amount that waits by rule, or on a debtor who pays by transfer. */
 static bool is_blocked(const json_t *left, bool collects)
 {
-    const char *cause = json_string_value(json_object_get(left, "cause"));
+    const char *cause = json_get_text_or_null(left, "cause");
     const bool pays_by_transfer =
         collects && (strcmp(cause, "no_iban") == 0 || strcmp(cause, "no_mandate") == 0 ||
                      strcmp(cause, "mandate_later") == 0);

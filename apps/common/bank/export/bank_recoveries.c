@@ -11,6 +11,7 @@
 #include "base/require.h"
 #include "cli/common/profile_options.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 enum { OTHER_ARENA_MAX = 1 << 30 };
@@ -207,7 +208,7 @@ static err note_taken(struct bank_tables *b, void *ctx, const json_t *key, const
 {
     struct bank_recoveries *r = ctx;
     json_object_set_new(r->taken, take_number(r, b, key),
-                        json_boolean(json_is_true(json_object_get(row, "undone"))));
+                        json_boolean(json_get_bool(row, "undone")));
     return err_ok();
 }
 
@@ -273,8 +274,7 @@ static void take_small_debt(const struct rules_emit *emit, json_t *debts)
 {
     if (bytes_equal(emit->name, bytes_text("order_waits"))) {
         json_t *fields = json_loadb((const char *)emit->json.data, emit->json.size, 0, NULL);
-        json_object_set_new(debts, json_string_value(json_object_get(fields, "who")),
-                            json_integer(cents_in(emit->json)));
+        json_set_int(debts, json_get_text_or_null(fields, "who"), cents_in(emit->json));
         json_decref(fields);
     }
 }
@@ -299,7 +299,7 @@ static err try_debits(struct bank_export *x, struct state_cache *mirror, json_t 
         struct match_order debit;
         TRY(bank_export_tried_item(recovery, &out.rows[i], a, &debit));
         if (debit.who != NULL) {
-            json_object_set_new(debts, debit.who, json_integer(debit.cents));
+            json_set_int(debts, debit.who, debit.cents);
         }
     }
     for (size_t i = 0; i < out.emit_count; i++) {
@@ -388,8 +388,7 @@ static err note_overpaid(struct bank_tables *b, void *ctx, const json_t *key, co
     const struct excesses *all = ctx;
     int64_t cents = 0;
     if (bank_tables_cents(json_object_get(row, "amount"), &cents)) {
-        json_object_set_new(all->overpaid, json_string_value(json_array_get(key, 0)),
-                            json_integer(cents));
+        json_set_int(all->overpaid, json_string_value(json_array_get(key, 0)), cents);
     }
     return err_ok();
 }
@@ -397,7 +396,7 @@ static err note_overpaid(struct bank_tables *b, void *ctx, const json_t *key, co
 static err plan_lowering(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
     const struct excesses *all = ctx;
-    const char *claim = json_string_value(json_object_get(row, "matter"));
+    const char *claim = json_get_text_or_null(row, "matter");
     const json_t *overpaid = claim == NULL ? NULL : json_object_get(all->overpaid, claim);
     const char *debtor = "";
     const char *ref = "";
@@ -556,7 +555,7 @@ err bank_recoveries_send(struct bank_export *x)
 
 struct bank_obstacle bank_recoveries_obstacle(const struct bank_recoveries *r, const char *who)
 {
-    const char *why = json_string_value(json_object_get(r->unfinished, who));
+    const char *why = json_get_text_or_null(r->unfinished, who);
     return (struct bank_obstacle){.cause = why == NULL ? NULL : "set_off", .why = why};
 }
 

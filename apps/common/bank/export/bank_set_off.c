@@ -4,6 +4,7 @@
 
 #include "apps/common/bank/export/bank_export_run.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 
 enum { KEY_BYTES_MAX = 1024 };
 
@@ -12,7 +13,7 @@ void bank_set_off_note(struct bank_export *x, const char *who, int64_t cents)
     const struct match_order party = {.who = who, .holder = who};
     if (!bank_export_names(&x->options->except, &party)) {
         /* The trials of both directions see the same state, and so report the same. */
-        json_object_set_new(x->set_offs, who, json_integer(cents));
+        json_set_int(x->set_offs, who, cents);
     }
 }
 
@@ -108,11 +109,10 @@ static err limit_to_rest(struct bank_export *x, const json_t *payer, int64_t *ce
 {
     struct bank_tables *b = x->tables;
     int64_t taken = 0;
-    for (size_t i = 0; i < json_array_size(x->report->set_off); i++) {
-        const json_t *one = json_array_get(x->report->set_off, i);
+    JSON_EACH (one, x->report->set_off) {
         if (json_equal(json_object_get(one, "payer"), payer)) {
-            const char *who = json_string_value(json_object_get(one, "who"));
-            taken += json_integer_value(json_object_get(x->set_offs, who));
+            const char *who = json_get_text_or_null(one, "who");
+            taken += json_get_int(x->set_offs, who);
         }
     }
     if (taken == 0) {
@@ -143,14 +143,14 @@ err bank_set_off_follow_payers(struct bank_export *x)
     for (size_t i = json_array_size(x->report->left); i > 0; i--) {
         json_t *one = json_array_get(x->report->left, i - 1);
         int64_t cents = 0;
-        if (strcmp(json_string_value(json_object_get(one, "cause")), "withheld") != 0 ||
+        if (strcmp(json_get_text_or_null(one, "cause"), "withheld") != 0 ||
             !bank_tables_cents(json_object_get(one, "amount"), &cents)) {
             continue;
         }
         TRY(add_payer(b, one));
         TRY(limit_to_rest(x, json_object_get(one, "payer"), &cents));
         if (cents > 0) {
-            json_object_set_new(one, "amount", json_string(bank_tables_amount(b, cents)));
+            json_set_text(one, "amount", bank_tables_amount(b, cents));
             json_object_del(one, "payer");
         } else {
             json_array_remove(x->report->left, i - 1);

@@ -7,6 +7,7 @@
 #include "apps/common/bank/orders/bank_returns.h"
 #include "apps/common/bank/tables/bank_obstacle.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 struct failure {
@@ -185,7 +186,7 @@ static err take_trial(struct search *s, bool collects, const struct rules_out *o
         int64_t cents = 0;
         if (bytes_equal(one->name, bytes_text("order_waits")) &&
             bank_tables_cents(json_object_get(fields, "amount"), &cents)) {
-            add_due(s, json_string_value(json_object_get(fields, "who")), collects, cents);
+            add_due(s, json_get_text_or_null(fields, "who"), collects, cents);
         }
         json_decref(fields);
     }
@@ -285,29 +286,28 @@ static err list_failures(struct search *s, json_t *list)
 
 /* ---- holds ---- */
 
-static const char *field(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
-
 /* The history reads the orders again, and their files; most reasons need neither. */
 static err mark_hold(struct bank_tables *b, struct archive *archive, struct bank_history *history,
                      json_t *one)
 {
-    const struct bank_tables_batch next = {.collects = strcmp(field(one, "way"), "collect") == 0,
-                                           .due = INT32_MAX,
-                                           .made_s = BANK_NOT_ORDERED};
-    const struct sepa_holder *account = holders_find(&b->holders, field(one, "holder"));
+    const struct bank_tables_batch next = {
+        .collects = strcmp(json_get_text_or_null(one, "way"), "collect") == 0,
+        .due = INT32_MAX,
+        .made_s = BANK_NOT_ORDERED};
+    const struct sepa_holder *account =
+        holders_find(&b->holders, json_get_text_or_null(one, "holder"));
     struct bank_past past = {0};
-    if (account != NULL && sepa_hold_of(field(one, "return_code")) != SEPA_HOLD_NONE) {
+    if (account != NULL &&
+        sepa_hold_of(json_get_text_or_null(one, "return_code")) != SEPA_HOLD_NONE) {
         TRY(history->tables == NULL ? bank_history_read(b, archive, history) : err_ok());
         TRY(bank_history_of(history, account, &next, &past));
     }
     json_object_set_new(one, "held", json_boolean(past.hold != NULL));
-    const struct bank_obstacle obstacle =
-        bank_obstacle_to_order(b, &next, &(struct match_order){.holder = field(one, "holder")});
+    const struct bank_obstacle obstacle = bank_obstacle_to_order(
+        b, &next, &(struct match_order){.holder = json_get_text_or_null(one, "holder")});
     if (obstacle.cause != NULL) {
-        json_object_set_new(one, "obstacle", bank_obstacle_json(field(one, "who"), obstacle));
+        json_object_set_new(one, "obstacle",
+                            bank_obstacle_json(json_get_text_or_null(one, "who"), obstacle));
     }
     return err_ok();
 }

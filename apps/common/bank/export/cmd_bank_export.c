@@ -8,6 +8,7 @@
 #include "apps/common/bank/tables/bank_due.h"
 #include "apps/common/bank/tables/bank_options.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 enum { TRANSFERRING_NAMED_MAX = 10 };
 
@@ -101,30 +102,24 @@ static bool take_options(const struct given *g, struct bank_export_options *x)
 
 /* ---- the report ---- */
 
-static const char *field(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-    return text == NULL ? "" : text;
-}
-
 static void print_batch(const json_t *batch, const char *name, const char *remark)
 {
     size_t count = json_array_size(json_object_get(batch, "orders"));
     printf("%s: %zu %s%s over %s, due %s%s\n", name, count,
-           strcmp(field(batch, "way"), "pay") == 0 ? "transfer" : "direct debit",
-           count == 1 ? "" : "s", field(batch, "sum"), field(batch, "due"), remark);
+           strcmp(json_get_text(batch, "way"), "pay") == 0 ? "transfer" : "direct debit",
+           count == 1 ? "" : "s", json_get_text(batch, "sum"), json_get_text(batch, "due"), remark);
 }
 
 static void print_order(const json_t *order)
 {
     const json_t *shared = json_object_get(order, "shared_with");
-    printf("  %-24s %16s  %-27s  %s\n", field(order, "who"), field(order, "amount"),
-           field(order, "name"), field(order, "iban"));
+    printf("  %-24s %16s  %-27s  %s\n", json_get_text(order, "who"), json_get_text(order, "amount"),
+           json_get_text(order, "name"), json_get_text(order, "iban"));
     if (json_object_get(order, "previous_iban") != NULL) {
-        printf("    changed account; it was %s\n", field(order, "previous_iban"));
+        printf("    changed account; it was %s\n", json_get_text(order, "previous_iban"));
     }
     if (json_object_get(order, "current_iban") != NULL) {
-        printf("    former account; the list now has %s\n", field(order, "current_iban"));
+        printf("    former account; the list now has %s\n", json_get_text(order, "current_iban"));
     }
     for (size_t i = 0; i < json_array_size(shared); i++) {
         printf("    same account as %s\n", json_string_value(json_array_get(shared, i)));
@@ -136,15 +131,14 @@ static const char *remark_on_open(const json_t *batch)
     if (json_object_get(batch, "blocked") != NULL) {
         return "; ordered, but its file cannot be written";
     }
-    return json_is_true(json_object_get(batch, "new"))
-               ? "; ordered; --batch writes its file"
-               : "; ordered before, and on no statement yet";
+    return json_get_bool(batch, "new") ? "; ordered; --batch writes its file"
+                                       : "; ordered before, and on no statement yet";
 }
 
 static bool pays_by_transfer(const json_t *left)
 {
-    const char *cause = field(left, "cause");
-    return strcmp(field(left, "way"), "collect") == 0 &&
+    const char *cause = json_get_text(left, "cause");
+    return strcmp(json_get_text(left, "way"), "collect") == 0 &&
            (strcmp(cause, "no_iban") == 0 || strcmp(cause, "no_mandate") == 0);
 }
 
@@ -154,8 +148,7 @@ static void print_left(struct bank_tables *b, const json_t *left)
 {
     size_t count = 0;
     int64_t sum = 0;
-    for (size_t i = 0; i < json_array_size(left); i++) {
-        const json_t *one = json_array_get(left, i);
+    JSON_EACH (one, left) {
         int64_t cents = 0;
         if (pays_by_transfer(one) && bank_tables_cents(json_object_get(one, "amount"), &cents)) {
             count++;
@@ -163,12 +156,11 @@ static void print_left(struct bank_tables *b, const json_t *left)
         }
     }
     const bool sums_up = count > TRANSFERRING_NAMED_MAX && isatty(STDOUT_FILENO) == 1;
-    for (size_t i = 0; i < json_array_size(left); i++) {
-        const json_t *one = json_array_get(left, i);
+    JSON_EACH (one, left) {
         if (!sums_up || !pays_by_transfer(one)) {
-            printf("not ordered: %s %s %s: %s\n", field(one, "who"),
-                   strcmp(field(one, "way"), "pay") == 0 ? "is owed" : "owes", field(one, "amount"),
-                   field(one, "why"));
+            printf("not ordered: %s %s %s: %s\n", json_get_text(one, "who"),
+                   strcmp(json_get_text(one, "way"), "pay") == 0 ? "is owed" : "owes",
+                   json_get_text(one, "amount"), json_get_text(one, "why"));
         }
     }
     if (sums_up) {
@@ -187,9 +179,9 @@ static void print_report(struct bank_tables *b, const struct bank_export_report 
     json_t *order;
     json_array_foreach(x->batches, i, one)
     {
-        bool fresh = json_is_true(json_object_get(one, "new")) &&
-                     strcmp(field(one, "source"), "archive") != 0;
-        print_batch(one, field(one, dry && fresh ? "batch" : "file"),
+        bool fresh =
+            json_get_bool(one, "new") && strcmp(json_get_text(one, "source"), "archive") != 0;
+        print_batch(one, json_get_text(one, dry && fresh ? "batch" : "file"),
                     fresh ? "" : "; ordered before: send it only if the bank does not have it");
         json_array_foreach(json_object_get(one, "orders"), k, order)
         {
@@ -199,19 +191,21 @@ static void print_report(struct bank_tables *b, const struct bank_export_report 
     json_array_foreach(x->set_off, i, one)
     {
         if (json_object_get(one, "payer") != NULL) {
-            printf("set off: %s of the credit of %s, against her bill %s\n", field(one, "amount"),
-                   field(one, "payer"), field(one, "who"));
+            printf("set off: %s of the credit of %s, against her bill %s\n",
+                   json_get_text(one, "amount"), json_get_text(one, "payer"),
+                   json_get_text(one, "who"));
             continue;
         }
-        printf("set off: %s of the credit of %s, against her debts%s%s\n", field(one, "amount"),
-               field(one, "who"), json_object_get(one, "contract") != NULL ? " in " : "",
-               field(one, "contract"));
+        printf("set off: %s of the credit of %s, against her debts%s%s\n",
+               json_get_text(one, "amount"), json_get_text(one, "who"),
+               json_object_get(one, "contract") != NULL ? " in " : "",
+               json_get_text(one, "contract"));
     }
     print_left(b, x->left);
     json_array_foreach(x->open, i, one)
     {
-        print_batch(one, field(one, "batch"), remark_on_open(one));
-        has_ordered |= json_is_true(json_object_get(one, "new"));
+        print_batch(one, json_get_text(one, "batch"), remark_on_open(one));
+        has_ordered |= json_get_bool(one, "new");
     }
     for (i = 0; i < json_array_size(x->copies); i++) {
         printf("%s: already executed; do not upload it\n",

@@ -8,6 +8,7 @@
 #include "apps/common/bank/tables/bank_due.h"
 #include "apps/common/bank/tables/bank_options.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 static const struct option OPTIONS[] = {
     BANK_PEOPLE_OPTIONS,
@@ -20,31 +21,27 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-static const char *text_of(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
-
 static void print_proposal(const char *way, const json_t *one)
 {
-    const json_int_t left = json_integer_value(json_object_get(one, "left"));
-    const json_int_t orders = json_integer_value(json_object_get(one, "orders"));
-    printf("%s on %s", way, text_of(one, "due"));
-    if (text_of(one, "announced") != NULL) {
-        printf(" (announced: %s)", text_of(one, "announced"));
+    const json_int_t left = json_get_int(one, "left");
+    const json_int_t orders = json_get_int(one, "orders");
+    printf("%s on %s", way, json_get_text_or_null(one, "due"));
+    if (json_get_text_or_null(one, "announced") != NULL) {
+        printf(" (announced: %s)", json_get_text_or_null(one, "announced"));
     }
-    if (text_of(one, "sum") != NULL) {
-        printf(": %s in %lld order%s", text_of(one, "sum"), orders, orders == 1 ? "" : "s");
+    if (json_get_text_or_null(one, "sum") != NULL) {
+        printf(": %s in %lld order%s", json_get_text_or_null(one, "sum"), orders,
+               orders == 1 ? "" : "s");
     }
-    if (json_is_true(json_object_get(one, "has_orders"))) {
+    if (json_get_bool(one, "has_orders")) {
         printf(": at least one order");
     }
     if (left > 0) {
-        printf("; %lld not ordered, over %s", left, text_of(one, "left_sum"));
+        printf("; %lld not ordered, over %s", left, json_get_text_or_null(one, "left_sum"));
     }
-    if (text_of(one, "later_sum") != NULL) {
+    if (json_get_text_or_null(one, "later_sum") != NULL) {
         printf("; %s is announced for later days, so export with --as-announced",
-               text_of(one, "later_sum"));
+               json_get_text_or_null(one, "later_sum"));
     }
     printf("\n");
 }

@@ -12,6 +12,7 @@
 #include "apps/formats/bank/returns.h"
 #include "base/clock.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 static const struct option OPTIONS[] = {
@@ -22,15 +23,9 @@ static const struct option OPTIONS[] = {
     {NULL, NULL, NULL, false},
 };
 
-static const char *field(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-    return text == NULL ? "" : text;
-}
-
 static const char *next_step(const json_t *rejection)
 {
-    const char *state = field(rejection, "state");
+    const char *state = json_get_text(rejection, "state");
     if (strcmp(state, "open") == 0) {
         return "the order is still open; the party that orders withdraws it with `bank import`";
     }
@@ -40,54 +35,53 @@ static const char *next_step(const json_t *rejection)
     if (strcmp(state, "ordered") == 0) {
         return "it is ordered again";
     }
-    if (json_is_true(json_object_get(rejection, "held"))) {
+    if (json_get_bool(rejection, "held")) {
         return "on hold; store a new account or mandate, or export with --release";
     }
     const json_t *obstacle = json_object_get(rejection, "obstacle");
-    return obstacle != NULL ? field(obstacle, "why") : "it is due again";
+    return obstacle != NULL ? json_get_text(obstacle, "why") : "it is due again";
 }
 
 static void print_rejection(const json_t *one)
 {
-    const char *code = field(one, "return_code");
+    const char *code = json_get_text(one, "return_code");
     const char *meaning = return_code_meaning(code);
-    printf("%s %16s  REJECTED    %s, %s, reason %s%s%s\n    %s\n", field(one, "due"),
-           field(one, "open"), field(one, "order"), field(one, "who"),
+    printf("%s %16s  REJECTED    %s, %s, reason %s%s%s\n    %s\n", json_get_text(one, "due"),
+           json_get_text(one, "open"), json_get_text(one, "order"), json_get_text(one, "who"),
            code[0] == '\0' ? "unknown" : code, meaning == NULL ? "" : ": ",
            meaning == NULL ? "" : meaning, next_step(one));
 }
 
 static void print_stopped(const json_t *stopped)
 {
-    for (size_t i = 0; i < json_array_size(stopped); i++) {
-        const json_t *one = json_array_get(stopped, i);
+    JSON_EACH (one, stopped) {
         printf("%10s %16s  STOPPED     claim %s\n"
                "    a review has found this too much; it waits until officers correct the claim\n",
-               "", field(one, "amount"), field(one, "claim"));
+               "", json_get_text(one, "amount"), json_get_text(one, "claim"));
     }
 }
 
 static void print_lowered(const struct bank_tables *b, const json_t *lowered)
 {
-    for (size_t i = 0; i < json_array_size(lowered); i++) {
-        const json_t *one = json_array_get(lowered, i);
+    JSON_EACH (one, lowered) {
         printf("%s %16s  TOO HIGH    %s, %s, whose claim was lowered\n"
                "    unless the bank has the file and cannot stop it: concordat bank withdraw %s %s "
                "%s\n",
-               field(one, "due"), field(one, "amount"), field(one, "order"), field(one, "who"),
-               b->law.name, field(one, "batch"), field(one, "who"));
+               json_get_text(one, "due"), json_get_text(one, "amount"), json_get_text(one, "order"),
+               json_get_text(one, "who"), b->law.name, json_get_text(one, "batch"),
+               json_get_text(one, "who"));
     }
 }
 
 static void print_report(struct bank_tables *b, const json_t *entries, const json_t *rejections,
                          const json_t *excess)
 {
-    for (size_t i = 0; i < json_array_size(excess); i++) {
-        const json_t *one = json_array_get(excess, i);
+    JSON_EACH (one, excess) {
         printf("%s %16s  TOO HIGH    %s, %s, who now owes %s\n"
                "    unless the bank has the file and cannot stop it: concordat bank withdraw %s\n",
-               field(one, "due"), field(one, "amount"), field(one, "order"), field(one, "who"),
-               field(one, "owed"), bank_excess_withdrawal(b, one));
+               json_get_text(one, "due"), json_get_text(one, "amount"), json_get_text(one, "order"),
+               json_get_text(one, "who"), json_get_text(one, "owed"),
+               bank_excess_withdrawal(b, one));
     }
     bank_report_print_unbooked(entries, "NOT BOOKED");
     for (size_t i = 0; i < json_array_size(rejections); i++) {
@@ -100,17 +94,16 @@ static void print_report(struct bank_tables *b, const json_t *entries, const jso
 /* A payment of the failed order's own day does not count against it, but her debt shows it. */
 static void drop_paid(json_t *rejections, const json_t *excess)
 {
-    for (size_t k = 0; k < json_array_size(excess); k++) {
-        const json_t *order = json_array_get(excess, k);
+    JSON_EACH (order, excess) {
         int64_t owed = 0;
         if (!bank_tables_cents(json_object_get(order, "owed"), &owed) || owed > 0) {
             continue;
         }
         for (size_t i = json_array_size(rejections); i-- > 0;) {
             const json_t *one = json_array_get(rejections, i);
-            if (strcmp(field(one, "who"), field(order, "who")) == 0 &&
-                strcmp(field(one, "way"), "collect") == 0 &&
-                strcmp(field(one, "state"), "ordered") == 0) {
+            if (strcmp(json_get_text(one, "who"), json_get_text(order, "who")) == 0 &&
+                strcmp(json_get_text(one, "way"), "collect") == 0 &&
+                strcmp(json_get_text(one, "state"), "ordered") == 0) {
                 json_array_remove(rejections, i);
             }
         }

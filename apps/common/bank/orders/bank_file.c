@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "input/json_access.h"
 
 #define TEXT_FIELD(name)                                                                           \
     {#name, offsetof(struct sepa_holder, name), sizeof((struct sepa_holder){0}.name)}
@@ -26,7 +27,7 @@ static json_t *encode_account(struct bank_tables *b, const struct sepa_holder *h
     for (size_t i = 0; i < ACCOUNT_FIELD_COUNT; i++) {
         const char *text = (const char *)h + ACCOUNT_FIELDS[i].offset;
         if (text[0] != '\0') {
-            json_object_set_new(account, ACCOUNT_FIELDS[i].name, json_string(text));
+            json_set_text(account, ACCOUNT_FIELDS[i].name, text);
         }
     }
     return account;
@@ -61,7 +62,7 @@ static json_t *encode(struct bank_tables *b, const struct bank_file *file)
 
 static struct bytes text_of(const json_t *object, const char *name)
 {
-    return session_text(json_string_value(json_object_get(object, name)));
+    return session_text(json_get_text_or_null(object, name));
 }
 
 /* NULL: pain_write could not use it. */
@@ -70,7 +71,7 @@ static const struct sepa_holder *decode_account(const json_t *account, struct ar
     struct sepa_holder *h = arena_new(a, 1, sizeof *h);
     h->party = arena_text(a, text_of(account, "party"));
     for (size_t i = 0; i < ACCOUNT_FIELD_COUNT; i++) {
-        const char *text = json_string_value(json_object_get(account, ACCOUNT_FIELDS[i].name));
+        const char *text = json_get_text_or_null(account, ACCOUNT_FIELDS[i].name);
         if (text == NULL) {
             continue;
         }
@@ -102,16 +103,16 @@ static bool decode_payment(const json_t *one, struct arena *a, struct bank_payme
     for (size_t i = 0; i < count; i++) {
         ids[i] = arena_text(a, session_text(json_string_value(json_array_get(releases, i))));
     }
-    *ret = (struct bank_payment){
-        .pain = {.id = arena_text(a, text_of(one, "id")),
-                 .cents = json_integer_value(json_object_get(one, "cents")),
-                 .holder = decode_account(json_object_get(one, "account"), a),
-                 .text = arena_text(a, text_of(one, "text")),
-                 .amendment.new_account = json_is_true(json_object_get(one, "new_account"))},
-        .who = arena_text(a, text_of(one, "who")),
-        .released = json_is_true(json_object_get(one, "released")),
-        .releases = ids,
-        .release_count = count};
+    *ret =
+        (struct bank_payment){.pain = {.id = arena_text(a, text_of(one, "id")),
+                                       .cents = json_get_int(one, "cents"),
+                                       .holder = decode_account(json_object_get(one, "account"), a),
+                                       .text = arena_text(a, text_of(one, "text")),
+                                       .amendment.new_account = json_get_bool(one, "new_account")},
+                              .who = arena_text(a, text_of(one, "who")),
+                              .released = json_get_bool(one, "released"),
+                              .releases = ids,
+                              .release_count = count};
     struct pain_amendment *amendment = &ret->pain.amendment;
     return ret->pain.holder != NULL &&
            decode_optional(one, "original_creditor", a, &amendment->creditor) &&

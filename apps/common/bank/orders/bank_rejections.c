@@ -6,6 +6,7 @@
 #include "apps/common/directory/expired_bank_notes.h"
 #include "apps/formats/bank/returns.h"
 #include "base/require.h"
+#include "input/json_access.h"
 
 enum { FILE_VERSION = 1 };
 
@@ -25,8 +26,7 @@ static err load(struct bank_tables *b, json_t **ret)
     }
     *ret = json_load_file(path, 0, NULL);
     json_t *orders = json_object_get(*ret, "orders");
-    bool sound = json_integer_value(json_object_get(*ret, "version")) == FILE_VERSION &&
-                 json_is_object(orders);
+    bool sound = json_get_int(*ret, "version") == FILE_VERSION && json_is_object(orders);
     for (void *at = json_object_iter(orders); at != NULL; at = json_object_iter_next(orders, at)) {
         sound = sound && json_string_length(json_object_iter_value(at)) == RETURN_CODE_LENGTH;
     }
@@ -55,20 +55,15 @@ static err take_row(struct bank_tables *b, void *recorded, const json_t *key, co
     return err_ok();
 }
 
-static int64_t time_in(const json_t *object, const char *key)
-{
-    return json_integer_value(json_object_get(object, key));
-}
-
 /* `line` may be NULL. */
 static struct match_reports reports_of(const json_t *batch, const json_t *line)
 {
-    return (struct match_reports){.file_accepted = time_in(batch, "accepted"),
-                                  .line_accepted = time_in(line, "accepted"),
-                                  .file_rejected = time_in(line, "file_rejected"),
-                                  .line_rejected = time_in(line, "rejected"),
-                                  .duplicate = time_in(line, "duplicate"),
-                                  .revived = json_is_true(json_object_get(line, "revived"))};
+    return (struct match_reports){.file_accepted = json_get_int(batch, "accepted"),
+                                  .line_accepted = json_get_int(line, "accepted"),
+                                  .file_rejected = json_get_int(line, "file_rejected"),
+                                  .line_rejected = json_get_int(line, "rejected"),
+                                  .duplicate = json_get_int(line, "duplicate"),
+                                  .revived = json_get_bool(line, "revived")};
 }
 
 /* `recorded` is the code on the ledger, or NULL. */
@@ -114,10 +109,10 @@ err bank_rejections_read(struct bank_tables *b)
 
 static void add_rejection(json_t *stored, const struct match_order *o)
 {
-    const char *known = json_string_value(json_object_get(stored, o->id));
+    const char *known = json_get_text_or_null(stored, o->id);
     if (o->rejection != NULL && return_code_prefer(o->rejection, known) == o->rejection) {
         require(strlen(o->rejection) == RETURN_CODE_LENGTH);
-        json_object_set_new(stored, o->id, json_string(o->rejection));
+        json_set_text(stored, o->id, o->rejection);
     }
 }
 
@@ -134,7 +129,7 @@ static void set_time(json_t *file, const char *section, const char *id, const ch
                      int64_t time)
 {
     if (time != 0) {
-        json_object_set_new(member(member(file, section), id), key, json_integer(time));
+        json_set_int(member(member(file, section), id), key, time);
     }
 }
 
@@ -264,7 +259,7 @@ void bank_rejections_find_revived(const struct bank_tables *b, json_t *ids)
             }
             const struct match_order *again = find_replacement(b, batch, o);
             if (again == NULL) {
-                json_object_set_new(ids, o->who, json_string(o->id));
+                json_set_text(ids, o->who, o->id);
             } else if (again->state == MATCH_OPEN) {
                 complain(EXIT_DONE,
                          "warning: %s repeats the withdrawn order %s of %s, which the bank may "

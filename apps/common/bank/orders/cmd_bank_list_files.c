@@ -9,6 +9,7 @@
 #include "apps/common/bank/tables/bank_plans.h"
 #include "apps/common/bank/tables/bank_totals.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 static const struct option OPTIONS[] = {
     DIRECTORY_OPTION, BANK_SIGNER_OPTION,        REGISTRY_OPTION,
@@ -88,7 +89,7 @@ static void print_files(const json_t *files)
     for (size_t i = 0; i < json_array_size(files); i++) {
         const char *cells[sizeof COLUMNS / sizeof *COLUMNS];
         for (size_t k = 0; k < sizeof COLUMNS / sizeof *COLUMNS; k++) {
-            cells[k] = json_string_value(json_object_get(json_array_get(files, i), COLUMNS[k]));
+            cells[k] = json_get_text_or_null(json_array_get(files, i), COLUMNS[k]);
         }
         printf("%-24s %-8s due %s  %s\n", cells[0], cells[1], cells[2], cells[3]);
     }

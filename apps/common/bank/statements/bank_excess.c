@@ -4,6 +4,7 @@
 
 #include "cli/common/command.h"
 #include "clients/core/state_cache.h"
+#include "input/json_access.h"
 
 enum { KEY_BYTES_MAX = 1024 };
 
@@ -98,24 +99,20 @@ static json_t *find(struct bank_tables *b, const struct match_order *orders, siz
     return found;
 }
 
-static const char *field(const json_t *object, const char *name)
-{
-    return json_string_value(json_object_get(object, name));
-}
-
 const char *bank_excess_withdrawal(struct bank_tables *b, const json_t *one)
 {
-    return arena_printf(&b->arena, "%s %s %s", b->law.name, field(one, "batch"), field(one, "who"));
+    return arena_printf(&b->arena, "%s %s %s", b->law.name, json_get_text_or_null(one, "batch"),
+                        json_get_text_or_null(one, "who"));
 }
 
 static void warn(struct bank_tables *b, const json_t *found)
 {
-    for (size_t i = 0; i < json_array_size(found); i++) {
-        const json_t *one = json_array_get(found, i);
+    JSON_EACH (one, found) {
         complain(EXIT_DONE,
                  "warning: %s collects %s from %s, who now owes %s; unless the bank has the file "
                  "and cannot stop it, run `concordat bank withdraw %s` and export again",
-                 field(one, "batch"), field(one, "amount"), field(one, "who"), field(one, "owed"),
+                 json_get_text_or_null(one, "batch"), json_get_text_or_null(one, "amount"),
+                 json_get_text_or_null(one, "who"), json_get_text_or_null(one, "owed"),
                  bank_excess_withdrawal(b, one));
     }
 }
@@ -202,9 +199,8 @@ json_t *bank_excess_after_import(const struct bank_account *a, const struct matc
 
 bool bank_excess_is_given_again(const json_t *batches, const char *name)
 {
-    for (size_t i = 0; i < json_array_size(batches); i++) {
-        const json_t *batch = json_array_get(batches, i);
-        if (strcmp(json_string_value(json_object_get(batch, "batch")), name) == 0) {
+    JSON_EACH (batch, batches) {
+        if (strcmp(json_get_text_or_null(batch, "batch"), name) == 0) {
             return json_is_false(json_object_get(batch, "new"));
         }
     }

@@ -3,26 +3,11 @@
 #include "apps/common/directory/kept_entries.h"
 #include "apps/formats/bank/duplicates.h"
 #include "apps/formats/bank/kept.h"
-
-static const char *text_of(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-    return text == NULL ? "" : text;
-}
+#include "input/json_access.h"
 
 static json_t *statements_of(const json_t *file)
 {
     return json_object_get(file, "statements");
-}
-
-static bool has_equal(const json_t *list, const json_t *value)
-{
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        if (json_equal(json_array_get(list, i), value)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* ---- scope: the account and the contracts of an import ---- */
@@ -39,7 +24,7 @@ static json_t *contracts_of(const struct bank_account *a)
 /* Takes the object. */
 static json_t *with_scope(const struct bank_account *a, json_t *object)
 {
-    json_object_set_new(object, "account", json_string(a->iban));
+    json_set_text(object, "account", a->iban);
     json_object_set_new(object, "contracts", contracts_of(a));
     return object;
 }
@@ -50,7 +35,7 @@ static size_t common_contracts(const struct bank_account *a, const json_t *objec
     json_t *own = contracts_of(a);
     size_t count = 0;
     for (size_t i = 0; i < a->count; i++) {
-        count += has_equal(json_object_get(object, "contracts"), json_array_get(own, i));
+        count += json_array_has(json_object_get(object, "contracts"), json_array_get(own, i));
     }
     json_decref(own);
     return count;
@@ -65,7 +50,7 @@ static bool has_all_contracts(const struct bank_account *a, const json_t *statem
 /* Money that was skipped for one contract may belong to another. */
 static bool applies(const struct bank_account *a, const json_t *decision)
 {
-    return strcmp(text_of(decision, "account"), a->iban) == 0 &&
+    return strcmp(json_get_text(decision, "account"), a->iban) == 0 &&
            (json_object_get(decision, "order") != NULL ||
             common_contracts(a, decision) == a->count);
 }
@@ -91,7 +76,7 @@ const char *bank_kept_account(const struct bank_kept *k, const char *own)
             if (!has_all_contracts(k->account, statement)) {
                 continue;
             }
-            other = text_of(statement, "account");
+            other = json_get_text(statement, "account");
             if (strcmp(other, own) == 0) {
                 return own;
             }
@@ -108,7 +93,7 @@ static bool add_file(struct bank_kept *k, size_t index, struct camt *c,
     bool valid = true;
     for (size_t i = 0; i < json_array_size(statements_of(k->files[index])) && valid; i++) {
         json_t *statement = json_array_get(statements_of(k->files[index]), i);
-        if (strcmp(text_of(statement, "account"), a->iban) == 0 &&
+        if (strcmp(json_get_text(statement, "account"), a->iban) == 0 &&
             has_all_contracts(a, statement)) {
             valid = kept_add_statement(c, statement);
             json_array_append(k->matched[index], statement);
@@ -154,7 +139,7 @@ static err replace(struct bank_kept *k, size_t index, json_t *statements, json_t
     TRY(folder_lock(folder, why));
     TRY(kept_entries_load(folder, &file, why));
     for (size_t i = json_array_size(statements_of(file)); i-- > 0;) {
-        if (has_equal(k->matched[index], json_array_get(statements_of(file), i))) {
+        if (json_array_has(k->matched[index], json_array_get(statements_of(file), i))) {
             json_array_remove(statements_of(file), i);
         }
     }
@@ -211,9 +196,9 @@ struct listing_context {
 
 static bool is_signed(const struct bank_tables *b, const json_t *part)
 {
-    const bool was_bookable = strcmp(text_of(part, "why"), BANK_KEPT_BOOKABLE) == 0;
+    const bool was_bookable = strcmp(json_get_text(part, "why"), BANK_KEPT_BOOKABLE) == 0;
     for (size_t i = 0; i < b->booking_count && was_bookable; i++) {
-        if (strcmp(b->bookings[i].ref, text_of(part, "ref")) == 0) {
+        if (strcmp(b->bookings[i].ref, json_get_text(part, "ref")) == 0) {
             return true;
         }
     }
@@ -225,26 +210,26 @@ static void list_payment(void *context, const json_t *entry, json_t *payment)
     const struct listing_context *l = context;
     const json_t *open = json_object_get(payment, "open");
     const struct movement *v =
-        l->match == NULL ? NULL : duplicates_find(l->match, text_of(entry, "ref"));
+        l->match == NULL ? NULL : duplicates_find(l->match, json_get_text(entry, "ref"));
     if (v != NULL && v->entry != NULL &&
-        strcmp(bank_tables_day(l->tables, v->entry->day), text_of(entry, "day")) == 0) {
+        strcmp(bank_tables_day(l->tables, v->entry->day), json_get_text(entry, "day")) == 0) {
         return;
     }
-    for (size_t i = 0; i < json_array_size(open); i++) {
-        const json_t *part = json_array_get(open, i);
-        const int64_t cents = json_integer_value(json_object_get(part, "cents"));
+    JSON_EACH (part, open) {
+        const int64_t cents = json_get_int(part, "cents");
         if (l->command == NULL && is_signed(l->tables, part)) {
             continue;
         }
         json_array_append_new(
             l->result,
             json_pack("{s:s,s:s,s:s,s:s,s:s,s:s,s:s++,s:s*,s:s,s:O*,s:O*}", "ref",
-                      text_of(part, "ref"), "day", text_of(entry, "day"), "amount",
-                      bank_tables_amount(l->tables, cents), "name", text_of(payment, "name"),
-                      "iban", text_of(payment, "iban"), "text", text_of(payment, "text"), "why",
-                      text_of(part, "why"), l->command == NULL ? "" : "; it is matched again by: ",
+                      json_get_text(part, "ref"), "day", json_get_text(entry, "day"), "amount",
+                      bank_tables_amount(l->tables, cents), "name", json_get_text(payment, "name"),
+                      "iban", json_get_text(payment, "iban"), "text",
+                      json_get_text(payment, "text"), "why", json_get_text(part, "why"),
+                      l->command == NULL ? "" : "; it is matched again by: ",
                       l->command == NULL ? "" : l->command, "command", l->command, "account",
-                      text_of(l->statement, "account"), "contracts",
+                      json_get_text(l->statement, "account"), "contracts",
                       json_object_get(l->statement, "contracts"), "file",
                       json_object_get(l->statement, "file")));
     }
@@ -259,7 +244,7 @@ static const char *command_for(struct bank_tables *b, const json_t *statement)
         command = arena_printf(&b->arena, "%s %s%s", command, i == 0 ? "" : "--with ",
                                name == NULL ? "" : name);
     }
-    return arena_printf(&b->arena, "%s --own %s", command, text_of(statement, "account"));
+    return arena_printf(&b->arena, "%s --own %s", command, json_get_text(statement, "account"));
 }
 
 json_t *bank_kept_unmatched(const struct bank_kept *k, const struct match *m)
@@ -269,7 +254,7 @@ json_t *bank_kept_unmatched(const struct bank_kept *k, const struct match *m)
     for (size_t i = 0; i < a->count; i++) {
         for (size_t at = 0; at < json_array_size(statements_of(k->files[i])); at++) {
             const json_t *statement = json_array_get(statements_of(k->files[i]), at);
-            const bool same_account = strcmp(text_of(statement, "account"), a->iban) == 0;
+            const bool same_account = strcmp(json_get_text(statement, "account"), a->iban) == 0;
             if (!same_account || !has_all_contracts(a, statement)) {
                 l.match = same_account ? m : NULL;
                 l.statement = statement;
@@ -298,14 +283,13 @@ static void note_unbooked(void *context, const json_t *entry, json_t *payment)
 {
     const struct listing_context *l = context;
     const json_t *open = json_object_get(payment, "open");
-    for (size_t i = 0; i < json_array_size(open); i++) {
-        const json_t *part = json_array_get(open, i);
-        const char *id = text_of(part, "withdrawn_order");
+    JSON_EACH (part, open) {
+        const char *id = json_get_text(part, "withdrawn_order");
         if (id[0] != '\0' && !is_signed(l->tables, part)) {
             json_object_set_new(l->result, id, json_true());
         }
-        if (json_integer_value(json_object_get(part, "cents")) > 0 && !is_signed(l->tables, part)) {
-            name_list_add(l->receipts, text_of(part, "ref"), &l->tables->arena);
+        if (json_get_int(part, "cents") > 0 && !is_signed(l->tables, part)) {
+            name_list_add(l->receipts, json_get_text(part, "ref"), &l->tables->arena);
         }
     }
 }

@@ -2,12 +2,13 @@
 
 #include "apps/formats/text/name_list.h"
 #include "cli/common/command.h"
+#include "input/json_access.h"
 
 static err take_closed_day(struct bank_tables *b, void *day, const json_t *key, const json_t *row)
 {
     (void)b;
     (void)key;
-    const char *text = json_string_value(json_object_get(row, "closed_through"));
+    const char *text = json_get_text_or_null(row, "closed_through");
     if (text != NULL) {
         (void)rules_day_parse(bytes_text(text), day);
     }

@@ -4,6 +4,7 @@
 
 #include "apps/formats/bank/match_payer.h"
 #include "apps/formats/bank/returns.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 enum { EARLY_DAYS = 31 }; /* a bank may book a batch before its due date */
@@ -26,7 +27,7 @@ static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const
 {
     struct bank_mentions *mentions = ctx;
     int32_t *due = arena_new(&b->arena, 1, sizeof *due);
-    if (rules_day_parse(session_text(json_string_value(json_object_get(row, "due"))), due)) {
+    if (rules_day_parse(session_text(json_get_text_or_null(row, "due")), due)) {
         (void)map_put(&mentions->batches, session_text(json_string_value(json_array_get(key, 0))),
                       due);
         mentions->last_due = *due > mentions->last_due ? *due : mentions->last_due;

@@ -5,6 +5,7 @@
 #include "apps/common/directory/expired_bank_notes.h"
 #include "base/hex.h"
 #include "crypto/sha256.h"
+#include "input/json_access.h"
 
 enum { DIGEST_BYTES = 4 };
 
@@ -50,8 +51,7 @@ static void mark_from(const struct folder *folder, struct bank_tables *b, const 
     for (size_t i = 0; i < b->booking_count; i++) {
         struct match_booking *k = &b->bookings[i];
         const json_t *entries = load(cache, folder, file_name(b, k->day));
-        const char *stored =
-            json_string_value(json_object_get(entries, entry_key(b, contract, k->ref)));
+        const char *stored = json_get_text_or_null(entries, entry_key(b, contract, k->ref));
         if (stored != NULL && k->account != MATCH_THIS_ACCOUNT) {
             k->account = strcmp(stored, own) == 0 ? MATCH_THIS_ACCOUNT : MATCH_OTHER_ACCOUNT;
         }
@@ -82,8 +82,8 @@ static err store(struct bank_account *a, const struct match *m, json_t *files,
     for (size_t i = 0; i < m->step_count; i++) {
         const struct match_booking *k = &m->steps[i].booking;
         const char *contract = m->contracts[match_contract_of(m, k->who)].name;
-        json_object_set_new(load(files, &b->folder, file_name(b, k->day)),
-                            entry_key(b, contract, match_ledger_ref(m, k->ref)), json_string(own));
+        json_set_text(load(files, &b->folder, file_name(b, k->day)),
+                      entry_key(b, contract, match_ledger_ref(m, k->ref)), own);
     }
     for (void *at = json_object_iter(files); at != NULL; at = json_object_iter_next(files, at)) {
         char *text = json_dumps(json_object_iter_value(at), JSON_COMPACT);

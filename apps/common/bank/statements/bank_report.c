@@ -10,6 +10,7 @@
 #include "apps/formats/bank/match_recall.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 enum { CORRECTABLE_MAX = 2000 }; /* a page offers them in one list */
 
@@ -107,7 +108,7 @@ static json_t *report_doubles(struct report *u)
     for (size_t i = 0; i < u->of.match->double_count; i++) {
         const struct match_double *d = &u->of.match->doubles[i];
         json_t *j = booking_json(u->books, &d->booking);
-        json_object_set_new(j, "also_for", json_string(d->other));
+        json_set_text(j, "also_for", d->other);
         json_array_append_new(all, j);
         complain(EXIT_DONE,
                  "warning: the entry %s of %s is booked for both %s and %s; if it is one payment, "
@@ -211,7 +212,7 @@ static json_t *report_transfers(struct report *u)
     for (size_t i = 0; i < u->of.match->transfer_count; i++) {
         const struct match_transfer *t = &u->of.match->transfers[i];
         json_t *j = booking_json(u->books, &t->booking);
-        json_object_set_new(j, "iban", json_string(t->iban));
+        json_set_text(j, "iban", t->iban);
         json_array_append_new(all, j);
     }
     return all;
@@ -283,16 +284,16 @@ static void tell_step(struct report *u, const struct match_step *s)
                        : s->booking.cents > 0  ? "received"
                                                : "charged";
     json_t *j = booking_json(u->books, &s->booking);
-    json_object_set_new(j, "ref", json_string(match_ledger_ref(u->of.match, s->booking.ref)));
-    json_object_set_new(j, "what", json_string(what));
+    json_set_text(j, "ref", match_ledger_ref(u->of.match, s->booking.ref));
+    json_set_text(j, "what", what);
     if (s->kept) {
         json_object_set_new(j, "kept", json_true());
     }
     if (s->batch != NULL) {
-        json_object_set_new(j, "batch", json_string(s->batch));
+        json_set_text(j, "batch", s->batch);
     }
     if (s->withdrawn != NULL) {
-        json_object_set_new(j, "withdrawn_order", json_string(s->withdrawn->id));
+        json_set_text(j, "withdrawn_order", s->withdrawn->id);
     }
     if (s->of != NULL && s->payment->reason[0] != '\0') {
         json_object_set_new(j, "reason", show_text(bytes_text(s->payment->reason)));
@@ -433,23 +434,17 @@ static json_t *make_report(struct report *u)
 
 /* ---- for people ---- */
 
-static const char *field(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-    return text == NULL ? "" : text;
-}
-
 void bank_report_print_unbooked(const json_t *list, const char *label)
 {
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        const json_t *one = json_array_get(list, i);
-        printf("%s %16s  %s  %s", field(one, "day"), field(one, "amount"), label,
-               field(one, "ref"));
-        const char *const SAID[] = {field(one, "name"), field(one, "iban"), field(one, "text")};
+    JSON_EACH (one, list) {
+        printf("%s %16s  %s  %s", json_get_text(one, "day"), json_get_text(one, "amount"), label,
+               json_get_text(one, "ref"));
+        const char *const SAID[] = {json_get_text(one, "name"), json_get_text(one, "iban"),
+                                    json_get_text(one, "text")};
         for (size_t k = 0; k < sizeof SAID / sizeof *SAID; k++) {
             printf("%s%s", SAID[k][0] == '\0' ? "" : ", ", SAID[k]);
         }
-        printf("\n    %s\n", field(one, "why"));
+        printf("\n    %s\n", json_get_text(one, "why"));
     }
 }
 
@@ -461,19 +456,22 @@ static void print_lines(const struct report *u, const json_t *r)
     json_t *one;
     json_array_foreach(u->booked, i, one)
     {
-        printf("%s %16s  %-9s %-20s %s%s%s\n", field(one, "day"), field(one, "amount"),
-               field(one, "what"), field(one, "who"), field(one, "ref"),
-               field(one, "reason")[0] == '\0' ? "" : ", reason ", field(one, "reason"));
+        printf("%s %16s  %-9s %-20s %s%s%s\n", json_get_text(one, "day"),
+               json_get_text(one, "amount"), json_get_text(one, "what"), json_get_text(one, "who"),
+               json_get_text(one, "ref"),
+               json_get_text(one, "reason")[0] == '\0' ? "" : ", reason ",
+               json_get_text(one, "reason"));
     }
     json_array_foreach(transfers, i, one)
     {
         printf("%s %16s  skipped   %s, a transfer between this and the contract's account %s\n",
-               field(one, "day"), field(one, "amount"), field(one, "ref"), field(one, "iban"));
+               json_get_text(one, "day"), json_get_text(one, "amount"), json_get_text(one, "ref"),
+               json_get_text(one, "iban"));
     }
     json_array_foreach(expired, i, one)
     {
-        printf("%s %16s  before the retention floor  %s\n", field(one, "day"), field(one, "amount"),
-               field(one, "ref"));
+        printf("%s %16s  before the retention floor  %s\n", json_get_text(one, "day"),
+               json_get_text(one, "amount"), json_get_text(one, "ref"));
     }
     bank_report_print_unbooked(u->left, "NOT BOOKED");
     bank_report_print_unbooked(u->kept, "STILL NOT BOOKED");
@@ -482,7 +480,8 @@ static void print_lines(const struct report *u, const json_t *r)
         printf("%s %16s  ONLY IN THE LEDGER  %s, %s\n"
                "    it may be on another statement or account; only if no bank had it, undo it "
                "with the event bank_returned\n",
-               field(one, "day"), field(one, "amount"), field(one, "ref"), field(one, "who"));
+               json_get_text(one, "day"), json_get_text(one, "amount"), json_get_text(one, "ref"),
+               json_get_text(one, "who"));
     }
 }
 
@@ -509,18 +508,19 @@ static void print_sums(const struct report *u, const json_t *r)
 {
     const json_t *bank = json_object_get(r, "bank");
     const json_t *ledger = json_object_get(r, "ledger");
-    const bool equal = json_is_true(json_object_get(r, "equal"));
-    printf("%-8s %18s %18s\n", "", "MOVED", field(bank, "day"));
-    printf("%-8s %18s %18s\n", "bank", field(bank, "net"), field(bank, "balance"));
-    printf("%-8s %18s %18s\n", "ledger", field(ledger, "net"), field(ledger, "balance"));
+    const bool equal = json_get_bool(r, "equal");
+    printf("%-8s %18s %18s\n", "", "MOVED", json_get_text(bank, "day"));
+    printf("%-8s %18s %18s\n", "bank", json_get_text(bank, "net"), json_get_text(bank, "balance"));
+    printf("%-8s %18s %18s\n", "ledger", json_get_text(ledger, "net"),
+           json_get_text(ledger, "balance"));
     if (u->of.match->skipped_cents != 0) {
-        printf("%-8s %18s\n", "skipped", field(r, "skipped"));
+        printf("%-8s %18s\n", "skipped", json_get_text(r, "skipped"));
     }
     if (u->of.match->cancelled_cents != 0) {
-        printf("%-8s %18s\n", "rejected", field(r, "cancelled"));
+        printf("%-8s %18s\n", "rejected", json_get_text(r, "cancelled"));
     }
     if (u->of.match->before_floor_cents != 0) {
-        printf("%-8s %18s\n", "too old", field(json_object_get(r, "before_floor"), "net"));
+        printf("%-8s %18s\n", "too old", json_get_text(json_object_get(r, "before_floor"), "net"));
     }
     if (!closes_after_floor(u)) {
         printf("the ledger has no balance for %s: of the bookings before the retention floor %s, "
@@ -549,7 +549,7 @@ static void print_sums(const struct report *u, const json_t *r)
 
 static void print_report(const struct report *u, const json_t *r)
 {
-    json_int_t pending = json_integer_value(json_object_get(r, "pending"));
+    json_int_t pending = json_get_int(r, "pending");
     bank_status_print(r);
     print_lines(u, r);
     printf("%zu %s, %zu there already, %zu not booked", json_array_size(u->booked),
@@ -592,7 +592,7 @@ bool bank_report_print(const struct bank_outcome *outcome)
                        .kept = bank_kept_unmatched(outcome->kept, outcome->match),
                        .strays = json_array()};
     json_t *report = make_report(&u);
-    const bool equal = json_is_true(json_object_get(report, "equal"));
+    const bool equal = json_get_bool(report, "equal");
     const bool settled = bank_status_report(outcome->status, !outcome->has_files, report) &&
                          (outcome->has_files || json_array_size(u.kept) == 0);
     json_object_update_new(

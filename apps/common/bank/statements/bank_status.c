@@ -5,6 +5,7 @@
 #include "apps/common/bank/orders/bank_rejections.h"
 #include "apps/formats/bank/match_steps.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 static struct bank_tables *contract_of(const struct bank_status *s, const struct match_order *o)
 {
@@ -154,17 +155,11 @@ bool bank_status_report(const struct bank_status *s, bool everything, json_t *re
     return settled && clear;
 }
 
-static const char *field(const json_t *object, const char *name)
-{
-    const char *text = json_string_value(json_object_get(object, name));
-    return text == NULL ? "" : text;
-}
-
 static const char *outcome_text(const json_t *rejection, bool dry)
 {
-    const char *state = field(rejection, "state");
+    const char *state = json_get_text(rejection, "state");
     if (json_object_get(rejection, "why") != NULL) {
-        return field(rejection, "why");
+        return json_get_text(rejection, "why");
     }
     if (strcmp(state, "withdrawn") == 0) {
         return dry ? "it would be withdrawn" : "it is withdrawn, and its amount is due again";
@@ -178,24 +173,24 @@ void bank_status_print(const json_t *report)
 {
     const json_t *rejections = json_object_get(report, "rejections");
     const json_t *notes = json_object_get(report, "notes");
-    if (json_integer_value(json_object_get(report, "reports")) > 0 &&
+    if (json_get_int(report, "reports") > 0 &&
         json_array_size(notes) + json_array_size(rejections) == 0) {
         puts("the status reports reject nothing");
     }
-    for (size_t i = 0; i < json_array_size(notes); i++) {
-        const json_t *note = json_array_get(notes, i);
-        const char *kind = field(note, "kind");
+    JSON_EACH (note, notes) {
+        const char *kind = json_get_text(note, "kind");
         const bool is_unapplied = strcmp(kind, "unclear") == 0 || strcmp(kind, "unknown") == 0 ||
                                   strcmp(kind, "before_floor") == 0;
-        printf("%s: %s%s%s%s\n", field(note, "file"), is_unapplied ? "NOT APPLIED: " : "",
-               field(note, "who"), field(note, "who")[0] == '\0' ? "" : ": ", field(note, "why"));
+        printf("%s: %s%s%s%s\n", json_get_text(note, "file"), is_unapplied ? "NOT APPLIED: " : "",
+               json_get_text(note, "who"), json_get_text(note, "who")[0] == '\0' ? "" : ": ",
+               json_get_text(note, "why"));
     }
-    for (size_t i = 0; i < json_array_size(rejections); i++) {
-        const json_t *one = json_array_get(rejections, i);
-        printf("%10s %16s  %-9s %-20s %s, reason %s%s%s\n    %s\n", "", field(one, "amount"),
-               "REJECTED", field(one, "who"), field(one, "order"), field(one, "return_code"),
-               field(one, "text")[0] == '\0' ? "" : ", ", field(one, "text"),
-               outcome_text(one, json_is_true(json_object_get(report, "dry_run"))));
+    JSON_EACH (one, rejections) {
+        printf("%10s %16s  %-9s %-20s %s, reason %s%s%s\n    %s\n", "",
+               json_get_text(one, "amount"), "REJECTED", json_get_text(one, "who"),
+               json_get_text(one, "order"), json_get_text(one, "return_code"),
+               json_get_text(one, "text")[0] == '\0' ? "" : ", ", json_get_text(one, "text"),
+               outcome_text(one, json_get_bool(report, "dry_run")));
     }
 }
 

@@ -19,6 +19,7 @@
 #include "base/mem.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
+#include "input/json_access.h"
 
 static const struct option OPTIONS[] = {
     BANK_LIST_OPTIONS,
@@ -196,12 +197,11 @@ static err fail_unused(struct importing *u, const char *ref)
     err e =
         err_fail(why, ERR_INVALID,
                  "no payment of these statements has the reference '%s'; nothing was booked", ref);
-    for (size_t i = 0; i < json_array_size(kept); i++) {
-        const json_t *entry = json_array_get(kept, i);
-        if (strcmp(json_string_value(json_object_get(entry, "ref")), ref) == 0) {
+    JSON_EACH (entry, kept) {
+        if (strcmp(json_get_text_or_null(entry, "ref"), ref) == 0) {
             e = err_fail(why, ERR_INVALID,
                          "nothing was booked; the payment '%s' is decided with `%s`", ref,
-                         json_string_value(json_object_get(entry, "command")));
+                         json_get_text_or_null(entry, "command"));
         }
     }
     json_decref(kept);

@@ -1,6 +1,7 @@
 #include "apps/common/bank/tables/bank_advances.h"
 
 #include "apps/common/bank/tables/funders.h"
+#include "input/json_access.h"
 
 const char *bank_advance_funder(const char *who)
 {
@@ -63,7 +64,7 @@ err bank_advances_name_bookings(struct bank_tables *b)
     json_t *by_ref = json_object();
     const err e = bank_tables_each_row(b, "advance", take_advance, by_ref);
     for (size_t i = 0; i < b->booking_count; i++) {
-        const char *funder = json_string_value(json_object_get(by_ref, b->bookings[i].ref));
+        const char *funder = json_get_text_or_null(by_ref, b->bookings[i].ref);
         if (funder != NULL) {
             b->bookings[i].who = advance_of(b, funder);
         }

@@ -2,6 +2,7 @@
 
 #include "apps/common/bank/tables/bank_invoices.h"
 #include "base/mem.h"
+#include "input/json_access.h"
 
 enum { GROWTH = 1024 };
 
@@ -30,7 +31,7 @@ static int64_t cents_of(const json_t *row, const char *field)
 
 static err take_bill(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
-    const char *status = json_string_value(json_object_get(row, "status"));
+    const char *status = json_get_text_or_null(row, "status");
     if (status != NULL && strcmp(status, "paid") != 0) {
         const char *id = text_of(b, json_array_get(key, 0));
         add(ctx,

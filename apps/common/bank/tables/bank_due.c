@@ -7,6 +7,7 @@
 #include "apps/formats/text/name_list.h"
 #include "clients/core/rows.h"
 #include "input/figures.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 struct debtor {
@@ -130,7 +131,7 @@ static err read_returned_since(struct bank_tables *b, int32_t since, const json_
         const bool is_withdrawn =
             field_has(row, "withdrawn") && json_object_get(without_funds, order) == NULL;
         if (!is_withdrawn && !field_has(row, "replace_by")) {
-            json_object_set_new(bills, bill, json_integer(INT32_MAX));
+            json_set_int(bills, bill, INT32_MAX);
         }
     }
     return rows_close(&rows);

@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "cli/common/command.h"
 #include "cli/common/findings_report.h"
+#include "input/json_access.h"
 #include "rules/rules.h"
 
 enum { SHARERS_MAX = 5 };
@@ -137,14 +138,13 @@ void holders_check(const struct people *people, struct findings *f)
 
 static struct bytes text_of(const json_t *object, const char *name)
 {
-    return session_text(json_string_value(json_object_get(object, name)));
+    return session_text(json_get_text_or_null(object, name));
 }
 
 static void index_by(const json_t *list, const char *key, struct map *ret)
 {
     map_init(ret, 0, 0);
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        json_t *one = json_array_get(list, i);
+    JSON_EACH (one, list) {
         (void)map_put(ret, text_of(one, key), one);
     }
 }

@@ -6,6 +6,7 @@
 #include "apps/common/people/contacts.h"
 #include "base/mem.h"
 #include "input/figures.h"
+#include "input/json_access.h"
 
 enum { GROWTH = 1024, SKIPPED_DOCUMENTS_MAX = 64 };
 
@@ -24,7 +25,7 @@ struct reader {
 
 static struct bytes field_text(const json_t *row, const char *name)
 {
-    return session_text(json_string_value(json_object_get(row, name)));
+    return session_text(json_get_text_or_null(row, name));
 }
 
 static struct bank_invoice numbered(struct bank_tables *b, const json_t *row, const char *seller)

@@ -3,17 +3,14 @@
 
 #include "apps/common/bank/tables/bank_tables.h"
 #include "apps/common/people/counterparties.h"
+#include "base/compare.h"
 #include "base/limits.h"
 #include "base/mem.h"
+#include "input/json_access.h"
 #include "proto/service.h"
 #include "rules/host/lookup.h"
 
 enum { GROWTH = 1024 };
-
-static struct bytes text_in(const json_t *value)
-{
-    return session_text(json_string_value(value));
-}
 
 struct search {
     struct map found;
@@ -41,11 +38,11 @@ static err take_names(struct bank_tables *b, void *ctx, const json_t *key, const
     struct search *s = ctx;
     for (size_t i = 0; i < BANK_NAME_KEYS_MAX; i++) {
         if (s->columns.keys[i]) {
-            add_recorded(b, s, text_in(json_array_get(key, i)));
+            add_recorded(b, s, json_get_text(json_array_get(key, i)));
         }
     }
     for (size_t i = 0; i < s->columns.field_count; i++) {
-        add_recorded(b, s, text_in(json_object_get(row, s->columns.fields[i])));
+        add_recorded(b, s, json_get_text(json_object_get(row, s->columns.fields[i])));
     }
     return err_ok();
 }
@@ -68,11 +65,6 @@ static void add_parties(struct bank_tables *b, const struct holders *holders, st
     for (size_t i = 0; counterparties_declared(&b->law, i).size > 0; i++) {
         add_known(b, s, counterparties_declared(&b->law, i));
     }
-}
-
-static int by_text(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
 static err read_table(struct bank_tables *b, const char *table, bool all, struct search *s)
@@ -168,7 +160,7 @@ err bank_tables_read_known(struct bank_tables *b, const struct holders *holders,
         e = read_tables(b, true, &s);
     }
     if (b->known_count > 1) {
-        qsort(b->known, b->known_count, sizeof *b->known, by_text);
+        qsort(b->known, b->known_count, sizeof *b->known, compare_texts);
     }
     map_done(&s.found);
     return e;
@@ -180,7 +172,7 @@ enum { CREDITS_PER_PAGE = ROW_CONDITION_VALUES_MAX, CREDITED_BILLS_MAX = 1000 };
 
 static err take_bill(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
-    add_known(b, ctx, text_in(json_array_get(key, 0)));
+    add_known(b, ctx, json_get_text(json_array_get(key, 0)));
     return err_ok();
 }
 

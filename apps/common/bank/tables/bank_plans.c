@@ -7,6 +7,7 @@
 #include "base/require.h"
 #include "cli/common/show.h"
 #include "crypto/sha256.h"
+#include "input/json_access.h"
 
 static json_t *fingerprint(const char *batch, const struct sepa_holder *account)
 {
@@ -43,7 +44,7 @@ err bank_plans_read(struct bank_tables *b, int32_t today, struct bank_plans *ret
     json_object_foreach_safe(ret->batches, next, name, plan)
     {
         int32_t due = 0;
-        if (!rules_day_parse(session_text(json_string_value(json_object_get(plan, "due"))), &due) ||
+        if (!rules_day_parse(session_text(json_get_text_or_null(plan, "due")), &due) ||
             !json_is_object(json_object_get(plan, "accounts"))) {
             return damaged(b, path);
         }
@@ -108,7 +109,7 @@ void bank_plans_set_format(struct bank_plans *plans, const char *batch,
     json_object_del(plan, "edition");
     json_object_del(plan, "text");
     if (format.edition == PAIN_2009) {
-        json_object_set_new(plan, "edition", json_string("2009"));
+        json_set_text(plan, "edition", "2009");
     }
     if (format.text != NULL) {
         json_object_set_new(plan, "text", show_text(bytes_text(format.text)));
@@ -120,8 +121,8 @@ struct bank_plan_format bank_plans_format(const struct bank_plans *plans, struct
                                           const char *batch)
 {
     const json_t *plan = json_object_get(plans->batches, batch);
-    const struct bytes edition = session_text(json_string_value(json_object_get(plan, "edition")));
-    const char *text = json_string_value(json_object_get(plan, "text"));
+    const struct bytes edition = session_text(json_get_text_or_null(plan, "edition"));
+    const char *text = json_get_text_or_null(plan, "text");
     return (struct bank_plan_format){
         .edition = bytes_equal(edition, bytes_text("2009")) ? PAIN_2009 : PAIN_2019,
         .text = text == NULL ? NULL : arena_text(&b->arena, bytes_text(text))};

@@ -2,6 +2,7 @@
 
 #include "base/require.h"
 #include "clients/core/rows.h"
+#include "input/json_access.h"
 #include "rules/host/lookup.h"
 
 bool funders_are_recorded(const struct law *law)
@@ -83,7 +84,7 @@ err funders_read(const struct law *law, struct funders *ret)
 
 const char *funders_successor(const struct funders *f, const char *party)
 {
-    return json_string_value(json_object_get(f->successors, party));
+    return json_get_text_or_null(f->successors, party);
 }
 
 void funders_done(struct funders *f)
