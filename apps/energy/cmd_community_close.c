@@ -237,7 +237,7 @@ static err report_unlisted(struct closing *c)
     TRY(registration_find(&c->law, &line, &list));
     const err e =
         list.registered ? registry_entries_read(&c->law, &list, NULL, &entries) : err_ok();
-    json_t *found = json_object();
+    json_auto_t *found = json_object();
     for (size_t i = 0; i < s->member_count && entries.count > 0; i++) {
         for (const struct seller_document *d = s->members[i]->documents; d != NULL; d = d->next) {
             note_if_unlisted(&entries, s->members[i]->party, found);
@@ -258,7 +258,6 @@ static err report_unlisted(struct closing *c)
                  "before you run `concordat invoice write`",
                  name_list_text(&names, &s->month.arena));
     }
-    json_decref(found);
     registry_entries_done(&entries);
     return session_is_hidden(c->law.session, e) ? err_ok() : e;
 }

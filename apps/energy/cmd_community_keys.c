@@ -7,6 +7,7 @@
 #include "apps/energy/import/meter_numbers.h"
 #include "apps/energy/keys/key_text.h"
 #include "apps/energy/prices/price_options.h"
+#include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/proofs.h"
 #include "cli/common/session.h"
@@ -90,14 +91,12 @@ static size_t count_meters(const struct key_table *t, bool produces)
 static err write_files(struct writing *w)
 {
     const struct key_table *t = &w->table;
-    struct buf text;
+    SCOPED(buf) text = buf_empty(FILE_BYTES_MAX);
     TRY(dir_make(given_value(w->law.session->given, "out"), &w->law.session->why));
-    buf_init(&text, FILE_BYTES_MAX);
     err e = w->layout.per_producer ? err_ok() : write_file(w, NULL, &text);
     for (size_t i = 0; i < t->column_count && w->layout.per_producer && !failed(e); i++) {
         e = t->columns[i].produces ? write_file(w, &t->columns[i], &text) : e;
     }
-    buf_done(&text);
     return e;
 }
 

@@ -100,7 +100,7 @@ static bool has_key(const void *object, const char *key)
 /* Planning has given the rows the names that their meters have in the ledger. */
 static void use_recorded_names(struct list_import *m, json_t *meters)
 {
-    json_t *planned = json_object();
+    json_auto_t *planned = json_object();
     for (size_t i = 0; i < m->row_count; i++) {
         const char *name = json_get_text_or_null(m->rows[i].args, "meter");
         json_object_set_new(planned, name == NULL ? "" : name, json_true());
@@ -111,7 +111,6 @@ static void use_recorded_names(struct list_import *m, json_t *meters)
         const char *name = member_points_recorded_name(&meter, has_key, planned, &m->arena);
         json_set_text(entry, "party", name);
     }
-    json_decref(planned);
 }
 
 /* The member list as the signer's stored people list. */
@@ -304,14 +303,13 @@ static int run(const struct given *g)
         return code;
     }
     struct storing storing = {0};
-    json_t *names = json_pack("{s[] s[] s[]}", "people", "meters", "changes");
+    json_auto_t *names = json_pack("{s[] s[] s[]}", "people", "meters", "changes");
     struct settle_result settled = {0};
     const err e = import(g, &c, names, &storing, &settled);
     if (list_command_report(&c, e)) {
         report_members(&c.import, names, &storing, &settled,
                        given_has(g, "out") || given_has(g, "dry-run"));
     }
-    json_decref(names);
     list_store_done(&storing.store);
     unsigned_done(&storing.unsent);
     folder_close(&storing.folder);

@@ -63,7 +63,7 @@ static err read_meters(struct listing *l, struct session *s)
 
 static void report(struct listing *l, bool json)
 {
-    json_t *meters = json_array();
+    json_auto_t *meters = json_array();
     for (size_t i = 0; i < l->numbers.count; i++) {
         const struct meter_known *k = &l->numbers.known[i];
         const char *name = member_points_recorded_name(k, is_held, &l->owners, &l->arena);
@@ -81,7 +81,6 @@ static void report(struct listing *l, bool json)
     if (json) {
         show_json_line(json_pack("{ss sO}", "contract", l->law.name, "meters", meters));
     }
-    json_decref(meters);
 }
 
 static int run(const struct given *g)

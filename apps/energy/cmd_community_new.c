@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/scoped.h"
 #include "cli/common/keygen.h"
 #include "cli/common/passphrase.h"
 #include "cli/common/person_profile.h"
@@ -114,11 +115,11 @@ static const char *path_of(struct setup *s, const char *stem, const char *extens
 /* *ret is NULL for an empty line. */
 static err ask(struct setup *s, const char *question, const char *shown, const char **ret)
 {
-    char *line = prompt_next(&s->prompt, shown == NULL ? TEXT(s, "%s: ", question)
-                                                       : TEXT(s, "%s [%s]: ", question, shown));
+    SCOPED_FREE char *line =
+        prompt_next(&s->prompt, shown == NULL ? TEXT(s, "%s: ", question)
+                                              : TEXT(s, "%s [%s]: ", question, shown));
     const bool ended = line == NULL || s->prompt.dropped;
     *ret = ended || line[0] == '\0' ? NULL : TEXT(s, "%s", line);
-    free(line);
     return ended ? err_fail(&s->why, ERR_INVALID, "cancelled; nothing was written") : err_ok();
 }
 
@@ -141,15 +142,13 @@ static err choose_country(struct setup *s)
 /* A build takes tens of megabytes, and each answer is tried, so it has an arena of its own. */
 static err try_build(struct setup *s, const struct template_settings *settings)
 {
-    struct arena scratch;
+    SCOPED(arena) scratch = arena_empty(TEMPLATE_ARENA_MAX);
     struct template_build built;
     struct contract_template from = s->input.from;
-    arena_init(&scratch, TEMPLATE_ARENA_MAX);
     from.arena = &scratch;
     const err e =
         template_build(&from, settings, bytes_of(NULL, 0), &s->input.env, &built, &s->why);
     template_close(&built.compiled);
-    arena_done(&scratch);
     return e;
 }
 
@@ -469,7 +468,7 @@ static void report(struct setup *s)
     struct arena *a = &s->input.arena;
     const struct template_settings *settings = &s->built.output.settings;
     const bool has_key = !given_has(s->given, "no-key");
-    json_t *warnings = template_report_warnings(&s->input, &s->built);
+    json_auto_t *warnings = template_report_warnings(&s->input, &s->built);
     if (s->is_solar) {
         warn_about_solar(s, warnings);
     }
@@ -497,7 +496,6 @@ static void report(struct setup *s)
             complain(EXIT_DONE, "warning: %s", json_string_value(json_array_get(warnings, i)));
         }
     }
-    json_decref(warnings);
 }
 
 static err open_template(struct setup *s, const char *settings)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "apps/energy/import/settle.h"
+#include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 
@@ -45,7 +46,7 @@ static void report(const struct settle_request *r, const struct settle_result *r
                    struct settle_days left, bool is_dry)
 {
     const bool json = r->law->session->given->json;
-    json_t *days = json_array();
+    json_auto_t *days = json_array();
     for (const struct settle_day *d = left.items; d < left.items + left.count; d++) {
         char day[CIVIL_DATE_TEXT_MAX];
         civil_day_print(d->day, day);
@@ -66,7 +67,6 @@ static void report(const struct settle_request *r, const struct settle_result *r
     } else {
         settle_print(result);
     }
-    json_decref(days);
 }
 
 static err settle(const struct settle_request *r, struct findings *findings, struct arena *a)
@@ -105,14 +105,12 @@ static int run(const struct given *g)
         return code;
     }
     struct findings findings = {0};
-    struct arena arena;
-    arena_init(&arena, SESSION_ARENA);
+    SCOPED(arena) arena = arena_empty(SESSION_ARENA);
     err e = law_load(&s, g->arguments[0], &law);
     if (!failed(e)) {
         e = settle(&request, &findings, &arena);
     }
     code = findings_report(&findings) ? EXIT_DONE : EXIT_REFUSED;
-    arena_done(&arena);
     law_done(&law);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }

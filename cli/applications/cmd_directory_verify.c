@@ -66,12 +66,11 @@ static err check_parties(struct verification *v, party_check *check)
         TRY(directory_command_check_party(c, owner));
         return check_party(v, owner, check);
     }
-    json_t *parties = counterparties_of_header(&c->law);
+    json_auto_t *parties = counterparties_of_header(&c->law);
     err e = err_ok();
     for (size_t i = 0; i < json_array_size(parties) && !failed(e); i++) {
         e = check_party(v, json_string_value(json_array_get(parties, i)), check);
     }
-    json_decref(parties);
     return e;
 }
 
@@ -79,8 +78,8 @@ static err check_parties(struct verification *v, party_check *check)
 
 static err verify_party(struct verification *v, struct list_in_force *list, struct archive *archive)
 {
-    json_t *result = NULL;
-    json_t *documents = NULL;
+    json_auto_t *result = NULL;
+    json_auto_t *documents = NULL;
     err e = list_verify(list, &result);
     if (!failed(e)) {
         e = archive_verify(archive, &documents);
@@ -95,8 +94,6 @@ static err verify_party(struct verification *v, struct list_in_force *list, stru
     if (json_array_size(problems) > 0) {
         v->command->code = EXIT_REFUSED;
     }
-    json_decref(documents);
-    json_decref(result);
     return e;
 }
 

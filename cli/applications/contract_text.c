@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "apps/common/reading/reading.h"
+#include "base/scoped.h"
 #include "cli/common/law.h"
 #include "cli/common/measures.h"
 #include "cli/common/show.h"
@@ -18,9 +19,8 @@ typedef void reading_printer(const json_t *reading, const struct locale *locale)
 static err show_reading(const struct given *g, struct reading_request request,
                         reading_printer *print, struct errtext *why)
 {
-    struct arena a;
-    json_t *reading = json_object();
-    arena_init(&a, READING_ARENA);
+    SCOPED(arena) a = arena_empty(READING_ARENA);
+    json_auto_t *reading = json_object();
     request.presentation = given_value(g, "presentation");
     request.locale.arena = &a;
     const err e = reading_make(&request, reading, why);
@@ -29,8 +29,6 @@ static err show_reading(const struct given *g, struct reading_request request,
     } else if (!failed(e)) {
         print(reading, &request.locale);
     }
-    json_decref(reading);
-    arena_done(&a);
     return e;
 }
 

@@ -11,6 +11,7 @@
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/kept_entries.h"
 #include "base/name.h"
+#include "base/scoped.h"
 #include "cli/doctor/tool.h"
 #include "input/json_access.h"
 
@@ -46,7 +47,7 @@ static struct tool_result run_verify(struct doctor *d, const char *directory, co
     /* Only a directory that is not named leads to this ledger's subdirectory. */
     const char *option =
         d->has_gateway_directory ? arena_printf(&d->arena, "--directory=%s", directory) : NULL;
-    char *self = realpath("/proc/self/exe", NULL);
+    SCOPED_FREE char *self = realpath("/proc/self/exe", NULL);
     struct stat owner;
     struct stat readers;
     struct tool_result result = {-1, "", "only root and the directory's owner verify it"};
@@ -66,7 +67,6 @@ static struct tool_result run_verify(struct doctor *d, const char *directory, co
                                     NULL};
         result = doctor_run(d, owner.st_uid == geteuid() ? argv + SETPRIV_WORDS : argv, 0);
     }
-    free(self);
     return result;
 }
 
@@ -81,13 +81,12 @@ static void verify_contract(struct doctor *d, const char *directory, const char 
         return;
     }
     const struct tool_result r = run_verify(d, directory, contract);
-    json_t *report = json_loads(r.output, 0, NULL);
+    json_auto_t *report = json_loads(r.output, 0, NULL);
     if (json_object_get(report, "lists") == NULL) {
         diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_SKIPPED, remedy, "%s: %s", contract,
                       r.error);
     }
     report_lists(d, contract, json_object_get(report, "lists"));
-    json_decref(report);
 }
 
 static const char *late_backup_remedy(struct doctor *d)
@@ -154,7 +153,7 @@ static void report_kept_entries(struct doctor *d, const char *directory, const c
 {
     struct folder folder = {.path = ""};
     struct errtext why;
-    json_t *file = NULL;
+    json_auto_t *file = NULL;
     snprintf(folder.path, sizeof folder.path, "%s/%s", directory, contract);
     if (failed(kept_entries_load(&folder, &file, &why))) {
         diagnosis_add(doctor_part(d, "lists"), DIAGNOSIS_SKIPPED, "run the doctor as root", "%s",
@@ -165,7 +164,6 @@ static void report_kept_entries(struct doctor *d, const char *directory, const c
                       "bank import %s` lists them",
                       contract, kept_entries_oldest(file), contract);
     }
-    json_decref(file);
 }
 
 static int is_contract_folder(const struct dirent *entry)

@@ -4,6 +4,7 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "cli/audit/heads.h"
 #include "cli/audit/layout.h"
 #include "cli/audit/source.h"
@@ -67,12 +68,11 @@ static err kept_head(struct source *s, uint64_t size, struct buf *note, struct e
 
 static void kept_close(struct source *s)
 {
-    struct kept *k = kept_of(s);
+    SCOPED_FREE struct kept *k = kept_of(s);
     if (k->state != NULL) {
         k->state->close(k->state);
     }
     buf_done(&k->heads.wire);
-    free(k);
 }
 
 err source_kept(const char *dir, struct source *state, bool with_heads, struct source **ret,

@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/newer.h"
+#include "base/scoped.h"
 #include "cli/audit/source.h"
 #include "crypto/checkpoint.h"
 #include "crypto/note.h"
@@ -78,12 +79,11 @@ static err logged_block(struct source *s, uint64_t height, struct archived *ret,
 
 static void logged_close(struct source *s)
 {
-    struct logged *l = logged_of(s);
+    SCOPED_FREE struct logged *l = logged_of(s);
     l->state->close(l->state);
     logstore_close(l->log);
     buf_done(&l->block);
     buf_done(&l->cosigned);
-    free(l);
 }
 
 err source_log(const char *data, struct source *state, const struct ledger_head *from,
@@ -152,16 +152,14 @@ static err head_parse(const char *data, const char *name, struct bytes text, str
 err source_signed_read(const char *data, struct source_signed *ret, struct errtext *reterr)
 {
     struct checkpoint head = {0};
-    struct buf note;
+    SCOPED(buf) note = buf_empty(HEAD_NOTE_BYTES_MAX);
     *ret = (struct source_signed){0};
-    buf_init(&note, HEAD_NOTE_BYTES_MAX);
     err e = note_file_read(data, "signed", HEAD_NOTE_BYTES_MAX, &note, reterr);
     if (!failed(e) && note.size > 0) {
         e = head_parse(data, "signed", buf_bytes(&note), &head, reterr);
         ret->size = failed(e) ? 0 : head.size;
         memcpy(ret->root, head.root.bytes, sizeof(ret->root));
     }
-    buf_done(&note);
     return e;
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/common/source.h"
 #include "cli/common/source_notes.h"
@@ -120,12 +121,11 @@ static int prepare(struct addition *add)
 int addition_run(const struct given *g, const char *what, addition_make *make)
 {
     struct law_file file;
-    struct arena arena;
+    SCOPED(arena) arena = arena_empty(EXPAND_ARENA_MAX);
     int code = law_file_open(g, &file);
     if (code != EXIT_DONE) {
         return code;
     }
-    arena_init(&arena, EXPAND_ARENA_MAX);
     struct addition add = {.what = what,
                            .file = &file,
                            .signer = given_value(g, "signer"),
@@ -134,6 +134,5 @@ int addition_run(const struct given *g, const char *what, addition_make *make)
                            .arena = &arena};
     code = prepare(&add);
     code = code == EXIT_DONE ? make(g, &add) : code;
-    arena_done(&arena);
     return law_file_close(&file, code);
 }

@@ -8,6 +8,7 @@
 
 #include "base/limits.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "base/utf8.h"
 #include "cli/authoring/repl_parse.h"
 #include "cli/common/contract_paths.h"
@@ -519,9 +520,8 @@ static err take_step(struct trying *t, const struct prompt *in, const struct buf
     }
     if (!in->terminal && !t->box.json &&
         text[0] != '{') { /* so that the output reads as a session */
-        char *echo = mem_text(text);
+        SCOPED_FREE char *echo = mem_text(text);
         printf("> %.*s\n", (int)utf8_make_plain(echo, strlen(echo)), echo);
-        free(echo);
     }
     t->box.turn += t->loads == 0;
     arena_reset(&t->arena);
@@ -531,9 +531,8 @@ static err take_step(struct trying *t, const struct prompt *in, const struct buf
 /* A file ends at a line that is not understood; a person goes on. */
 static err take_lines(struct trying *t, struct prompt *in)
 {
-    struct buf step;
+    SCOPED(buf) step = buf_empty(RULES_JSON_BYTES_MAX);
     err e = err_ok();
-    buf_init(&step, RULES_JSON_BYTES_MAX);
     while (!failed(e) && !t->quit && read_step(t, in, &step)) {
         e = take_step(t, in, &step);
         if (failed(e) && !in->terminal) {
@@ -547,7 +546,6 @@ static err take_lines(struct trying *t, struct prompt *in)
             e = err_ok();
         }
     }
-    buf_done(&step);
     return !failed(e) && ferror(in->file) != 0
                ? err_fail(&t->why, ERR_IO, "%s: cannot be read", in->name)
                : e;

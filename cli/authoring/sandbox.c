@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "base/utf8.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
@@ -39,8 +40,7 @@ static void print_decision(const struct sandbox *s, const struct rules_event *ev
                            struct rules_decision decision)
 {
     char time[SANDBOX_TIME_SIZE];
-    struct buf text;
-    buf_init(&text, OUT_BYTES_MAX);
+    SCOPED(buf) text = buf_empty(OUT_BYTES_MAX);
     sandbox_time(s, ev->now, time);
     buf_printf(&text, "%.*s (", BYTES_ARG(ev->name));
     for (size_t i = 0; i < ev->signer_count; i++) {
@@ -54,7 +54,6 @@ static void print_decision(const struct sandbox *s, const struct rules_event *ev
     } else {
         fwrite(text.data, 1, text.size, stdout);
     }
-    buf_done(&text);
 }
 
 static void on_result(void *to, const struct rules_event *ev, const struct rules_out *out)
@@ -138,16 +137,14 @@ static struct move *add_move(struct sandbox *s, enum move_kind kind, const char 
 
 static err run_move(struct sandbox *s, struct move *m, struct errtext *reterr)
 {
-    struct buf out;
+    SCOPED(buf) out = buf_empty(OUT_BYTES_MAX);
     if (m->kind == MOVE_THEN) {
         return err_ok();
     }
-    buf_init(&out, OUT_BYTES_MAX);
     const err e = rules_run_line(s->run, bytes_text(m->line), &out, reterr);
     if (s->json && !s->quiet && out.size > 0) {
         fwrite(out.data, 1, out.size, stdout);
     }
-    buf_done(&out);
     TRY(e);
     s->now = m->kind == MOVE_GIVEN ? s->now : m->now;
     free(m->rejected);
@@ -157,7 +154,7 @@ static err run_move(struct sandbox *s, struct move *m, struct errtext *reterr)
 
 err sandbox_play(struct sandbox *s, const char *line, struct errtext *reterr)
 {
-    json_t *object = json_loads(line, JSON_ALLOW_NUL | JSON_DECODE_INT_AS_REAL, NULL);
+    json_auto_t *object = json_loads(line, JSON_ALLOW_NUL | JSON_DECODE_INT_AS_REAL, NULL);
     const enum move_kind kind = json_object_get(object, "event") != NULL  ? MOVE_EVENT
                                 : json_object_get(object, "tick") != NULL ? MOVE_TICK
                                                                           : MOVE_GIVEN;
@@ -169,7 +166,6 @@ err sandbox_play(struct sandbox *s, const char *line, struct errtext *reterr)
     }
     const err e = object == NULL ? err_fail(reterr, ERR_INVALID, "this is no line of JSON")
                                  : run_move(s, m, reterr);
-    json_decref(object);
     if (failed(e)) {
         drop_move(s);
     }

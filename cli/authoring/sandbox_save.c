@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "base/utf8.h"
 #include "cli/common/law.h"
 #include "rules/model/canon.h"
@@ -110,8 +111,7 @@ err sandbox_as_test(const struct sandbox *s, const char *title, struct buf *out,
 {
     const struct rules_program *p = s->program;
     const size_t start = out->size;
-    struct buf step;
-    buf_init(&step, STEP_BYTES_MAX);
+    SCOPED(buf) step = buf_empty(STEP_BYTES_MAX);
     buf_put_text(out, "test ");
     canon_put_string(out, bytes_text(title));
     if (law_level_needed(&p->env, p->facts.text) > RULES_LEVEL_FIRST) { /* else it would raise it */
@@ -130,6 +130,5 @@ err sandbox_as_test(const struct sandbox *s, const char *title, struct buf *out,
         buf_clear(&step);
     }
     buf_put_text(out, "}\n");
-    buf_done(&step);
     return passes(p, bytes_of(out->data + start, out->size - start), reterr);
 }

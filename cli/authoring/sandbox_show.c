@@ -5,6 +5,7 @@
 
 #include "base/limits.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "rules/explain/explain_words.h"
 #include "rules/model/canon.h"
 #include "rules/model/compile.h"
@@ -58,9 +59,8 @@ const char *sandbox_words(const struct sandbox *s, struct bytes json, struct are
 static void print_entry(const struct sandbox *s, bool row, struct bytes name, struct bytes key,
                         struct bytes value)
 {
-    struct buf keys;
+    SCOPED(buf) keys = buf_empty(LINE_BYTES_MAX);
     struct buf line;
-    buf_init(&keys, LINE_BYTES_MAX);
     buf_init(&line, LINE_BYTES_MAX);
     require(!failed(rules_key_print(s->program, key, &keys)));
     if (s->json) {
@@ -74,7 +74,6 @@ static void print_entry(const struct sandbox *s, bool row, struct bytes name, st
     buf_put_text(&line, !s->json ? (row ? " " : ": ") : row ? ",\"row\":" : ",\"amount\":");
     put_value(s, value, &line);
     print_line(s, &line);
-    buf_done(&keys);
 }
 
 size_t sandbox_show_balances(const struct sandbox *s, struct bytes prefix)
@@ -88,12 +87,10 @@ size_t sandbox_show_balances(const struct sandbox *s, struct bytes prefix)
             if (!bytes_has_prefix(n->key, prefix)) {
                 continue;
             }
-            struct buf amount;
+            SCOPED(buf) amount = buf_empty(256);
             const struct value quanta = {.as.number = *(const int64_t *)n->value, .present = true};
-            buf_init(&amount, 256);
             canon_put_value(&amount, s->program->env.registry, f->type, quanta);
             print_entry(s, false, f->name, n->key, buf_bytes(&amount));
-            buf_done(&amount);
             count++;
         }
     }
@@ -185,9 +182,8 @@ void sandbox_show_events(const struct sandbox *s)
 {
     for (size_t i = 0; i < s->program->event_count; i++) {
         const struct rules_event_facts *e = &s->program->events[i]->facts;
-        struct buf text;
+        SCOPED(buf) text = buf_empty(LINE_BYTES_MAX);
         struct buf line;
-        buf_init(&text, LINE_BYTES_MAX);
         buf_init(&line, LINE_BYTES_MAX);
         buf_printf(&text, "%.*s by %s", BYTES_ARG(e->signature),
                    e->clock    ? "clock"
@@ -203,6 +199,5 @@ void sandbox_show_events(const struct sandbox *s)
             explain_put_plain(buf_bytes(&text), &line);
         }
         print_line(s, &line);
-        buf_done(&text);
     }
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/governance/proposal_diff.h"
 #include "input/json_access.h"
@@ -141,9 +142,8 @@ void version_diff_print(const json_t *judged)
     size_t i;
     size_t tests = 0;
     json_t *item;
-    json_t *law = json_array();
-    struct arena arena;
-    arena_init(&arena, 64 << 20);
+    json_auto_t *law = json_array();
+    SCOPED(arena) arena = arena_empty(64 << 20);
     const struct reader english = {RULES_ENGLISH, &arena};
     json_array_foreach(json_object_get(judged, "parts"), i, item)
     {
@@ -164,6 +164,4 @@ void version_diff_print(const json_t *judged)
     {
         printf("%swarning: %s\n", i == 0 ? "\n" : "", json_string_value(item));
     }
-    json_decref(law);
-    arena_done(&arena);
 }

@@ -1,6 +1,7 @@
 #include "cli/backup/access_log_restore.h"
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/backup/backup_copy.h"
 #include "storage/dir.h"
 #include "storage/tempdir.h"
@@ -13,19 +14,17 @@ static err merge_file(const char *from, const char *to, const char *name, size_t
     char source[SCRATCH_PATH_SIZE];
     char target[SCRATCH_PATH_SIZE];
     uint64_t present = 0;
-    struct buf content;
+    SCOPED(buf) content = buf_empty(ACCESS_LOG_FILE_BYTES);
     TRY(tempdir_join(source, from, name, reterr));
     TRY(tempdir_join(target, to, name, reterr));
     err e = tree_size(&files, target, &present, reterr);
     TRY(err_is(e, ERR_NOT_FOUND) ? err_ok() : e);
-    buf_init(&content, ACCESS_LOG_FILE_BYTES);
     e = tree_read(&files, source, ACCESS_LOG_FILE_BYTES, &content, reterr);
     if (!failed(e) && content.size > present) {
         e = dir_make(to, reterr);
         e = failed(e) ? e : tree_replace(&files, to, name, buf_bytes(&content), reterr);
         *count += !failed(e);
     }
-    buf_done(&content);
     return e;
 }
 

@@ -9,6 +9,7 @@
 
 #include "base/mem.h"
 #include "base/progress.h"
+#include "base/scoped.h"
 #include "storage/dir.h"
 #include "storage/fileops.h"
 #include "storage/tempdir.h"
@@ -94,7 +95,7 @@ err backup_decrypt(const struct backup *b, const char *key_path, const char *to,
     if (b->key_id[0] == '\0') {
         return err_fail(reterr, ERR_INVALID, "%s is not encrypted: it needs no key", b->dir);
     }
-    struct decrypting *d = mem_new(1, sizeof *d);
+    SCOPED_FREE struct decrypting *d = mem_new(1, sizeof *d);
     err e = cipher_key_read(key_path, &d->key, reterr);
     if (!failed(e) && strcmp(d->key.id, b->key_id) != 0) {
         e = err_fail(reterr, ERR_DENIED, "%s is another key (%s) than that of the backup (%s)",
@@ -106,6 +107,5 @@ err backup_decrypt(const struct backup *b, const char *key_path, const char *to,
         progress_end(&d->progress, (size_t)(d->done >> 20), "");
     }
     mem_wipe(d, sizeof *d);
-    free(d);
     return e;
 }

@@ -15,6 +15,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "crypto/sha256.h"
 #include "storage/dir.h"
 #include "storage/tempdir.h"
@@ -246,14 +247,12 @@ static bool share(struct copying *c, const char *name, uint64_t size, const char
 
 static err segment_copy(struct copying *c, const struct node_file *f, struct errtext *reterr)
 {
-    struct buf content;
-    buf_init(&content, LOG_SEGMENT_BYTES_MAX);
+    SCOPED(buf) content = buf_empty(LOG_SEGMENT_BYTES_MAX);
     err e = node_segment_read(f, &content, reterr);
     e = failed(e) ? e : view_bytes(c, f->name, buf_bytes(&content), reterr);
     if (!failed(e) && !share(c, f->name, content.size, f->mark)) {
         e = bytes_write(c, f->name, buf_bytes(&content), f->mark, reterr);
     }
-    buf_done(&content);
     return e;
 }
 

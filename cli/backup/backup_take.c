@@ -10,6 +10,7 @@
 
 #include "base/clock.h"
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/audit/layout.h"
 #include "cli/backup/backup_copy.h"
 #include "cli/backup/backup_epoch.h"
@@ -109,31 +110,26 @@ static err heads_put(struct copying *c, const struct taking *t, const struct nod
                      struct errtext *reterr)
 {
     struct heads heads = {0};
-    struct buf wire;
+    SCOPED(buf) wire = buf_empty(HEADS_BYTES_MAX);
     t->heads_find(t->ctx, n->marked_size, &heads);
     heads_cut(&heads, n->marked_size);
-    buf_init(&wire, HEADS_BYTES_MAX);
     for (size_t i = 0; i < heads.count; i++) {
         buf_put_sized(&wire, heads.notes[i]);
     }
     c->made->cosigned_size = heads.newest;
     heads_done(&heads);
-    err e = wire.size > 0 ? copying_put(c, LAYOUT_HEADS, buf_bytes(&wire), reterr) : err_ok();
-    buf_done(&wire);
-    return e;
+    return wire.size > 0 ? copying_put(c, LAYOUT_HEADS, buf_bytes(&wire), reterr) : err_ok();
 }
 
 static bool block_take(struct bytes entry, struct backup *b)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(BLOCK_ARENA_MAX);
     struct block *block = NULL;
-    arena_init(&a, BLOCK_ARENA_MAX);
     bool is = !failed(block_decode(entry, &a, &block, NULL));
     if (is) {
         b->height = block->height;
         b->time_ns = block->time_ns;
     }
-    arena_done(&a);
     return is;
 }
 
@@ -143,16 +139,14 @@ static err state_block_find(struct backup *b, const char *dir, struct errtext *r
     char path[BACKUP_PATH_MAX + 8];
     struct kv_options options = {.read_only = true};
     struct kv *kv = NULL;
-    struct buf block;
+    SCOPED(buf) block = buf_empty(BLOCK_BYTES_MAX);
     snprintf(path, sizeof path, "%s/state", dir);
     ledger_kv_families(&options);
     TRY(kv_open(path, &options, &kv, reterr));
-    buf_init(&block, BLOCK_BYTES_MAX);
     err e = stored_block(kv, b->checkpoint, &block, reterr);
     if (!failed(e) && !block_take(buf_bytes(&block), b)) {
         e = err_fail(reterr, ERR_CORRUPT, "%s: its last block is none", path);
     }
-    buf_done(&block);
     kv_close(kv);
     return e;
 }
@@ -164,17 +158,15 @@ static err log_check(struct backup *b, const char *dir, struct errtext *reterr)
     const struct logstore_options options = {.files = fileops_reading(), .no_thread = true};
     struct logstore *log = NULL;
     struct logstore_recovered found;
-    struct buf entry;
+    SCOPED(buf) entry = buf_empty(LOG_ENTRY_BYTES_MAX);
     bool is = false;
     snprintf(path, sizeof path, "%s/log", dir);
     TRY(logstore_open(path, &options, &log, &found, reterr));
-    buf_init(&entry, LOG_ENTRY_BYTES_MAX);
     err e = err_ok();
     for (uint64_t i = found.last; i >= found.first && !is && !failed(e); i--) {
         e = logstore_read(log, i, &entry, reterr);
         is = !failed(e) && block_take(buf_bytes(&entry), b);
     }
-    buf_done(&entry);
     logstore_close(log);
     return failed(e) || is || b->checkpoint == 0 ? e : state_block_find(b, dir, reterr);
 }
@@ -187,16 +179,14 @@ static uint64_t record_height(const char *data, uint64_t position)
     struct kv *kv = NULL;
     struct ledger_record found;
     struct errtext why;
-    struct buf value;
+    SCOPED(buf) value = buf_empty(ROW_BYTES_MAX);
     (void)snprintf(path, sizeof path, "%s/state", data);
     ledger_kv_families(&options);
     if (failed(kv_open(path, &options, &kv, &why))) {
         return 0;
     }
-    buf_init(&value, ROW_BYTES_MAX);
     const uint64_t height =
         failed(stored_record(kv, position, &value, &found, &why)) ? 0 : found.record.height;
-    buf_done(&value);
     kv_close(kv);
     return height;
 }

@@ -14,6 +14,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "clients/core/json_bytes.h"
 #include "input/json_access.h"
 #include "storage/dir.h"
@@ -111,12 +112,10 @@ static err dirs_sync(const struct backup *b, struct errtext *reterr)
 static err json_write(const char *dir, const char *name, json_t *document, struct errtext *reterr)
 {
     const struct fileops files = fileops_system();
-    char *text = json_dumps(document, JSON_INDENT(1));
+    SCOPED_FREE char *text = json_dumps(document, JSON_INDENT(1));
     json_decref(document);
     require(text != NULL);
-    err e = tree_replace(&files, dir, name, bytes_text(text), reterr);
-    free(text);
-    return e;
+    return tree_replace(&files, dir, name, bytes_text(text), reterr);
 }
 
 err backup_write(const struct backup *b, struct errtext *reterr)
@@ -288,7 +287,7 @@ static bool is_backup(const char *dir, const char *name)
  * one with a damaged manifest as of its predecessor's. */
 static void order_by_epoch(const char *dir, struct backup_names *names)
 {
-    uint32_t *epochs = mem_new(names->count + 1, sizeof *epochs);
+    SCOPED_FREE uint32_t *epochs = mem_new(names->count + 1, sizeof *epochs);
     uint32_t epoch = 1;
     for (size_t i = 0; i < names->count; i++) {
         char path[BACKUP_PATH_MAX];
@@ -309,7 +308,6 @@ static void order_by_epoch(const char *dir, struct backup_names *names)
         memcpy(names->list[place], name, sizeof name);
     }
     names->epoch = names->count > 0 ? epochs[names->count - 1] : 1;
-    free(epochs);
 }
 
 err backups_list(const char *dir, struct backup_names *ret, struct errtext *reterr)

@@ -1,5 +1,6 @@
 #include "cli/backup/recovery_attestations.h"
 
+#include "base/scoped.h"
 #include "cli/audit/heads.h"
 #include "cli/backup/catalog.h"
 #include "ledger/trust/attestations.h"
@@ -24,7 +25,7 @@ static void offer_directory(struct attestations *a, const struct ledger *l, cons
     struct attestations found;
     struct source *kept = NULL;
     struct errtext why;
-    struct buf newest;
+    SCOPED(buf) newest = buf_empty(NOTE_BYTES_MAX);
     uint64_t size = 0;
     if (!failed(attestations_read(&files, dir, &found, &why))) {
         for (size_t i = 0; i < found.count; i++) {
@@ -36,11 +37,9 @@ static void offer_directory(struct attestations *a, const struct ledger *l, cons
         offer_heads(a, l, kept);
     }
     kept->close(kept);
-    buf_init(&newest, NOTE_BYTES_MAX);
     if (!failed(source_cosigned_read(dir, &newest, &size, &why)) && newest.size > 0) {
         attestations_offer(a, l, buf_bytes(&newest));
     }
-    buf_done(&newest);
 }
 
 err recovery_attestations_write(const struct recovery_source *s, const char *data,
@@ -48,7 +47,7 @@ err recovery_attestations_write(const struct recovery_source *s, const char *dat
 {
     const struct fileops files = fileops_system();
     struct attestations all = {0};
-    struct buf wire;
+    SCOPED(buf) wire = buf_empty(ATTESTATIONS_BYTES_MAX);
     const struct recovery_source *from = s->rewound_from != NULL ? s->rewound_from : s;
     offer_directory(&all, s->ledger, from->dir);
     if (from->base != NULL) {
@@ -60,10 +59,8 @@ err recovery_attestations_write(const struct recovery_source *s, const char *dat
     if (from->source != NULL) { /* a replayed state has no tree heads of its own */
         offer_heads(&all, s->ledger, from->source);
     }
-    buf_init(&wire, ATTESTATIONS_BYTES_MAX);
     attestations_encode(&all, &wire);
     const err e = smallfile_write(&files, data, ATTESTATIONS_FILE, buf_bytes(&wire), reterr);
-    buf_done(&wire);
     attestations_done(&all);
     return e;
 }

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/scoped.h"
 #include "crypto/keyfile.h"
 #include "crypto/proof.h"
 #include "ledger/state/recovery.h"
@@ -68,14 +69,11 @@ err recovery_compare_missing(const struct recovery_source *best,
 err recovery_compare_receipt(const struct recovery_source *in, const char *file,
                              uint64_t *ret_position, bool *ret_kept, struct errtext *reterr)
 {
-    struct arena arena;
-    struct buf wire;
-    struct buf value;
+    SCOPED(arena) arena = arena_empty(PROOF_BYTES_MAX);
+    SCOPED(buf) wire = buf_empty(PROOF_BYTES_MAX);
+    SCOPED(buf) value = buf_empty(ROW_BYTES_MAX);
     struct proof proof = {.index = 0};
     struct ledger_record record;
-    arena_init(&arena, PROOF_BYTES_MAX);
-    buf_init(&wire, PROOF_BYTES_MAX);
-    buf_init(&value, ROW_BYTES_MAX);
     err e = keyfile_read_public(file, &wire, reterr);
     if (!failed(e) && failed(e = proof_parse(buf_bytes(&wire), &arena, &proof, reterr))) {
         e = err_wrapf(reterr, e, "%s is no receipt", file);
@@ -86,8 +84,5 @@ err recovery_compare_receipt(const struct recovery_source *in, const char *file,
         *ret_position = proof.index;
         e = err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
     }
-    buf_done(&value);
-    buf_done(&wire);
-    arena_done(&arena);
     return e;
 }

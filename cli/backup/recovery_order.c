@@ -2,6 +2,7 @@
 #include "cli/backup/recovery_source.h"
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "ledger/state/history.h"
 #include "ledger/state/recovery.h"
 #include "ledger/state/stored.h"
@@ -10,15 +11,11 @@
 static err same_block(const struct recovery_source *a, const struct recovery_source *b,
                       uint64_t height, bool *ret, struct errtext *reterr)
 {
-    struct buf one;
-    struct buf other;
-    buf_init(&one, STORED_BLOCK_BYTES_MAX);
-    buf_init(&other, STORED_BLOCK_BYTES_MAX);
+    SCOPED(buf) one = buf_empty(STORED_BLOCK_BYTES_MAX);
+    SCOPED(buf) other = buf_empty(STORED_BLOCK_BYTES_MAX);
     err e = stored_block(a->kv, height, &one, reterr);
     e = failed(e) ? e : stored_block(b->kv, height, &other, reterr);
     *ret = !failed(e) && block_same(buf_bytes(&one), buf_bytes(&other));
-    buf_done(&one);
-    buf_done(&other);
     return e;
 }
 
@@ -48,9 +45,8 @@ err recovery_source_size_at(const struct recovery_source *s, uint64_t height, ui
 {
     uint64_t low = ledger_history(s->ledger)->deleted.position;
     uint64_t high = s->head.position;
-    struct buf value;
+    SCOPED(buf) value = buf_empty(ROW_BYTES_MAX);
     err e = err_ok();
-    buf_init(&value, ROW_BYTES_MAX);
     while (!failed(e) && low < high) {
         const uint64_t middle = low + (high - low) / 2;
         struct ledger_record record;
@@ -62,7 +58,6 @@ err recovery_source_size_at(const struct recovery_source *s, uint64_t height, ui
             high = middle;
         }
     }
-    buf_done(&value);
     *ret = low;
     return e;
 }

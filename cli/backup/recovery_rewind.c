@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/progress.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/backup/signed_snapshot.h"
 #include "ledger/state/history.h"
 #include "ledger/state/level.h"
@@ -101,22 +102,19 @@ static uint64_t next_start(const struct spans *all, uint64_t after)
 
 static err refuse(const struct spans *all, struct errtext *reterr)
 {
-    struct buf ranges;
+    SCOPED(buf) ranges = buf_empty(ERR_TEXT_MAX);
     uint64_t start = reach_from(all, 0) > 0 ? 1 : next_start(all, 0);
-    buf_init(&ranges, ERR_TEXT_MAX);
     while (start > 0) {
         const uint64_t reach = reach_from(all, start);
         buf_printf(&ranges, "%s%" PRIu64 " to %" PRIu64, ranges.size > 0 ? ", " : "", start, reach);
         start = next_start(all, reach);
     }
-    const err e = err_fail(
+    return err_fail(
         reterr, ERR_INVALID, "the sources cannot reproduce that block; possible heights: %.*s%s",
         (int)ranges.size, ranges.size > 0 ? (const char *)ranges.data : "",
         reach_from(all, 0) < all->list[0].last
             ? ". Earlier history was pruned: add a backup from before that block as a source"
             : "");
-    buf_done(&ranges);
-    return e;
 }
 
 /* ---- finding a block ---- */
@@ -180,18 +178,15 @@ static err state_open(const struct recovery_rewind *r, const struct span *snapsh
     char work[SCRATCH_PATH_SIZE];
     struct kv_options options = {0};
     const struct ledger_options none = {0};
-    struct buf genesis;
+    SCOPED(buf) genesis = buf_empty(GENESIS_BYTES_MAX);
     TRY(tempdir_join(work, r->scratch, "rewound", reterr));
     TRY(snapshot == NULL ? err_ok() : snapshot_restore(r, snapshot, work, reterr));
     TRY(tempdir_join(s->copy, work, "state", reterr));
     TRY(dir_make(s->copy, reterr));
     ledger_kv_families(&options);
     TRY(kv_open(s->copy, &options, &s->kv, reterr));
-    buf_init(&genesis, GENESIS_BYTES_MAX);
-    err e = stored_genesis(r->best->kv, &genesis, reterr);
-    e = failed(e) ? e : ledger_open(s->kv, buf_bytes(&genesis), &none, &s->ledger, reterr);
-    buf_done(&genesis);
-    return e;
+    TRY(stored_genesis(r->best->kv, &genesis, reterr));
+    return ledger_open(s->kv, buf_bytes(&genesis), &none, &s->ledger, reterr);
 }
 
 static err block_replay(const struct recovery_source *from, struct ledger *l, struct buf *block,
@@ -213,17 +208,15 @@ static err replay_until(const struct spans *all, uint64_t height, struct ledger 
 {
     const uint64_t start = ledger_head(l).height;
     struct progress progress;
-    struct buf block;
+    SCOPED(buf) block = buf_empty(STORED_BLOCK_BYTES_MAX);
     err e = err_ok();
     require(start <= height);
-    buf_init(&block, STORED_BLOCK_BYTES_MAX);
     progress_begin(&progress, "blocks replayed", (size_t)(height - start), silent);
     for (uint64_t next = start + 1; !failed(e) && next <= height; next++) {
         e = block_replay(holder_of(all, next)->source, l, &block, reterr);
         progress_show(&progress, (size_t)(next - start), "");
     }
     progress_end(&progress, (size_t)(ledger_head(l).height - start), "");
-    buf_done(&block);
     return e;
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/limits.h"
 #include "base/progress.h"
+#include "base/scoped.h"
 #include "cli/audit/heads.h"
 #include "cli/backup/catalog.h"
 #include "cli/backup/recovery_copy.h"
@@ -73,10 +74,9 @@ static err ledger_begin(struct recovery_source *s, struct bytes genesis, struct 
 {
     struct kv_options options = {0};
     const struct ledger_options none = {0};
-    struct buf stored;
+    SCOPED(buf) stored = buf_empty(GENESIS_BYTES_MAX);
     ledger_kv_families(&options);
     TRY(kv_open(s->copy, &options, &s->kv, reterr));
-    buf_init(&stored, GENESIS_BYTES_MAX);
     err e = kv_verify(s->kv, reterr);
     if (failed(e) && s->why.text[0] == '\0') { /* shown only if a snapshot can be opened */
         doubt(s, "its state fails a checksum, so its snapshot and log are used");
@@ -84,7 +84,6 @@ static err ledger_begin(struct recovery_source *s, struct bytes genesis, struct 
     e = failed(e) || genesis.size > 0 ? e : stored_genesis(s->kv, &stored, reterr);
     genesis = genesis.size > 0 ? genesis : buf_bytes(&stored);
     e = failed(e) ? e : ledger_open(s->kv, genesis, &none, &s->ledger, reterr);
-    buf_done(&stored);
     if (failed(e)) {
         state_close(s);
     }
@@ -117,15 +116,12 @@ static err state_try(struct recovery_source *s, const char *name, uint64_t log_f
 static err state_begin(struct recovery_source *s, struct errtext *reterr)
 {
     char path[SCRATCH_PATH_SIZE];
-    struct buf genesis;
+    SCOPED(buf) genesis = buf_empty(GENESIS_BYTES_MAX);
     TRY(tempdir_join(path, s->dir, "genesis", reterr));
     TRY(dir_remove(s->copy, reterr));
     TRY(dir_make(s->copy, reterr));
-    buf_init(&genesis, GENESIS_BYTES_MAX);
-    err e = keyfile_read_public(path, &genesis, reterr);
-    e = failed(e) ? e : ledger_begin(s, buf_bytes(&genesis), reterr);
-    buf_done(&genesis);
-    return e;
+    TRY(keyfile_read_public(path, &genesis, reterr));
+    return ledger_begin(s, buf_bytes(&genesis), reterr);
 }
 
 /* The state; if it is lost or damaged, the newest checkpoint that opens, as a node would. */
@@ -184,9 +180,8 @@ static err state_head(struct recovery_source *s, struct buf *note, struct errtex
 {
     uint64_t low = 0;
     uint64_t high = s->head.position + 1;
-    struct buf found;
+    SCOPED(buf) found = buf_empty(NOTE_BYTES_MAX);
     err e = err_ok();
-    buf_init(&found, NOTE_BYTES_MAX);
     while (!failed(e) && low + 1 < high) {
         const uint64_t middle = low + (high - low) / 2;
         uint64_t size = 0;
@@ -201,7 +196,6 @@ static err state_head(struct recovery_source *s, struct buf *note, struct errtex
             e = err_ok();
         }
     }
-    buf_done(&found);
     return e;
 }
 
@@ -227,17 +221,15 @@ static err root_check(struct recovery_source *s, uint64_t size, const uint8_t ro
 /* The newest cosigned head that this disk shows, wherever it stands; empty: none. */
 static err newest_head(struct recovery_source *s, struct buf *ret, struct errtext *reterr)
 {
-    struct buf stored;
+    SCOPED(buf) stored = buf_empty(NOTE_BYTES_MAX);
     uint64_t sizes[2] = {0, 0};
     TRY(s->kind == RECOVERY_SOURCE_STATE ? err_ok() : head_beside(s, ret, reterr));
-    buf_init(&stored, NOTE_BYTES_MAX);
     err e = state_head(s, &stored, reterr);
     if (!failed(e) && head_size(buf_bytes(&stored), &sizes[1]) &&
         (!head_size(buf_bytes(ret), &sizes[0]) || sizes[1] > sizes[0])) {
         buf_clear(ret);
         buf_put_bytes(ret, buf_bytes(&stored));
     }
-    buf_done(&stored);
     return e;
 }
 
@@ -247,8 +239,7 @@ static err heads_weigh(struct recovery_source *s, struct errtext *reterr)
     struct source_signed mark = {0};
     struct checkpoint head = {0};
     struct note note;
-    struct buf wire;
-    buf_init(&wire, NOTE_BYTES_MAX);
+    SCOPED(buf) wire = buf_empty(NOTE_BYTES_MAX);
     err e = newest_head(s, &wire, reterr);
     if (!failed(e) && wire.size > 0) {
         e = note_parse(buf_bytes(&wire), &note, reterr);
@@ -256,7 +247,6 @@ static err heads_weigh(struct recovery_source *s, struct errtext *reterr)
         e = failed(e) ? e
                       : root_check(s, head.size, head.root.bytes, "a majority has signed", reterr);
     }
-    buf_done(&wire);
     TRY(e);
     s->kept_head = s->cosigned = head.size;
     TRY(source_signed_read(s->dir, &mark, reterr));
@@ -302,9 +292,8 @@ static err log_apply(struct recovery_source *s, struct logstore *log, uint64_t l
     const uint64_t applied = ledger_applied_index(s->ledger);
     const uint64_t from = applied < s->log_first ? s->log_first - 1 : applied;
     struct progress progress;
-    struct buf data;
+    SCOPED(buf) data = buf_empty(PEER_FRAME_BYTES_MAX);
     err e = err_ok();
-    buf_init(&data, PEER_FRAME_BYTES_MAX);
     progress_begin(&progress, "entries read", last > from ? (size_t)(last - from) : 0, silent);
     uint64_t index = from + 1;
     for (; !failed(e) && index <= last; index++) {
@@ -312,7 +301,6 @@ static err log_apply(struct recovery_source *s, struct logstore *log, uint64_t l
         progress_show(&progress, (size_t)(index - from), "");
     }
     progress_end(&progress, (size_t)(index - 1 - from), "");
-    buf_done(&data);
     return e;
 }
 
@@ -401,8 +389,7 @@ static err source_compute(struct recovery_source *s, const char *work, bool sile
         .work = work, .for_node = true, .progress = on_block, .ctx = &progress};
     progress_begin(&progress, "records computed", 0, silent);
     TRY(replay_open(&options, s->source, &s->replay, &finding, reterr));
-    err e = s->replay == NULL ? err_ok() : replay_run(s->replay, NULL, &finding, reterr);
-    TRY(e);
+    TRY(s->replay == NULL ? err_ok() : replay_run(s->replay, NULL, &finding, reterr));
     if (finding.kind != FINDING_NONE) {
         return err_fail(reterr, ERR_CORRUPT, "%s is wrong (%s): %s; take another copy", s->dir,
                         finding_name(finding.kind), finding.text);

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "base/scoped.h"
 #include "cli/backup/recovery_copy.h"
 #include "cli/backup/snapshot_trust.h"
 #include "crypto/snapshot_note.h"
@@ -36,18 +37,16 @@ static bool has_note(const char *dir)
 static err locate(const char *source, char ret[SCRATCH_PATH_SIZE], struct errtext *reterr)
 {
     struct log_snapshot agreed = {0};
-    struct buf file;
+    SCOPED(buf) file = buf_empty(LOG_SNAPSHOT_HEAD_BYTES + LOG_MANIFEST_BYTES_MAX + 4);
     char name[64];
     if (has_note(source)) {
         snprintf(ret, SCRATCH_PATH_SIZE, "%s", source);
         return err_ok();
     }
-    buf_init(&file, LOG_SNAPSHOT_HEAD_BYTES + LOG_MANIFEST_BYTES_MAX + 4);
     err e = read_file(source, "log/snapshot", &file, reterr);
     if (!failed(e) && failed(log_snapshot_decode(buf_bytes(&file), &agreed))) {
         e = err_fail(reterr, ERR_CORRUPT, "%s/log/snapshot is damaged", source);
     }
-    buf_done(&file);
     TRY(e);
     snprintf(name, sizeof name, "checkpoints/%016" PRIx64, agreed.index);
     return tempdir_join(ret, source, name, reterr);
@@ -139,13 +138,11 @@ err signed_snapshot_restore(const struct signed_snapshot_options *o, struct find
 {
     char copy[SCRATCH_PATH_SIZE];
     struct errtext why;
-    struct buf note;
+    SCOPED(buf) note = buf_empty(NOTE_BYTES_MAX);
     *finding = (struct finding){.kind = FINDING_NONE};
     TRY(dir_make(o->work, reterr));
     TRY(tempdir_join(copy, o->work, "unverified", reterr));
-    buf_init(&note, NOTE_BYTES_MAX);
     const err e = restore(o, copy, &note, finding, &why);
-    buf_done(&note);
     TRY(dir_remove(copy, reterr));
     if (err_is(e, ERR_CORRUPT) || err_is(e, ERR_INVALID) || err_is(e, ERR_LIMIT)) {
         finding_set(finding, FINDING_SOURCE, "the signed snapshot: %.400s", why.text);
@@ -188,11 +185,9 @@ static uint64_t note_height(const char *dir, const char *name)
 {
     struct snapshot_note parsed = {0};
     struct errtext why;
-    struct buf note;
-    buf_init(&note, NOTE_BYTES_MAX);
+    SCOPED(buf) note = buf_empty(NOTE_BYTES_MAX);
     const bool found = !failed(read_file(dir, name, &note, &why)) &&
                        !failed(parse_note(buf_bytes(&note), &parsed, &why));
-    buf_done(&note);
     return found ? parsed.height : 0;
 }
 

@@ -1,5 +1,6 @@
 #include "cli/backup/snapshot_trust.h"
 
+#include "base/scoped.h"
 #include "clients/core/recovery_link.h"
 #include "crypto/policy.h"
 #include "crypto/proof.h"
@@ -36,12 +37,9 @@ err snapshot_trust_policy(struct bytes policy, struct bytes note, struct errtext
 {
     struct snapshot_note snapshot;
     struct policy *parsed = NULL;
-    struct arena a;
-    arena_init(&a, POLICY_ARENA);
-    err e = policy_parse(policy, &a, &parsed, reterr);
-    e = failed(e) ? e : snapshot_note_verify(parsed, note, &snapshot, reterr);
-    arena_done(&a);
-    return e;
+    SCOPED(arena) a = arena_empty(POLICY_ARENA);
+    TRY(policy_parse(policy, &a, &parsed, reterr));
+    return snapshot_note_verify(parsed, note, &snapshot, reterr);
 }
 
 static err start_at_genesis(struct trust_walk *w, struct errtext *reterr)
@@ -111,12 +109,9 @@ static err follow_link(struct trust_walk *w, const struct attestation *link, str
 static err follow_recovery(struct trust_walk *w, uint64_t height, struct errtext *reterr)
 {
     struct bytes document;
-    struct arena a;
-    arena_init(&a, DOCUMENT_ARENA);
-    err e = chain_recovery_document(w->ledger, height, &a, &document, reterr);
-    e = failed(e) ? e : recovery_link_follow(&w->anchor, w->genesis, document, reterr);
-    arena_done(&a);
-    return e;
+    SCOPED(arena) a = arena_empty(DOCUMENT_ARENA);
+    TRY(chain_recovery_document(w->ledger, height, &a, &document, reterr));
+    return recovery_link_follow(&w->anchor, w->genesis, document, reterr);
 }
 
 /* Stops at the first trust list that accepts the note. Going on would prove no more: whoever holds a

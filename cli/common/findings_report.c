@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "base/utf8.h"
 #include "input/json_access.h"
 
@@ -37,7 +38,7 @@ static size_t character_size(struct bytes text)
 static json_t *lossy_string(struct bytes text)
 {
     static const char REPLACEMENT[] = "\xef\xbf\xbd";
-    char *valid = mem_new(text.size + 1, strlen(REPLACEMENT));
+    SCOPED_FREE char *valid = mem_new(text.size + 1, strlen(REPLACEMENT));
     char *end = valid;
     for (size_t at = 0; at < text.size;) {
         const size_t size = character_size(bytes_of(text.data + at, text.size - at));
@@ -50,7 +51,6 @@ static json_t *lossy_string(struct bytes text)
         }
     }
     json_t *string = json_stringn(valid, (size_t)(end - valid));
-    free(valid);
     return string;
 }
 
@@ -80,9 +80,8 @@ static json_t *message_record(const struct message *m, struct bytes line)
 {
     json_t *arguments = json_array();
     for (size_t i = 0; i < m->argument_count; i++) {
-        char *argument = plain_copy(m->arguments[i]);
+        SCOPED_FREE char *argument = plain_copy(m->arguments[i]);
         json_array_append_new(arguments, lossy_string(bytes_text(argument)));
-        free(argument);
     }
     json_t *options = json_array();
     for (size_t i = 0; i < m->option_count; i++) {
@@ -98,11 +97,9 @@ static json_t *finding_record(const struct finding *f, struct bytes line)
 {
     json_t *record = message_record(&f->message, line);
     if (f->first.file != NULL) {
-        struct buf place;
-        buf_init(&place, LINE_BYTES_MAX);
+        SCOPED(buf) place = buf_empty(LINE_BYTES_MAX);
         finding_print_place(f, &place);
         json_object_set_new(record, "place", lossy_string(buf_bytes(&place)));
-        buf_done(&place);
     }
     set_text(record, "file", f->first.file);
     set_text(record, "sheet", f->sheet);
@@ -119,10 +116,9 @@ static json_t *finding_record(const struct finding *f, struct bytes line)
 /* Frees the record. */
 static void write_record(json_t *record)
 {
-    char *json = json_dumps(record, JSON_COMPACT);
+    SCOPED_FREE char *json = json_dumps(record, JSON_COMPACT);
     require(json != NULL);
     fprintf(stderr, "%c%s\n", RECORD_SEPARATOR, json);
-    free(json);
     json_decref(record);
 }
 
@@ -154,17 +150,16 @@ void findings_print_error(int exit_code)
         return;
     }
     json_t *last = json_array_get(kept, json_array_size(kept) - 1);
-    json_t *error =
+    json_auto_t *error =
         json_pack("{s{si ss* sO* sO}}", "error", "exit", exit_code, "reason", kept_reason,
                   "message", json_object_get(last, "text"), "findings", kept);
     (void)json_dumpf(error, stderr, JSON_COMPACT);
     (void)fputc('\n', stderr);
-    json_decref(error);
 }
 
 void findings_write_message(const struct message *m)
 {
-    char *line = plain_copy(m->text); /* it may quote nodes and files */
+    SCOPED_FREE char *line = plain_copy(m->text); /* it may quote nodes and files */
     fflush(stdout);
     if (wants_records()) {
         write_record(message_record(m, bytes_text(line)));
@@ -174,7 +169,6 @@ void findings_write_message(const struct message *m)
     if (kept != NULL) {
         json_array_append_new(kept, message_record(m, bytes_text(line)));
     }
-    free(line);
 }
 
 struct writer {

@@ -5,6 +5,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/scoped.h"
 #include "cli/common/pkcs11_key.h"
 #include "crypto/cert.h"
 #include "crypto/keyfile.h"
@@ -68,16 +69,14 @@ err keygen_check_pkcs11(const struct keygen *k, struct text_list officers, struc
 static err write_token_key(const char *uri, const char *label, const char *path,
                            uint8_t ret_public[SIGN_PUBLIC_SIZE], struct errtext *reterr)
 {
-    struct buf line;
+    SCOPED(buf) line = buf_empty(KEYGEN_PATH_MAX);
     if (access(path, F_OK) == 0) { /* or the token would keep an unused key */
         return err_fail(reterr, ERR_EXISTS, "%s already exists; choose another file", path);
     }
-    buf_init(&line, KEYGEN_PATH_MAX);
     err e = pkcs11_key_provide(uri, label, &line, ret_public, reterr);
     buf_put_u8(&line, '\n');
-    e = failed(e) ? e : keyfile_write_secret(path, buf_bytes(&line), reterr);
-    buf_done(&line);
-    return e;
+    TRY(e);
+    return keyfile_write_secret(path, buf_bytes(&line), reterr);
 }
 
 static err write_file_key(const struct keygen_key *n, uint8_t ret_public[SIGN_PUBLIC_SIZE],
@@ -149,10 +148,9 @@ static err write_ca(const struct keygen *k, const struct keygen_institution *in,
     }
     cert_free(ca);
     cert_key_free(key);
-    if (!failed(e)) {
-        k->on_file("certificate authority", path);
-    }
-    return e;
+    TRY(e);
+    k->on_file("certificate authority", path);
+    return err_ok();
 }
 
 /* Later commands take the institution and the origin from this file. */

@@ -1,6 +1,7 @@
 #include "cli/common/measures.h"
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/law.h"
 
 err measures_ask(struct session *s, bool local, struct measures_reply **ret)
@@ -21,7 +22,7 @@ err measures_ask(struct session *s, bool local, struct measures_reply **ret)
 err registry_ask(struct session *s, struct rules_registry **ret)
 {
     struct measures_reply *r = NULL;
-    struct buf lines;
+    SCOPED(buf) lines = buf_empty(RULES_REGISTRY_BYTES_MAX + 1);
     if (given_value(s->given, "registry") != NULL) {
         return law_registry(s->given, ret, &s->why);
     }
@@ -29,12 +30,9 @@ err registry_ask(struct session *s, struct rules_registry **ret)
     if (r->measure_count == 0) {
         return law_registry(s->given, ret, &s->why);
     }
-    buf_init(&lines, RULES_REGISTRY_BYTES_MAX + 1);
     for (size_t i = 0; i < r->measure_count; i++) {
         buf_put_bytes(&lines, r->measures[i].line);
         buf_put_u8(&lines, '\n');
     }
-    err e = rules_registry_parse(buf_bytes(&lines), ret, &s->why);
-    buf_done(&lines);
-    return e;
+    return rules_registry_parse(buf_bytes(&lines), ret, &s->why);
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/scoped.h"
 #include "cli/common/source_map.h"
 #include "cli/template/template.h"
 #include "cli/template/tokens.h"
@@ -112,12 +113,10 @@ static int visit_one(const struct law_file *plain, struct variant *v, void *ctx,
 int variants_visit_with_policy(const struct law_file *plain, struct bytes policy, void *ctx,
                                variant_visit *visit)
 {
-    struct arena names;
-    struct arena texts;
+    SCOPED(arena) names = arena_empty(TEMPLATE_ARENA_MAX);
+    SCOPED(arena) texts = arena_empty(TEMPLATE_ARENA_MAX);
     struct errtext why;
     struct optional_parts parts = {.count = 0};
-    arena_init(&names, TEMPLATE_ARENA_MAX);
-    arena_init(&texts, TEMPLATE_ARENA_MAX);
     int code =
         failed(optional_parts_find(law_file_loaded(plain).text, policy, &names, &parts, &why))
             ? complain(EXIT_REFUSED, "%s: %s", plain->path, why.text)
@@ -131,8 +130,6 @@ int variants_visit_with_policy(const struct law_file *plain, struct bytes policy
         code = visit_one(plain, &v, ctx, visit);
         arena_reset(&texts);
     }
-    arena_done(&texts);
-    arena_done(&names);
     return code;
 }
 
@@ -181,9 +178,8 @@ static void warn_of_label(struct source_file loaded, enum source_kind kind,
 
 void variants_warn_of_labels(const struct law_file *plain, const struct test_files *files)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(TEMPLATE_ARENA_MAX);
     struct optional_parts parts;
-    arena_init(&a, TEMPLATE_ARENA_MAX);
     if (!failed(optional_parts_find(law_file_loaded(plain).text, bytes_of(NULL, 0), &a, &parts,
                                     NULL))) {
         warn_of_label(law_file_loaded(plain), SOURCE_CONTRACT, &parts);
@@ -192,5 +188,4 @@ void variants_warn_of_labels(const struct law_file *plain, const struct test_fil
                           &parts);
         }
     }
-    arena_done(&a);
 }

@@ -1,6 +1,7 @@
 #include "cli/common/ordered_submission.h"
 
 #include "base/require.h"
+#include "base/scoped.h"
 #include "proto/methods.h"
 
 static size_t window(const struct ordered_submission *o)
@@ -102,14 +103,9 @@ static err begin(struct ordered_submission *o, struct arena *a)
 static err submit_some(struct ordered_submission *o)
 {
     const size_t count = o->count < window(o) ? o->count : window(o);
-    struct arena a;
-    arena_init(&a, SESSION_ARENA);
-    err e = o->has_begun ? err_ok() : begin(o, &a);
-    if (!failed(e)) {
-        e = count == 1 ? submit_first(o, &a) : submit_sequence(o, count, &a);
-    }
-    arena_done(&a);
-    return e;
+    SCOPED(arena) a = arena_empty(SESSION_ARENA);
+    TRY(o->has_begun ? err_ok() : begin(o, &a));
+    return count == 1 ? submit_first(o, &a) : submit_sequence(o, count, &a);
 }
 
 err ordered_submission_add(struct ordered_submission *o, struct bytes envelope, void *tag)

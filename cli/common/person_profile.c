@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "crypto/keyfile.h"
 #include "storage/dir.h"
@@ -13,15 +14,13 @@ static err copy_cas(struct profile *p, const char *dir, json_t *names, struct er
     err e = err_ok();
     for (size_t i = 0; i < p->ca_count && !failed(e); i++) {
         const char *name = arena_printf(&p->arena, "ca-%zu.crt", i + 1);
-        struct buf pem;
-        buf_init(&pem, KEYFILE_BYTES_MAX);
+        SCOPED(buf) pem = buf_empty(KEYFILE_BYTES_MAX);
         e = keyfile_read_public(p->cas[i], &pem, reterr);
         if (!failed(e)) {
             e = keyfile_write_public(arena_printf(&p->arena, "%s/%s", dir, name), buf_bytes(&pem),
                                      reterr);
         }
         json_array_append_new(names, json_string(name));
-        buf_done(&pem);
     }
     return e;
 }
@@ -55,14 +54,9 @@ err person_profile_write(struct profile *p, const char *party, bool auditor, con
         return err_fail(reterr, ERR_INVALID, "%s is there already: name another --dir", path);
     }
     TRY(dir_make(dir, reterr));
-    json_t *profile = describe(p, party, auditor);
-    err e = copy_cas(p, dir, json_object_get(profile, "ca"), reterr);
-    if (!failed(e)) {
-        char *text = json_dumps(profile, JSON_INDENT(2));
-        require(text != NULL);
-        e = keyfile_write_public(path, bytes_text(arena_printf(&p->arena, "%s\n", text)), reterr);
-        free(text);
-    }
-    json_decref(profile);
-    return e;
+    json_auto_t *profile = describe(p, party, auditor);
+    TRY(copy_cas(p, dir, json_object_get(profile, "ca"), reterr));
+    SCOPED_FREE char *text = json_dumps(profile, JSON_INDENT(2));
+    require(text != NULL);
+    return keyfile_write_public(path, bytes_text(arena_printf(&p->arena, "%s\n", text)), reterr);
 }

@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "base/progress.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "proto/service.h"
 
 enum { REMARKS_SIZE = 80, ANSWER_ARENA = 16 << 20 };
@@ -83,12 +84,10 @@ struct run {
 /* An answer that was there before takes no time, and tells nothing of how long others take. */
 static bool was_there(const struct client_result *r)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(ANSWER_ARENA);
     struct submit_reply *reply;
     struct errtext why;
-    arena_init(&a, ANSWER_ARENA);
     bool there = !failed(submit_reply_decode(r->message, &a, &reply, &why)) && reply->duplicate;
-    arena_done(&a);
     return there;
 }
 
@@ -197,7 +196,7 @@ static void run_begin(struct run *run, const struct sending *s)
 
 void sending_run(const struct sending *s)
 {
-    struct run *run = mem_new(1, sizeof *run);
+    SCOPED_FREE struct run *run = mem_new(1, sizeof *run);
     char more[REMARKS_SIZE];
     run_begin(run, s);
     while (fill_window(run) || run->under_way > 0) {
@@ -209,5 +208,4 @@ void sending_run(const struct sending *s)
     for (size_t i = 0; i < SENDING_WINDOW_MAX; i++) {
         buf_done(&run->flights[i].message);
     }
-    free(run);
 }

@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/command.h"
 #include "cli/common/pkcs11_token.h"
 #include "crypto/random.h"
@@ -139,9 +140,8 @@ static err sign(const struct pkcs11_key *k, struct bytes message, uint8_t ret[SI
     if (k->always_authenticate) {
         TRY(pkcs11_token_login(t, CKU_CONTEXT_SPECIFIC, reterr));
     }
-    uint8_t *copy = mem_copy(message.data, message.size); /* the API takes no const */
+    SCOPED_FREE uint8_t *copy = mem_copy(message.data, message.size); /* the API takes no const */
     const CK_RV result = t->module->C_Sign(t->session, copy, message.size, ret, &size);
-    free(copy);
     TRY(pkcs11_token_check(t, result, "sign", reterr));
     return sign_check(k->public, message, ret)
                ? err_ok()
@@ -247,10 +247,9 @@ err pkcs11_key_provide(const char *uri, const char *label, struct buf *ret_uri,
     e = failed(e) ? e : generate(&k->token, label, reterr);
     e = failed(e) ? e : read_public(k, reterr);
     if (!failed(e)) {
-        char *text = NULL;
+        SCOPED_FREE char *text = NULL;
         require(p11_kit_uri_format(k->token.uri, P11_KIT_URI_FOR_ANY, &text) == P11_KIT_URI_OK);
         buf_put_text(ret_uri, text);
-        free(text);
         memcpy(ret_public, k->public, SIGN_PUBLIC_SIZE);
     }
     pthread_mutex_unlock(&lock);

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/contract_paths.h"
 #include "cli/common/generated_file.h"
 #include "cli/common/law.h"
@@ -216,7 +217,7 @@ static int run_on(const struct law_file *env, const char *path, enum policy_file
 int policy_file_run(const struct given *g, enum policy_file_action action)
 {
     struct law_file env;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(EXPAND_ARENA_MAX);
     if (given_has(g, "against")) {
         return complain(EXIT_USAGE, "--against compares contracts, not read policies");
     }
@@ -224,8 +225,6 @@ int policy_file_run(const struct given *g, enum policy_file_action action)
     if (code != EXIT_DONE) {
         return code;
     }
-    arena_init(&a, EXPAND_ARENA_MAX);
     code = run_on(&env, g->arguments[0], action, &a);
-    arena_done(&a);
     return law_file_close(&env, code);
 }

@@ -3,6 +3,7 @@
 #include <jansson.h>
 #include <stdlib.h>
 
+#include "base/scoped.h"
 #include "cli/common/command.h"
 #include "cli/common/submission.h"
 #include "proto/service.h"
@@ -39,11 +40,10 @@ static enum verdict try_beginning(struct search *s, size_t count)
         json_array_append(items, json_array_get(s->items, i));
     }
     json_object_set_new(s->args, s->name, items);
-    char *text = json_dumps(s->args, JSON_COMPACT);
+    SCOPED_FREE char *text = json_dumps(s->args, JSON_COMPACT);
     struct event event = s->event;
     struct simulate_reply *r = NULL;
-    struct buf args;
-    buf_init(&args, BODY_BYTES_MAX);
+    SCOPED(buf) args = buf_empty(BODY_BYTES_MAX);
     err e =
         rules_args_from_json(s->program, event.action, session_text(text), &args, &s->session->why);
     event.args = buf_bytes(&args);
@@ -57,8 +57,6 @@ static enum verdict try_beginning(struct search *s, size_t count)
     for (size_t i = 0; !failed(e) && i < r->event_count; i++) {
         verdict = r->events[i].timer ? verdict : verdict_of(&r->events[i].outcome);
     }
-    buf_done(&args);
-    free(text);
     return verdict;
 }
 
@@ -95,37 +93,33 @@ void rejected_item_print(struct session *session, const struct rules_program *pr
 {
     struct search s = {.session = session, .program = program, .owner = owner, .event = *event};
     const struct client_refusal before = session->refusal;
-    struct buf json;
-    buf_init(&json, JSON_BYTES_MAX);
+    SCOPED(buf) json = buf_empty(JSON_BYTES_MAX);
     if (rules_args_to_json(program, event->action, event->args, &json)) {
         s.args = json_loadb((const char *)json.data, json.size, 0, NULL);
         choose_list(&s);
     }
     const size_t index = json_array_size(s.items) > 1 ? find_item(&s) : SIZE_MAX;
     if (index != SIZE_MAX) {
-        char *item = json_dumps(json_array_get(s.items, index), JSON_ENCODE_ANY);
+        SCOPED_FREE char *item = json_dumps(json_array_get(s.items, index), JSON_ENCODE_ANY);
         (void)fflush(stdout);
         complain(EXIT_DONE, "%sthe first rejected item is args.%s[%zu]: %.*s", prefix, s.name,
                  index, SHOWN_BYTES_MAX, item);
-        free(item);
     }
     session->refusal = before;
     json_decref(s.items);
     json_decref(s.args);
-    buf_done(&json);
 }
 
 void rejected_item_print_request(struct session *s, const struct body *body,
                                  const struct event_outcome *outcome)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(JSON_BYTES_MAX);
     struct law law;
     if (body->event_count != 1 || verdict_of(outcome) != REJECTED ||
         bytes_equal(outcome->contract, bytes_text("ledger"))) {
         return;
     }
     const struct client_refusal before = s->refusal;
-    arena_init(&a, JSON_BYTES_MAX);
     struct event event = body->events[0];
     event.contract = arena_copy(&a, event.contract);
     event.action = arena_copy(&a, event.action);
@@ -137,5 +131,4 @@ void rejected_item_print_request(struct session *s, const struct body *body,
         law_done(&law);
     }
     s->refusal = before;
-    arena_done(&a);
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/command.h"
 #include "cli/common/show.h"
 #include "clients/core/contract_fetch.h"
@@ -27,10 +28,9 @@ struct write {
 /* A text as it is, and anything else as JSON. */
 static const char *plain(const json_t *value, struct arena *a)
 {
-    char *dumped = json_dumps(value, JSON_ENCODE_ANY);
+    SCOPED_FREE char *dumped = json_dumps(value, JSON_ENCODE_ANY);
     const char *text = json_is_string(value) ? json_string_value(value) : dumped;
     const char *kept = arena_printf(a, "%s", text == NULL ? "" : text);
-    free(dumped);
     return kept;
 }
 
@@ -134,7 +134,7 @@ static void print_change(const struct write *w, const char *field, const json_t 
 static err show_write(struct session *s, const struct write *w)
 {
     const struct type *row = w->table->row;
-    json_t *before = NULL;
+    json_auto_t *before = NULL;
     bool is_fetched = false;
     err e = err_ok();
     for (uint32_t i = row->key_count; i < row->field_count && !failed(e); i++) {
@@ -153,7 +153,6 @@ static err show_write(struct session *s, const struct write *w)
             print_change(w, name, old);
         }
     }
-    json_decref(before);
     return e;
 }
 
@@ -162,7 +161,7 @@ static err show_event(struct session *s, const struct simulated *tried, struct a
     struct law law;
     TRY(law_load_version(s, arena_text(a, tried->outcome.contract), tried->outcome.contract_version,
                          &law));
-    json_t *effects = show_parsed(tried->effects);
+    json_auto_t *effects = show_parsed(tried->effects);
     struct write w = {.program = law.programs[0],
                       .event = program_event(law.programs[0], tried->outcome.action),
                       .arena = a};
@@ -177,7 +176,6 @@ static err show_event(struct session *s, const struct simulated *tried, struct a
         w.fields = json_array_get(effect, PUT_FIELDS);
         e = w.table != NULL ? show_write(s, &w) : e;
     }
-    json_decref(effects);
     law_done(&law);
     return e;
 }
@@ -202,8 +200,7 @@ static err show_request(struct session *s, const struct simulate_request *q, str
 void replaced_values_show(struct session *s, struct bytes body, const struct bytes *signers,
                           size_t signer_count)
 {
-    struct arena a;
-    arena_init(&a, SCRATCH_BYTES_MAX);
+    SCOPED(arena) a = arena_empty(SCRATCH_BYTES_MAX);
     struct assumed_signer *assumed = arena_new(&a, signer_count + 1, sizeof *assumed);
     for (size_t i = 0; i < signer_count; i++) {
         assumed[i].party = signers[i];
@@ -213,5 +210,4 @@ void replaced_values_show(struct session *s, struct bytes body, const struct byt
     if (failed(show_request(s, &q, &a))) {
         complain(EXIT_DONE, "cannot tell which values it replaces: %s", s->why.text);
     }
-    arena_done(&a);
 }

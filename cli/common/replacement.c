@@ -84,11 +84,10 @@ err replacement_check(struct session *s, const struct replaced_form *r,
     if (read->contract.size > 0) {
         return check_contract(s, r, read, arena_text(&s->profile.arena, read->contract));
     }
-    json_t *names = json_array();
+    json_auto_t *names = json_array();
     err e = law_list_names(s, names);
     for (size_t i = 0; !failed(e) && i < json_array_size(names); i++) {
         e = check_contract(s, r, read, json_string_value(json_array_get(names, i)));
     }
-    json_decref(names);
     return e;
 }

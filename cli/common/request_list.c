@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "cli/common/events.h"
 #include "cli/common/proofs.h"
 #include "clients/core/cosigners.h"
@@ -45,15 +46,10 @@ static err parse_lines(struct session *s, const char *path, struct bytes text, j
 
 err request_list_read(struct session *s, const char *path, json_t **ret)
 {
-    struct buf text;
+    SCOPED(buf) text = buf_empty(LIST_BYTES_MAX);
     *ret = json_array();
-    buf_init(&text, LIST_BYTES_MAX);
-    err e = keyfile_read_public(path, &text, &s->why);
-    if (!failed(e)) {
-        e = parse_lines(s, path, buf_bytes(&text), *ret);
-    }
-    buf_done(&text);
-    return e;
+    TRY(keyfile_read_public(path, &text, &s->why));
+    return parse_lines(s, path, buf_bytes(&text), *ret);
 }
 
 static struct bytes text_of(const json_t *line, const char *name)
@@ -89,10 +85,9 @@ err request_list_body(struct events *typed, const json_t *line, struct body *ret
         return err_fail(&s->why, ERR_LIMIT, "it has more than %d events", EVENTS_MAX);
     }
     for (size_t i = 0; i < json_array_size(events); i++) {
-        char *text = json_dumps(json_array_get(events, i), JSON_COMPACT | JSON_ENCODE_ANY);
-        const err e = events_add_json(typed, bytes_text(text));
-        free(text);
-        TRY(e);
+        SCOPED_FREE char *text =
+            json_dumps(json_array_get(events, i), JSON_COMPACT | JSON_ENCODE_ANY);
+        TRY(events_add_json(typed, bytes_text(text)));
     }
     *ret = (struct body){.atomic = json_get_bool(line, "atomic"),
                          .events = typed->list + first,
@@ -174,18 +169,13 @@ err request_list_sign(struct session *s, json_t *lines, const struct signers *si
 
 err request_list_write(struct session *s, const json_t *lines, const char *path)
 {
-    struct buf text;
-    buf_init(&text, LIST_BYTES_MAX);
+    SCOPED(buf) text = buf_empty(LIST_BYTES_MAX);
     for (size_t i = 0; i < json_array_size(lines); i++) {
-        char *line = json_dumps(json_array_get(lines, i), JSON_COMPACT);
+        SCOPED_FREE char *line = json_dumps(json_array_get(lines, i), JSON_COMPACT);
         buf_put_text(&text, line);
         buf_put_text(&text, "\n");
-        free(line);
     }
-    const err e =
-        text.overflow
-            ? err_fail(&s->why, ERR_LIMIT, "%s would exceed 1 GiB; split it", path)
-            : proofs_write(path, text.size == 0 ? bytes_text("") : buf_bytes(&text), &s->why);
-    buf_done(&text);
-    return e;
+    return text.overflow
+               ? err_fail(&s->why, ERR_LIMIT, "%s would exceed 1 GiB; split it", path)
+               : proofs_write(path, text.size == 0 ? bytes_text("") : buf_bytes(&text), &s->why);
 }

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "base/utf8.h"
 #include "cli/common/command.h"
 #include "cli/common/contract_paths.h"
@@ -134,15 +135,11 @@ static err load(const char *path, enum source_kind kind, struct arena *a, struct
 err source_load(const char *path, enum source_kind kind, struct arena *a, struct bytes *ret,
                 struct errtext *reterr)
 {
-    struct arena scratch;
+    SCOPED(arena) scratch = arena_empty(EXPAND_ARENA_MAX);
     struct expansion expansion = {.is_generated = false};
-    arena_init(&scratch, EXPAND_ARENA_MAX);
-    const err e = load(path, kind, &scratch, &expansion, reterr);
-    if (!failed(e)) {
-        *ret = arena_copy(a, expansion.text);
-    }
-    arena_done(&scratch);
-    return e;
+    TRY(load(path, kind, &scratch, &expansion, reterr));
+    *ret = arena_copy(a, expansion.text);
+    return err_ok();
 }
 
 bool source_was_refused(const struct errtext *why)

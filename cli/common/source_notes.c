@@ -4,6 +4,7 @@
 
 #include "base/arena.h"
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/source_print.h"
 #include "rules/model/compile.h"
 #include "rules/syntax/tokenize.h"
@@ -113,16 +114,14 @@ static void print_notes(const struct mistake *m)
 
 void source_print_diag(const struct expansion *e, const struct rules_diag *diag)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(RULES_COMPILE_ARENA_MAX);
     struct tokenized tokens;
     struct rules_diag unreadable;
     source_print_error(expansion_locate(e, diag->line, diag->column), diag->message);
-    arena_init(&a, RULES_COMPILE_ARENA_MAX);
     const size_t count = failed(tokenize(e->text, &a, &tokens, &unreadable)) ? 0 : tokens.count;
     for (size_t i = 1; i < count; i++) {
         if (tokens.at[i].line == diag->line && tokens.at[i].column == diag->column) {
             print_notes(&(struct mistake){e, tokens.at, &tokens.at[i], &a});
         }
     }
-    arena_done(&a);
 }

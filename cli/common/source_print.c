@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/scoped.h"
 #include "base/utf8.h"
 #include "cli/common/findings_report.h"
 
@@ -40,8 +41,7 @@ const char *source_via(const struct source_place *via, struct arena *a)
 
 static void print_line(struct source_place place, bool with_caret, FILE *out)
 {
-    struct arena a;
-    arena_init(&a, PRINT_ARENA_MAX);
+    SCOPED(arena) a = arena_empty(PRINT_ARENA_MAX);
     (void)fflush(stdout);
     fprintf(out, "%5u | %s\n", place.line, source_line(place, &a));
     if (with_caret) {
@@ -57,7 +57,6 @@ static void print_line(struct source_place place, bool with_caret, FILE *out)
         fprintf(out, "      = to read the module: concordat contract expand --module %.*s\n",
                 (int)strcspn(name, "."), name);
     }
-    arena_done(&a);
 }
 
 void source_print_line(struct source_place place, FILE *out)
@@ -67,13 +66,11 @@ void source_print_line(struct source_place place, FILE *out)
 
 static void print_message(struct source_place place, const char *kind, const char *message)
 {
-    struct arena a;
-    arena_init(&a, PRINT_ARENA_MAX);
+    SCOPED(arena) a = arena_empty(PRINT_ARENA_MAX);
     (void)fflush(stdout);
     fprintf(stderr, "%s\n",
             plain(arena_printf(&a, "%s:%u:%u: %s%s", place.file->path, place.line, place.column,
                                kind, message)));
-    arena_done(&a);
     print_line(place, true, stderr);
 }
 

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/contract_paths.h"
 #include "cli/common/law.h"
 #include "cli/common/source_map.h"
@@ -28,13 +29,11 @@ bool looks_like_contract(struct bytes text)
 /* Any file may be a contract, also one with this extension. */
 bool test_file_named(const char *path)
 {
-    struct buf text;
+    SCOPED(buf) text = buf_empty(4 * CONTRACT_BYTES_MAX);
     struct errtext why;
-    buf_init(&text, 4 * CONTRACT_BYTES_MAX);
     const bool named =
         path_has_extension(path, ".test") &&
         (failed(keyfile_read_public(path, &text, &why)) || !looks_like_contract(buf_bytes(&text)));
-    buf_done(&text);
     return named;
 }
 
@@ -183,15 +182,13 @@ bool test_files_run(const struct test_files *files, const struct rules_program *
 
 bool test_folder_passes(const char *contract_path, const struct rules_program *contract)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(TEST_FOLDER_ARENA_MAX);
     struct errtext why;
     struct test_files files;
-    arena_init(&a, TEST_FOLDER_ARENA_MAX);
     const err e = test_folder_read(contract_path, &a, &files, &why);
     if (failed(e)) {
         source_complain(e, &why);
     }
     const bool passed = !failed(e) && test_files_run(&files, contract, NULL, NULL);
-    arena_done(&a);
     return passed;
 }

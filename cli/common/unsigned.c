@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
 
@@ -15,15 +16,13 @@ enum { LINES_MAX = 1 << 30, ARGS_JSON_MAX = 16 << 20 };
 
 static bool put_args(const struct law *law, const struct event *e, struct buf *out)
 {
-    struct buf json;
+    SCOPED(buf) json = buf_empty(ARGS_JSON_MAX);
     bool fits = false;
-    buf_init(&json, ARGS_JSON_MAX);
     for (size_t i = 0; i < law->count && !fits; i++) {
         buf_clear(&json);
         fits = rules_args_to_json(law->programs[i], e->action, e->args, &json) && !json.overflow;
     }
     buf_put_bytes(out, buf_bytes(&json));
-    buf_done(&json);
     return fits;
 }
 
@@ -31,16 +30,14 @@ static err add(struct unsigned_requests *u, const struct law *const *laws, bool 
                const struct body *body)
 {
     char id[2 * REQUEST_ID_SIZE + 1];
-    json_t *party = show_text(body->on_behalf);
-    char *as = json_dumps(party, JSON_ENCODE_ANY);
+    json_auto_t *party = show_text(body->on_behalf);
+    SCOPED_FREE char *as = json_dumps(party, JSON_ENCODE_ANY);
     if (u->count++ == 0) {
         buf_init(&u->lines, LINES_MAX);
     }
     hex_encode(bytes_of(body->request_id, REQUEST_ID_SIZE), id);
     buf_printf(&u->lines, "{\"id\":\"%s\",\"as\":%s,\"atomic\":%s,\"events\":[", id, as,
                body->atomic ? "true" : "false");
-    free(as);
-    json_decref(party);
     for (uint32_t i = 0; i < body->event_count; i++) {
         const struct event *e = &body->events[i];
         const struct law *law = laws[mixed ? i : 0];

@@ -20,9 +20,8 @@ static const char *reason_of(struct doctor *d, const struct http_result *r)
 /* A member of a JSON body, in the arena; "" if there is none. */
 static const char *member_of(struct doctor *d, const struct http_result *r, const char *member)
 {
-    json_t *body = json_loads(r->body, 0, NULL);
+    json_auto_t *body = json_loads(r->body, 0, NULL);
     const char *text = arena_text(&d->arena, bytes_text(diagnosis_text(body, member)));
-    json_decref(body);
     return text;
 }
 

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "base/scoped.h"
 #include "clients/core/diagnosis.h"
 #include "clients/core/gateway_status.h"
 #include "clients/core/json_bytes.h"
@@ -34,10 +35,9 @@ static bool make_proof(const struct profile *p, struct buf *ret_header, struct i
 void gateway_survey_start(const struct profile *p, struct gateway_survey *ret)
 {
     struct identity holder;
-    struct buf header;
+    SCOPED(buf) header = buf_empty(CERT_PROOF_BYTES_MAX);
     bool has_proof = false;
     *ret = (struct gateway_survey){.profile = p};
-    buf_init(&header, CERT_PROOF_BYTES_MAX);
     for (const struct profile_node *n = p->written; n < p->written + p->written_count; n++) {
         if (n->gateway == NULL) {
             continue;
@@ -54,15 +54,13 @@ void gateway_survey_start(const struct profile *p, struct gateway_survey *ret)
                                    http_fetch_start(url, is_own ? (const char *)header.data : NULL,
                                                     GATEWAY_STATUS_TIMEOUT_S)};
     }
-    buf_done(&header);
 }
 
 static bool is_of_another_ledger(const struct profile *p, const json_t *body)
 {
-    json_t *own = show_hex(bytes_of(p->ledger_id, sizeof p->ledger_id));
+    json_auto_t *own = show_hex(bytes_of(p->ledger_id, sizeof p->ledger_id));
     const char *told = diagnosis_text(body, "ledger_id");
     const bool differs = told[0] != '\0' && strcasecmp(told, json_string_value(own)) != 0;
-    json_decref(own);
     return differs;
 }
 
@@ -90,7 +88,7 @@ static json_t *gateway_json(const struct profile *p, const struct asked_gateway 
     static const char *const DETAILS[] = {"withheld", "credential_problems", "directory", "mail"};
     struct http_fetch_result r;
     http_fetch_finish(asked->fetch, &r);
-    json_t *body = json_loads(r.body, 0, NULL);
+    json_auto_t *body = json_loads(r.body, 0, NULL);
     json_t *error = error_of(p, &r, body);
     const bool answers = json_is_null(error);
     const json_t *told = answers && r.status == 200 ? body : NULL;
@@ -108,7 +106,6 @@ static json_t *gateway_json(const struct profile *p, const struct asked_gateway 
         json_t *detail = asked->is_own ? json_object_get(told, DETAILS[i]) : NULL;
         json_object_set(gateway, DETAILS[i], detail != NULL ? detail : json_null());
     }
-    json_decref(body);
     return gateway;
 }
 

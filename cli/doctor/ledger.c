@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/scoped.h"
 #include "cli/common/probe.h"
 #include "cli/common/show.h"
 #include "cli/doctor/alarm_groups.h"
@@ -31,16 +32,14 @@ static struct node_answer ask_node(struct doctor *d, const struct profile *p,
     struct client *client = NULL;
     struct errtext why;
     struct bytes reply;
-    struct buf empty;
+    SCOPED(buf) empty = buf_empty(1);
     options.node = node->name;
-    buf_init(&empty, 1);
     const int64_t before = (int64_t)clock_wall_ns(&clock);
     err e = client_open(&options, &client, &why);
     e = failed(e) ? e : client_ask(client, METHOD_STATUS, &empty, &d->arena, &reply, &why);
     const int64_t after = (int64_t)clock_wall_ns(&clock);
     e = failed(e) ? e : status_reply_decode(reply, &d->arena, &answer.status, &why);
     client_free(client);
-    buf_done(&empty);
     if (failed(e)) {
         diagnosis_add(doctor_part(d, "peers"), DIAGNOSIS_PROBLEM,
                       "start that node, and open its client port in the firewall",

@@ -64,8 +64,8 @@ void doctor_check_mail(struct doctor *d, const char *config)
     const struct diagnosis mail = doctor_part(d, "mail");
     const bool has_access = check_access(d, config);
     const struct tool_result r = run_mail(d, config, "--status");
-    json_t *file = r.exit == 0 ? json_loads(r.output, 0, NULL) : NULL;
-    json_t *state = mail_state_new(file);
+    json_auto_t *file = r.exit == 0 ? json_loads(r.output, 0, NULL) : NULL;
+    json_auto_t *state = mail_state_new(file);
     const bool has_run = json_object_size(file) > 0;
     const bool has_problems = has_run && (add_problems(d, state) || add_limit(d, file, state));
     char queue[VERDICT_MAIL_SIZE];
@@ -76,6 +76,4 @@ void doctor_check_mail(struct doctor *d, const char *config)
         diagnosis_add(mail, DIAGNOSIS_OK, NULL, "%s; %s", ACCEPTED,
                       has_run ? verdict_mail_queue(state, queue) : "it has not reported yet");
     }
-    json_decref(state);
-    json_decref(file);
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/scoped.h"
 #include "cli/common/probe.h"
 #include "clients/core/node_table.h"
 #include "server/config/genesis_files.h"
@@ -28,13 +29,11 @@ static bool read_ledger_id(const struct config *c, struct arena *a, uint8_t ret[
 {
     struct genesis *genesis = NULL;
     struct errtext why;
-    struct buf wire;
-    buf_init(&wire, GENESIS_BYTES_MAX);
+    SCOPED(buf) wire = buf_empty(GENESIS_BYTES_MAX);
     const err e = genesis_files_read(c->genesis, c->genesis_signatures, &wire, a, &genesis, &why);
     if (!failed(e)) {
         genesis_ledger_id(buf_bytes(&wire), ret);
     }
-    buf_done(&wire);
     return !failed(e);
 }
 
@@ -72,8 +71,7 @@ static enum removal_state ask_ledger(const struct config *c, const struct profil
 struct removal removal_find(const struct config *c, const struct profile *p)
 {
     struct removal r = {.state = REMOVAL_UNKNOWN};
-    struct arena a;
-    arena_init(&a, ARENA_BYTES_MAX);
+    SCOPED(arena) a = arena_empty(ARENA_BYTES_MAX);
     r.has_ledger_id = read_ledger_id(c, &a, r.ledger_id);
     if (p != NULL && r.has_ledger_id && memcmp(p->ledger_id, r.ledger_id, 32) == 0) {
         r.state = ask_ledger(c, p, &a);
@@ -82,6 +80,5 @@ struct removal removal_find(const struct config *c, const struct profile *p)
         strstr(arena_text(&a, read_data_file(c, LEFT_FILE, &a)), LEFT_REMOVED) != NULL) {
         r.state = REMOVAL_DONE;
     }
-    arena_done(&a);
     return r;
 }

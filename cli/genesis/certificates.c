@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "base/name.h"
+#include "base/scoped.h"
 #include "cli/common/passphrase.h"
 #include "crypto/keyfile.h"
 #include "storage/dir.h"
@@ -13,10 +14,9 @@
 err issuer_read_names(const char *dir, struct issuer *ret, struct errtext *reterr)
 {
     char path[KEYGEN_PATH_MAX];
-    struct buf facts;
+    SCOPED(buf) facts = buf_empty(1024);
     *ret = (struct issuer){.ca = NULL};
     keygen_join(path, dir, "institution");
-    buf_init(&facts, 1024);
     err e = keyfile_read_public(path, &facts, reterr);
     if (!failed(e)) {
         buf_put_u8(&facts, 0);
@@ -25,7 +25,6 @@ err issuer_read_names(const char *dir, struct issuer *ret, struct errtext *reter
                 ? e
                 : err_fail(reterr, ERR_INVALID, "%s: two lines are expected: name, origin", path);
     }
-    buf_done(&facts);
     return e;
 }
 
@@ -218,10 +217,9 @@ static err issue(const struct certificate_order *m, const struct issuer *by, str
     file_path(m, "crt", path);
     err e = cert_write(cert, path, reterr);
     cert_free(cert);
-    if (!failed(e)) {
-        m->keygen->on_file("certificate", path);
-    }
-    return e;
+    TRY(e);
+    m->keygen->on_file("certificate", path);
+    return err_ok();
 }
 
 err certificate_make(const struct certificate_order *m, const struct issuer *by,
@@ -296,9 +294,8 @@ err certificate_sign_request(const struct certificate_approval *approval, const 
     TRY(cert_issue(&w.spec, (struct cert_issuer){by->ca, by->key}, request->holder, &cert, reterr));
     err e = cert_write(cert, approval->out, reterr);
     cert_free(cert);
-    if (!failed(e)) {
-        request->identity = w.identity;
-        request->hosts = w.hosts;
-    }
-    return e;
+    TRY(e);
+    request->identity = w.identity;
+    request->hosts = w.hosts;
+    return err_ok();
 }

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "base/utf8.h"
 #include "cli/genesis/current_ca.h"
 #include "cli/genesis/found_genesis.h"
@@ -116,11 +117,9 @@ static const char *with_setting(const char *text, const char *key, const char *v
 static err update_node(const struct found_files *f, const char *path, const char *const values[3],
                        struct arena *a, const char **ret, struct errtext *reterr)
 {
-    struct buf file;
-    buf_init(&file, KEYFILE_BYTES_MAX);
+    SCOPED(buf) file = buf_empty(KEYFILE_BYTES_MAX);
     const err e = keyfile_read_public(path, &file, reterr);
     *ret = arena_text(a, buf_bytes(&file));
-    buf_done(&file);
     if (f->data != NULL) {
         *ret = with_setting(*ret, "data", values[0], a);
     }
@@ -144,7 +143,7 @@ static err write_node(const struct found_files *f, size_t index, struct arena *a
     if (data == NULL) {
         return err_fail(reterr, ERR_INVALID, "--data: a path in UTF-8 is expected");
     }
-    char *quoted = json_dumps(data, JSON_ENCODE_ANY); /* which YAML reads likewise */
+    SCOPED_FREE char *quoted = json_dumps(data, JSON_ENCODE_ANY); /* which YAML reads likewise */
     const char *text = arena_printf(
         a,
         "# A node of %s. Further keys: docs/reference/configuration.md.\n"
@@ -163,7 +162,6 @@ static err write_node(const struct found_files *f, size_t index, struct arena *a
         access(path, F_OK) == 0
             ? update_node(f, path, (const char *[]){quoted, client, peer}, a, &text, reterr)
             : err_ok();
-    free(quoted);
     json_decref(data);
     TRY(e);
     return keyfile_write_public(path, bytes_text(text), reterr);
@@ -175,15 +173,12 @@ static err write_node(const struct found_files *f, size_t index, struct arena *a
 static err write_authority(const struct cert *founding, const struct cert *current,
                            const char *path, struct errtext *reterr)
 {
-    struct buf pem;
-    buf_init(&pem, KEYFILE_BYTES_MAX);
+    SCOPED(buf) pem = buf_empty(KEYFILE_BYTES_MAX);
     cert_pem(founding, &pem);
     if (current != NULL) {
         cert_pem(current, &pem);
     }
-    const err e = keyfile_write_public(path, buf_bytes(&pem), reterr);
-    buf_done(&pem);
-    return e;
+    return keyfile_write_public(path, buf_bytes(&pem), reterr);
 }
 
 /* The CAs of all, so that people can ask any node. `folder` is that of the profile, and each path
@@ -284,10 +279,8 @@ static void add_people(const struct found_files *f, json_t *profile, struct aren
 
 static err write_json(const char *path, const json_t *json, struct arena *a, struct errtext *reterr)
 {
-    char *text = json_dumps(json, JSON_INDENT(2));
-    err e = keyfile_write_public(path, bytes_text(arena_printf(a, "%s\n", text)), reterr);
-    free(text);
-    return e;
+    SCOPED_FREE char *text = json_dumps(json, JSON_INDENT(2));
+    return keyfile_write_public(path, bytes_text(arena_printf(a, "%s\n", text)), reterr);
 }
 
 /* One flat folder without secrets, to be copied to /etc/concordat-gateway. */
@@ -297,8 +290,8 @@ static err write_gateway(const struct found_files *f, const char *id, struct are
     TRY(dir_make(founder_path(&f->own, a, "gateway"), reterr));
     json_t *cas = json_array();
     json_t *nodes = nodes_json(f, 0, a);
-    json_t *profile = json_pack("{s:s,s:s,s:o,s:o}", "origin", f->own.origin, "ledger_id", id,
-                                "nodes", nodes, "ca", cas);
+    json_auto_t *profile = json_pack("{s:s,s:s,s:o,s:o}", "origin", f->own.origin, "ledger_id", id,
+                                     "nodes", nodes, "ca", cas);
     const json_t *own = json_array_get(nodes, 0);
     const char *text = arena_printf(
         a,
@@ -328,7 +321,6 @@ static err write_gateway(const struct found_files *f, const char *id, struct are
     if (!failed(e)) {
         e = write_json(founder_path(&f->own, a, "gateway/profile.json"), profile, a, reterr);
     }
-    json_decref(profile);
     if (failed(e) || has_file(f, "gateway/gateway.yaml", a)) {
         return e;
     }
@@ -348,15 +340,11 @@ static err write_backup_profile(const struct found_files *f, size_t index, const
                                 struct arena *a, struct errtext *reterr)
 {
     json_t *cas = json_array();
-    json_t *profile =
+    json_auto_t *profile =
         json_pack("{s:s,s:s,s:o,s:o,s:s,s:s}", "origin", f->own.origin, "ledger_id", id, "nodes",
                   nodes_json(f, index, a), "ca", cas, "cert", "client.crt", "key", "client.key");
-    err e = write_authorities(f, founder_node_folder(index, a), "ca-", cas, a, reterr);
-    if (!failed(e)) {
-        e = write_json(founder_node_path(&f->own, index, a, "profile.json"), profile, a, reterr);
-    }
-    json_decref(profile);
-    return e;
+    TRY(write_authorities(f, founder_node_folder(index, a), "ca-", cas, a, reterr));
+    return write_json(founder_node_path(&f->own, index, a, "profile.json"), profile, a, reterr);
 }
 
 static err write_profile(const struct found_files *f, struct arena *a, struct errtext *reterr)
@@ -366,9 +354,9 @@ static err write_profile(const struct found_files *f, struct arena *a, struct er
     json_t *cas = json_array();
     hex_encode(bytes_of(f->genesis->id, sizeof f->genesis->id), id);
     err e = write_authorities(f, ".", "authorities/", cas, a, reterr);
-    json_t *profile = json_pack("{s:s,s:s,s:o,s:o,s:s,s:s}", "origin", f->own.origin, "ledger_id",
-                                id, "nodes", nodes_json(f, 0, a), "ca", cas, "cert",
-                                "client/client.crt", "key", "client/client.key");
+    json_auto_t *profile = json_pack("{s:s,s:s,s:o,s:o,s:s,s:s}", "origin", f->own.origin,
+                                     "ledger_id", id, "nodes", nodes_json(f, 0, a), "ca", cas,
+                                     "cert", "client/client.crt", "key", "client/client.key");
     if (!failed(e)) {
         add_people(f, profile, a);
         e = write_json(founder_path(&f->own, a, "profile.json"), profile, a, reterr);
@@ -387,7 +375,6 @@ static err write_profile(const struct found_files *f, struct arena *a, struct er
     if (!failed(e) && found_files_gateway(f, bytes_text(f->own.institution)) != NULL) {
         e = write_gateway(f, id, a, reterr);
     }
-    json_decref(profile);
     return e;
 }
 

@@ -13,14 +13,13 @@
 
 static void add_texts(json_t *description, const char *key, struct text_list texts)
 {
-    json_t *list = json_array();
+    json_auto_t *list = json_array();
     for (size_t i = 0; i < texts.count; i++) {
         json_array_append_new(list, json_string(texts.items[i]));
     }
     if (json_array_size(list) > 0) {
         json_object_set(description, key, list);
     }
-    json_decref(list);
 }
 
 err found_genesis_join(const struct found_join *join, struct arena *a, struct genesis *ret,
@@ -34,7 +33,7 @@ err found_genesis_join(const struct found_join *join, struct arena *a, struct ge
                         "--no-node",
                         INSTITUTIONS_MIN);
     }
-    json_t *description = json_object();
+    json_auto_t *description = json_object();
     json_set_text(description, "zone", join->zone);
     json_object_set_new(description, "public_reading", json_boolean(join->public_reading));
     add_texts(description, "contracts", join->contracts);
@@ -45,7 +44,6 @@ err found_genesis_join(const struct found_join *join, struct arena *a, struct ge
     }
     *ret = (struct genesis){.created_ns = clock_system().wall_ns(NULL)};
     e = failed(e) ? e : genesis_spec_take(description, "founding", a, ret, reterr);
-    json_decref(description);
     if (!failed(e) && ret->node_count > VOTERS_MAX) {
         return err_fail(reterr, ERR_INVALID,
                         "the files have %u nodes, and a ledger has at most %d voters: "

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/genesis/genesis_show.h"
 #include "cli/genesis/genesis_spec.h"
@@ -51,17 +52,15 @@ const char *founder_file(const struct founder *f, struct arena *a)
 err founder_read(const char *dir, struct founder *ret, struct errtext *reterr)
 {
     char path[4096];
-    struct buf facts;
+    SCOPED(buf) facts = buf_empty(1024);
     *ret = (struct founder){.dir = dir};
     snprintf(path, sizeof path, "%s/institution/institution", dir);
-    buf_init(&facts, 1024);
     err e = keyfile_read_public(path, &facts, reterr);
     if (!failed(e)) {
         buf_put_u8(&facts, 0);
         int got = sscanf((char *)facts.data, "%64[^\n]\n%128[^\n]", ret->institution, ret->origin);
         e = got == 2 ? e : err_fail(reterr, ERR_INVALID, "%s: not made by `founding keygen`", path);
     }
-    buf_done(&facts);
     return err_is(e, ERR_NOT_FOUND)
                ? err_fail(
                      reterr, ERR_NOT_FOUND,
@@ -82,18 +81,15 @@ struct writing {
 /* The content of a public file as a JSON text, without the line feed at its end. */
 static err text_of(struct writing *w, const char *name, json_t **ret)
 {
-    struct buf text;
-    buf_init(&text, TEXT_BYTES_MAX);
+    SCOPED(buf) text = buf_empty(TEXT_BYTES_MAX);
     err e = keyfile_read_public(founder_path(w->f, &w->arena, name), &text, w->reterr);
     size_t size = text.size;
     while (size > 0 && text.data[size - 1] == '\n') {
         size--;
     }
-    if (!failed(e)) {
-        *ret = json_stringn((const char *)text.data, size);
-    }
-    buf_done(&text);
-    return e;
+    TRY(e);
+    *ret = json_stringn((const char *)text.data, size);
+    return err_ok();
 }
 
 /* Calls take for each "PREFIXname.key.pub" of a subfolder; none if the folder is not there. */
@@ -194,15 +190,13 @@ err founder_write(const struct founder *f, const struct founder_addresses *nodes
                   struct errtext *reterr)
 {
     struct writing w = {.f = f, .reterr = reterr};
-    json_t *root = json_object();
+    json_auto_t *root = json_object();
     arena_init(&w.arena, 1 << 20);
     err e = describe(&w, nodes, node_count, root);
     if (!failed(e)) {
-        char *text = json_dumps(root, JSON_INDENT(2));
+        SCOPED_FREE char *text = json_dumps(root, JSON_INDENT(2));
         e = keyfile_write_public(founder_file(f, &w.arena), bytes_text(text), reterr);
-        free(text);
     }
-    json_decref(root);
     arena_done(&w.arena);
     return e;
 }
@@ -357,7 +351,7 @@ err founder_fingerprint(const char *path, char *ret, struct errtext *reterr)
 {
     struct arena a;
     struct genesis genesis = {0};
-    json_t *description = json_pack("{s:s}", "zone", "UTC");
+    json_auto_t *description = json_pack("{s:s}", "zone", "UTC");
     err e = founder_join(description, path, reterr);
     arena_init(&a, (size_t)4 * GENESIS_ARENA_MAX);
     if (!failed(e)) {
@@ -368,6 +362,5 @@ err founder_fingerprint(const char *path, char *ret, struct errtext *reterr)
         genesis_part_text(&genesis, genesis.institutions[0].name, ret);
     }
     arena_done(&a);
-    json_decref(description);
     return e;
 }

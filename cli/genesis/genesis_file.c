@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/command.h"
 #include "cli/common/law.h"
 #include "cli/genesis/genesis_layout.h"
@@ -27,14 +28,12 @@ static uint32_t level_of(const struct genesis *g)
 static err compile(struct genesis_file *f, struct errtext *reterr)
 {
     const struct genesis *g = f->genesis;
-    struct buf lines;
-    buf_init(&lines, GENESIS_BYTES_MAX);
+    SCOPED(buf) lines = buf_empty(GENESIS_BYTES_MAX);
     for (uint32_t i = 0; i < g->measure_count; i++) {
         buf_put_bytes(&lines, g->measures[i]);
         buf_put_u8(&lines, '\n');
     }
     err e = rules_registry_parse(buf_bytes(&lines), &f->registry, reterr);
-    buf_done(&lines);
     if (failed(e)) {
         return err_wrapf(reterr, e, "measures");
     }
@@ -232,10 +231,8 @@ void genesis_part_hash(const struct genesis *g, struct bytes institution, uint8_
     struct institution in = {.ca_cert_count = 0};
     struct node_entry nodes[NODES_MAX];
     struct genesis part = {.origin = g->origin, .institutions = &in, .nodes = nodes};
-    struct arena a;
-    struct buf wire;
-    arena_init(&a, GENESIS_ARENA_MAX);
-    buf_init(&wire, GENESIS_BYTES_MAX);
+    SCOPED(arena) a = arena_empty(GENESIS_ARENA_MAX);
+    SCOPED(buf) wire = buf_empty(GENESIS_BYTES_MAX);
     part.parties = arena_new(&a, g->party_count + 1, sizeof *part.parties);
     for (uint32_t i = 0; i < g->institution_count; i++) {
         if (bytes_equal(g->institutions[i].name, institution)) {
@@ -258,6 +255,4 @@ void genesis_part_hash(const struct genesis *g, struct bytes institution, uint8_
     genesis_encode(&part, &wire);
     require(!wire.overflow);
     sha256(wire.data, wire.size, ret);
-    buf_done(&wire);
-    arena_done(&a);
 }

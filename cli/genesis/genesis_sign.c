@@ -5,6 +5,7 @@
 
 #include "base/hex.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/command.h"
 #include "cli/common/key_source.h"
 #include "cli/genesis/genesis_level.h"
@@ -59,9 +60,8 @@ static err refuse(const struct genesis_signing *s, struct bytes line, struct err
 static err note_read(const struct genesis_signing *s, const struct genesis_file *f, const char *id,
                      const char *path, struct buf *ret, struct errtext *reterr)
 {
-    struct buf old;
+    SCOPED(buf) old = buf_empty(NOTE_BYTES);
     struct errtext why;
-    buf_init(&old, NOTE_BYTES);
     err e = keyfile_read_public(path, &old, &why);
     if (failed(e) && !err_is(e, ERR_NOT_FOUND)) {
         (void)complain(EXIT_DONE, "warning: %s: what this key signed before is not known",
@@ -82,7 +82,6 @@ static err note_read(const struct genesis_signing *s, const struct genesis_file 
         }
         at += size + 1;
     }
-    buf_done(&old);
     return e;
 }
 
@@ -93,30 +92,26 @@ static err note_keep(const struct genesis_signing *s, const struct genesis_file 
     char path[PATH_MAX];
     char id[65];
     char key[SIGN_PUBLIC_TEXT_SIZE];
-    struct buf text;
+    SCOPED(buf) text = buf_empty(NOTE_BYTES);
     struct errtext why;
     const struct genesis *g = f->genesis;
     hex_encode(bytes_of(f->id, sizeof f->id), id);
     TRY(key_source_state_path(s->key, signer, "signed", path, reterr));
-    buf_init(&text, NOTE_BYTES);
     buf_put_text(&text, NOTE_HEAD);
-    err e = note_read(s, f, id, path, &text, reterr);
-    if (!failed(e)) {
-        buf_printf(&text, "%s %.*s ", id, (int)g->origin.size, (const char *)g->origin.data);
-        for (uint32_t i = 0; i < g->node_count; i++) {
-            sign_public_print(g->nodes[i].head_key, key);
-            buf_printf(&text, "%s%s", i == 0 ? "" : " ", key);
-        }
-        buf_put_u8(&text, '\n');
-        if (failed(keyfile_write_public(path, buf_bytes(&text), &why))) {
-            (void)complain(EXIT_DONE,
-                           "warning: %s: no note is kept of this signature. Use the keys of this "
-                           "ledger for no other one of the same origin",
-                           why.text);
-        }
+    TRY(note_read(s, f, id, path, &text, reterr));
+    buf_printf(&text, "%s %.*s ", id, (int)g->origin.size, (const char *)g->origin.data);
+    for (uint32_t i = 0; i < g->node_count; i++) {
+        sign_public_print(g->nodes[i].head_key, key);
+        buf_printf(&text, "%s%s", i == 0 ? "" : " ", key);
     }
-    buf_done(&text);
-    return e;
+    buf_put_u8(&text, '\n');
+    if (failed(keyfile_write_public(path, buf_bytes(&text), &why))) {
+        (void)complain(EXIT_DONE,
+                       "warning: %s: no note is kept of this signature. Use the keys of this "
+                       "ledger for no other one of the same origin",
+                       why.text);
+    }
+    return err_ok();
 }
 
 /* ---- signing ---- */
@@ -158,12 +153,9 @@ static err check_signer(const struct genesis_file *f, const char *name, const ui
 
 static err write_signatures(const struct genesis_sig *sig, const char *path, struct errtext *reterr)
 {
-    struct buf out;
-    buf_init(&out, GENESIS_BYTES_MAX);
+    SCOPED(buf) out = buf_empty(GENESIS_BYTES_MAX);
     genesis_sig_encode(sig, &out);
-    err e = keyfile_write_public(path, buf_bytes(&out), reterr);
-    buf_done(&out);
-    return e;
+    return keyfile_write_public(path, buf_bytes(&out), reterr);
 }
 
 static err add(const struct genesis_file *f, const struct genesis_signing *s, struct sign_key *key,
@@ -234,8 +226,7 @@ static err take_file(const struct genesis_file *f, const char *path, struct buf 
 static err check_complete(const struct genesis_file *f, const struct genesis_sig *sig,
                           struct errtext *reterr)
 {
-    struct buf missing;
-    buf_init(&missing, ERR_TEXT_MAX);
+    SCOPED(buf) missing = buf_empty(ERR_TEXT_MAX);
     for (uint32_t i = 0; i < f->genesis->institution_count; i++) {
         struct bytes name = f->genesis->institutions[i].name;
         bool found = false;
@@ -247,11 +238,9 @@ static err check_complete(const struct genesis_file *f, const struct genesis_sig
                        (const char *)name.data);
         }
     }
-    err e = missing.size == 0 ? genesis_sig_check(sig, f->genesis, f->id, reterr)
-                              : err_fail(reterr, ERR_DENIED, "the signature of %.*s is missing",
-                                         (int)missing.size, (const char *)missing.data);
-    buf_done(&missing);
-    return e;
+    return missing.size == 0 ? genesis_sig_check(sig, f->genesis, f->id, reterr)
+                             : err_fail(reterr, ERR_DENIED, "the signature of %.*s is missing",
+                                        (int)missing.size, (const char *)missing.data);
 }
 
 err genesis_signatures_merge(const struct genesis_file *f, const char *const paths[], size_t count,

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/governance/pauses.h"
 #include "cli/governance/proposals.h"
@@ -46,15 +47,13 @@ static err history_risk(struct session *s, const struct contract_versions *c, js
 static err find_risk(struct session *s, struct bytes contract, json_t **ret)
 {
     struct version_list deployed;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(SESSION_ARENA);
     *ret = NULL;
-    arena_init(&a, SESSION_ARENA);
     err e = version_list_fetch(s, &a, &deployed);
     const struct contract_versions *c = failed(e) ? NULL : version_list_find(&deployed, contract);
     if (c != NULL) {
         e = history_risk(s, c, ret);
     }
-    arena_done(&a);
     return e;
 }
 
@@ -228,12 +227,11 @@ void brake_review_print(const json_t *review, const struct reader *r)
 void brake_review_warn(struct session *s, struct bytes action, struct bytes args)
 {
     const char *lines[LINES_MAX] = {NULL};
-    json_t *review = brake_review_json(s, action, args);
+    json_auto_t *review = brake_review_json(s, action, args);
     const size_t count = make_lines(review, &(struct reader){RULES_ENGLISH, &s->arena}, lines);
     for (size_t i = 0; i < count; i++) {
         complain(EXIT_DONE, "%s", lines[i]);
     }
-    json_decref(review);
 }
 
 err brake_review_check(struct session *s, struct bytes action, struct bytes args)

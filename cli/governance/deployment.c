@@ -1,6 +1,7 @@
 #include "cli/governance/deployment.h"
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/generated_file.h"
 #include "cli/common/law.h"
 #include "cli/common/measures.h"
@@ -309,7 +310,7 @@ static err deploy_file(struct session *s, bool without_vote, const char **ret_ac
                        struct buf *args)
 {
     struct law_file file = {0};
-    struct arena arena;
+    SCOPED(arena) arena = arena_empty(TEMPLATE_ARENA_MAX);
     if (given_has(s->given, "policy") && given_has(s->given, "no-policy")) {
         return err_fail(&s->why, ERR_INVALID, "give --policy or --no-policy, not both");
     }
@@ -319,10 +320,8 @@ static err deploy_file(struct session *s, bool without_vote, const char **ret_ac
                         s->given->arguments[0]);
     }
     *ret_action = "contract_deploy";
-    arena_init(&arena, TEMPLATE_ARENA_MAX);
     const err e = put_contract(s, without_vote, &file, &arena, args);
     law_file_close(&file, EXIT_DONE);
-    arena_done(&arena);
     return e;
 }
 

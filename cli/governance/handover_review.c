@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/template/header.h"
 #include "clients/core/contract_fetch.h"
@@ -28,9 +29,8 @@ static err compile_version(const struct handover *h, const struct contract_versi
     struct get_contract_reply *r = NULL;
     struct rules_diag diag;
     struct bytes answer;
-    struct arena a; /* the session's may hold the proposal */
+    SCOPED(arena) a = arena_empty(SESSION_ARENA); /* the session's may hold the proposal */
     *ret = NULL;
-    arena_init(&a, SESSION_ARENA);
     get_contract_request_encode(&q, &s->request);
     err e = session_ask_into(s, METHOD_GET_CONTRACT, &a, &answer);
     e = failed(e) ? e : get_contract_reply_decode(answer, &a, &r, &s->why);
@@ -38,7 +38,6 @@ static err compile_version(const struct handover *h, const struct contract_versi
         (word.size == 0 || memmem(r->text.data, r->text.size, word.data, word.size) != NULL)) {
         *ret = law_compile_deployed(r->text, h->registry, &diag);
     }
-    arena_done(&a);
     return err_is(e, ERR_DENIED) ? err_ok() : e;
 }
 
@@ -51,7 +50,7 @@ static const struct deployed_version *version_on(const struct contract_versions 
 
 static void add_kept_roles(const struct handover *h, const struct rules_program *p)
 {
-    json_t *roles = json_array();
+    json_auto_t *roles = json_array();
     for (size_t i = 0; rules_role_name(p, i).size > 0; i++) {
         if (bytes_equal(rules_party_in_role(p, rules_role_name(p, i)), h->party)) {
             json_array_append_new(roles, show_text(rules_role_name(p, i)));
@@ -63,7 +62,6 @@ static void add_kept_roles(const struct handover *h, const struct rules_program 
                                                  show_text(rules_program_facts(p)->contract),
                                                  "roles", roles));
     }
-    json_decref(roles);
 }
 
 static err review_party(const struct handover *h, const struct rules_program *proposed)
@@ -103,9 +101,8 @@ static bool was_omitted(const struct handover *h, const struct rules_program *re
     struct contract_template opened = {0};
     struct template_header header;
     struct errtext why;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(TEMPLATE_ARENA_MAX);
     bool omitted = false;
-    arena_init(&a, TEMPLATE_ARENA_MAX);
     const char *name = arena_text(&a, role);
     if (template_header_read(source.text, &a, &header) && !header.edited &&
         template_settings_find(&header.settings, SETTING_PARTY, name) == NULL &&
@@ -115,7 +112,6 @@ static bool was_omitted(const struct handover *h, const struct rules_program *re
         omitted = setting != NULL && setting->stand_in != NULL;
     }
     template_close(&opened);
-    arena_done(&a);
     return omitted;
 }
 

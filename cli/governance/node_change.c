@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/governance/address_check.h"
 #include "cli/governance/govern.h"
 #include "clients/core/node_table.h"
@@ -29,12 +30,10 @@ static err put_certificate(struct buf *args, const char *name, const char *path,
                            struct errtext *reterr)
 {
     struct cert *cert = NULL;
-    struct buf spki;
+    SCOPED(buf) spki = buf_empty(CERT_BYTES_MAX);
     TRY(cert_read(path, &cert, reterr));
-    buf_init(&spki, CERT_BYTES_MAX);
     cert_spki(cert, &spki);
     rules_args_put_octets(args, name, buf_bytes(&spki));
-    buf_done(&spki);
     cert_free(cert);
     return err_ok();
 }

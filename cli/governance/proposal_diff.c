@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "cli/common/law.h"
 #include "cli/common/measures.h"
 #include "cli/common/policy_show.h"
@@ -242,7 +243,7 @@ static void compare_lines(struct lines old, struct lines new, json_t *lines)
     const size_t a_count = old.count;
     const size_t b_count = new.count;
     const size_t width = b_count + 1;
-    uint16_t *longest = mem_new((a_count + 1) * width, sizeof *longest);
+    SCOPED_FREE uint16_t *longest = mem_new((a_count + 1) * width, sizeof *longest);
     for (size_t i = a_count; i-- > 0;) {
         for (size_t k = b_count; k-- > 0;) {
             const uint16_t without_a = longest[(i + 1) * width + k];
@@ -264,7 +265,6 @@ static void compare_lines(struct lines old, struct lines new, json_t *lines)
             say_line(lines, '+', b[k++], a_count > 0);
         }
     }
-    free(longest);
 }
 
 static json_t *lines_of(struct lines a, struct lines b)

@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
 #include "cli/governance/margin_change.h"
@@ -129,15 +130,12 @@ err proposal_proof_export(struct session *s, uint64_t number, const char *path)
     TRY(proofs_content(s, position, &content));
     char *encoded = arena_new(&s->arena, base64_length(request.size) + 1, 1);
     base64_encode(request, encoded);
-    json_t *file =
+    json_auto_t *file =
         json_pack("{s:s,s:o,s:s,s:o,s:o,s:i}", "format", FORMAT, "receipt", show_text(receipt),
                   "request", encoded, "effects", show_text(content.effects), "remarks",
                   show_text(bytes_text(remarks)), "level", (int)level);
-    char *text = json_dumps(file, JSON_INDENT(2));
-    const err e = proofs_write(path, bytes_text(text), &s->why);
-    free(text);
-    json_decref(file);
-    return e;
+    SCOPED_FREE char *text = json_dumps(file, JSON_INDENT(2));
+    return proofs_write(path, bytes_text(text), &s->why);
 }
 
 /* ---- verifying ---- */
@@ -150,11 +148,9 @@ struct parts {
 
 static err read_file(const char *path, struct arena *a, struct bytes *ret, struct errtext *reterr)
 {
-    struct buf content;
-    buf_init(&content, FILE_BYTES_MAX);
+    SCOPED(buf) content = buf_empty(FILE_BYTES_MAX);
     const err e = keyfile_read_public(path, &content, reterr);
     *ret = arena_copy(a, buf_bytes(&content));
-    buf_done(&content);
     return e;
 }
 
@@ -168,7 +164,8 @@ static err read_parts(const char *path, struct arena *a, struct parts *ret, stru
 {
     struct bytes wire;
     TRY(read_file(path, a, &wire, reterr));
-    json_t *file = json_loadb((const char *)wire.data, wire.size, JSON_REJECT_DUPLICATES, NULL);
+    json_auto_t *file =
+        json_loadb((const char *)wire.data, wire.size, JSON_REJECT_DUPLICATES, NULL);
     const bool known = strcmp(text_of(file, "format", a), FORMAT) == 0;
     const struct bytes encoded = bytes_text(text_of(file, "request", a));
     uint8_t *request = arena_new(a, encoded.size + 1, 1);
@@ -177,7 +174,6 @@ static err read_parts(const char *path, struct arena *a, struct parts *ret, stru
                           .effects = bytes_text(text_of(file, "effects", a)),
                           .remarks = text_of(file, "remarks", a),
                           .level = (uint32_t)json_get_int(file, "level")};
-    json_decref(file);
     if (!known || failed(base64_decode(encoded, request, &size))) {
         return err_fail(reterr, ERR_INVALID, "%s is no file of `concordat proposal export`", path);
     }
@@ -191,7 +187,7 @@ static err take_proposal(const struct record *record, const struct event *event,
                          struct errtext *reterr)
 {
     const struct proposal_shown asked = {.args = event->args};
-    json_t *list = json_loadb((const char *)effects.data, effects.size, 0, NULL);
+    json_auto_t *list = json_loadb((const char *)effects.data, effects.size, 0, NULL);
     const json_t *first = json_array_get(list, 0);
     const char *effect = json_string_value(json_array_get(first, 0));
     const char *institution = json_string_value(json_array_get(first, EFFECT_INSTITUTION));
@@ -208,7 +204,6 @@ static err take_proposal(const struct record *record, const struct event *event,
         ret->from_ns = (uint64_t)proposal_number(&asked, "from") * NS_PER_S;
         ret->after = (uint64_t)proposal_number(&asked, "after");
     }
-    json_decref(list);
     return opens ? err_ok() : err_fail(reterr, ERR_DENIED, "its record opens no proposal");
 }
 
@@ -280,16 +275,14 @@ static const char *value_text(const struct rules_arg *arg, struct arena *a)
 static json_t *arguments_json(const struct proposal_shown *p)
 {
     json_t *all = json_object();
-    struct arena a;
+    SCOPED(arena) a = arena_empty(PROPOSAL_PROOF_ARENA_MAX);
     struct rules_arg arg;
     size_t at = 0;
     bool more = false;
-    arena_init(&a, PROPOSAL_PROOF_ARENA_MAX);
     while (!failed(rules_args_next(p->args, &at, &arg, &more)) && more) {
         json_object_set_new(all, arena_text(&a, arg.name),
                             show_text(bytes_text(value_text(&arg, &a))));
     }
-    arena_done(&a);
     return all;
 }
 
@@ -317,7 +310,7 @@ json_t *proposal_proof_json(const struct proposal_proof *proof)
 void proposal_proof_print(const struct proposal_proof *proof, const struct reader *r)
 {
     struct proposal_shown p = proof->proposal;
-    json_t *arguments = arguments_json(&p);
+    json_auto_t *arguments = arguments_json(&p);
     const char *name = NULL;
     json_t *value = NULL;
     printf("%s\n\n", TOLD(r, WORD_PROVED, arena_text(r->arena, proof->origin), proof->policy_seal));
@@ -333,12 +326,10 @@ void proposal_proof_print(const struct proposal_proof *proof, const struct reade
     {
         printf("  %s = %s\n", name, json_string_value(value));
     }
-    json_decref(arguments);
-    json_t *provenance = provenance_of(&p);
+    json_auto_t *provenance = provenance_of(&p);
     if (provenance != NULL) {
         (void)provenance_print(provenance, r);
     }
-    json_decref(provenance);
     if (proof->remarks[0] != '\0') {
         printf("\n%s\n", words_text(r->language, WORD_NOT_PROVED));
     }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/pauses.h"
@@ -425,11 +426,7 @@ err proposal_open(struct session *s, const struct signers *signers, const struct
 err proposal_send(struct session *s, const char *action, const struct buf *args, uint64_t number,
                   int *ret_code)
 {
-    struct signers signers = {.count = 0};
-    err e = govern_signers(s->given, &s->profile, &s->profile.arena, &signers, &s->why);
-    if (!failed(e)) {
-        e = proposal_send_as(s, &signers, action, args, number, ret_code);
-    }
-    signers_done(&signers);
-    return e;
+    SCOPED(signers) signers = {.count = 0};
+    TRY(govern_signers(s->given, &s->profile, &s->profile.arena, &signers, &s->why));
+    return proposal_send_as(s, &signers, action, args, number, ret_code);
 }

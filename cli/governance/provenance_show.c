@@ -1,5 +1,6 @@
 #include "cli/governance/provenance_show.h"
 
+#include "base/scoped.h"
 #include "cli/common/command.h"
 #include "cli/template/provenance.h"
 #include "input/json_access.h"
@@ -52,9 +53,8 @@ static json_t *delivered_json(struct bytes contract, struct bytes policy, struct
 
 json_t *provenance_json(struct bytes contract, struct bytes policy)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(TEMPLATE_ARENA_MAX);
     struct provenance p;
-    arena_init(&a, TEMPLATE_ARENA_MAX);
     template_provenance(contract, &a, &p);
     json_t *j = json_pack("{s:s,s:b,s:o*}", "status", STATUS[p.status], "has_tests", p.has_tests,
                           "delivered", delivered_json(contract, policy, &a));
@@ -69,7 +69,6 @@ json_t *provenance_json(struct bytes contract, struct bytes policy)
         json_object_set_new(j, "lacks_policy", lacks_policy_json(policy, p.rendered.source.policy));
         json_object_set_new(j, "violations", provenance_violations_json(p.violations));
     }
-    arena_done(&a);
     return j;
 }
 

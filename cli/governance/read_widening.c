@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/scoped.h"
 #include "cli/common/policy_show.h"
 #include "cli/template/template.h"
 #include "cli/template/tokens.h"
@@ -90,10 +91,9 @@ static const char *meaning_of(struct rights *r, const char *reader)
 {
     const struct source_tokens *k = &r->source;
     struct source_tokens own = {0};
-    struct arena a;
+    SCOPED(arena) a = arena_empty(TEMPLATE_ARENA_MAX);
     struct buf text;
-    json_t *names = json_object();
-    arena_init(&a, TEMPLATE_ARENA_MAX);
+    json_auto_t *names = json_object();
     buf_init_in(&text, &a, TEMPLATE_ARENA_MAX / 16);
     bool *added = arena_new(&a, k->count + 1, sizeof *added);
     bool grown = !failed(tokens_read(bytes_text(reader), &a, &own, NULL));
@@ -110,8 +110,6 @@ static const char *meaning_of(struct rights *r, const char *reader)
         }
     }
     const char *hash = template_hash(buf_bytes(&text), r->arena);
-    json_decref(names);
-    arena_done(&a);
     return hash;
 }
 
@@ -143,7 +141,7 @@ static struct rights rights_of(const struct read_rules *rules, struct arena *a)
     struct rights r = {
         .granted = json_object(), .sensitive = json_object(), .secret = json_object(), .arena = a};
     struct source_tokens policy = {0};
-    json_t *shown = policy_show_json(rules->program, rules->policy);
+    json_auto_t *shown = policy_show_json(rules->program, rules->policy);
     const json_t *statements = json_object_get(shown, "statements");
     add_inferred(&r, rules);
     if (json_array_size(statements) > 0 && !failed(tokens_read(rules->policy, a, &policy, NULL))) {
@@ -158,7 +156,6 @@ static struct rights rights_of(const struct read_rules *rules, struct arena *a)
     for (size_t i = 0; i < json_array_size(statements); i++) {
         add_statement(&r, json_array_get(statements, i));
     }
-    json_decref(shown);
     return r;
 }
 
@@ -176,12 +173,11 @@ static void grant_revealed(const struct rights *had, struct rights *has)
 
 json_t *read_widening(const struct read_rules *before, const struct read_rules *after)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(TEMPLATE_ARENA_MAX);
     json_t *readers = json_object();
     json_t *unmarked = json_array();
     const char *key;
     json_t *value;
-    arena_init(&a, TEMPLATE_ARENA_MAX);
     const struct rights had = rights_of(before, &a);
     struct rights has = rights_of(after, &a);
     grant_revealed(&had, &has);
@@ -208,6 +204,5 @@ json_t *read_widening(const struct read_rules *before, const struct read_rules *
     json_decref(has.secret);
     json_decref(has.granted);
     json_decref(has.sensitive);
-    arena_done(&a);
     return json_pack("{s:o,s:o}", "readers", readers, "not_sensitive", unmarked);
 }

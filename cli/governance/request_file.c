@@ -4,6 +4,7 @@
 
 #include "base/hex.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/request_list.h"
 #include "cli/common/show.h"
 #include "crypto/keyfile.h"
@@ -15,12 +16,11 @@ enum { LIST_BYTES_MAX = 2 * REQUEST_FILE_REQUESTS_MAX * ENVELOPE_BYTES_MAX };
 
 bool request_file_is_governance_list(const char *path)
 {
-    json_t *line =
+    json_auto_t *line =
         request_list_is(path) ? json_load_file(path, JSON_DISABLE_EOF_CHECK, NULL) : NULL;
     const json_t *event = json_array_get(json_object_get(line, "events"), 0);
     const char *contract = json_get_text_or_null(event, "contract");
     const bool is_governance = contract != NULL && strcmp(contract, GOVERNANCE) == 0;
-    json_decref(line);
     return is_governance;
 }
 
@@ -72,13 +72,12 @@ static err read_list(const char *path, struct arena *a, struct request_file *ret
 {
     struct session offline = {.given =
                                   NULL}; /* the list's functions only leave their reason here */
-    json_t *lines = NULL;
+    json_auto_t *lines = NULL;
     err e = request_list_read(&offline, path, &lines);
     if (!failed(e)) {
         e = decode_lines(&offline, lines, a, ret);
         e = failed(e) ? err_wrapf(&offline.why, e, "%s", path) : e;
     }
-    json_decref(lines);
     *reterr = offline.why;
     return e;
 }
@@ -118,15 +117,13 @@ static void put_line(const struct body *body, struct bytes wire, struct arena *a
         json_array_append_new(events, json_pack("{ss so}", "contract", GOVERNANCE, "action",
                                                 show_text(body->events[i].action)));
     }
-    json_t *line =
+    json_auto_t *line =
         json_pack("{so so so ss}", "id", show_hex(bytes_of(body->request_id, REQUEST_ID_SIZE)),
                   "as", show_text(body->on_behalf), "events", events, "envelope", envelope);
-    char *text = json_dumps(line, JSON_COMPACT);
+    SCOPED_FREE char *text = json_dumps(line, JSON_COMPACT);
     require(text != NULL);
     buf_put_text(out, text);
     buf_put_text(out, "\n");
-    free(text);
-    json_decref(line);
 }
 
 err request_file_sign(struct request_file *file, const struct signers *signers, const char *path,

@@ -1,6 +1,7 @@
 #include "cli/governance/restoration.h"
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/law.h"
 #include "cli/governance/read_widening.h"
 #include "rules/model/program.h"
@@ -70,12 +71,10 @@ static err compare_with(const struct contract_versions *c, int64_t version,
                         const struct read_rules *next, struct restore_match *ret)
 {
     struct loaded old = {0};
-    struct arena scratch;
+    SCOPED(arena) scratch = arena_empty(TEMPLATE_ARENA_MAX);
     TRY(load(c, version, next->program->env.registry, &old));
-    arena_init(&scratch, TEMPLATE_ARENA_MAX);
     *ret = restore_compare(old.program, old.policy, next->program, next->policy, &scratch);
     ret->notes = arena_text(&c->session->arena, bytes_text(ret->notes));
-    arena_done(&scratch);
     rules_program_free(old.program);
     return err_ok();
 }

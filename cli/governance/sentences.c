@@ -16,6 +16,7 @@ static const struct {
     const char *key;
     const char *texts[RULES_LANGUAGES];
 } ROWS[] = {
+#include "base/scoped.h"
 #include "cli/governance/sentence_rows.inc"
 };
 
@@ -45,8 +46,7 @@ struct placeholder {
 /* `with` ends with a NULL name. NULL if the text is, or if one of its placeholders has no value. */
 static const char *fill(const struct reader *r, const char *text, const struct placeholder *with)
 {
-    struct buf out;
-    buf_init(&out, SENTENCE_BYTES_MAX);
+    SCOPED(buf) out = buf_empty(SENTENCE_BYTES_MAX);
     for (const char *open; text != NULL && (open = strchr(text, '{')) != NULL;) {
         const struct bytes name = bytes_of(open + 1, strcspn(open + 1, "}"));
         const struct placeholder *one = with;
@@ -62,7 +62,6 @@ static const char *fill(const struct reader *r, const char *text, const struct p
         buf_put_text(&out, text);
         text = arena_text(r->arena, buf_bytes(&out));
     }
-    buf_done(&out);
     return text;
 }
 #define FILL(r, text, ...) fill(r, text, (const struct placeholder[]){__VA_ARGS__, {NULL, NULL}})
@@ -151,12 +150,10 @@ const char *sentences_host_warning(enum host_warning warning, struct bytes insti
 
 void sentences_warn(enum host_warning warning, struct bytes institution)
 {
-    struct arena a;
-    arena_init(&a, SENTENCE_BYTES_MAX);
+    SCOPED(arena) a = arena_empty(SENTENCE_BYTES_MAX);
     const char *text =
         sentences_host_warning(warning, institution, &(struct reader){RULES_ENGLISH, &a});
     (void)complain(EXIT_DONE, "warning: %s", text + strlen("Warning: "));
-    arena_done(&a);
 }
 
 /* ---- settings ---- */

@@ -1,6 +1,7 @@
 #include "cli/governance/template_upgrades.h"
 
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/governance/proposals.h"
 #include "cli/governance/provenance_show.h"
 #include "cli/governance/version_choice.h"
@@ -136,14 +137,13 @@ static void warn_of_values(const struct planner *p, const struct template_build 
 /* {key: value}, without the effective date of the version. NULL unless the text is verified. */
 static json_t *settings_by_key(struct bytes text)
 {
-    json_t *provenance = provenance_json(text, bytes_text(""));
+    json_auto_t *provenance = provenance_json(text, bytes_text(""));
     const json_t *list = json_object_get(provenance, "settings");
     json_t *values = list == NULL ? NULL : json_object();
     JSON_EACH (one, list) {
         json_object_set(values, json_get_text_or_null(one, "key"), json_object_get(one, "value"));
     }
     json_object_del(values, "effective");
-    json_decref(provenance);
     return values;
 }
 
@@ -155,9 +155,9 @@ static const char *copy_value(const json_t *values, const char *key, struct aren
 
 static struct setting_change *compare_settings(struct bytes old, struct bytes new, struct arena *a)
 {
-    json_t *before = settings_by_key(old);
-    json_t *after = settings_by_key(new);
-    json_t *keys = json_copy(after);
+    json_auto_t *before = settings_by_key(old);
+    json_auto_t *after = settings_by_key(new);
+    json_auto_t *keys = json_copy(after);
     struct setting_change *first = NULL;
     struct setting_change **link = &first;
     json_object_update_missing(keys, before);
@@ -171,9 +171,6 @@ static struct setting_change *compare_settings(struct bytes old, struct bytes ne
             link = &(*link)->next;
         }
     }
-    json_decref(keys);
-    json_decref(after);
-    json_decref(before);
     return first;
 }
 
@@ -411,7 +408,7 @@ static err plan_all(struct planner *p, const char *institution)
 err template_upgrades_plan(struct session *s, struct template_input *in, const char *institution,
                            struct template_upgrade **ret)
 {
-    struct arena scratch;
+    SCOPED(arena) scratch = arena_empty(TEMPLATE_ARENA_MAX);
     struct template_settings checked;
     struct planner p = {.session = s, .in = in, .from = in->from};
     TRY(template_check_settings(&in->from, &in->settings, &checked, &s->why));
@@ -419,10 +416,8 @@ err template_upgrades_plan(struct session *s, struct template_input *in, const c
     if (name != NULL) { /* the settings of one contract are not applied to the others */
         add_contract(&p, bytes_text(name));
     }
-    arena_init(&scratch, TEMPLATE_ARENA_MAX);
     p.from.arena = &scratch;
     const err e = plan_all(&p, institution);
-    arena_done(&scratch);
     *ret = p.list;
     return e;
 }

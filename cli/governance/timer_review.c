@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "clients/core/contract_fetch.h"
 #include "proto/timers.h"
@@ -232,11 +233,8 @@ static err visit_pages(struct session *s, struct bytes contract, struct arena *p
 
 err timer_review_each(struct session *s, struct bytes contract, void *ctx, timer_visitor *on_timer)
 {
-    struct arena page;
-    arena_init(&page, SESSION_ARENA);
-    const err e = visit_pages(s, contract, &page, ctx, on_timer);
-    arena_done(&page);
-    return e;
+    SCOPED(arena) page = arena_empty(SESSION_ARENA);
+    return visit_pages(s, contract, &page, ctx, on_timer);
 }
 
 static json_t *group_json(const struct group *g)

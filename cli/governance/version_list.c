@@ -1,6 +1,7 @@
 #include "cli/governance/version_list.h"
 
 #include "base/require.h"
+#include "base/scoped.h"
 #include "clients/core/contract_fetch.h"
 
 err version_fetch(struct session *s, struct bytes contract, uint64_t version,
@@ -67,12 +68,9 @@ static err fetch_pages(struct session *s, struct arena *page, struct version_lis
 
 err version_list_fetch(struct session *s, struct arena *a, struct version_list *ret)
 {
-    struct arena page;
+    SCOPED(arena) page = arena_empty(SESSION_ARENA);
     *ret = (struct version_list){.session = s, .arena = a};
-    arena_init(&page, SESSION_ARENA);
-    const err e = fetch_pages(s, &page, ret);
-    arena_done(&page);
-    TRY(e);
+    TRY(fetch_pages(s, &page, ret));
     for (struct contract_versions *c = ret->first; c != NULL; c = c->next) {
         TRY(law_ledger_day(s, &c->history.today));
     }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/scoped.h"
 #include "cli/common/measures.h"
 #include "cli/common/show.h"
 #include "cli/governance/brake_review.h"
@@ -126,12 +127,11 @@ static void review_timers(struct reviewer *r, struct bytes contract,
 {
     const struct timer_review review = {contract, after,
                                         (const struct rules_program *const *)r->added, r->count};
-    json_t *timers = timer_review(r->session, &review);
+    json_auto_t *timers = timer_review(r->session, &review);
     if (json_is_false(json_object_get(timers, "complete")) ||
         json_array_size(json_object_get(timers, "groups")) > 0) {
         json_object_set(r->result, "timers", timers);
     }
-    json_decref(timers);
 }
 
 static err review_restorations(struct reviewer *r, const struct contract_versions *c)
@@ -151,12 +151,11 @@ static err review_restorations(struct reviewer *r, const struct contract_version
 
 static err review_handover(struct reviewer *r, const struct version_list *deployed)
 {
-    json_t *kept = json_array();
+    json_auto_t *kept = json_array();
     const err e = handover_review(deployed, r->registry, r->added[0], kept);
     if (json_array_size(kept) > 0) {
         json_object_set(r->result, "kept_roles", kept);
     }
-    json_decref(kept);
     return e;
 }
 
@@ -398,27 +397,23 @@ const char *version_review_text(const json_t *review, const struct reader *r)
 
 void version_review_complain(const json_t *review)
 {
-    struct arena a;
-    arena_init(&a, SESSION_ARENA);
+    SCOPED(arena) a = arena_empty(SESSION_ARENA);
     print_review(review, &(struct printer){.reader = &(struct reader){RULES_ENGLISH, &a},
                                            .to_stderr = true});
-    arena_done(&a);
 }
 
 /* ---- for signers ---- */
 
 void version_review_warn(struct session *s, const struct bytes *args, size_t count)
 {
-    json_t *review = version_review_json(s, args, count);
+    json_auto_t *review = version_review_json(s, args, count);
     version_review_complain(review);
-    json_decref(review);
 }
 
 void version_review_warn_after(struct session *s, uint64_t after, struct bytes args)
 {
-    json_t *review = version_review_json_after(s, after, args);
+    json_auto_t *review = version_review_json_after(s, after, args);
     version_review_complain(review);
-    json_decref(review);
 }
 
 static bool is_deployment(struct bytes action)

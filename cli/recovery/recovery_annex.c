@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/recovery/recovery_members.h"
 #include "input/json_access.h"
@@ -42,9 +43,8 @@ err recovery_annex_new(const struct ledger *base, json_t **ret, struct errtext *
         json_pack("{s:I,s:[],s:[],s:b}", "base_time_ns", (json_int_t)time_ns, "ended_proposals",
                   "decided_proposals", "pruning", ledger_history(base)->phase != HISTORY_IDLE);
     struct ledger_proposals page = {.next = 1};
-    struct arena a;
+    SCOPED(arena) a = arena_empty(LEDGER_QUERY_ARENA_MAX);
     err e = err_ok();
-    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     while (!failed(e) && page.next != 0) {
         const struct ledger_proposals_query query = {.from = page.next,
                                                      .limit = PROPOSALS_OPEN_MAX};
@@ -54,7 +54,6 @@ err recovery_annex_new(const struct ledger *base, json_t **ret, struct errtext *
             proposal_add(annex, &page.list[i], time_ns + 1);
         }
     }
-    arena_done(&a);
     if (failed(e)) {
         json_decref(annex);
         return e;
@@ -101,9 +100,8 @@ json_t *recovery_annex_stopped(const struct recovery_source *base)
 {
     require(base->rewound_from != NULL);
     json_t *names = json_array();
-    struct arena a;
+    SCOPED(arena) a = arena_empty(LEDGER_QUERY_ARENA_MAX);
     size_t count = 0;
-    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     const struct ledger_contract *versions = ledger_contracts(base->ledger, &a, &count);
     for (size_t i = 0; i < count; i++) {
         const struct bytes name = versions[i].name;
@@ -113,7 +111,6 @@ json_t *recovery_annex_stopped(const struct recovery_source *base)
             json_array_append_new(names, show_text(name));
         }
     }
-    arena_done(&a);
     return names;
 }
 
@@ -136,7 +133,7 @@ static err timers_check(const struct recovery_source *base, const char *contract
 
 static err pauses_list(json_t *pauses, const struct recovery_source *base, struct errtext *reterr)
 {
-    json_t *stopped = recovery_annex_stopped(base);
+    json_auto_t *stopped = recovery_annex_stopped(base);
     err e = err_ok();
     if (ledger_level(base->ledger) >= LEVEL_5) {
         json_array_extend(pauses, stopped);
@@ -145,14 +142,13 @@ static err pauses_list(json_t *pauses, const struct recovery_source *base, struc
             e = timers_check(base, json_string_value(json_array_get(stopped, i)), reterr);
         }
     }
-    json_decref(stopped);
     return e;
 }
 
 /* Effects name what was done, also where a vote or a timer did it. A rejection has none. */
 static void undone_add(json_t *undone, const struct ledger_record *r)
 {
-    json_t *effects = show_parsed(r->effects_json);
+    json_auto_t *effects = show_parsed(r->effects_json);
     JSON_EACH (effect, effects) {
         const char *name = json_string_value(json_array_get(effect, 0));
         json_t *details = json_array();
@@ -163,16 +159,14 @@ static void undone_add(json_t *undone, const struct ledger_record *r)
                               json_pack("{s:I,s:s,s:o}", "position", (json_int_t)r->record.position,
                                         "action", name, "details", details));
     }
-    json_decref(effects);
 }
 
 static err undone_list(json_t *undone, const struct recovery_source *base, struct errtext *reterr)
 {
     const struct recovery_source *full = base->rewound_from;
     const uint64_t oldest = ledger_history(full->ledger)->deleted.position;
-    struct buf value;
+    SCOPED(buf) value = buf_empty(ROW_BYTES_MAX);
     err e = err_ok();
-    buf_init(&value, ROW_BYTES_MAX);
     for (uint64_t position = base->head.position > oldest ? base->head.position : oldest;
          !failed(e) && position < full->head.position; position++) {
         struct ledger_record r;
@@ -182,7 +176,6 @@ static err undone_list(json_t *undone, const struct recovery_source *base, struc
             undone_add(undone, &r);
         }
     }
-    buf_done(&value);
     return e;
 }
 
@@ -207,13 +200,12 @@ err recovery_annex_abandon(json_t *annex, const struct recovery_source *base,
 
 char *recovery_annex_encode(const json_t *annex)
 {
-    json_t *copy = json_deep_copy(annex);
+    json_auto_t *copy = json_deep_copy(annex);
     const json_t *undone = json_object_get(copy, "undone");
     for (size_t i = 0; i < json_array_size(undone); i++) {
         (void)json_object_del(json_array_get(undone, i), "details");
     }
     char *text = json_dumps(copy, JSON_COMPACT);
-    json_decref(copy);
     return text;
 }
 
@@ -273,10 +265,9 @@ static json_t *group_by_action(const json_t *undone)
 static void details_print(const char *action, const json_t *entries)
 {
     JSON_EACH (entry, entries) {
-        char *details = json_dumps(json_object_get(entry, "details"), 0);
+        SCOPED_FREE char *details = json_dumps(json_object_get(entry, "details"), 0);
         printf("    record %lld: %s %s\n", json_get_int(entry, "position"), action,
                details == NULL ? "" : details);
-        free(details);
     }
 }
 
@@ -299,7 +290,7 @@ static void undone_print(const json_t *undone)
         return;
     }
     const bool has_details = json_object_get(json_array_get(undone, 0), "details") != NULL;
-    json_t *groups = group_by_action(undone);
+    json_auto_t *groups = group_by_action(undone);
     const char *action = NULL;
     json_t *entries = NULL;
     puts("  UNDONE: these decisions. Revoked keys and rights are valid again, so repeat at once\n"
@@ -315,7 +306,6 @@ static void undone_print(const json_t *undone)
     if (!has_details) {
         puts("    At a host, `concordat recovery plan` with this --height shows their arguments.");
     }
-    json_decref(groups);
 }
 
 static void pauses_print(const json_t *pauses)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/scoped.h"
 #include "cli/backup/recovery_attestations.h"
 #include "cli/common/command.h"
 #include "cli/recovery/recovery_annex.h"
@@ -34,8 +35,8 @@ struct begin {
 static err already_begun(const struct begin *b, bool *ret, struct errtext *reterr)
 {
     const struct ledger_epoch epoch = ledger_epoch(b->source->ledger);
-    struct arena a;
-    struct buf wire;
+    SCOPED(arena) a = arena_empty(BLOCK_ARENA_MAX + ARENA_SLACK);
+    SCOPED(buf) wire = buf_empty(BLOCK_BYTES_MAX);
     struct block *block = NULL;
     *ret = false;
     if (epoch.height == 0 ||
@@ -44,13 +45,9 @@ static err already_begun(const struct begin *b, bool *ret, struct errtext *reter
         epoch.number != b->document->recovery.epoch) {
         return err_ok();
     }
-    arena_init(&a, BLOCK_ARENA_MAX + ARENA_SLACK);
-    buf_init(&wire, BLOCK_BYTES_MAX);
     err e = stored_block(b->source->kv, epoch.height, &wire, reterr);
     e = failed(e) ? e : block_decode(buf_bytes(&wire), &a, &block, reterr);
     *ret = !failed(e) && bytes_equal(block->envelopes[0], b->document->wire);
-    buf_done(&wire);
-    arena_done(&a);
     return e;
 }
 
@@ -77,12 +74,10 @@ static err base_check(const struct begin *b, struct errtext *reterr)
 /* The signers were warned, or not, by what the annex says of the hosts. */
 static err members_check(const struct begin *b, struct errtext *reterr)
 {
-    json_t *annex = recovery_annex_parse(b->document->annex);
-    json_t *actual = recovery_members_new(b->source->ledger);
+    json_auto_t *annex = recovery_annex_parse(b->document->annex);
+    json_auto_t *actual = recovery_members_new(b->source->ledger);
     const json_t *told = json_object_get(annex, "members");
     const bool same = told == NULL || json_equal(told, actual);
-    json_decref(actual);
-    json_decref(annex);
     return same ? err_ok()
                 : err_fail(reterr, ERR_DENIED,
                            "%s lists other hosts or keys than the ledger has; propose again",
@@ -93,7 +88,7 @@ static err document_apply(const struct begin *b, struct errtext *reterr)
 {
     struct ledger *l = b->source->ledger;
     const struct ledger_result *result = NULL;
-    struct buf block;
+    SCOPED(buf) block = buf_empty(BLOCK_BYTES_MAX);
     bool begun = false;
     TRY(already_begun(b, &begun, reterr));
     if (begun) {
@@ -104,12 +99,10 @@ static err document_apply(const struct begin *b, struct errtext *reterr)
     if (b->document->envelope.signature_count == 0) {
         return err_fail(reterr, ERR_DENIED, "%s: nobody has signed it yet", b->document->path);
     }
-    buf_init(&block, BLOCK_BYTES_MAX);
     recovery_block(l, b->document->wire, &block);
     const struct ledger_input input = {.raft_index = b->source->head.height + 1,
                                        .block = buf_bytes(&block)};
     err e = ledger_block_apply(l, &input, &result, reterr);
-    buf_done(&block);
     e = failed(e) ? e : recovery_followups_apply(&b->document->followups, l, reterr);
     return failed(e) ? err_wrapf(reterr, e, "%s does not count", b->document->path) : e;
 }
@@ -146,7 +139,7 @@ static void warn_of_running_contracts(const struct begin *b)
     if (b->source->rewound_from == NULL || ledger_level(b->source->ledger) < LEVEL_5) {
         return;
     }
-    json_t *running = recovery_annex_stopped(b->source);
+    json_auto_t *running = recovery_annex_stopped(b->source);
     for (size_t i = 0; i < json_array_size(running); i++) {
         (void)complain(EXIT_DONE,
                        "warning: %s does not pause %s, which was stopped in the blocks given up. "
@@ -155,7 +148,6 @@ static void warn_of_running_contracts(const struct begin *b)
                        b->document->path, json_string_value(json_array_get(running, i)),
                        b->document->recovery.epoch + 1);
     }
-    json_decref(running);
 }
 
 /* No audit would accept a ledger with an erased request and no decision to erase it. */
@@ -178,15 +170,13 @@ static err state_put(struct begin *b, const struct checkpoint_paths *p, struct e
     atomic_bool marked = false;
     size_t count = 0;
     uint64_t ids[NODES_MAX];
-    struct buf conf;
+    SCOPED(buf) conf = buf_empty(CHECKPOINT_CONF_BYTES_MAX);
     const struct ledger_node *nodes = ledger_nodes(b->source->ledger, &count);
     for (size_t i = 0; i < count; i++) {
         ids[i] = nodes[i].id;
     }
-    buf_init(&conf, CHECKPOINT_CONF_BYTES_MAX);
     err e = consensus_found(ids, (uint32_t)count, &conf);
     b->conf = failed(e) ? NULL : entry_new(1, ENTRY_CHANGE, buf_bytes(&conf));
-    buf_done(&conf);
     if (failed(e)) {
         return err_fail(reterr, e.code, "%zu nodes cannot begin a log", count);
     }
@@ -236,10 +226,8 @@ static err log_begin(const char *path, const struct logstore_job jobs[2], struct
 static err log_put(const struct begin *b, const struct checkpoint_paths *p, struct errtext *reterr)
 {
     const struct checkpoint_id *id = &b->manifest->id;
-    struct buf record;
-    struct buf raft;
-    buf_init(&raft, CHECKPOINT_ID_BYTES);
-    buf_init(&record, CHECKPOINT_RECORD_BYTES_MAX);
+    SCOPED(buf) record = buf_empty(CHECKPOINT_RECORD_BYTES_MAX);
+    SCOPED(buf) raft = buf_empty(CHECKPOINT_ID_BYTES);
     checkpoint_id_encode(id, &raft);
     const struct checkpoint_record begin = {
         .conf_index = id->index, .conf = entry_bytes(b->conf), .id = buf_bytes(&raft)};
@@ -250,10 +238,7 @@ static err log_put(const struct begin *b, const struct checkpoint_paths *p, stru
                                                       .term = 1,
                                                       .log_first = id->index + 1,
                                                       .manifest = buf_bytes(&record)}}};
-    err e = log_begin(checkpoint_path(p, "log", NULL).text, jobs, reterr);
-    buf_done(&record);
-    buf_done(&raft);
-    return e;
+    return log_begin(checkpoint_path(p, "log", NULL).text, jobs, reterr);
 }
 
 static err data_put(struct begin *b, struct errtext *reterr)

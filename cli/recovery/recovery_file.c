@@ -7,6 +7,7 @@
 
 #include "base/cursor.h"
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "cli/common/key_source.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
@@ -81,12 +82,10 @@ static bool followups_read(struct recovery_file *f, struct cursor *c, struct err
 
 static err followups_make(struct recovery_file *f, struct arena *a, struct errtext *reterr)
 {
-    json_t *annex = recovery_annex_parse(f->annex);
-    const err e = json_is_object(annex)
-                      ? recovery_followups_make(&f->envelope.body, annex, a, &f->followups, reterr)
-                      : err_fail(reterr, ERR_INVALID, "%s: its annex is not JSON", f->path);
-    json_decref(annex);
-    return e;
+    json_auto_t *annex = recovery_annex_parse(f->annex);
+    return json_is_object(annex)
+               ? recovery_followups_make(&f->envelope.body, annex, a, &f->followups, reterr)
+               : err_fail(reterr, ERR_INVALID, "%s: its annex is not JSON", f->path);
 }
 
 static err file_decode(struct recovery_file *f, struct arena *a, struct errtext *reterr)
@@ -116,34 +115,29 @@ static err file_decode(struct recovery_file *f, struct arena *a, struct errtext 
 err recovery_file_read(const char *path, struct arena *a, struct recovery_file *ret,
                        struct errtext *reterr)
 {
-    struct buf wire;
-    buf_init(&wire, FILE_BYTES_MAX);
+    SCOPED(buf) wire = buf_empty(FILE_BYTES_MAX);
     const err e = keyfile_read_public(path, &wire, reterr);
     *ret = (struct recovery_file){.path = path};
     ret->wire = failed(e) ? bytes_of(NULL, 0) : arena_copy(a, buf_bytes(&wire));
-    buf_done(&wire);
     return failed(e) ? e : file_decode(ret, a, reterr);
 }
 
 static err file_write(const struct recovery_file *f, struct errtext *reterr)
 {
-    struct buf out;
+    SCOPED(buf) out = buf_empty(FILE_BYTES_MAX);
     if (f->annex.size == 0) {
         return keyfile_write_public(f->path, f->wire, reterr);
     }
-    buf_init(&out, FILE_BYTES_MAX);
     buf_put_text(&out, MAGIC);
     buf_put_sized(&out, f->wire);
     buf_put_sized(&out, f->annex);
     for (size_t i = 0; i < f->followups.count; i++) {
         buf_put_sized(&out, f->followups.list[i].wire);
     }
-    const err e =
-        out.overflow ? err_fail(reterr, ERR_LIMIT, "%s would be over %d MiB; choose a later height",
-                                f->path, FILE_BYTES_MAX >> 20)
-                     : keyfile_write_public(f->path, buf_bytes(&out), reterr);
-    buf_done(&out);
-    return e;
+    return out.overflow
+               ? err_fail(reterr, ERR_LIMIT, "%s would be over %d MiB; choose a later height",
+                          f->path, FILE_BYTES_MAX >> 20)
+               : keyfile_write_public(f->path, buf_bytes(&out), reterr);
 }
 
 err recovery_nodes(const char *path, struct arena *a, struct recovery *ret, struct errtext *reterr)
@@ -173,14 +167,11 @@ err recovery_nodes(const char *path, struct arena *a, struct recovery *ret, stru
 err recovery_file_write(const char *path, const uint8_t ledger_id[32], const char *on_behalf,
                         const struct recovery *r, const json_t *annex, struct errtext *reterr)
 {
-    struct arena a;
-    struct buf args;
-    struct buf wire;
-    char *text = recovery_annex_is_needed(annex) ? recovery_annex_encode(annex) : NULL;
+    SCOPED(arena) a = arena_empty(RECOVERY_FILE_ARENA_MAX);
+    SCOPED(buf) args = buf_empty(ARGS_BYTES_MAX);
+    SCOPED(buf) wire = buf_empty(ENVELOPE_BYTES_MAX);
+    SCOPED_FREE char *text = recovery_annex_is_needed(annex) ? recovery_annex_encode(annex) : NULL;
     struct recovery_file f = {.path = path, .annex = bytes_text(text == NULL ? "" : text)};
-    arena_init(&a, RECOVERY_FILE_ARENA_MAX);
-    buf_init(&args, ARGS_BYTES_MAX);
-    buf_init(&wire, ENVELOPE_BYTES_MAX);
     recovery_args(r, &args);
     struct event event = {.contract = bytes_text("ledger"),
                           .action = bytes_text("recover"),
@@ -194,13 +185,8 @@ err recovery_file_write(const char *path, const uint8_t ledger_id[32], const cha
     }
     body_encode(&body, &wire);
     f.wire = buf_bytes(&wire);
-    err e = recovery_followups_make(&body, annex, &a, &f.followups, reterr);
-    e = failed(e) ? e : file_write(&f, reterr);
-    buf_done(&wire);
-    buf_done(&args);
-    arena_done(&a);
-    free(text);
-    return e;
+    TRY(recovery_followups_make(&body, annex, &a, &f.followups, reterr));
+    return file_write(&f, reterr);
 }
 
 /* ---- signing ---- */
@@ -214,13 +200,12 @@ static err note_keep(const struct recovery_file *f, const char *key, const struc
     char document[65];
     char epoch[NOTE_LINE];
     uint8_t hash[32];
-    struct buf note;
+    SCOPED(buf) note = buf_empty(NOTE_BYTES);
     TRY(key_source_state_path(key, signer, "recovered", path, reterr));
     request_hash(f->envelope.body_bytes, hash);
     hex_encode(bytes_of(f->envelope.body.ledger_id, 32), ledger);
     hex_encode(bytes_of(hash, sizeof hash), document);
     int size = snprintf(epoch, sizeof epoch, "%s epoch %u ", ledger, f->recovery.epoch);
-    buf_init(&note, NOTE_BYTES);
     err e = keyfile_read_public(path, &note, reterr);
     e = err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
     const uint8_t *line = note.size == 0 ? NULL : memmem(note.data, note.size, epoch, (size_t)size);
@@ -235,18 +220,15 @@ static err note_keep(const struct recovery_file *f, const char *key, const struc
                      "a later epoch: `concordat recovery propose --epoch %u`",
                      key, f->recovery.epoch, f->recovery.epoch + 1);
     }
-    buf_done(&note);
     return e;
 }
 
 static err signature_add(const struct envelope *e, const struct signers *signers, struct arena *a,
                          struct bytes *ret, struct errtext *reterr)
 {
-    struct buf out;
-    buf_init(&out, ENVELOPE_BYTES_MAX);
+    SCOPED(buf) out = buf_empty(ENVELOPE_BYTES_MAX);
     const err added = request_add(e, signers, &out, reterr);
     *ret = arena_copy(a, buf_bytes(&out));
-    buf_done(&out);
     return added;
 }
 
@@ -286,20 +268,14 @@ static err signer_check(const json_t *members, const char *path, const struct si
 err recovery_file_sign(const struct recovery_file *f, const json_t *annex, const char *key,
                        struct errtext *reterr)
 {
-    struct signers signers = {.count = 0};
+    SCOPED(signers) signers = {.count = 0};
     struct recovery_file next = *f;
-    struct arena a;
-    arena_init(&a, RECOVERY_FILE_ARENA_MAX);
-    err e = signers_add(&signers, key, key, reterr);
-    e = failed(e)
-            ? e
-            : signer_check(json_object_get(annex, "members"), key, signers.list[0].key, reterr);
-    e = failed(e) ? e : note_keep(f, key, signers.list[0].key, reterr);
-    e = failed(e) ? e : sign_all(&next, &signers, &a, reterr);
-    e = failed(e) ? e : file_write(&next, reterr);
-    signers_done(&signers);
-    arena_done(&a);
-    return e;
+    SCOPED(arena) a = arena_empty(RECOVERY_FILE_ARENA_MAX);
+    TRY(signers_add(&signers, key, key, reterr));
+    TRY(signer_check(json_object_get(annex, "members"), key, signers.list[0].key, reterr));
+    TRY(note_keep(f, key, signers.list[0].key, reterr));
+    TRY(sign_all(&next, &signers, &a, reterr));
+    return file_write(&next, reterr);
 }
 
 /* ---- signatures that cannot count ---- */
@@ -440,7 +416,7 @@ void recovery_file_tell(const struct recovery_file *f)
     char key[SIGN_PUBLIC_TEXT_SIZE];
     hex_encode(bytes_of(f->envelope.body.ledger_id, 32), ledger);
     hex_encode(bytes_of(r->base, sizeof r->base), base);
-    json_t *annex = recovery_annex_parse(f->annex);
+    json_auto_t *annex = recovery_annex_parse(f->annex);
     printf("%s: a recovery document, signed by %u\n", f->path, f->envelope.signature_count);
     members_print(f, json_object_get(annex, "members"));
     printf("  ledger       %s\n"
@@ -458,5 +434,4 @@ void recovery_file_tell(const struct recovery_file *f)
     }
     cas_print(r);
     recovery_annex_print(annex);
-    json_decref(annex);
 }

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "base/scoped.h"
 #include "input/json_access.h"
 #include "ledger/governance/proposals.h"
 #include "ledger/state/brakes.h"
@@ -36,10 +37,8 @@ static const char *action_of(const struct recovery_followup *f, struct buf *args
 static struct bytes body_of(const struct body *recovery, const struct recovery_followup *f,
                             size_t index, uint64_t base_time_ns, struct arena *a)
 {
-    struct buf args;
-    struct buf wire;
-    buf_init(&args, ARGS_BYTES_MAX);
-    buf_init(&wire, BODY_BYTES_MAX);
+    SCOPED(buf) args = buf_empty(ARGS_BYTES_MAX);
+    SCOPED(buf) wire = buf_empty(BODY_BYTES_MAX);
     const char *action = action_of(f, &args);
     struct event event = {.contract = bytes_text(GOVERNANCE_CONTRACT),
                           .action = bytes_text(action),
@@ -52,8 +51,6 @@ static struct bytes body_of(const struct body *recovery, const struct recovery_f
     body.request_id[REQUEST_ID_SIZE - 1] ^= (uint8_t)(index + 1);
     body_encode(&body, &wire);
     const struct bytes copy = arena_copy(a, buf_bytes(&wire));
-    buf_done(&wire);
-    buf_done(&args);
     return copy;
 }
 
@@ -114,7 +111,7 @@ static err block_apply(const struct recovery_followup *list, size_t count, struc
     const struct ledger_head head = ledger_head(l);
     const struct ledger_result *result = NULL;
     struct bytes envelopes[PER_BLOCK];
-    struct buf wire;
+    SCOPED(buf) wire = buf_empty(BLOCK_BYTES_MAX);
     require(count <= PER_BLOCK);
     for (size_t i = 0; i < count; i++) {
         envelopes[i] = list[i].wire;
@@ -124,12 +121,9 @@ static err block_apply(const struct recovery_followup *list, size_t count, struc
                           .envelopes = envelopes,
                           .envelope_count = (uint32_t)count};
     memcpy(block.previous, head.block_hash, sizeof block.previous);
-    buf_init(&wire, BLOCK_BYTES_MAX);
     block_encode(&block, &wire);
     const struct ledger_input input = {.raft_index = block.height, .block = buf_bytes(&wire)};
-    const err e = ledger_block_apply(l, &input, &result, reterr);
-    buf_done(&wire);
-    return e;
+    return ledger_block_apply(l, &input, &result, reterr);
 }
 
 /* A follower fails as soon as its predecessor is voted down. */
@@ -177,17 +171,15 @@ static err effect_check(const struct recovery_followup *f, const struct ledger *
 err recovery_followups_apply(const struct recovery_followups *f, struct ledger *l,
                              struct errtext *reterr)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(LEDGER_QUERY_ARENA_MAX);
     require(ledger_epoch(l).height == ledger_head(l).height);
     for (size_t done = 0; done < f->count; done += PER_BLOCK) {
         const size_t left = f->count - done;
         TRY(block_apply(&f->list[done], left < PER_BLOCK ? left : PER_BLOCK, l, reterr));
     }
     err e = err_ok();
-    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     for (size_t i = 0; i < f->count && !failed(e); i++) {
         e = effect_check(&f->list[i], l, &a, reterr);
     }
-    arena_done(&a);
     return e;
 }

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "base/clock.h"
+#include "base/scoped.h"
 #include "crypto/keyfile.h"
 #include "rules/model/civil.h"
 
@@ -71,13 +72,11 @@ err recovery_policy_read(const struct given *g, struct buf *ret, struct errtext 
 err recovery_height_open(const struct given *g, struct recovery_rewind r, uint64_t height,
                          struct recovery_source *ret, struct errtext *reterr)
 {
-    struct buf policy;
-    buf_init(&policy, POLICY_BYTES_MAX);
+    SCOPED(buf) policy = buf_empty(POLICY_BYTES_MAX);
     err e = recovery_policy_read(g, &policy, reterr);
     r.policy = buf_bytes(&policy);
     r.from_snapshot = given_has(g, "from-snapshot") || given_has(g, "trust");
     r.silent = g->json;
     e = failed(e) ? e : recovery_rewind(&r, height, ret, reterr);
-    buf_done(&policy);
     return failed(e) ? err_wrapf(reterr, e, "height %" PRIu64, height) : e;
 }

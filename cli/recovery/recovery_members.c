@@ -83,7 +83,7 @@ bool recovery_members_is_non_hosting(const json_t *members, struct bytes institu
 
 const char *recovery_members_signer(const json_t *members, const uint8_t key_id[32])
 {
-    json_t *id = show_hex(bytes_of(key_id, SIGN_KEY_ID_SIZE));
+    json_auto_t *id = show_hex(bytes_of(key_id, SIGN_KEY_ID_SIZE));
     const char *signer = NULL;
     for (size_t i = 0; member_at(members, i) != NULL; i++) {
         const json_t *keys = json_object_get(member_at(members, i), "keys");
@@ -93,6 +93,5 @@ const char *recovery_members_signer(const json_t *members, const uint8_t key_id[
             }
         }
     }
-    json_decref(id);
     return signer;
 }

@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/template/template.h"
 #include "cli/template/tokens.h"
 #include "rules/model/compile.h"
@@ -181,8 +182,7 @@ static err add_marks(struct bytes text, struct optional_parts *ret, struct errte
 static err add_parts(struct bytes text, const struct optional_parts *marks, size_t first,
                      struct arena *a, struct optional_parts *parts, struct errtext *reterr)
 {
-    struct arena scratch;
-    arena_init(&scratch, TEMPLATE_ARENA_MAX);
+    SCOPED(arena) scratch = arena_empty(TEMPLATE_ARENA_MAX);
     err e = err_ok();
     for (size_t i = first; i < marks->count && !failed(e); i++) {
         const char *contract = NULL;
@@ -194,7 +194,6 @@ static err add_parts(struct bytes text, const struct optional_parts *marks, size
         }
         arena_reset(&scratch);
     }
-    arena_done(&scratch);
     return e;
 }
 

@@ -1,5 +1,6 @@
 #include "cli/template/review.h"
 
+#include "base/scoped.h"
 #include "cli/template/provenance.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
@@ -230,12 +231,11 @@ static err open_own_example(const struct template_source *delivered, const struc
 void template_example_of(const struct rules_program *program, template_example_step *on_step,
                          void *ctx)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(TEMPLATE_ARENA_MAX);
     struct provenance origin;
     struct contract_template from = {0};
     struct contract_template contract = {0};
     bool is_open = false;
-    arena_init(&a, TEMPLATE_ARENA_MAX);
     template_provenance(program->facts.text, &a, &origin);
     const struct template_source *delivered =
         template_by_hash(template_hash(program->facts.text, &a));
@@ -254,5 +254,4 @@ void template_example_of(const struct rules_program *program, template_example_s
     }
     template_close(&contract);
     template_close(&from);
-    arena_done(&a);
 }

@@ -47,7 +47,7 @@ static bool has_enough(const struct stream *s)
 
 static void take_entry(struct stream *s, const struct watch_entry *entry)
 {
-    json_t *args = json_loadb((const char *)entry->args.data, entry->args.size, 0, NULL);
+    json_auto_t *args = json_loadb((const char *)entry->args.data, entry->args.size, 0, NULL);
     const json_t *parts = json_object_get(args, "parts");
     s->at->position = entry->position + 1;
     if (parts != NULL && strcmp(row_string(args, "id"), s->e->id) == 0) {
@@ -60,7 +60,6 @@ static void take_entry(struct stream *s, const struct watch_entry *entry)
             bel_ballot(s->out, buf_bytes(&s->text));
         }
     }
-    json_decref(args);
 }
 
 static void on_message(void *ctx, struct bytes message)
@@ -182,11 +181,10 @@ err board_check(struct election *e, const char *roll, struct bel *out, struct bo
     map_init(&c->roll, random_u64(), random_u64());
     map_init(&c->trackers, random_u64(), random_u64());
     ballot_tally_init(&c->tally, c->rules.options);
-    json_t *credentials = json_loads(roll, 0, NULL);
+    json_auto_t *credentials = json_loads(roll, 0, NULL);
     for (size_t i = 0; i < json_array_size(credentials); i++) {
         (void)map_put(&c->roll, session_text(json_string_value(json_array_get(credentials, i))), c);
     }
-    json_decref(credentials);
     const err result = stream_run(
         &(struct stream){.e = e, .at = &at, .out = out, .keeps = is_valid, .checker = c});
     buf_init_in(&tally, &e->arena, ELECTION_TEXT_MAX);

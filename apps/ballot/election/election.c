@@ -5,6 +5,7 @@
 
 #include "apps/ballot/format/bel.h"
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
@@ -39,9 +40,8 @@ json_t *election_own(struct election *e, json_t *value)
 
 static const char *dump_in(struct arena *a, const json_t *value)
 {
-    char *text = json_dumps(value, JSON_COMPACT);
+    SCOPED_FREE char *text = json_dumps(value, JSON_COMPACT);
     const char *copy = arena_text(a, session_text(text));
-    free(text);
     return copy;
 }
 
@@ -97,14 +97,13 @@ static json_t *flatten(const char *table, const json_t *whole)
 
 err election_rows(struct election *e, const char *table, json_t *keys, json_t **ret)
 {
-    json_t *place = json_pack("[ss*]", table, e->id);
+    json_auto_t *place = json_pack("[ss*]", table, e->id);
     json_array_extend(place, keys);
     const struct rows_query query = {.request = {.contract = bytes_text(e->contract),
                                                  .place = bytes_text(election_dump(e, place))},
                                      .view = ROWS_ALL,
                                      .remedy =
                                          "deploy the contract with the template's read policy"};
-    json_decref(place);
     json_decref(keys);
     *ret = election_own(e, json_array());
     struct rows rows;
@@ -388,12 +387,10 @@ static err transmit(struct election *e, const struct submission *what, struct ar
 
 static err submit(struct election *e, struct submission what)
 {
-    struct arena a;
-    arena_init(&a, ARENA_BYTES_MAX);
+    SCOPED(arena) a = arena_empty(ARENA_BYTES_MAX);
     json_set_text(what.args, "id", e->id);
     const err result = transmit(e, &what, &a);
     json_decref(what.args);
-    arena_done(&a);
     return result;
 }
 

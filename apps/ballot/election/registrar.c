@@ -8,6 +8,7 @@
 #include "apps/ballot/format/code.h"
 #include "apps/common/letters/invitation.h"
 #include "apps/common/people/contacts.h"
+#include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
 #include "crypto/keyfile.h"
@@ -59,10 +60,9 @@ static void put_folded(struct buf *key, const char *cell)
 static bool find_doubles(const struct registrar *r, struct findings *f)
 {
     struct map seen;
-    struct buf key;
+    SCOPED(buf) key = buf_empty(ELECTION_TEXT_MAX);
     bool found = false;
     map_init(&seen, 0, 0);
-    buf_init(&key, ELECTION_TEXT_MAX);
     for (size_t i = 0; i < r->people.count; i++) {
         struct person *p = &r->people.list[i];
         if (voter_at(r, i) == NULL) {
@@ -85,7 +85,6 @@ static bool find_doubles(const struct registrar *r, struct findings *f)
             found = true;
         }
     }
-    buf_done(&key);
     map_done(&seen);
     return found;
 }
@@ -221,16 +220,14 @@ static const char *find_voter(struct registrar *r, const char *name)
 
 static err write_letter(struct registrar *r, const char *voter)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(ELECTION_TEXT_MAX);
     struct document d;
     if (json_object_get(r->codes, voter) == NULL) {
         return err_fail(r->e->why, ERR_INVALID, "--to %s: the list has no such voter", voter);
     }
-    arena_init(&a, ELECTION_TEXT_MAX);
     invitation_begin(&r->letters, &(struct invitation_code){.party = voter}, &a, &d);
     compose(r, &d, row_string(r->codes, voter));
     const err result = output_add(r->letters.output, &d, output_stem(&a, voter));
-    arena_done(&a);
     return result;
 }
 

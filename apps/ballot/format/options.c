@@ -99,10 +99,9 @@ static int64_t read_amount(struct reader *r, const struct row *row, uint32_t col
     const struct cell blank = {.text = bytes_text("")};
     const struct cell *cell = column < row->count ? &row->cells[column] : &blank;
     const struct list_argument type = {.kind = CELL_AMOUNT};
-    json_t *value = list_value(&r->list, row, cell, &type, &r->notation);
+    json_auto_t *value = list_value(&r->list, row, cell, &type, &r->notation);
     const int64_t amount =
         json_is_string(value) ? parse_amount(json_string_value(value), r->currency) : -1;
-    json_decref(value);
     if (amount < 0) {
         find_fault(r->list.findings, LIST_AT(&r->list, row), cell->text,
                    "expected an amount such as 1200 %s", r->currency[0] ? r->currency : "EUR");

@@ -60,13 +60,12 @@ static void read_total(struct reader *r, const struct row *row)
     const struct cell blank = {.text = bytes_text("")};
     const struct cell *cell = r->votes < row->count ? &row->cells[r->votes] : &blank;
     const struct list_argument type = {.kind = CELL_INT};
-    json_t *votes = list_value(&r->list, row, cell, &type, &r->notation);
+    json_auto_t *votes = list_value(&r->list, row, cell, &type, &r->notation);
     if (!json_is_integer(votes) || json_integer_value(votes) < 0) {
         find_fault(f, LIST_AT(&r->list, row), cell->text,
                    "expected a whole number of votes, or 0 for none");
     }
     json_array_set_new(r->totals, no, json_integer(json_integer_value(votes)));
-    json_decref(votes);
 }
 
 static void read_totals(struct reader *r)

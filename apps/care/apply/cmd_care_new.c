@@ -5,6 +5,7 @@
 
 #include "apps/care/apply/describe.h"
 #include "base/clock.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/governance/templates.h"
 #include "crypto/keyfile.h"
@@ -124,14 +125,13 @@ static int write_deployed(const struct given *g, struct buf *text, struct arena 
 static int run_new(const struct given *g)
 {
     struct errtext why;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(TEMPLATE_ARENA_MAX);
     struct buf text;
     int code = EXIT_DONE;
     if (!scheme_name_valid(g->arguments[0])) {
         return complain(EXIT_USAGE,
                         "NAME has up to 32 of a-z, 0-9 and _, and starts with a letter");
     }
-    arena_init(&a, TEMPLATE_ARENA_MAX);
     buf_init_in(&text, &a, SETTINGS_BYTES_MAX);
     if (given_has(g, "from")) {
         code = write_deployed(g, &text, &a);
@@ -140,7 +140,6 @@ static int run_new(const struct given *g)
         const err e = write_file(g, &text, &a, &why);
         code = failed(e) ? complain_err(e, &why) : EXIT_DONE;
     }
-    arena_done(&a);
     return code;
 }
 

@@ -1,6 +1,7 @@
 /* Brings planned versions to the institutions: as one file to sign, or as proposals. */
 #include "apps/care/apply/versions.h"
 
+#include "base/scoped.h"
 #include "cli/common/measures.h"
 #include "cli/governance/contract_fit.h"
 #include "cli/governance/govern.h"
@@ -134,9 +135,8 @@ static err find_obstacle(struct deployment *d, const struct planned_version *v, 
     struct fit_target target = {.registry = d->registry, .level = r->level};
     const struct template_source source = {.name = v->contract, .text = v->text};
     struct obstacle obstacle = {NULL, NULL};
-    struct arena scratch;
+    SCOPED(arena) scratch = arena_empty(TEMPLATE_ARENA_MAX);
     struct version_list list = r->deployed;
-    arena_init(&scratch, TEMPLATE_ARENA_MAX);
     list.arena = &scratch;
     fit_target_add_list(&target, &list);
     for (size_t i = 0; i < d->chain_count; i++) {
@@ -144,7 +144,6 @@ static err find_obstacle(struct deployment *d, const struct planned_version *v, 
     }
     const err e = contract_fit(&target, &source, &scratch, &obstacle, &r->session->why);
     *ret = failed(e) || obstacle.reason == NULL ? NULL : RUN_TEXT(r, "%s", obstacle.reason);
-    arena_done(&scratch);
     return e;
 }
 

@@ -7,6 +7,7 @@
 #include "apps/care/apply/change.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/list_store.h"
+#include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "input/json_access.h"
 
@@ -75,9 +76,8 @@ static err store(struct list *l, bool only_checks, bool *ret_differs)
 /* Quoted and on one line, so that a cell cannot imitate the plan. */
 static const char *quoted(struct run *r, const json_t *object, const char *key)
 {
-    char *json = json_dumps(json_object_get(object, key), JSON_ENCODE_ANY);
+    SCOPED_FREE char *json = json_dumps(json_object_get(object, key), JSON_ENCODE_ANY);
     const char *text = arena_text(&r->arena, session_text(json));
-    free(json);
     return text;
 }
 

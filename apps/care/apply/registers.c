@@ -202,7 +202,7 @@ static err apply_attestations(struct registers *g, const char *party, const bool
     for (size_t i = 0; i < MANDATE_TYPE_COUNT; i++) {
         const json_t *row = row_of(g, g->attesters, MANDATE_TYPES[i], party);
         const bool is_wanted = attests != NULL && attests[i];
-        json_t *args = entitlement(g, MANDATE_TYPES[i], party);
+        json_auto_t *args = entitlement(g, MANDATE_TYPES[i], party);
         struct change *c = is_wanted ? &adding : &ending;
         if (is_wanted ? !is_entitled_for_good(row)
                       : strcmp(json_get_text(row, "until"), json_get_text(args, "since")) > 0) {
@@ -213,7 +213,6 @@ static err apply_attestations(struct registers *g, const char *party, const bool
                            MANDATE_TYPES[i]);
             json_array_append(c->args, args);
         }
-        json_decref(args);
     }
     const err e = change_make(&g->changes, &adding);
     if (failed(e)) {

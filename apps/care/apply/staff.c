@@ -250,7 +250,7 @@ err staff_register(struct run *r)
                               given_value(r->given, "as"))
                    : err_ok();
     }
-    json_t *parties = json_object();
+    json_auto_t *parties = json_object();
     for (const struct file_funder *f = r->file->funders; f != NULL; f = f->next) {
         add_party(parties, f->party);
         for (const struct file_entry *o = f->officers; o != NULL; o = o->next) {
@@ -267,6 +267,5 @@ err staff_register(struct run *r)
          at = json_object_iter_next(parties, at)) {
         e = register_party(r, json_object_iter_key(at));
     }
-    json_decref(parties);
     return e;
 }

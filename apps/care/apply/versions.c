@@ -474,9 +474,9 @@ static err plan_seats(struct planner *p)
     struct run *r = p->run;
     struct hold_seats_plan plan;
     TRY(open_template(p, "holds", HOLDS_CONTRACT));
-    json_t *funders = json_array();
-    json_t *payer = json_pack("[s]", r->roles[ROLE_PAYER]);
-    json_t *warnings = json_array();
+    json_auto_t *funders = json_array();
+    json_auto_t *payer = json_pack("[s]", r->roles[ROLE_PAYER]);
+    json_auto_t *warnings = json_array();
     for (const struct file_funder *f = r->file->funders; f != NULL; f = f->next) {
         json_array_append_new(funders, json_string(f->party));
     }
@@ -485,9 +485,6 @@ static err plan_seats(struct planner *p)
     for (size_t i = 0; i < json_array_size(warnings); i++) {
         run_warn(r, json_string_value(json_array_get(warnings, i)));
     }
-    json_decref(warnings);
-    json_decref(payer);
-    json_decref(funders);
     TRY(e);
     return render_steps(p, plan.first, plan.previous);
 }

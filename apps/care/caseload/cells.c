@@ -68,13 +68,12 @@ struct reading {
 static const char *converted(const struct reading *r, const struct cell *cell, enum list_kind kind)
 {
     const struct list_argument type = {.kind = kind};
-    json_t *value =
+    json_auto_t *value =
         list_value(r->reader->list, r->row, cell, &type, &r->reader->layout->notations[r->column]);
     const char *text = json_is_boolean(value) ? (json_is_true(value) ? "true" : "false")
                        : json_is_string(value)
                            ? arena_text(r->reader->arena, bytes_text(json_string_value(value)))
                            : NULL;
-    json_decref(value);
     return text;
 }
 

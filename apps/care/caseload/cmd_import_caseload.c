@@ -9,6 +9,7 @@
 #include "apps/care/mapping_report.h"
 #include "apps/care/stored_names.h"
 #include "apps/common/lists/list_import.h"
+#include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
@@ -118,11 +119,9 @@ static err read_file(struct import *m)
     if (m->findings.fault_count > 0) {
         return err_ok();
     }
-    struct buf content;
-    buf_init(&content, CASELOAD_BYTES_MAX);
+    SCOPED(buf) content = buf_empty(CASELOAD_BYTES_MAX);
     const err e = keyfile_read_public(options.path, &content, why);
     sha256(content.data, content.size, m->plan.file_digest);
-    buf_done(&content);
     return e;
 }
 
@@ -140,8 +139,8 @@ static err make_plan(struct import *m)
 {
     struct case_plan *p = &m->plan;
     /* Before the plan adds the file's agreements, which could name anybody. */
-    json_t *known = recorded_clients_and_caregivers(&m->recorded);
-    json_t *names = stored_names_find(&m->scheme.parts[SCHEME_CARE], p->funder, known);
+    json_auto_t *known = recorded_clients_and_caregivers(&m->recorded);
+    json_auto_t *names = stored_names_find(&m->scheme.parts[SCHEME_CARE], p->funder, known);
     p->stored_names = names;
     p->serves_city = serves_city(m);
     p->same_people = &m->options.same_people;
@@ -150,8 +149,6 @@ static err make_plan(struct import *m)
     case_plan_make(p);
     case_files_prepare(p, given_value(m->given, "people-out"), &m->files);
     p->stored_names = NULL;
-    json_decref(names);
-    json_decref(known);
     return m->findings.fault_count > 0 ? err_ok() : case_send_check(p, &m->scheme);
 }
 
@@ -160,7 +157,7 @@ static err make_plan(struct import *m)
 static err check_names(struct import *m, bool *ret_taken)
 {
     struct list_import asking;
-    json_t *parties = json_object();
+    json_auto_t *parties = json_object();
     for (const struct case_person *one = m->file.people; one != NULL && m->plan.count > 0;
          one = one->next) {
         const char *party = one->person.cells[PEOPLE_PARTY];
@@ -173,7 +170,6 @@ static err check_names(struct import *m, bool *ret_taken)
     const err e = list_import_check_parties(&asking, parties);
     *ret_taken = json_array_size(asking.taken) > 0;
     list_import_done(&asking);
-    json_decref(parties);
     return err_is(e, ERR_DENIED) || err_is(e, ERR_UNSUPPORTED) ? err_ok() : e;
 }
 
@@ -246,9 +242,8 @@ static int run(const struct given *g)
         return complain(EXIT_USAGE,
                         "care import caseload needs CONTRACT and FILE, or --blank FILE");
     }
-    json_t *reason_text = reason == NULL ? NULL : json_string(reason);
+    json_auto_t *reason_text = reason == NULL ? NULL : json_string(reason);
     const size_t reason_size = json_string_length(reason_text);
-    json_decref(reason_text);
     if (reason != NULL && (reason_size == 0 || reason_size > REASON_BYTES_MAX)) {
         return complain(EXIT_USAGE, "--reason needs a text of at most %d bytes", REASON_BYTES_MAX);
     }

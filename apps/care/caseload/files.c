@@ -9,6 +9,7 @@
 #include "apps/common/people/contacts.h"
 #include "apps/common/people/name_words.h"
 #include "apps/common/people/people_merge.h"
+#include "base/scoped.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 #include "input/json_access.h"
@@ -207,15 +208,13 @@ static err append_salts(const char *path, const struct case_plan *p, struct buf 
 
 err case_files_write(struct case_files *files, const struct case_plan *p, struct errtext *reterr)
 {
-    struct buf content;
-    buf_init(&content, CASELOAD_BYTES_MAX);
+    SCOPED(buf) content = buf_empty(CASELOAD_BYTES_MAX);
     people_write(&files->people, &content);
     err e = replace_private(files->people_path, &content, reterr);
     buf_clear(&content);
     if (!failed(e) && p->salts.size > 0 && p->count > 0) {
         e = append_salts(files->salts_path, p, &content, reterr);
     }
-    buf_done(&content);
     return e;
 }
 

@@ -212,7 +212,7 @@ static const char *pair_of(struct case_plan *p, const char *holder, const char *
 /* Under a new number, the same days could be claimed once for each agreement. */
 static void report_second_agreements(struct case_plan *p)
 {
-    json_t *newest = json_object();
+    json_auto_t *newest = json_object();
     const char *id;
     const json_t *agreement;
     json_object_foreach(p->recorded->agreements, id, agreement)
@@ -235,7 +235,6 @@ static void report_second_agreements(struct case_plan *p)
             }
         }
     }
-    json_decref(newest);
 }
 
 void case_plan_make(struct case_plan *p)
@@ -247,8 +246,8 @@ void case_plan_make(struct case_plan *p)
     p->moves = json_array();
     p->unmanaged = json_array();
     report_second_agreements(p);
-    json_t *own = own_clients(p->recorded);
-    json_t *budgets = budgets_by_holder(p->recorded);
+    json_auto_t *own = own_clients(p->recorded);
+    json_auto_t *budgets = budgets_by_holder(p->recorded);
     for (const struct case_record *client = p->file->clients; client != NULL;
          client = client->next) {
         const size_t first = p->count;
@@ -257,8 +256,6 @@ void case_plan_make(struct case_plan *p)
             check_client(p, client, own);
         }
     }
-    json_decref(budgets);
-    json_decref(own);
 }
 
 void case_plan_done(struct case_plan *p)

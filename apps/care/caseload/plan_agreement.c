@@ -244,9 +244,8 @@ static void correct_wording(struct comparison *c)
  * ended. */
 static bool repeats_wording(const struct comparison *c)
 {
-    json_t *fields = compare_terms(c);
+    json_auto_t *fields = compare_terms(c);
     const bool has_same_terms = json_array_size(fields) == 0;
-    json_decref(fields);
     return has_same_terms && recorded_day(c->is, "since") <= recorded_day(c->was, "until") &&
            !file_has_wording(c, recorded_day(c->was, "since"));
 }
@@ -340,7 +339,7 @@ static bool overrule_wording(struct comparison *c, size_t index)
 static void plan_wordings(struct comparison *c)
 {
     const struct plan_mark mark = case_plan_mark(c->plan);
-    json_t *before = json_copy(c->wordings);
+    json_auto_t *before = json_copy(c->wordings);
     bool agrees = true;
     for (c->row = c->agreement->wordings; c->row != NULL; c->row = c->row->next) {
         plan_wording(c);
@@ -353,7 +352,6 @@ static void plan_wordings(struct comparison *c)
         json_array_clear(c->wordings);
         json_array_extend(c->wordings, before);
     }
-    json_decref(before);
     json_decref(c->is);
 }
 

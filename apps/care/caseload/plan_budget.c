@@ -95,7 +95,7 @@ static void check_final_terms(struct case_plan *p, const struct case_record *b, 
     }
     for (const struct term *t = TERMS; t < TERMS + TERM_COUNT; t++) {
         const struct fact *stated = b->facts[t->column];
-        json_t *value = stated == NULL ? NULL : term_value(t, stated->text);
+        json_auto_t *value = stated == NULL ? NULL : term_value(t, stated->text);
         /* --arg is for new budgets. */
         if (value != NULL && stated->line != 0 &&
             !json_equal(value, json_object_get(was, t->argument))) {
@@ -105,7 +105,6 @@ static void check_final_terms(struct case_plan *p, const struct case_record *b, 
                 "then add one with a new number. `concordat care recalculate` moves its claims",
                 CASE_COLUMN_FACTS[t->column].name);
         }
-        json_decref(value);
     }
 }
 
@@ -222,7 +221,7 @@ static struct budget_spans plan_spans(struct case_plan *p, const struct case_rec
         most++;
     }
     struct budget_spans all = {.items = arena_new(&p->arena, most + 1, sizeof *all.items)};
-    json_t *unlisted = json_copy(rows);
+    json_auto_t *unlisted = json_copy(rows);
     for (const struct case_record *b = client->budgets; b != NULL; b = b->next) {
         const json_t *was = json_object_get(p->recorded->budgets, b->key);
         struct budget_span *span = &all.items[all.count++];
@@ -243,7 +242,6 @@ static struct budget_spans plan_spans(struct case_plan *p, const struct case_rec
     {
         all.items[all.count++] = recorded_span(row);
     }
-    json_decref(unlisted);
     return all;
 }
 

@@ -1,6 +1,7 @@
 #include "apps/care/caseload/recorded.h"
 
 #include "apps/care/caseload/fact.h"
+#include "base/scoped.h"
 #include "clients/core/rows.h"
 #include "input/json_access.h"
 #include "proto/methods.h"
@@ -119,7 +120,7 @@ static void keep_funder(const struct table_reading *t, json_t *row)
 static void on_row(void *ctx, struct table_row *row)
 {
     const struct table_reading *t = ctx;
-    json_t *whole = json_object();
+    json_auto_t *whole = json_object();
     for (uint32_t i = 0; i < row->table->row->field_count; i++) {
         const struct field *f = &row->table->row->fields[i];
         const char *name = (const char *)f->name.data;
@@ -134,7 +135,6 @@ static void on_row(void *ctx, struct table_row *row)
         }
     }
     t->keep(t, whole);
-    json_decref(whole);
 }
 
 static err read_table(struct scheme *scheme, struct table_reading *t)
@@ -152,16 +152,14 @@ static err read_table(struct scheme *scheme, struct table_reading *t)
 
 static void keep_balance(struct recorded *r, const char *family, const struct listed_account *a)
 {
-    struct arena arena;
+    SCOPED(arena) arena = arena_empty(SESSION_ARENA);
     struct rules_place place;
-    arena_init(&arena, SESSION_ARENA);
     if (rules_place_read(a->place, &arena, &place) && place.count == 1) {
         json_t *budget = json_object_get(r->budgets, arena_text(&arena, place.keys[0]));
         if (budget != NULL) {
             json_set_int(budget, family, a->quanta);
         }
     }
-    arena_done(&arena);
 }
 
 static err read_balances(const struct law *care, const char *family, struct recorded *r)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/progress.h"
+#include "base/scoped.h"
 #include "cli/common/ordered_submission.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/sender.h"
@@ -100,9 +101,8 @@ static struct bytes reason_of(const struct event_outcome *o)
 
 static err type_event(struct case_plan *p, struct law *law, struct planned_event *e)
 {
-    struct arena scratch;
-    char *json = json_dumps(e->args, JSON_COMPACT);
-    arena_init(&scratch, SESSION_ARENA);
+    SCOPED(arena) scratch = arena_empty(SESSION_ARENA);
+    SCOPED_FREE char *json = json_dumps(e->args, JSON_COMPACT);
     e->typed = (struct law_event){.action = bytes_text(e->action), .json = session_text(json)};
     err result = state_cache_type_event(law, &e->typed, &scratch);
     if (!failed(result)) {
@@ -112,8 +112,6 @@ static err type_event(struct case_plan *p, struct law *law, struct planned_event
         result = err_ok();
     }
     e->typed.json = bytes_of(NULL, 0);
-    arena_done(&scratch);
-    free(json);
     return result;
 }
 

@@ -8,6 +8,7 @@
 
 #include "apps/care/corrections/confirmation.h"
 #include "apps/care/corrections/listing.h"
+#include "base/scoped.h"
 #include "cli/common/prompt.h"
 #include "cli/common/show.h"
 #include "cli/common/unsigned.h"
@@ -156,10 +157,9 @@ static err ask(struct confirm_command *c)
         return err_ok();
     }
     prompt_init(&in, stdin, "standard input");
-    char *answer = prompt_next(
+    SCOPED_FREE char *answer = prompt_next(
         &in, arena_printf(&c->book.arena, "Type yes to %s this list: ", ACTIONS[x->action].verb));
     const bool agrees = answer != NULL && strcmp(answer, "yes") == 0;
-    free(answer);
     prompt_done(&in);
     if (!agrees) {
         c->refusal = "the answer was not yes";

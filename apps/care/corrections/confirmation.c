@@ -342,7 +342,7 @@ static void take_overpaid(void *amounts, struct table_row *row)
 /* The bank file may have gone out since the dry run. A review writes no such row. */
 static err find_overpaid(struct confirmation *c)
 {
-    json_t *amounts = json_object();
+    json_auto_t *amounts = json_object();
     const err e = casebook_scan(c->book, "overpaid", NULL, take_overpaid, amounts);
     for (size_t i = 0; i < c->ready.count && !failed(e); i++) {
         struct entry *entry = c->ready.items[i];
@@ -353,7 +353,6 @@ static err find_overpaid(struct confirmation *c)
             entries_add(&c->overpaid, entry);
         }
     }
-    json_decref(amounts);
     return e;
 }
 

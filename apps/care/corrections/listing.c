@@ -6,6 +6,7 @@
 #include "apps/care/stored_names.h"
 #include "apps/formats/text/csv.h"
 #include "apps/formats/text/day_text.h"
+#include "base/scoped.h"
 #include "cli/common/i18n.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
@@ -17,7 +18,7 @@ enum { CSV_BYTES_MAX = 1 << 30 };
 
 static json_t *find_names(const struct listing *l)
 {
-    json_t *parties = json_object();
+    json_auto_t *parties = json_object();
     for (size_t section = 0; section < l->section_count; section++) {
         const struct entries *entries = l->sections[section].list;
         for (size_t i = 0; i < entries->count; i++) {
@@ -26,7 +27,6 @@ static json_t *find_names(const struct listing *l)
         }
     }
     json_t *names = stored_names_find(l->book->law, l->book->officer, parties);
-    json_decref(parties);
     return names;
 }
 
@@ -39,13 +39,12 @@ static const char *name_of(const struct listing *l, const char *party)
 
 static const char *causes_text(struct arena *a, const struct entry *entry)
 {
-    json_t *words = entry_causes_json(entry->causes);
+    json_auto_t *words = entry_causes_json(entry->causes);
     const char *text = "";
     for (size_t i = 0; i < json_array_size(words); i++) {
         text = arena_printf(a, "%s%s%s", text, i > 0 ? "+" : "",
                             json_string_value(json_array_get(words, i)));
     }
-    json_decref(words);
     return text;
 }
 
@@ -200,7 +199,7 @@ static err write_csv(const struct listing *l, const char *path)
     const char *lang = given_value(s->given, "lang");
     struct locale locale = {.arena = &l->book->arena};
     struct sheet sheet = {.columns = COLUMNS, .column_count = sizeof COLUMNS / sizeof *COLUMNS};
-    struct buf csv;
+    SCOPED(buf) csv = buf_empty(CSV_BYTES_MAX);
     if (!reader_language(lang == NULL ? "en" : lang, &locale.language)) {
         return err_fail(&s->why, ERR_INVALID, "--lang is en, fr, nl or de, not '%s'", lang);
     }
@@ -210,12 +209,9 @@ static err write_csv(const struct listing *l, const char *path)
             add_row(l, &locale, &sheet, l->sections[section].key, list->items[i]);
         }
     }
-    buf_init(&csv, CSV_BYTES_MAX);
     csv_put(&locale, &sheet, &csv);
-    const err e = csv.overflow ? err_fail(&s->why, ERR_LIMIT, "%s would exceed 1 GiB", path)
-                               : proofs_write(path, buf_bytes(&csv), &s->why);
-    buf_done(&csv);
-    return e;
+    return csv.overflow ? err_fail(&s->why, ERR_LIMIT, "%s would exceed 1 GiB", path)
+                        : proofs_write(path, buf_bytes(&csv), &s->why);
 }
 
 err listing_prepare(struct listing *l)

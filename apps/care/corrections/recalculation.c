@@ -209,7 +209,7 @@ static void put_off_competing(struct finding *all, size_t count, const char *bud
 /* She cannot read what another funder's budget has left; its officer's list then explains. */
 static err check_client(struct casebook *book, struct finding *all, size_t count)
 {
-    json_t *checked = json_object();
+    json_auto_t *checked = json_object();
     err e = err_ok();
     put_off_sharing_hours(all, count);
     for (struct finding *f = all; f < all + count && !failed(e); f++) {
@@ -225,7 +225,6 @@ static err check_client(struct casebook *book, struct finding *all, size_t count
             put_off_competing(all, count, budget, left);
         }
     }
-    json_decref(checked);
     return e;
 }
 

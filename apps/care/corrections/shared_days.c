@@ -20,8 +20,8 @@ static bool may_share_days(const struct care_claim *claim, const struct care_cla
 
 static err compare(struct casebook *book, struct care_claim *claim, const struct care_claim *other)
 {
-    json_t *ours = json_object();
-    json_t *theirs = json_object();
+    json_auto_t *ours = json_object();
+    json_auto_t *theirs = json_object();
     err e = casebook_scan(book, "line", claim->id, take_counted_day, ours);
     if (!failed(e)) {
         e = casebook_scan(book, "line", other->id, take_counted_day, theirs);
@@ -33,8 +33,6 @@ static err compare(struct casebook *book, struct care_claim *claim, const struct
                 (struct shared_day){other->id, arena_text(&book->arena, bytes_text(day))};
         }
     }
-    json_decref(ours);
-    json_decref(theirs);
     return e;
 }
 

@@ -8,6 +8,7 @@
 #include "base/mem.h"
 #include "base/progress.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/sender.h"
 #include "cli/common/show.h"
@@ -52,14 +53,12 @@ struct task *tasks_add(struct tasks *tasks, struct entry *entry)
 void task_add_step(struct tasks *tasks, struct task *task, const char *event, json_t *arguments)
 {
     require(task->step_count < TASK_STEPS_MAX);
-    json_t *all = arguments == NULL ? json_object() : arguments;
+    json_auto_t *all = arguments == NULL ? json_object() : arguments;
     json_set_text(all, "id", task->entry->claim->id);
-    char *text = json_dumps(all, JSON_COMPACT);
+    SCOPED_FREE char *text = json_dumps(all, JSON_COMPACT);
     require(text != NULL);
     task->steps[task->step_count++] = (struct task_step){
         .event = event, .arguments = arena_text(&tasks->book->arena, bytes_text(text))};
-    free(text);
-    json_decref(all);
 }
 
 void task_add_recalculation(struct tasks *tasks, struct task *task, const char *reason)
@@ -284,12 +283,11 @@ static err try_batch(struct batch *b)
     if (failed(e) && (!is_too_much || b->count == 1)) {
         return e;
     }
-    json_t *effects = json_array();
+    json_auto_t *effects = json_array();
     const bool complete = !failed(e) && take_results(b, reply, effects);
     if (complete) {
         finish_batch(b);
     }
-    json_decref(effects);
     if (!complete && b->count == 1) {
         return err_fail(&s->why, ERR_DENIED,
                         "%s may not read the recalculation of claim %s; %s needs the read policy "

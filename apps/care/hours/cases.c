@@ -146,7 +146,7 @@ static void on_paid_days(void *ctx, struct table_row *row)
 
 static void find_names(struct cases *c)
 {
-    json_t *parties = json_object();
+    json_auto_t *parties = json_object();
     struct bytes party;
     void *found = NULL;
     for (size_t at = 0; map_next(&c->holders, &at, &party, &found);) {
@@ -159,7 +159,6 @@ static void find_names(struct cases *c)
         }
     }
     c->names = stored_names_find(&c->scheme->parts[SCHEME_CARE], c->signer, parties);
-    json_decref(parties);
 }
 
 const char *cases_name_of(const struct cases *c, const char *party)

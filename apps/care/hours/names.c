@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "apps/care/caseload/names.h"
+#include "base/scoped.h"
 
 enum { SCRATCH_BYTES_MAX = 64 << 20 }; /* holds a cell, and its name for each funder */
 
@@ -67,33 +68,27 @@ size_t hours_names_find(const struct numbering *n, enum case_subject subject, co
                         const struct map *known, void **ret)
 {
     struct number_search search = {subject, bytes_text(text), is_in_map, known, NULL, NULL};
-    struct arena a;
-    arena_init(&a, SCRATCH_BYTES_MAX);
+    SCOPED(arena) a = arena_empty(SCRATCH_BYTES_MAX);
     *ret = map_get(known, bytes_text(full_name(&a, subject, text)));
     const size_t count = (*ret != NULL) + numbering_find(n, &search, &a);
     if (search.name != NULL) {
         *ret = map_get(known, bytes_text(search.name));
     }
-    arena_done(&a);
     return count;
 }
 
 bool hours_names_is_caregiver(const struct numbering *n, const char *text, const char *party)
 {
-    struct arena a;
-    arena_init(&a, SCRATCH_BYTES_MAX);
+    SCOPED(arena) a = arena_empty(SCRATCH_BYTES_MAX);
     const bool is_same = strcmp(full_name(&a, OF_CAREGIVER, text), party) == 0 ||
                          numbering_means(n, OF_CAREGIVER, text, party, &a);
-    arena_done(&a);
     return is_same;
 }
 
 bool hours_names_is_strange(const struct cases *c, enum case_subject subject, const char *text)
 {
-    struct arena a;
-    arena_init(&a, SCRATCH_BYTES_MAX);
+    SCOPED(arena) a = arena_empty(SCRATCH_BYTES_MAX);
     const bool is_strange =
         numbering_is_strange(&c->numbering, subject, full_name(&a, subject, text), &a);
-    arena_done(&a);
     return is_strange;
 }

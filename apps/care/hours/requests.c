@@ -4,6 +4,7 @@
 
 #include "apps/formats/text/day_text.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/ordered_submission.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/sender.h"
@@ -129,10 +130,9 @@ struct period_events {
 static err add_event(struct law *law, struct law_event typed, json_t *args, struct arena *a,
                      struct period_events *ret)
 {
-    char *json = json_dumps(args, JSON_COMPACT);
+    SCOPED_FREE char *json = json_dumps(args, JSON_COMPACT);
     require(json != NULL && ret->count < PERIOD_EVENTS_MAX);
     typed.json = arena_copy(a, bytes_text(json));
-    free(json);
     json_decref(args);
     TRY(law_type_event(law, &typed, a));
     ret->bounds[ret->count] = typed.bound;
@@ -211,7 +211,7 @@ static struct bytes reason_of(const struct event_outcome *o)
 /* An effect is ["put", line, table, keys, fields] or ["del", ...]. The last on a row counts. */
 static json_t *rows_written(struct bytes text, const char *id, struct arena *scratch)
 {
-    json_t *effects = json_loadb((const char *)text.data, text.size, 0, NULL);
+    json_auto_t *effects = json_loadb((const char *)text.data, text.size, 0, NULL);
     json_t *rows = json_object();
     JSON_EACH (effect, effects) {
         const json_t *keys = json_array_get(effect, 3);
@@ -223,7 +223,6 @@ static json_t *rows_written(struct bytes text, const char *id, struct arena *scr
                             effect);
         }
     }
-    json_decref(effects);
     return rows;
 }
 
@@ -231,7 +230,7 @@ static void note_prediction(const struct hours_requests *r, struct period *p, st
                             struct arena *scratch)
 {
     struct arena *a = r->cases->arena;
-    json_t *rows = rows_written(effects, period_claim_id(p, scratch), scratch);
+    json_auto_t *rows = rows_written(effects, period_claim_id(p, scratch), scratch);
     for (void *i = json_object_iter(rows); i != NULL; i = json_object_iter_next(rows, i)) {
         json_t *effect = json_object_iter_value(i);
         const char *table = json_string_value(json_array_get(effect, 2));
@@ -256,7 +255,6 @@ static void note_prediction(const struct hours_requests *r, struct period *p, st
             p->is_estate = field_true(&row, "estate");
         }
     }
-    json_decref(rows);
 }
 
 /* The periods of one dry run. */
@@ -434,15 +432,13 @@ err hours_requests_try(struct hours_requests *r)
     for (size_t i = 0; i < r->plan->count; i++) {
         TRY(check_version(r, &r->plan->periods[i]));
     }
-    struct arena scratch;
-    arena_init(&scratch, SCRATCH_BYTES_MAX);
+    SCOPED(arena) scratch = arena_empty(SCRATCH_BYTES_MAX);
     err e = try_all(r, &scratch);
     for (size_t i = 0; i < r->plan->count && !failed(e) && !r->allows_after_death; i++) {
         struct period *p = &r->plan->periods[i];
         e = p->is_estate && period_has_reason(p, "R19") ? report_days_after_death(r, p, &scratch)
                                                         : e;
     }
-    arena_done(&scratch);
     return e;
 }
 
@@ -490,15 +486,13 @@ static err add_request(struct sending *s, struct period *p, struct arena *scratc
 static err add_requests(struct sending *s)
 {
     const struct hours_plan *plan = s->requests->plan;
-    struct arena scratch;
+    SCOPED(arena) scratch = arena_empty(SCRATCH_BYTES_MAX);
     err e = err_ok();
-    arena_init(&scratch, SCRATCH_BYTES_MAX);
     for (size_t i = 0; i < plan->count && !failed(e); i++) {
         arena_reset(&scratch);
         struct period *p = &plan->periods[i];
         e = period_is_sent(p) && !p->is_refused ? add_request(s, p, &scratch) : e;
     }
-    arena_done(&scratch);
     return e;
 }
 

@@ -62,10 +62,9 @@ static json_t *value_of(const struct reader *r, const struct row *row, enum hour
 static const char *read_text(const struct reader *r, const struct row *row,
                              enum hours_column column)
 {
-    json_t *value = is_blank(r, row, column) ? NULL : value_of(r, row, column);
+    json_auto_t *value = is_blank(r, row, column) ? NULL : value_of(r, row, column);
     const char *text =
         value == NULL ? "" : arena_text(&r->list->arena, bytes_text(json_string_value(value)));
-    json_decref(value);
     return text;
 }
 
@@ -78,11 +77,10 @@ static void refuse_date(const struct reader *r, const struct row *row, enum hour
 static int32_t read_day(const struct reader *r, const struct row *row, enum hours_column column)
 {
     int32_t day = NO_DAY;
-    json_t *value = value_of(r, row, column);
+    json_auto_t *value = value_of(r, row, column);
     if (value != NULL && civil_day_parse(bytes_text(json_string_value(value)), &day) != NUM_OK) {
         refuse_date(r, row, column);
     }
-    json_decref(value);
     return day;
 }
 
@@ -119,7 +117,7 @@ static int64_t read_cents(const struct reader *r, const struct row *row, enum ho
 static int64_t read_duration(const struct reader *r, const struct row *row,
                              enum hours_column column)
 {
-    json_t *value = value_of(r, row, column);
+    json_auto_t *value = value_of(r, row, column);
     int64_t minutes = json_integer_value(value);
     if (value != NULL && (!json_is_integer(value) || minutes < 0 || minutes > DAY_MINUTES)) {
         find_fault(r->list->findings, LIST_AT(r->list, row), cell_of(r, row, column)->text,
@@ -127,7 +125,6 @@ static int64_t read_duration(const struct reader *r, const struct row *row,
                    "the unit of the column");
         minutes = 0;
     }
-    json_decref(value);
     return minutes;
 }
 

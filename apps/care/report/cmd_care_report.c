@@ -9,6 +9,7 @@
 #include "apps/care/scheme.h"
 #include "apps/common/letters/document_output.h"
 #include "apps/formats/text/csv.h"
+#include "base/scoped.h"
 #include "cli/common/i18n.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
@@ -152,13 +153,12 @@ static err load_contracts(struct reporting *r)
     b->payer =
         arena_text(b->arena, rules_party_in_role(law_today(b->laws[0]), bytes_text("payer")));
     TRY(funders_read(b->laws[0], &b->funders));
-    json_t *names = json_array();
+    json_auto_t *names = json_array();
     err e = law_list_names(b->session, names);
     for (size_t i = 0; i < json_array_size(names) && !failed(e); i++) {
         const char *name = json_string_value(json_array_get(names, i));
         e = is_part(&r->scheme, name) ? e : try_contract(r, arena_text(b->arena, bytes_text(name)));
     }
-    json_decref(names);
     return e;
 }
 
@@ -244,12 +244,9 @@ static err read_books(struct reporting *r)
 static err write_csv(struct reporting *r, const char *path)
 {
     const struct sheet sheet = statement_sheet(&r->books, r->range, &r->locale);
-    struct buf content;
-    buf_init(&content, FILE_BYTES_MAX);
+    SCOPED(buf) content = buf_empty(FILE_BYTES_MAX);
     csv_put(&r->locale, &sheet, &content);
-    const err e = output_save(path, &content, NULL, &r->books.session->why);
-    buf_done(&content);
-    return e;
+    return output_save(path, &content, NULL, &r->books.session->why);
 }
 
 static json_t *report_json(const struct reporting *r)
@@ -318,13 +315,12 @@ static err report(struct reporting *r, int *ret_code)
     TRY(find_reader(r));
     TRY(read_books(r));
     TRY(csv == NULL ? err_ok() : write_csv(r, csv));
-    json_t *all = report_json(r);
+    json_auto_t *all = report_json(r);
     if (r->given->json) {
         show_json_line(json_incref(all));
     } else {
         print_report(r, all);
     }
-    json_decref(all);
     *ret_code = report_gaps(r);
     return err_ok();
 }
@@ -353,13 +349,11 @@ static int read_ledger(struct reporting *r)
 
 static int run(const struct given *g)
 {
-    struct arena arena;
+    SCOPED(arena) arena = arena_empty(REPORT_ARENA_MAX);
     struct errtext why;
-    arena_init(&arena, REPORT_ARENA_MAX);
     struct reporting r = {.given = g, .locale = {.arena = &arena}, .books = {.arena = &arena}};
     const err e = parse_options(&r, &why);
     const int code = failed(e) ? complain_err(e, &why) : read_ledger(&r);
-    arena_done(&arena);
     return code;
 }
 

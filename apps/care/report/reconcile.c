@@ -30,7 +30,7 @@ bool reconcile_is_payers(const struct funder_books *b, const char *funder)
 
 static err add_family(const struct law *law, const char *family, int64_t *sum)
 {
-    json_t *balances = json_object();
+    json_auto_t *balances = json_object();
     const char *place = NULL;
     json_t *cents = NULL;
     const err e = funder_books_balances(law, family, true, balances);
@@ -38,7 +38,6 @@ static err add_family(const struct law *law, const char *family, int64_t *sum)
     {
         *sum += json_integer_value(cents);
     }
-    json_decref(balances);
     return e;
 }
 

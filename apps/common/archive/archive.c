@@ -9,6 +9,7 @@
 #include "apps/common/archive/seals.h"
 #include "apps/common/paused.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/command.h"
 #include "crypto/cert.h"
 #include "input/json_access.h"
@@ -132,11 +133,8 @@ static err check_record(const struct archive *a, const struct archive_id *id, co
                         "it differs from its seal on the ledger; use the archive that has the "
                         "original, or restore the backup");
     }
-    struct buf content;
-    buf_init(&content, ARCHIVE_FILE_MAX);
-    const err e = archive_record_content(a->request.folder, record, &content, &s->why);
-    buf_done(&content);
-    return e;
+    SCOPED(buf) content = buf_empty(ARCHIVE_FILE_MAX);
+    return archive_record_content(a->request.folder, record, &content, &s->why);
 }
 
 /* Advances the entry by one revision, if the folder or the ledger has another. */
@@ -214,7 +212,7 @@ static err find_latest(struct archive *a, const struct archive_id *id, const jso
 err archive_find(struct archive *a, const struct archive_id *id, struct archive_entry *ret)
 {
     char key[ARCHIVE_KEY_SIZE];
-    json_t *seals = json_object();
+    json_auto_t *seals = json_object();
     *ret = (struct archive_entry){.state = ARCHIVE_NEW};
     archive_key(id, 1, key);
     err e = archive_seals_read(a, key, seals);
@@ -226,7 +224,6 @@ err archive_find(struct archive *a, const struct archive_id *id, struct archive_
         !a->request.folder->locked && archive_lock(a)) {
         e = find_latest(a, id, seals, ret); /* another process may have issued it meanwhile */
     }
-    json_decref(seals);
     require((ret->state == ARCHIVE_FOUND) == (ret->record != NULL));
     return e;
 }
@@ -242,13 +239,10 @@ err archive_was_issued(struct archive *a, const struct archive_id *id, bool *ret
         *ret = true;
         return err_ok();
     }
-    json_t *seals = json_object();
-    const err e = archive_seals_read(a, key, seals);
-    if (!failed(e)) {
-        *ret = json_object_size(seals) > 0;
-    }
-    json_decref(seals);
-    return e;
+    json_auto_t *seals = json_object();
+    TRY(archive_seals_read(a, key, seals));
+    *ret = json_object_size(seals) > 0;
+    return err_ok();
 }
 
 err archive_content(struct archive *a, const struct archive_entry *entry, struct buf *ret)

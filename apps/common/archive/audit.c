@@ -6,6 +6,7 @@
 #include "apps/common/archive/seals.h"
 #include "base/compare.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
 #include "storage/folder_archive.h"
@@ -46,7 +47,7 @@ static bool add_to_set(void *set, const char *file)
 /* Each record once, in the order of the files' names. */
 static err visit_all(struct audit *audit, visitor *visit)
 {
-    json_t *set = json_object();
+    json_auto_t *set = json_object();
     err e = folder_archive_walk(audit->folder, set, audit->why, add_to_set);
     const char **files = mem_new(json_object_size(set) + 1, sizeof *files);
     size_t count = 0;
@@ -58,7 +59,6 @@ static err visit_all(struct audit *audit, visitor *visit)
         e = visit_file(audit, files[i], visit);
     }
     free((void *)files);
-    json_decref(set);
     return e;
 }
 
@@ -99,11 +99,8 @@ static err check_document(struct audit *audit, const char *key, const json_t *re
         return err_fail(audit->why, ERR_CORRUPT,
                         "%s differs from its seal on the ledger; restore it from the backup", key);
     }
-    struct buf content;
-    buf_init(&content, ARCHIVE_FILE_MAX);
-    const err e = archive_record_content(audit->folder, record, &content, audit->why);
-    buf_done(&content);
-    return e;
+    SCOPED(buf) content = buf_empty(ARCHIVE_FILE_MAX);
+    return archive_record_content(audit->folder, record, &content, audit->why);
 }
 
 /* ---- archive_find_origin ---- */
@@ -120,13 +117,12 @@ static bool note_origin(void *ctx, const char *file)
     struct origin_search *s = ctx;
     char key[NAME_MAX + 1];
     struct errtext ignored;
-    json_t *record = NULL;
+    json_auto_t *record = NULL;
     if (archive_key_of_file(file, key) &&
         !failed(archive_record_load(s->folder, key, &record, &ignored))) {
         s->origin = archive_record_of_ledger(record, s->profile) ? ARCHIVE_OF_THIS_LEDGER
                                                                  : ARCHIVE_OF_OTHER_LEDGERS;
     }
-    json_decref(record);
     return s->origin != ARCHIVE_OF_THIS_LEDGER;
 }
 
@@ -320,7 +316,7 @@ static err match_recipient(struct audit *audit, const char *key, const json_t *r
 
 static err match_key(struct audit *audit, const char *key)
 {
-    json_t *record = NULL;
+    json_auto_t *record = NULL;
     err e = {ERR_NOT_FOUND};
     if (strchr(key, '/') == NULL && strlen(key) < ARCHIVE_KEY_SIZE) {
         e = archive_record_load(audit->folder, key, &record, audit->why);
@@ -328,7 +324,6 @@ static err match_key(struct audit *audit, const char *key)
     if (!failed(e) || err_is(e, ERR_CORRUPT) || err_is(e, ERR_NOT_FOUND)) {
         e = match_recipient(audit, key, record);
     }
-    json_decref(record);
     return e;
 }
 
@@ -343,13 +338,12 @@ static err search_all(struct audit *audit, const struct archive_search *search, 
     if (*ret_complete) {
         TRY(visit_all(audit, match_recipient));
     }
-    json_t *left = json_copy(audit->seals);
+    json_auto_t *left = json_copy(audit->seals);
     err e = err_ok();
     for (void *at = json_object_iter(left); at != NULL && !failed(e);
          at = json_object_iter_next(left, at)) {
         e = match_key(audit, json_object_iter_key(at));
     }
-    json_decref(left);
     return e;
 }
 
@@ -371,12 +365,11 @@ err archive_read_file(struct archive *a, const json_t *document, struct buf *ret
 {
     struct audit audit = audit_of(a);
     const char *key = json_get_text(document, "key");
-    json_t *record = NULL;
+    json_auto_t *record = NULL;
     err e = archive_seals_read(a, key, audit.seals);
     e = failed(e) ? e : archive_record_load(audit.folder, key, &record, audit.why);
     e = failed(e) ? e : check_document(&audit, key, record);
     e = failed(e) ? e : archive_record_content(audit.folder, record, ret, audit.why);
-    json_decref(record);
     audit_done(&audit);
     return e;
 }
@@ -386,7 +379,7 @@ err archive_read_file(struct archive *a, const json_t *document, struct buf *ret
 static err match_party(struct audit *audit, const char *key, const json_t *record)
 {
     char path[PATH_MAX];
-    struct buf content;
+    SCOPED(buf) content = buf_empty(ARCHIVE_FILE_MAX);
     if (archive_is_written_off(audit->folder, key)) {
         return err_ok();
     }
@@ -397,10 +390,7 @@ static err match_party(struct audit *audit, const char *key, const json_t *recor
     if (strcmp(json_get_text(record, "who"), audit->wanted) != 0) {
         return err_ok();
     }
-    buf_init(&content, ARCHIVE_FILE_MAX);
-    const err e = archive_record_content(audit->folder, record, &content, audit->why);
-    buf_done(&content);
-    TRY(e);
+    TRY(archive_record_content(audit->folder, record, &content, audit->why));
     (void)folder_find(audit->folder, json_get_text(record, "file"), path);
     json_t *found = summary(record);
     json_object_set_new(found, "path", show_text(bytes_text(path)));

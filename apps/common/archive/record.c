@@ -7,6 +7,7 @@
 
 #include "base/hex.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "crypto/keyfile.h"
 #include "crypto/random.h"
 #include "crypto/sha256.h"
@@ -26,9 +27,8 @@ void archive_hash(struct bytes content, char ret[ARCHIVE_HASH_SIZE])
 
 void archive_key(const struct archive_id *id, uint32_t revision, char ret[ARCHIVE_KEY_SIZE])
 {
-    struct buf key;
+    SCOPED(buf) key = buf_empty(ARCHIVE_KEY_SIZE);
     const char *c = id->number;
-    buf_init(&key, ARCHIVE_KEY_SIZE);
     buf_printf(&key, "%s-", id->kind);
     for (; *c != '\0' && key.size < READABLE_MAX; c++) {
         if (isalnum((uint8_t)*c) || strchr("._-", *c) != NULL) {
@@ -47,7 +47,6 @@ void archive_key(const struct archive_id *id, uint32_t revision, char ret[ARCHIV
     }
     require(!key.overflow);
     snprintf(ret, ARCHIVE_KEY_SIZE, "%.*s", (int)key.size, (const char *)key.data);
-    buf_done(&key);
 }
 
 bool archive_key_of_file(const char *file, char ret[NAME_MAX + 1])
@@ -65,30 +64,26 @@ static void seal_record(json_t *record, struct buf *out)
 {
     uint8_t digest[SHA256_SIZE];
     char seal[ARCHIVE_HASH_SIZE];
-    char *text = json_dumps(record, JSON_COMPACT | JSON_SORT_KEYS);
+    SCOPED_FREE char *text = json_dumps(record, JSON_COMPACT | JSON_SORT_KEYS);
     require(text != NULL);
     const struct bytes body = bytes_text(text);
     sha256_tagged(SEAL_TAG, &body, 1, digest);
     hex_encode(bytes_of(digest, sizeof digest), seal);
     buf_printf(out, "{\"seal\":\"%s\",\"record\":%s}\n", seal, text);
     json_set_text(record, "seal", seal);
-    free(text);
 }
 
 /* NULL unless sealing the record again gives the same text. */
 static json_t *intact_record(struct bytes text)
 {
-    json_t *file = json_loadb((const char *)text.data, text.size, JSON_ALLOW_NUL, NULL);
+    json_auto_t *file = json_loadb((const char *)text.data, text.size, JSON_ALLOW_NUL, NULL);
     json_t *record = json_object_get(file, "record");
     json_t *intact = NULL;
     if (json_is_object(record)) {
-        struct buf expected;
-        buf_init(&expected, ARCHIVE_FILE_MAX);
+        SCOPED(buf) expected = buf_empty(ARCHIVE_FILE_MAX);
         seal_record(record, &expected);
         intact = bytes_equal(text, buf_bytes(&expected)) ? json_incref(record) : NULL;
-        buf_done(&expected);
     }
-    json_decref(file);
     return intact;
 }
 
@@ -97,16 +92,14 @@ err archive_record_load(const struct folder *folder, const char *key, json_t **r
 {
     char name[NAME_SIZE];
     char path[PATH_MAX];
-    struct buf text;
+    SCOPED(buf) text = buf_empty(ARCHIVE_FILE_MAX);
     *ret = NULL;
     snprintf(name, sizeof name, FOLDER_ARCHIVE "%s" ARCHIVE_RECORD_SUFFIX, key);
     if (!folder_find(folder, name, path)) {
         return err_fail(reterr, ERR_NOT_FOUND, "the archive has no %s", key);
     }
-    buf_init(&text, ARCHIVE_FILE_MAX);
     err e = keyfile_read_public(path, &text, reterr);
     json_t *record = failed(e) ? NULL : intact_record(buf_bytes(&text));
-    buf_done(&text);
     TRY(e);
     if (strcmp(json_get_text(record, "key"), key) != 0) {
         e = err_fail(reterr, ERR_CORRUPT, "%s is damaged; restore it from the backup", name);
@@ -232,7 +225,7 @@ err archive_record_store(struct archive *a, const struct archive_id *id, uint32_
 {
     const struct archive_request *request = &a->request;
     struct errtext *why = &request->law->session->why;
-    struct buf scratch;
+    SCOPED(buf) scratch = buf_empty(ARCHIVE_FILE_MAX);
     require(revision >= 1);
     require(json_is_object(file->details));
     json_t *record = new_record(request, id, revision, file);
@@ -243,9 +236,7 @@ err archive_record_store(struct archive *a, const struct archive_id *id, uint32_
     if (!a->as_issuer) {
         json_object_set_new(record, "downloaded", json_true());
     }
-    buf_init(&scratch, ARCHIVE_FILE_MAX);
     const err e = store_files(a, record, file->content, &scratch, why);
-    buf_done(&scratch);
     *ret = failed(e) ? NULL : json_incref(record);
     json_decref(record);
     return e;

@@ -5,6 +5,7 @@
 #include "apps/common/archive/record.h"
 #include "apps/common/paused.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/sender.h"
 #include "cli/common/submission.h"
@@ -25,9 +26,8 @@ static err read_owner(struct archive *a, const char *owner, const char *key, con
 {
     struct bytes recipient = session_text(who);
     struct condition to_her = {bytes_text("who"), ROW_ONE_OF, &recipient, 1};
-    struct arena arena;
+    SCOPED(arena) arena = arena_empty(ARCHIVE_FILE_MAX);
     struct rows rows;
-    arena_init(&arena, ARCHIVE_FILE_MAX);
     const char *start = arena_printf(&arena, "issued[\"%s\", \"%s\"", owner, a->request.law->name);
     struct rows_query query = {.request = {.contract = bytes_text(SEALS_CONTRACT),
                                            .place = bytes_text(arena_printf(&arena, "%s]", start)),
@@ -45,7 +45,6 @@ static err read_owner(struct archive *a, const char *owner, const char *key, con
         json_set_text(seals, json_string_value(json_array_get(rows.row.keys, NUMBER_KEY)),
                       field_text(&rows.row, "seal"));
     }
-    arena_done(&arena);
     return rows_close(&rows);
 }
 
@@ -101,13 +100,11 @@ static struct bytes next_arguments(struct sealing *s)
         json_array_append(documents, json_object_iter_value(s->next));
         s->next = json_object_iter_next(s->archive->unsealed, s->next);
     }
-    json_t *args =
+    json_auto_t *args =
         json_pack("{ss so}", "list_of", s->archive->request.law->name, "documents", documents);
-    char *text = json_dumps(args, JSON_COMPACT);
+    SCOPED_FREE char *text = json_dumps(args, JSON_COMPACT);
     require(text != NULL);
     const struct bytes json = arena_copy(&s->arena, bytes_text(text));
-    free(text);
-    json_decref(args);
     return json;
 }
 

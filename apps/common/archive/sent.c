@@ -11,6 +11,7 @@
 #include "base/hex.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "clients/core/mail_state.h"
 #include "crypto/keyfile.h"
 #include "input/json_access.h"
@@ -76,23 +77,19 @@ static err read_marks(const struct archive *a, struct folder *folder, const char
         ret->file = json_pack("{si s{}}", "format", FORMAT, channel);
         return check_marks(a, channel, ret);
     }
-    struct buf text;
-    buf_init(&text, ARCHIVE_FILE_MAX);
+    SCOPED(buf) text = buf_empty(ARCHIVE_FILE_MAX);
     const err e = keyfile_read_public(path, &text, why_of(a));
     if (!failed(e) && text.size > 0) {
         ret->file = json_loadb((const char *)text.data, text.size, 0, NULL);
     }
-    buf_done(&text);
     return failed(e) ? e : check_marks(a, channel, ret);
 }
 
 static err write_marks(struct archive *a, const struct marks *m)
 {
-    char *text = json_dumps(m->file, JSON_COMPACT);
+    SCOPED_FREE char *text = json_dumps(m->file, JSON_COMPACT);
     require(text != NULL);
-    const err e = folder_put(m->folder, MARKS_FILE, bytes_text(text), why_of(a));
-    free(text);
-    return e;
+    return folder_put(m->folder, MARKS_FILE, bytes_text(text), why_of(a));
 }
 
 /* Its path is "" if the mail service has marked nothing. A link in its place is ignored, except
@@ -149,8 +146,8 @@ static bool has_warning(const json_t *queue, const char *key)
 
 static void add_queue(const struct archive *a, const struct marks *posted, json_t *report)
 {
-    json_t *queue = read_queue(a);
-    json_t *state = mail_state_new(queue);
+    json_auto_t *queue = read_queue(a);
+    json_auto_t *state = mail_state_new(queue);
     json_t *open = json_array();
     const json_t *warnings = json_object_get(queue, "warnings");
     const json_t *warned = json_object_get(posted->file, "warned");
@@ -172,8 +169,6 @@ static void add_queue(const struct archive *a, const struct marks *posted, json_
                         json_pack("{sb sO sO}", "stuck", mail_has_problem(state, MAIL_STUCK),
                                   "waiting", json_object_get(state, "waiting"), "oldest_age_s",
                                   json_object_get(state, "oldest_age_s")));
-    json_decref(state);
-    json_decref(queue);
 }
 
 /* ---- one document ---- */
@@ -224,7 +219,7 @@ static bool latest_states(const struct archive *a, const struct archive_id *id, 
     char key[ARCHIVE_KEY_SIZE];
     char path[PATH_MAX];
     struct errtext ignored;
-    json_t *record = NULL;
+    json_auto_t *record = NULL;
     uint32_t revision = 1;
     do {
         archive_key(id, ++revision, key);
@@ -237,7 +232,6 @@ static bool latest_states(const struct archive *a, const struct archive_id *id, 
         size = strcspn(at, " ");
         found = bytes_equal(bytes_of(at, size), bytes_text(word));
     }
-    json_decref(record);
     return found;
 }
 
@@ -284,11 +278,9 @@ static err read_latest(struct archive *a, const json_t *record, struct buf *ret)
 
 err sent_read_letter(struct archive *a, const char *key, struct buf *ret)
 {
-    json_t *record = NULL;
-    err e = load_letter(a, key, &record);
-    e = failed(e) ? e : read_latest(a, record, ret);
-    json_decref(record);
-    return e;
+    json_auto_t *record = NULL;
+    TRY(load_letter(a, key, &record));
+    return read_latest(a, record, ret);
 }
 
 /* ---- what waits ---- */
@@ -365,7 +357,7 @@ static bool is_waiting(const struct listing *l, const json_t *latest)
 static err add_if_waiting(const struct listing *l, const char *key, json_t *letters)
 {
     const struct folder *folder = l->archive->request.folder;
-    json_t *record = NULL;
+    json_auto_t *record = NULL;
     const err e = archive_record_load(folder, key, &record, why_of(l->archive));
     if (!failed(e) && is_waiting(l, record)) {
         const struct archive_id id = id_of(record);
@@ -374,7 +366,6 @@ static err add_if_waiting(const struct listing *l, const char *key, json_t *lett
                                                  (json_int_t)revision_of(record), "who", id.who,
                                                  "archived", json_get_text(record, "archived")));
     }
-    json_decref(record);
     return archive_is_written_off(folder, key) ? err_ok() : e;
 }
 
@@ -406,7 +397,7 @@ static err find_waiting(struct listing *l, size_t limit, json_t *letters)
 static json_t *last_posted(json_t *post)
 {
     const char *latest = "";
-    json_t *documents = json_array();
+    json_auto_t *documents = json_array();
     for (void *at = json_object_iter(post); at != NULL; at = json_object_iter_next(post, at)) {
         const char *time = json_string_value(json_object_iter_value(at));
         const int order = strcmp(time, latest);
@@ -421,14 +412,13 @@ static json_t *last_posted(json_t *post)
     json_t *result = json_object_size(post) == 0
                          ? json_null()
                          : json_pack("{ss sO}", "time", latest, "documents", documents);
-    json_decref(documents);
     return result;
 }
 
 err sent_list_waiting(struct archive *a, size_t limit, json_t **ret)
 {
     struct listing l = {.archive = a, .candidates = json_object()};
-    json_t *letters = json_array();
+    json_auto_t *letters = json_array();
     struct folder mail;
     find_mail_folder(a, &mail);
     err e = read_marks(a, a->request.folder, "post", &l.posted);
@@ -443,7 +433,6 @@ err sent_list_waiting(struct archive *a, size_t limit, json_t **ret)
                          "letters", letters, "last_posted", last_posted(l.posted.times));
         add_queue(a, &l.posted, *ret);
     }
-    json_decref(letters);
     json_decref(l.candidates);
     json_decref(l.posted.file);
     json_decref(l.mailed.file);
@@ -474,9 +463,8 @@ static err find_times(struct archive *a, struct marks *m, const json_t *queue, c
         *ret = json_object_get(m->file, "warned");
         return err_ok();
     }
-    json_t *record = NULL;
+    json_auto_t *record = NULL;
     const err e = load_letter(a, key, &record);
-    json_decref(record);
     *ret = m->times;
     return e;
 }
@@ -508,9 +496,8 @@ err sent_mark_posted(struct archive *a, const struct sent_change *change, size_t
     size_t changed = 0;
     TRY(change->dry_run ? err_ok() : folder_lock(a->request.folder, why_of(a)));
     err e = read_marks(a, a->request.folder, "post", &m);
-    json_t *queue = read_queue(a);
+    json_auto_t *queue = read_queue(a);
     e = failed(e) ? e : change_marks(a, change, &m, queue, &changed);
-    json_decref(queue);
     json_decref(m.file);
     *ret_changed = changed;
     return e;

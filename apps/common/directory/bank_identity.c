@@ -90,11 +90,10 @@ struct bank_identity bank_identity_new(void)
 
 static void add_name(struct bank_identity *identity, const char *name)
 {
-    json_t *folded = fold_words(name);
+    json_auto_t *folded = fold_words(name);
     if (json_string_length(folded) > 1) {
         json_object_set_new(identity->names, json_string_value(folded), json_true());
     }
-    json_decref(folded);
 }
 
 void bank_identity_add(struct bank_identity *identity, struct index_versions versions)
@@ -249,9 +248,8 @@ static bool is_in_folded_id(const struct bank_identity *identity, const json_t *
 
 bool bank_identity_is_in_id(const struct bank_identity *identity, const char *id)
 {
-    json_t *folded = fold_id(id);
+    json_auto_t *folded = fold_id(id);
     const bool found = is_in_folded_id(identity, folded);
-    json_decref(folded);
     return found;
 }
 

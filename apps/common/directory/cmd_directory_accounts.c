@@ -346,8 +346,8 @@ static void explain_state(const char *state)
 static err respond(struct directory_command *c)
 {
     struct registry_writer writer = {0};
-    json_t *accounts = json_array();
-    json_t *interim = json_object();
+    json_auto_t *accounts = json_array();
+    json_auto_t *interim = json_object();
     const err e = respond_with(c, accounts, interim, &writer);
     if (!failed(e) && c->given->json) {
         show_json_line(json_incref(json_array_get(accounts, 0)));
@@ -359,8 +359,6 @@ static err respond(struct directory_command *c)
         explain_state(json_get_text(json_array_get(accounts, 0), "state"));
     }
     registry_writer_done(&writer);
-    json_decref(interim);
-    json_decref(accounts);
     return e;
 }
 

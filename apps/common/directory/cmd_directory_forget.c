@@ -86,11 +86,9 @@ static err erase(struct directory_command *c, struct erasure *x)
     if (x->unsent.count > 0) {
         return err_ok();
     }
-    json_t *parties = json_pack("[s]", x->who);
-    err e = in_force_identify(&x->list, parties, &x->identity);
-    e = failed(e) ? e : in_force_forget(&x->list, parties, &x->versions);
-    json_decref(parties);
-    TRY(e);
+    json_auto_t *parties = json_pack("[s]", x->who);
+    TRY(in_force_identify(&x->list, parties, &x->identity));
+    TRY(in_force_forget(&x->list, parties, &x->versions));
     if (x->versions == 0 && x->list.entries.count == 0) {
         return err_fail(&c->session.why, ERR_CONFLICT,
                         "no version of the list of %s in '%s' has %s", x->owner, c->folder.path,
@@ -145,12 +143,11 @@ static void print_remains(const struct erasure *x, const struct given *g)
                given_has(g, "directory") ? " with the same --directory" : "", x->who,
                json_get_text_or_null(list, "contract"), json_get_text_or_null(list, "owner"));
     }
-    json_t *counts = count_documents(remains->documents);
+    json_auto_t *counts = count_documents(remains->documents);
     for (void *at = json_object_iter(counts); at != NULL; at = json_object_iter_next(counts, at)) {
         printf("Her documents in the archive of %s: %lld\n", json_object_iter_key(at),
                json_integer_value(json_object_iter_value(at)));
     }
-    json_decref(counts);
     directory_print_entries("", remains->bank_entries);
     if (remains->incomplete) {
         puts("Some files are unreadable and may still have her; `concordat directory verify` "

@@ -41,7 +41,7 @@ static err check_listed(struct directory_command *c)
         c->code = complain(EXIT_REFUSED, "%s does not manage %s", owner, c->law.name);
         return err_ok();
     }
-    json_t *missing = json_array();
+    json_auto_t *missing = json_array();
     err e = in_force_find(&c->law, &c->folder, owner, &list);
     e = failed(e) ? e : find_missing(c, &list, missing);
     for (size_t i = 0; i < json_array_size(missing) && !failed(e); i++) {
@@ -52,7 +52,6 @@ static err check_listed(struct directory_command *c)
         show_json_line(json_pack("{sO}", "missing", missing));
     }
     in_force_done(&list);
-    json_decref(missing);
     return e;
 }
 

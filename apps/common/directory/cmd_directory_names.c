@@ -88,11 +88,10 @@ static void take_names(struct lookup *l, const struct list_in_force *list)
     }
     const size_t before = json_object_size(l->names);
     take_name(&s, l->reader);
-    json_t *declared = counterparties_of_header(l->law);
+    json_auto_t *declared = counterparties_of_header(l->law);
     for (size_t i = 0; i < json_array_size(declared); i++) {
         take_name(&s, json_string_value(json_array_get(declared, i)));
     }
-    json_decref(declared);
     index_each_disclosed(list->stored.index, l->reader, take_name, &s);
     const size_t taken = json_object_size(l->names) - before;
     l->hidden += people > taken ? people - taken : 0;

@@ -107,7 +107,7 @@ static bool is_foreign(const struct proposal *p, const json_t *contracts, const 
 
 static err choose_prefix(const struct proposal *p, char ret[PARTY_SIZE])
 {
-    json_t *contracts = json_array();
+    json_auto_t *contracts = json_array();
     const err e = law_list_names(&p->command->session, contracts);
     json_int_t most = 0;
     const char *prefix;
@@ -121,7 +121,6 @@ static err choose_prefix(const struct proposal *p, char ret[PARTY_SIZE])
             snprintf(ret, PARTY_SIZE, "%s", prefix);
         }
     }
-    json_decref(contracts);
     return e;
 }
 
@@ -191,14 +190,13 @@ static err find_party(struct proposal *p, const char *prefix)
     int64_t number = index_highest_number(p->list.stored.index, prefix);
     /* The next number is usually free, and each candidate costs the node a search. */
     for (size_t round = 0, count = 1; round < ROUNDS_MAX; round++, count = CANDIDATES) {
-        json_t *candidates = json_object();
+        json_auto_t *candidates = json_object();
         for (size_t i = 0; i < count; i++) {
             char party[2 * PARTY_SIZE];
             snprintf(party, sizeof party, "%s%lld", prefix, (long long)++number);
             json_object_set_new(candidates, party, json_false());
         }
         const err e = take_first_free(p, candidates);
-        json_decref(candidates);
         if (failed(e) || p->party[0] != '\0') {
             return e;
         }

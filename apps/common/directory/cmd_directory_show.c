@@ -161,10 +161,9 @@ static void print_person(const json_t *person)
                old == NULL ? "" : "; before it was ", old == NULL ? "" : old);
     }
     for (size_t i = 0; i < json_array_size(versions); i++) {
-        json_t *one = json_pack("[O]", json_array_get(versions, i));
+        json_auto_t *one = json_pack("[O]", json_array_get(versions, i));
         printf("%s ", json_get_text_or_null(json_array_get(versions, i), "day"));
         list_changes_print(one);
-        json_decref(one);
     }
 }
 
@@ -175,7 +174,7 @@ static err show(struct directory_command *c)
     TRY(directory_command_check_party(c, c->given->arguments[1]));
     TRY(directory_command_owner(c, owner));
     TRY(list_check_owner(&c->law, owner));
-    json_t *person = json_object();
+    json_auto_t *person = json_object();
     err e = in_force_find(&c->law, &c->folder, owner, &list);
     if (!failed(e)) {
         e = describe(c, &list, person);
@@ -188,7 +187,6 @@ static err show(struct directory_command *c)
     const bool is_current =
         json_get_bool(person, "listed") && json_object_get(person, "lost") == NULL;
     c->code = is_current ? EXIT_DONE : EXIT_REFUSED;
-    json_decref(person);
     in_force_done(&list);
     return e;
 }

@@ -6,6 +6,7 @@
 
 #include "apps/formats/bank/sepa.h"
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "crypto/sha256.h"
 #include "input/json_access.h"
 
@@ -63,11 +64,10 @@ static void compose_accents(char text[COMMITTED_VALUE_SIZE])
     while (*at != '\0' && (uint8_t)*at < 0x80) {
         at++;
     }
-    char *composed = *at == '\0' ? NULL : (char *)utf8proc_NFC((const uint8_t *)text);
+    SCOPED_FREE char *composed = *at == '\0' ? NULL : (char *)utf8proc_NFC((const uint8_t *)text);
     if (composed != NULL && strlen(composed) < COMMITTED_VALUE_SIZE) {
         memcpy(text, composed, strlen(composed) + 1);
     }
-    free(composed);
 }
 
 static const char *cell_of(const struct person *p, enum people_column column)

@@ -36,7 +36,7 @@ int directory_command_run(const struct given *g, const char *contract,
 static bool find_single_signer(const struct directory_command *c, bool with_list,
                                char ret[PARTY_SIZE])
 {
-    json_t *parties = counterparties_of_header(&c->law);
+    json_auto_t *parties = counterparties_of_header(&c->law);
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(parties); i++) {
         const char *party = json_string_value(json_array_get(parties, i));
@@ -46,7 +46,6 @@ static bool find_single_signer(const struct directory_command *c, bool with_list
             count++;
         }
     }
-    json_decref(parties);
     return count == 1;
 }
 

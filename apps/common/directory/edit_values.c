@@ -40,9 +40,8 @@ static char *unescape(char *text)
 
 static bool is_utf8(const char *text)
 {
-    json_t *checked = json_string(text);
+    json_auto_t *checked = json_string(text);
     const bool valid = checked != NULL;
-    json_decref(checked);
     return valid;
 }
 

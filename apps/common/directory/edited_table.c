@@ -221,7 +221,7 @@ static void apply(struct patching *p, json_t *edits, struct people *people)
     const char *party;
     const json_t *record;
     struct people in_file;
-    json_t *rows = json_object(); /* of each edited person */
+    json_auto_t *rows = json_object(); /* of each edited person */
     people_init(&in_file);
     json_object_foreach(edits, party, record)
     {
@@ -249,7 +249,6 @@ static void apply(struct patching *p, json_t *edits, struct people *people)
     }
     people_table_keep(p->table, people);
     people_done(&in_file);
-    json_decref(rows);
 }
 
 struct people_table *edited_table_read(const char *path, const char *contract, json_t *edits,

@@ -7,6 +7,7 @@
 #include "apps/common/directory/kept_entries.h"
 #include "apps/common/directory/stored_list.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "input/json_access.h"
 
 /* ---- kept entries ---- */
@@ -87,7 +88,7 @@ static err search_list(const struct expired_entries *e, struct stored_list *list
 
 err expired_entries_find_people(struct expired_entries *e, json_t *people)
 {
-    json_t *owners = stored_list_owners(e->folder);
+    json_auto_t *owners = stored_list_owners(e->folder);
     err result = err_ok();
     for (size_t i = 0; i < json_array_size(e->old) && json_array_size(owners) == 0; i++) {
         json_object_set_new(json_array_get(e->old, i), "stays", json_true());
@@ -102,7 +103,6 @@ err expired_entries_find_people(struct expired_entries *e, json_t *people)
         result = search_list(e, &list, people);
         stored_list_close(&list);
     }
-    json_decref(owners);
     return result;
 }
 
@@ -229,7 +229,7 @@ static err delete_rejections(struct folder *folder, const json_t *batches, struc
     if (!folder_find(folder, REJECTIONS_FILE, path)) {
         return err_ok();
     }
-    json_t *file = json_load_file(path, 0, NULL);
+    json_auto_t *file = json_load_file(path, 0, NULL);
     json_t *orders = json_object_get(file, "orders");
     err e = json_is_object(orders) && json_get_int(file, "version") == 1
                 ? err_ok()
@@ -238,12 +238,10 @@ static err delete_rejections(struct folder *folder, const json_t *batches, struc
     count += delete_keys(json_object_get(file, "lines"), has_expired, batches);
     count += delete_keys(json_object_get(file, "files"), is_gone, batches);
     if (!failed(e) && count > 0) {
-        char *text = json_dumps(file, JSON_COMPACT);
+        SCOPED_FREE char *text = json_dumps(file, JSON_COMPACT);
         require(text != NULL);
         e = folder_put(folder, REJECTIONS_FILE, bytes_text(text), reterr);
-        free(text);
     }
-    json_decref(file);
     return e;
 }
 

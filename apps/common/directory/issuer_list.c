@@ -44,7 +44,7 @@ static void find_path_owner(const struct folder *folder, const char *path, char 
 {
     struct stat given;
     struct stat stored;
-    json_t *owners = stored_list_owners(folder);
+    json_auto_t *owners = stored_list_owners(folder);
     ret[0] = '\0';
     for (size_t i = 0; i < json_array_size(owners) && stat(path, &given) == 0; i++) {
         const char *owner = json_string_value(json_array_get(owners, i));
@@ -53,7 +53,6 @@ static void find_path_owner(const struct folder *folder, const char *path, char 
             snprintf(ret, PARTY_SIZE, "%s", owner);
         }
     }
-    json_decref(owners);
 }
 
 /* A job gets its list from the gateway, which cannot tell a resident's job about a handover. */
@@ -321,10 +320,8 @@ static err load_registered(struct loading *l)
                         l->list.stored.owner, l->request->folder->path);
     }
     TRY(read_entries(l));
-    json_t *differing = load_signed_rows(l);
-    const err e = refuse_differences(l, differing);
-    json_decref(differing);
-    return e;
+    json_auto_t *differing = load_signed_rows(l);
+    return refuse_differences(l, differing);
 }
 
 /* ---- the result ---- */

@@ -4,6 +4,7 @@
 
 #include "apps/formats/bank/sepa.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "input/json_access.h"
 
 enum { FILE_VERSION = 1 };
@@ -38,11 +39,9 @@ err kept_entries_load(const struct folder *folder, json_t **ret, struct errtext 
 
 err kept_entries_save(struct folder *folder, const json_t *file, struct errtext *reterr)
 {
-    char *text = json_dumps(file, JSON_COMPACT);
+    SCOPED_FREE char *text = json_dumps(file, JSON_COMPACT);
     require(text != NULL);
-    const err e = folder_put(folder, KEPT_ENTRIES_FILE, bytes_text(text), reterr);
-    free(text);
-    return e;
+    return folder_put(folder, KEPT_ENTRIES_FILE, bytes_text(text), reterr);
 }
 
 void kept_entries_each(const json_t *statement, kept_entries_visitor *visit, void *context)
@@ -103,9 +102,8 @@ err kept_entries_accounts(const struct folder *folder, json_t *ret, struct errte
 
 static enum payment_link link_of(const struct bank_identity *identity, const json_t *payment)
 {
-    json_t *folded = bank_identity_fold(payment);
+    json_auto_t *folded = bank_identity_fold(payment);
     const enum payment_link link = bank_identity_link(identity, folded);
-    json_decref(folded);
     return link;
 }
 

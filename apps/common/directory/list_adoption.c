@@ -6,7 +6,7 @@
 void list_adopt(struct list_index *index, const char *party, int64_t version)
 {
     struct list_index *target = index_begin_edit(index, party);
-    json_t *record = index_edit_of(target, party);
+    json_auto_t *record = index_edit_of(target, party);
     const struct index_versions versions = index_versions(target, party);
     const struct index_row *before = index_listed(versions);
     const struct person *after = NULL;
@@ -20,7 +20,6 @@ void list_adopt(struct list_index *index, const char *party, int64_t version)
     json_object_del(record, "removing");
     index_put_edit(target, party, record);
     index_set_listed(target, party, version);
-    json_decref(record);
 }
 
 err list_adopt_if_signed(struct list_in_force *list, const char *party)
@@ -30,9 +29,8 @@ err list_adopt_if_signed(struct list_in_force *list, const char *party)
         return err_ok();
     }
     TRY(in_force_read_entries(list, party));
-    json_t *record = index_edit_of(index, party);
+    json_auto_t *record = index_edit_of(index, party);
     const bool is_removing = json_get_bool(record, "removing");
-    json_decref(record);
     const struct index_row *row = in_force_row(list, index_versions(index, party));
     if (row != NULL && row->abandoned) {
         list_adopt(index, party, row->version);
@@ -44,11 +42,10 @@ err list_adopt_if_signed(struct list_in_force *list, const char *party)
 
 err list_adopt_signed(struct list_in_force *list, int most)
 {
-    json_t *parties = index_pending(list->stored.index, most);
+    json_auto_t *parties = index_pending(list->stored.index, most);
     err e = err_ok();
     for (size_t i = 0; i < json_array_size(parties) && !failed(e); i++) {
         e = list_adopt_if_signed(list, json_string_value(json_array_get(parties, i)));
     }
-    json_decref(parties);
     return e;
 }

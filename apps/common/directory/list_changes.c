@@ -4,6 +4,7 @@
 
 #include "apps/common/directory/commitment.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/command.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
@@ -224,15 +225,13 @@ void shared_accounts_warn(const json_t *shared)
     for (size_t i = 0; i < count && i < WARNINGS_MAX; i++) {
         const json_t *group = json_array_get(shared, i);
         const json_t *parties = json_object_get(group, "parties");
-        struct buf names;
-        buf_init(&names, WARNING_BYTES_MAX);
+        SCOPED(buf) names = buf_empty(WARNING_BYTES_MAX);
         for (size_t k = 0; k < json_array_size(parties) && k <= WARNING_PARTIES_MAX; k++) {
             const char *party = json_string_value(json_array_get(parties, k));
             buf_printf(&names, "%s%s", k == 0 ? "" : ", ", k < WARNING_PARTIES_MAX ? party : "...");
         }
         complain(EXIT_DONE, "%zu people share the account %s: %.*s", json_array_size(parties),
                  json_get_text_or_null(group, "iban"), (int)names.size, (const char *)names.data);
-        buf_done(&names);
     }
     if (count > WARNINGS_MAX) {
         complain(EXIT_DONE, "%zu more accounts are shared; --json lists them",

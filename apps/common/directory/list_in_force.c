@@ -240,7 +240,7 @@ static err identify_in(const struct stored_list *stored, const json_t *parties,
 err in_force_identify(const struct list_in_force *list, const json_t *parties,
                       struct bank_identity *identity)
 {
-    json_t *accounts = json_object();
+    json_auto_t *accounts = json_object();
     err e = kept_entries_accounts(list->stored.folder, accounts, &list->stored.law->session->why);
     for (size_t i = list->line.count; i > 0 && !failed(e); i--) {
         struct stored_list stored;
@@ -248,7 +248,6 @@ err in_force_identify(const struct list_in_force *list, const json_t *parties,
         e = failed(e) ? e : identify_in(&stored, parties, accounts, identity);
         stored_list_close(&stored);
     }
-    json_decref(accounts);
     return e;
 }
 
@@ -289,7 +288,7 @@ err in_force_forget(const struct list_in_force *list, const json_t *parties, siz
 
 err in_force_each(struct law *law, struct folder *folder, in_force_visitor *visit, void *context)
 {
-    json_t *parties = counterparties_of_header(law);
+    json_auto_t *parties = counterparties_of_header(law);
     err e = err_ok();
     for (size_t i = 0; i < json_array_size(parties) && !failed(e); i++) {
         struct list_in_force list;
@@ -300,6 +299,5 @@ err in_force_each(struct law *law, struct folder *folder, in_force_visitor *visi
         }
         in_force_done(&list);
     }
-    json_decref(parties);
     return e;
 }

@@ -5,6 +5,7 @@
 
 #include "apps/common/directory/index_db.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "input/json_access.h"
 
 /* Each edit copies this many rows at most, and one in several hundred rewrites the whole index. */
@@ -50,7 +51,7 @@ static struct list_index *new_recent(int64_t generation)
 static void copy_person(struct list_index *index, struct list_index *recent, const char *party)
 {
     const struct index_row *listed = index_listed(index_versions(index, party));
-    json_t *record = index_edit_of(index, party);
+    json_auto_t *record = index_edit_of(index, party);
     sqlite3_stmt *query = db_prepare(index, GET_VERSIONS);
     db_bind_text(query, 1, party);
     while (db_next_row(index, query)) {
@@ -64,7 +65,6 @@ static void copy_person(struct list_index *index, struct list_index *recent, con
         db_add_disclosures(recent, &listed->person);
     }
     index_put_edit(recent, party, record);
-    json_decref(record);
 }
 
 struct list_index *index_begin_edit(struct list_index *index, const char *party)
@@ -149,10 +149,9 @@ static void read_records(struct list_index *index, enum statement which, const c
 
 json_t *index_edit_of(struct list_index *index, const char *party)
 {
-    json_t *edits = json_object();
+    json_auto_t *edits = json_object();
     read_records(db_of(index, party), GET_EDIT, party, edits);
     json_t *record = json_incref(json_object_get(edits, party));
-    json_decref(edits);
     return record != NULL ? record : json_object();
 }
 
@@ -167,14 +166,13 @@ json_t *index_edits(struct list_index *index)
 
 void index_put_edit(struct list_index *target, const char *party, const json_t *record)
 {
-    char *text = json_dumps(record, JSON_COMPACT);
+    SCOPED_FREE char *text = json_dumps(record, JSON_COMPACT);
     require(text != NULL);
     sqlite3_stmt *insert = db_prepare(target, PUT_EDIT);
     db_bind_text(insert, 1, party);
     sqlite3_bind_int64(insert, 2, json_get_int(record, "pending"));
     db_bind_text(insert, 3, text);
     db_run(target, insert);
-    free(text);
 }
 
 void index_replace_edits(struct list_index *index, json_t *edits)

@@ -188,7 +188,7 @@ static err check_erased(struct list_store *s)
             report_erased(s, p, true);
         }
     }
-    json_t *pruned = NULL;
+    json_auto_t *pruned = NULL;
     const err e = pruned_people_load(s->request.folder, &pruned, why(s));
     for (size_t i = 0; i < s->people.count && json_object_size(pruned) > 0 && !failed(e); i++) {
         const char *party = s->people.list[i].cells[PEOPLE_PARTY];
@@ -198,7 +198,6 @@ static err check_erased(struct list_store *s)
             report_erased(s, &s->people.list[i], found == PRUNED_NEEDS_READMIT);
         }
     }
-    json_decref(pruned);
     return failed(e) ? e : stored_list_status(&s->list.stored);
 }
 
@@ -431,9 +430,8 @@ err list_store_prepare(const struct list_store_request *request, struct list_sto
     ret->as_written = list_people_json(&ret->people, request->names_max);
     TRY(open_current(ret));
     struct people before;
-    json_t *missing = json_array();
+    json_auto_t *missing = json_array();
     const err e = compare(ret, &before, missing);
-    json_decref(missing);
     people_done(&before);
     return e;
 }
@@ -597,9 +595,8 @@ err list_store_commit(struct list_store *store)
     list->stored.owner = store->request.owner; /* a successor continues the inherited index */
     list->stored.header = law_today(store->request.law);
     TRY(stored_list_replace(&list->stored, buf_bytes(&store->content), &store->people));
-    json_t *items = json_array();
+    json_auto_t *items = json_array();
     const err e = store->signs ? sign(store, opens, code, items) : err_ok();
-    json_decref(items);
     return failed(e)
                ? err_wrapf(why(store), e, "not all changes are signed; it is safe to run again")
                : e;

@@ -108,7 +108,7 @@ static void check_file(struct verifying *v)
     struct findings findings = {0};
     struct people file;
     stored_list_parse(stored, stored->path, &file, &findings);
-    json_t *parties = findings.fault_count > 0 ? NULL : in_force_differences(v->list, &file);
+    json_auto_t *parties = findings.fault_count > 0 ? NULL : in_force_differences(v->list, &file);
     if (parties == NULL) {
         findings_write(&findings);
         add_problem(v, NULL, "damaged", "the stored file has errors; store the list again");
@@ -124,7 +124,6 @@ static void check_file(struct verifying *v)
                         "the stored file was edited or replaced; store the correct list again");
         }
     }
-    json_decref(parties);
     findings_done(&findings);
     people_done(&file);
 }

@@ -165,15 +165,13 @@ err open_amounts_find_balances(const struct law *law, const json_t *parties, jso
 
 static err check_balances(const struct law *law, const char *party, json_t *hidden)
 {
-    json_t *parties = json_pack("[s]", party);
-    json_t *found = json_object();
+    json_auto_t *parties = json_pack("[s]", party);
+    json_auto_t *found = json_object();
     err e = find_balances(law, parties, found, hidden);
     const char *balance = json_get_text_or_null(found, party);
     if (!failed(e) && balance != NULL) {
         e = err_fail(&law->session->why, ERR_CONFLICT, "%s", balance);
     }
-    json_decref(found);
-    json_decref(parties);
     return e;
 }
 
@@ -242,12 +240,10 @@ static err judge_hidden(const struct law *law, const char *owner, json_t *hidden
 
 err open_amounts_check(const struct law *law, const char *owner, const char *party)
 {
-    json_t *hidden = json_object();
-    err e = check_balances(law, party, hidden);
-    e = failed(e) ? e : check_orders(law, party, hidden);
-    e = failed(e) ? e : judge_hidden(law, owner, hidden);
-    json_decref(hidden);
-    return e;
+    json_auto_t *hidden = json_object();
+    TRY(check_balances(law, party, hidden));
+    TRY(check_orders(law, party, hidden));
+    return judge_hidden(law, owner, hidden);
 }
 
 static err warn_of_balance(void *context, struct law *law)

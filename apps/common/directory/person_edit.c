@@ -408,9 +408,8 @@ static err edit_meters(struct person_edit *e)
                           "only a list with member numbers has meters, and only for its members");
     }
     if (!failed(result)) {
-        json_t *rows = table == NULL ? json_array() : edited_table_meters(table, e->party);
+        json_auto_t *rows = table == NULL ? json_array() : edited_table_meters(table, e->party);
         result = change_meters(e, table, rows);
-        json_decref(rows);
     }
     edited_table_free(table);
     return result;

@@ -9,6 +9,7 @@
 #include "apps/common/directory/stored_list.h"
 #include "base/hex.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "crypto/keyfile.h"
 #include "input/json_access.h"
@@ -48,33 +49,30 @@ static void add_of_list(json_t *items, const struct stored_list *list, json_t *f
 static void add_other_columns(struct collecting *c, const struct stored_list *list)
 {
     const char *party = c->search->party;
-    json_t *rows =
+    json_auto_t *rows =
         list->has_file ? file_rows_of(list->path, c->law.name, list->header, party) : json_array();
     c->files.incomplete |= rows == NULL;
     for (size_t i = 0; i < json_array_size(rows); i++) {
         add_of_list(c->files.file_rows, list, json_pack("{sO}", "cells", json_array_get(rows, i)));
     }
-    json_decref(rows);
 
-    json_t *edits = index_edit_of(list->index, party);
+    json_auto_t *edits = index_edit_of(list->index, party);
     const json_t *meters = json_object_get(edits, "meters");
     for (size_t i = 0; i < json_array_size(meters); i++) {
         add_of_list(c->files.meter_edits, list, json_incref(json_array_get(meters, i)));
     }
-    json_decref(edits);
 }
 
 static void add_identity(struct collecting *c, const struct stored_list *list,
                          struct index_versions versions)
 {
     struct bank_identity *identity = c->search->identity;
-    json_t *parties = json_pack("[s]", c->search->party);
+    json_auto_t *parties = json_pack("[s]", c->search->party);
     bank_identity_add(identity, versions);
     for (void *at = json_object_iter(identity->accounts); at != NULL;
          at = json_object_iter_next(identity->accounts, at)) {
         bank_identity_check_shared(identity, list->index, json_object_iter_key(at), parties);
     }
-    json_decref(parties);
 }
 
 static err add_list(struct collecting *c, struct stored_list *list)
@@ -105,18 +103,15 @@ static err add_list(struct collecting *c, struct stored_list *list)
 static void add_content(struct collecting *c, json_t *document)
 {
     const char *path = json_get_text_or_null(document, "path");
-    struct buf content;
-    buf_init(&content, CONTENT_BYTES_MAX);
+    SCOPED(buf) content = buf_empty(CONTENT_BYTES_MAX);
     if (failed(keyfile_read_public(path, &content, &c->session->why)) || content.size > c->room) {
         c->files.incomplete = true;
     } else {
-        char *text = mem_new(base64_length(content.size) + 1, 1);
+        SCOPED_FREE char *text = mem_new(base64_length(content.size) + 1, 1);
         base64_encode(buf_bytes(&content), text);
         json_set_text(document, "content", text);
         c->room -= content.size;
-        free(text);
     }
-    buf_done(&content);
 }
 
 static void add_document(struct collecting *c, json_t *document)
@@ -133,7 +128,7 @@ static void add_document(struct collecting *c, json_t *document)
 
 static err add_documents(struct collecting *c)
 {
-    json_t *documents = NULL;
+    json_auto_t *documents = NULL;
     const err e = archive_documents_of(&c->folder, c->search->party, &documents, &c->session->why);
     JSON_EACH (document, documents) {
         const struct bytes kind = session_text(json_get_text_or_null(document, "kind"));
@@ -141,13 +136,12 @@ static err add_documents(struct collecting *c)
             add_document(c, document);
         }
     }
-    json_decref(documents);
     return e;
 }
 
 static err add_lists_and_documents(struct collecting *c)
 {
-    json_t *owners = stored_list_owners(&c->folder);
+    json_auto_t *owners = stored_list_owners(&c->folder);
     for (size_t i = 0; i < json_array_size(owners); i++) {
         const char *owner = json_string_value(json_array_get(owners, i));
         struct stored_list list = {.law = &c->law,
@@ -158,7 +152,6 @@ static err add_lists_and_documents(struct collecting *c)
         c->files.incomplete |= failed(add_list(c, &list));
         stored_list_close(&list);
     }
-    json_decref(owners);
     return add_documents(c);
 }
 
@@ -196,8 +189,8 @@ struct personal_files personal_files_collect(struct session *s,
                                      .documents = json_array(),
                                      .bank_entries = json_array(),
                                      .doubtful_entries = json_array()}};
-    json_t *folders = folder_contracts(search->directory, &s->profile);
-    json_t *contracts = json_array();
+    json_auto_t *folders = folder_contracts(search->directory, &s->profile);
+    json_auto_t *contracts = json_array();
     for (void *at = json_object_iter(folders); at != NULL;
          at = json_object_iter_next(folders, at)) {
         bool exists = false;
@@ -212,8 +205,6 @@ struct personal_files personal_files_collect(struct session *s,
         c.files.incomplete |=
             failed(add_bank_entries(&c, json_string_value(json_array_get(contracts, i))));
     }
-    json_decref(contracts);
-    json_decref(folders);
     return c.files;
 }
 

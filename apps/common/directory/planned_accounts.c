@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/require.h"
+#include "base/scoped.h"
 #include "input/json_access.h"
 
 static void forget_in_plan(json_t *plan, const json_t *parties)
@@ -32,10 +33,9 @@ err planned_accounts_forget(struct folder *folder, const json_t *parties, struct
     for (void *at = json_object_iter(plans); at != NULL; at = json_object_iter_next(plans, at)) {
         forget_in_plan(json_object_iter_value(at), parties);
     }
-    char *text = json_dumps(plans, JSON_COMPACT);
+    SCOPED_FREE char *text = json_dumps(plans, JSON_COMPACT);
     require(text != NULL);
     const err e = folder_put(folder, PLANNED_ACCOUNTS_FILE, bytes_text(text), reterr);
-    free(text);
     json_decref(plans);
     return e;
 }

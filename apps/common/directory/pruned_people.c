@@ -6,6 +6,7 @@
 #include "base/hex.h"
 #include "base/limits.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "crypto/sha256.h"
 #include "input/json_access.h"
 
@@ -28,10 +29,9 @@ err pruned_people_load(const struct folder *folder, json_t **ret, struct errtext
         *ret = json_object();
         return err_ok();
     }
-    json_t *file = json_load_file(path, 0, NULL);
+    json_auto_t *file = json_load_file(path, 0, NULL);
     const bool is_known = json_get_int(file, "version") == FORMAT_VERSION;
     *ret = json_incref(json_object_get(file, "people"));
-    json_decref(file);
     return is_known && json_is_object(*ret)
                ? err_ok()
                : err_fail(reterr, ERR_CORRUPT, "%s is unreadable or damaged; restore or delete it",
@@ -78,16 +78,13 @@ static bool update(json_t *people, const struct pruned_people *pruned)
 err pruned_people_record(struct folder *folder, const struct pruned_people *pruned,
                          struct errtext *reterr)
 {
-    json_t *people = NULL;
+    json_auto_t *people = NULL;
     err e = pruned_people_load(folder, &people, reterr);
     if (!failed(e) && update(people, pruned)) {
-        json_t *file = json_pack("{si sO}", "version", FORMAT_VERSION, "people", people);
-        char *text = json_dumps(file, JSON_COMPACT | JSON_SORT_KEYS);
+        json_auto_t *file = json_pack("{si sO}", "version", FORMAT_VERSION, "people", people);
+        SCOPED_FREE char *text = json_dumps(file, JSON_COMPACT | JSON_SORT_KEYS);
         require(text != NULL);
         e = folder_put(folder, PRUNED_PEOPLE_FILE, bytes_text(text), reterr);
-        free(text);
-        json_decref(file);
     }
-    json_decref(people);
     return e;
 }

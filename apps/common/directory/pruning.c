@@ -56,10 +56,9 @@ static bool is_shown_to_named(const struct pruning *p, const struct index_row *r
     if (row == NULL) {
         return false;
     }
-    json_t *readers = json_object();
+    json_auto_t *readers = json_object();
     add_readers(p, row, readers);
     const bool is_shown = has_any(readers, p->texts);
-    json_decref(readers);
     return is_shown;
 }
 
@@ -86,7 +85,7 @@ static void on_person(void *context, const char *party)
 /* Takes those with a balance out of the array, and appends them to `others` unless it is NULL. */
 static err spare_balances(const struct law *law, json_t *people, json_t *others)
 {
-    json_t *balances = json_object();
+    json_auto_t *balances = json_object();
     const err e = open_amounts_find_balances(law, people, balances);
     for (size_t i = json_array_size(people); i-- > 0;) {
         if (json_object_get(balances, text_at(people, i)) != NULL) {
@@ -94,7 +93,6 @@ static err spare_balances(const struct law *law, json_t *people, json_t *others)
             json_array_remove(people, i);
         }
     }
-    json_decref(balances);
     return e;
 }
 
@@ -204,7 +202,7 @@ static json_t *find_circle(const struct pruning *p, const char *party)
 {
     struct list_index *index = p->list.stored.index;
     const struct index_versions versions = index_versions(index, party);
-    json_t *readers = json_object();
+    json_auto_t *readers = json_object();
     json_t *circle = json_pack("{sb}", party, true);
     for (size_t i = 0; i < versions.count; i++) {
         add_readers(p, &versions.rows[i], readers);
@@ -215,7 +213,6 @@ static json_t *find_circle(const struct pruning *p, const char *party)
             json_object_set_new(circle, json_object_iter_key(at), json_true());
         }
     }
-    json_decref(readers);
     return circle;
 }
 
@@ -241,7 +238,7 @@ static err find_concerned(struct pruning *p, const struct concerned *c)
 static err ask_register(struct hold_register *holds, const char *archivist,
                         const struct concerned *c)
 {
-    json_t *released = json_object();
+    json_auto_t *released = json_object();
     const err e = hold_register_release(holds, archivist, c->people, released);
     for (void *at = json_object_iter(c->people); at != NULL;
          at = json_object_iter_next(c->people, at)) {
@@ -249,7 +246,6 @@ static err ask_register(struct hold_register *holds, const char *archivist,
             json_object_set_new(c->held, json_object_iter_key(at), json_true());
         }
     }
-    json_decref(released);
     return e;
 }
 
@@ -327,8 +323,8 @@ static const char *key_at(const json_t *documents, size_t index)
 /* A bank file names all its payees, and stays whole as long as one of them needs it. */
 static err find_still_named(struct pruning *p)
 {
-    json_t *going = json_object();
-    json_t *named = json_object();
+    json_auto_t *going = json_object();
+    json_auto_t *named = json_object();
     err e = err_ok();
     for (size_t i = 0; i < json_array_size(p->documents); i++) {
         json_object_set_new(going, key_at(p->documents, i), json_true());
@@ -344,8 +340,6 @@ static err find_still_named(struct pruning *p)
             json_array_append(p->named, json_array_get(p->people, i));
         }
     }
-    json_decref(going);
-    json_decref(named);
     return failed(e) ? e : stored_list_status(&p->list.stored);
 }
 
@@ -403,32 +397,28 @@ static err send_items(struct pruning *p, const char *action, json_t *fixed, cons
 
 static err unseal(struct pruning *p, const char *issuer)
 {
-    json_t *keys = json_array();
+    json_auto_t *keys = json_array();
     JSON_EACH (document, p->documents) {
         if (json_get_bool(document, "sealed")) {
             json_array_append(keys, json_object_get(document, "key"));
         }
     }
-    const err e = send_items(
-        p, "unseal", json_pack("{ss ss}", "list_of", p->request.law->name, "issuer", issuer),
-        "numbers", keys, SEALS_PER_EVENT);
-    json_decref(keys);
-    return e;
+    return send_items(p, "unseal",
+                      json_pack("{ss ss}", "list_of", p->request.law->name, "issuer", issuer),
+                      "numbers", keys, SEALS_PER_EVENT);
 }
 
 /* An erased person gets no erasure mark, which would name her for another period. */
 static err remove_entries(struct pruning *p)
 {
-    json_t *parties = json_copy(p->marks);
+    json_auto_t *parties = json_copy(p->marks);
     for (size_t i = 0; i < json_array_size(p->people); i++) {
         if (registry_entries_listed(&p->list.entries, text_at(p->people, i)) != NULL) {
             json_array_append(parties, json_array_get(p->people, i));
         }
     }
-    const err e = send_items(p, "forget", json_pack("{ss}", "list_of", p->request.law->name),
-                             "people", parties, REGISTRY_ITEMS_MAX);
-    json_decref(parties);
-    return e;
+    return send_items(p, "forget", json_pack("{ss}", "list_of", p->request.law->name), "people",
+                      parties, REGISTRY_ITEMS_MAX);
 }
 
 static err update_ledger(struct pruning *p)

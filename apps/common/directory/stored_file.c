@@ -47,17 +47,15 @@ static json_t *edits_beside(const char *path, struct findings *f)
 void stored_file_read_people(const char *path, const char *contract, struct people *ret,
                              struct findings *f)
 {
-    json_t *edits = edits_beside(path, f);
+    json_auto_t *edits = edits_beside(path, f);
     people_read(path, contract, ret, f);
     list_edits_apply(edits, ret, NULL);
-    json_decref(edits);
 }
 
 struct people_table *stored_file_read_table(const char *path, const char *contract,
                                             struct findings *f)
 {
-    json_t *edits = edits_beside(path, f);
+    json_auto_t *edits = edits_beside(path, f);
     struct people_table *table = edits == NULL ? NULL : edited_table_read(path, contract, edits, f);
-    json_decref(edits);
     return table;
 }

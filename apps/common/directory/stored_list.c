@@ -171,10 +171,9 @@ void stored_list_parse(const struct stored_list *list, const char *path, struct 
                        struct findings *f)
 {
     const bool has_edits = list->has_changes || index_has_edits(list->index);
-    json_t *edits = has_edits ? stored_file_edits(list->index, f) : NULL;
+    json_auto_t *edits = has_edits ? stored_file_edits(list->index, f) : NULL;
     people_read(path, list->law->name, ret, f);
     list_edits_apply(edits, ret, NULL);
-    json_decref(edits);
     people_bind_roles(ret, list->header);
 }
 
@@ -192,9 +191,8 @@ static err refuse_faults(const struct stored_list *list, struct findings *f)
 err stored_list_table(const struct stored_list *list, struct people_table **ret)
 {
     struct findings findings = {0};
-    json_t *edits = stored_file_edits(list->index, &findings);
+    json_auto_t *edits = stored_file_edits(list->index, &findings);
     *ret = edited_table_read(list->path, list->law->name, edits, &findings);
-    json_decref(edits);
     return refuse_faults(list, &findings);
 }
 

@@ -4,6 +4,7 @@
 #include "apps/common/dues/dues_run.h"
 #include "base/limits.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "clients/core/rows.h"
 #include "clients/core/state_cache.h"
 #include "input/json_access.h"
@@ -24,14 +25,13 @@ static err take_trial(struct bank_tables *b, const struct rules_out *out, struct
         ret->ordered += item.cents;
     }
     for (const struct rules_emit *emit = out->emits; emit < out->emits + out->emit_count; emit++) {
-        json_t *fields = json_loadb((const char *)emit->json.data, emit->json.size, 0, NULL);
+        json_auto_t *fields = json_loadb((const char *)emit->json.data, emit->json.size, 0, NULL);
         const char *why = json_get_text_or_null(fields, "why");
         int64_t cents = 0;
         if (bytes_equal(emit->name, bytes_text("order_waits")) && why != NULL &&
             bank_tables_cents(json_object_get(fields, "amount"), &cents)) {
             *(strcmp(why, "minimum") == 0 ? &ret->too_small : &ret->withheld) += cents;
         }
-        json_decref(fields);
     }
     return err_ok();
 }
@@ -48,19 +48,15 @@ static err try_order(struct dues *d, const char *party, bool collects, struct tr
         state_cache_use_visible(d->mirror, d->request.only != NULL ? 1 : PAGE_SIZE_MAX,
                                 b->settings.local);
     }
-    json_t *args = json_pack("{s:s,s:s,s:s,s:[s]}", "batch", BANK_TRIAL_BATCH, "way",
-                             collects ? "collect" : "pay", "due",
-                             bank_tables_day(b, d->request.today), "whom", party);
+    json_auto_t *args = json_pack("{s:s,s:s,s:s,s:[s]}", "batch", BANK_TRIAL_BATCH, "way",
+                                  collects ? "collect" : "pay", "due",
+                                  bank_tables_day(b, d->request.today), "whom", party);
     struct law_event typed;
     struct rules_out out = {0};
-    struct arena scratch;
-    arena_init(&scratch, RULES_APPLY_ARENA_MAX);
-    err e = bank_tables_type(b, "bank_order", args, &typed);
-    e = failed(e) ? e : state_cache_try(d->mirror, &b->law, &typed, &scratch, &out);
-    e = failed(e) ? e : take_trial(b, &out, &scratch, ret);
-    arena_done(&scratch);
-    json_decref(args);
-    return e;
+    SCOPED(arena) scratch = arena_empty(RULES_APPLY_ARENA_MAX);
+    TRY(bank_tables_type(b, "bank_order", args, &typed));
+    TRY(state_cache_try(d->mirror, &b->law, &typed, &scratch, &out));
+    return take_trial(b, &out, &scratch, ret);
 }
 
 /* ---- her balance ---- */

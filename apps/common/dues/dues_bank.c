@@ -15,10 +15,9 @@ static err open_related(struct dues *d)
     if (!d->request.archive->as_issuer || b->folder.in_job || b->folder.path[0] == '\0') {
         return err_ok();
     }
-    json_t *names = json_array();
+    json_auto_t *names = json_array();
     const err e = bank_related_find(b, true, names);
     d->related = failed(e) ? NULL : bank_related_open(b, names);
-    json_decref(names);
     return e;
 }
 

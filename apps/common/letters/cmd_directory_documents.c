@@ -7,6 +7,7 @@
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_in_force.h"
 #include "apps/common/letters/document_output.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
 
@@ -25,9 +26,8 @@ static const struct option OPTIONS[] = {
 static err save_files(struct archive *archive, const json_t *documents, const char *folder,
                       struct errtext *reterr)
 {
-    struct buf content;
+    SCOPED(buf) content = buf_empty(FILE_BYTES_MAX);
     TRY(output_make_folder(folder, reterr));
-    buf_init(&content, FILE_BYTES_MAX);
     err e = err_ok();
     for (size_t i = 0; i < json_array_size(documents) && !failed(e); i++) {
         const json_t *document = json_array_get(documents, i);
@@ -39,7 +39,6 @@ static err save_files(struct archive *archive, const json_t *documents, const ch
         e = failed(e) ? e : output_keep_previous(path, buf_bytes(&content), reterr);
         e = failed(e) ? e : output_save(path, &content, NULL, reterr);
     }
-    buf_done(&content);
     return e;
 }
 

@@ -7,6 +7,7 @@
 #include "apps/common/directory/folder.h"
 #include "apps/common/letters/stored_letterhead.h"
 #include "apps/formats/document/mail.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 
 enum { BYTES_MAX = 1 << 24 };
@@ -45,18 +46,16 @@ static int run(const struct given *g)
     const char *own = g->argument_count > 0 ? g->arguments[0] : NULL;
     struct letterhead l;
     struct errtext why;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(BYTES_MAX);
     if (own != NULL && access(own, F_OK) != 0) {
         return complain(EXIT_USAGE, "there is no folder %s; omit it for the institution's", own);
     }
-    arena_init(&a, BYTES_MAX);
     const err e = letterhead_read(g, own, &a, &l, &why);
     if (g->json) {
         print_json(&l, failed(e) ? why.text : NULL, &a);
     } else {
         print_text(&l, &a);
     }
-    arena_done(&a);
     return failed(e) ? complain(EXIT_REFUSED, "%s", why.text) : EXIT_DONE;
 }
 

@@ -9,6 +9,7 @@
 #include "apps/common/letters/document_output.h"
 #include "apps/common/letters/overtaken.h"
 #include "apps/formats/document/pdf.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
 
@@ -188,14 +189,12 @@ const struct command LETTER_LIST_WAITING = {
 static err read_files(struct archive *a, const struct given *g, struct arena *arena,
                       struct bytes *files)
 {
-    struct buf content;
+    SCOPED(buf) content = buf_empty(PDF_BYTES_MAX);
     err e = err_ok();
-    buf_init(&content, PDF_BYTES_MAX);
     for (size_t i = 0; i < document_count(g) && !failed(e); i++) {
         e = sent_read_letter(a, documents_of(g)[i], &content);
         files[i] = arena_copy(arena, buf_bytes(&content));
     }
-    buf_done(&content);
     return e;
 }
 
@@ -206,7 +205,7 @@ static void warn_of_outdated(struct directory_command *c, struct archive *a)
         return;
     }
     json_t *letters = json_array();
-    json_t *report = json_pack("{so}", "letters", letters);
+    json_auto_t *report = json_pack("{so}", "letters", letters);
     for (size_t i = 0; i < document_count(c->given); i++) {
         json_array_append_new(letters, json_pack("{ss}", "document", documents_of(c->given)[i]));
     }
@@ -227,7 +226,6 @@ static void warn_of_outdated(struct directory_command *c, struct archive *a)
                      change_text(json_get_text_or_null(one, "change")));
         }
     }
-    json_decref(report);
 }
 
 static err print_letters(struct directory_command *c, struct archive *a)
@@ -236,18 +234,13 @@ static err print_letters(struct directory_command *c, struct archive *a)
     const char *path = given_value(c->given, "pdf");
     struct errtext *why = &c->session.why;
     const struct pdf_writer *writer = NULL;
-    struct arena arena;
-    struct buf joined;
+    SCOPED(arena) arena = arena_empty(PDF_BYTES_MAX);
+    SCOPED(buf) joined = buf_empty(PDF_BYTES_MAX);
     TRY(pdf_load(&writer, why));
-    arena_init(&arena, PDF_BYTES_MAX);
-    buf_init(&joined, PDF_BYTES_MAX);
     struct bytes *files = arena_new(&arena, count, sizeof *files);
-    err e = read_files(a, c->given, &arena, files);
-    e = failed(e) ? e : writer->join(files, count, &joined, why);
-    e = failed(e) ? e : output_save(path, &joined, NULL, why);
-    buf_done(&joined);
-    arena_done(&arena);
-    TRY(e);
+    TRY(read_files(a, c->given, &arena, files));
+    TRY(writer->join(files, count, &joined, why));
+    TRY(output_save(path, &joined, NULL, why));
     warn_of_outdated(c, a);
     if (c->given->json) {
         show_json_line(json_pack("{sI}", "letters", (json_int_t)count));

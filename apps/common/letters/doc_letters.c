@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "apps/common/letters/doc_tables.h"
+#include "base/scoped.h"
 #include "rules/model/civil.h"
 #include "rules/model/num.h"
 
@@ -248,10 +249,8 @@ static err write_all(struct writer *w, struct arena *a)
 err doc_letters_write(struct letters *l)
 {
     struct writer w = {.letters = l};
-    struct arena arena;
-    arena_init(&arena, ARENA_MAX);
+    SCOPED(arena) arena = arena_empty(ARENA_MAX);
     const err e = write_all(&w, &arena);
     labels_done(&w.labels);
-    arena_done(&arena);
     return e;
 }

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "clients/core/rows.h"
 #include "rules/model/compile.h"
 #include "rules/model/program.h"
@@ -302,7 +303,7 @@ static bool is_letter(struct table_row *row)
 static struct doc_head *head_of(const struct reader *r, struct table_row *row)
 {
     struct doc_head *head = arena_new(r->arena, 1, sizeof *head);
-    char *fields = json_dumps(row->fields, JSON_COMPACT);
+    SCOPED_FREE char *fields = json_dumps(row->fields, JSON_COMPACT);
     *head = (struct doc_head){.number = text_if(r, row, "number"),
                               .who = text_if(r, row, "who"),
                               .kind = text_if(r, row, "kind"),
@@ -317,7 +318,6 @@ static struct doc_head *head_of(const struct reader *r, struct table_row *row)
                               .paid = money_if(row, "paid"),
                               .has_net = field_has(row, "net"),
                               .fields = arena_text(r->arena, bytes_text(fields))};
-    free(fields);
     return head;
 }
 

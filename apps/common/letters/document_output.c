@@ -19,6 +19,7 @@
 #include "base/map.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/command.h"
 #include "crypto/keyfile.h"
 #include "input/plain_text.h"
@@ -130,14 +131,12 @@ static bool has_other_content(const char *path, struct bytes content)
 {
     struct stat status;
     struct errtext ignored;
-    struct buf old;
+    SCOPED(buf) old = buf_empty(CONTENT_BYTES_MAX);
     if (lstat(path, &status) != 0 || !S_ISREG(status.st_mode) || status.st_size == 0) {
         return false;
     }
-    buf_init(&old, CONTENT_BYTES_MAX);
     const bool differs =
         failed(keyfile_read_public(path, &old, &ignored)) || !bytes_equal(buf_bytes(&old), content);
-    buf_done(&old);
     return differs;
 }
 

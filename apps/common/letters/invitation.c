@@ -5,6 +5,7 @@
 #include "apps/common/letters/letters.h"
 #include "apps/common/people/contacts.h"
 #include "apps/formats/list/list.h"
+#include "base/scoped.h"
 #include "rules/model/civil.h"
 
 enum { LETTER_BYTES_MAX = 1 << 30, SECONDS_PER_DAY = 86400 };
@@ -78,14 +79,11 @@ void invitation_begin(const struct invitation_letters *l, const struct invitatio
 
 err invitation_write(const struct invitation_letters *l, const struct invitation_code *code)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(LETTER_BYTES_MAX);
     struct document d;
-    arena_init(&a, LETTER_BYTES_MAX);
     invitation_begin(l, code, &a, &d);
     compose(&d, code);
-    const err e = output_add(l->output, &d, output_stem(&a, code->party));
-    arena_done(&a);
-    return e;
+    return output_add(l->output, &d, output_stem(&a, code->party));
 }
 
 /* ---- from a file ---- */
@@ -121,9 +119,8 @@ static bool is_consistent(const struct invitation_code *c, struct arena *a)
 err invitation_write_file(const struct invitation_letters *l, const char *path, struct findings *f)
 {
     struct list list;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(LETTER_BYTES_MAX);
     err e = err_ok();
-    arena_init(&a, LETTER_BYTES_MAX);
     if (list_read(path, f, &list) && !list_find_header(&list, score_header, NULL)) {
         find_fault(f, &(struct place){.file = path}, bytes_of(NULL, 0),
                    "expected the columns party, code and address");
@@ -144,7 +141,6 @@ err invitation_write_file(const struct invitation_letters *l, const char *path, 
         const struct invitation_code code = read_row(&list, i, &a);
         e = option_selects(&l->to, code.party) ? invitation_write(l, &code) : e;
     }
-    arena_done(&a);
     list_done(&list);
     return e;
 }

@@ -2,6 +2,7 @@
 
 #include "base/hex.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
 #include "cli/governance/govern.h"
 #include "crypto/random.h"
@@ -82,7 +83,7 @@ static struct event key_event(struct session *s, const char *action, const char 
 static err change_keys(struct session *s, const struct invitation *v, size_t ended, bool adds,
                        struct submit_reply **ret)
 {
-    struct signers signers = {.count = 0};
+    SCOPED(signers) signers = {.count = 0};
     err e = signers_add_party(&signers, &s->profile, v->officer, &s->why);
     for (size_t i = 0; i < ended + adds && !failed(e); i++) {
         const struct event event =
@@ -96,7 +97,6 @@ static err change_keys(struct session *s, const struct invitation *v, size_t end
             break;
         }
     }
-    signers_done(&signers);
     return e;
 }
 

@@ -104,7 +104,7 @@ static err add_roles(struct law *law, json_t *parties)
 
 err invitation_scope_roles(struct session *s, json_t *parties)
 {
-    json_t *contracts = json_array();
+    json_auto_t *contracts = json_array();
     err e = law_list_names(s, contracts);
     for (size_t i = 0; i < json_array_size(contracts) && !failed(e); i++) {
         struct law law;
@@ -114,6 +114,5 @@ err invitation_scope_roles(struct session *s, json_t *parties)
             law_done(&law);
         }
     }
-    json_decref(contracts);
     return e;
 }

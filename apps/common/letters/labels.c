@@ -1,5 +1,6 @@
 #include "apps/common/letters/labels.h"
 
+#include "base/scoped.h"
 #include "cli/template/modules.h"
 #include "crypto/keyfile.h"
 #include "input/json_access.h"
@@ -77,12 +78,11 @@ static err parse(const char *path, struct bytes text, const struct rules_program
         return err_fail(reterr, ERR_INVALID, "%s: line %d: %s", path, error.line, error.text);
     }
     const bool is_foreign = json_is_object(file) && rank_of(file, program) == 0;
-    json_t *files = json_is_array(file) ? file : json_pack("[o]", file);
+    json_auto_t *files = json_is_array(file) ? file : json_pack("[o]", file);
     if (ret->by_key == NULL) {
         *ret = (struct labels){json_object(), json_object()};
     }
     merge_matching(files, program, ret);
-    json_decref(files);
     return is_foreign
                ? err_fail(reterr, ERR_INVALID, "%s: its `match` does not fit this contract", path)
                : err_ok();
@@ -95,12 +95,9 @@ err labels_read(const char *path, const struct rules_program *program, struct la
     if (path == NULL) {
         return err_ok();
     }
-    struct buf text;
-    buf_init(&text, FILE_BYTES_MAX);
-    err e = keyfile_read_public(path, &text, reterr);
-    e = failed(e) ? e : parse(path, buf_bytes(&text), program, ret, reterr);
-    buf_done(&text);
-    return e;
+    SCOPED(buf) text = buf_empty(FILE_BYTES_MAX);
+    TRY(keyfile_read_public(path, &text, reterr));
+    return parse(path, buf_bytes(&text), program, ret, reterr);
 }
 
 err labels_read_with_delivered(const char *path, const struct rules_program *program,

@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/progress.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/command.h"
 
 enum {
@@ -75,7 +76,7 @@ static bool needs_own_file(const struct letter_queue *q, const struct queued_let
 static err start_workers(struct letter_queue *q, size_t printed)
 {
     struct errtext *why = q->options.why;
-    struct render_task *tasks = mem_new(q->count, sizeof *tasks);
+    SCOPED_FREE struct render_task *tasks = mem_new(q->count, sizeof *tasks);
     size_t count = 0;
     for (size_t first = 0; first < printed; first += OUTPUT_VOLUME_MAX) {
         tasks[count++] =
@@ -89,9 +90,8 @@ static err start_workers(struct letter_queue *q, size_t printed)
             tasks[count++] = own_task(&w->letter);
         }
     }
-    e = failed(e) ? e : render_workers_start(tasks, count, q->cores, &q->own_files, why);
-    free(tasks);
-    return e;
+    TRY(e);
+    return render_workers_start(tasks, count, q->cores, &q->own_files, why);
 }
 
 /* Without workers, the archive and the output render a single document themselves. */

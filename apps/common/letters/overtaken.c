@@ -91,7 +91,7 @@ static bool note_document(void *ctx, const char *file)
     const struct archive_request *request = &s->archive->request;
     char key[NAME_MAX + 1];
     struct errtext ignored;
-    json_t *record = NULL;
+    json_auto_t *record = NULL;
     if (archive_key_of_file(file, key) && is_recent(s, key) &&
         !failed(archive_record_load(request->folder, key, &record, &ignored)) &&
         detail(record, "mail", "payment") != NULL && archive_record_is_owned(s->archive, record) &&
@@ -102,7 +102,6 @@ static bool note_document(void *ctx, const char *file)
             json_object_set_nocheck(s->latest, id, record);
         }
     }
-    json_decref(record);
     return true;
 }
 

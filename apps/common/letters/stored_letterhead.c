@@ -5,6 +5,7 @@
 
 #include "apps/common/directory/folder.h"
 #include "apps/formats/document/pdf.h"
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
 #include "clients/core/profile.h"
 #include "crypto/keyfile.h"
@@ -41,9 +42,8 @@ static err read_logo(const char *path, struct arena *a, struct letterhead *l,
                      struct errtext *reterr)
 {
     const struct pdf_writer *writer = NULL;
-    struct buf file;
+    SCOPED(buf) file = buf_empty(LOGO_BYTES_MAX);
     TRY(pdf_load(&writer, reterr));
-    buf_init(&file, LOGO_BYTES_MAX);
     err e = keyfile_read_public(path, &file, reterr);
     if (err_is(e, ERR_LIMIT)) {
         e = err_fail(reterr, ERR_LIMIT, "it is larger than %d MiB", LOGO_BYTES_MAX >> 20);
@@ -52,7 +52,6 @@ static err read_logo(const char *path, struct arena *a, struct letterhead *l,
     } else if (!failed(e)) {
         e = writer->convert_logo(buf_bytes(&file), l->colours.accent, a, &l->logo, reterr);
     }
-    buf_done(&file);
     return failed(e) ? err_wrapf(reterr, e, "the logo %s is left out", path) : e;
 }
 

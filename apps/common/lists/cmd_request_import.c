@@ -6,6 +6,7 @@
 
 #include "apps/common/directory/folder.h"
 #include "apps/common/lists/list_command.h"
+#include "base/scoped.h"
 #include "cli/common/rejected_item.h"
 #include "cli/common/sender.h"
 #include "cli/common/show.h"
@@ -94,11 +95,9 @@ static json_t *rejected_lines(const struct list_import *m)
 static void report_list(const struct list_import *m, bool check)
 {
     if (m->rejected > 2 && !m->session->given->json) {
-        json_t *lines = rejected_lines(m);
-        char *text = json_dumps(lines, 0);
+        json_auto_t *lines = rejected_lines(m);
+        SCOPED_FREE char *text = json_dumps(lines, 0);
         fprintf(stderr, "rejected lines: %.*s\n", (int)strlen(text) - 2, text + 1);
-        free(text);
-        json_decref(lines);
     }
     if (m->session->given->json) {
         show_json_line(json_pack(
@@ -112,9 +111,8 @@ static void report_list(const struct list_import *m, bool check)
     warn_of_groups(m);
     show_plain_output();
     for (size_t i = 0; check && i < m->row_count && i < PREVIEW_ROWS; i++) {
-        char *args = json_dumps(m->rows[i].args, 0);
+        SCOPED_FREE char *args = json_dumps(m->rows[i].args, 0);
         printf("line %llu: %s\n", (unsigned long long)m->rows[i].at.line, args);
-        free(args);
     }
     printf("%zu %s, %zu rejected, %zu already recorded\n", m->row_count - m->there - m->rejected,
            check ? "to submit" : "accepted", m->rejected, m->there);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 
@@ -70,14 +71,13 @@ static void print_skipped(const struct list_import *m)
             continue;
         }
         char time[SHOW_TIME_SIZE];
-        char *args = json_dumps(row->args, 0);
+        SCOPED_FREE char *args = json_dumps(row->args, 0);
         show_time(row->recorded_ns, time);
         const bool dated = !m->by_state && row->recorded_ns != 0;
         const char *undated = m->by_state ? "already admitted" : "submitted in the pruned history";
         complain(EXIT_DONE, "%s:%llu: skipped, %s%s: %s", m->path, (unsigned long long)row->at.line,
                  dated ? "recorded on " : undated, dated ? time : "",
                  strlen(args) <= SHOWN_ARGS_BYTES_MAX ? args : "the event that begins here");
-        free(args);
     }
     if (m->there > 0 && !m->by_state) {
         complain(EXIT_DONE,

@@ -9,6 +9,7 @@
 #include "apps/common/lists/list_import.h"
 #include "base/limits.h"
 #include "base/map.h"
+#include "base/scoped.h"
 #include "cli/common/record_scan.h"
 #include "input/json_access.h"
 
@@ -132,7 +133,7 @@ static void add_lines(struct comparison *c, const struct import_row *row, json_t
     if (!rules_args_to_json(c->program, c->import->event, row->typed.args, &c->text)) {
         return;
     }
-    json_t *args = json_loadb((const char *)buf_bytes(&c->text).data, c->text.size, 0, NULL);
+    json_auto_t *args = json_loadb((const char *)buf_bytes(&c->text).data, c->text.size, 0, NULL);
     for (void *at = json_object_iter(args); at != NULL; at = json_object_iter_next(args, at)) {
         if (json_is_object(json_array_get(json_object_iter_value(at), 0))) {
             name = json_object_iter_key(at);
@@ -148,23 +149,20 @@ static void add_lines(struct comparison *c, const struct import_row *row, json_t
         json_object_update(line, json_array_get(items, i));
         json_array_append_new(lines, line);
     }
-    json_decref(args);
 }
 
 /* Whether the set has the line without that cell, which may be NULL. `adds` puts it there. */
 static bool look_up(json_t *set, json_t *line, const char *cell, bool adds)
 {
-    json_t *rest = json_copy(line);
+    json_auto_t *rest = json_copy(line);
     if (cell != NULL) {
         json_object_del(rest, cell);
     }
-    char *key = json_dumps(rest, JSON_COMPACT | JSON_SORT_KEYS);
+    SCOPED_FREE char *key = json_dumps(rest, JSON_COMPACT | JSON_SORT_KEYS);
     const bool found = key != NULL && json_object_get(set, key) != NULL;
     if (key != NULL && adds) {
         json_object_set_new(set, key, json_true());
     }
-    free(key);
-    json_decref(rest);
     return found;
 }
 
@@ -187,8 +185,8 @@ struct overlap {
 static struct overlap overlap_of(json_t *sought, json_t *among)
 {
     struct overlap o = {0};
-    json_t *equal = json_object();
-    json_t *similar = json_object();
+    json_auto_t *equal = json_object();
+    json_auto_t *similar = json_object();
     for (size_t i = 0; i < json_array_size(among); i++) {
         (void)look_up(equal, json_array_get(among, i), NULL, true);
         (void)look_up_similar(similar, json_array_get(among, i), true);
@@ -199,8 +197,6 @@ static struct overlap overlap_of(json_t *sought, json_t *among)
         o.similar += look_up_similar(similar, line, false);
         o.first_other = o.first_other == NULL && !is_equal ? line : o.first_other;
     }
-    json_decref(equal);
-    json_decref(similar);
     return o;
 }
 
@@ -244,16 +240,14 @@ static bool is_replacement(struct comparison *c, bool keeps_all_lines)
         }
     }
     memcpy(rows + at, c->missing, c->missing_count * sizeof *rows);
-    json_t *alone = json_array();
-    json_t *after = json_array();
+    json_auto_t *alone = json_array();
+    json_auto_t *after = json_array();
     const bool replaces = !failed(list_import_effects(m, rows + at, c->missing_count, alone)) &&
                           !failed(list_import_effects(m, rows, count, after)) &&
                           json_array_size(alone) == c->missing_count &&
                           json_array_size(after) == count &&
                           last_effects_are(alone, c->missing_count, false) &&
                           (keeps_all_lines || last_effects_are(after, c->missing_count, true));
-    json_decref(alone);
-    json_decref(after);
     return replaces;
 }
 
@@ -263,19 +257,18 @@ static void refuse(struct list_import *m, const json_t *lacking)
     while (row->there) {
         row++;
     }
-    char *text = lacking != NULL ? json_dumps(lacking, 0) : NULL;
+    SCOPED_FREE char *text = lacking != NULL ? json_dumps(lacking, 0) : NULL;
     find_fault(&m->findings, &row->at, session_text(text),
                "another version of this list is recorded under the same label, and both would "
                "count. Correct a recorded row with the contract's own correction. Rows that were "
                "missing, and a different list, need a new --batch label");
-    free(text);
 }
 
 static void compare(struct comparison *c)
 {
     struct list_import *m = c->import;
-    json_t *new_lines = json_array();
-    json_t *missing_lines = json_array();
+    json_auto_t *new_lines = json_array();
+    json_auto_t *missing_lines = json_array();
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count; row++) {
         if (!row->there) {
             add_lines(c, row, new_lines);
@@ -290,8 +283,6 @@ static void compare(struct comparison *c)
             refuse(m, lacking);
         }
     }
-    json_decref(new_lines);
-    json_decref(missing_lines);
 }
 
 err list_import_refuse_corrected(struct list_import *m)

@@ -44,7 +44,7 @@ static bool read_people(struct list_import *m, const char *directory, struct peo
 
 static void check_listed(struct list_import *m, const struct people *people, size_t *doubts)
 {
-    json_t *parties = list_import_new_parties(m);
+    json_auto_t *parties = list_import_new_parties(m);
     struct name_list unlisted = {0};
     const char *name;
     json_t *line;
@@ -63,7 +63,6 @@ static void check_listed(struct list_import *m, const struct people *people, siz
                     name_list_text(&unlisted, &m->arena));
     }
     *doubts += unlisted.count;
-    json_decref(parties);
 }
 
 /* ---- payment references ---- */

@@ -5,6 +5,7 @@
 #include "apps/common/lists/list_meters.h"
 #include "apps/formats/list/events.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "clients/core/state_cache.h"
 #include "input/json_access.h"
 
@@ -96,11 +97,10 @@ static err find_event(struct list_import *m, bool members, struct search *s)
 
 static err type_row(struct list_import *m, struct import_row *row)
 {
-    struct arena scratch;
-    char *json = json_dumps(row->args, JSON_COMPACT);
+    SCOPED(arena) scratch = arena_empty(SESSION_ARENA);
+    SCOPED_FREE char *json = json_dumps(row->args, JSON_COMPACT);
     row->typed.action = row->derived ? row->typed.action : m->event;
     row->typed.json = session_text(json);
-    arena_init(&scratch, SESSION_ARENA);
     const err e = state_cache_type_event(m->law, &row->typed, &scratch);
     if (!failed(e) && m->path != NULL) {
         law_warn_thousands(&row->typed, m->path, row->at.line);
@@ -113,8 +113,6 @@ static err type_row(struct list_import *m, struct import_row *row)
         row->typed.args = arena_copy(&m->arena, row->typed.args);
     }
     row->typed.json = bytes_of(NULL, 0);
-    arena_done(&scratch);
-    free(json);
     return e;
 }
 

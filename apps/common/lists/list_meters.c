@@ -37,7 +37,7 @@ err list_meters_use_recorded_names(struct list_import *m)
     if (json_object_get(json_array_get(m->events, 0), "number") == NULL) {
         return err_ok();
     }
-    json_t *names = json_object();
+    json_auto_t *names = json_object();
     const struct rules_program *program = m->law->programs[0];
     const struct table_scan scan = {program, "point", NULL, ROWS_VISIBLE, on_point, names};
     struct rows rows = {.partial = true};
@@ -52,6 +52,5 @@ err list_meters_use_recorded_names(struct list_import *m)
     for (size_t i = 0; i < json_array_size(m->events) && !failed(e); i++) {
         rename_meter(m, json_array_get(m->events, i), names, rows.partial);
     }
-    json_decref(names);
     return e;
 }

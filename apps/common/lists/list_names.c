@@ -133,9 +133,8 @@ err list_import_check_parties(struct list_import *m, json_t *parties)
 
 err list_import_check_names(struct list_import *m)
 {
-    json_t *parties = list_import_new_parties(m);
+    json_auto_t *parties = list_import_new_parties(m);
     err e = list_import_check_parties(m, parties);
-    json_decref(parties);
     if (err_is(e, ERR_UNSUPPORTED)) {
         complain(EXIT_DONE,
                  "warning: %s and cannot check whether these names are in use elsewhere; make "

@@ -8,6 +8,7 @@
 #include "apps/common/lists/list_import.h"
 #include "base/map.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "input/json_access.h"
 
 enum { PUT_TABLE = 2, PUT_KEY = 3 }; /* ["put", line, table, key, row] */
@@ -43,16 +44,14 @@ static err overwrites(struct list_import *m, const struct import_row *earlier,
                       const struct import_row *later, bool *ret)
 {
     struct import_row pair[] = {{.typed = earlier->typed}, {.typed = later->typed}};
-    json_t *together = json_array();
-    json_t *alone = json_array();
+    json_auto_t *together = json_array();
+    json_auto_t *alone = json_array();
     err e = list_import_effects(m, pair, 2, together);
     e = failed(e) ? e : list_import_effects(m, &pair[1], 1, alone);
     const json_t *with = json_array_get(together, 1);
     const json_t *without = json_array_get(alone, 0);
     *ret = !failed(e) && json_is_array(json_array_get(together, 0)) && json_array_size(with) > 0 &&
            (json_equal(with, without) || changes_nothing(without));
-    json_decref(together);
-    json_decref(alone);
     return e;
 }
 
@@ -77,9 +76,9 @@ static err check_row(struct list_import *m, struct map *writers, struct import_r
                     "merge them or make them differ, for example in their text");
         return err_ok();
     }
-    json_t *keys = written_keys(effects);
+    json_auto_t *keys = written_keys(effects);
     const char *table = json_string_value(json_array_get(keys, 0));
-    char *text = table != NULL ? json_dumps(keys, JSON_COMPACT) : NULL;
+    SCOPED_FREE char *text = table != NULL ? json_dumps(keys, JSON_COMPACT) : NULL;
     struct import_row *earlier = text != NULL ? map_put(writers, bytes_text(text), row) : NULL;
     bool found = false;
     const err e = earlier != NULL ? overwrites(m, earlier, row, &found) : err_ok();
@@ -88,16 +87,14 @@ static err check_row(struct list_import *m, struct map *writers, struct import_r
     } else if (found) {
         report(m, row, earlier, table);
     }
-    free(text);
-    json_decref(keys);
     return e;
 }
 
 /* Recorded rows are evaluated last: one that a new row has replaced then writes its value again. */
 static err find_replaced(struct list_import *m)
 {
-    struct import_row *copies = mem_new(m->row_count, sizeof *copies);
-    size_t *original = mem_new(m->row_count, sizeof *original);
+    SCOPED_FREE struct import_row *copies = mem_new(m->row_count, sizeof *copies);
+    SCOPED_FREE size_t *original = mem_new(m->row_count, sizeof *original);
     size_t next_new = 0;
     size_t next_recorded = m->row_count - m->there;
     for (size_t i = 0; i < m->row_count; i++) {
@@ -109,16 +106,13 @@ static err find_replaced(struct list_import *m)
     err e = err_ok();
     map_init(&writers, 0, 0);
     for (size_t next = 0; next < m->row_count && !failed(e);) {
-        json_t *effects = json_array();
+        json_auto_t *effects = json_array();
         e = list_import_effects(m, copies + next, m->row_count - next, effects);
         for (size_t i = 0; i < json_array_size(effects) && !failed(e); i++) {
             e = check_row(m, &writers, &m->rows[original[next++]], json_array_get(effects, i));
         }
-        json_decref(effects);
     }
     map_done(&writers);
-    free(original);
-    free(copies);
     return e;
 }
 

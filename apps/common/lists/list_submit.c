@@ -87,13 +87,12 @@ err list_import_effects(struct list_import *m, struct import_row *rows, size_t c
     for (size_t i = 0; i < r->event_count; i++) {
         const struct simulated *event = &r->events[i];
         if (!event->timer) {
-            json_t *effects =
+            json_auto_t *effects =
                 json_loadb((const char *)event->effects.data, event->effects.size, 0, NULL);
             const bool withheld =
                 effects == NULL || (event->filtered && json_array_size(effects) == 0);
             json_array_append(ret, withheld || event->outcome.end != END_ACCEPTED ? json_null()
                                                                                   : effects);
-            json_decref(effects);
         }
     }
     if (next == 0 || json_array_size(ret) != next) {

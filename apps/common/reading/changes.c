@@ -76,14 +76,13 @@ static size_t code_changes(struct bytes before, struct bytes after, struct arena
 {
     const struct code old = read_code(before, a);
     const struct code new = read_code(after, a);
-    json_t *others = json_copy(new.declarations);
+    json_auto_t *others = json_copy(new.declarations);
     json_object_update(reworked, new.clauses);
     keep_differing(reworked, old.clauses);
     keep_differing(others, old.declarations);
     keep_differing(old.declarations, new.declarations);
     json_object_update(others, old.declarations);
     const size_t count = json_object_size(others);
-    json_decref(others);
     json_decref(old.clauses);
     json_decref(old.declarations);
     json_decref(new.clauses);

@@ -2,6 +2,7 @@
 #include "apps/common/reading/parts.h"
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/template/review.h"
 
@@ -23,10 +24,9 @@ static json_t *facts_json(const struct reading_subject *c, const struct rules_ev
 {
     const struct event *e = program_event(c->program, event->name);
     json_t *facts = json_array();
-    struct buf text;
-    buf_init(&text, CONTRACT_BYTES_MAX);
+    SCOPED(buf) text = buf_empty(CONTRACT_BYTES_MAX);
     (void)rules_args_to_json(c->program, event->name, event->args, &text);
-    json_t *args = show_parsed(buf_bytes(&text));
+    json_auto_t *args = show_parsed(buf_bytes(&text));
     /* A timer's arguments are the contract's own bookkeeping, and a hash tells a reader nothing. */
     for (const struct field *f = e->args; !event->timer && f < e->args + e->arg_count; f++) {
         const json_t *value = json_object_getn(args, (const char *)f->name.data, f->name.size);
@@ -41,8 +41,6 @@ static json_t *facts_json(const struct reading_subject *c, const struct rules_ev
         json_array_append_new(
             facts, json_pack("{s:s,s:s}", "label", argument_label(c, e, f->name), "value", shown));
     }
-    json_decref(args);
-    buf_done(&text);
     return facts;
 }
 
@@ -57,7 +55,7 @@ static json_t *results_json(const struct reading_subject *c, const struct rules_
     }
     for (size_t i = 0; i < result->posting_count;) {
         const struct bytes clause = result->postings[i].clause;
-        json_t *distinct = json_array(); /* one amount often passes through several accounts */
+        json_auto_t *distinct = json_array(); /* one amount often passes through several accounts */
         const char *amounts = "";
         for (; i < result->posting_count && bytes_equal(result->postings[i].clause, clause); i++) {
             const struct rules_posting *p = &result->postings[i];
@@ -72,7 +70,6 @@ static json_t *results_json(const struct reading_subject *c, const struct rules_
             amounts = arena_printf(a, "%s%s%s", amounts, k == 0 ? "" : "; ",
                                    json_string_value(json_array_get(distinct, k)));
         }
-        json_decref(distinct);
         json_array_append_new(
             results, json_string(SAID(c->locale, READING_BOOKED, arena_text(a, clause), amounts)));
     }

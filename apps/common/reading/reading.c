@@ -5,6 +5,7 @@
 #include "apps/common/reading/parts.h"
 #include "apps/common/schedule/schedule.h"
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/template/modules.h"
 #include "cli/template/provenance.h"
@@ -37,17 +38,14 @@ static const char *term_text(const struct reading_subject *c, const struct term 
         first++;
     }
     for (const struct term_value *v = first; v < t->values + t->count; v++) {
-        struct buf canonical;
-        buf_init(&canonical, CONTRACT_BYTES_MAX);
+        SCOPED(buf) canonical = buf_empty(CONTRACT_BYTES_MAX);
         canon_put_value(&canonical, c->program->env.registry, t->type, v->value);
-        json_t *value = show_parsed(buf_bytes(&canonical));
+        json_auto_t *value = show_parsed(buf_bytes(&canonical));
         const char *text = reading_value(c, t->name, t->type, value);
         if (v->from > since) {
             text = SAID(c->locale, SCHEDULE_CHANGE, locale_day(c->locale, v->from), text);
         }
         all = arena_printf(c->locale->arena, "%s%s%s", all, v == first ? "" : "; ", text);
-        json_decref(value);
-        buf_done(&canonical);
     }
     return t->changes != NULL ? SAID(c->locale, READING_INITIALLY, all) : all;
 }
@@ -68,11 +66,10 @@ static json_t *settings_json(const struct reading_subject *c)
 /* The rendered text has one signer where the template has two roles with the same party. */
 static json_t *warnings_json(const struct reading_subject *c)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(TEMPLATE_ARENA_MAX);
     struct provenance origin;
     json_t *warnings = json_array();
     const char *labels = NULL;
-    arena_init(&a, TEMPLATE_ARENA_MAX);
     template_provenance(c->program->facts.text, &a, &origin);
     const char *names = origin.status == PROVENANCE_VERIFIED ? origin.rendered.merged_signers : "";
     while (*names != '\0') {
@@ -84,7 +81,6 @@ static json_t *warnings_json(const struct reading_subject *c)
     if (labels != NULL) {
         reading_add_once(warnings, SAID(c->locale, READING_MERGED, labels));
     }
-    arena_done(&a);
     return warnings;
 }
 
@@ -224,13 +220,13 @@ static void add_table_notes(const struct reading_subject *c, const json_t *table
 /* Also tells each clause that deletes rows when their period starts. */
 static json_t *retention_json(const struct reading_subject *c, json_t *clauses)
 {
-    json_t *schedule = schedule_of_version(c->program, &c->labels, c->locale, c->day);
+    json_auto_t *schedule = schedule_of_version(c->program, &c->labels, c->locale, c->day);
     const json_t *kinds = json_object_get(schedule, "kinds");
     const json_t *tables = json_object_get(schedule, "tables");
     json_t *periods = json_array();
     json_t *notes = json_array();
     json_t *unlimited = json_array();
-    json_t *starts = json_object();
+    json_auto_t *starts = json_object();
     JSON_EACH (kind, kinds) {
         const json_t *years = json_object_get(kind, "years");
         json_array_append_new(
@@ -253,8 +249,6 @@ static json_t *retention_json(const struct reading_subject *c, json_t *clauses)
         json_t *start = json_object_get(starts, json_get_text(clause, "number"));
         json_object_set(clause, "note", start != NULL ? start : json_null());
     }
-    json_decref(starts);
-    json_decref(schedule);
     return json_pack("{s:o,s:o,s:o}", "periods", periods, "notes", notes, "tables", unlimited);
 }
 
@@ -306,13 +300,10 @@ err reading_make(const struct reading_request *request, json_t *reading, struct 
     if (request->earlier == NULL) {
         return err_ok();
     }
-    json_t *before = json_object();
-    const err e = describe(request, request->earlier, before, reterr);
-    if (!failed(e)) {
-        json_object_set_new(reading, "changes",
-                            reading_changes(before, request->earlier->facts.text, reading,
-                                            request->program->facts.text, &request->locale));
-    }
-    json_decref(before);
-    return e;
+    json_auto_t *before = json_object();
+    TRY(describe(request, request->earlier, before, reterr));
+    json_object_set_new(reading, "changes",
+                        reading_changes(before, request->earlier->facts.text, reading,
+                                        request->program->facts.text, &request->locale));
+    return err_ok();
 }

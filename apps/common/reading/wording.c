@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/i18n.h"
 #include "input/json_access.h"
 #include "input/plain_text.h"
@@ -164,8 +165,7 @@ const char *reading_value(const struct reading_subject *c, struct bytes name,
     if (json_is_string(value)) {
         return string_text(c, name, type, json_string_value(value));
     }
-    char *dumped = json_dumps(value, JSON_ENCODE_ANY);
+    SCOPED_FREE char *dumped = json_dumps(value, JSON_ENCODE_ANY);
     const char *text = plain_text(c->locale->arena, dumped == NULL ? "" : dumped);
-    free(dumped);
     return text;
 }

@@ -44,7 +44,7 @@ struct holding {
 static err choose_custodian(struct holding *h)
 {
     const char *named = given_value(h->given, "as");
-    json_t *parties = hold_register_parties(&h->holds, HOLD_CUSTODIAN);
+    json_auto_t *parties = hold_register_parties(&h->holds, HOLD_CUSTODIAN);
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(parties); i++) {
         const char *party = json_string_value(json_array_get(parties, i));
@@ -53,7 +53,6 @@ static err choose_custodian(struct holding *h)
             count++;
         }
     }
-    json_decref(parties);
     if (count > 1) {
         return err_fail(&h->session.why, ERR_INVALID,
                         "this profile has several custodians of %s; choose one with --as PARTY",
@@ -125,10 +124,9 @@ static err search_rows(void *ctx, struct law *law)
     if (h->known || !retention_is_supported(law->programs[0])) {
         return err_ok();
     }
-    json_t *wanted = json_pack("{sb}", h->who, false);
+    json_auto_t *wanted = json_pack("{sb}", h->who, false);
     const err e = counterparties_among(law, wanted);
     h->known = json_get_bool(wanted, h->who);
-    json_decref(wanted);
     return e;
 }
 
@@ -235,12 +233,11 @@ static err place_if_uncovered(void *ctx, struct law *law)
     if (covered) {
         return err_ok();
     }
-    json_t *placers = json_array();
+    json_auto_t *placers = json_array();
     err e = places_own(h) ? hold_find_placers(law, placers) : err_ok();
     const char *placer = choose_placer(h, placers);
     e = failed(e) || placer == NULL ? e : place_own(h, law, placer);
     const bool placed = placer != NULL && !failed(e);
-    json_decref(placers);
     if (err_is(e, ERR_DENIED) ||
         err_is(e, ERR_CONFLICT)) { /* a paused one must not stop the rest */
         complain(EXIT_DONE, "warning: %s", h->session.why.text);

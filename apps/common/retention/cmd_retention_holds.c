@@ -18,10 +18,9 @@ static int run_with_holds(const struct given *g, err (*work)(struct session *s, 
     if (code != EXIT_DONE) {
         return code;
     }
-    json_t *holds = json_array();
+    json_auto_t *holds = json_array();
     err e = hold_list_all(&s, given_value(g, "register"), holds);
     e = failed(e) ? e : work(&s, holds);
-    json_decref(holds);
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }
 
@@ -125,12 +124,11 @@ static err lift_each(struct session *s, const json_t *holds, json_t *lifted)
 
 static err lift(struct session *s, json_t *holds)
 {
-    json_t *lifted = json_array();
+    json_auto_t *lifted = json_array();
     const err e = lift_each(s, holds, lifted);
     if (!failed(e) && s->given->json) {
         show_json_line(json_pack("{ss sO}", "who", s->given->arguments[0], "lifted", lifted));
     }
-    json_decref(lifted);
     return e;
 }
 

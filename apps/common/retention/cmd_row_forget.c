@@ -39,7 +39,8 @@ static err find_signer(struct forgetting *f)
 {
     const struct profile *profile = &f->session.profile;
     const char *named = given_has(f->given, "as") ? given_value(f->given, "as") : profile->party;
-    json_t *parties = named == NULL ? counterparties_of_header(&f->law) : json_pack("[s]", named);
+    json_auto_t *parties =
+        named == NULL ? counterparties_of_header(&f->law) : json_pack("[s]", named);
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(parties); i++) {
         const char *party = json_string_value(json_array_get(parties, i));
@@ -48,7 +49,6 @@ static err find_signer(struct forgetting *f)
             count++;
         }
     }
-    json_decref(parties);
     return count == 1 ? err_ok()
                       : err_fail(&f->session.why, ERR_INVALID, "no signer: give --as PARTY");
 }
@@ -91,8 +91,8 @@ static void print_report(const struct forgetting *f, bool dry_run)
 /* A mistyped name protects nobody. */
 static err warn_of_unmatched_holds(const struct law *law)
 {
-    json_t *held = json_object();
-    json_t *texts = json_object();
+    json_auto_t *held = json_object();
+    json_auto_t *texts = json_object();
     int64_t hidden = 0;
     err e = retention_read_holds(law, held, &hidden);
     if (!failed(e) && json_object_size(held) > 0) {
@@ -107,8 +107,6 @@ static err warn_of_unmatched_holds(const struct law *law)
                      json_object_iter_key(at));
         }
     }
-    json_decref(held);
-    json_decref(texts);
     return e;
 }
 

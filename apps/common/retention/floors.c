@@ -128,7 +128,7 @@ static int32_t consent_of(const struct consents *c, const json_t *party)
 static int32_t sort_deciders(const struct law *law, const struct floor *floor,
                              const struct consents *consents, json_t *own, json_t *missing)
 {
-    json_t *deciders = floors_deciders(law);
+    json_auto_t *deciders = floors_deciders(law);
     int32_t agreed = floor->proposed;
     JSON_EACH (party, deciders) {
         const int32_t consent = consent_of(consents, party);
@@ -139,7 +139,6 @@ static int32_t sort_deciders(const struct law *law, const struct floor *floor,
             agreed = consent < agreed ? consent : agreed;
         }
     }
-    json_decref(deciders);
     return agreed > floor->present ? agreed : floor->present;
 }
 
@@ -199,13 +198,12 @@ err floors_agree(const struct floor_request *request, struct floor *floor, json_
     struct consents consents = {floor->kind, json_object()};
     const struct table_scan scan = {
         request->law->programs[0], "floor_consent", NULL, ROWS_OPTIONAL, on_consent, &consents};
-    json_t *own = json_array();
+    json_auto_t *own = json_array();
     struct rows rows;
     err e = floors_take_consent(request->law)
                 ? rows_for_each(request->law->session, &scan, false, &rows)
                 : err_ok();
     e = failed(e) ? e : agree(request, floor, &consents, own, missing);
-    json_decref(own);
     json_decref(consents.days);
     return e;
 }

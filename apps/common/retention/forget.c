@@ -5,6 +5,7 @@
 #include "apps/common/retention/retention.h"
 #include "base/progress.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/sender.h"
 #include "cli/common/show.h"
 #include "cli/common/submission.h"
@@ -199,10 +200,9 @@ static bool is_recent(const struct pass *p, const struct table_row *row)
 
 static const char *dump(struct pass *p, const json_t *value)
 {
-    char *text = json_dumps(value, JSON_COMPACT);
+    SCOPED_FREE char *text = json_dumps(value, JSON_COMPACT);
     require(text != NULL);
     const char *copy = arena_text(&p->arena, bytes_text(text));
-    free(text);
     return copy;
 }
 
@@ -224,7 +224,7 @@ static const char *obstacle_of(struct pass *p, const struct rules_program *versi
 
 static err add_case(struct pass *p, const json_t *keys)
 {
-    json_t *arguments = json_object();
+    json_auto_t *arguments = json_object();
     for (size_t i = 0; i < json_array_size(keys); i++) {
         json_object_set(arguments, arena_text(&p->arena, p->forgetter.arguments[i]),
                         json_array_get(keys, i));
@@ -233,7 +233,6 @@ static err add_case(struct pass *p, const json_t *keys)
         arena_printf(&p->arena, "%s%s", arena_text(&p->arena, p->table->name), dump(p, keys));
     struct law_event e = {.action = p->forgetter.event->name,
                           .json = bytes_text(dump(p, arguments))};
-    json_decref(arguments);
     const err typed = state_cache_type_event(p->request->law, &e, &p->arena);
     const char *obstacle = e.program == NULL ? NULL : obstacle_of(p, e.program);
     if (obstacle != NULL && !err_is(typed, ERR_TIMEOUT)) {

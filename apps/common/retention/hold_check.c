@@ -5,12 +5,10 @@
 
 static err ask(struct hold_register *r, const char *archivist, const char *who)
 {
-    json_t *people = json_pack("{sb}", who, true);
-    json_t *released = json_object();
+    json_auto_t *people = json_pack("{sb}", who, true);
+    json_auto_t *released = json_object();
     const err e = hold_register_release(r, archivist, people, released);
     const bool is_released = json_object_get(released, who) != NULL;
-    json_decref(people);
-    json_decref(released);
     TRY(e);
     return is_released ? err_ok()
                        : err_fail(&r->law.session->why, ERR_CONFLICT,
@@ -19,21 +17,19 @@ static err ask(struct hold_register *r, const char *archivist, const char *who)
 
 static err check(struct hold_register *r, const char *who)
 {
-    json_t *readable = json_object();
+    json_auto_t *readable = json_object();
     int64_t holds = 0;
     err e = retention_read_holds(&r->law, readable, &holds);
-    json_decref(readable);
     if (failed(e) || holds == 0) {
         return e;
     }
-    json_t *archivists = hold_register_parties(r, HOLD_ARCHIVIST);
+    json_auto_t *archivists = hold_register_parties(r, HOLD_ARCHIVIST);
     e = json_array_size(archivists) > 0
             ? ask(r, json_string_value(json_array_get(archivists, 0)), who)
             : err_fail(&r->law.session->why, ERR_CONFLICT,
                        "%s has legal holds, and only an archivist can ask whether %s is held; run "
                        "this with the key of one",
                        r->name, who);
-    json_decref(archivists);
     return e;
 }
 

@@ -62,7 +62,7 @@ static err list_register(const struct law *law, json_t *holds)
     const struct table_scan placed = {law->programs[0], "hold", NULL, ROWS_VISIBLE, on_hold, &r};
     const struct table_scan asked = {law->programs[0], "inquiry",  NULL,
                                      ROWS_VISIBLE,     on_inquiry, &r};
-    json_t *custodians = hold_role_signers(law, HOLD_CUSTODIAN);
+    json_auto_t *custodians = hold_role_signers(law, HOLD_CUSTODIAN);
     struct rows rows;
     err e = err_ok();
     if (json_array_size(custodians) > 0) {
@@ -73,7 +73,6 @@ static err list_register(const struct law *law, json_t *holds)
          at = json_object_iter_next(r.holds, at)) {
         json_array_append(holds, json_object_iter_value(at));
     }
-    json_decref(custodians);
     json_decref(r.holds);
     return e;
 }
@@ -118,7 +117,7 @@ err hold_list_all(struct session *s, const char *only_register, json_t *holds)
 void hold_warn_of_pruning(struct session *s)
 {
     const struct arena callers = s->arena;
-    json_t *holds = json_array();
+    json_auto_t *holds = json_array();
     arena_init(&s->arena, SESSION_ARENA);
     if (failed(hold_list_all(s, NULL, holds))) {
         complain(EXIT_DONE, "warning: cannot tell whether this profile has legal holds: %s",
@@ -131,5 +130,4 @@ void hold_warn_of_pruning(struct session *s)
     }
     arena_done(&s->arena);
     s->arena = callers;
-    json_decref(holds);
 }

@@ -61,12 +61,11 @@ static err consider(struct session *s, const char *contract, struct hold_registe
 err hold_register_find(struct session *s, const char *named, struct hold_register *ret)
 {
     *ret = (struct hold_register){.found = false};
-    json_t *names = json_array();
+    json_auto_t *names = json_array();
     err e = named != NULL ? consider(s, named, ret) : law_list_names(s, names);
     for (size_t i = 0; i < json_array_size(names) && !failed(e); i++) {
         e = consider(s, json_string_value(json_array_get(names, i)), ret);
     }
-    json_decref(names);
     TRY(e);
     if (ret->name[0] == '\0') {
         return named == NULL ? err_ok()
@@ -156,7 +155,7 @@ struct answer {
 /* ["emit", clause, line, name, {fields}] */
 static void take_effects(struct answer *a, struct bytes text)
 {
-    json_t *effects = json_loadb((const char *)text.data, text.size, 0, NULL);
+    json_auto_t *effects = json_loadb((const char *)text.data, text.size, 0, NULL);
     JSON_EACH (effect, effects) {
         const char *kind = json_string_value(json_array_get(effect, 0));
         const char *name = json_string_value(json_array_get(effect, 3));
@@ -170,7 +169,6 @@ static void take_effects(struct answer *a, struct bytes text)
             json_object_set(a->released, json_string_value(json_array_get(people, k)), json_true());
         }
     }
-    json_decref(effects);
 }
 
 static void on_message(void *ctx, struct bytes message)
@@ -279,8 +277,8 @@ static err copy_hold(struct hold_register *r, struct law *law, const json_t *hol
 
 err hold_register_copy(struct hold_register *r, struct law *law, bool dry_run, size_t *ret_count)
 {
-    json_t *custodians = hold_register_parties(r, HOLD_CUSTODIAN);
-    json_t *holds = json_array();
+    json_auto_t *custodians = hold_register_parties(r, HOLD_CUSTODIAN);
+    json_auto_t *holds = json_array();
     const bool can_share =
         json_array_size(custodians) > 0 && has_event(law_today(law), "share_hold");
     err e = can_share ? hold_list_own(law, holds) : err_ok();
@@ -292,7 +290,5 @@ err hold_register_copy(struct hold_register *r, struct law *law, bool dry_run, s
             *ret_count += !failed(e);
         }
     }
-    json_decref(custodians);
-    json_decref(holds);
     return e;
 }

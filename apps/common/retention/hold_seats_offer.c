@@ -70,18 +70,15 @@ static err offer_seats(struct offer *o, const char *hold_register)
     struct hold_seats_plan plan;
     TRY(template_input_open_named(o->given, s, "holds", NULL, &o->in, &s->why));
     TRY(version_list_fetch(s, &o->in.arena, &deployed));
-    json_t *deciders = floors_deciders_in(o->contract);
-    json_t *owners = list_owners(o->contract, deciders);
-    json_t *warnings = json_array();
+    json_auto_t *deciders = floors_deciders_in(o->contract);
+    json_auto_t *owners = list_owners(o->contract, deciders);
+    json_auto_t *warnings = json_array();
     const err e =
         hold_seats_plan(version_list_find(&deployed, bytes_text(hold_register)),
                         (struct hold_seats_wanted){deciders, owners}, &o->in, warnings, &plan);
     for (size_t i = 0; i < json_array_size(warnings); i++) {
         complain(EXIT_DONE, "warning: %s", json_string_value(json_array_get(warnings, i)));
     }
-    json_decref(warnings);
-    json_decref(owners);
-    json_decref(deciders);
     TRY(e);
     return write_versions(o, plan);
 }

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/limits.h"
 #include "base/require.h"
+#include "base/scoped.h"
 
 static void on_result(void *ctx, const struct rules_event *event, const struct rules_out *out)
 {
@@ -26,17 +27,13 @@ void offline_done(struct offline *o)
 
 bool offline_accepts(struct offline *o, const char *action, json_t *signers, json_t *arguments)
 {
-    json_t *event = json_pack("{ss so ss so}", "event", action, "by", signers, "now", o->now,
-                              "args", arguments);
-    char *line = json_dumps(event, JSON_COMPACT);
+    json_auto_t *event = json_pack("{ss so ss so}", "event", action, "by", signers, "now", o->now,
+                                   "args", arguments);
+    SCOPED_FREE char *line = json_dumps(event, JSON_COMPACT);
     struct errtext why;
-    struct buf results;
+    SCOPED(buf) results = buf_empty(RULES_JSON_BYTES_MAX);
     require(line != NULL);
-    buf_init(&results, RULES_JSON_BYTES_MAX);
     o->accepted = false;
     const err e = rules_run_line(o->run, bytes_text(line), &results, &why);
-    buf_done(&results);
-    free(line);
-    json_decref(event);
     return !failed(e) && o->accepted;
 }

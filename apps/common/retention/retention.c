@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/template/header.h"
 #include "clients/core/rows.h"
 #include "input/json_access.h"
@@ -51,14 +52,12 @@ static int32_t next_version_day(const struct law *law, int32_t after)
 /* Its name, as `proposal new upgrades` takes it. False: it was not made from a template. */
 static bool find_template(const struct law *law, char ret[TEMPLATE_NAME_MAX + 1])
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(TEMPLATE_ARENA_MAX);
     struct template_header header;
-    arena_init(&a, TEMPLATE_ARENA_MAX);
     const bool found =
         template_header_read(rules_program_facts(law->programs[0])->text, &a, &header);
     snprintf(ret, TEMPLATE_NAME_MAX + 1, "%s",
              found && header.delivered ? header.name : "TEMPLATE");
-    arena_done(&a);
     return found;
 }
 
@@ -269,10 +268,9 @@ err retention_read_texts(const struct law *law, struct text_search *search)
 
 err retention_check_not_held(const struct law *law, const char *party)
 {
-    json_t *held = json_object();
+    json_auto_t *held = json_object();
     const err e = retention_is_supported(law->programs[0]) ? read_holds(law, held) : err_ok();
     const bool is_held = json_object_get(held, party) != NULL;
-    json_decref(held);
     TRY(e);
     return is_held ? err_fail(&law->session->why, ERR_CONFLICT, "%s is under a legal hold in %s",
                               party, law->name)
@@ -305,8 +303,8 @@ err retention_require_floor(const struct law *law, int32_t floor, bool of_all_ki
 
 static err check_holds(const struct law *law, const struct law *reader, bool hidden_checked)
 {
-    json_t *here = json_object();
-    json_t *there = json_object();
+    json_auto_t *here = json_object();
+    json_auto_t *there = json_object();
     int64_t hidden = 0;
     err e = read_holds(law, here);
     e = failed(e) ? e : retention_read_holds(reader, there, &hidden);
@@ -320,8 +318,6 @@ static err check_holds(const struct law *law, const struct law *reader, bool hid
                          who, reader->name, law->name, law->name, who);
         }
     }
-    json_decref(here);
-    json_decref(there);
     if (!failed(e) && hidden > 0 && !hidden_checked) {
         return err_fail(
             &law->session->why, ERR_CONFLICT,
@@ -354,7 +350,7 @@ static err check_reader(const struct law *law, const struct law *reader,
 
 err retention_check_readers(const struct law *law, const struct reader_check *check)
 {
-    json_t *names = json_array();
+    json_auto_t *names = json_array();
     err e = law_list_names(law->session, names);
     for (size_t i = 0; i < json_array_size(names) && !failed(e); i++) {
         struct law reader;
@@ -366,6 +362,5 @@ err retention_check_readers(const struct law *law, const struct reader_check *ch
         }
         law_done(&reader);
     }
-    json_decref(names);
     return e;
 }

@@ -7,6 +7,7 @@
 #include "base/mem.h"
 #include "base/progress.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/sender.h"
 #include "cli/common/show.h"
@@ -102,17 +103,14 @@ static json_t *arguments_of(const char *kind, const struct pass *pass, bool rest
 bool sweep_allows(const struct law *law, const char *party, uint64_t now_ns)
 {
     const struct pass count = {.before = CIVIL_DAY_MIN, .governed_from = CIVIL_DAY_MIN};
-    struct swept_table *tables = NULL;
+    SCOPED_FREE struct swept_table *tables = NULL;
     struct offline offline;
-    struct arena names;
-    arena_init(&names, NAMES_ARENA);
+    SCOPED(arena) names = arena_empty(NAMES_ARENA);
     offline_init(&offline, law_today(law), now_ns);
     const bool allows = list_tables(law_today(law), &names, &tables) > 0 &&
                         offline_accepts(&offline, tables[0].action, json_pack("[s]", party),
                                         arguments_of(tables[0].kind, &count, true));
     offline_done(&offline);
-    arena_done(&names);
-    free(tables);
     return allows;
 }
 
@@ -158,9 +156,8 @@ static bool leaves_nothing_due(const struct pass *pass, int32_t before)
 err sweep_read_outcome(const struct law *law, int32_t before, const json_t *tables,
                        struct sweep_outcome *ret)
 {
-    struct swept_table *all = NULL;
-    struct arena names;
-    arena_init(&names, NAMES_ARENA);
+    SCOPED_FREE struct swept_table *all = NULL;
+    SCOPED(arena) names = arena_empty(NAMES_ARENA);
     const size_t count = list_tables(law_today(law), &names, &all);
     err e = err_ok();
     *ret = (struct sweep_outcome){.is_complete = count > 0};
@@ -170,8 +167,6 @@ err sweep_read_outcome(const struct law *law, int32_t before, const json_t *tabl
         ret->is_complete = ret->is_complete && leaves_nothing_due(&pass, before);
         ret->open += json_object_get(tables, all[i].name) != NULL ? pass.open + pass.older : 0;
     }
-    arena_done(&names);
-    free(all);
     return e;
 }
 

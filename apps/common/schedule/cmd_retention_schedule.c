@@ -142,10 +142,9 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    json_t *schedule = json_object();
+    json_auto_t *schedule = json_object();
     arena_init(&arena, SCHEDULE_ARENA_MAX);
     const err e = show_schedule(&s, &locale, schedule);
-    json_decref(schedule);
     arena_done(&arena);
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }

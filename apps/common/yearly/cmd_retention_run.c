@@ -9,6 +9,7 @@
 #include "apps/common/yearly/report.h"
 #include "apps/common/yearly/yearly.h"
 #include "base/clock.h"
+#include "base/scoped.h"
 #include "cli/common/prompt.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
@@ -148,7 +149,7 @@ static err perform(struct run_command *r, bool is_preview)
 
 static err confirm(struct run_command *r)
 {
-    char *answer = NULL;
+    SCOPED_FREE char *answer = NULL;
     if (!r->given->json && isatty(STDIN_FILENO)) {
         struct prompt in;
         prompt_init(&in, stdin, "standard input");
@@ -157,7 +158,6 @@ static err confirm(struct run_command *r)
         prompt_done(&in);
     }
     const bool agrees = answer != NULL && strcmp(answer, "yes") == 0;
-    free(answer);
     return agrees ? err_ok()
                   : err_fail(&r->session.why, ERR_DENIED,
                              "nothing was deleted; confirm on a terminal, or give --yes");

@@ -49,13 +49,12 @@ static err check_hidden_rows(struct yearly *y, const struct yearly_contract *c, 
                     count, p->request.owner, law->name);
         return err_ok();
     }
-    json_t *deciders = floors_deciders(law);
+    json_auto_t *deciders = floors_deciders(law);
     yearly_tell(y, "waits", c,
                 "former people stay (%zu), because old rows are left that %s does not read, and "
                 "that may be theirs. %s can %s",
                 count, p->request.owner, yearly_join(y, deciders),
                 outcome.open > 0 ? "close those cases" : "finish the sweep");
-    json_decref(deciders);
     return err_ok();
 }
 
@@ -126,8 +125,8 @@ static err delete_files(struct yearly *y, const struct yearly_contract *c, struc
 {
     bool has_holds = false;
     TRY(hold_register_has_holds(y->holds, &has_holds)); /* again, since sweeps may take hours */
-    json_t *archivists = hold_register_parties(y->holds, HOLD_ARCHIVIST);
-    json_t *held = holds_step_seen(y);
+    json_auto_t *archivists = hold_register_parties(y->holds, HOLD_ARCHIVIST);
+    json_auto_t *held = holds_step_seen(y);
     const char *archivist = json_string_value(json_array_get(archivists, 0));
     has_holds = has_holds || (y->is_preview && y->register_has_holds);
     *ret_done =
@@ -139,8 +138,6 @@ static err delete_files(struct yearly *y, const struct yearly_contract *c, struc
     } else {
         yearly_tell(y, "waits", c, PRUNING_NO_ARCHIVIST_FORMAT, y->holds->name, p->request.owner);
     }
-    json_decref(held);
-    json_decref(archivists);
     return e;
 }
 
@@ -179,11 +176,10 @@ static err has_old_documents(const struct pruning_request *r, bool *ret)
 {
     const struct archive_request request = {.law = r->law, .folder = r->folder, .issuer = r->owner};
     struct archive archive;
-    json_t *old = NULL;
+    json_auto_t *old = NULL;
     err e = archive_begin(&request, &archive);
     e = failed(e) ? e : archive_list_before(&archive, r->floor, &old);
     *ret = json_array_size(old) > 0;
-    json_decref(old);
     archive_done(&archive);
     return e;
 }
@@ -192,9 +188,8 @@ static err has_old_documents(const struct pruning_request *r, bool *ret)
 static bool has_only_notes(const struct folder *folder)
 {
     char path[PATH_MAX];
-    json_t *owners = stored_list_owners(folder);
+    json_auto_t *owners = stored_list_owners(folder);
     const bool has_list = json_array_size(owners) > 0;
-    json_decref(owners);
     return !has_list && (folder_find(folder, KEPT_ENTRIES_FILE, path) ||
                          folder_find(folder, REJECTIONS_FILE, path));
 }
@@ -263,13 +258,12 @@ err files_step(struct yearly *y, struct yearly_contract *c)
         return err_ok();
     }
     TRY(folder_locate(given_value(y->given, "directory"), y->session, c->is->name, &folder));
-    json_t *owners = hold_header_signers(&c->is->law);
+    json_auto_t *owners = hold_header_signers(&c->is->law);
     err e = err_ok();
     for (size_t i = 0; i < json_array_size(owners) && !failed(e); i++) {
         request.owner = json_string_value(json_array_get(owners, i));
         e = yearly_note_problem(y, c, prune_as(y, c, &request));
     }
-    json_decref(owners);
     folder_close(&folder);
     return e;
 }

@@ -38,13 +38,12 @@ static void wait_for_deciders(struct yearly *y, const struct yearly_contract *c,
                     yearly_join(y, missing), day);
         return;
     }
-    json_t *deciders = floors_deciders(&c->is->law);
+    json_auto_t *deciders = floors_deciders(&c->is->law);
     yearly_tell(y, "waits", c,
                 "%s must sign its floor together. One writes the request with `concordat submit %s "
                 "raise_floor --arg kind=%s --arg before=%s --out FILE`; the others add `concordat "
                 "request sign FILE`, and the last submits it",
                 yearly_join(y, deciders), c->is->name, floor->kind, day);
-    json_decref(deciders);
 }
 
 /* A hold freezes her floor only in the contracts that know of it, so no floor passes one that does

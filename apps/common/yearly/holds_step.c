@@ -19,8 +19,8 @@ static bool can_share(const struct yearly *y, const struct yearly_contract *hold
 /* Her own run would otherwise look finished, while those of all others wait for her. */
 static err check_own_holds_can_be_copied(struct yearly *y, const struct yearly_contract *c)
 {
-    json_t *custodians = hold_register_parties(y->holds, HOLD_CUSTODIAN);
-    json_t *holds = json_array();
+    json_auto_t *custodians = hold_register_parties(y->holds, HOLD_CUSTODIAN);
+    json_auto_t *holds = json_array();
     const bool lacks_role = can_share(y, c) && json_array_size(custodians) == 0;
     const err e = lacks_role ? hold_list_own(&c->is->law, holds) : err_ok();
     for (size_t i = 0; i < json_array_size(holds) && !given_has(y->given, "holds-checked"); i++) {
@@ -31,8 +31,6 @@ static err check_own_holds_can_be_copied(struct yearly *y, const struct yearly_c
                         y->holds->name);
         }
     }
-    json_decref(holds);
-    json_decref(custodians);
     return e;
 }
 
@@ -128,13 +126,12 @@ static void wait_for_sharing(struct yearly *y, const struct yearly_contract *c,
         wait_for_count(y, c, holder);
         return;
     }
-    json_t *deciders = floors_deciders(&holder->is->law);
+    json_auto_t *deciders = floors_deciders(&holder->is->law);
     yearly_tell(y, "waits", c,
                 "%s has legal holds that are not in %s (%lld). Whoever placed them (ask %s) must "
                 "run `concordat retention run`, with the key of a custodian of %s",
                 holder->is->name, y->holds->name, (long long)holder->unshared,
                 yearly_join(y, deciders), y->holds->name);
-    json_decref(deciders);
 }
 
 static void wait_for_check(struct yearly *y, const struct yearly_contract *c,
@@ -144,12 +141,11 @@ static void wait_for_check(struct yearly *y, const struct yearly_contract *c,
         wait_for_count(y, c, holder);
         return;
     }
-    json_t *deciders = floors_deciders(&holder->is->law);
+    json_auto_t *deciders = floors_deciders(&holder->is->law);
     yearly_tell(y, "waits", c,
                 "%s has legal holds that this profile cannot read (%lld). Ask %s whether each is "
                 "placed here too, then give --holds-checked",
                 holder->is->name, (long long)holder->unshared_hidden, yearly_join(y, deciders));
-    json_decref(deciders);
 }
 
 /* A hold that can be shared concerns every contract. Any other was placed in each contract that it
@@ -228,12 +224,11 @@ bool holds_step_allows_files(struct yearly *y, const struct yearly_contract *c)
         wait_for_sharing(y, c, c);
         return false;
     }
-    json_t *deciders = floors_deciders(&c->is->law);
+    json_auto_t *deciders = floors_deciders(&c->is->law);
     yearly_tell(y, "waits", c,
                 "its files stay, because it has legal holds that this profile cannot read (%lld). "
                 "Show %s the result of --dry-run --holds-checked, then give --holds-checked",
                 (long long)c->unshared_hidden, yearly_join(y, deciders));
-    json_decref(deciders);
     return false;
 }
 

@@ -9,6 +9,7 @@
 #include "apps/common/directory/folder.h"
 #include "apps/common/directory/stored_list.h"
 #include "base/progress.h"
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/common/submission.h"
@@ -122,7 +123,7 @@ static err spare_listed(struct closing *c, struct surveyed *is)
     struct folder folder;
     TRY(survey_load(c->y->session, is));
     TRY(folder_locate(given_value(c->y->given, "directory"), c->y->session, is->name, &folder));
-    json_t *owners = stored_list_owners(&folder);
+    json_auto_t *owners = stored_list_owners(&folder);
     err e = err_ok();
     for (size_t i = 0; i < json_array_size(owners) && !failed(e); i++) {
         const char *owner = json_string_value(json_array_get(owners, i));
@@ -133,7 +134,6 @@ static err spare_listed(struct closing *c, struct surveyed *is)
         e = spare_list(c, &list);
         stored_list_close(&list);
     }
-    json_decref(owners);
     folder_close(&folder);
     return e;
 }
@@ -141,13 +141,12 @@ static err spare_listed(struct closing *c, struct surveyed *is)
 static err spare_all_listed(struct closing *c)
 {
     const struct survey *survey = c->y->survey;
-    json_t *folders =
+    json_auto_t *folders =
         folder_contracts(given_value(c->y->given, "directory"), &c->y->session->profile);
     err e = err_ok();
     for (struct surveyed *is = survey->at; is < survey->at + survey->count && !failed(e); is++) {
         e = is_in(folders, is->name) ? spare_listed(c, is) : err_ok();
     }
-    json_decref(folders);
     return e;
 }
 
@@ -156,9 +155,9 @@ static err spare_held(struct closing *c)
     struct yearly *y = c->y;
     bool has_holds = false;
     TRY(hold_register_has_holds(y->holds, &has_holds));
-    json_t *seen = holds_step_seen(y);
-    json_t *archivists = hold_register_parties(y->holds, HOLD_ARCHIVIST);
-    json_t *released = json_object();
+    json_auto_t *seen = holds_step_seen(y);
+    json_auto_t *archivists = hold_register_parties(y->holds, HOLD_ARCHIVIST);
+    json_auto_t *released = json_object();
     const char *archivist = json_string_value(json_array_get(archivists, 0));
     err e = err_ok();
     doubt_if(c, is_in, seen);
@@ -173,9 +172,6 @@ static err spare_held(struct closing *c)
         e = hold_register_release(y->holds, archivist, c->departed, released);
         doubt_if(c, is_not_in, released);
     }
-    json_decref(released);
-    json_decref(archivists);
-    json_decref(seen);
     return e;
 }
 
@@ -236,7 +232,7 @@ static err close_party(struct session *s, const char *party, const struct signer
 static err close_departed(struct closing *c, const char *officer)
 {
     struct session *s = c->y->session;
-    struct signers keys = {0};
+    SCOPED(signers) keys = {0};
     struct progress progress;
     const bool sends = !c->y->is_preview && json_object_size(c->departed) > 0;
     err e = sends ? signers_add_party(&keys, &s->profile, officer, &s->why) : err_ok();
@@ -250,7 +246,6 @@ static err close_departed(struct closing *c, const char *officer)
         progress_show(&progress, json_array_size(c->closed), "");
     }
     progress_end(&progress, json_array_size(c->closed), "");
-    signers_done(&keys);
     return e;
 }
 

@@ -23,12 +23,11 @@ static void wait_for_reader(struct yearly *y, const struct yearly_contract *c,
                     reader->is->name, reader->is->name);
         return;
     }
-    json_t *deciders = floors_deciders(&reader->is->law);
+    json_auto_t *deciders = floors_deciders(&reader->is->law);
     yearly_tell(y, "waits", c,
                 "%s reads it, and must first delete its own cases from before %s. That is for %s, "
                 "with `concordat retention run`",
                 reader->is->name, day, yearly_join(y, deciders));
-    json_decref(deciders);
 }
 
 static err is_reader_ready(const struct yearly *y, const struct yearly_contract *reader,
@@ -269,14 +268,12 @@ err rows_step(struct yearly *y, struct yearly_contract *c)
     if (!is_ready && !y->is_preview) {
         return err_ok();
     }
-    json_t *signers = hold_header_signers(&c->is->law);
+    json_auto_t *signers = hold_header_signers(&c->is->law);
     const bool in_header = json_array_size(signers) > 0;
     if (!in_header) {
         json_array_append_new(signers, json_string(profile_only_party(&y->session->profile)));
     }
-    const err e = delete_rows(y, c, signers, in_header, is_ready);
-    json_decref(signers);
-    return e;
+    return delete_rows(y, c, signers, in_header, is_ready);
 }
 
 /* ---- rows that have waited for those of another contract ----
@@ -320,7 +317,7 @@ static bool has_kept_rows(const json_t *tables)
 static err forget_again(struct yearly *y, const struct yearly_contract *c)
 {
     json_t *tables = json_object_get(c->report, "tables_by_row");
-    json_t *earlier = json_copy(tables);
+    json_auto_t *earlier = json_copy(tables);
     bool is_refused = false;
     json_array_clear(tables);
     const err e = forget_by_row(y, c, json_string_value(c->forgetter), &is_refused);
@@ -329,7 +326,6 @@ static err forget_again(struct yearly *y, const struct yearly_contract *c)
         const json_t *before = json_object_get(json_array_get(earlier, i), "forgotten");
         json_integer_set(count, json_integer_value(count) + json_integer_value(before));
     }
-    json_decref(earlier);
     return e;
 }
 

@@ -47,9 +47,8 @@ static void add_sources(const struct rules_program *program, json_t *reads)
 
 static bool has_role(const struct law *law)
 {
-    json_t *signers = hold_header_signers(law);
+    json_auto_t *signers = hold_header_signers(law);
     const bool has = json_array_size(signers) > 0;
-    json_decref(signers);
     return has;
 }
 

@@ -40,13 +40,12 @@ void yearly_tell(struct yearly *y, const char *list, const struct yearly_contrac
     (void)vsnprintf(words, sizeof words, format, arguments);
     va_end(arguments);
     json_t *items = json_object_get(y->report, list);
-    json_t *text = show_text(bytes_text(words));
+    json_auto_t *text = show_text(bytes_text(words));
     json_t *item = find_item(items, text);
     if (item == NULL) {
         item = json_pack("{s[] sO}", "contracts", "text", text);
         json_array_append_new(items, item);
     }
-    json_decref(text);
     json_t *contracts = json_object_get(item, "contracts");
     const char *last = json_string_value(json_array_get(contracts, json_array_size(contracts) - 1));
     if (c != NULL && (last == NULL || strcmp(last, c->is->name) != 0)) {

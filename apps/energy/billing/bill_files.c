@@ -7,6 +7,7 @@
 #include "apps/energy/bill/sheets.h"
 #include "apps/formats/text/csv.h"
 #include "apps/formats/text/xlsx.h"
+#include "base/scoped.h"
 #include "rules/model/civil.h"
 
 #define FILE_MAX ((size_t)1 << 30)
@@ -159,15 +160,13 @@ err bill_files_write(const struct bill_options *options, const struct bill_month
                      struct errtext *reterr)
 {
     struct arena texts;
-    struct arena names;
+    SCOPED(arena) names = arena_empty(FILE_MAX);
     struct writing w = {
         .options = options, .month = m, .locale = {options->language, &texts}, .why = reterr};
     arena_init(&texts, 4 * FILE_MAX);
-    arena_init(&names, FILE_MAX);
     buf_init(&w.content, FILE_MAX);
     const err e = write_all(&w, &names);
     buf_done(&w.content);
     arena_done(&texts);
-    arena_done(&names);
     return e;
 }

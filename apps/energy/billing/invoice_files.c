@@ -10,6 +10,7 @@
 #include "apps/formats/document/html.h"
 #include "apps/formats/text/csv.h"
 #include "apps/formats/text/xlsx.h"
+#include "base/scoped.h"
 #include "cli/common/command.h"
 #include "rules/model/civil.h"
 
@@ -119,8 +120,7 @@ err invoice_files_issue(const struct invoice_run *run)
 {
     struct letter_queue_options options = {
         .run = run->issuing, .why = &run->issuing->request.law->session->why, .unit = "documents"};
-    struct arena arena;
-    arena_init(&arena, FILE_BYTES_MAX);
+    SCOPED(arena) arena = arena_empty(FILE_BYTES_MAX);
     err e = output_open(&(struct output_paths){0}, &options.output, options.why);
     struct letter_queue *queue = letter_queue_new(&options);
     for (size_t i = 0; i < run->count && !failed(e); i++) {
@@ -130,7 +130,6 @@ err invoice_files_issue(const struct invoice_run *run)
     }
     e = letter_queue_finish(queue, e);
     output_free(options.output);
-    arena_done(&arena);
     return e;
 }
 

@@ -1,6 +1,7 @@
 #include "apps/energy/billing/reading_issues.h"
 
 #include "apps/formats/text/day_text.h"
+#include "base/scoped.h"
 #include "cli/common/session.h"
 #include "input/json_access.h"
 
@@ -67,13 +68,11 @@ void reading_issues_print(const json_t *all)
         while (strcmp(CODES[issue], json_get_text_or_null(one, "issue")) != 0) {
             issue++;
         }
-        struct buf ranges;
-        buf_init(&ranges, RANGES_BYTES_MAX);
+        SCOPED(buf) ranges = buf_empty(RANGES_BYTES_MAX);
         print_ranges(one, &ranges);
         complain(EXIT_DONE, "%s, meter %s: %s on %lld day%s, %.*s",
                  json_get_text_or_null(one, "party"), json_get_text_or_null(one, "meter"),
                  TEXTS[issue], (long long)days, days == 1 ? "" : "s", (int)ranges.size,
                  (const char *)ranges.data);
-        buf_done(&ranges);
     }
 }

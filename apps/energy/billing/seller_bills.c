@@ -321,14 +321,13 @@ static bool report_notice(const struct output *o, enum notice notice)
 
 static void report_readings(const struct output *o)
 {
-    json_t *all = json_array();
+    json_auto_t *all = json_array();
     for (const struct statement *st = o->statements; st < o->statements + o->count; st++) {
         if (!st->member->uncompared) {
             reading_issues_append(st->member, all);
         }
     }
     reading_issues_print(all);
-    json_decref(all);
 }
 
 static int check(const struct output *o)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/submission.h"
 #include "clients/core/state_cache.h"
 #include "rules/host/event_shape.h"
@@ -139,20 +140,15 @@ static err evaluate_closing(struct seller *s, const struct trial *t, struct law_
 
 static err run_trial(struct seller *s, struct trial t)
 {
-    json_t *args = seller_arguments(t.period, t.member->party, t.producer);
-    char *json = json_dumps(args, JSON_COMPACT);
+    json_auto_t *args = seller_arguments(t.period, t.member->party, t.producer);
+    SCOPED_FREE char *json = json_dumps(args, JSON_COMPACT);
     struct law_event typed = {.action =
                                   bytes_text(t.producer == NULL ? SELLER_EVENT : SELLER_SALE_EVENT),
                               .json = session_text(json),
                               .has_legal = true,
                               .legal = seller_month(t.period, t.period.months) - 1};
-    struct arena a;
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
-    const err e = evaluate_closing(s, &t, &typed, &a);
-    arena_done(&a);
-    free(json);
-    json_decref(args);
-    return e;
+    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
+    return evaluate_closing(s, &t, &typed, &a);
 }
 
 /* ---- members ---- */

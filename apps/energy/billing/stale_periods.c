@@ -7,6 +7,7 @@
 
 #include "apps/energy/billing/seller_drafts.h"
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/record_scan.h"
 #include "clients/core/state_cache.h"
 #include "input/json_access.h"
@@ -75,15 +76,14 @@ static bool is_among(struct bytes action, const char *const *names)
 /* The first of these members that is a date, or NO_DAY. */
 static int32_t day_in(struct bytes json, const char *const *names)
 {
-    json_t *object = json.size == 0
-                         ? NULL
-                         : json_loadb((const char *)json.data, json.size, JSON_ALLOW_NUL, NULL);
+    json_auto_t *object =
+        json.size == 0 ? NULL
+                       : json_loadb((const char *)json.data, json.size, JSON_ALLOW_NUL, NULL);
     int32_t day = NO_DAY;
     for (; *names != NULL && day == NO_DAY; names++) {
         const struct bytes text = session_text(json_get_text_or_null(object, *names));
         day = civil_day_parse(text, &day) == NUM_OK ? day : NO_DAY;
     }
-    json_decref(object);
     return day;
 }
 
@@ -169,9 +169,8 @@ static err try_community(struct law *law, struct seller_period period, bool *ret
 
 static err try_solar(struct law *law, struct seller_period period, bool *ret)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
     struct rules_out out;
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
     struct state_cache *mirror = state_cache_new(law->session, law->programs[0]);
     const char *args = arena_printf(&a, "{\"period\":\"%s-01\"}", seller_period_text(&a, period));
     struct law_event event = {.action = bytes_text("close"), .json = bytes_text(args)};
@@ -183,7 +182,6 @@ static err try_solar(struct law *law, struct seller_period period, bool *ret)
         *ret |= bytes_equal(table, bytes_text("document"));
     }
     state_cache_free(mirror);
-    arena_done(&a);
     return e;
 }
 

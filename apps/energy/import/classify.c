@@ -12,6 +12,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "rules/model/civil.h"
 
 enum { EVENT_JSON_MAX = 4 << 20, NAMES_MAX = 160 };
@@ -50,17 +51,15 @@ void import_reason(struct import_reasons *list, struct bytes clause, struct byte
 err import_type(struct import *im, const struct slot_event *e, struct arena *a,
                 struct law_event *ret)
 {
-    struct buf json;
+    SCOPED(buf) json = buf_empty(EVENT_JSON_MAX);
     /* `dated` is the zone's day of the start: no need to try the event for it. */
     *ret = (struct law_event){
         .action = e->intake->event, .has_legal = e->intake->zone.size > 0, .legal = e->day};
-    buf_init(&json, EVENT_JSON_MAX);
     slot_event_json(e, im->arguments[e->intake - im->plan->intakes], &json);
     ret->json = buf_bytes(&json);
     err r = json.overflow ? err_fail(&im->session->why, ERR_LIMIT, "too many readings in one slot")
                           : law_type_event(im->law, ret, a);
     ret->json = bytes_of("", 0);
-    buf_done(&json);
     return r;
 }
 
@@ -180,20 +179,16 @@ static void add_rejection(struct import_reasons *reasons, const struct rules_out
 err import_try(struct import *im, const struct slot_event *e, bool *ret_accepted,
                struct import_reasons *reasons)
 {
-    struct arena args;
-    struct arena a;
+    SCOPED(arena) args = arena_empty(IMPORT_ARENA);
+    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
     struct law_event typed;
     struct rules_out out;
-    arena_init(&args, IMPORT_ARENA);
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
     err r = import_type(im, e, &args, &typed);
     r = failed(r) ? r : state_cache_try(im->mirror, im->law, &typed, &a, &out);
     *ret_accepted = !failed(r) && out.end == RULES_ACCEPTED;
     if (!failed(r) && out.end != RULES_ACCEPTED) {
         add_rejection(reasons, &out, e->start_s);
     }
-    arena_done(&a);
-    arena_done(&args);
     return r;
 }
 
@@ -201,12 +196,11 @@ err import_try(struct import *im, const struct slot_event *e, bool *ret_accepted
 err import_try_day(struct import *im, const struct import_day_trial *trial, bool *ret_accepted)
 {
     struct day_request request;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
     struct rules_out out;
     require(trial->from < trial->until);
     arena_reset(&im->arena);
     TRY(by_day_request(&im->day, im->units[trial->from].number, &im->arena, &request));
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
     const err r = state_cache_try(im->mirror, im->law, &request.parts[0], &a, &out);
     *ret_accepted = !failed(r) && out.end == RULES_ACCEPTED;
     for (size_t i = trial->from; !failed(r) && !*ret_accepted && i < trial->until; i++) {
@@ -214,7 +208,6 @@ err import_try_day(struct import *im, const struct import_day_trial *trial, bool
             add_rejection(trial->reasons, &out, im->units[i].start_s);
         }
     }
-    arena_done(&a);
     return r;
 }
 
@@ -244,15 +237,13 @@ static err find_correction(struct import *im, const struct slot_event *e,
                                         .day = e->day,
                                         .values = c->values,
                                         .count = c->count};
-        struct arena a;
+        SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
         bool accepted = false;
         if (!intake_may_correct(e->intake, by)) {
             continue;
         }
-        arena_init(&a, RULES_APPLY_ARENA_MAX);
         bool counted = intake_number(im->law->programs[0], by, e->start_s,
                                      state_cache_store(im->mirror), &a, &correction.number);
-        arena_done(&a);
         TRY(state_cache_failure(im->mirror));
         if (counted) {
             any = true;
@@ -569,7 +560,7 @@ err import_judge(struct import *im)
 {
     struct retention_floors floors;
     TRY(retention_read_floors(im->law, "readings", &floors));
-    struct judging *j = mem_new(1, sizeof *j);
+    SCOPED_FREE struct judging *j = mem_new(1, sizeof *j);
     j->im = im;
     j->floor = floors.earliest;
     arena_init(&im->arena, IMPORT_ARENA);
@@ -584,6 +575,5 @@ err import_judge(struct import *im)
     }
     allocation_finish(&im->allocation, im->plan);
     tell_faults(j);
-    free(j);
     return r;
 }

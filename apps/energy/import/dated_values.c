@@ -116,7 +116,7 @@ static bool has_own_text(const struct comparison *c, json_t *value)
 static void describe(const struct comparison *c, const struct dated_meter *meter, int32_t day,
                      json_t *old, json_t *new)
 {
-    json_t *columns = json_copy(new);
+    json_auto_t *columns = json_copy(new);
     const char *column = NULL;
     json_t *unused = NULL;
     json_object_update_missing(columns, old);
@@ -131,7 +131,6 @@ static void describe(const struct comparison *c, const struct dated_meter *meter
                                             "new", after, "since", day_to_json(day)));
         }
     }
-    json_decref(columns);
 }
 
 /* ---- one day ---- */
@@ -187,7 +186,7 @@ static err compare_day(const struct comparison *c, const struct dated_meter *met
     json_t *old = NULL;
     json_t *planned = NULL;
     TRY(dated_value_on(meter, kind, kind->restores ? MEMBER_RECORDED : MEMBER_PLANNED, day, &old));
-    json_t *wanted = json_copy(old);
+    json_auto_t *wanted = json_copy(old);
     err e = dated_value_on(meter, kind, MEMBER_PLANNED, day, &planned);
     if (!failed(e) && day >= course->first && day <= course->last) {
         e = apply_cells(c, meter, day, wanted);
@@ -204,7 +203,6 @@ static err compare_day(const struct comparison *c, const struct dated_meter *met
     }
     json_decref(old);
     json_decref(planned);
-    json_decref(wanted);
     return e;
 }
 
@@ -234,12 +232,11 @@ static err compare_latest(const struct comparison *c, const struct dated_meter *
 {
     json_t *latest = NULL;
     TRY(dated_value_on(meter, c->kind, MEMBER_RECORDED, CIVIL_DAY_MAX, &latest));
-    json_t *wanted = json_copy(latest);
+    json_auto_t *wanted = json_copy(latest);
     const err e = apply_cells(c, meter, CIVIL_DAY_MAX, wanted);
     *ret_has = has_own_text(c, latest);
     *ret_listed = json_equal(latest, wanted);
     json_decref(latest);
-    json_decref(wanted);
     return e;
 }
 

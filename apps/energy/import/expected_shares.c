@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "clients/core/rows.h"
 #include "rules/model/civil.h"
 
@@ -131,7 +132,7 @@ void expected_shares(const struct expected_key *key, const struct slot_value *va
                      double *ret)
 {
     require(!key->is_hidden);
-    struct claim *claims = mem_new(count + 1, sizeof *claims);
+    SCOPED_FREE struct claim *claims = mem_new(count + 1, sizeof *claims);
     double produced = 0;
     for (size_t i = 0; i < count; i++) {
         claims[i] = claim_of(key, &values[i]);
@@ -149,5 +150,4 @@ void expected_shares(const struct expected_key *key, const struct slot_value *va
         const double mwh = (double)values[i].mwh;
         ret[i] = values[i].inlet->made ? mwh * supplied : mwh - claims[i].lack;
     }
-    free(claims);
 }

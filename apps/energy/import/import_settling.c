@@ -3,16 +3,16 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "rules/model/civil.h"
 
 static err accepts_without_meters(struct import *im, const char *event, int32_t day, bool *ret)
 {
     char date[CIVIL_DATE_TEXT_MAX];
-    struct arena arena;
+    SCOPED(arena) arena = arena_empty(RULES_APPLY_ARENA_MAX);
     struct rules_out out;
     civil_day_print(day, date);
-    arena_init(&arena, RULES_APPLY_ARENA_MAX);
     const char *json =
         arena_printf(&arena, "{\"day\":\"%s\",\"side\":\"used\",\"meters\":[]}", date);
     struct law_event probe = {
@@ -20,7 +20,6 @@ static err accepts_without_meters(struct import *im, const char *event, int32_t 
     err e = law_type_event(im->law, &probe, &arena);
     e = failed(e) ? e : state_cache_try(im->mirror, im->law, &probe, &arena, &out);
     *ret = !failed(e) && out.end == RULES_ACCEPTED;
-    arena_done(&arena);
     return e;
 }
 

@@ -6,6 +6,7 @@
 #include "apps/energy/import/meter_options.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
@@ -142,10 +143,9 @@ void mapping_file_free(struct mapping_file *f)
 /* JSON values are valid YAML. Releases the value. */
 static void put_key(struct buf *out, const char *key, json_t *value)
 {
-    char *text = json_dumps(value, JSON_ENCODE_ANY);
+    SCOPED_FREE char *text = json_dumps(value, JSON_ENCODE_ANY);
     require(text != NULL);
     buf_printf(out, "%s: %s\n", key, text);
-    free(text);
     json_decref(value);
 }
 
@@ -176,7 +176,7 @@ static err save(struct mapping_file *f, const struct meter *m, const char *path,
                 struct errtext *reterr)
 {
     const struct given *g = &f->given;
-    struct buf out;
+    SCOPED(buf) out = buf_empty(OUTPUT_MAX);
     if (!may_replace(g, path)) {
         return err_fail(reterr, ERR_INVALID, "%s exists and is not a mapping; choose another name",
                         path);
@@ -188,7 +188,6 @@ static err save(struct mapping_file *f, const struct meter *m, const char *path,
                             CONFIG_LIST_MAX);
         }
     }
-    buf_init(&out, OUTPUT_MAX);
     buf_put_text(&out, "# For `concordat community import readings --mapping`. The command line "
                        "takes precedence.\n");
     for (size_t i = 0; i < MAPPING_FIELDS; i++) {
@@ -206,10 +205,8 @@ static err save(struct mapping_file *f, const struct meter *m, const char *path,
         json_array_append_new(layouts, json_string(meter_layout_at(m, i)));
     }
     put_key(&out, "layouts", layouts);
-    const err e = out.overflow ? err_fail(reterr, ERR_LIMIT, "%s: the mapping is too large", path)
-                               : proofs_write(path, buf_bytes(&out), reterr);
-    buf_done(&out);
-    return e;
+    return out.overflow ? err_fail(reterr, ERR_LIMIT, "%s: the mapping is too large", path)
+                        : proofs_write(path, buf_bytes(&out), reterr);
 }
 
 /* Answers override what a file says, so with another layout they would misread it silently. */

@@ -270,10 +270,9 @@ static err keep_later_price(struct comparison *c, const struct held_meter *meter
         strcmp(day, meter->last_price_day) != 0) {
         return err_ok();
     }
-    json_t *listed = member_list_price(c->import, row, json_object_get(row->args, "price"));
+    json_auto_t *listed = member_list_price(c->import, row, json_object_get(row->args, "price"));
     const bool is_same =
         json_is_string(listed) && strcmp(json_string_value(listed), meter->last_price) == 0;
-    json_decref(listed);
     if (!is_same) {
         return err_ok();
     }

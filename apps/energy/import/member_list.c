@@ -9,6 +9,7 @@
 #include "apps/energy/meter/take.h"
 #include "apps/formats/list/schema.h"
 #include "apps/formats/table/decimal.h"
+#include "base/scoped.h"
 #include "clients/core/state_cache.h"
 #include "input/json_access.h"
 #include "rules/host/lookup.h"
@@ -38,12 +39,10 @@ static bool is_clock(const json_t *arguments, const json_t *value, const json_t 
 
 static json_t *row_json(const struct rules_program *p, size_t table, struct bytes row)
 {
-    struct buf json;
-    buf_init(&json, 1 << 20);
+    SCOPED(buf) json = buf_empty(1 << 20);
     json_t *object = failed(rules_row_print(p, table, row, &json))
                          ? NULL
                          : json_loadb((const char *)json.data, json.size, 0, NULL);
-    buf_done(&json);
     return object;
 }
 
@@ -56,8 +55,8 @@ static bool changes_nothing(struct list_import *m, const struct rules_store *sto
         const struct rules_row_change *c = &out->rows[i];
         struct bytes before;
         same = !c->removed && store->get(store->ctx, c->key, &before);
-        json_t *old = same ? row_json(m->law->programs[0], c->table, before) : NULL;
-        json_t *new = same ? row_json(m->law->programs[0], c->table, c->row) : NULL;
+        json_auto_t *old = same ? row_json(m->law->programs[0], c->table, before) : NULL;
+        json_auto_t *new = same ? row_json(m->law->programs[0], c->table, c->row) : NULL;
         const char *name;
         json_t *value;
         json_object_foreach(new, name, value)
@@ -66,8 +65,6 @@ static bool changes_nothing(struct list_import *m, const struct rules_store *sto
             same = same && (json_equal(value, was) || is_clock(arguments, value, was));
         }
         same = same && json_object_size(old) == json_object_size(new);
-        json_decref(old);
-        json_decref(new);
     }
     return same;
 }
@@ -97,7 +94,7 @@ static bool is_there(struct list_import *m, const struct rules_store *store, jso
             !store->get(store->ctx, buf_bytes(&key), &row)) {
             continue;
         }
-        json_t *fields = row_json(p, table, row);
+        json_auto_t *fields = row_json(p, table, row);
         const char *name;
         json_t *value;
         there = true;
@@ -106,7 +103,6 @@ static bool is_there(struct list_import *m, const struct rules_store *store, jso
             json_t *given = json_object_get(arguments, name);
             there = there && (given == NULL || json_equal(given, value));
         }
-        json_decref(fields);
     }
     return there;
 }
@@ -158,21 +154,18 @@ static bool is_abandoned(struct list_import *m, const struct rules_out *out,
 /* A new object, in the ledger's notation and units; NULL if they cannot be printed. */
 static json_t *typed_arguments(const struct law_event *event)
 {
-    struct buf json;
-    buf_init(&json, 1 << 20);
+    SCOPED(buf) json = buf_empty(1 << 20);
     json_t *args = rules_args_to_json(event->program, event->action, event->args, &json)
                        ? json_loadb((const char *)json.data, json.size, 0, NULL)
                        : NULL;
-    buf_done(&json);
     return args;
 }
 
 struct bytes member_list_meter(struct list_import *m, const struct import_row *event)
 {
-    json_t *args = typed_arguments(&event->typed);
+    json_auto_t *args = typed_arguments(&event->typed);
     const char *meter = json_get_text_or_null(args, "meter");
     const struct bytes name = arena_copy(&m->arena, session_text(meter));
-    json_decref(args);
     return name;
 }
 
@@ -221,11 +214,10 @@ static bool report_mid_month(struct list_import *m, const struct import_row *eve
 void member_list_reject(struct list_import *m, const struct import_row *event,
                         const struct rules_out *out)
 {
-    json_t *args = typed_arguments(&event->typed);
+    json_auto_t *args = typed_arguments(&event->typed);
     if (!report_high_price(m, event, args) && !report_mid_month(m, event, args)) {
         list_import_reject(m, event, out->clause, out->why);
     }
-    json_decref(args);
 }
 
 static err compare_row(struct list_import *m, struct state_cache *mirror, struct import_row *row,
@@ -292,24 +284,17 @@ static json_t *typed_price(const struct rules_program *p, const json_t *cell)
 {
     enum { PRICE_ARGS_MAX = 4096 };
     const struct bytes event = bytes_text("correct_price");
-    json_t *given = json_pack("{ss ss sO ss}", "meter", "meter", "since", "2000-01-01", "price",
-                              cell, "reason", "");
-    char *text = json_dumps(given, JSON_COMPACT);
+    json_auto_t *given = json_pack("{ss ss sO ss}", "meter", "meter", "since", "2000-01-01",
+                                   "price", cell, "reason", "");
+    SCOPED_FREE char *text = json_dumps(given, JSON_COMPACT);
     struct errtext unused;
-    struct buf args;
-    struct buf json;
-    buf_init(&args, PRICE_ARGS_MAX);
-    buf_init(&json, PRICE_ARGS_MAX);
+    SCOPED(buf) args = buf_empty(PRICE_ARGS_MAX);
+    SCOPED(buf) json = buf_empty(PRICE_ARGS_MAX);
     const bool valid =
         !failed(rules_args_from_json(p, event, session_text(text), &args, &unused)) &&
         rules_args_to_json(p, event, buf_bytes(&args), &json);
-    json_t *typed = valid ? json_loadb((const char *)json.data, json.size, 0, NULL) : NULL;
+    json_auto_t *typed = valid ? json_loadb((const char *)json.data, json.size, 0, NULL) : NULL;
     json_t *price = json_incref(json_object_get(typed, "price"));
-    json_decref(typed);
-    json_decref(given);
-    free(text);
-    buf_done(&args);
-    buf_done(&json);
     return price;
 }
 
@@ -430,10 +415,9 @@ err member_list_read_all(struct list_import *m, const struct table_scan *scan)
 err member_list_compare(struct list_import *m, enum member_rejections rejections)
 {
     struct state_cache *mirror = state_cache_new(m->session, m->law->programs[0]);
-    struct arena a;
+    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
     err e = err_ok();
     state_cache_set_signer(mirror, m->options.signers.items[0]);
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
     for (size_t i = 0; i < m->row_count && !failed(e); i++) {
         e = compare_row(m, mirror, &m->rows[i], rejections, &a);
         arena_reset(&a);
@@ -442,7 +426,6 @@ err member_list_compare(struct list_import *m, enum member_rejections rejections
         session_note_filtered("existing members may be taken for new ones; use the profile of the "
                               "party that admits members");
     }
-    arena_done(&a);
     state_cache_free(mirror);
     return e;
 }

@@ -80,7 +80,7 @@ static bool describe(struct pricing *p, const struct import_row *row, json_t *wr
     if (json_equal(old, value)) {
         return false;
     }
-    json_t *change =
+    json_auto_t *change =
         json_pack("{sO sO* ss sO? sO ss}", "meter", json_object_get(row->args, "meter"), "number",
                   json_object_get(row->extra, "number"), "field",
                   price != NULL ? "price" : "vat_rate", "old", old, "new", value, "since", since);
@@ -88,7 +88,6 @@ static bool describe(struct pricing *p, const struct import_row *row, json_t *wr
     if (!json_equal(change, json_array_get(p->changes, json_array_size(p->changes) - 1))) {
         json_array_append(p->changes, change);
     }
-    json_decref(change);
     const char *listed = json_get_text_or_null(row->extra, "price_since");
     if (price != NULL && listed != NULL && strcmp(since, listed) < 0) {
         find_fault(&p->import->findings, &row->at, bytes_text(listed),
@@ -126,9 +125,8 @@ static err evaluate(struct pricing *p, const struct import_row *row, const struc
         buf_put_text(&text, ",");
         TRY(rules_row_print(program, out.rows[i].table, out.rows[i].row, &text));
         buf_put_text(&text, "]");
-        json_t *written = json_loadb((const char *)text.data, text.size, 0, NULL);
+        json_auto_t *written = json_loadb((const char *)text.data, text.size, 0, NULL);
         *ret_changes |= describe(p, row, written);
-        json_decref(written);
     }
     return err_ok();
 }

@@ -216,13 +216,12 @@ static err make_event(const struct dated_meter *meter, int32_t day, const json_t
     TRY(member_trial_rows(meter->trial, MEMBER_PLANNED, &rows, "meter_tax[\"%s\"]", meter->meter));
     const bool has_own_rate = json_get_text_or_null(member_rows_on(rows, day), "rate") != NULL;
     json_decref(rows);
-    json_t *owners = json_object();
+    json_auto_t *owners = json_object();
     const err e = read_owners_rate(meter, MEMBER_PLANNED, day, owners);
     if (has_own_rate ||
         !json_equal(json_object_get(owners, "vat_rate"), json_object_get(value, "vat_rate"))) {
         dated_value_copy(value, "vat_rate", event->args, "rate");
     }
-    json_decref(owners);
     dated_value_copy(value, "vat_exemption", event->args, "why_exempt");
     dated_value_copy(value, "excise", event->args, "excise");
     event->name = TAX_EVENT;
@@ -389,13 +388,12 @@ static err check_new_meter(struct member_trial *t, const struct import_row *row,
         return err_ok();
     }
     TRY(member_trial_rows(t, MEMBER_RECORDED, &recorded, "point[\"made\", \"%s\"]", meter.meter));
-    json_t *owners = json_object();
+    json_auto_t *owners = json_object();
     const err e = read_owners_rate(&meter, MEMBER_RECORDED, CIVIL_DAY_MAX, owners);
     if (!failed(e) && json_array_size(recorded) == 0 &&
         !json_equal(json_object_get(owners, "vat_rate"), rate)) {
         report_two_rates(m, row, meter.owner);
     }
-    json_decref(owners);
     json_decref(recorded);
     return e;
 }
@@ -403,12 +401,11 @@ static err check_new_meter(struct member_trial *t, const struct import_row *row,
 static err check_new_meters(struct member_trial *t, const json_t *rates)
 {
     struct list_import *m = t->import;
-    json_t *points = NULL;
+    json_auto_t *points = NULL;
     err e = member_trial_rows(t, MEMBER_PLANNED, &points, "point[\"made\"]");
     for (size_t i = 0; i < m->row_count - m->derived && !failed(e); i++) {
         e = check_new_meter(t, &m->rows[i], points, rates);
     }
-    json_decref(points);
     return e;
 }
 

@@ -50,10 +50,9 @@ static err find_value(struct member_trial *t, const struct member_event *event,
         struct buf text;
         buf_init_in(&text, &t->scratch, ROW_TEXT_MAX);
         TRY(rules_row_print(program, c->table, c->row, &text));
-        json_t *fields = json_loadb((const char *)text.data, text.size, 0, NULL);
+        json_auto_t *fields = json_loadb((const char *)text.data, text.size, 0, NULL);
         const char *value = json_get_text_or_null(fields, event->field);
         *ret = value == NULL ? NULL : arena_text(&t->import->arena, bytes_text(value));
-        json_decref(fields);
     }
     return err_ok();
 }

@@ -11,6 +11,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "clients/core/row_fields.h"
 #include "clients/core/state_cache.h"
@@ -391,7 +392,7 @@ static int64_t instant_of(const struct plan *p, int32_t day)
 static err ask_days(struct plan *p, struct plan_inlet *inlet, int32_t first, int32_t last)
 {
     struct roster *r = &inlet->roster;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
     struct state_cache *mirror = state_cache_new(p->session, p->law->programs[0]);
     struct bytes *meters = arena_new(&p->arena, r->count + 1, sizeof *meters);
     err e = err_ok();
@@ -401,14 +402,12 @@ static err ask_days(struct plan *p, struct plan_inlet *inlet, int32_t first, int
     r->first_day = first;
     r->day_count = (size_t)(last - first) + 1;
     r->counts = mem_new(r->day_count, (r->count + 1) * sizeof *r->counts);
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
     for (int32_t day = first; day <= last && !failed(e); day++) {
         struct intake_day one = {day, instant_of(p, day), state_cache_store(mirror)};
         intake_days_ask(inlet->days, &one, meters, r->count, &a,
                         &r->counts[(size_t)(day - first) * r->count]);
         e = state_cache_failure(mirror);
     }
-    arena_done(&a);
     state_cache_free(mirror);
     return e;
 }

@@ -4,6 +4,7 @@
 
 #include "apps/energy/import/member_list.h"
 #include "apps/formats/text/day_text.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
 
@@ -29,8 +30,7 @@ static void print_line(json_t *line, bool json)
 static void print_day(const struct schedules *all, const char *name, const struct price_day *d,
                       bool json)
 {
-    struct arena arena;
-    arena_init(&arena, SESSION_ARENA);
+    SCOPED(arena) arena = arena_empty(SESSION_ARENA);
     for (size_t begin = 0, end = 0; begin < d->local.slot_count; begin = end) {
         const struct price_slot slot = d->slots[begin];
         char from[SCHEDULE_CLOCK_TEXT_SIZE];
@@ -45,19 +45,17 @@ static void print_day(const struct schedules *all, const char *name, const struc
                              "price", slot.band == NULL ? NULL : price_text(slot.price, &arena)),
                    json);
     }
-    arena_done(&arena);
 }
 
 void price_report_files(const struct price_files *files, bool json)
 {
     const struct schedules *all = &files->schedules;
-    struct arena arena;
+    SCOPED(arena) arena = arena_empty(SESSION_ARENA);
     for (const struct schedule *s = all->items; s < all->items + all->count; s++) {
         for (size_t i = 0; i < s->day_count; i++) {
             print_day(all, s->name, s->days[i], json);
         }
     }
-    arena_init(&arena, SESSION_ARENA);
     for (const struct pair_row *row = files->pairs.first; row != NULL; row = row->next) {
         arena_reset(&arena);
         print_line(json_pack("{so ss so ss}", "producer", show_text(bytes_text(row->producer)),
@@ -66,7 +64,6 @@ void price_report_files(const struct price_files *files, bool json)
                              pair_terms_text(&row->terms, &arena)),
                    json);
     }
-    arena_done(&arena);
 }
 
 static void print_month(const json_t *month)

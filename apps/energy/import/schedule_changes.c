@@ -4,6 +4,7 @@
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/price_changes.h"
 #include "apps/formats/text/day_text.h"
+#include "base/scoped.h"
 #include "rules/host/lookup.h"
 
 enum {
@@ -72,11 +73,9 @@ static void take_day(struct month *m, struct table_row *row)
 /* In JSON, since only that form takes any name. */
 static struct bytes place_of(struct month *m, const char *table, int32_t day)
 {
-    json_t *place = json_pack("[sso]", table, m->stated->name, day_to_json(day));
-    char *text = json_dumps(place, JSON_COMPACT);
+    json_auto_t *place = json_pack("[sso]", table, m->stated->name, day_to_json(day));
+    SCOPED_FREE char *text = json_dumps(place, JSON_COMPACT);
     const struct bytes copy = arena_copy(&m->arena, bytes_text(text));
-    free(text);
-    json_decref(place);
     return copy;
 }
 

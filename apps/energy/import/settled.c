@@ -8,6 +8,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "clients/core/rows.h"
 #include "input/json_access.h"
 #include "proto/service.h"
@@ -132,10 +133,9 @@ static bool place_of(const struct intake_record *r, const char *party, struct bu
 
 static struct walk *walk_of(struct settled *s, const struct intake_record *r, const char *party)
 {
-    struct buf place;
+    SCOPED(buf) place = buf_empty(PLACE_MAX);
     struct walk *found = NULL;
     uint32_t start_key = 0;
-    buf_init(&place, PLACE_MAX);
     bool known = place_of(r, party, &place, &start_key) && !place.overflow;
     for (size_t i = 0; known && i < s->walk_count; i++) {
         if (bytes_equal(bytes_text(s->walks[i]->place), buf_bytes(&place))) {
@@ -150,7 +150,6 @@ static struct walk *walk_of(struct settled *s, const struct intake_record *r, co
         memcpy(found->place, place.data, place.size);
         buf_init(&found->token, 1 << 20);
     }
-    buf_done(&place);
     return found;
 }
 
@@ -248,7 +247,7 @@ struct settled *settled_new(struct session *s, const struct rules_program *progr
 void settled_free(struct settled *s)
 {
     for (size_t i = 0; s != NULL && i < s->walk_count; i++) {
-        struct walk *w = s->walks[i];
+        SCOPED_FREE struct walk *w = s->walks[i];
         if (w->slot != NULL && !w->ended) {
             const err e = rows_close(&w->rows);
             require(!failed(e)); /* a failure ends the walk */
@@ -256,7 +255,6 @@ void settled_free(struct settled *s)
         json_decref(w->slot);
         buf_done(&w->token);
         free(w->place);
-        free(w);
     }
     if (s != NULL) {
         free(s->walks);

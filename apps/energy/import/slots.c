@@ -7,6 +7,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "rules/model/civil.h"
 
 /* ---- slots ---- */
@@ -161,15 +162,14 @@ static err arguments_of(struct plan *p, const struct intake *in, struct arena *a
     law_warn_thousands(
         &(struct law_event){.program = p->law->programs[0], .action = in->event, .json = json},
         NULL, 0);
-    json_t *given = json_loadb((const char *)json.data, json.size, 0, NULL);
+    json_auto_t *given = json_loadb((const char *)json.data, json.size, 0, NULL);
     const char *text = "";
     json_object_foreach(given, name, value)
     {
-        char *dump = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
+        SCOPED_FREE char *dump = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
         if (find_other(in, name) != NULL) {
             text = arena_printf(a, "%s,\"%s\":%s", text, name, dump);
         }
-        free(dump);
     }
     for (size_t i = 0; i < in->other_count; i++) {
         const char *other = arena_text(a, in->others[i].name);
@@ -182,7 +182,6 @@ static err arguments_of(struct plan *p, const struct intake *in, struct arena *a
                            : "VALUE");
         }
     }
-    json_decref(given);
     *ret = text;
     return err_ok();
 }

@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 
 enum { HOUR_QUARTERS = 4 };
 
@@ -40,7 +41,7 @@ void undivided_note(const struct import *im, const struct slot_event *e,
 
 void undivided_keep_rest(struct import *im)
 {
-    int64_t *covered_until_s =
+    SCOPED_FREE int64_t *covered_until_s =
         mem_new(PLAN_INTAKES_MAX + im->plan->point_count, sizeof *covered_until_s);
     for (size_t i = 0; i < im->unit_count; i++) {
         struct unit *unit = &im->units[i];
@@ -57,5 +58,4 @@ void undivided_keep_rest(struct import *im)
                           unit->start_s);
         }
     }
-    free(covered_until_s);
 }

@@ -4,6 +4,7 @@
 
 #include "apps/energy/meter/layout.h"
 #include "apps/energy/meter/take.h"
+#include "base/scoped.h"
 
 static size_t skip_spaces(struct bytes text, size_t at)
 {
@@ -57,13 +58,12 @@ void mapped_prepare(struct layout *l, const struct table *t)
     }
     l->mapped = named;
     if (any && !named) {
-        struct mapping_proposal *p = mapping_propose(t, l->take);
+        SCOPED_FREE struct mapping_proposal *p = mapping_propose(t, l->take);
         if (p != NULL) {
             l->mapped = true;
             l->mapped_line = p->heading_line;
             l->with_data = p->heading_line == 0;
         }
-        free(p);
     }
 }
 

@@ -7,6 +7,7 @@
 #include "apps/energy/meter/zone.h"
 #include "apps/formats/table/texts.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 
 /* A text of 512 characters is the longest element; segments have some hundred. */
 enum { SEGMENT_MAX = 8192, BLOCK_BYTES = 64 << 10, WORD_MAX = 80 };
@@ -442,7 +443,7 @@ static void read_all(struct source *s, struct take *t)
 {
     struct reader r = {.source = s, .line = 1, .column = 1};
     struct mscons m = {.take = t};
-    struct segment *segment = mem_new(1, sizeof *segment);
+    SCOPED_FREE struct segment *segment = mem_new(1, sizeof *segment);
     enum segment_end end;
     r.component = ':';
     r.element = '+';
@@ -463,7 +464,6 @@ static void read_all(struct source *s, struct take *t)
               "the file is cut off: its end (UNZ) is missing; fetch it again");
     }
     free(r.block);
-    free(segment);
 }
 
 const struct document_format FORMAT_MSCONS = {"MSCONS", known, read_all};

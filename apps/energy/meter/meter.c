@@ -10,6 +10,7 @@
 #include "apps/energy/meter/short_steps.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 
 enum { TWICE_TOLD_MAX = 20 };
 
@@ -143,7 +144,7 @@ static int compare_entries(const void *a, const void *b, void *ctx)
 static void order_points(struct meter *m)
 {
     size_t count = m->take.point_count;
-    uint16_t *order = mem_new(count + 1, sizeof *order);
+    SCOPED_FREE uint16_t *order = mem_new(count + 1, sizeof *order);
     m->rank = mem_new(count + 1, sizeof *m->rank);
     m->points = mem_new(count + 1, sizeof *m->points);
     for (size_t i = 0; i < count; i++) {
@@ -158,7 +159,6 @@ static void order_points(struct meter *m)
         }
         m->rank[order[i]] = (uint16_t)(m->point_count - 1);
     }
-    free(order);
     check_init(&m->check, &m->options, &m->findings, m->point_count);
     for (size_t i = 0; i < count; i++) {
         struct check_point *p = &m->check.points[m->rank[i]];

@@ -7,6 +7,7 @@
 #include "apps/formats/table/meter_number.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "base/siphash.h"
 
 enum { UNREAD_NAMED_MAX = 20 };
@@ -430,9 +431,9 @@ static void settle_others(struct tabular *s)
                        "like c02 or 'c02 (kWh)'; --leave-out '%.*s' if it is no meter",
                        (int)heading.size, (const char *)heading.data, (int)heading.size,
                        (const char *)heading.data);
-            char *name = memcpy(mem_new(1, heading.size + 1), heading.data, heading.size);
+            SCOPED_FREE char *name =
+                memcpy(mem_new(1, heading.size + 1), heading.data, heading.size);
             findings_suggest(s->take->findings, "leave-out", name);
-            free(name);
         } else if (heading.size > 0 && ++unread <= UNREAD_NAMED_MAX) {
             take_left_out(s->take, bytes_text(o->heading));
             find_notice(s->take->findings, &at, none, "'%.*s': this column is not read",

@@ -11,6 +11,7 @@
 #include "apps/formats/table/archive.h"
 #include "base/hex.h"
 #include "base/map.h"
+#include "base/scoped.h"
 #include "crypto/sha256.h"
 #include "rules/model/civil.h"
 
@@ -105,10 +106,9 @@ static void name_entries(struct camt *c, const struct camt_statement *s, struct 
 {
     struct camt_entry *entries = c->entries;
     struct map counts;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(NAMES_ARENA);
     char key[CAMT_REF_SIZE + 16];
     map_init(&counts, 0, 0);
-    arena_init(&a, NAMES_ARENA);
     for (size_t i = s->first; i < s->first + s->count; i++) {
         name_spare(c, s, &entries[i], stems);
         shorten(entries[i].bank_ref, entries[i].ref);
@@ -124,7 +124,6 @@ static void name_entries(struct camt *c, const struct camt_statement *s, struct 
         }
     }
     map_done(&counts);
-    arena_done(&a);
 }
 
 /* ---- files ---- */

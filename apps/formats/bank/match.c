@@ -17,6 +17,7 @@
 #include "apps/formats/bank/returns.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 
 #define MATCH_ARENA ((size_t)2 << 30)
 
@@ -630,7 +631,7 @@ void match_run(struct match *m)
 {
     const struct camt *c = m->camt;
     struct map *const maps[] = MAPS_OF(m);
-    struct line *lines = mem_new(c->payment_count + 1, sizeof *lines);
+    SCOPED_FREE struct line *lines = mem_new(c->payment_count + 1, sizeof *lines);
     size_t count = 0;
     arena_init(&m->arena, MATCH_ARENA);
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
@@ -649,7 +650,6 @@ void match_run(struct match *m)
     require(count <= c->payment_count);
     take_lines(m, lines, count);
     match_doubles_list(m);
-    free(lines);
 }
 
 bool match_explains(const struct match *m, const struct match_booking *b)

@@ -13,6 +13,7 @@
 #include "apps/formats/document/pdf.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 
 enum {
     WORKERS_MAX = 16,         /* more would wait for the process that archives their files */
@@ -52,16 +53,14 @@ err render_here(struct render_task task, struct arena *a, struct rendered *ret,
                 struct errtext *reterr)
 {
     const struct pdf_writer *writer = NULL;
-    struct buf file;
+    SCOPED(buf) file = buf_empty(FILE_BYTES_MAX);
     uint8_t *kept = NULL;
     TRY(pdf_load(&writer, reterr));
     has_rendered_here = true;
-    buf_init(&file, FILE_BYTES_MAX);
     err e = render_into(writer, task, &file, ret, reterr);
     e = failed(e) ? e : keep_room(a, file.size, &kept, reterr);
     ret->file =
         failed(e) ? bytes_of(NULL, 0) : bytes_of(memcpy(kept, file.data, file.size), file.size);
-    buf_done(&file);
     return e;
 }
 
@@ -95,8 +94,7 @@ static bool answer(const struct pdf_writer *writer, struct render_task task, FIL
 {
     struct reply reply = {.size = 0};
     struct rendered r;
-    struct buf file;
-    buf_init(&file, FILE_BYTES_MAX);
+    SCOPED(buf) file = buf_empty(FILE_BYTES_MAX);
     reply.result = render_into(writer, task, &file, &r, &reply.why);
     reply.size = failed(reply.result) ? 0 : file.size;
     reply.illegible = r.illegible;
@@ -104,7 +102,6 @@ static bool answer(const struct pdf_writer *writer, struct render_task task, FIL
     const bool sent = fwrite(&reply, sizeof reply, 1, to) == 1 &&
                       (reply.size == 0 || fwrite(file.data, reply.size, 1, to) == 1) &&
                       fflush(to) == 0;
-    buf_done(&file);
     return sent;
 }
 

@@ -6,6 +6,7 @@
 #include "apps/formats/list/shares.h"
 #include "apps/formats/table/number.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "input/json_access.h"
 
 enum { METER_DIGITS_MIN = 11 }; /* a German market location; other countries have more */
@@ -180,7 +181,7 @@ static void check_key_is_new(const struct conversion *c, const struct row *row, 
 static void add_item(struct conversion *c, const struct row *row, json_t *args, json_t *item)
 {
     const struct list_argument *field = c->mapping.items;
-    char *key = json_dumps(args, JSON_COMPACT);
+    SCOPED_FREE char *key = json_dumps(args, JSON_COMPACT);
     json_t *items = json_object_get(c->groups, key);
     const bool full = json_array_size(items) >= field->list_max;
     if (full && !c->options->split) {
@@ -196,7 +197,6 @@ static void add_item(struct conversion *c, const struct row *row, json_t *args, 
         add_event(c, row, args);
     }
     json_t *lines = json_object_get(c->lines, key);
-    free(key);
     size_t at = json_array_size(items);
     if (!field->records) {
         item = json_object_size(item) == 0 ? json_null() : member_of(item, field->name);
@@ -237,8 +237,8 @@ static void convert_row(struct conversion *c, const struct row *row)
     if (!check_row(c, row, &member)) {
         return;
     }
-    json_t *args = json_object();
-    json_t *item = json_object();
+    json_auto_t *args = json_object();
+    json_auto_t *item = json_object();
     for (const struct list_field *f = m->fields; f < m->fields + m->count; f++) {
         struct member_name name = member;
         if (f->extra) {
@@ -269,8 +269,6 @@ static void convert_row(struct conversion *c, const struct row *row)
         const struct bytes number = list_text(row, m->members.meter);
         json_object_set_new(event, "number", json_stringn((const char *)number.data, number.size));
     }
-    json_decref(args);
-    json_decref(item);
 }
 
 static void complete_notation(const struct list *l, struct list_field *f)

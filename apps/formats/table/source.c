@@ -10,6 +10,7 @@
 #include "apps/formats/table/scratch.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "base/utf8.h"
 
 enum { RAW_BYTES = 64 << 10, SNIFF_BYTES = 4096 };
@@ -20,7 +21,7 @@ static const char *const ENCODINGS[] = {"UTF-8", "UTF-16LE", "UTF-16BE", "WINDOW
 
 static err copy_pipe(int from, int *ret, struct errtext *reterr)
 {
-    uint8_t *block = mem_new(1, RAW_BYTES);
+    SCOPED_FREE uint8_t *block = mem_new(1, RAW_BYTES);
     int fd = scratch_open();
     bool good = fd >= 0;
     ssize_t got = 1;
@@ -29,7 +30,6 @@ static err copy_pipe(int from, int *ret, struct errtext *reterr)
         good = got >= 0 && write(fd, block, (size_t)got) == got;
     }
     int reason = errno;
-    free(block);
     if (!good) {
         if (fd >= 0) {
             close(fd);
@@ -114,7 +114,7 @@ static bool zeros_at(const uint8_t *data, size_t size, size_t first)
 /* Whether all of the file is UTF-8. A character may lie across two blocks. */
 static bool all_utf8(struct source *s)
 {
-    uint8_t *block = mem_new(1, RAW_BYTES);
+    SCOPED_FREE uint8_t *block = mem_new(1, RAW_BYTES);
     size_t kept = 0;
     size_t got;
     bool valid = true;
@@ -139,7 +139,6 @@ static bool all_utf8(struct source *s)
         memmove(block, block + whole, kept);
     }
     valid = valid && kept == 0;
-    free(block);
     return valid;
 }
 

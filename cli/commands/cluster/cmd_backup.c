@@ -92,11 +92,9 @@ static err genesis_find(struct asked *a)
 {
     struct source *state = NULL;
     if (a->config.genesis != NULL) {
-        err e = genesis_files_read(a->config.genesis, a->config.genesis_signatures, &a->genesis,
-                                   &a->arena, &a->founding, &a->why);
-        return failed(e)
-                   ? e
-                   : keyfile_read_public(a->config.genesis_signatures, &a->signatures, &a->why);
+        TRY(genesis_files_read(a->config.genesis, a->config.genesis_signatures, &a->genesis,
+                               &a->arena, &a->founding, &a->why));
+        return keyfile_read_public(a->config.genesis_signatures, &a->signatures, &a->why);
     }
     err e = live_state_open(a, &state, &a->why);
     if (failed(e)) {
@@ -548,7 +546,7 @@ static err list_all(const struct given *g, uint64_t *ret_current_ns, struct errt
     TRY(backups_list(g->arguments[0], &names, reterr));
     const uint32_t told = given_has(g, "proved-within") ? ledger_epoch_find(g) : 0;
     const uint32_t epoch = told > names.epoch ? told : names.epoch;
-    json_t *list = json_array();
+    json_auto_t *list = json_array();
     for (size_t i = 0; i < names.count; i++) {
         char dir[BACKUP_PATH_MAX];
         struct backup b;
@@ -579,7 +577,6 @@ static err list_all(const struct given *g, uint64_t *ret_current_ns, struct errt
         show_json_line(json_pack("{s:o,s:o}", "backups", json_incref(list), "last_proved",
                                  proved_ns == 0 ? json_null() : show_time_json(proved_ns)));
     }
-    json_decref(list);
     free(names.list);
     return err_ok();
 }

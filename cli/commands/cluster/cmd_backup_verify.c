@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "cli/backup/backup_copy.h"
 #include "cli/backup/backup_epoch.h"
 #include "cli/common/profile_options.h"
@@ -72,7 +73,7 @@ static err files_check(const char *dir, bool silent, struct errtext *reterr)
 /* Up to where the newest cosigned head reaches. */
 static err reach_find(struct replaying *r, const struct backup *b, struct backup_check *ret)
 {
-    struct buf value;
+    SCOPED(buf) value = buf_empty(ROW_BYTES_MAX);
     struct ledger_record record;
     struct replay_result now = replay_result(r->replay);
     uint64_t size =
@@ -88,16 +89,12 @@ static err reach_find(struct replaying *r, const struct backup *b, struct backup
                         "nothing is wrong, but nothing is proved either: the backup holds no "
                         "cosigned head. Take one with --profile, so that the node is asked for it");
     }
-    buf_init(&value, ROW_BYTES_MAX);
-    err e = stored_record(replay_kv(r->replay), size - 1, &value, &record, &r->why);
-    if (!failed(e)) {
-        ret->proved = true;
-        ret->size = size;
-        ret->height = record.record.height;
-        ret->time_ns = record.record.time_ns;
-    }
-    buf_done(&value);
-    return e;
+    TRY(stored_record(replay_kv(r->replay), size - 1, &value, &record, &r->why));
+    ret->proved = true;
+    ret->size = size;
+    ret->height = record.record.height;
+    ret->time_ns = record.record.time_ns;
+    return err_ok();
 }
 
 static void proved_tell(const struct replaying *r, const struct backup *b,

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/lab.h"
+#include "base/scoped.h"
 #include "cli/common/applications.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
@@ -258,9 +259,8 @@ static int check_chosen(const struct given *g, struct instances installed, json_
 
 static int run(const struct given *g)
 {
-    json_t *findings = json_array();
-    struct arena a;
-    arena_init(&a, ARENA_BYTES_MAX);
+    json_auto_t *findings = json_array();
+    SCOPED(arena) a = arena_empty(ARENA_BYTES_MAX);
     const int code = check_chosen(g, instances_find(&a), findings);
     const bool good = count_level(findings, DIAGNOSIS_PROBLEM) == 0;
     if (code == EXIT_DONE && g->json) {
@@ -268,8 +268,6 @@ static int run(const struct given *g)
     } else if (code == EXIT_DONE) {
         print_findings(findings);
     }
-    json_decref(findings);
-    arena_done(&a);
     return code != EXIT_DONE || good ? code : EXIT_REFUSED;
 }
 

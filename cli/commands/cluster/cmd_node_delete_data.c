@@ -11,6 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/scoped.h"
 #include "cli/backup/catalog.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/prompt.h"
@@ -213,11 +214,10 @@ static err confirm(struct deletion *d)
         return err_ok();
     }
     prompt_init(&in, stdin, "standard input");
-    char *line = d->given->json
-                     ? NULL
-                     : prompt_next(&in, "This cannot be undone. Type the node's name to go on: ");
+    SCOPED_FREE char *line =
+        d->given->json ? NULL
+                       : prompt_next(&in, "This cannot be undone. Type the node's name to go on: ");
     const bool agrees = line != NULL && strcmp(line, d->config.node) == 0;
-    free(line);
     prompt_done(&in);
     return agrees ? err_ok()
                   : err_fail(&d->why, ERR_DENIED,

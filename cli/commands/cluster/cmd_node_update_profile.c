@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "clients/core/node_table.h"
@@ -108,7 +109,7 @@ static void update_entries(struct update *u, const json_t *entries)
 /* Atomically, and with the old file's owner and mode, by which a service reads it. */
 static err replace_file(struct session *s, const char *path, const json_t *profile)
 {
-    char *real = realpath(path, NULL);
+    SCOPED_FREE char *real = realpath(path, NULL);
     char *temporary = arena_printf(&s->arena, "%s.XXXXXX", real == NULL ? path : real);
     struct stat old;
     const int fd = real != NULL && stat(real, &old) == 0 ? mkstemp(temporary) : -1;
@@ -121,7 +122,6 @@ static err replace_file(struct session *s, const char *path, const json_t *profi
         close(fd);
         (void)unlink(temporary);
     }
-    free(real);
     return e;
 }
 
@@ -165,7 +165,7 @@ static err update_file(struct session *s, const struct nodes_reply *table, const
                        .placed =
                            (json_t **)arena_new(&s->arena, table->node_count + 1, sizeof(json_t *)),
                        .changes = json_array()};
-    json_t *profile = NULL;
+    json_auto_t *profile = NULL;
     err e = read_profile(s, path, &profile);
     if (!failed(e)) {
         update_entries(&u, json_object_get(profile, "nodes"));
@@ -180,7 +180,6 @@ static err update_file(struct session *s, const struct nodes_reply *table, const
     if (!failed(e)) {
         report(s->given, path, u.changes);
     }
-    json_decref(profile);
     json_decref(u.nodes);
     json_decref(u.changes);
     return e;

@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/hex.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "cli/backup/recovery_compare.h"
 #include "cli/backup/recovery_loss.h"
 #include "cli/common/show.h"
@@ -157,7 +158,7 @@ static json_t *source_json(const struct plan *p, size_t i)
         json_object_set_new(j, "state_from", show_text(bytes_text(s->base)));
     }
     if (s->readable) {
-        json_t *more = json_pack(
+        json_auto_t *more = json_pack(
             "{s:o,s:o,s:I,s:I,s:I,s:I,s:I,s:I,s:I}", "term",
             s->has_log ? json_integer((json_int_t)s->term) : json_null(), "index",
             s->has_log ? json_integer((json_int_t)s->index) : json_null(), "height",
@@ -166,7 +167,6 @@ static json_t *source_json(const struct plan *p, size_t i)
             "only_in_log", (json_int_t)(s->head.position - s->applied), "lacks",
             (json_int_t)p->lacks[i], "exportable", (json_int_t)s->kept_head);
         json_object_update(j, more);
-        json_decref(more);
     }
     return j;
 }
@@ -406,10 +406,9 @@ static err losses_tell(struct plan *p)
 
 static err next_tell(struct plan *p)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(RECOVERY_FILE_ARENA_MAX);
     struct recovery_file f = {.path = NULL};
     const bool proposes = given_has(p->given, "out");
-    arena_init(&a, RECOVERY_FILE_ARENA_MAX);
     err e = proposes ? propose(p, &a, &f, &p->why) : err_ok();
     if (!failed(e) && p->given->json) {
         tell_json(p, proposes ? recovery_file_json(&f) : NULL);
@@ -422,7 +421,6 @@ static err next_tell(struct plan *p)
             tell_next(p);
         }
     }
-    arena_done(&a);
     return e;
 }
 

@@ -8,6 +8,7 @@
 
 #include "base/hex.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "cli/backup/access_log_restore.h"
 #include "cli/common/show.h"
 #include "cli/recovery/recovery_annex.h"
@@ -23,13 +24,12 @@
 
 static int run_sign(const struct given *g)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(RECOVERY_FILE_ARENA_MAX);
     struct recovery_file f;
     struct errtext why;
     const char *key = NULL;
-    arena_init(&a, RECOVERY_FILE_ARENA_MAX);
     err e = recovery_file_read(g->arguments[0], &a, &f, &why);
-    json_t *annex = failed(e) ? NULL : recovery_annex_parse(f.annex);
+    json_auto_t *annex = failed(e) ? NULL : recovery_annex_parse(f.annex);
     if (!failed(e)) { /* before a passphrase is asked for */
         recovery_hosts_warn_nodes(annex, &f.recovery);
         recovery_hosts_warn_sources(annex);
@@ -44,8 +44,6 @@ static int run_sign(const struct given *g)
         show_plain_output();
         recovery_file_tell(&f);
     }
-    json_decref(annex);
-    arena_done(&a);
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 
@@ -176,14 +174,12 @@ static void access_logs_merge(struct start *s, const char *data)
 
 static err use_snapshot(struct start *s, const struct recovery_source *source)
 {
-    struct buf policy;
-    buf_init(&policy, POLICY_BYTES_MAX);
+    SCOPED(buf) policy = buf_empty(POLICY_BYTES_MAX);
     err e = recovery_policy_read(s->given, &policy, &s->why);
     if (!failed(e)) {
         e = recovery_source_use_snapshot(source, s->scratch, buf_bytes(&policy),
                                          &s->snapshot_height, &s->why);
     }
-    buf_done(&policy);
     if (!failed(e) && s->snapshot_height == 0) {
         (void)complain(EXIT_DONE, "the source has no signed snapshot; replaying from genesis");
     }

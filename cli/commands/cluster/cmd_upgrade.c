@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/scoped.h"
 #include "base/version.h"
 #include "cli/commands/cluster/status.h"
 #include "cli/common/profile_options.h"
@@ -230,14 +231,13 @@ static int run(const struct given *g)
 {
     struct errtext why;
     struct profile p;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(STATUS_ARENA);
     struct status_reply *r = NULL;
     struct upgrade u;
     err e = profile_load(g, &p, &why);
     if (failed(e)) {
         return complain_err(e, &why);
     }
-    arena_init(&a, STATUS_ARENA);
     e = status_ask(&p, NULL, &a, &r, &why);
     int code = EXIT_DONE;
     if (failed(e)) {
@@ -247,7 +247,6 @@ static int run(const struct given *g)
         g->json ? tell_json(&u) : tell(&u);
         code = u.older == 0 ? EXIT_DONE : EXIT_REFUSED;
     }
-    arena_done(&a);
     profile_done(&p);
     return code;
 }
@@ -329,14 +328,13 @@ static err level_wanted(struct session *s, uint32_t *ret)
 static int run_raise(const struct given *g)
 {
     struct session s;
-    struct buf args;
+    SCOPED(buf) args = buf_empty(ARGS_BYTES_MAX);
     uint32_t level = 0;
     uint64_t height = 0;
     int code = session_open(g, &s);
     if (code != EXIT_DONE) {
         return code;
     }
-    buf_init(&args, ARGS_BYTES_MAX);
     err e = level_wanted(&s, &level);
     if (!failed(e)) {
         rules_args_put_int(&args, "level", level);
@@ -344,7 +342,6 @@ static int run_raise(const struct given *g)
                             given_has(g, "draft") && ledger_level_facts(level)->draft);
         e = govern_decide(&s, "level_raise", &args, &code, &height);
     }
-    buf_done(&args);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
 

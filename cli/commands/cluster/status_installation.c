@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "base/scoped.h"
 #include "cli/commands/cluster/status.h"
 #include "cli/common/show.h"
 #include "cli/doctor/verdict.h"
@@ -68,11 +69,10 @@ void status_add_recent(json_t *status, const struct status_reply *r, bool histor
 static void print_election(const struct status_reply *r, const struct election_status *e)
 {
     char time[SHOW_TIME_SIZE];
-    json_t *leader = name_of(r, e->leader_id);
+    json_auto_t *leader = name_of(r, e->leader_id);
     show_time(e->time_ns, time);
     printf("election   %s won term %llu, seen at %s\n", json_string_value(leader),
            (unsigned long long)e->term, time);
-    json_decref(leader);
 }
 
 static void print_latency(const char *period, const struct commit_latency *l)
@@ -176,14 +176,12 @@ static json_t *paused_json(const struct profile *p, const struct status_reply *r
     const struct client_options options = diagnosis_client(p);
     struct client *c = NULL;
     struct errtext why;
-    struct arena a;
-    arena_init(&a, PAGE_ARENA_BYTES);
+    SCOPED(arena) a = arena_empty(PAGE_ARENA_BYTES);
     if (failed(client_open(&options, &c, &why)) || failed(list_paused(c, &a, paused, &why))) {
         json_decref(paused);
         paused = json_null();
     }
     client_free(c);
-    arena_done(&a);
     return paused;
 }
 

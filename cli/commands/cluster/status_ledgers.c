@@ -5,6 +5,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/scoped.h"
 #include "cli/commands/cluster/status.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
@@ -103,7 +104,7 @@ static void print_summary(const json_t *ledgers)
 
 static int show_all(const struct given *g, struct profiles profiles, ledger_reporter *report)
 {
-    json_t *ledgers = json_array();
+    json_auto_t *ledgers = json_array();
     int worst = EXIT_DONE;
     for (size_t i = 0; i < profiles.count; i++) {
         const int code = add_ledger(g, profiles.paths[i], report, ledgers);
@@ -114,7 +115,6 @@ static int show_all(const struct given *g, struct profiles profiles, ledger_repo
     } else {
         print_summary(ledgers);
     }
-    json_decref(ledgers);
     return worst;
 }
 
@@ -125,14 +125,12 @@ int status_of_ledgers(const struct given *g, ledger_reporter *report)
         given_value(g, "node") != NULL) {
         return complain(EXIT_USAGE, "give either --all, or folders, or --profile and --node");
     }
-    struct arena a;
-    arena_init(&a, ARENA_BYTES_MAX);
+    SCOPED(arena) a = arena_empty(ARENA_BYTES_MAX);
     struct profiles profiles = all ? installed_profiles(&a) : named_profiles(g, &a);
     profiles = profiles.count > 0 ? profiles : subfolder_profiles(&a);
     const int code = profiles.count > 0
                          ? show_all(g, profiles, report)
                          : complain(EXIT_UNKNOWN, "--all: no ledger is installed here, and no "
                                                   "subfolder has a profile.json; name the folders");
-    arena_done(&a);
     return code;
 }

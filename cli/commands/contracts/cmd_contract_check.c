@@ -181,12 +181,11 @@ static bool is_news(const json_t *line, const struct rules_program *plain, struc
 {
     for (size_t i = 0; i < rules_program_facts(plain)->event_count; i++) {
         if (bytes_equal(rules_program_event(plain, i)->name, event)) {
-            json_t *known = event_json(plain, i, map);
+            json_auto_t *known = event_json(plain, i, map);
             const bool same = json_array_size(json_object_get(known, "unguarded")) ==
                                   json_array_size(json_object_get(line, "unguarded")) &&
                               json_array_size(json_object_get(known, "may_fail")) ==
                                   json_array_size(json_object_get(line, "may_fail"));
-            json_decref(known);
             return !same;
         }
     }
@@ -205,12 +204,11 @@ static int print_variant(void *ctx, const struct variant *v)
     const struct rules_program *p = v->file.program;
     for (size_t i = 0;
          plain->lists_variants && v->is_single && i < rules_program_facts(p)->event_count; i++) {
-        json_t *line = event_json(p, i, plain->map);
+        json_auto_t *line = event_json(p, i, plain->map);
         if (is_news(line, plain->program, rules_program_event(p, i)->name, plain->map)) {
             json_set_text(line, "with", v->contracts);
             show_json_line(json_incref(line));
         }
-        json_decref(line);
     }
     return EXIT_DONE;
 }
@@ -257,7 +255,7 @@ static bool has_part(const json_t *diff, const json_t *wanted)
 /* A deployed text comes without its test folder, so what only the new folder has is not new. */
 static void drop_parts_of_folder(json_t *parts, struct bytes old, struct bytes new)
 {
-    json_t *without_folder = proposal_diff_of_texts(old, new);
+    json_auto_t *without_folder = proposal_diff_of_texts(old, new);
     for (size_t i = json_array_size(parts); i-- > 0;) {
         const json_t *part = json_array_get(parts, i);
         if (strcmp(json_get_text_or_null(part, "change"), "new") == 0 &&
@@ -265,7 +263,6 @@ static void drop_parts_of_folder(json_t *parts, struct bytes old, struct bytes n
             json_array_remove(parts, i);
         }
     }
-    json_decref(without_folder);
 }
 
 /* The contract followed by its test folder, so that a test that has only moved is no change. */

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/scoped.h"
 #include "cli/common/contract_paths.h"
 #include "cli/common/law.h"
 #include "cli/common/policy_file.h"
@@ -206,12 +207,10 @@ static int run_expand(const struct given *g)
         return worst;
     }
     for (size_t i = 0; i < g->argument_count; i++) {
-        struct arena a;
-        arena_init(&a, EXPAND_ARENA_MAX);
+        SCOPED(arena) a = arena_empty(EXPAND_ARENA_MAX);
         struct job job = {.given = g, .arena = &a, .expanded.path = g->arguments[i]};
         const int code = run_job(&job, &env);
         worst = code > worst ? code : worst;
-        arena_done(&a);
     }
     return law_file_close(&env, worst);
 }

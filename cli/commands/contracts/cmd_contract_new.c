@@ -111,7 +111,7 @@ static void report(const struct given *g, struct template_input *in, const struc
                    size_t count)
 {
     const struct template_build *built = &outputs[0].built;
-    json_t *warnings = template_report_warnings(in, built);
+    json_auto_t *warnings = template_report_warnings(in, built);
     const char *example = template_example_text(in, built);
     if (g->json) {
         json_t *line = output_json(&outputs[0]);
@@ -130,7 +130,6 @@ static void report(const struct given *g, struct template_input *in, const struc
             print_output(&outputs[i], i == 0 ? "Next" : "Once the previous version is deployed");
         }
     }
-    json_decref(warnings);
 }
 
 static err blame_input(const struct given *g, err e, struct errtext *reterr)

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/scoped.h"
 #include "cli/commands/governance/propose.h"
 #include "cli/common/show.h"
 #include "cli/governance/brake_review.h"
@@ -146,24 +147,22 @@ static err check_majority(struct session *s, const struct body *body, const stru
 static err sign_and_send(struct session *s, const struct event *event, int *ret_code,
                          uint64_t *ret_height)
 {
-    struct signers signers = {.count = 0};
+    SCOPED(signers) signers = {.count = 0};
     struct body body;
     err e = govern_signers(s->given, &s->profile, &s->profile.arena, &signers, &s->why);
     if (!failed(e)) {
         govern_body(&s->profile, event, signers.list[0].party, &body);
         e = check_majority(s, &body, &signers);
     }
-    e = failed(e) ? e : govern_enter(s, &body, &signers, ret_code, ret_height);
-    signers_done(&signers);
-    return e;
+    TRY(e);
+    return govern_enter(s, &body, &signers, ret_code, ret_height);
 }
 
 static err decide(struct session *s, proposal_builder build, int *ret_code)
 {
     const char *action = "";
     uint64_t height = 0;
-    struct buf args;
-    buf_init(&args, BODY_BYTES_MAX);
+    SCOPED(buf) args = buf_empty(BODY_BYTES_MAX);
     err e = build(s, &action, &args);
     const struct event event = {
         .contract = bytes_text("ledger"), .action = bytes_text(action), .args = buf_bytes(&args)};
@@ -176,7 +175,6 @@ static err decide(struct session *s, proposal_builder build, int *ret_code)
     } else if (!failed(e)) {
         e = sign_and_send(s, &event, ret_code, &height);
     }
-    buf_done(&args);
     return failed(e) || height == 0 || *ret_code != EXIT_DONE ? e : report(s, action);
 }
 

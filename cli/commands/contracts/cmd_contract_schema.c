@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/scoped.h"
 #include "base/utf8.h"
 #include "cli/authoring/schema_show.h"
 #include "cli/authoring/stubs.h"
@@ -69,8 +70,7 @@ static err print(const struct asked *q, const struct schema_reply *s, struct are
         show_json_line(schema_json(s));
         return err_ok();
     }
-    struct buf out;
-    buf_init(&out, OUTPUT_BYTES_MAX);
+    SCOPED(buf) out = buf_empty(OUTPUT_BYTES_MAX);
     if (q->stubs != NULL) {
         q->stubs->put(s, a, &out);
     } else {
@@ -80,22 +80,16 @@ static err print(const struct asked *q, const struct schema_reply *s, struct are
     if (whole) {
         fwrite(out.data, 1, utf8_make_plain((char *)out.data, out.size), stdout);
     }
-    buf_done(&out);
     return whole ? err_ok() : err_fail(reterr, ERR_LIMIT, "over %d bytes", OUTPUT_BYTES_MAX);
 }
 
 static err print_program(const struct asked *q, const struct rules_program *p,
                          struct errtext *reterr)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(LEDGER_QUERY_ARENA_MAX);
     struct schema_reply s;
-    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
-    err e = schema_of_program(p, &a, &s, reterr);
-    if (!failed(e)) {
-        e = print(q, &s, &a, reterr);
-    }
-    arena_done(&a);
-    return e;
+    TRY(schema_of_program(p, &a, &s, reterr));
+    return print(q, &s, &a, reterr);
 }
 
 static int of_file(const struct asked *q)

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/applications.h"
 #include "cli/common/law.h"
 #include "cli/common/measures.h"
@@ -201,10 +202,9 @@ static struct rules_rights rights_at(uint32_t level, const struct rules_program 
 static void show(const struct given *g, const struct rules_program *p, struct bytes policy_text,
                  uint32_t level)
 {
-    struct arena a;
-    arena_init(&a, SHOW_ARENA);
+    SCOPED(arena) a = arena_empty(SHOW_ARENA);
     const struct rules_rights s = rights_at(level, p, policy_text, &a);
-    json_t *policy = policy_show_json(p, policy_text);
+    json_auto_t *policy = policy_show_json(p, policy_text);
     if (g->json) {
         json_t *j = contract_json(p, &s);
         json_object_set(j, "policy", policy);
@@ -215,22 +215,18 @@ static void show(const struct given *g, const struct rules_program *p, struct by
     } else {
         print_contract(p, &a);
     }
-    json_decref(policy);
-    arena_done(&a);
 }
 
 static int show_file(const struct given *g, const struct rules_program *p)
 {
-    struct arena a;
+    SCOPED(arena) a = arena_empty(SHOW_ARENA);
     struct errtext why;
     struct bytes policy = {0};
-    arena_init(&a, SHOW_ARENA);
     const char *path = policy_file_beside(g->arguments[0], &a);
     const err e = path != NULL ? policy_file_read(path, &a, &policy, &why) : err_ok();
     if (!failed(e)) {
         show(g, p, policy, LEVEL_KNOWN);
     }
-    arena_done(&a);
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 

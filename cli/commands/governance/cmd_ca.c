@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "crypto/cert.h"
@@ -22,7 +23,7 @@ static int run_action(const struct given *g, const char *action)
     struct session s;
     struct errtext why;
     struct buf der;
-    struct buf args;
+    SCOPED(buf) args = buf_empty(ARGS_BYTES_MAX);
     int code = EXIT_DONE;
     if (given_value(g, "as") == NULL) {
         return complain(EXIT_USAGE, "%s needs --as INSTITUTION", g->command->name);
@@ -39,10 +40,8 @@ static int run_action(const struct given *g, const char *action)
         buf_done(&der);
         return code;
     }
-    buf_init(&args, ARGS_BYTES_MAX);
     rules_args_put_octets(&args, "certificate", buf_bytes(&der));
     e = govern_act(&s, action, &args, &code);
-    buf_done(&args);
     buf_done(&der);
     if (s.late) {
         complain(code, "warning: a node was trusted although its certificate, or the authority "

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
 #include "clients/core/node_table.h"
@@ -30,14 +31,10 @@ static const struct option LIST_OPTIONS[] = {SESSION_OPTIONS, {NULL, NULL, NULL,
 
 static err put_authority(struct buf *args, const char *path, struct errtext *reterr)
 {
-    struct buf der;
-    buf_init(&der, 2 * CERT_BYTES_MAX);
-    err e = govern_certificate(path, &der, reterr);
-    if (!failed(e)) {
-        rules_args_put_octets(args, "certificate", buf_bytes(&der));
-    }
-    buf_done(&der);
-    return e;
+    SCOPED(buf) der = buf_empty(2 * CERT_BYTES_MAX);
+    TRY(govern_certificate(path, &der, reterr));
+    rules_args_put_octets(args, "certificate", buf_bytes(&der));
+    return err_ok();
 }
 
 /* The files are read before anybody is asked. */
@@ -64,26 +61,22 @@ static int decide(const struct given *g, const char *action, const struct buf *a
 
 static int run_add(const struct given *g)
 {
-    struct buf args;
+    SCOPED(buf) args = buf_empty(ARGS_BYTES_MAX);
     struct errtext why;
     if (given_value(g, "ca") == NULL || given_value(g, "governance-key") == NULL) {
         return complain(EXIT_USAGE, "institution add needs --ca FILE and --governance-key FILE");
     }
-    buf_init(&args, ARGS_BYTES_MAX);
     rules_args_put_text(&args, "institution", bytes_text(g->arguments[0]));
     err e = put_newcomer(g, &args, &why);
     int code = failed(e) ? complain_err(e, &why) : decide(g, "institution_add", &args);
-    buf_done(&args);
     return code;
 }
 
 static int run_remove(const struct given *g)
 {
-    struct buf args;
-    buf_init(&args, ARGS_BYTES_MAX);
+    SCOPED(buf) args = buf_empty(ARGS_BYTES_MAX);
     rules_args_put_text(&args, "institution", bytes_text(g->arguments[0]));
     int code = decide(g, "institution_remove", &args);
-    buf_done(&args);
     return code;
 }
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "cli/common/applications.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
@@ -401,29 +402,24 @@ static err check_proof(const struct given *g, const uint8_t ledger_id[32], struc
 static err save_vote(const struct given *g, const struct profile *p, const struct buf *args,
                      struct errtext *reterr)
 {
-    struct signers signers = {.count = 0};
-    struct arena a;
+    SCOPED(signers) signers = {.count = 0};
+    SCOPED(arena) a = arena_empty(1 << 16);
     struct body body;
     const struct event event = {
         .contract = bytes_text("ledger"), .action = bytes_text("vote"), .args = buf_bytes(args)};
     char id[65];
-    arena_init(&a, 1 << 16);
     err e = govern_signers(g, p, &a, &signers, reterr);
     if (!failed(e)) {
         govern_body(p, &event, signers.list[0].party, &body);
         e = govern_save(given_value(g, "out"), &body, &signers, reterr);
     }
-    if (!failed(e)) {
-        hex_encode(bytes_of(p->ledger_id, 32), id);
-        printf(g->json
-                   ? "{\"request\":\"%s\",\"proposal\":%s,\"vote\":\"%s\",\"ledger_id\":\"%s\"}\n"
+    TRY(e);
+    hex_encode(bytes_of(p->ledger_id, 32), id);
+    printf(g->json ? "{\"request\":\"%s\",\"proposal\":%s,\"vote\":\"%s\",\"ledger_id\":\"%s\"}\n"
                    : "%s: proposal %s, %s, of the ledger %s; anybody at a host enters it with "
                      "`concordat submit`, while votes count\n",
-               given_value(g, "out"), g->arguments[0], g->arguments[1], id);
-    }
-    signers_done(&signers);
-    arena_done(&a);
-    return e;
+           given_value(g, "out"), g->arguments[0], g->arguments[1], id);
+    return err_ok();
 }
 
 /* Of a profile the ledger's id alone is needed, and keys unless they are given. */
@@ -486,11 +482,10 @@ static int send_votes(const struct given *g, struct own_vote vote, const uint64_
     }
     err e = govern_signers(g, &s.profile, &s.profile.arena, &signers, &s.why);
     for (size_t i = 0; i < count && !failed(e); i++) {
-        struct buf args;
+        SCOPED(buf) args = buf_empty(256);
         int outcome = EXIT_DONE;
         bool prunes = false;
         arena_reset(&s.arena);
-        buf_init(&args, 256);
         vote.number = numbers[i];
         put_vote(&vote, &args);
         if (strcmp(vote.ballot, "yes") == 0) {
@@ -502,7 +497,6 @@ static int send_votes(const struct given *g, struct own_vote vote, const uint64_
             applications_of(g)->warn_of_holds(&s);
         }
         e = failed(e) ? e : proposal_send_as(&s, &signers, "vote", &args, numbers[i], &outcome);
-        buf_done(&args);
         if (count > 1 && (failed(e) || outcome != EXIT_DONE)) {
             complain(outcome, "proposal %s: %s", g->arguments[i],
                      failed(e) ? "stopped here" : "the vote was rejected");
@@ -578,15 +572,13 @@ static const struct option WITHDRAW_OPTIONS[] = {
 
 static int run_withdraw(const struct given *g)
 {
-    struct buf args;
+    SCOPED(buf) args = buf_empty(64);
     uint64_t number;
     if (!read_number(g->arguments[0], &number)) {
         return EXIT_USAGE;
     }
-    buf_init(&args, 64);
     rules_args_put_int(&args, "proposal", (int64_t)number);
     int code = run_about(g, "withdraw", &args, number);
-    buf_done(&args);
     return code;
 }
 

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
 #include "cli/governance/govern.h"
@@ -160,15 +161,13 @@ struct chosen {
 
 static void choose(struct session *s, const char *action, uint64_t position, struct chosen *to)
 {
-    struct buf args;
-    buf_init(&args, ARGS_BYTES_MAX);
+    SCOPED(buf) args = buf_empty(ARGS_BYTES_MAX);
     rules_args_put_text(&args, "contract", bytes_text(s->given->arguments[0]));
     rules_args_put_int(&args, "position", (int64_t)position);
     to->events[to->count++] =
         (struct event){.contract = bytes_text("ledger"),
                        .action = bytes_text(action),
                        .args = arena_copy(&s->profile.arena, buf_bytes(&args))};
-    buf_done(&args);
 }
 
 static err choose_all(struct session *s, const char *action, struct chosen *to)

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "base/scoped.h"
 #include "cli/governance/margin_change.h"
 #include "cli/governance/proposals.h"
 #include "rules/rules.h"
@@ -31,10 +32,8 @@ static void warn_of_same_proposal(struct session *s, const char *action, struct 
 static err propose(struct session *s, proposal_builder build, int *ret_code)
 {
     const char *action = NULL;
-    struct buf inner;
-    struct buf args;
-    buf_init(&inner, BODY_BYTES_MAX);
-    buf_init(&args, BODY_BYTES_MAX);
+    SCOPED(buf) inner = buf_empty(BODY_BYTES_MAX);
+    SCOPED(buf) args = buf_empty(BODY_BYTES_MAX);
     err e = build(s, &action, &inner);
     if (!failed(e) && action != NULL) {
         e = propose_put_args(s, action, buf_bytes(&inner), &args);
@@ -46,8 +45,6 @@ static err propose(struct session *s, proposal_builder build, int *ret_code)
         margin_change_warn(s, bytes_text(action), buf_bytes(&inner));
         e = proposal_send(s, "propose", &args, 0, ret_code);
     }
-    buf_done(&inner);
-    buf_done(&args);
     return e;
 }
 

@@ -128,7 +128,7 @@ bool access_log_collect(struct session *s, uint64_t deadline_s, json_t *nodes)
 
 static int ask_all(struct session *s, uint64_t deadline_s)
 {
-    json_t *nodes = json_array();
+    json_auto_t *nodes = json_array();
     const int code = access_log_collect(s, deadline_s, nodes) ? EXIT_DONE : EXIT_UNKNOWN;
     if (s->given->json) {
         show_json(json_pack("{ss sO}", "party", s->profile.party, "nodes", nodes));
@@ -136,7 +136,6 @@ static int ask_all(struct session *s, uint64_t deadline_s)
     for (size_t i = 0; !s->given->json && i < json_array_size(nodes); i++) {
         print_node(json_array_get(nodes, i));
     }
-    json_decref(nodes);
     return code;
 }
 

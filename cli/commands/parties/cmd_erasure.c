@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/progress.h"
+#include "base/scoped.h"
 #include "cli/commands/parties/erase.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
@@ -172,9 +173,8 @@ static void gather_from(struct gathering *x, const char *node)
     struct client *client = NULL;
     struct erasure_reply *r = NULL;
     struct bytes answer;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(LEDGER_QUERY_ARENA_MAX);
     struct buf own;
-    arena_init(&a, LEDGER_QUERY_ARENA_MAX);
     buf_init_in(&own, &a, NOTE_BYTES_MAX);
     err e = client_open(&o, &client, &s->why);
     e = failed(e) ? e : client_ask(client, METHOD_ERASURE, &s->request, &a, &answer, &s->why);
@@ -188,7 +188,6 @@ static void gather_from(struct gathering *x, const char *node)
         (void)complain(EXIT_DONE, "warning: node %s: %s", node, s->why.text);
     }
     client_free(client);
-    arena_done(&a);
 }
 
 static void gather(struct gathering *x, uint64_t seconds)
@@ -300,15 +299,13 @@ static int run_verify(const struct given *g)
 {
     struct erasure_certificate c = {0};
     struct errtext why;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(POLICY_ARENA_BYTES);
     if (!given_has(g, "policy")) {
         return complain(EXIT_USAGE,
                         "--policy FILE is needed: `concordat ledger get-policy --out FILE`");
     }
-    arena_init(&a, POLICY_ARENA_BYTES);
     err e = verify(g, &a, &c, &why);
     const int code = failed(e) ? complain_err(e, &why) : tell(g, &c);
-    arena_done(&a);
     return code;
 }
 

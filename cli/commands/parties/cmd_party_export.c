@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/scoped.h"
 #include "cli/commands/records/personal_data.h"
 #include "cli/common/applications.h"
 #include "clients/core/contract_fetch.h"
@@ -51,11 +52,10 @@ static int on_text(const char *text, size_t size, void *buf)
 static void put_line(void *ctx, const char *type, json_t *fields)
 {
     struct exporting *x = ctx;
-    json_t *line = json_pack("{ss}", "type", type);
+    json_auto_t *line = json_pack("{ss}", "type", type);
     json_object_update_new(line, fields);
     (void)json_dump_callback(line, on_text, &x->text, JSON_COMPACT);
     buf_put_u8(&x->text, '\n');
-    json_decref(line);
     json_set_int(x->counts, type, json_get_int(x->counts, type) + 1);
 }
 
@@ -69,16 +69,14 @@ static void put_omission(void *ctx, const char *what, const char *text)
 /* Takes the reference to `member`, as does set_has. */
 static void set_add(json_t *set, json_t *member)
 {
-    char *key = json_dumps(member, JSON_COMPACT);
+    SCOPED_FREE char *key = json_dumps(member, JSON_COMPACT);
     json_object_set_new(set, key, member);
-    free(key);
 }
 
 static bool set_has(const json_t *set, json_t *member)
 {
-    char *key = json_dumps(member, JSON_COMPACT);
+    SCOPED_FREE char *key = json_dumps(member, JSON_COMPACT);
     const bool has = json_object_get(set, key) != NULL;
-    free(key);
     json_decref(member);
     return has;
 }
@@ -143,7 +141,7 @@ static bool concerns(const json_t *record, const char *party)
 static err put_records(struct exporting *x)
 {
     const char *party = x->s->profile.party;
-    json_t *records = json_array();
+    json_auto_t *records = json_array();
     err e = watch_collect(x->s, records);
     e = failed(e) ? e : personal_classify(x->s, party, false, records);
     for (size_t i = 0; !failed(e) && i < json_array_size(records); i++) {
@@ -158,7 +156,6 @@ static err put_records(struct exporting *x)
             take_effect(x, json_get_text(record, "contract"), json_array_get(effects, k));
         }
     }
-    json_decref(records);
     return e;
 }
 
@@ -183,14 +180,13 @@ static void take_account(struct exporting *x, const char *contract, struct bytes
     if (!rules_place_read(text, &x->s->arena, &place)) {
         return;
     }
-    json_t *keys = json_array();
+    json_auto_t *keys = json_array();
     for (size_t i = 0; i < place.count; i++) {
         json_array_append_new(keys, show_text(place.keys[i]));
     }
     if (names_party(keys, x->s->profile.party)) {
         set_add(x->accounts, json_pack("[soO]", contract, show_text(place.name), keys));
     }
-    json_decref(keys);
 }
 
 static err search_family(struct exporting *x, const char *contract, struct bytes family)
@@ -247,12 +243,11 @@ static err search_if_pruned(struct exporting *x)
                      "Records and postings up to %.10s, which were deleted. Of the rows "
                      "and accounts unchanged since, only those that name you are included.",
                      time));
-    json_t *contracts = json_array();
+    json_auto_t *contracts = json_array();
     err e = law_list_names(x->s, contracts);
     for (size_t i = 0; i < json_array_size(contracts) && !failed(e); i++) {
         e = search_contract(x, json_string_value(json_array_get(contracts, i)));
     }
-    json_decref(contracts);
     return e;
 }
 
@@ -315,13 +310,10 @@ static err put_statement(struct exporting *x, const json_t *account, struct byte
 
 static err put_account(struct exporting *x, const json_t *account)
 {
-    json_t *place = json_pack("[O]", json_array_get(account, 1));
+    json_auto_t *place = json_pack("[O]", json_array_get(account, 1));
     json_array_extend(place, json_array_get(account, 2));
-    char *text = json_dumps(place, JSON_COMPACT);
-    const err e = put_statement(x, account, session_text(text));
-    free(text);
-    json_decref(place);
-    return e;
+    SCOPED_FREE char *text = json_dumps(place, JSON_COMPACT);
+    return put_statement(x, account, session_text(text));
 }
 
 static err put_each(struct exporting *x, json_t *set,
@@ -369,7 +361,7 @@ static void put_access_log(struct exporting *x)
         put_omission(x, "access_log", "The access log: see `concordat access-log show`.");
         return;
     }
-    json_t *nodes = json_array();
+    json_auto_t *nodes = json_array();
     (void)given_number(g, "deadline", 1, UINT32_MAX, &deadline_s); /* session_open checked it */
     x->log_missing = !access_log_collect(x->s, deadline_s, nodes);
     JSON_EACH (node, nodes) {
@@ -383,7 +375,6 @@ static void put_access_log(struct exporting *x)
     if (given_has(g, "node")) {
         put_omission(x, "access_log", "The access logs of the other nodes: omit --node.");
     }
-    json_decref(nodes);
 }
 
 static err write_export(struct exporting *x, const char *path)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "base/name.h"
+#include "base/scoped.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
 #include "crypto/sign.h"
@@ -166,14 +167,12 @@ static err list_parties(struct session *s, struct buf *token)
 static int run_party_list(const struct given *g)
 {
     struct session s;
-    struct buf token;
+    SCOPED(buf) token = buf_empty(ARGS_BYTES_MAX);
     const int code = session_open(g, &s);
     if (code != EXIT_DONE) {
         return code;
     }
-    buf_init(&token, ARGS_BYTES_MAX);
     const err e = list_parties(&s, &token);
-    buf_done(&token);
     return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
 }
 

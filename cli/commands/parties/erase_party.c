@@ -40,11 +40,10 @@ struct erasure_plan {
 static void report(struct erasure_plan *p, enum group_id group, const json_t *record)
 {
     json_t *kinds = json_object_get(p->kinds, GROUPS[group].key);
-    json_t *kind =
+    json_auto_t *kind =
         json_sprintf("%s %s", json_get_text(record, "contract"), json_get_text(record, "action"));
     const char *key = json_string_value(kind);
     json_set_int(kinds, key, json_get_int(kinds, key) + 1);
-    json_decref(kind);
     json_array_append_new(json_object_get(p->report, GROUPS[group].key),
                           json_integer(json_get_int(record, "position")));
 }
@@ -109,10 +108,9 @@ static err read_export(struct erasure_plan *p)
     }
     while (!failed(e) && getline(&text, &room, file) >= 0) {
         const char *start = text + (strncmp(text, BOM, strlen(BOM)) == 0 ? strlen(BOM) : 0);
-        json_t *line = json_loads(start, JSON_ALLOW_NUL, NULL);
+        json_auto_t *line = json_loads(start, JSON_ALLOW_NUL, NULL);
         number++;
         e = start[strspn(start, " \t\r\n")] == '\0' ? e : take_line(p, line);
-        json_decref(line);
     }
     free(text);
     (void)fclose(file);

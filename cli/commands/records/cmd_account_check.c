@@ -140,7 +140,7 @@ static bool show_totals(const struct trial *t)
 {
     bool balanced = true;
     size_t checked = 0;
-    json_t *totals = json_array();
+    json_auto_t *totals = json_array();
     for (size_t i = 0; i < t->total_count; i++) {
         const struct total *one = &t->totals[i];
         json_t *total = json_pack("{s:s,s:s,s:I}", "contract", one->contract, "measure",
@@ -159,7 +159,6 @@ static bool show_totals(const struct trial *t)
     } else {
         print_verdict(t, balanced, checked);
     }
-    json_decref(totals);
     if (t->filtered) {
         session_note_filtered("some account families are left out; an officer reads all of them at "
                               "the node of its own institution");

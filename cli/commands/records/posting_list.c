@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "input/csv_cell.h"
 #include "input/json_access.h"
@@ -77,19 +78,17 @@ static void print_row(const json_t *cells, bool json, struct arena *a)
         show_json_line(line);
         return;
     }
-    struct buf row;
-    buf_init(&row, GRPC_MESSAGE_BYTES_MAX);
+    SCOPED(buf) row = buf_empty(GRPC_MESSAGE_BYTES_MAX);
     for (size_t i = 0; i < COLUMN_COUNT; i++) {
         csv_put_text(a, text_of(json_array_get(cells, i), a), &row);
         buf_put_u8(&row, i + 1 < COLUMN_COUNT ? ',' : '\n');
     }
     (void)fwrite(row.data, 1, row.size, stdout);
-    buf_done(&row);
 }
 
 void posting_list_print(const struct watch_entry *entry, bool json, struct arena *scratch)
 {
-    json_t *effects = show_parsed(entry->effects);
+    json_auto_t *effects = show_parsed(entry->effects);
     json_int_t count = 0;
     JSON_EACH (effect, effects) {
         const char *kind = text_of(json_array_get(effect, EFFECT_KIND), scratch);
@@ -98,10 +97,10 @@ void posting_list_print(const struct watch_entry *entry, bool json, struct arena
         if (!issue && !retire && strcmp(kind, "transfer") != 0) {
             continue;
         }
-        json_t *cells = json_pack("[I,I,o,o,I,o,s]", (json_int_t)entry->position, ++count,
-                                  show_time_json(entry->time_ns), show_text(entry->contract),
-                                  (json_int_t)entry->contract_version, show_text(entry->action),
-                                  text_of(json_array_get(effect, EFFECT_CLAUSE), scratch));
+        json_auto_t *cells = json_pack(
+            "[I,I,o,o,I,o,s]", (json_int_t)entry->position, ++count, show_time_json(entry->time_ns),
+            show_text(entry->contract), (json_int_t)entry->contract_version,
+            show_text(entry->action), text_of(json_array_get(effect, EFFECT_CLAUSE), scratch));
         add_account(cells, effect, issue ? SIZE_MAX : EFFECT_ACCOUNT, scratch);
         add_account(cells, effect,
                     retire  ? SIZE_MAX
@@ -110,7 +109,5 @@ void posting_list_print(const struct watch_entry *entry, bool json, struct arena
                     scratch);
         json_array_append(cells, json_array_get(effect, json_array_size(effect) - 1));
         print_row(cells, json, scratch);
-        json_decref(cells);
     }
-    json_decref(effects);
 }

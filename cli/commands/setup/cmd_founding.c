@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "cli/commands/setup/keygen.h"
 #include "cli/common/passphrase.h"
 #include "cli/common/show.h"
@@ -115,7 +116,7 @@ static const char *why_no_layout(const struct given *g)
 static int run_keys(const struct given *g)
 {
     struct errtext why;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(8 << 20);
     struct founder f;
     char origin[ORIGIN_BYTES_MAX + 1];
     const char *lists[5][OPTION_VALUES_MAX];
@@ -144,14 +145,12 @@ static int run_keys(const struct given *g)
         !given_number(g, "client-port", 1, UINT16_MAX, &keys.client_port)) {
         return EXIT_USAGE;
     }
-    arena_init(&a, 8 << 20);
     err e = found_keys_check(&keys, &a, &why);
     if (!failed(e) && keygen_pkcs11_uri(&keys.keygen, "") == NULL) {
         e = ask_passphrase(g, &a, &keys.passphrase, &why);
     }
     e = failed(e) ? e : found_keys_write(&keys, &a, &f, &why);
     int code = failed(e) ? complain_err(e, &why) : tell_founder(g, &f, &a);
-    arena_done(&a);
     return code;
 }
 
@@ -364,10 +363,9 @@ static err sign_and_keep(const struct given *g, const struct founder *own,
 static int run_sign(const struct given *g)
 {
     struct errtext why;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(1 << 20);
     struct founder own;
     struct genesis_file f = {.genesis = NULL};
-    arena_init(&a, 1 << 20);
     err e = founder_read(folder(g), &own, &why);
     e = failed(e) ? e : genesis_file_read(g->arguments[0], &f, &why);
     e = failed(e) ? e : found_genesis_check_part(&own, &f, &a, &why);
@@ -382,7 +380,6 @@ static int run_sign(const struct given *g)
     }
     e = failed(e) ? e : sign_and_keep(g, &own, &f, &a, &why);
     genesis_file_done(&f);
-    arena_done(&a);
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 
@@ -445,10 +442,9 @@ static void show_finished(const struct found_files *files, bool json, struct are
 static int run_finish(const struct given *g)
 {
     struct errtext why;
-    struct arena a;
+    SCOPED(arena) a = arena_empty(8 << 20);
     struct found_files files = {.data = given_value(g, "data"), .listen = given_value(g, "listen")};
     struct genesis_file f = {.genesis = NULL};
-    arena_init(&a, 8 << 20);
     err e = founder_read(folder(g), &files.own, &why);
     const struct text_list signatures = {g->arguments, g->argument_count};
     e = failed(e) ? e : found_genesis_complete(&files.own, signatures, &a, &f, &why);
@@ -461,7 +457,6 @@ static int run_finish(const struct given *g)
         show_finished(&files, g->json, &a);
     }
     genesis_file_done(&f);
-    arena_done(&a);
     return failed(e) ? complain_err(e, &why) : EXIT_DONE;
 }
 

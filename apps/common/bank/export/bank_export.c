@@ -206,7 +206,7 @@ static size_t plan_parts(struct bank_export *x, const struct bank_tables_batch *
             part == 0 ? batch->name
                       : arena_printf(&x->tables->arena, BANK_PART_FORMAT, batch->name, part);
         json_t *whom = json_array();
-        json_t *amounts = json_array();
+        json_auto_t *amounts = json_array();
         for (; i < batch->count && json_array_size(whom) < x->list_max; i++) {
             bank_export_warn_address(x, &orders[i], batch->collects);
             json_array_append_new(whom, json_string(orders[i].who));
@@ -217,7 +217,6 @@ static size_t plan_parts(struct bank_export *x, const struct bank_tables_batch *
         if (bank_schema_checks_amounts(law_today(&x->tables->law))) {
             json_object_set(args, "amounts", amounts);
         }
-        json_decref(amounts);
         ret[part] = (struct bank_tables_event){.action = "bank_order", .args = args};
     }
     return part;
@@ -269,7 +268,7 @@ static err make_output_folder(struct bank_tables *b, const char *path)
 /* Takes the references to their arguments. */
 static err send_events(struct bank_export *x, struct bank_tables_event *events, size_t count)
 {
-    json_t *whom = json_array(); /* by event */
+    json_auto_t *whom = json_array(); /* by event */
     for (size_t i = 0; i < count; i++) {
         json_array_append(whom, json_object_get(events[i].args, "whom"));
     }
@@ -283,7 +282,6 @@ static err send_events(struct bank_export *x, struct bank_tables_event *events, 
             bank_set_off_unreport(x, json_array_get(whom, i));
         }
     }
-    json_decref(whom);
     return e;
 }
 

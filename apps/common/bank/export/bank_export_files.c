@@ -3,6 +3,7 @@
 
 #include "apps/common/bank/export/bank_export_run.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
 
@@ -127,17 +128,15 @@ static err write_file(struct bank_export *x, struct bank_file *file, json_t *des
     const struct bank_tables_batch *batch = file->batch;
     const char *path = arena_printf(&b->arena, "%s/%s.xml", x->options->folder, batch->name);
     const char *source = NULL;
-    struct buf content;
-    buf_init(&content, BANK_FILE_BYTES_MAX);
+    SCOPED(buf) content = buf_empty(BANK_FILE_BYTES_MAX);
     err e = file->entry.state == ARCHIVE_FOUND ? reprint(x, file, &content, &source)
                                                : issue(x, file, &content, &source);
     if (!failed(e) && content.overflow) {
         e = err_fail(&b->session.why, ERR_LIMIT,
                      "%s would exceed 1 GiB; withdraw some of its orders", path);
     }
-    e = failed(e) ? e : proofs_write(path, buf_bytes(&content), &b->session.why);
-    buf_done(&content);
     TRY(e);
+    TRY(proofs_write(path, buf_bytes(&content), &b->session.why));
     bank_plans_remove(&x->plans, batch->name);
     json_object_update_new(
         description, json_pack("{s:o,s:s,s:s}", "file", show_text(bytes_text(path)), "format",
@@ -268,11 +267,9 @@ static err copy_original(struct bank_export *x, const struct bank_file *file)
     }
     const char *path =
         arena_printf(&b->arena, "%s/%s.executed.xml", x->options->folder, file->batch->name);
-    struct buf content;
-    buf_init(&content, BANK_FILE_BYTES_MAX);
+    SCOPED(buf) content = buf_empty(BANK_FILE_BYTES_MAX);
     err e = archive_content(&x->archive, &file->entry, &content);
     e = failed(e) ? e : proofs_write(path, buf_bytes(&content), &b->session.why);
-    buf_done(&content);
     json_array_append_new(x->report->copies, show_text(bytes_text(path)));
     return e;
 }
@@ -330,9 +327,8 @@ err bank_export_files(struct bank_export *x)
             continue;
         }
         struct bank_file file = {0};
-        json_t *blocked = json_array();
+        json_auto_t *blocked = json_array();
         const err e = export_batch(x, &b->batches[i], &file, blocked);
-        json_decref(blocked);
         bank_file_done(&file);
         TRY(e);
     }

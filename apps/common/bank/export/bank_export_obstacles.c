@@ -93,7 +93,7 @@ void bank_export_find_paid_unbooked(struct bank_export *x)
 {
     struct bank_tables *b = x->tables;
     const struct match_order *const end = b->orders + b->order_count;
-    json_t *ids = json_object();
+    json_auto_t *ids = json_object();
     add_unbooked(x, &b->folder, ids);
     for (const struct bank_related *r = x->related; r != NULL; r = r->next) {
         add_unbooked(x, &r->tables.folder, ids); /* it may have come first in the import */
@@ -103,7 +103,6 @@ void bank_export_find_paid_unbooked(struct bank_export *x)
             json_set_text(x->paid_unbooked, o->holder, o->id);
         }
     }
-    json_decref(ids);
     bank_rejections_find_revived(b, x->revived);
     for (const struct match_order *o = b->orders; o < end; o++) {
         if (o->state == MATCH_OPEN && o->cents < 0 && paid_unbooked(x, o) != NULL) {

@@ -3,6 +3,7 @@
 #include "apps/common/people/counterparties.h"
 #include "base/limits.h"
 #include "base/progress.h"
+#include "base/scoped.h"
 #include "clients/core/state_cache.h"
 #include "input/json_access.h"
 
@@ -56,12 +57,9 @@ err bank_export_tried_item(struct bank_tables *b, const struct rules_row_change 
     buf_init_in(&row, a, 1 << 16);
     TRY(rules_key_print(p, c->key, &key));
     TRY(rules_row_print(p, c->table, c->row, &row));
-    json_t *keys = json_loadb((const char *)key.data, key.size, 0, NULL);
-    json_t *fields = json_loadb((const char *)row.data, row.size, 0, NULL);
-    const err e = bank_tables_item(b, keys, fields, ret);
-    json_decref(keys);
-    json_decref(fields);
-    return e;
+    json_auto_t *keys = json_loadb((const char *)key.data, key.size, 0, NULL);
+    json_auto_t *fields = json_loadb((const char *)row.data, row.size, 0, NULL);
+    return bank_tables_item(b, keys, fields, ret);
 }
 
 static err take_change(struct bank_export *x, const struct rules_row_change *c, struct arena *a)
@@ -109,7 +107,7 @@ static err take_emit(struct bank_export *x, bool collects, const struct rules_em
     if (!waits && !bytes_equal(emit->name, bytes_text("set_off_made"))) {
         return err_ok();
     }
-    json_t *fields = json_loadb((const char *)emit->json.data, emit->json.size, 0, NULL);
+    json_auto_t *fields = json_loadb((const char *)emit->json.data, emit->json.size, 0, NULL);
     const char *who = json_get_text_or_null(fields, "who");
     const char *cause = json_get_text_or_null(fields, "why");
     int64_t cents = 0;
@@ -120,7 +118,6 @@ static err take_emit(struct bank_export *x, bool collects, const struct rules_em
     } else if (fits) {
         bank_set_off_note(x, who, cents);
     }
-    json_decref(fields);
     return fits ? err_ok()
                 : err_fail(&b->session.why, ERR_INVALID,
                            "%s: %s has other fields than docs/reference/bank.md specifies",
@@ -131,8 +128,7 @@ static err try_order(struct bank_export *x, bool collects, const char *const *wh
 {
     struct bank_tables *b = x->tables;
     struct rules_out out = {0};
-    struct arena a;
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
     err e = bank_export_try(b, x->mirror, trial_order(x, collects, whom, count), &a, &out);
     e = failed(e) ? e : bank_export_check_trial(b, &out);
     for (size_t i = 0; i < out.row_count && !failed(e); i++) {
@@ -141,7 +137,6 @@ static err try_order(struct bank_export *x, bool collects, const char *const *wh
     for (size_t i = 0; i < out.emit_count && !failed(e); i++) {
         e = take_emit(x, collects, &out.emits[i]);
     }
-    arena_done(&a);
     return e;
 }
 
@@ -149,7 +144,7 @@ static err try_order(struct bank_export *x, bool collects, const char *const *wh
  * refunded her credit in each, whereas the ledger refunds it once. */
 static void drop_repeated_refunds(struct bank_export *x)
 {
-    json_t *refunded = json_object();
+    json_auto_t *refunded = json_object();
     size_t kept = 0;
     for (size_t i = 0; i < x->owed_count; i++) {
         if (json_object_get(refunded, x->owed[i].holder) == NULL) {
@@ -158,7 +153,6 @@ static void drop_repeated_refunds(struct bank_export *x)
         }
     }
     x->owed_count = kept;
-    json_decref(refunded);
 }
 
 err bank_export_try_all(struct bank_export *x, bool collects)
@@ -229,8 +223,7 @@ err bank_export_check_booking(struct bank_export *x, bool collects, const struct
     }
     struct state_cache *mirror = state_cache_new(&b->session, b->law.programs[0]);
     struct rules_out out = {0};
-    struct arena a;
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
     const err e = try_booking(x, collects, o, mirror, &a, &out);
     if (!failed(e) && out.end == RULES_REJECTED &&
         !bytes_has_prefix(out.clause, bytes_text("0."))) {
@@ -241,7 +234,6 @@ err bank_export_check_booking(struct bank_export *x, bool collects, const struct
                                 "the payment: %s. Upgrade the contract first",
                                 arena_text(&a, out.clause), arena_text(&a, out.why))};
     }
-    arena_done(&a);
     state_cache_free(mirror);
     return err_is(e, ERR_DENIED) ? err_ok() : e; /* another party may book the statements */
 }

@@ -10,6 +10,7 @@
 #include "apps/common/bank/export/bank_export_run.h"
 #include "apps/common/bank/statements/bank_excess.h"
 #include "base/limits.h"
+#include "base/scoped.h"
 #include "clients/core/state_cache.h"
 #include "input/json_access.h"
 #include "proto/service.h"
@@ -152,14 +153,13 @@ static err read_stopped(struct bank_tables *b, json_t *ret)
 
 static err subtract_stopped(struct lowered *l)
 {
-    json_t *stopped = json_object();
+    json_auto_t *stopped = json_object();
     const err e = read_stopped(l->tables, stopped);
     for (void *at = json_object_iter(stopped); at != NULL;
          at = json_object_iter_next(stopped, at)) {
         const char *id = json_object_iter_key(at);
         json_set_int(l->excess, id, json_get_int(l->excess, id) - json_get_int(stopped, id));
     }
-    json_decref(stopped);
     return e;
 }
 
@@ -168,7 +168,7 @@ err bank_lowered_list_stopped(struct bank_tables *b, json_t *ret)
     if (!bank_tables_has(b, "lowered")) {
         return err_ok();
     }
-    json_t *stopped = json_object();
+    json_auto_t *stopped = json_object();
     const err e = read_stopped(b, stopped);
     for (void *at = json_object_iter(stopped); at != NULL;
          at = json_object_iter_next(stopped, at)) {
@@ -176,7 +176,6 @@ err bank_lowered_list_stopped(struct bank_tables *b, json_t *ret)
         json_array_append_new(ret, json_pack("{s:s,s:s}", "claim", id, "amount",
                                              bank_tables_amount(b, json_get_int(stopped, id))));
     }
-    json_decref(stopped);
     return err_is(e, ERR_DENIED) ? err_ok() : e;
 }
 
@@ -220,7 +219,7 @@ static void add_payouts(struct lowered *l, const char *who, bool is_wanted)
         const long long no = strtoll(json_string_value(next), NULL, 10);
         l->first_payout = no < l->first_payout ? no : l->first_payout;
     }
-    json_t *payouts = json_pack("[O]", next);
+    json_auto_t *payouts = json_pack("[O]", next);
     json_object_set_new(l->credits, who, json_object());
     for (size_t i = 0; i < json_array_size(payouts); i++) {
         const char *no = json_string_value(json_array_get(payouts, i));
@@ -229,7 +228,6 @@ static void add_payouts(struct lowered *l, const char *who, bool is_wanted)
             json_array_extend(payouts, json_object_get(l->carried, no));
         }
     }
-    json_decref(payouts);
 }
 
 /* One range has the payouts of all whose transfers have not failed, which are recent. The others
@@ -380,10 +378,9 @@ err bank_lowered_list_ordered(struct bank_tables *b, const json_t *batches, json
     if (!bank_tables_has(b, "lowered")) {
         return err_ok();
     }
-    json_t *caregivers = json_object();
+    json_auto_t *caregivers = json_object();
     struct state_cache *mirror = state_cache_new(&b->session, b->law.programs[0]);
-    struct arena a;
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
     err e = bank_tables_each_row(b, "lowered", take_caregiver, caregivers);
     for (size_t i = 0; i < b->order_count && !failed(e); i++) {
         const struct match_order *o = &b->orders[i];
@@ -392,15 +389,13 @@ err bank_lowered_list_ordered(struct bank_tables *b, const json_t *batches, json
             e = check_order(b, mirror, o, &a, ret);
         }
     }
-    arena_done(&a);
     state_cache_free(mirror);
-    json_decref(caregivers);
     return err_is(e, ERR_DENIED) ? err_ok() : e;
 }
 
 err bank_lowered_warn_ordered(const struct bank_export *x)
 {
-    json_t *orders = json_array();
+    json_auto_t *orders = json_array();
     const err e = bank_lowered_list_ordered(x->tables, x->report->batches, orders);
     JSON_EACH (one, orders) {
         const char *batch = json_get_text_or_null(one, "batch");
@@ -411,6 +406,5 @@ err bank_lowered_warn_ordered(const struct bank_export *x)
                  "withdraw %s %s %s` and export again",
                  batch, json_get_text_or_null(one, "amount"), who, x->tables->law.name, batch, who);
     }
-    json_decref(orders);
     return e;
 }

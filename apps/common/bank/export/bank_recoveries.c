@@ -9,6 +9,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
 #include "clients/core/state_cache.h"
 #include "input/json_access.h"
@@ -72,10 +73,9 @@ static err try_event(struct state_cache *mirror, struct bank_tables_event event,
 /* The `amount` in an emitted event; 0 if it has none. */
 static int64_t cents_in(struct bytes json)
 {
-    json_t *fields = json_loadb((const char *)json.data, json.size, 0, NULL);
+    json_auto_t *fields = json_loadb((const char *)json.data, json.size, 0, NULL);
     int64_t cents = 0;
     const bool found = bank_tables_cents(json_object_get(fields, "amount"), &cents);
-    json_decref(fields);
     return found ? cents : 0;
 }
 
@@ -105,7 +105,7 @@ static err note_proposal(struct bank_tables *b, void *ctx, const json_t *key, co
 /* An order cannot scan each party's recoveries, so it relies on a sum that old versions lack. */
 static err plan_recounts(struct bank_export *x, struct arena *a)
 {
-    json_t *debtors = json_object();
+    json_auto_t *debtors = json_object();
     err e = bank_tables_each_row(x->tables, "recovery", note_proposal, debtors);
     for (void *at = json_object_iter(debtors); at != NULL && !failed(e);
          at = json_object_iter_next(debtors, at)) {
@@ -123,7 +123,6 @@ static err plan_recounts(struct bank_export *x, struct arena *a)
             json_decref(event.args);
         }
     }
-    json_decref(debtors);
     return e;
 }
 
@@ -137,7 +136,7 @@ struct candidates {
 
 static err find_candidates(struct bank_tables *b, struct candidates *ret)
 {
-    json_t *all = json_object();
+    json_auto_t *all = json_object();
     err e = bank_list_contracts(&b->session, all);
     json_object_del(all, b->law.name);
     for (void *at = json_object_iter(all); at != NULL && !failed(e);
@@ -158,7 +157,6 @@ static err find_candidates(struct bank_tables *b, struct candidates *ret)
         }
         law_done(&law);
     }
-    json_decref(all);
     return e;
 }
 
@@ -273,9 +271,8 @@ static err read_unfinished(struct bank_recoveries *r)
 static void take_small_debt(const struct rules_emit *emit, json_t *debts)
 {
     if (bytes_equal(emit->name, bytes_text("order_waits"))) {
-        json_t *fields = json_loadb((const char *)emit->json.data, emit->json.size, 0, NULL);
+        json_auto_t *fields = json_loadb((const char *)emit->json.data, emit->json.size, 0, NULL);
         json_set_int(debts, json_get_text_or_null(fields, "who"), cents_in(emit->json));
-        json_decref(fields);
     }
 }
 
@@ -461,7 +458,7 @@ static err read_pair(struct bank_export *x, const char *other, struct arena *a, 
 static err plan_pair(struct bank_export *x, const char *other, struct arena *a)
 {
     struct bank_recoveries *r = x->recoveries;
-    json_t *debts = json_object();
+    json_auto_t *debts = json_object();
     err e = read_pair(x, other, a, debts);
     if (failed(e) && r->other != NULL) {
         x->tables->session.why = r->other->session.why;
@@ -477,7 +474,6 @@ static err plan_pair(struct bank_export *x, const char *other, struct arena *a)
         e = plan_set_off(x, json_object_iter_key(at),
                          json_integer_value(json_object_iter_value(at)), a);
     }
-    json_decref(debts);
     TRY(e);
     /* After the set-offs, which were tried on the debts as they are. */
     e = is_paired ? plan_lowerings(x) : err_ok();
@@ -526,11 +522,8 @@ err bank_recoveries_plan(struct bank_export *x)
     require(x->mirror != NULL);
     x->recoveries = mem_new(1, sizeof *x->recoveries);
     *x->recoveries = (struct bank_recoveries){.taken = json_object(), .unfinished = json_object()};
-    struct arena a;
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
-    const err e = plan_all(x, &a);
-    arena_done(&a);
-    return e;
+    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
+    return plan_all(x, &a);
 }
 
 err bank_recoveries_send(struct bank_export *x)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "apps/common/bank/export/bank_export_run.h"
+#include "base/scoped.h"
 #include "clients/core/state_cache.h"
 #include "input/json_access.h"
 
@@ -32,7 +33,7 @@ void bank_set_off_plan(struct bank_export *x, struct bank_tables_event *events, 
     struct bank_tables *b = x->tables;
     const bool has_event =
         rules_program_event_find(law_today(&b->law), bytes_text("bank_set_off")) != NULL;
-    json_t *ordered = json_object();
+    json_auto_t *ordered = json_object();
     json_t *whom = NULL;
     note_ordered(events, *count, ordered);
     for (size_t i = 0; i < b->known_count && json_object_size(x->set_offs) > 0; i++) {
@@ -56,7 +57,6 @@ void bank_set_off_plan(struct bank_export *x, struct bank_tables_event *events, 
         }
         json_array_append_new(whom, json_string(who));
     }
-    json_decref(ordered);
     if (json_array_size(x->report->set_off) > 0 && x->unbooked_receipts.count > 0) {
         complain(EXIT_DONE,
                  "warning: debts are set off while these receipts are not booked: %s. If one "
@@ -84,9 +84,8 @@ void bank_set_off_unreport(struct bank_export *x, const json_t *whom)
 
 static const char *place_of(struct bank_tables *b, const char *name, const json_t *key)
 {
-    char *quoted = json_dumps(key, JSON_ENCODE_ANY);
+    SCOPED_FREE char *quoted = json_dumps(key, JSON_ENCODE_ANY);
     const char *place = arena_printf(&b->arena, "%s[%s]", name, quoted);
-    free(quoted);
     return place;
 }
 

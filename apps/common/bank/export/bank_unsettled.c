@@ -6,6 +6,7 @@
 #include "apps/common/bank/orders/bank_history.h"
 #include "apps/common/bank/orders/bank_returns.h"
 #include "apps/common/bank/tables/bank_obstacle.h"
+#include "base/scoped.h"
 #include "clients/core/state_cache.h"
 #include "input/json_access.h"
 #include "rules/host/lookup.h"
@@ -182,13 +183,12 @@ static err take_trial(struct search *s, bool collects, const struct rules_out *o
     }
     for (size_t i = 0; i < out->emit_count; i++) {
         const struct rules_emit *one = &out->emits[i];
-        json_t *fields = json_loadb((const char *)one->json.data, one->json.size, 0, NULL);
+        json_auto_t *fields = json_loadb((const char *)one->json.data, one->json.size, 0, NULL);
         int64_t cents = 0;
         if (bytes_equal(one->name, bytes_text("order_waits")) &&
             bank_tables_cents(json_object_get(fields, "amount"), &cents)) {
             add_due(s, json_get_text_or_null(fields, "who"), collects, cents);
         }
-        json_decref(fields);
     }
     return err_ok();
 }
@@ -209,8 +209,7 @@ static err try_order(struct search *s, bool collects, struct failure *const *som
                                                               "due", bank_tables_day(b, due),
                                                               "whom", whom)};
     struct rules_out out = {0};
-    struct arena a;
-    arena_init(&a, RULES_APPLY_ARENA_MAX);
+    SCOPED(arena) a = arena_empty(RULES_APPLY_ARENA_MAX);
     err e = bank_export_try(b, s->mirror, trial, &a, &out);
     if (!failed(e) && out.end == RULES_ACCEPTED) {
         e = take_trial(s, collects, &out, &a);
@@ -219,7 +218,6 @@ static err try_order(struct search *s, bool collects, struct failure *const *som
             f->open_cents = f->due_cents < f->open_cents ? f->due_cents : f->open_cents;
         }
     }
-    arena_done(&a);
     return err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
 }
 

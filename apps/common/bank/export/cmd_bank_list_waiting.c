@@ -135,11 +135,11 @@ static int run(const struct given *g)
     if (code != EXIT_DONE) {
         return code;
     }
-    json_t *entries = json_array();
-    json_t *rejections = json_array();
-    json_t *excess = NULL;
-    json_t *stopped = json_array();
-    json_t *lowered = json_array();
+    json_auto_t *entries = json_array();
+    json_auto_t *rejections = json_array();
+    json_auto_t *excess = NULL;
+    json_auto_t *stopped = json_array();
+    json_auto_t *lowered = json_array();
     err e = list_waiting(&b, entries, rejections, &excess);
     e = failed(e) ? e : bank_lowered_list_stopped(&b, stopped);
     if (!failed(e) && failed(bank_lowered_list_ordered(&b, NULL, lowered))) {
@@ -155,11 +155,6 @@ static int run(const struct given *g)
         print_lowered(&b, lowered);
         print_report(&b, entries, rejections, excess);
     }
-    json_decref(lowered);
-    json_decref(stopped);
-    json_decref(excess);
-    json_decref(entries);
-    json_decref(rejections);
     return bank_tables_close(&b, e, EXIT_DONE);
 }
 

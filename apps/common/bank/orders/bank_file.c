@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "input/json_access.h"
 
 #define TEXT_FIELD(name)                                                                           \
@@ -250,10 +251,9 @@ static struct pain_batch as_pain(const struct bank_file *file, struct pain_payme
 
 bool bank_file_add_payer_address(struct bank_tables *b, struct bank_file *file)
 {
-    struct pain_payment *payments = NULL;
+    SCOPED_FREE struct pain_payment *payments = NULL;
     const struct pain_batch batch = as_pain(file, &payments);
     const bool needed = pain_needs_payer_address(&batch);
-    free(payments);
     if (!needed) {
         return true;
     }
@@ -267,10 +267,9 @@ bool bank_file_add_payer_address(struct bank_tables *b, struct bank_file *file)
 
 void bank_file_render(const struct bank_file *file, struct buf *out)
 {
-    struct pain_payment *payments = NULL;
+    SCOPED_FREE struct pain_payment *payments = NULL;
     const struct pain_batch batch = as_pain(file, &payments);
     pain_write(&batch, out);
-    free(payments);
 }
 
 err bank_file_issue(struct bank_tables *b, struct archive *archive, struct bank_file *file,

@@ -6,6 +6,7 @@
 #include "apps/common/directory/expired_bank_notes.h"
 #include "apps/formats/bank/returns.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "input/json_access.h"
 
 enum { FILE_VERSION = 1 };
@@ -84,8 +85,8 @@ static err read_order(struct bank_tables *b, const json_t *file, const char *rec
 
 err bank_rejections_read(struct bank_tables *b)
 {
-    json_t *file = NULL;
-    json_t *recorded = json_object();
+    json_auto_t *file = NULL;
+    json_auto_t *recorded = json_object();
     bool has_withdrawn = false;
     for (size_t i = 0; i < b->order_count; i++) {
         has_withdrawn |= b->orders[i].state == MATCH_WITHDRAWN;
@@ -102,8 +103,6 @@ err bank_rejections_read(struct bank_tables *b)
                                 : NULL;
         e = read_order(b, file, json_string_value(row), o);
     }
-    json_decref(recorded);
-    json_decref(file);
     return e;
 }
 
@@ -154,7 +153,7 @@ static void add_reports(json_t *file, const struct match_order *o)
 /* Returns whether the file is different afterwards. */
 static bool apply(json_t *file, const struct change *change)
 {
-    json_t *before = json_deep_copy(file);
+    json_auto_t *before = json_deep_copy(file);
     json_t *stored = json_object_get(file, "orders");
     for (size_t i = 0; i < change->count; i++) {
         const struct match_order *o = &change->orders[i];
@@ -169,30 +168,26 @@ static bool apply(json_t *file, const struct change *change)
         }
     }
     const bool changed = !json_equal(before, file);
-    json_decref(before);
     return changed;
 }
 
 static err store_locked(struct bank_tables *b, const struct change *change)
 {
-    json_t *file = NULL;
+    json_auto_t *file = NULL;
     err e = load(b, &file);
     if (!failed(e) && apply(file, change)) {
-        char *text = json_dumps(file, JSON_COMPACT);
+        SCOPED_FREE char *text = json_dumps(file, JSON_COMPACT);
         require(text != NULL);
         e = folder_put(&b->folder, REJECTIONS_FILE, bytes_text(text), &b->session.why);
-        free(text);
     }
-    json_decref(file);
     return e;
 }
 
 static err store(struct bank_tables *b, const struct change *change)
 {
-    json_t *file = NULL;
+    json_auto_t *file = NULL;
     const err e = load(b, &file);
     const bool changed = !failed(e) && apply(file, change);
-    json_decref(file);
     if (!changed) {
         return e;
     }

@@ -7,6 +7,7 @@
 #include "apps/common/bank/tables/bank_obstacle.h"
 #include "apps/common/bank/tables/bank_options.h"
 #include "apps/formats/bank/pain_compare.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "storage/smallfile.h"
 
@@ -90,10 +91,9 @@ static err compare(struct bank_tables *b, struct bytes content, struct bank_file
         (void)bank_file_add_payer_address(b, ret);
     }
 
-    struct buf expected;
+    SCOPED(buf) expected = buf_empty(BANK_FILE_BYTES_MAX);
     struct pain_difference d;
     err e = err_ok();
-    buf_init(&expected, BANK_FILE_BYTES_MAX);
     bank_file_render(ret, &expected);
     if (!pain_compare(buf_bytes(&expected), content, &d)) {
         e = err_fail(
@@ -101,7 +101,6 @@ static err compare(struct bank_tables *b, struct bytes content, struct bank_file
             d.line, d.payment == 0 ? "header" : ret->payments[d.payment - 1].who,
             d.expected.size == 0 ? "the end of the file" : arena_text(&b->arena, d.expected));
     }
-    buf_done(&expected);
     return e;
 }
 
@@ -153,9 +152,7 @@ int bank_verify_file(const struct given *g, const char *contract, const char *pa
     if (code != EXIT_DONE) {
         return code;
     }
-    struct buf content;
-    buf_init(&content, BANK_FILE_BYTES_MAX);
+    SCOPED(buf) content = buf_empty(BANK_FILE_BYTES_MAX);
     const err e = verify(&b, path, &content);
-    buf_done(&content);
     return bank_tables_close(&b, e, EXIT_DONE);
 }

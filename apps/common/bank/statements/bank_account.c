@@ -125,7 +125,7 @@ err bank_list_contracts(struct session *s, json_t *ret)
 /* A contract that this profile cannot read cannot be imported into with it either. */
 static err read_elsewhere(struct bank_account *a)
 {
-    json_t *names = json_object();
+    json_auto_t *names = json_object();
     err e = bank_list_contracts(&a->tables->session, names);
     for (size_t i = 0; i < a->count; i++) {
         json_object_del(names, a->tables[i].law.name);
@@ -135,7 +135,6 @@ static err read_elsewhere(struct bank_account *a)
         e = read_other(a, json_object_iter_key(at));
         e = err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
     }
-    json_decref(names);
     return e;
 }
 

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "base/scoped.h"
 #include "cli/common/command.h"
 #include "clients/core/state_cache.h"
 #include "input/json_access.h"
@@ -56,15 +57,13 @@ static bool read_debt(struct bank_tables *b, struct state_cache *mirror, const c
     if (!bank_schema_has_bills(&b->schema)) {
         return add_debt(b, mirror, arena_printf(&b->arena, "wallet[\"%s\"]", who), ret);
     }
-    json_t *id = json_string(who);
-    char *quoted = json_dumps(id, JSON_ENCODE_ANY);
+    json_auto_t *id = json_string(who);
+    SCOPED_FREE char *quoted = json_dumps(id, JSON_ENCODE_ANY);
     bool known = quoted != NULL;
     for (size_t i = 0; i < sizeof BILL_PARTS / sizeof *BILL_PARTS && known; i++) {
         const char *place = arena_printf(&b->arena, "owed[%s,\"%s\"]", quoted, BILL_PARTS[i]);
         known = add_debt(b, mirror, place, ret);
     }
-    free(quoted);
-    json_decref(id);
     return known;
 }
 
@@ -189,10 +188,9 @@ json_t *bank_excess_after_import(const struct bank_account *a, const struct matc
                 orders[count++].who = match_bare(m, o->who);
             }
         }
-        json_t *found = find(b, orders, count, &debtors, INT32_MIN);
+        json_auto_t *found = find(b, orders, count, &debtors, INT32_MIN);
         warn(b, found);
         json_array_extend(all, found);
-        json_decref(found);
     }
     return all;
 }
@@ -215,7 +213,6 @@ void bank_excess_after_export(struct bank_tables *b, const json_t *batches)
             (void)add_debtor(b, &debtors, o->who);
         }
     }
-    json_t *found = find(b, b->orders, b->order_count, &debtors, INT32_MIN);
+    json_auto_t *found = find(b, b->orders, b->order_count, &debtors, INT32_MIN);
     warn(b, found);
-    json_decref(found);
 }

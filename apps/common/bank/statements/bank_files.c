@@ -55,7 +55,7 @@ static bool read_as(const struct files *files, const char *iban, struct camt *c)
 /* Balances and references are those of one account, so an import cannot mix two. */
 static const char *read_as_former(struct bank_tables *b, const struct files *files, struct camt *c)
 {
-    json_t *ibans = former_accounts(b);
+    json_auto_t *ibans = former_accounts(b);
     const char *found = NULL;
     for (void *at = json_object_iter(ibans); at != NULL && found == NULL;
          at = json_object_iter_next(ibans, at)) {
@@ -65,7 +65,6 @@ static const char *read_as_former(struct bank_tables *b, const struct files *fil
     if (found == NULL && json_object_size(ibans) > 0) {
         (void)read_as(files, b->own->iban, c);
     }
-    json_decref(ibans);
     return found;
 }
 
@@ -105,7 +104,7 @@ static bool is_of_another_party(const struct bank_account *a, const char *iban)
 void bank_files_name_own_accounts(struct bank_account *a, struct match *m)
 {
     struct bank_tables *b = a->tables;
-    json_t *ibans = former_accounts(b);
+    json_auto_t *ibans = former_accounts(b);
     json_object_set_new(ibans, b->own->iban, json_null());
     json_object_del(ibans, a->iban);
     const char **list =
@@ -116,5 +115,4 @@ void bank_files_name_own_accounts(struct bank_account *a, struct match *m)
         }
     }
     m->own_ibans = list;
-    json_decref(ibans);
 }

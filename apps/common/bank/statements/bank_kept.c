@@ -32,12 +32,11 @@ static json_t *with_scope(const struct bank_account *a, json_t *object)
 /* How many contracts the object's scope and this import have in common. */
 static size_t common_contracts(const struct bank_account *a, const json_t *object)
 {
-    json_t *own = contracts_of(a);
+    json_auto_t *own = contracts_of(a);
     size_t count = 0;
     for (size_t i = 0; i < a->count; i++) {
         count += json_array_has(json_object_get(object, "contracts"), json_array_get(own, i));
     }
-    json_decref(own);
     return count;
 }
 
@@ -156,9 +155,9 @@ static err replace(struct bank_kept *k, size_t index, json_t *statements, json_t
 void bank_kept_store(struct bank_kept *k, const struct match *m, const char *const *whys)
 {
     const struct bank_account *a = k->account;
-    json_t *statements = kept_statements(m, whys);
-    json_t *decisions = json_array();
-    json_t *none = json_array();
+    json_auto_t *statements = kept_statements(m, whys);
+    json_auto_t *decisions = json_array();
+    json_auto_t *none = json_array();
     for (size_t i = 0; i < json_array_size(statements); i++) {
         (void)with_scope(a, json_array_get(statements, i));
     }
@@ -178,9 +177,6 @@ void bank_kept_store(struct bank_kept *k, const struct match *m, const char *con
                  "statements again together with later ones: %s",
                  a->tables->session.why.text);
     }
-    json_decref(statements);
-    json_decref(decisions);
-    json_decref(none);
 }
 
 /* ---- listing ---- */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/scoped.h"
 #include "cli/common/proofs.h"
 #include "cli/common/show.h"
 #include "config/config_file.h"
@@ -84,10 +85,9 @@ static const char *as_yaml(struct bank_tables *b, const struct columns *c, const
     for (enum bank_field f = 0; f < BANK_FIELDS; f++) {
         json_t *heading = heading_of(c, f);
         if (heading != NULL) {
-            char *quoted = json_dumps(heading, JSON_ENCODE_ANY);
+            SCOPED_FREE char *quoted = json_dumps(heading, JSON_ENCODE_ANY);
             text = arena_printf(&b->arena, "%s%s%s: %s", text, text[0] == '\0' ? "" : between,
                                 columns_field_name(f), c->at[f] == 0 ? "0" : quoted);
-            free(quoted);
             json_decref(heading);
         }
     }

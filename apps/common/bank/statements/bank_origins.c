@@ -4,6 +4,7 @@
 
 #include "apps/common/directory/expired_bank_notes.h"
 #include "base/hex.h"
+#include "base/scoped.h"
 #include "crypto/sha256.h"
 #include "input/json_access.h"
 
@@ -47,7 +48,7 @@ static json_t *load(json_t *cache, const struct folder *folder, const char *name
 static void mark_from(const struct folder *folder, struct bank_tables *b, const char *contract,
                       const char *own)
 {
-    json_t *cache = json_object();
+    json_auto_t *cache = json_object();
     for (size_t i = 0; i < b->booking_count; i++) {
         struct match_booking *k = &b->bookings[i];
         const json_t *entries = load(cache, folder, file_name(b, k->day));
@@ -56,7 +57,6 @@ static void mark_from(const struct folder *folder, struct bank_tables *b, const 
             k->account = strcmp(stored, own) == 0 ? MATCH_THIS_ACCOUNT : MATCH_OTHER_ACCOUNT;
         }
     }
-    json_decref(cache);
 }
 
 void bank_origins_mark(struct bank_account *a, struct bank_tables *from, const char *contract)
@@ -86,10 +86,8 @@ static err store(struct bank_account *a, const struct match *m, json_t *files,
                       entry_key(b, contract, match_ledger_ref(m, k->ref)), own);
     }
     for (void *at = json_object_iter(files); at != NULL; at = json_object_iter_next(files, at)) {
-        char *text = json_dumps(json_object_iter_value(at), JSON_COMPACT);
-        const err e = folder_put(&b->folder, json_object_iter_key(at), session_text(text), reterr);
-        free(text);
-        TRY(e);
+        SCOPED_FREE char *text = json_dumps(json_object_iter_value(at), JSON_COMPACT);
+        TRY(folder_put(&b->folder, json_object_iter_key(at), session_text(text), reterr));
     }
     return err_ok();
 }
@@ -97,11 +95,10 @@ static err store(struct bank_account *a, const struct match *m, json_t *files,
 void bank_origins_store(struct bank_account *a, const struct match *m)
 {
     struct errtext why;
-    json_t *files = json_object();
+    json_auto_t *files = json_object();
     if (m->step_count > 0 && folder_is_writable(&a->tables->folder) &&
         failed(store(a, m, files, &why))) {
         complain(EXIT_DONE, "warning: the account of these entries could not be stored: %s",
                  why.text);
     }
-    json_decref(files);
 }

@@ -5,6 +5,7 @@
 
 #include "apps/common/bank/statements/bank_account.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
 
 static err add_if_related(struct bank_tables *b, const char *contract, json_t *names)
@@ -29,7 +30,7 @@ static bool has_folder(struct bank_tables *b, const char *contract)
 
 err bank_related_find(struct bank_tables *b, bool only_here, json_t *names)
 {
-    json_t *all = json_object();
+    json_auto_t *all = json_object();
     err e = bank_list_contracts(&b->session, all);
     json_object_del(all, b->law.name);
     for (void *at = json_object_iter(all); at != NULL && !failed(e);
@@ -38,7 +39,6 @@ err bank_related_find(struct bank_tables *b, bool only_here, json_t *names)
         e = only_here && !has_folder(b, contract) ? err_ok() : add_if_related(b, contract, names);
         e = err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
     }
-    json_decref(all);
     return e;
 }
 
@@ -185,11 +185,10 @@ err bank_related_find_stop(struct bank_history *h, struct bank_related *first,
 void bank_related_free(struct bank_related *first)
 {
     while (first != NULL) {
-        struct bank_related *r = first;
+        SCOPED_FREE struct bank_related *r = first;
         first = r->next;
         bank_history_done(&r->history);
         archive_done(&r->archive);
         (void)bank_tables_close(&r->tables, err_ok(), EXIT_DONE);
-        free(r);
     }
 }

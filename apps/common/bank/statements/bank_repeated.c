@@ -1,6 +1,7 @@
 #include "apps/common/bank/statements/bank_repeated.h"
 
 #include "apps/formats/text/name_list.h"
+#include "base/scoped.h"
 
 enum { COMMAND_BYTES_MAX = 1 << 27 };
 
@@ -61,10 +62,9 @@ static const struct match_order *warn_of_batch(const struct bank_account *a, con
 {
     struct arena *arena = &a->tables->arena;
     struct name_list names = {0};
-    struct buf parties;
+    SCOPED(buf) parties = buf_empty(COMMAND_BYTES_MAX);
     size_t open = 0;
     const struct match_order *o = first;
-    buf_init(&parties, COMMAND_BYTES_MAX);
     for (; o < m->orders + m->order_count && strcmp(o->batch, first->batch) == 0; o++) {
         open += o->state == MATCH_OPEN;
         if (o->state == MATCH_OPEN && map_get(executed, party_and_way(o, arena)) != NULL) {
@@ -82,7 +82,6 @@ static const struct match_order *warn_of_batch(const struct bank_account *a, con
                  m->contracts[match_contract_of(m, first->who)].name, first->batch,
                  names.count == open ? "" : arena_text(arena, buf_bytes(&parties)));
     }
-    buf_done(&parties);
     return o;
 }
 

@@ -591,7 +591,7 @@ bool bank_report_print(const struct bank_outcome *outcome)
                        .left = json_array(),
                        .kept = bank_kept_unmatched(outcome->kept, outcome->match),
                        .strays = json_array()};
-    json_t *report = make_report(&u);
+    json_auto_t *report = make_report(&u);
     const bool equal = json_get_bool(report, "equal");
     const bool settled = bank_status_report(outcome->status, !outcome->has_files, report) &&
                          (outcome->has_files || json_array_size(u.kept) == 0);
@@ -626,7 +626,6 @@ bool bank_report_print(const struct bank_outcome *outcome)
     } else {
         print_report(&u, report);
     }
-    json_decref(report);
     json_decref(u.booked);
     json_decref(u.left);
     json_decref(u.kept);

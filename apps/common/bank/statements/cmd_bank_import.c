@@ -17,6 +17,7 @@
 #include "apps/common/bank/tables/bank_options.h"
 #include "apps/formats/bank/csv.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
@@ -193,7 +194,7 @@ static bool words_conflict(const struct match_word *a, const struct match_word *
 static err fail_unused(struct importing *u, const char *ref)
 {
     struct errtext *why = &u->books->session.why;
-    json_t *kept = bank_kept_unmatched(&u->kept, &u->match);
+    json_auto_t *kept = bank_kept_unmatched(&u->kept, &u->match);
     err e =
         err_fail(why, ERR_INVALID,
                  "no payment of these statements has the reference '%s'; nothing was booked", ref);
@@ -204,7 +205,6 @@ static err fail_unused(struct importing *u, const char *ref)
                          json_get_text_or_null(entry, "command"));
         }
     }
-    json_decref(kept);
     return e;
 }
 
@@ -407,7 +407,7 @@ static err import(const struct given *g, struct importing *u, int *ret_code)
     wait_for_other_decisions(u, g);
     err e = read_files(u);
     e = failed(e) ? e : book(u);
-    json_t *mapping = bank_mapping_json(&u->mapping, &u->columns);
+    json_auto_t *mapping = bank_mapping_json(&u->mapping, &u->columns);
     if (!failed(e)) {
         const struct bank_outcome outcome = {.account = &u->account,
                                              .match = &u->match,
@@ -425,7 +425,6 @@ static err import(const struct given *g, struct importing *u, int *ret_code)
     } else if (g->json && mapping != NULL) {
         show_json_line(json_pack("{s:O}", "mapping", mapping));
     }
-    json_decref(mapping);
     return e;
 }
 
@@ -466,7 +465,7 @@ static int run(const struct given *g)
     if (given_has(g, "no-keep") && !given_has(g, "out")) {
         return complain(EXIT_USAGE, "--no-keep needs --out");
     }
-    struct bank_tables *tables = mem_new(MATCH_CONTRACTS_MAX, sizeof *tables);
+    SCOPED_FREE struct bank_tables *tables = mem_new(MATCH_CONTRACTS_MAX, sizeof *tables);
     struct importing u = {.account = {.tables = tables},
                           .books = tables,
                           .dry = given_has(g, "dry-run") || given_has(g, "out"),
@@ -482,7 +481,6 @@ static int run(const struct given *g)
     for (size_t i = u.account.count; i-- > 0;) {
         code = bank_tables_close(&tables[i], i == 0 ? e : err_ok(), code);
     }
-    free(tables);
     return code;
 }
 

@@ -61,7 +61,7 @@ err bank_advances_name_bookings(struct bank_tables *b)
     if (!funders_are_recorded(&b->law) || !has_funding(b)) {
         return err_ok();
     }
-    json_t *by_ref = json_object();
+    json_auto_t *by_ref = json_object();
     const err e = bank_tables_each_row(b, "advance", take_advance, by_ref);
     for (size_t i = 0; i < b->booking_count; i++) {
         const char *funder = json_get_text_or_null(by_ref, b->bookings[i].ref);
@@ -69,7 +69,6 @@ err bank_advances_name_bookings(struct bank_tables *b)
             b->bookings[i].who = advance_of(b, funder);
         }
     }
-    json_decref(by_ref);
     return e;
 }
 

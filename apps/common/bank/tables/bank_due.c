@@ -143,13 +143,9 @@ static err read_recently_returned(struct bank_tables *b, int32_t today, json_t *
     const int64_t days = rules_term_number(program, bytes_text("days_to_repay"), today) +
                          rules_term_number(program, bytes_text("import_days"), today);
     const int32_t since = today - (int32_t)days;
-    json_t *without_funds = json_object();
-    err e = read_rejected_for_funds(b, since, without_funds);
-    if (!failed(e)) {
-        e = read_returned_since(b, since, without_funds, bills);
-    }
-    json_decref(without_funds);
-    return e;
+    json_auto_t *without_funds = json_object();
+    TRY(read_rejected_for_funds(b, since, without_funds));
+    return read_returned_since(b, since, without_funds, bills);
 }
 
 /* Lowers the day to that of the bill's first instalment which a direct debit can still meet. */

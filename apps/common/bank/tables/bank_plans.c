@@ -5,6 +5,7 @@
 #include "apps/common/directory/planned_accounts.h"
 #include "base/hex.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/common/show.h"
 #include "crypto/sha256.h"
 #include "input/json_access.h"
@@ -65,9 +66,8 @@ enum bank_plan_match bank_plans_compare(const struct bank_plans *plans, const st
     if (planned == NULL) {
         return BANK_PLAN_NONE;
     }
-    json_t *current = fingerprint(batch, account);
+    json_auto_t *current = fingerprint(batch, account);
     const bool same = json_equal(planned, current);
-    json_decref(current);
     return same ? BANK_PLAN_SAME : BANK_PLAN_DIFFERS;
 }
 
@@ -145,10 +145,9 @@ err bank_plans_store(struct bank_plans *plans, struct bank_tables *b)
     if (!plans->modified) {
         return err_ok();
     }
-    char *text = json_dumps(plans->batches, JSON_COMPACT);
+    SCOPED_FREE char *text = json_dumps(plans->batches, JSON_COMPACT);
     require(text != NULL);
     const err e = folder_put(&b->folder, PLANNED_ACCOUNTS_FILE, bytes_text(text), &b->session.why);
-    free(text);
     plans->modified = failed(e);
     return e;
 }

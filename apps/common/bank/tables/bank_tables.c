@@ -7,6 +7,7 @@
 #include "base/limits.h"
 #include "base/mem.h"
 #include "base/progress.h"
+#include "base/scoped.h"
 #include "cli/common/profile_options.h"
 #include "clients/core/state_cache.h"
 #include "crypto/random.h"
@@ -50,11 +51,10 @@ bool bank_tables_cents(const json_t *value, int64_t *ret)
 err bank_tables_type(struct bank_tables *b, const char *action, const json_t *args,
                      struct law_event *ret)
 {
-    char *json = json_dumps(args, JSON_COMPACT);
+    SCOPED_FREE char *json = json_dumps(args, JSON_COMPACT);
     *ret = (struct law_event){.action = bytes_text(action), .json = session_text(json)};
     err e = state_cache_type_event(&b->law, ret, &b->arena);
     ret->json = bytes_of(NULL, 0);
-    free(json);
     return e;
 }
 
@@ -106,7 +106,7 @@ static err send_parcel(struct bank_tables *b, struct parcel *p)
 {
     struct session *s = &b->session;
     struct signers signer = {0};
-    struct buf wire;
+    SCOPED(buf) wire = buf_empty(GRPC_MESSAGE_BYTES_MAX);
     struct bytes answer;
     struct submit_reply *r;
     struct body body = {.events = p->events, .event_count = p->fill.events, .atomic = p->atomic};
@@ -126,10 +126,8 @@ static err send_parcel(struct bank_tables *b, struct parcel *p)
         return unsigned_add_mixed(&b->unsent, p->laws, &body);
     }
     TRY(find_key(b, party, &signer));
-    buf_init(&wire, GRPC_MESSAGE_BYTES_MAX);
     request_sign(&body, &signer, &wire);
     submit_request_encode(&(struct submit_request){.envelope = buf_bytes(&wire)}, &s->request);
-    buf_done(&wire);
     err e = session_ask(s, METHOD_SUBMIT, &answer);
     if (err_is(e, ERR_TIMEOUT)) {
         return err_wrapf(&s->why, e, "not known what was recorded; run the same command again");
@@ -227,7 +225,7 @@ static err pack(struct bank_tables *b, struct parcel *p, struct bank_tables_even
 
 err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, size_t count)
 {
-    struct parcel *p = mem_new(1, sizeof *p);
+    SCOPED_FREE struct parcel *p = mem_new(1, sizeof *p);
     struct progress progress;
     err e = err_ok();
     size_t done = 0;
@@ -248,7 +246,6 @@ err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events, si
         json_decref(events[i].args);
         events[i].args = NULL;
     }
-    free(p);
     return e;
 }
 

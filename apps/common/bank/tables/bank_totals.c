@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "base/require.h"
+#include "base/scoped.h"
 
 #define TOTALS_FILE "bank-totals.json"
 
@@ -36,8 +37,8 @@ static json_t *total_of(struct bank_tables *b, const struct bank_tables_batch *b
 
 err bank_totals_store(struct bank_tables *b)
 {
-    json_t *before = bank_totals_read(b);
-    json_t *totals = json_object();
+    json_auto_t *before = bank_totals_read(b);
+    json_auto_t *totals = json_object();
     for (const struct bank_tables_batch *one = b->batches; one < b->batches + b->batch_count;
          one++) {
         json_t *noted = json_object_get(before, one->name);
@@ -49,12 +50,9 @@ err bank_totals_store(struct bank_tables *b)
     }
     err e = err_ok();
     if (!json_equal(before, totals)) {
-        char *text = json_dumps(totals, JSON_COMPACT);
+        SCOPED_FREE char *text = json_dumps(totals, JSON_COMPACT);
         require(text != NULL);
         e = folder_put(&b->folder, TOTALS_FILE, bytes_text(text), &b->session.why);
-        free(text);
     }
-    json_decref(before);
-    json_decref(totals);
     return e;
 }

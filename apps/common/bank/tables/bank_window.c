@@ -4,6 +4,7 @@
 
 #include "apps/common/bank/tables/bank_tables.h"
 #include "base/mem.h"
+#include "base/scoped.h"
 #include "clients/core/rows.h"
 #include "proto/service.h"
 
@@ -116,11 +117,9 @@ static err take_namesake(struct bank_tables *b, void *seen, const json_t *key, c
 
 static struct bytes booking_place(struct bank_tables *b, const char *ref, const char *suffix)
 {
-    json_t *key = json_pack("s+", ref, suffix);
-    char *quoted = json_dumps(key, JSON_ENCODE_ANY);
+    json_auto_t *key = json_pack("s+", ref, suffix);
+    SCOPED_FREE char *quoted = json_dumps(key, JSON_ENCODE_ANY);
     const char *place = arena_printf(&b->arena, "bank_entry[%s]", quoted == NULL ? "\"\"" : quoted);
-    free(quoted);
-    json_decref(key);
     return bytes_text(place);
 }
 

@@ -47,7 +47,7 @@ static json_t *party_in(const struct law *law, const char *role)
 static void add_seats(const struct law *law, json_t *seats, json_t *successors)
 {
     static const char *const ROLES[] = {"office", "city"};
-    json_t *in_role = json_object();
+    json_auto_t *in_role = json_object();
     const char *party = NULL;
     json_t *value = NULL;
     json_object_foreach(seats, party, value)
@@ -66,7 +66,6 @@ static void add_seats(const struct law *law, json_t *seats, json_t *successors)
         }
     }
     json_object_update(successors, in_role);
-    json_decref(in_role);
 }
 
 err funders_read(const struct law *law, struct funders *ret)
@@ -75,10 +74,9 @@ err funders_read(const struct law *law, struct funders *ret)
     *ret = (struct funders){.successors = json_object()};
     TRY(read_register(law, "funder", "followed_by", ret->successors));
     ret->any_admitted = json_object_size(ret->successors) > 0;
-    json_t *seats = json_object();
+    json_auto_t *seats = json_object();
     const err e = read_register(law, "seat", "role", seats);
     add_seats(law, seats, ret->successors);
-    json_decref(seats);
     return e;
 }
 
