@@ -367,7 +367,7 @@ static int run(const struct given *g)
     list_import_done(&c.parts);
     seller_done(&c.seller);
     law_done(&c.law);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 const struct command COMMUNITY_CLOSE = {

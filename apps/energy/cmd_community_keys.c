@@ -203,7 +203,7 @@ static int run_in_session(const struct given *g, struct writing *w)
     points_done(&w->numbers);
     point_table_done(&w->points);
     law_done(&w->law);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, w->code);
+    return session_finish(&s, e, w->code);
 }
 
 static int run(const struct given *g)

@@ -102,7 +102,7 @@ static int run(const struct given *g)
     map_done(&l.owners);
     arena_done(&l.arena);
     law_done(&l.law);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 const struct command COMMUNITY_LIST_METERS = {

@@ -365,7 +365,7 @@ static int run_import(const struct given *g, const struct price_options *o)
     member_trial_done(&p.trial);
     list_import_done(&p.import);
     law_done(&p.law);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 static int run(const struct given *g)

@@ -224,7 +224,7 @@ static int read_ledger(struct bookkeeping *k)
     issuer_list_done(&k->list);
     folder_close(&k->folder);
     law_done(&k->law);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 static int run(const struct given *g)

@@ -112,7 +112,7 @@ static int run(const struct given *g)
     }
     code = findings_report(&findings) ? EXIT_DONE : EXIT_REFUSED;
     law_done(&law);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 const struct command COMMUNITY_SETTLE = {

@@ -408,7 +408,7 @@ static int make_bills(struct billing *b)
     }
     issuing_done(&b->issuing);
     law_done(&law);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 static int run_bill(const struct given *g)

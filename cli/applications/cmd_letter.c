@@ -191,7 +191,7 @@ static int write_from_ledger(const struct given *g, const struct letter_kind *ki
         e = code == EXIT_DONE ? write_kind(kind, l) : e;
         law_done(&l->law);
     }
-    return failed(e) ? session_fail(&l->session, e) : session_close(&l->session, code);
+    return session_finish(&l->session, e, code);
 }
 
 static int write_letters(const struct given *g, struct letters *l)

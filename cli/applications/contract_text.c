@@ -136,5 +136,5 @@ int contract_show_text(const struct given *g)
     }
     const err e = number != 0 ? read_proposed(&s, number, request)
                               : read_deployed(&s, g->arguments[0], request);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return session_finish(&s, e, EXIT_DONE);
 }

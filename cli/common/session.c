@@ -85,3 +85,18 @@ void session_warn_filtered(struct bytes place)
                    "`concordat proposal new action sight_grant`, place '*'",
                    (int)place.size, (const char *)place.data);
 }
+
+int session_finish(struct session *s, err e, int code)
+{
+    return failed(e) ? session_fail(s, e) : session_close(s, code);
+}
+
+int session_run(const struct given *g, err (*body)(struct session *s))
+{
+    struct session s;
+    const int code = session_open(g, &s);
+    if (code != EXIT_DONE) {
+        return code;
+    }
+    return session_finish(&s, body(&s), EXIT_DONE);
+}

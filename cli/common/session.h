@@ -36,6 +36,12 @@ int session_close(struct session *s, int code);
 /* Says the failure, frees all, returns the exit code. */
 int session_fail(struct session *s, err e);
 
+/* Ends a command: as session_fail after a failure, and otherwise as session_close. */
+int session_finish(struct session *s, err e, int code);
+
+/* Opens a session, runs `body`, reports its failure, and returns the exit code. */
+int session_run(const struct given *g, err (*body)(struct session *s));
+
 struct submit_reply;
 
 /* Exit code of an answer: 1 when any event was not accepted. */

@@ -135,7 +135,7 @@ static int run_apply(const struct given *g)
     json_decref(r.warnings);
     json_decref(r.next);
     arena_done(&r.arena);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, r.code);
+    return session_finish(&s, e, r.code);
 }
 
 const struct command CARE_APPLY = {

@@ -119,7 +119,7 @@ static int write_deployed(const struct given *g, struct buf *text, struct arena 
     }
     err e = describe_scheme(&s, g->arguments[0], given_value(g, "from"), text);
     e = failed(e) ? e : write_file(g, text, a, &s.why);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return session_finish(&s, e, EXIT_DONE);
 }
 
 static int run_new(const struct given *g)

@@ -448,7 +448,7 @@ static int run(const struct given *g)
     arena_done(&x.arena);
     recorded_done(&x.recorded);
     scheme_done(&x.scheme);
-    return failed(e) ? session_fail(&x.session, e) : session_close(&x.session, EXIT_DONE);
+    return session_finish(&x.session, e, EXIT_DONE);
 }
 
 const struct command CARE_EXPORT_CASELOAD = {

@@ -277,7 +277,7 @@ static int run(const struct given *g)
     recorded_done(&m.recorded);
     caseload_done(&m.file);
     scheme_done(&m.scheme);
-    return failed(e) ? session_fail(&m.session, e) : session_close(&m.session, m.code);
+    return session_finish(&m.session, e, m.code);
 }
 
 const struct command CARE_IMPORT_CASELOAD = {

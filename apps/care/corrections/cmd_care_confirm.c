@@ -291,7 +291,7 @@ static int run(const struct given *g)
     listing_done(&c.listing);
     confirmation_done(&c.confirmation);
     casebook_done(&c.book);
-    return failed(e) ? session_fail(&c.session, e) : session_close(&c.session, code);
+    return session_finish(&c.session, e, code);
 }
 
 const struct command CARE_CONFIRM = {

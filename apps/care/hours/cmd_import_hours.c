@@ -254,7 +254,7 @@ static int run(const struct given *g)
     visits_done(&m.visits);
     arena_done(&m.arena);
     scheme_done(&m.scheme);
-    return failed(e) ? session_fail(&m.session, e) : session_close(&m.session, m.code);
+    return session_finish(&m.session, e, m.code);
 }
 
 const struct command CARE_IMPORT_HOURS = {

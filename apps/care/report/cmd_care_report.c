@@ -344,7 +344,7 @@ static int read_ledger(struct reporting *r)
     }
     scheme_done(&r->scheme);
     r->books.session = NULL;
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 static int run(const struct given *g)

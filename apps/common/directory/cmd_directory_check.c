@@ -34,7 +34,7 @@ static int check_owner(const struct given *g, const char *contract, const char *
         e = list_check_owner(&law, owner);
         law_done(&law);
     }
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return session_finish(&s, e, EXIT_DONE);
 }
 
 /* A file without edits is copied as it is, also one with errors. */

@@ -30,7 +30,7 @@ int directory_command_run(const struct given *g, const char *contract,
     }
     folder_close(&c.folder);
     law_done(&c.law);
-    return failed(e) ? session_fail(&c.session, e) : session_close(&c.session, c.code);
+    return session_finish(&c.session, e, c.code);
 }
 
 static bool find_single_signer(const struct directory_command *c, bool with_list,

@@ -127,5 +127,5 @@ int list_command_close(struct list_command *c, err e)
 {
     list_import_done(&c->import);
     law_done(&c->law);
-    return failed(e) ? session_fail(&c->session, e) : session_close(&c->session, c->code);
+    return session_finish(&c->session, e, c->code);
 }

@@ -300,7 +300,7 @@ static int run(const struct given *g)
     json_decref(h.placed);
     json_decref(h.unprotected);
     hold_register_done(&h.holds);
-    return failed(e) ? session_fail(&h.session, e) : session_close(&h.session, EXIT_DONE);
+    return session_finish(&h.session, e, EXIT_DONE);
 }
 
 const struct command RETENTION_HOLD = {

@@ -21,7 +21,7 @@ static int run_with_holds(const struct given *g, err (*work)(struct session *s, 
     json_auto_t *holds = json_array();
     err e = hold_list_all(&s, given_value(g, "register"), holds);
     e = failed(e) ? e : work(&s, holds);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return session_finish(&s, e, EXIT_DONE);
 }
 
 /* ---- holds ---- */

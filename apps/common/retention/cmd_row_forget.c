@@ -157,7 +157,7 @@ static int run(const struct given *g)
     signers_done(&f.keys);
     hold_register_done(&f.holds);
     law_done(&f.law);
-    return failed(e) ? session_fail(&f.session, e) : session_close(&f.session, EXIT_DONE);
+    return session_finish(&f.session, e, EXIT_DONE);
 }
 
 const struct command ROW_FORGET = {

@@ -146,7 +146,7 @@ static int run(const struct given *g)
     arena_init(&arena, SCHEDULE_ARENA_MAX);
     const err e = show_schedule(&s, &locale, schedule);
     arena_done(&arena);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return session_finish(&s, e, EXIT_DONE);
 }
 
 const struct command RETENTION_SCHEDULE = {

@@ -201,7 +201,7 @@ static int run(const struct given *g)
     const err e = run_year(&r);
     hold_register_done(&r.holds);
     survey_done(&r.survey);
-    return failed(e) ? session_fail(&r.session, e) : session_close(&r.session, r.code);
+    return session_finish(&r.session, e, r.code);
 }
 
 const struct command RETENTION_RUN = {

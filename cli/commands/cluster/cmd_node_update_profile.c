@@ -185,22 +185,23 @@ static err update_file(struct session *s, const struct nodes_reply *table, const
     return e;
 }
 
-static int run(const struct given *g)
+static err update_profiles(struct session *s)
 {
-    struct session s;
+    const struct given *g = s->given;
     struct nodes_reply *table = NULL;
-    const int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    err e = node_table_ask(&s, true, &table);
+    err e = node_table_ask(s, true, &table);
     if (!failed(e) && g->argument_count == 0) {
-        e = update_file(&s, table, s.profile.path);
+        e = update_file(s, table, s->profile.path);
     }
     for (size_t i = 0; i < g->argument_count && !failed(e); i++) {
-        e = update_file(&s, table, g->arguments[i]);
+        e = update_file(s, table, g->arguments[i]);
     }
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return e;
+}
+
+static int run(const struct given *g)
+{
+    return session_run(g, update_profiles);
 }
 
 const struct command NODE_UPDATE_PROFILE = {

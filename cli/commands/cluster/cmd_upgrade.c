@@ -342,7 +342,7 @@ static int run_raise(const struct given *g)
                             given_has(g, "draft") && ledger_level_facts(level)->draft);
         e = govern_decide(&s, "level_raise", &args, &code, &height);
     }
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 const struct command UPGRADE_RAISE = {

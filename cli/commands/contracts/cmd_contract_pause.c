@@ -192,7 +192,7 @@ static int run(const struct given *g, proposal_builder build)
         return code;
     }
     const err e = decide(&s, build, &code);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 #define BRAKE_OPTIONS                                                                              \

@@ -319,7 +319,7 @@ static int run_restore(const struct given *g)
     }
     const err e = restore(&s, &r, &code);
     restoration_close(&r);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 static const struct option OPTIONS[] = {

@@ -203,7 +203,7 @@ static int run_schema(const struct given *g)
         return code;
     }
     err e = governance ? of_governance(&q, &s) : of_contract(&q, &s);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return session_finish(&s, e, EXIT_DONE);
 }
 
 const struct command CONTRACT_SCHEMA = {

@@ -271,7 +271,7 @@ static int run_show(const struct given *g)
         show(g, shown, policy, level);
     }
     law_done(&law);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return session_finish(&s, e, EXIT_DONE);
 }
 
 const struct command CONTRACT_SHOW = {

@@ -54,20 +54,18 @@ static void print_text(const struct history_reply *r)
     }
 }
 
+static err show_history(struct session *s)
+{
+    const struct given *g = s->given;
+    struct history_reply *r = NULL;
+    TRY(history_ask_space(s, s->client, 0, &r));
+    (g->json ? print_json : print_text)(r);
+    return err_ok();
+}
+
 static int run(const struct given *g)
 {
-    struct session s;
-    struct history_reply *r = NULL;
-    const int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    const err e = history_ask_space(&s, s.client, 0, &r);
-    if (failed(e)) {
-        return session_fail(&s, e);
-    }
-    (g->json ? print_json : print_text)(r);
-    return session_close(&s, EXIT_DONE);
+    return session_run(g, show_history);
 }
 
 const struct command HISTORY_SHOW = {

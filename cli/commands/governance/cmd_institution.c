@@ -56,7 +56,7 @@ static int decide(const struct given *g, const char *action, const struct buf *a
         return code;
     }
     err e = govern_decide(&s, action, args, &code, &height);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 static int run_add(const struct given *g)
@@ -145,22 +145,20 @@ static void print_json(const struct institutions_reply *r, const struct nodes_re
     show_json_line(j);
 }
 
-static int run_list(const struct given *g)
+static err list_institutions(struct session *s)
 {
-    struct session s;
+    const struct given *g = s->given;
     struct institutions_reply *r = NULL;
     struct nodes_reply *table = NULL;
-    const int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    err e = govern_ask(&s, &r);
-    e = failed(e) ? e : node_table_ask(&s, false, &table);
-    if (failed(e)) {
-        return session_fail(&s, e);
-    }
+    TRY(govern_ask(s, &r));
+    TRY(node_table_ask(s, false, &table));
     (g->json ? print_json : print_table)(r, table);
-    return session_close(&s, EXIT_DONE);
+    return err_ok();
+}
+
+static int run_list(const struct given *g)
+{
+    return session_run(g, list_institutions);
 }
 
 const struct command INSTITUTION_ADD = {

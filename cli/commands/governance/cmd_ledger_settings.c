@@ -47,24 +47,20 @@ static void print_json(const struct institutions_reply *r, const struct measures
     show_json_line(j);
 }
 
-static int run(const struct given *g)
+static err list_settings(struct session *s)
 {
-    struct session s;
+    const struct given *g = s->given;
     struct institutions_reply *r = NULL;
     struct measures_reply *m = NULL;
-    int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    err e = govern_ask(&s, &r);
-    if (!failed(e)) {
-        e = measures_ask(&s, true, &m);
-    }
-    if (failed(e)) {
-        return session_fail(&s, e);
-    }
+    TRY(govern_ask(s, &r));
+    TRY(measures_ask(s, true, &m));
     (g->json ? print_json : print_table)(r, m);
-    return session_close(&s, EXIT_DONE);
+    return err_ok();
+}
+
+static int run(const struct given *g)
+{
+    return session_run(g, list_settings);
 }
 
 const struct command LEDGER_LIST_SETTINGS = {

@@ -64,24 +64,22 @@ static err list_page(struct session *s, bool *ret_more)
     return err_ok();
 }
 
-static int run_list(const struct given *g)
+static err list_proposals(struct session *s)
 {
-    struct session s;
-    int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
+    const struct given *g = s->given;
     if (!g->json) {
         printf("%6s  %-9s  %-14s  %-7s  %-16s  %s\n", "NUMBER", "STATE", "OF", "AGREE",
                given_has(g, "all") ? "CLOSES, ENDED" : "CLOSES", "WHAT");
     }
     for (bool more = true; more;) {
-        err e = list_page(&s, &more);
-        if (failed(e)) {
-            return session_fail(&s, e);
-        }
+        TRY(list_page(s, &more));
     }
-    return session_close(&s, EXIT_DONE);
+    return err_ok();
+}
+
+static int run_list(const struct given *g)
+{
+    return session_run(g, list_proposals);
 }
 
 const struct command PROPOSAL_LIST = {"proposal list",
@@ -208,7 +206,7 @@ static int run_show(const struct given *g)
         return code;
     }
     err e = show(&s, number, &reader);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return session_finish(&s, e, EXIT_DONE);
 }
 
 const struct command PROPOSAL_SHOW = {
@@ -249,7 +247,7 @@ static int run_export(const struct given *g)
         return code;
     }
     const err e = proposal_proof_export(&s, number, given_value(g, "out"));
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return session_finish(&s, e, EXIT_DONE);
 }
 
 const struct command PROPOSAL_EXPORT = {
@@ -467,7 +465,7 @@ static int run_about(const struct given *g, const char *action, const struct buf
         return code;
     }
     err e = proposal_send(&s, action, args, number, &code);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 /* One request each, so that a rejected vote does not affect the others. */
@@ -504,7 +502,7 @@ static int send_votes(const struct given *g, struct own_vote vote, const uint64_
         code = outcome == EXIT_DONE ? code : outcome;
     }
     signers_done(&signers);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 static int run_vote(const struct given *g)

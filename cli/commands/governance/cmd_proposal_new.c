@@ -179,7 +179,7 @@ static int run_upgrades(const struct given *g)
     }
     signers_done(&signers);
     template_input_close(&in);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 const struct command PROPOSAL_NEW_UPGRADES = {

@@ -86,25 +86,18 @@ static void print_line(const struct timer_shown *t, const char *due)
     }
 }
 
-static int run_list(const struct given *g)
+static err list_timers(struct session *s)
 {
-    struct session s;
+    const struct given *g = s->given;
     size_t count = 0;
     size_t refused = 0;
     size_t hidden = 0;
-    int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
     if (!g->json) {
         show_plain_output();
     }
     for (bool more = true; more;) {
         struct timers_reply *r = NULL;
-        err e = page_ask(&s, given_has(g, "refused"), &r);
-        if (failed(e)) {
-            return session_fail(&s, e);
-        }
+        TRY(page_ask(s, given_has(g, "refused"), &r));
         for (size_t i = 0; i < r->timer_count; i++) {
             char due[CIVIL_TIME_TEXT_MAX] = "";
             const struct civil_time at = {r->timers[i].due_s, 0};
@@ -118,7 +111,7 @@ static int run_list(const struct given *g)
             refused += r->timers[i].refused;
             hidden += r->timers[i].event.size == 0;
         }
-        more = session_next_page(&s, r->next_page_token);
+        more = session_next_page(s, r->next_page_token);
     }
     if (hidden > 0) {
         session_note_filtered("the events and arguments of some timers are left out");
@@ -135,7 +128,12 @@ static int run_list(const struct given *g)
     } else if (!g->json && count == 0) {
         printf(given_has(g, "refused") ? "no refused timer is kept\n" : "no timers\n");
     }
-    return session_close(&s, EXIT_DONE);
+    return err_ok();
+}
+
+static int run_list(const struct given *g)
+{
+    return session_run(g, list_timers);
 }
 
 const struct command TIMER_LIST = {
@@ -244,7 +242,7 @@ static int run_action(const struct given *g, const char *action, bool officer)
                                     : govern_submit(&s, &body, &signers, &code);
     }
     signers_done(&signers);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, code);
+    return session_finish(&s, e, code);
 }
 
 static int run_retry(const struct given *g)

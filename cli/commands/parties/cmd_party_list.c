@@ -64,29 +64,27 @@ static void print_keys(struct arena *a, const struct keys_reply *r)
     }
 }
 
-static int run_key_list(const struct given *g)
+static err list_keys(struct session *s)
 {
-    struct session s;
+    const struct given *g = s->given;
     struct keys_reply *r = NULL;
     struct bytes answer;
-    const int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    keys_request_encode(&(struct keys_request){bytes_text(g->arguments[0])}, &s.request);
-    err e = session_ask(&s, METHOD_KEYS, &answer);
-    e = failed(e) ? e : keys_reply_decode(answer, &s.arena, &r, &s.why);
-    if (failed(e)) {
-        return session_fail(&s, e);
-    }
+    keys_request_encode(&(struct keys_request){bytes_text(g->arguments[0])}, &s->request);
+    TRY(session_ask(s, METHOD_KEYS, &answer));
+    TRY(keys_reply_decode(answer, &s->arena, &r, &s->why));
     if (g->json) {
         show_json_line(json_pack("{ss so so}", "party", g->arguments[0], "institution",
                                  show_text(r->institution), "keys",
                                  keys_json(r->keys, r->key_count)));
     } else {
-        print_keys(&s.arena, r);
+        print_keys(&s->arena, r);
     }
-    return session_close(&s, EXIT_DONE);
+    return err_ok();
+}
+
+static int run_key_list(const struct given *g)
+{
+    return session_run(g, list_keys);
 }
 
 const struct command KEY_LIST = {
@@ -164,16 +162,15 @@ static err list_parties(struct session *s, struct buf *token)
     return err_ok();
 }
 
+static err list_all_parties(struct session *s)
+{
+    SCOPED(buf) token = buf_empty(ARGS_BYTES_MAX);
+    return list_parties(s, &token);
+}
+
 static int run_party_list(const struct given *g)
 {
-    struct session s;
-    SCOPED(buf) token = buf_empty(ARGS_BYTES_MAX);
-    const int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
-    const err e = list_parties(&s, &token);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return session_run(g, list_all_parties);
 }
 
 const struct command PARTY_LIST = {

@@ -74,7 +74,7 @@ static int run(const struct given *g)
         return code;
     }
     const err e = list_accounts(&s, &q);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return session_finish(&s, e, EXIT_DONE);
 }
 
 const struct command ACCOUNT_LIST = {

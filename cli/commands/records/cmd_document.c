@@ -276,20 +276,21 @@ static err certify(struct certifying *c)
     return err_ok();
 }
 
-static int run(const struct given *g)
+static err certify_file(struct session *s)
 {
-    struct session s;
-    struct certifying c = {.s = &s, .contract = g->arguments[0], .file = g->arguments[1]};
-    const int code = session_open(g, &s);
-    if (code != EXIT_DONE) {
-        return code;
-    }
+    const struct given *g = s->given;
+    struct certifying c = {.s = s, .contract = g->arguments[0], .file = g->arguments[1]};
     arena_init(&c.arena, SESSION_ARENA);
     const err e = certify(&c);
     signers_done(&c.signers);
     law_done(&c.law);
     arena_done(&c.arena);
-    return failed(e) ? session_fail(&s, e) : session_close(&s, EXIT_DONE);
+    return e;
+}
+
+static int run(const struct given *g)
+{
+    return session_run(g, certify_file);
 }
 
 const struct command DOCUMENT_CERTIFY = {

@@ -449,5 +449,5 @@ int bank_tables_close(struct bank_tables *b, err e, int code)
     unsigned_done(&b->unsent);
     law_done(&b->law);
     arena_done(&b->arena);
-    return failed(e) ? session_fail(&b->session, e) : session_close(&b->session, code);
+    return session_finish(&b->session, e, code);
 }
