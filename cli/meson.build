@@ -9,7 +9,6 @@ subdir('commands/records')
 subdir('commands/setup')
 subdir('doctor')
 subdir('genesis')
-subdir('governance')
 subdir('recovery')
 
 # genesis/connectivity.c reads a node's configuration (server/).

@@ -5,7 +5,9 @@
 void mapping_report_print(json_t *report, json_t *mapping, const struct given *g)
 {
     if (mapping != NULL && given_has(g, "out")) {
-        report = report != NULL ? report : json_object();
+        if (report == NULL) {
+            report = json_object();
+        }
         json_object_set(report, "mapping", mapping);
     }
     if (report != NULL) {

@@ -234,8 +234,9 @@ static err put_claims(struct remittance *r, const struct transfer *t)
         put_credit(r, c);
     }
     r->set_off_cents = 0;
-    TRY(has_deductions(r->letters) ? read_payout(r, "deduction", t->payout, take_deduction)
-                                   : err_ok());
+    if (has_deductions(r->letters)) {
+        TRY(read_payout(r, "deduction", t->payout, take_deduction));
+    }
     if (r->credits == NULL && r->set_off_cents >= 0) {
         return fail_hidden(r->letters);
     }
@@ -316,7 +317,9 @@ static err write_selected(struct remittance *r)
     TRY(letters_read(r->letters, rows));
     const struct table_scan set_offs = {
         .view = ROWS_VISIBLE, .table = "deduction", .on_row = take_whole_set_off, .ctx = r};
-    TRY(has_deductions(l) ? letters_read(l, set_offs) : err_ok());
+    if (has_deductions(l)) {
+        TRY(letters_read(l, set_offs));
+    }
     if (l->selection != NULL && !r->found_batch) {
         return err_fail(&l->session.why, ERR_NOT_FOUND,
                         "%s has no batch '%s' that this profile may read", l->contract,

@@ -284,7 +284,9 @@ static err close_period(struct closing *c, struct session *session, struct selle
     const struct list_import_options submission = list_import_options_of(g);
     list_import_begin(&c->law, &submission, SELLER_EVENT, &c->parts);
     TRY(plan_events(c));
-    TRY(c->seller.document_count > 0 ? report_unlisted(c) : err_ok());
+    if (c->seller.document_count > 0) {
+        TRY(report_unlisted(c));
+    }
     c->refused =
         given_has(g, "strict") && json_array_size(c->readings) + json_array_size(c->erased) > 0;
     return given_has(g, "dry-run") || c->refused ? err_ok() : list_import_submit(&c->parts);

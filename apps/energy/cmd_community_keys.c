@@ -95,7 +95,9 @@ static err write_files(struct writing *w)
     TRY(dir_make(given_value(w->law.session->given, "out"), &w->law.session->why));
     err e = w->layout.per_producer ? err_ok() : write_file(w, NULL, &text);
     for (size_t i = 0; i < t->column_count && w->layout.per_producer && !failed(e); i++) {
-        e = t->columns[i].produces ? write_file(w, &t->columns[i], &text) : e;
+        if (t->columns[i].produces) {
+            e = write_file(w, &t->columns[i], &text);
+        }
     }
     return e;
 }

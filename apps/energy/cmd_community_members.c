@@ -174,8 +174,9 @@ static struct settle_forecast forecast_of(const struct list_import *m)
             bytes_equal(event->action, bytes_text("withdraw_key")) ||
             bytes_equal(event->action, bytes_text("set_time_price"))) {
             forecast.changes_days = true;
-            forecast.first_changed =
-                event->legal < forecast.first_changed ? event->legal : forecast.first_changed;
+            if (event->legal < forecast.first_changed) {
+                forecast.first_changed = event->legal;
+            }
         }
     }
     return forecast;
@@ -205,7 +206,9 @@ static err settle(struct list_command *c, struct settle_result *ret)
         return err_ok();
     }
     TRY(settle_run(&request, &m->findings, ret));
-    c->code = ret->left > 0 ? EXIT_REFUSED : c->code;
+    if (ret->left > 0) {
+        c->code = EXIT_REFUSED;
+    }
     return err_ok();
 }
 

@@ -166,7 +166,9 @@ static err try_value(struct setup *s, const struct question *q, const char *valu
         if (comma != NULL) {
             *comma = '.';
         }
-        text = text[digits] == '\0' ? TEXT(s, "%s %s", text, q->unit) : text;
+        if (text[digits] == '\0') {
+            text = TEXT(s, "%s %s", text, q->unit);
+        }
         if (digits == 0) {
             return err_fail(&s->why, ERR_INVALID, "expected a number that is not negative");
         }
@@ -313,7 +315,9 @@ static err resolve_all(struct setup *s)
     TRY(resolve_seller(s));
     for (size_t i = 0; i < sizeof questions / sizeof *questions; i++) {
         struct question q = questions[i];
-        q.prompt = producers_sell(s) && strcmp(q.name, "energy_price") == 0 ? NULL : q.prompt;
+        if (producers_sell(s) && strcmp(q.name, "energy_price") == 0) {
+            q.prompt = NULL;
+        }
         TRY(resolve(s, &q));
     }
     TRY(resolve_exemption(s));
@@ -564,9 +568,13 @@ static int run(const struct given *g)
         return complain(EXIT_USAGE, "NAME has up to %d of a-z, 0-9 and _, and starts with a letter",
                         COMMUNITY_NAME_MAX);
     }
-    s.dir = s.dir == NULL ? s.name : s.dir;
+    if (s.dir == NULL) {
+        s.dir = s.name;
+    }
     (void)snprintf(saved, sizeof saved, "%s/%s.yaml", s.dir, s.name);
-    settings = settings == NULL && access(saved, F_OK) == 0 ? saved : settings;
+    if (settings == NULL && access(saved, F_OK) == 0) {
+        settings = saved;
+    }
     prompt_init(&s.prompt, stdin, "stdin");
     s.interactive = s.prompt.terminal && !g->json;
     err e = choose_template(&s, settings);

@@ -123,7 +123,9 @@ static void read_files(const struct given *g, struct price_files *files, int32_t
     const struct price_options *o = files->options;
     const struct findings *findings = files->schedules.findings;
     int32_t last = o->last;
-    first = given_has(g, "from") ? o->first : first;
+    if (given_has(g, "from")) {
+        first = o->first;
+    }
     if (!given_has(g, "through")) {
         const int32_t year = civil_day_split(first > today ? first : today).year;
         require(civil_day_make((struct civil_date){year + 1, 12, 31}, &last) == NUM_OK);
@@ -154,7 +156,9 @@ static int run_print(const struct given *g, struct price_options *o)
         const bool is_known = zone_find("Europe/Paris", &zone);
         require(is_known);
     }
-    o->contract = o->contract != NULL ? o->contract : "CONTRACT";
+    if (o->contract == NULL) {
+        o->contract = "CONTRACT";
+    }
     price_files_init(&files, o, zone, &findings);
     read_files(g, &files, civil_day_month(today < o->last ? today : o->last), today);
     const bool is_good = findings_report(&findings);
@@ -193,7 +197,9 @@ static err find_earliest(struct law *law, int32_t *ret)
         }
     }
     TRY(retention_read_floors(law, "readings", &floors));
-    earliest = floors.latest > earliest ? floors.latest : earliest;
+    if (floors.latest > earliest) {
+        earliest = floors.latest;
+    }
     *ret = earliest <= SCHEDULE_DAY_FIRST ? SCHEDULE_DAY_FIRST : month_after(earliest - 1);
     return err_ok();
 }
@@ -211,7 +217,9 @@ static err find_first_month(struct price_import *p, int32_t *ret)
     if (civil_day_add_months(c->today, -window, CIVIL_MISSING_DOWN, &first) != NUM_OK) {
         first = c->earliest;
     }
-    first = waiting.count > 0 && waiting.items[0].day < first ? waiting.items[0].day : first;
+    if (waiting.count > 0 && waiting.items[0].day < first) {
+        first = waiting.items[0].day;
+    }
     *ret = first > c->earliest ? civil_day_month(first) : c->earliest;
     return err_ok();
 }
@@ -270,8 +278,12 @@ static struct settle_forecast forecast_of(const struct price_changes *c)
     for (const struct repriced *days = c->repriced; days != NULL; days = days->next) {
         /* A pair's price lists all later days, also those of its next price. */
         const int32_t last = days->first == days->last ? days->last : CIVIL_DAY_MAX;
-        f.first_changed = days->first < f.first_changed ? days->first : f.first_changed;
-        f.last_changed = last > f.last_changed ? last : f.last_changed;
+        if (days->first < f.first_changed) {
+            f.first_changed = days->first;
+        }
+        if (last > f.last_changed) {
+            f.last_changed = last;
+        }
     }
     return f;
 }

@@ -217,7 +217,9 @@ static int read_ledger(struct bookkeeping *k)
     if (!failed(e)) {
         e = folder_open(given_value(g, "directory"), &s, k->law.name, &k->folder);
     }
-    code = failed(e) ? code : load_names(k);
+    if (!failed(e)) {
+        code = load_names(k);
+    }
     if (!failed(e) && code == EXIT_DONE) {
         e = report(k);
     }

@@ -131,7 +131,9 @@ static uint32_t tell_notices(struct billing *b)
         for (size_t i = 0; i < b->month.member_count; i++) {
             const struct bill_notice *n = notice_of(b->month.members[i], (enum bill_remark)remark);
             if (n != NULL) {
-                first = first == NULL ? n : first;
+                if (first == NULL) {
+                    first = n;
+                }
                 alike = alike && n->first == first->first && n->second == first->second;
                 name_list_add(&parties, plain_text(&b->texts, b->month.members[i]->party),
                               &b->texts);
@@ -307,7 +309,9 @@ static err read_seller(struct billing *b, struct law *law, struct seller *seller
 {
     TRY(seller_open(law, b->period, &b->options, seller));
     TRY(seller_read(seller));
-    TRY(b->options.draft && !seller->partial ? seller_check_settled(seller) : err_ok());
+    if (b->options.draft && !seller->partial) {
+        TRY(seller_check_settled(seller));
+    }
     if (failed(seller_check_retained(seller))) {
         complain(EXIT_DONE, "warning: %s; only held and unpaid ones remain of this period",
                  law->session->why.text);
@@ -375,7 +379,9 @@ static int bill_month(struct billing *b, struct law *law, err *ret)
     if (code == EXIT_DONE) {
         struct bill_invoices purchases;
         *ret = bill_invoices_make(m, &b->issuing, &purchases);
-        code = failed(*ret) ? code : present(b, &purchases);
+        if (!failed(*ret)) {
+            code = present(b, &purchases);
+        }
         bill_invoices_done(&purchases);
     }
     return code;
@@ -393,7 +399,9 @@ static int make_bills(struct billing *b)
     if (!failed(e) && given_has(b->given, "number") && !doc_tables_exist(&law)) {
         e = err_fail(&s.why, ERR_INVALID, "%s has no table doc_head; give a PERIOD", law.name);
     }
-    code = failed(e) ? code : open_issuing(b, &law);
+    if (!failed(e)) {
+        code = open_issuing(b, &law);
+    }
     if (!failed(e) && code == EXIT_DONE) {
         code = doc_tables_exist(&law)  ? bill_from_tables(b, &law, &e)
                : seller_supports(&law) ? bill_as_seller(b, &law, &e)

@@ -265,7 +265,9 @@ static err write_reminder(struct letters *l, const struct tax_bill *b)
     struct document *d = &l->document;
     const struct dues_instalment *missed = NULL;
     for (const struct dues_instalment *i = b->debt.instalments; i != NULL; i = i->next) {
-        missed = is_reminded(b, i) ? i : missed;
+        if (is_reminded(b, i)) {
+            missed = i;
+        }
     }
     if (missed == NULL) {
         return err_ok();
@@ -278,7 +280,9 @@ static err write_reminder(struct letters *l, const struct tax_bill *b)
     for (size_t i = 0; i < shown; i++) {
         cents += dues.payments[i].cents;
     }
-    cents = cents > 0 ? cents : 0;
+    if (cents <= 0) {
+        cents = 0;
+    }
     document_text(d, STYLE_NORMAL,
                   PHRASE_WITH(d, PHRASE_TAX_MISSED, locale_day(&d->locale, missed->due)));
     document_table(d, "lr");

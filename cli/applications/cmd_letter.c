@@ -186,9 +186,13 @@ static int write_from_ledger(const struct given *g, const struct letter_kind *ki
     if (!failed(e)) {
         const struct letter_kind own = {l->kind, doc_issuer_role(&l->law, &l->arena),
                                         doc_letters_write, false};
-        kind = doc_tables_have_kind(&l->law, l->kind) ? &own : kind;
+        if (doc_tables_have_kind(&l->law, l->kind)) {
+            kind = &own;
+        }
         code = kind == NULL ? refuse_kind(l) : open_issuing(g, kind, l);
-        e = code == EXIT_DONE ? write_kind(kind, l) : e;
+        if (code == EXIT_DONE) {
+            e = write_kind(kind, l);
+        }
         law_done(&l->law);
     }
     return session_finish(&l->session, e, code);

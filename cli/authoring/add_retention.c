@@ -150,7 +150,9 @@ static size_t place_of_module(const struct addition *add)
     size_t i = 0;
     for (size_t u = 0; u < sizeof used / sizeof *used; u++) {
         const size_t found = find_declaration(k, i, used[u][0], used[u][1]);
-        i = found < k->count ? found + 2 : i;
+        if (found < k->count) {
+            i = found + 2;
+        }
     }
     while (i < k->count && !token_is(&k->at[i], "on") &&
            !((token_is(&k->at[i], "define") || token_is(&k->at[i], "include")) &&

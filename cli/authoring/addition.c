@@ -20,7 +20,9 @@ static unsigned highest_clause(const struct rules_program *p, struct arena *a)
     for (const struct token *t = p->tokens; t->kind != TOKEN_END; t++) {
         if (token_is(t, "clause")) {
             const unsigned long number = strtoul(arena_text(a, t[1].text), NULL, 10);
-            highest = number > highest ? number : highest;
+            if (number > highest) {
+                highest = number;
+            }
         }
     }
     return (unsigned)highest;
@@ -133,6 +135,8 @@ int addition_run(const struct given *g, const char *what, addition_make *make)
                            .out = given_has(g, "out") ? given_value(g, "out") : g->arguments[0],
                            .arena = &arena};
     code = prepare(&add);
-    code = code == EXIT_DONE ? make(g, &add) : code;
+    if (code == EXIT_DONE) {
+        code = make(g, &add);
+    }
     return law_file_close(&file, code);
 }

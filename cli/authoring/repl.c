@@ -368,7 +368,9 @@ static err save_test(struct trying *t, const char *title)
     }
     TRY(choose_test_file(t, &path));
     buf_init_in(&old, &t->arena, CONTRACT_BYTES_MAX);
-    TRY(access(path, F_OK) == 0 ? keyfile_read_public(path, &old, &t->why) : err_ok());
+    if (access(path, F_OK) == 0) {
+        TRY(keyfile_read_public(path, &old, &t->why));
+    }
     const char *gap = old.size == 0 ? "" : old.data[old.size - 1] == '\n' ? "\n" : "\n\n";
     if (old.size + strlen(gap) + test.size > CONTRACT_BYTES_MAX) {
         return err_fail(&t->why, ERR_LIMIT,

@@ -246,7 +246,9 @@ static err take_named(struct speaking *k, struct errtext *reterr)
         }
         at = strchr(at, '=') + 1;
         const char *value = whole ? at : unquoted(take_value(&at, k->arena));
-        k->at = whole ? k->at : at;
+        if (!whole) {
+            k->at = at;
+        }
         buf_printf(&k->args, "%s\"%.*s\":", k->args.size == 1 ? "" : ",", BYTES_ARG(name));
         rules_arg_typed(p, k->event->name, name, bytes_text(value), &k->args);
     }
@@ -291,8 +293,9 @@ static err take_signers(struct speaking *k, char *list, struct errtext *reterr)
         const bool named = word[0] != '"';
         struct bytes party = bytes_text(unquoted(word));
         for (size_t i = 0; named && i < p->party_count; i++) {
-            party =
-                bytes_equal(p->parties[i]->name, bytes_text(word)) ? p->parties[i]->text : party;
+            if (bytes_equal(p->parties[i]->name, bytes_text(word))) {
+                party = p->parties[i]->text;
+            }
         }
         if (!value_party_valid(party)) {
             return err_fail(reterr, ERR_INVALID,

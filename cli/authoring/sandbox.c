@@ -146,7 +146,9 @@ static err run_move(struct sandbox *s, struct move *m, struct errtext *reterr)
         fwrite(out.data, 1, out.size, stdout);
     }
     TRY(e);
-    s->now = m->kind == MOVE_GIVEN ? s->now : m->now;
+    if (m->kind != MOVE_GIVEN) {
+        s->now = m->now;
+    }
     free(m->rejected);
     m->rejected = m->kind == MOVE_EVENT && s->end == RULES_REJECTED ? mem_text(s->clause) : NULL;
     return err_ok();

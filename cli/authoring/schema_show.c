@@ -108,7 +108,9 @@ void schema_put_heading(struct buf *out, const struct contract_info *c)
 static size_t widest(struct schema_fields fields, size_t least)
 {
     for (size_t i = 0; i < fields.count; i++) {
-        least = fields.at[i].name.size > least ? fields.at[i].name.size : least;
+        if (fields.at[i].name.size > least) {
+            least = fields.at[i].name.size;
+        }
     }
     return least;
 }
@@ -135,7 +137,9 @@ static bool look_up_term(const void *schema, struct bytes name, struct buf *json
         const struct schema_term *t = &s->terms[i];
         for (size_t k = 0; !t->parameter && bytes_equal(t->name, name) && k < t->value_count; k++) {
             const struct schema_term_value *v = &t->values[k];
-            value = !v->has_from_date || v->from_date <= day ? v->json : value;
+            if (!v->has_from_date || v->from_date <= day) {
+                value = v->json;
+            }
         }
     }
     buf_put_bytes(json, value);

@@ -18,7 +18,9 @@ static err merge_file(const char *from, const char *to, const char *name, size_t
     TRY(tempdir_join(source, from, name, reterr));
     TRY(tempdir_join(target, to, name, reterr));
     err e = tree_size(&files, target, &present, reterr);
-    TRY(err_is(e, ERR_NOT_FOUND) ? err_ok() : e);
+    if (!err_is(e, ERR_NOT_FOUND)) {
+        TRY(e);
+    }
     e = tree_read(&files, source, ACCESS_LOG_FILE_BYTES, &content, reterr);
     if (!failed(e) && content.size > present) {
         e = dir_make(to, reterr);

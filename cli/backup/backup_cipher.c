@@ -45,7 +45,9 @@ static int pieces_decrypt(struct decrypting *d, const struct backup_file *f, FIL
         progress_show(&d->progress, (size_t)(d->done >> 20), "");
     }
     cipher_free(cipher);
-    rc = rc == 0 && fgetc(from) != EOF ? -EBADMSG : rc;
+    if (rc == 0 && fgetc(from) != EOF) {
+        rc = -EBADMSG;
+    }
     return rc == 0 ? files.fdatasync(files.ctx, to) : rc;
 }
 

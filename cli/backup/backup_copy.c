@@ -305,7 +305,9 @@ err copying_file(struct copying *c, const struct node_file *f, struct errtext *r
     struct place p = place_of(c->made, f->name);
     TRY(file_make(&p, &fd, reterr));
     int rc = head_write(c, fd, f->name, f->size);
-    rc = rc != 0 ? rc : pass(c, f, fd, sum, &crc);
+    if (rc == 0) {
+        rc = pass(c, f, fd, sum, &crc);
+    }
     TRY(file_end(c, &p, fd, rc, reterr));
     if (f->has_sum && crc != f->sum) {
         return err_fail(reterr, ERR_CORRUPT,

@@ -202,7 +202,9 @@ err node_segment_read(const struct node_file *f, struct buf *ret, struct errtext
     /* Not beyond what was written: what is read there would count as written from then on. */
     int64_t end = files.data_end(files.ctx, f->fd);
     uint64_t want = end < 0 ? 0 : (uint64_t)end + ZEROS_MAX;
-    want = want < f->size ? want : f->size;
+    if (want >= f->size) {
+        want = f->size;
+    }
     uint8_t *room = want <= LOG_SEGMENT_BYTES_MAX ? buf_room(ret, (size_t)want) : NULL;
     if (end <= 0 || room == NULL) {
         return err_fail(reterr, ERR_IO, "%s of the node cannot be read", f->name);
@@ -303,7 +305,9 @@ static err mark_read(struct opening *o)
     TRY(small_read(o, "signed", HEADS_MARK_BYTES_MAX, marked));
     if (marked->size > 0) {
         TRY(heads_mark_decode(buf_bytes(marked), &note, o->reterr));
-        o->ret->marked_size = head_size(note, &o->ret->marked_size) ? o->ret->marked_size : 0;
+        if (!head_size(note, &o->ret->marked_size)) {
+            o->ret->marked_size = 0;
+        }
     }
     return o->patient && o->ret->marked_size < o->ret->position
                ? err_fail(o->reterr, ERR_AGAIN, "%s: its checkpoint is not signed yet", o->data)

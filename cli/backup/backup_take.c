@@ -266,7 +266,9 @@ static err copy_all(struct copying *c, const struct taking *t, struct node_files
     TRY(dir_remove(c->made->dir, reterr)); /* what an interrupted one has left */
     TRY(backup_dirs_make(c->made->dir, reterr));
     c->made->purged_height = purged_of(t->data); /* before the files: they are as clean at least */
-    TRY(t->key == NULL ? err_ok() : copying_encrypt(c, t->key, reterr));
+    if (t->key != NULL) {
+        TRY(copying_encrypt(c, t->key, reterr));
+    }
     TRY(node_files_open(t->data, n, reterr));
     TRY(room_check(c, t, n, reterr));
     for (size_t i = 0; i < n->count; i++) {
@@ -386,7 +388,9 @@ err backup_take(const struct taking *t, struct taken *ret, struct errtext *reter
         if (!err_is(e, ERR_AGAIN)) {
             break;
         }
-        e = i + 1 < TRIES ? err_ok() : e;
+        if (i + 1 < TRIES) {
+            e = err_ok();
+        }
     }
     backup_done(&before);
     (void)close(locked);

@@ -219,7 +219,9 @@ static err json_read(const char *path, size_t most, json_t **ret, struct errtext
     err e = tree_read(&files, path, most, &text, reterr);
     if (!failed(e)) {
         *ret = json_loadb((const char *)text.data, text.size, JSON_REJECT_DUPLICATES, &why);
-        e = *ret != NULL ? e : err_fail(reterr, ERR_INVALID, "%s:%d: %s", path, why.line, why.text);
+        if (*ret == NULL) {
+            e = err_fail(reterr, ERR_INVALID, "%s:%d: %s", path, why.line, why.text);
+        }
     }
     buf_done(&text);
     return e;
@@ -348,9 +350,9 @@ err backups_newest(const char *dir, char ret[BACKUP_PATH_MAX], struct errtext *r
     } else if (!failed(e)) {
         size_t size = strlen(ret);
         int n = snprintf(ret + size, BACKUP_PATH_MAX - size, "/%s", names.list[names.count - 1]);
-        e = size + (size_t)n < BACKUP_PATH_MAX
-                ? e
-                : err_fail(reterr, ERR_LIMIT, "%s: too long a path", dir);
+        if (size + (size_t)n >= BACKUP_PATH_MAX) {
+            e = err_fail(reterr, ERR_LIMIT, "%s: too long a path", dir);
+        }
     }
     free(names.list);
     return e;

@@ -33,8 +33,12 @@ static err evidence_take(struct recovery_source *to, const struct recovery_sourc
     }
     const uint64_t cosigned = from->cosigned < same ? from->cosigned : same;
     const uint64_t applied = from->applied < same ? from->applied : same;
-    to->cosigned = to->cosigned > cosigned ? to->cosigned : cosigned;
-    to->applied = to->applied > applied ? to->applied : applied;
+    if (to->cosigned <= cosigned) {
+        to->cosigned = cosigned;
+    }
+    if (to->applied <= applied) {
+        to->applied = applied;
+    }
     return err_ok();
 }
 
@@ -82,7 +86,9 @@ err recovery_compare_receipt(const struct recovery_source *in, const char *file,
         e = stored_record(in->kv, proof.index, &value, &record, reterr);
         *ret_kept = !failed(e) && bytes_equal(record.bytes, proof.extra);
         *ret_position = proof.index;
-        e = err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+        if (err_is(e, ERR_NOT_FOUND)) {
+            e = err_ok();
+        }
     }
     return e;
 }

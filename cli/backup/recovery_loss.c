@@ -37,7 +37,9 @@ static err envelope_weigh(struct losses *l, const struct block *b, struct bytes 
         return err_ok(); /* void everywhere */
     }
     const err first = answer_of(l, l->from, v, &had, reterr);
-    TRY(err_is(first, ERR_PRUNED) ? err_ok() : first);
+    if (!err_is(first, ERR_PRUNED)) {
+        TRY(first);
+    }
     if (had == NULL || had->height != b->height || had->outcome_count == 0) {
         return err_ok(); /* a copy, or void */
     }
@@ -69,7 +71,9 @@ static err block_weigh(struct losses *l, uint64_t height, struct buf *wire, stru
     TRY(block_decode_stored(buf_bytes(wire), &l->blocks, &b, reterr));
     for (uint32_t i = 0; i < b->envelope_count; i++) {
         /* Of what was erased, the decision to do so is listed. */
-        TRY(block_is_stub(b, i) ? err_ok() : envelope_weigh(l, b, b->envelopes[i], reterr));
+        if (!block_is_stub(b, i)) {
+            TRY(envelope_weigh(l, b, b->envelopes[i], reterr));
+        }
     }
     return err_ok();
 }

@@ -27,13 +27,19 @@ err recovery_source_fork(const struct recovery_source *a, const struct recovery_
                                ledger_history(b->ledger)->deleted.height};
     uint64_t same = pruned[pruned[0] < pruned[1]]; /* agreed on long ago */
     uint64_t other = (a->head.height < b->head.height ? a->head.height : b->head.height) + 1;
-    same = same < other ? same : other - 1;
+    if (same >= other) {
+        same = other - 1;
+    }
     uint64_t next = other - 1; /* mostly all of it */
     while (same + 1 < other) {
         bool equal = false;
         TRY(same_block(a, b, next, &equal, reterr));
-        same = equal ? next : same;
-        other = equal ? other : next;
+        if (equal) {
+            same = next;
+        }
+        if (!equal) {
+            other = next;
+        }
         next = same + (other - same) / 2;
     }
     *ret = same;
@@ -93,7 +99,9 @@ err recovery_source_furthest(const struct recovery_source sources[], size_t coun
         if (further && best != NULL) {
             TRY(recovery_source_further(&sources[i], best, &further, reterr));
         }
-        best = further ? &sources[i] : best;
+        if (further) {
+            best = &sources[i];
+        }
     }
     *ret = best;
     return err_ok();

@@ -95,7 +95,9 @@ static uint64_t next_start(const struct spans *all, uint64_t after)
     uint64_t start = all->list[0].last > after ? all->list[0].last : 0;
     for (size_t i = 0; i < all->count; i++) {
         const uint64_t snapshot = all->list[i].snapshot;
-        start = snapshot > after && snapshot < start ? snapshot : start;
+        if (snapshot > after && snapshot < start) {
+            start = snapshot;
+        }
     }
     return start;
 }
@@ -180,7 +182,9 @@ static err state_open(const struct recovery_rewind *r, const struct span *snapsh
     const struct ledger_options none = {0};
     SCOPED(buf) genesis = buf_empty(GENESIS_BYTES_MAX);
     TRY(tempdir_join(work, r->scratch, "rewound", reterr));
-    TRY(snapshot == NULL ? err_ok() : snapshot_restore(r, snapshot, work, reterr));
+    if (snapshot != NULL) {
+        TRY(snapshot_restore(r, snapshot, work, reterr));
+    }
     TRY(tempdir_join(s->copy, work, "state", reterr));
     TRY(dir_make(s->copy, reterr));
     ledger_kv_families(&options);

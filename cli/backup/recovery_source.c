@@ -82,7 +82,9 @@ static err ledger_begin(struct recovery_source *s, struct bytes genesis, struct 
         doubt(s, "its state fails a checksum, so its snapshot and log are used");
     }
     e = failed(e) || genesis.size > 0 ? e : stored_genesis(s->kv, &stored, reterr);
-    genesis = genesis.size > 0 ? genesis : buf_bytes(&stored);
+    if (genesis.size <= 0) {
+        genesis = buf_bytes(&stored);
+    }
     e = failed(e) ? e : ledger_open(s->kv, genesis, &none, &s->ledger, reterr);
     if (failed(e)) {
         state_close(s);
@@ -223,7 +225,9 @@ static err newest_head(struct recovery_source *s, struct buf *ret, struct errtex
 {
     SCOPED(buf) stored = buf_empty(NOTE_BYTES_MAX);
     uint64_t sizes[2] = {0, 0};
-    TRY(s->kind == RECOVERY_SOURCE_STATE ? err_ok() : head_beside(s, ret, reterr));
+    if (s->kind != RECOVERY_SOURCE_STATE) {
+        TRY(head_beside(s, ret, reterr));
+    }
     err e = state_head(s, &stored, reterr);
     if (!failed(e) && head_size(buf_bytes(&stored), &sizes[1]) &&
         (!head_size(buf_bytes(ret), &sizes[0]) || sizes[1] > sizes[0])) {
@@ -250,11 +254,18 @@ static err heads_weigh(struct recovery_source *s, struct errtext *reterr)
     TRY(e);
     s->kept_head = s->cosigned = head.size;
     TRY(source_signed_read(s->dir, &mark, reterr));
-    TRY(mark.size == 0 ? err_ok()
-                       : root_check(s, mark.size, mark.root, "this node has signed", reterr));
-    s->applied = s->applied > mark.size ? s->applied : mark.size;
-    s->applied = s->applied > s->cosigned ? s->applied : s->cosigned;
-    s->applied = s->applied < s->head.position ? s->applied : s->head.position;
+    if (mark.size != 0) {
+        TRY(root_check(s, mark.size, mark.root, "this node has signed", reterr));
+    }
+    if (s->applied <= mark.size) {
+        s->applied = mark.size;
+    }
+    if (s->applied <= s->cosigned) {
+        s->applied = s->cosigned;
+    }
+    if (s->applied >= s->head.position) {
+        s->applied = s->head.position;
+    }
     return err_ok();
 }
 
@@ -389,7 +400,9 @@ static err source_compute(struct recovery_source *s, const char *work, bool sile
         .work = work, .for_node = true, .progress = on_block, .ctx = &progress};
     progress_begin(&progress, "records computed", 0, silent);
     TRY(replay_open(&options, s->source, &s->replay, &finding, reterr));
-    TRY(s->replay == NULL ? err_ok() : replay_run(s->replay, NULL, &finding, reterr));
+    if (s->replay != NULL) {
+        TRY(replay_run(s->replay, NULL, &finding, reterr));
+    }
     if (finding.kind != FINDING_NONE) {
         return err_fail(reterr, ERR_CORRUPT, "%s is wrong (%s): %s; take another copy", s->dir,
                         finding_name(finding.kind), finding.text);

@@ -114,8 +114,8 @@ static err follow_recovery(struct trust_walk *w, uint64_t height, struct errtext
     return recovery_link_follow(&w->anchor, w->genesis, document, reterr);
 }
 
-/* Stops at the first trust list that accepts the note. Going on would prove no more: whoever holds a
- * majority of its keys could also forge a history without the later changes. */
+/* Stops at the first trust list that accepts the note. Going on would prove no more: whoever holds
+ * a majority of its keys could also forge a history without the later changes. */
 static err walk(struct trust_walk *w, const char *dir, struct bytes note, struct errtext *reterr)
 {
     const struct fileops files = fileops_reading();

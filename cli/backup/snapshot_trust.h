@@ -12,8 +12,8 @@ struct kv;
 err snapshot_trust_policy(struct bytes policy, struct bytes note,
                           struct errtext *reterr) ERR_MUST_USE;
 
-/* By the keys of the state's genesis, or of a trust list that is proved from them. The state and the
- * attestations in `dir` only supply the proofs. Recovery documents are links of the chain. */
+/* By the keys of the state's genesis, or of a trust list that is proved from them. The state and
+ * the attestations in `dir` only supply the proofs. Recovery documents are links of the chain. */
 err snapshot_trust_chain(struct kv *state, const char *dir, struct bytes note,
                          struct errtext *reterr) ERR_MUST_USE;
 

@@ -51,7 +51,7 @@ struct applications {
     /* Adds what people lists and the archive store about the session's party. */
     void (*export_personal_files)(struct session *s, const struct export_lines *out);
 
-    /* Returns the path of a profile's directory in the doctor's arena, or NULL if it is too long. */
+    /* Returns the path of a profile's directory in the doctor's arena; NULL if it is too long. */
     const char *(*profile_directory)(struct doctor *d, const struct profile *p);
 
     /* Checks the lists, the archive and the backup of a directory. */

@@ -40,7 +40,9 @@ const char *keygen_pkcs11_uri(const struct keygen *k, const char *name)
         if (uri_named(entry, "", name) != NULL) {
             return uri_named(entry, "", name);
         }
-        general = keyfile_is_uri(bytes_text(entry)) ? entry : general;
+        if (keyfile_is_uri(bytes_text(entry))) {
+            general = entry;
+        }
     }
     return general;
 }

@@ -104,7 +104,9 @@ static err submit_some(struct ordered_submission *o)
 {
     const size_t count = o->count < window(o) ? o->count : window(o);
     SCOPED(arena) a = arena_empty(SESSION_ARENA);
-    TRY(o->has_begun ? err_ok() : begin(o, &a));
+    if (!o->has_begun) {
+        TRY(begin(o, &a));
+    }
     return count == 1 ? submit_first(o, &a) : submit_sequence(o, count, &a);
 }
 

@@ -53,7 +53,9 @@ void sending_pace_busy(struct sending_pace *p)
 uint64_t sending_pace_silence(const struct sending_pace *p)
 {
     uint64_t ns = 4 * p->slowest_ns;
-    ns = ns < SENDING_SILENCE_MIN_NS ? SENDING_SILENCE_MIN_NS : ns;
+    if (ns < SENDING_SILENCE_MIN_NS) {
+        ns = SENDING_SILENCE_MIN_NS;
+    }
     return ns > SENDING_SILENCE_MAX_NS ? SENDING_SILENCE_MAX_NS : ns;
 }
 

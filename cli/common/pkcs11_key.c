@@ -182,7 +182,9 @@ err pkcs11_key_public(const char *uri, uint8_t ret[SIGN_PUBLIC_SIZE], struct err
     err e = pkcs11_token_open(uri, false, &k->token, reterr);
     if (!failed(e)) {
         e = read_public(k, reterr);
-        e = err_is(e, ERR_NOT_FOUND) ? find_pair(k, reterr) : e;
+        if (err_is(e, ERR_NOT_FOUND)) {
+            e = find_pair(k, reterr);
+        }
     }
     memcpy(ret, k->public, SIGN_PUBLIC_SIZE);
     pthread_mutex_unlock(&lock);

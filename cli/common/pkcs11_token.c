@@ -51,7 +51,9 @@ static err load_modules(P11KitUri *uri, CK_FUNCTION_LIST **named, CK_FUNCTION_LI
                    : err_fail(reterr, ERR_IO, "cannot load the PKCS#11 module %s: %s", path,
                               p11_kit_message() != NULL ? p11_kit_message() : "no reason given");
     }
-    registered = registered != NULL ? registered : p11_kit_modules_load_and_initialize(0);
+    if (registered == NULL) {
+        registered = p11_kit_modules_load_and_initialize(0);
+    }
     if (name != NULL) {
         named[0] = p11_kit_module_for_name(registered, name);
     } else if (registered != NULL) {
@@ -221,7 +223,9 @@ err pkcs11_token_login(const struct pkcs11_token *t, CK_USER_TYPE user, struct e
         buf_init(&pin, PASSPHRASE_BYTES_MAX);
         const err e = get_pin(t, &pin, reterr);
         result = failed(e) ? CKR_OK : t->module->C_Login(t->session, user, pin.data, pin.size);
-        result = result == CKR_USER_ALREADY_LOGGED_IN ? CKR_OK : result;
+        if (result == CKR_USER_ALREADY_LOGGED_IN) {
+            result = CKR_OK;
+        }
         keyfile_wipe(&pin);
         TRY(e);
     }

@@ -55,7 +55,9 @@ static enum verdict try_beginning(struct search *s, size_t count)
     }
     enum verdict verdict = UNKNOWN;
     for (size_t i = 0; !failed(e) && i < r->event_count; i++) {
-        verdict = r->events[i].timer ? verdict : verdict_of(&r->events[i].outcome);
+        if (!r->events[i].timer) {
+            verdict = verdict_of(&r->events[i].outcome);
+        }
     }
     return verdict;
 }

@@ -40,7 +40,9 @@ static const char *shown(const json_t *value, struct arena *a)
     char *text = arena_printf(a, "%s", value == NULL ? "not set" : plain(value, a));
     struct buf amount;
     for (char *c = text; *c != '\0'; c++) {
-        *c = (unsigned char)*c < ' ' ? (char)' ' : *c;
+        if ((unsigned char)*c < ' ') {
+            *c = (char)' ';
+        }
     }
     buf_init_in(&amount, a, strlen(text) + 1);
     return rules_put_short_amount(bytes_text(text), RULES_ENGLISH, &amount)
@@ -141,7 +143,9 @@ static err show_write(struct session *s, const struct write *w)
         if (!is_decided(w, &row->fields[i])) {
             continue;
         }
-        e = is_fetched ? e : fields_before(s, w, &before);
+        if (!is_fetched) {
+            e = fields_before(s, w, &before);
+        }
         is_fetched = true;
         const char *name = arena_text(w->arena, row->fields[i].name);
         const json_t *old = json_object_get(before, name);
@@ -174,7 +178,9 @@ static err show_event(struct session *s, const struct simulated *tried, struct a
         w.table = program_table(w.program, bytes_text(plain(json_array_get(effect, PUT_TABLE), a)));
         w.keys = json_array_get(effect, PUT_KEYS);
         w.fields = json_array_get(effect, PUT_FIELDS);
-        e = w.table != NULL ? show_write(s, &w) : e;
+        if (w.table != NULL) {
+            e = show_write(s, &w);
+        }
     }
     law_done(&law);
     return e;

@@ -42,7 +42,9 @@ void gateway_survey_start(const struct profile *p, struct gateway_survey *ret)
         if (n->gateway == NULL) {
             continue;
         }
-        has_proof = ret->count == 0 ? make_proof(p, &header, &holder) : has_proof;
+        if (ret->count == 0) {
+            has_proof = make_proof(p, &header, &holder);
+        }
         const bool is_own =
             has_proof && n->institution != NULL && strcmp(n->institution, holder.institution) == 0;
         const size_t size = strlen(n->gateway);

@@ -241,7 +241,9 @@ void doctor_check_ledger(struct doctor *d, const struct profile *p)
         const struct node_answer answer = ask_node(d, p, &p->nodes[i]);
         if (answer.status != NULL) {
             offsets[answers++] = answer.clock_ahead_ns;
-            best = best == NULL || answer.status->health < best->health ? answer.status : best;
+            if (best == NULL || answer.status->health < best->health) {
+                best = answer.status;
+            }
         }
     }
     if (best != NULL) {

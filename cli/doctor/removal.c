@@ -61,7 +61,9 @@ static enum removal_state ask_ledger(const struct config *c, const struct profil
     if (!failed(node_table_ask(&probe, true, &table)) &&
         memcmp(table->ledger_id, p->ledger_id, sizeof p->ledger_id) == 0) {
         for (size_t i = 0; i < table->node_count; i++) {
-            state = table->nodes[i].id == disk->node ? state_of(&table->nodes[i]) : state;
+            if (table->nodes[i].id == disk->node) {
+                state = state_of(&table->nodes[i]);
+            }
         }
     }
     probe_close(&probe);

@@ -21,9 +21,9 @@ err issuer_read_names(const char *dir, struct issuer *ret, struct errtext *reter
     if (!failed(e)) {
         buf_put_u8(&facts, 0);
         int got = sscanf((char *)facts.data, "%64[^\n]\n%128[^\n]", ret->institution, ret->origin);
-        e = got == 2
-                ? e
-                : err_fail(reterr, ERR_INVALID, "%s: two lines are expected: name, origin", path);
+        if (got != 2) {
+            e = err_fail(reterr, ERR_INVALID, "%s: two lines are expected: name, origin", path);
+        }
     }
     return e;
 }

@@ -158,7 +158,9 @@ static void on_frame(void *ctx, uint64_t from, uint8_t type, struct bytes bytes)
     }
     if (type != FRAME_CHECK) {
         o->done = true; /* a node that runs */
-        o->own_client_open = o->own_client_open < 0 ? 1 : o->own_client_open;
+        if (o->own_client_open < 0) {
+            o->own_client_open = 1;
+        }
     } else if (bytes.size >= 2 && bytes.data[0] == CHECK_VERSION) {
         uint8_t flags = bytes.data[1];
         o->done |= (flags & CHECK_DONE) != 0;

@@ -21,7 +21,9 @@ err current_ca_find(const char *dir, struct arena *a, const char **ret, struct e
     struct dirent **entries = NULL;
     TRY(cert_read(arena_printf(a, "%s/node/node.crt", dir), &node, reterr));
     const char *found = arena_printf(a, "%s/institution", dir);
-    found = has_issued(found, node, a) ? found : NULL;
+    if (!has_issued(found, node, a)) {
+        found = NULL;
+    }
     const int count = scandir(dir, &entries, NULL, alphasort);
     for (int i = 0; i < count; i++) {
         const char *candidate = arena_printf(a, "%s/%s", dir, entries[i]->d_name);

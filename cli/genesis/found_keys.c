@@ -126,7 +126,9 @@ static err write_certificates(const struct found_keys *keys, const struct founde
 {
     /* The profile holds these parties' keys, so its certificate reads as them. */
     struct text_list readers = keys->parties;
-    readers.count = readers.count < IDENTITY_PARTIES_MAX ? readers.count : IDENTITY_PARTIES_MAX;
+    if (readers.count >= IDENTITY_PARTIES_MAX) {
+        readers.count = IDENTITY_PARTIES_MAX;
+    }
     struct certificate_order orders[2 + 2 * FOUNDER_NODES_MAX];
     size_t count = 0;
     for (size_t i = 0; i < node_count(keys); i++) {

@@ -59,7 +59,9 @@ err founder_read(const char *dir, struct founder *ret, struct errtext *reterr)
     if (!failed(e)) {
         buf_put_u8(&facts, 0);
         int got = sscanf((char *)facts.data, "%64[^\n]\n%128[^\n]", ret->institution, ret->origin);
-        e = got == 2 ? e : err_fail(reterr, ERR_INVALID, "%s: not made by `founding keygen`", path);
+        if (got != 2) {
+            e = err_fail(reterr, ERR_INVALID, "%s: not made by `founding keygen`", path);
+        }
     }
     return err_is(e, ERR_NOT_FOUND)
                ? err_fail(
@@ -248,7 +250,9 @@ static err check_certificate(const json_t *ca_text, const json_t *node, const ch
                     strcmp(facts.identity.origin, origin) == 0 &&
                     strcmp(facts.identity.institution, json_get_text(node, "institution")) == 0 &&
                     strcmp(facts.identity.name, json_get_text(node, "name")) == 0;
-        e = fits ? e : err_fail(reterr, ERR_INVALID, "the node's certificate is for another node");
+        if (!fits) {
+            e = err_fail(reterr, ERR_INVALID, "the node's certificate is for another node");
+        }
     }
     cert_free(cert);
     cert_free(ca);

@@ -106,11 +106,15 @@ static err review_resume(struct session *s, const struct proposal_shown *p, json
         (int64_t)((wall_ns > timers->at.time_ns ? wall_ns : timers->at.time_ns) / NS_PER_S);
     if (!is_given) {
         grace_s = now_s - (int64_t)info.outage_begin_s + 1;
-        grace_s = grace_s < PAUSE_GRACE_SECONDS_MAX ? grace_s : PAUSE_GRACE_SECONDS_MAX;
+        if (grace_s >= PAUSE_GRACE_SECONDS_MAX) {
+            grace_s = PAUSE_GRACE_SECONDS_MAX;
+        }
     }
     /* An announced end stays. It is a whole second, and a new period begins with the next one. */
     const int64_t announced_s = (int64_t)info.announced_end_s - now_s - 1;
-    grace_s = announced_s > grace_s ? announced_s : grace_s;
+    if (announced_s > grace_s) {
+        grace_s = announced_s;
+    }
     json_t *risk = NULL;
     if (grace_s > 0) {
         TRY(find_risk(s, contract, &risk));

@@ -261,7 +261,9 @@ static err choose_version(struct session *s, struct fit_target *target, struct a
     if (!bytes_equal(file.text, *text)) {
         *text = file.text;
         policy->replaced = file.policy;
-        policy->path = file.policy.size > 0 ? policy->path : NULL;
+        if (file.policy.size <= 0) {
+            policy->path = NULL;
+        }
     }
     return err_ok();
 }
@@ -370,7 +372,9 @@ static void warn_policy_period(const struct law *law, const struct rules_facts *
             day, (long long)today->version);
     }
     for (const struct law_date *d = law->dates; d < law->dates + law->date_count; d++) {
-        until = d->effective > target->effective && d->effective < until ? d->effective : until;
+        if (d->effective > target->effective && d->effective < until) {
+            until = d->effective;
+        }
     }
     if (until != INT32_MAX) {
         rules_day_print(until, day);

@@ -131,7 +131,9 @@ err margin_change_ask(struct session *s, struct bytes action, struct bytes args,
     struct bytes new_host = bytes_text("");
     if (is(action, "node_add")) {
         const struct bytes owner = proposal_argument(&change, "institution");
-        new_host = nodes_of(&before, owner, false) == 0 ? owner : new_host;
+        if (nodes_of(&before, owner, false) == 0) {
+            new_host = owner;
+        }
         add_node(&after, owner, NODE_WISH_STANDBY);
     }
     *ret = (struct margin_change){

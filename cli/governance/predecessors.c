@@ -57,7 +57,9 @@ const struct predecessor *predecessors_find(const struct predecessor *first, str
 {
     const struct predecessor *found = NULL;
     for (const struct predecessor *p = first; p != NULL; p = p->next) {
-        found = bytes_equal(p->contract, contract) ? p : found;
+        if (bytes_equal(p->contract, contract)) {
+            found = p;
+        }
     }
     return found;
 }

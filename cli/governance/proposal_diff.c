@@ -1,6 +1,5 @@
 #include "cli/governance/proposal_diff.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -23,306 +22,6 @@
 #include "rules/explain/placeholders.h"
 #include "rules/modules/notice.h"
 #include "rules/rules.h"
-
-enum { PART_LINES_COMPARED_MAX = 1000 }; /* of longer parts all lines are shown: old, then new */
-enum { BRACES_FOLLOWED_MAX = 64 };
-
-/* ---- texts in parts ---- */
-
-/* A declaration, or a clause of one, up to the next. */
-struct part {
-    struct bytes title; /* its first line, without the brace */
-    struct bytes key;   /* what it is called whatever it says: "clause 4", "table holder" */
-    size_t from, count; /* lines */
-};
-
-struct line {
-    struct bytes text;         /* without blanks at the ends; not empty */
-    const struct line *inside; /* the line that opens the loop or branch around it, or NULL */
-};
-
-struct text {
-    struct line *lines; /* owned */
-    struct part *parts; /* owned */
-    size_t line_count, part_count;
-    const struct line *open[BRACES_FOLLOWED_MAX]; /* `inside` at each depth of braces */
-    size_t depth;
-    const struct line *opening; /* a loop or branch whose brace is yet to come */
-    bool has_code;              /* the leading comments are over */
-};
-
-static struct bytes trimmed(struct bytes b)
-{
-    while (b.size > 0 && isspace(b.data[0])) {
-        b = bytes_of(b.data + 1, b.size - 1);
-    }
-    while (b.size > 0 && isspace(b.data[b.size - 1])) {
-        b.size--;
-    }
-    return b;
-}
-
-/* Its first two words; an example's whole line. */
-static struct bytes key_of(struct bytes line)
-{
-    size_t at = 0;
-    if (bytes_has_prefix(line, bytes_text("test "))) {
-        return line;
-    }
-    for (size_t words = 0; words < 2 && at < line.size; words++) {
-        at += at < line.size && line.data[at] == ' ';
-        while (at < line.size && strchr(" ([{:", line.data[at]) == NULL) {
-            at++;
-        }
-    }
-    return bytes_of(line.data, at);
-}
-
-static bool begins_part(struct bytes line, bool indented)
-{
-    return bytes_has_prefix(line, bytes_text("clause ")) || (!indented && isalpha(line.data[0]));
-}
-
-/* "else" of "} else {". */
-static struct bytes without_braces(struct bytes line)
-{
-    const size_t closes = line.data[0] == '}';
-    line = bytes_of(line.data + closes, line.size - closes);
-    line.size -= line.size > 0 && line.data[line.size - 1] == '{';
-    return trimmed(line);
-}
-
-static bool opens_block(struct bytes line)
-{
-    static const char *const WORDS[] = {"for", "if", "else", "apportion", "clear"};
-    const struct bytes rest = without_braces(line);
-    for (size_t i = 0; i < sizeof WORDS / sizeof *WORDS; i++) {
-        const size_t size = strlen(WORDS[i]);
-        if (bytes_has_prefix(rest, bytes_text(WORDS[i])) &&
-            (rest.size == size || strchr(" (!", rest.data[size]) != NULL)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static const struct line *inside_at(const struct text *t, size_t depth)
-{
-    return t->open[depth < BRACES_FOLLOWED_MAX ? depth : BRACES_FOLLOWED_MAX - 1];
-}
-
-/* Braces decide what a statement belongs to, whatever its indentation suggests. */
-static void follow_braces(struct text *t, struct line *line)
-{
-    const struct bytes b = line->text;
-    uint8_t quote = 0;
-    bool opened = false;
-    line->inside = inside_at(t, t->depth - (b.data[0] == '}' && t->depth > 0));
-    t->opening = opens_block(b) ? line : t->opening;
-    for (size_t i = 0; i < b.size; i++) {
-        const uint8_t c = b.data[i];
-        if (quote != 0) {
-            i += c == '\\';
-            quote = c == quote ? 0 : quote;
-        } else if (c == '"' || c == '\'') {
-            quote = c;
-        } else if (c == '/' && i + 1 < b.size && b.data[i + 1] == '/') {
-            break;
-        } else if (c == '{' && ++t->depth < BRACES_FOLLOWED_MAX) {
-            t->open[t->depth] = t->opening != NULL ? t->opening : t->open[t->depth - 1];
-            opened = true;
-        } else if (c == '}' && t->depth > 0) {
-            t->depth--;
-        }
-    }
-    t->opening = opened ? NULL : t->opening;
-}
-
-static void take_line(struct text *t, struct bytes whole)
-{
-    const struct bytes line = trimmed(whole);
-    /* The hashes of a generated text differ in every version, and say nothing to a voter. */
-    if (line.size == 0 || (!t->has_code && notice_has_line(line))) {
-        return;
-    }
-    t->has_code = t->has_code || !bytes_has_prefix(line, bytes_text("//"));
-    if (t->part_count == 0 || begins_part(line, line.data != whole.data)) {
-        struct bytes title = line;
-        title.size -= title.data[title.size - 1] == '{';
-        t->parts[t->part_count++] =
-            (struct part){.title = trimmed(title), .key = key_of(line), .from = t->line_count};
-    }
-    t->lines[t->line_count].text = line;
-    follow_braces(t, &t->lines[t->line_count++]);
-    t->parts[t->part_count - 1].count++;
-}
-
-static struct text text_make(struct bytes text)
-{
-    size_t most = 1;
-    for (size_t i = 0; i < text.size; i++) {
-        most += text.data[i] == '\n';
-    }
-    struct text t = {.lines = mem_new(most, sizeof *t.lines),
-                     .parts = mem_new(most, sizeof *t.parts)};
-    for (size_t at = 0; at < text.size;) {
-        const uint8_t *end = memchr(text.data + at, '\n', text.size - at);
-        const size_t size = end == NULL ? text.size - at : (size_t)(end - text.data) - at;
-        take_line(&t, bytes_of(text.data + at, size));
-        at += size + 1;
-    }
-    return t;
-}
-
-static void text_done(struct text *t)
-{
-    free(t->lines);
-    free(t->parts);
-}
-
-/* ---- lines of one part ---- */
-
-/* Unchanged lines are not shown, so `nested` adds the loops and branches that the line is in. */
-static void say_line(json_t *lines, char sign, struct line line, bool nested)
-{
-    struct buf text;
-    buf_init(&text, SIZE_MAX / 2);
-    buf_printf(&text, "%c %.*s", sign, BYTES_ARG(line.text));
-    for (const struct line *in = line.inside; nested && in != NULL; in = in->inside) {
-        buf_put_text(&text, in == line.inside ? "  // inside: " : ", inside: ");
-        buf_put_bytes(&text, without_braces(in->text));
-    }
-    json_array_append_new(lines, show_text(buf_bytes(&text)));
-    buf_done(&text);
-}
-
-struct lines {
-    const struct line *list;
-    size_t count;
-};
-
-/* None of a part that is not there. */
-static struct lines lines_in(const struct text *t, const struct part *p)
-{
-    return p == NULL ? (struct lines){NULL, 0} : (struct lines){t->lines + p->from, p->count};
-}
-
-/* Columns move when a neighbour grows: runs of blanks before the first quote count as one. */
-static bool same_text(struct bytes a, struct bytes b)
-{
-    size_t i = 0;
-    size_t k = 0;
-    while (i < a.size && k < b.size && a.data[i] == b.data[k] && strchr("\"'", a.data[i]) == NULL) {
-        const bool blank = a.data[i] == ' ';
-        for (i++; blank && i < a.size && a.data[i] == ' '; i++) {
-        }
-        for (k++; blank && k < b.size && b.data[k] == ' '; k++) {
-        }
-    }
-    return bytes_equal(bytes_of(a.data + i, a.size - i), bytes_of(b.data + k, b.size - k));
-}
-
-/* A statement that moves into or out of a loop or branch has changed. One whose condition is
- * reworded has not, so only the kinds of the blocks are compared, by their first letter. */
-static bool same_line(struct line a, struct line b)
-{
-    const struct line *x = a.inside;
-    const struct line *y = b.inside;
-    while (x != NULL && y != NULL && x->text.data[0] == y->text.data[0]) {
-        x = x->inside;
-        y = y->inside;
-    }
-    return x == NULL && y == NULL && same_text(a.text, b.text);
-}
-
-/* longest[i * (b.count + 1) + k]: lines that the rests from i and k on have in common. */
-static void compare_lines(struct lines old, struct lines new, json_t *lines)
-{
-    const struct line *a = old.list;
-    const struct line *b = new.list;
-    const size_t a_count = old.count;
-    const size_t b_count = new.count;
-    const size_t width = b_count + 1;
-    SCOPED_FREE uint16_t *longest = mem_new((a_count + 1) * width, sizeof *longest);
-    for (size_t i = a_count; i-- > 0;) {
-        for (size_t k = b_count; k-- > 0;) {
-            const uint16_t without_a = longest[(i + 1) * width + k];
-            const uint16_t without_b = longest[i * width + k + 1];
-            longest[i * width + k] = same_line(a[i], b[k])
-                                         ? (uint16_t)(longest[(i + 1) * width + k + 1] + 1)
-                                     : without_a > without_b ? without_a
-                                                             : without_b;
-        }
-    }
-    for (size_t i = 0, k = 0; i < a_count || k < b_count;) {
-        if (i < a_count && k < b_count && same_line(a[i], b[k])) {
-            i++;
-            k++;
-        } else if (k == b_count ||
-                   (i < a_count && longest[(i + 1) * width + k] >= longest[i * width + k + 1])) {
-            say_line(lines, '-', a[i++], b_count > 0);
-        } else {
-            say_line(lines, '+', b[k++], a_count > 0);
-        }
-    }
-}
-
-static json_t *lines_of(struct lines a, struct lines b)
-{
-    json_t *lines = json_array();
-    if (a.count <= PART_LINES_COMPARED_MAX && b.count <= PART_LINES_COMPARED_MAX) {
-        compare_lines(a, b, lines);
-        return lines;
-    }
-    for (size_t i = 0; i < a.count; i++) {
-        say_line(lines, '-', a.list[i], false);
-    }
-    for (size_t i = 0; i < b.count; i++) {
-        say_line(lines, '+', b.list[i], false);
-    }
-    return lines;
-}
-
-static const struct part *find_part(const struct text *t, struct bytes key)
-{
-    for (size_t i = 0; i < t->part_count; i++) {
-        if (bytes_equal(t->parts[i].key, key)) {
-            return &t->parts[i];
-        }
-    }
-    return NULL;
-}
-
-static void say_part(json_t *parts, struct bytes title, const char *change, json_t *lines)
-{
-    if (json_array_size(lines) == 0) {
-        json_decref(lines);
-        return;
-    }
-    json_array_append_new(parts, json_pack("{s:o,s:s,s:o}", "part", show_text(title), "change",
-                                           change, "lines", lines));
-}
-
-json_t *proposal_diff_of_texts(struct bytes before, struct bytes after)
-{
-    struct text a = text_make(before);
-    struct text b = text_make(after);
-    json_t *parts = json_array();
-    for (size_t i = 0; i < b.part_count; i++) {
-        const struct part *old = find_part(&a, b.parts[i].key);
-        say_part(parts, b.parts[i].title, old == NULL ? "new" : "changed",
-                 lines_of(lines_in(&a, old), lines_in(&b, &b.parts[i])));
-    }
-    for (size_t i = 0; i < a.part_count; i++) {
-        if (find_part(&b, a.parts[i].key) == NULL) {
-            say_part(parts, a.parts[i].title, "gone",
-                     lines_of(lines_in(&a, &a.parts[i]), lines_in(&b, NULL)));
-        }
-    }
-    text_done(&a);
-    text_done(&b);
-    return parts;
-}
 
 /* ---- contracts ---- */
 
@@ -526,7 +225,9 @@ static struct node_entry_shown node_after(const struct proposal_shown *p,
     after.wish = margin_change_wish(p->action, before->wish);
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         const struct bytes value = proposal_argument(p, texts[i].argument);
-        *texts[i].field = value.size > 0 ? value : *texts[i].field;
+        if (value.size > 0) {
+            *texts[i].field = value;
+        }
     }
     return after;
 }
@@ -540,7 +241,9 @@ static err node_difference(struct session *s, const struct proposal_shown *p,
     const uint64_t id = (uint64_t)proposal_number(p, "node");
     TRY(node_table_ask(s, false, &r));
     for (size_t i = 0; i < r->node_count; i++) {
-        before = r->nodes[i].id == id ? r->nodes[i] : before;
+        if (r->nodes[i].id == id) {
+            before = r->nodes[i];
+        }
     }
     const struct node_entry_shown after = node_after(p, &before);
     ret->before = before;
@@ -586,7 +289,9 @@ err proposal_diff_make(struct session *s, const struct proposal_shown *p, struct
     } else if (p->ended_height == 0) {
         ret->json = brake_review_json(s, p->action, p->args);
     }
-    ret->json = ret->json == NULL && !failed(e) ? json_null() : ret->json;
+    if (ret->json == NULL && !failed(e)) {
+        ret->json = json_null();
+    }
     return e;
 }
 

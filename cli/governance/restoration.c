@@ -204,7 +204,9 @@ err restoration_plan(struct session *s, const char *contract, uint64_t version,
     ret->contract = version_list_find(&deployed, bytes_text(contract));
     const struct version_history *h = ret->contract == NULL ? NULL : &ret->contract->history;
     for (size_t i = 0; h != NULL && i < h->count; i++) {
-        p.kept = (uint64_t)h->versions[i].number == version ? i + 1 : p.kept;
+        if ((uint64_t)h->versions[i].number == version) {
+            p.kept = i + 1;
+        }
     }
     if (p.kept == 0) {
         return err_fail(&s->why, ERR_DENIED,

@@ -90,7 +90,9 @@ static const char *action_row(const struct proposal_shown *p, const struct reade
         } else if (arg.kind == RULES_ARG_TEXT && arg.bytes.size > 0) {
             found = row(r, "%s.%.*s.%.*s", name, BYTES_ARG(arg.name), BYTES_ARG(arg.bytes));
         }
-        found = found != NULL ? found : row(r, "%s.%.*s", name, BYTES_ARG(arg.name));
+        if (found == NULL) {
+            found = row(r, "%s.%.*s", name, BYTES_ARG(arg.name));
+        }
     }
     return found != NULL ? found : row(r, "%s", name);
 }
@@ -177,8 +179,12 @@ static const char *setting_sentence(const struct reader *r, const char *part, co
         words = strstr(name, "_days") != NULL ? days_in_words(r, count) : reader_number(r, count);
     }
     const char *text = row(r, "%s.%s.%s", part, name, value);
-    text = text != NULL ? text : row(r, "%s.%s", part, name);
-    text = text != NULL ? text : row(r, "%s.%s", part, value);
+    if (text == NULL) {
+        text = row(r, "%s.%s", part, name);
+    }
+    if (text == NULL) {
+        text = row(r, "%s.%s", part, value);
+    }
     return FILL(r, text != NULL ? text : row(r, "%s", part), {"value", words});
 }
 

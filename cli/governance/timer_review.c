@@ -150,7 +150,9 @@ static struct group classify(struct counter *c, const struct timer_shown *t)
                               .date = v->effective};
     }
     for (size_t i = 0; i < c->review->added_count; i++) {
-        begins = added[i].effective < begins ? added[i].effective : begins;
+        if (added[i].effective < begins) {
+            begins = added[i].effective;
+        }
     }
     return t->legal_date < begins
                ? (struct group){.reason = "earlier", .version = v->number, .date = begins}
@@ -197,7 +199,9 @@ static bool count(void *ctx, const struct timer_shown *t)
     struct group *g = *at;
     g->count++;
     g->undated = g->undated || !is_dated(c, t);
-    g->first_legal = t->legal_date < g->first_legal ? t->legal_date : g->first_legal;
+    if (t->legal_date < g->first_legal) {
+        g->first_legal = t->legal_date;
+    }
     if (t->event.size > 0) {
         json_object_setn_new(g->events, (const char *)t->event.data, t->event.size, json_true());
     }

@@ -206,7 +206,9 @@ err version_choose_file(struct fit_target *t, struct template_source *file, stru
     if (!failed(e) && choice.replaced) {
         file->text = choice.rendered.text;
         /* A policy would add readers that the user has left out. */
-        file->policy = file->policy.size > 0 ? choice.rendered.policy : file->policy;
+        if (file->policy.size > 0) {
+            file->policy = choice.rendered.policy;
+        }
     }
     template_close(&choice.earlier);
     template_close(&wanted);

@@ -214,9 +214,9 @@ static err log_begin(const char *path, const struct logstore_job jobs[2], struct
     if (!failed(e)) {
         logstore_run(log);
         for (struct logstore_job *job; (job = logstore_completed(log)) != NULL;) {
-            e = failed(job->result)
-                    ? err_fail(reterr, job->result.code, "%s: %s", path, logstore_failure(log))
-                    : e;
+            if (failed(job->result)) {
+                e = err_fail(reterr, job->result.code, "%s: %s", path, logstore_failure(log));
+            }
         }
     }
     logstore_close(log);

@@ -207,7 +207,9 @@ static err note_keep(const struct recovery_file *f, const char *key, const struc
     hex_encode(bytes_of(hash, sizeof hash), document);
     int size = snprintf(epoch, sizeof epoch, "%s epoch %u ", ledger, f->recovery.epoch);
     err e = keyfile_read_public(path, &note, reterr);
-    e = err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
+    if (err_is(e, ERR_NOT_FOUND)) {
+        e = err_ok();
+    }
     const uint8_t *line = note.size == 0 ? NULL : memmem(note.data, note.size, epoch, (size_t)size);
     const size_t left = line == NULL ? 0 : note.size - (size_t)(line - note.data) - (size_t)size;
     const bool same = left >= 64 && memcmp(line + size, document, 64) == 0;
@@ -239,7 +241,9 @@ static err sign_all(struct recovery_file *f, const struct signers *signers, stru
     f->followups.list = arena_new(a, f->followups.count + 1, sizeof *before);
     for (size_t i = 0; i < f->followups.count; i++) {
         struct envelope e = {.body_bytes = before[i].body};
-        TRY(before[i].wire.size == 0 ? err_ok() : envelope_read(before[i].wire, &e, reterr));
+        if (before[i].wire.size != 0) {
+            TRY(envelope_read(before[i].wire, &e, reterr));
+        }
         TRY(signature_add(&e, signers, a, &f->followups.list[i].wire, reterr));
     }
     return signature_add(&f->envelope, signers, a, &f->wire, reterr);

@@ -158,7 +158,9 @@ static err effect_check(const struct recovery_followup *f, const struct ledger *
     arena_reset(a);
     const err e = erases ? ledger_query_erasure(l, f->number, &erasure, reterr)
                          : ledger_query_proposals(l, &query, a, &found, reterr);
-    TRY(err_is(e, ERR_NOT_FOUND) ? err_ok() : e);
+    if (!err_is(e, ERR_NOT_FOUND)) {
+        TRY(e);
+    }
     if (!failed(e) && (erases || (found.count == 1 && is_stopped(&found.list[0])))) {
         return err_ok();
     }

@@ -131,7 +131,9 @@ static const struct template_setting *term_of(const struct checker *k, const cha
 {
     const struct template_setting *s =
         template_settings_find(&k->rendered->settings, SETTING_TERM, name);
-    s = s != NULL ? s : template_settings_find(&k->from->defaults, SETTING_TERM, name);
+    if (s == NULL) {
+        s = template_settings_find(&k->from->defaults, SETTING_TERM, name);
+    }
     require(s != NULL);
     return s;
 }
@@ -143,7 +145,9 @@ static int32_t next_change(const struct checker *k, const struct condition *c, i
     for (size_t i = 0; i < c->term_count; i++) {
         const struct template_setting *s = term_of(k, c->terms[i]);
         for (const struct setting_value *v = s->values; v < s->values + s->count; v++) {
-            next = v->from > day && v->from < next ? v->from : next;
+            if (v->from > day && v->from < next) {
+                next = v->from;
+            }
         }
     }
     return next;
@@ -179,7 +183,9 @@ static struct violation *first_violation(const struct checker *k, const struct r
     int32_t day = p->facts.effective;
     for (size_t i = 0; i < c->term_count; i++) { /* a term may begin later */
         const int32_t first = term_of(k, c->terms[i])->values[0].from;
-        day = first > day ? first : day;
+        if (first > day) {
+            day = first;
+        }
     }
     for (; day != INT32_MAX; day = next_change(k, c, day)) {
         struct rules_test_result result;
@@ -205,7 +211,9 @@ err template_violations(const struct contract_template *t, const struct template
     const err e = compile_conditions(&k, &compiled, reterr);
     for (size_t i = 0; !failed(e) && i < k.count; i++) {
         *ret = first_violation(&k, compiled.program, i, &steps);
-        ret = *ret != NULL ? &(*ret)->next : ret;
+        if (*ret != NULL) {
+            ret = &(*ret)->next;
+        }
     }
     template_close(&compiled);
     return failed(e) ? err_wrapf(reterr, e, "%s.conditions", t->source.name) : e;

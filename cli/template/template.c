@@ -262,7 +262,9 @@ static struct bytes only_zone(const struct source_tokens *k)
         if (at > 0 && zone.size > 0 && !bytes_equal(zone, k->at[at].text)) {
             return (struct bytes){0};
         }
-        zone = at > 0 ? k->at[at].text : zone;
+        if (at > 0) {
+            zone = k->at[at].text;
+        }
     }
     return zone;
 }

@@ -40,7 +40,9 @@ int32_t version_next_date(const struct version_history *h, int32_t day)
 {
     int32_t next = INT32_MAX;
     for (const struct deployed_version *v = h->versions; v < h->versions + h->count; v++) {
-        next = v->effective > day && v->effective < next ? v->effective : next;
+        if (v->effective > day && v->effective < next) {
+            next = v->effective;
+        }
     }
     return next;
 }
@@ -250,7 +252,9 @@ static err apply_changes(const struct planner *p, const struct origin *base,
     for (size_t i = 0; i < p->changes.count; i++) {
         struct template_setting s = p->changes.list[i];
         const struct template_setting *had = template_settings_find(settings, s.kind, s.name);
-        had = had != NULL ? had : template_settings_find(&base->values, s.kind, s.name);
+        if (had == NULL) {
+            had = template_settings_find(&base->values, s.kind, s.name);
+        }
         if (s.kind == SETTING_TERM && had != NULL) {
             TRY(keep_history(had, p->from, p->t->arena, &s, p->why));
         }

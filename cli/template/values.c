@@ -136,8 +136,9 @@ bool template_term_setting(const struct rules_program *p, const struct term *ter
         buf_init_in(&json, a, (size_t)4 * SETTING_TEXT_MAX);
         canon_put_value(&json, p->env.registry, term->type, term->values[i].value);
         const char *text = json.overflow ? NULL : unquote(buf_bytes(&json), a);
-        text = text != NULL && term->type->kind == TYPE_AMOUNT ? template_canonical_amount(text, a)
-                                                               : text;
+        if (text != NULL && term->type->kind == TYPE_AMOUNT) {
+            text = template_canonical_amount(text, a);
+        }
         if (text == NULL) {
             return false;
         }

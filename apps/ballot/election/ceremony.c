@@ -142,8 +142,12 @@ static err advance(struct tool *t)
     if (is_due(t, POSTED_CERTIFICATE)) {
         TRY(tool_post(t, POSTED_CERTIFICATE, row_string(t->secret, "certificate")));
     }
-    TRY(is_due(t, POSTED_POLYNOMIAL) ? post_polynomial(t) : err_ok());
-    TRY(is_due(t, POSTED_KEY) ? post_key(t) : err_ok());
+    if (is_due(t, POSTED_POLYNOMIAL)) {
+        TRY(post_polynomial(t));
+    }
+    if (is_due(t, POSTED_KEY)) {
+        TRY(post_key(t));
+    }
     const bool frozen = strcmp(row_string(e->row, "status"), "frozen") == 0;
     return frozen && all_posted(e, POSTED_KEY) && !row_flag(tool_trustee(t), "confirmed")
                ? confirm(t)

@@ -145,7 +145,9 @@ static err report_if_possible(struct counting *c)
     struct election *e = c->e;
     TRY(bulletin_shares(e, &c->shares));
     for (size_t i = 0; i < c->shares.count; i++) {
-        c->own = c->shares.list[i].seat == c->t->seat ? &c->shares.list[i] : c->own;
+        if (c->shares.list[i].seat == c->t->seat) {
+            c->own = &c->shares.list[i];
+        }
     }
     if (c->own == NULL || c->shares.count < election_majority(e)) {
         return err_ok();
@@ -179,7 +181,9 @@ static err count_ballots(struct tool *t)
                         election_phase(e, e->row));
     }
     TRY(bulletin_setup(e, &c.setup));
-    TRY(row_integer(tool_trustee(t), "step") < POSTED_SHARE ? decrypt(&c) : err_ok());
+    if (row_integer(tool_trustee(t), "step") < POSTED_SHARE) {
+        TRY(decrypt(&c));
+    }
     return report_if_possible(&c);
 }
 

@@ -348,7 +348,9 @@ static err sign(struct election *e, const struct submission *what, struct arena 
     } else {
         random_bytes(body.request_id, sizeof body.request_id);
     }
-    TRY(what->joint ? cosigners_name(e->s, &e->signers, &typed.facts, &body) : err_ok());
+    if (what->joint) {
+        TRY(cosigners_name(e->s, &e->signers, &typed.facts, &body));
+    }
     request_salt(e->signers.list[0].key, &body);
     request_sign(&body, &e->signers, ret);
     const struct bytes missing = cosigners_missing(&body, &e->signers);

@@ -238,7 +238,9 @@ static err write_letters(struct registrar *r)
         TRY(write_letter(r, find_voter(r, settings->to.items[i])));
     }
     for (size_t i = 0; i < r->people.count && settings->to.count == 0; i++) {
-        TRY(voter_at(r, i) == NULL ? err_ok() : write_letter(r, voter_at(r, i)));
+        if (voter_at(r, i) != NULL) {
+            TRY(write_letter(r, voter_at(r, i)));
+        }
     }
     TRY(output_finish(r->letters.output));
     if (!settings->json) {
@@ -292,7 +294,9 @@ static err enrol(struct registrar *r)
     }
     TRY(election_sign_in(e, "registrar"));
     TRY(election_load_row(e));
-    TRY(access(path, F_OK) == 0 ? err_ok() : make_codes(r, path));
+    if (access(path, F_OK) != 0) {
+        TRY(make_codes(r, path));
+    }
     TRY(load_codes(r, path));
     const json_t *credentials = derive_credentials(r);
     TRY(check_recorded(e, credentials));

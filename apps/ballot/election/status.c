@@ -122,7 +122,9 @@ static void add_setup_tasks(struct election *e, json_t *tasks)
     }
     for (size_t i = 0; i < json_array_size(e->trustees); i++) {
         const int64_t step = row_integer(json_array_get(e->trustees, i), "step");
-        slowest = step < slowest ? step : slowest;
+        if (step < slowest) {
+            slowest = step;
+        }
     }
     JSON_EACH (trustee, e->trustees) {
         if (slowest < POSTED_KEY ? row_integer(trustee, "step") == slowest

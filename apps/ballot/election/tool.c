@@ -143,10 +143,18 @@ err tool_session(struct election *e, err (*work)(struct tool *t))
     tempdir_hold();
     TRY(tempdir_make(NULL, t.folder, e->why));
     err result = tempdir_watch(e->why);
-    result = failed(result) ? result : election_load(e);
-    result = failed(result) ? result : find_seat(&t);
-    result = failed(result) ? result : check_version(&t);
-    result = failed(result) ? result : work(&t);
+    if (!failed(result)) {
+        result = election_load(e);
+    }
+    if (!failed(result)) {
+        result = find_seat(&t);
+    }
+    if (!failed(result)) {
+        result = check_version(&t);
+    }
+    if (!failed(result)) {
+        result = work(&t);
+    }
     if (failed(dir_remove(t.folder, &why))) {
         complain(EXIT_DONE, "delete %s, which holds a copy of your key: %s", t.folder, why.text);
     }

@@ -40,7 +40,9 @@ static size_t score_header(void *ctx, const struct row *row)
     for (enum column c = 0; c < COLUMNS; c++) {
         r->columns[c] = NO_COLUMN;
         for (uint32_t i = 0; i < row->count; i++) {
-            r->columns[c] = heads(&row->cells[i], c) ? i : r->columns[c];
+            if (heads(&row->cells[i], c)) {
+                r->columns[c] = i;
+            }
         }
         found += r->columns[c] != NO_COLUMN;
     }

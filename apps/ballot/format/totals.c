@@ -17,8 +17,12 @@ static size_t score_header(void *ctx, const struct row *row)
     struct reader *r = ctx;
     r->name = r->votes = NO_COLUMN;
     for (uint32_t i = 0; i < row->count; i++) {
-        r->name = list_text_is(row->cells[i].text, BALLOT_HEADINGS_NAME) ? i : r->name;
-        r->votes = list_text_is(row->cells[i].text, HEADINGS_VOTES) ? i : r->votes;
+        if (list_text_is(row->cells[i].text, BALLOT_HEADINGS_NAME)) {
+            r->name = i;
+        }
+        if (list_text_is(row->cells[i].text, HEADINGS_VOTES)) {
+            r->votes = i;
+        }
     }
     return r->name != NO_COLUMN && r->votes != NO_COLUMN ? 2 : 0;
 }

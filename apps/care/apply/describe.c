@@ -108,7 +108,9 @@ static int32_t earliest_day(const struct run *r)
         const struct contract_versions *c =
             version_list_find(&r->deployed, bytes_text(r->file->contracts[i]));
         const int32_t day = c == NULL ? INT32_MAX : version_next_date(&c->history, INT32_MIN);
-        earliest = day < earliest ? day : earliest;
+        if (day < earliest) {
+            earliest = day;
+        }
     }
     return earliest;
 }
@@ -158,7 +160,9 @@ static err put_roles(struct writer *w)
             const char *holder = law == NULL ? NULL : run_role_holder(r, law->programs[0], role);
             differs |=
                 holder != NULL && r->roles[role] != NULL && strcmp(holder, r->roles[role]) != 0;
-            r->roles[role] = r->roles[role] != NULL ? r->roles[role] : holder;
+            if (r->roles[role] == NULL) {
+                r->roles[role] = holder;
+            }
         }
         if (r->roles[role] == NULL) {
             return err_fail(&r->session->why, ERR_INVALID,

@@ -157,7 +157,9 @@ static const char *name_files(struct run *r, struct list_store_request *request)
     count = 0;
     for (const struct file_entry *f = r->file->people; f != NULL; f = f->next, count++) {
         paths[count] = run_path(r, f->key);
-        missing = missing == NULL && access(paths[count], F_OK) != 0 ? paths[count] : missing;
+        if (missing == NULL && access(paths[count], F_OK) != 0) {
+            missing = paths[count];
+        }
     }
     request->path = paths[0];
     request->more_paths = paths + 1;
@@ -193,7 +195,9 @@ static err apply_list(struct run *r, enum care_contract contract)
     TRY(run_law(r, contract, &l.request.law));
     if (l.request.law != NULL) {
         const char *holder = run_role_holder(r, law_today(l.request.law), ROLE_PAYER);
-        l.request.owner = holder != NULL ? holder : l.request.owner;
+        if (holder != NULL) {
+            l.request.owner = holder;
+        }
         TRY(succession_find(l.request.law, l.request.owner, &line));
         TRY(registration_find(l.request.law, &line, &l.registration));
         warn_of_checker(r, &l.registration, name);

@@ -14,7 +14,9 @@ void run_report(struct run *r, enum step_state state, const char *what, const ch
         [STEP_KEPT] = "kept",       [STEP_UNCHECKED] = "unchecked",
     };
     r->differences += state < STEP_UNCHECKED;
-    r->code = state == STEP_FAILED ? EXIT_REFUSED : r->code;
+    if (state == STEP_FAILED) {
+        r->code = EXIT_REFUSED;
+    }
     json_array_append_new(r->steps,
                           json_pack("{ss so so*}", "state", STATES[state], "what",
                                     show_text(bytes_text(what)), "detail",

@@ -275,7 +275,9 @@ static err choose_first_day(struct planner *p, const char **ret)
     }
     day = h->today;
     for (size_t i = 0; i < h->count; i++) {
-        day = h->versions[i].effective > day ? h->versions[i].effective : day;
+        if (h->versions[i].effective > day) {
+            day = h->versions[i].effective;
+        }
     }
     *ret = setting_day(day, &r->arena);
     return err_ok();

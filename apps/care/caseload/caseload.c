@@ -247,7 +247,9 @@ static bool mixes_funders(const struct reader *r)
     const char *first = NULL;
     for (enum case_column c = 0; c < CASE_COLUMNS; c++) {
         const char *funder = r->facts[c] == NULL ? NULL : r->facts[c]->funder;
-        first = first == NULL ? funder : first;
+        if (first == NULL) {
+            first = funder;
+        }
         if (funder != NULL && strcmp(funder, first) != 0) {
             find_fault(r->findings, LIST_AT(&r->list, r->row), heading_of(r, c),
                        "this row has numbers of both %s and %s; give --funder with the one whose "
@@ -268,7 +270,9 @@ static void take_row(struct reader *r)
     if (take_subject(r, CASE_CLIENT)) {
         r->client = record_of(r, CASE_CLIENT, r->last_client);
         r->client->client = r->client;
-        r->last_client = *r->last_client != NULL ? &r->client->next : r->last_client;
+        if (*r->last_client != NULL) {
+            r->last_client = &r->client->next;
+        }
         merge_facts(r, r->client, OF_CLIENT);
     }
     const bool has_mandate = take_subject(r, CASE_REPRESENTATIVE);
@@ -392,9 +396,13 @@ static void check_wording(const struct reader *r, struct case_record *wording)
         find_fault(r->findings, AT_LINE(r, wording->line), bytes_of(NULL, 0),
                    "the hours and the minutes per month differ; state one of them");
     }
-    facts[CASE_MINUTES] = facts[CASE_HOURS] != NULL ? facts[CASE_HOURS] : facts[CASE_MINUTES];
+    if (facts[CASE_HOURS] != NULL) {
+        facts[CASE_MINUTES] = facts[CASE_HOURS];
+    }
     add_constants(r, wording, OF_AGREEMENT);
-    facts[CASE_MINUTES] = facts[CASE_MINUTES] != NULL ? facts[CASE_MINUTES] : facts[CASE_HOURS];
+    if (facts[CASE_MINUTES] == NULL) {
+        facts[CASE_MINUTES] = facts[CASE_HOURS];
+    }
     (void)has_all(r, wording, NEEDED);
     if (r->layout.columns[CASE_RATE_UNIT] != NO_COLUMN) {
         (void)has_all(r, wording, (const enum case_column[]){CASE_RATE_UNIT, CASE_COLUMNS});

@@ -194,7 +194,9 @@ void case_cells_check_not_bsn(const struct cell_reader *r, enum case_column colu
         const int verdict = is_in_full(text) ? -1 : bsn_verdict(text, digits_min);
         if (verdict >= 0 && map_put(&seen, text, row) == NULL) {
             lead += verdict == 1 ? 1 : -1;
-            first = first == NULL && verdict == 1 ? row : first;
+            if (first == NULL && verdict == 1) {
+                first = row;
+            }
         }
     }
     map_done(&seen);

@@ -212,7 +212,9 @@ static err import(struct import *m)
     TRY(choose_funder(m));
     TRY(law_ledger_day(&m->session, &m->plan.today));
     TRY(read_file(m));
-    TRY(m->findings.fault_count > 0 ? err_ok() : make_plan(m));
+    if (m->findings.fault_count <= 0) {
+        TRY(make_plan(m));
+    }
     return m->findings.fault_count > 0 ? err_ok() : carry_out(m);
 }
 

@@ -131,7 +131,9 @@ static struct bytes after_subject(struct bytes text, struct bytes subject)
                        has_suffix(subject, bytes_text("ng")) ||
                        bytes_has_prefix(rest, bytes_text("s "));
     size_t skipped = links && bytes_has_prefix(rest, bytes_text("s"));
-    skipped = bytes_has_prefix(rest, bytes_text(" s ")) ? 2 : skipped;
+    if (bytes_has_prefix(rest, bytes_text(" s "))) {
+        skipped = 2;
+    }
     skipped += skipped < rest.size && rest.data[skipped] == ' ';
     return bytes_of(rest.data + skipped, rest.size - skipped);
 }
@@ -149,7 +151,9 @@ bool case_heading_attribute(struct bytes heading, enum case_subject subject, cha
         } else if (has_suffix(text, word)) {
             other = without_links(bytes_of(text.data, text.size - word.size));
         }
-        rest = other.size < rest.size ? other : rest;
+        if (other.size < rest.size) {
+            rest = other;
+        }
     }
     (void)snprintf(ret, HEADING_MAX, "%.*s", (int)rest.size, (const char *)rest.data);
     return rest.size < text.size;

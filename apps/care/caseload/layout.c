@@ -30,8 +30,9 @@ const char *case_option(const char *const *pairs, const char *name)
     const char *value = NULL;
     const size_t size = strlen(name);
     for (; pairs != NULL && *pairs != NULL; pairs++) {
-        value =
-            strncmp(*pairs, name, size) == 0 && (*pairs)[size] == '=' ? *pairs + size + 1 : value;
+        if (strncmp(*pairs, name, size) == 0 && (*pairs)[size] == '=') {
+            value = *pairs + size + 1;
+        }
     }
     return value;
 }
@@ -156,7 +157,9 @@ static void take_columns(struct search *s)
         if (!s->is_read[i] && case_option(s->options->columns, CASE_COLUMN_FACTS[c].name) == NULL) {
             assign(s, &s->layout->columns[c], i);
         }
-        s->suffixes[c] = s->layout->columns[c] == i ? suffix : s->suffixes[c];
+        if (s->layout->columns[c] == i) {
+            s->suffixes[c] = suffix;
+        }
     }
 }
 

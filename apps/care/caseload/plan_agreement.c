@@ -381,7 +381,9 @@ void case_plan_agreement(struct case_plan *p, const struct case_record *agreemen
                     "the office)");
         json_array_append_new(p->unmanaged, json_string(agreement->key));
     }
-    c.recorded = c.is_new ? enter(p, agreement) : c.recorded;
+    if (c.is_new) {
+        c.recorded = enter(p, agreement);
+    }
     c.wordings = json_object_get(c.recorded, "wordings");
     if (strcmp(json_get_text(json_array_get(c.wordings, 0), "holder"), agreement->client->key) !=
         0) {
@@ -441,7 +443,9 @@ static const char *paid_beyond(struct case_plan *p, const struct case_record *cl
     int64_t latest = last_day;
     for (const struct case_record *b = client->budgets; b != NULL; b = b->next) {
         const int64_t paid = case_plan_paid_through(p, b);
-        latest = paid > latest ? paid : latest;
+        if (paid > latest) {
+            latest = paid;
+        }
     }
     return latest > last_day ? case_day_text(&p->arena, latest) : NULL;
 }
@@ -451,9 +455,9 @@ void case_plan_move(struct case_plan *p, const struct case_record *client)
     const char *funder = client->facts[CASE_MOVES_TO]->text;
     const struct fact *last_day = client->budgets->facts[CASE_BUDGET_LAST];
     for (const struct case_record *b = client->budgets; b != NULL; b = b->next) {
-        last_day = b->facts[CASE_BUDGET_LAST]->number > last_day->number
-                       ? b->facts[CASE_BUDGET_LAST]
-                       : last_day;
+        if (b->facts[CASE_BUDGET_LAST]->number > last_day->number) {
+            last_day = b->facts[CASE_BUDGET_LAST];
+        }
     }
     refer(p, client, funder);
     json_t *shared = json_array();

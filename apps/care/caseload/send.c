@@ -47,9 +47,13 @@ static void fill_batch(struct case_plan *p, struct scheme *scheme, size_t *next,
             break;
         }
         count++;
-        whole = *next + count == p->count || e[1].client != e->client ? count : whole;
+        if (*next + count == p->count || e[1].client != e->client) {
+            whole = count;
+        }
     }
-    count = whole > 0 ? whole : count;
+    if (whole > 0) {
+        count = whole;
+    }
     require(count > 0);
     arena_reset(&session_of(scheme)->arena);
     ret->body = submission_body(session_of(scheme), bytes_text(p->funder), ret->events, count);

@@ -78,7 +78,9 @@ static err read_options(struct confirm_command *c)
                         given_value(g, "total"));
     }
     x->action = given_has(g, "drop") ? ACTION_DROP : ACTION_CONFIRM;
-    x->action = given_has(g, "propose") ? ACTION_PROPOSE : x->action;
+    if (given_has(g, "propose")) {
+        x->action = ACTION_PROPOSE;
+    }
     x->reason = given_value(g, "reason");
     x->kinds = given_has(g, "kind") ? 0 : (1U << KINDS) - 1;
     for (size_t i = 0; given_each(g, "kind", i) != NULL; i++) {

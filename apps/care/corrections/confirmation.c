@@ -326,7 +326,9 @@ err confirmation_find(struct confirmation *c)
     for (size_t i = 0; i < c->book->count; i++) {
         list_claim(c, c->book->claims[i]);
     }
-    TRY(c->action == ACTION_CONFIRM ? check_drafts(c) : err_ok());
+    if (c->action == ACTION_CONFIRM) {
+        TRY(check_drafts(c));
+    }
     TRY(try_in_order(c));
     entries_move_blocked(&c->ready, &c->blocked);
     return c->action == ACTION_CONFIRM ? find_follow_up(c) : err_ok();

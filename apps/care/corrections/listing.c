@@ -256,7 +256,9 @@ static void print_rows(const struct text_row *rows, size_t count)
     int widths[CELLS] = {0};
     for (const struct text_row *row = rows; row < rows + count; row++) {
         for (size_t i = 0; i < CELLS; i++) {
-            widths[i] = width_of(row->cells[i]) > widths[i] ? width_of(row->cells[i]) : widths[i];
+            if (width_of(row->cells[i]) > widths[i]) {
+                widths[i] = width_of(row->cells[i]);
+            }
         }
     }
     for (const struct text_row *row = rows; row < rows + count; row++) {

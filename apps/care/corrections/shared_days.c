@@ -42,7 +42,9 @@ err shared_days_find(struct casebook *book)
         struct care_claim *claim = book->claims[i];
         for (const struct care_claim *other = claim->first_of_client;
              other != NULL && claim->review != NULL; other = other->next_of_client) {
-            TRY(may_share_days(claim, other) ? compare(book, claim, other) : err_ok());
+            if (may_share_days(claim, other)) {
+                TRY(compare(book, claim, other));
+            }
         }
     }
     return err_ok();

@@ -156,7 +156,9 @@ static err add_task(struct batch *b, const struct task *task, struct request_fil
         *event = event_from_typed(law, &typed);
         *ret_fits = request_fill_add(&with_task, event, &typed.bound);
     }
-    *fill = *ret_fits ? with_task : *fill;
+    if (*ret_fits) {
+        *fill = with_task;
+    }
     return err_ok();
 }
 

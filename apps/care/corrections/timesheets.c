@@ -71,7 +71,9 @@ err timesheets_compare(struct casebook *book)
 {
     for (size_t i = 0; i < book->count; i++) {
         struct care_claim *claim = book->claims[i];
-        TRY(claim->is_paper && claim->is_held ? compare(book, claim) : err_ok());
+        if (claim->is_paper && claim->is_held) {
+            TRY(compare(book, claim));
+        }
     }
     return err_ok();
 }

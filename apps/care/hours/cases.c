@@ -99,7 +99,9 @@ static void on_wording(void *ctx, struct table_row *row)
     const char *id = field_text(row, "id");
     const json_t *kinds = json_object_get(row->fields, "functions");
     struct case_agreement *a = map_get(&c->agreements, bytes_text(id));
-    a = a != NULL ? a : add_agreement(c, id, holder_of(c, row));
+    if (a == NULL) {
+        a = add_agreement(c, id, holder_of(c, row));
+    }
     struct case_wording *w = arena_new(c->arena, 1, sizeof *w);
     *w = (struct case_wording){.earlier = a->wordings,
                                .from = field_day(row, field_has(row, "since") ? "since" : "from"),
@@ -190,7 +192,9 @@ err cases_load(struct scheme *scheme, const char *signer, struct arena *a, struc
     TRY(scan(documents, "agreement", NULL, ret, on_wording));
     TRY(cases_scan(ret, "budget", NULL, ret, on_budget));
     find_names(ret);
-    TRY(ret->funder != NULL ? numbering_read(care, ret->funder, a, &ret->numbering) : err_ok());
+    if (ret->funder != NULL) {
+        TRY(numbering_read(care, ret->funder, a, &ret->numbering));
+    }
     TRY(cases_scan(ret, "opening", NULL, ret, on_paid_days));
     return cases_scan(ret, "paid_ahead", NULL, ret, on_paid_days);
 }
@@ -330,8 +334,12 @@ static void on_claim(void *ctx, struct table_row *row)
     claim->no = strtoll(claim->id + strlen(a->id) + 1, &end, 10);
     claim->attempt = *end == '/' ? strtoll(end + 1, NULL, 10) : 0;
     /* A holder may choose any number; one that has no successor is not counted on from. */
-    claim->attempt = claim->attempt < FIGURE_MAX ? claim->attempt : 0;
-    a->highest_no = claim->no > a->highest_no && claim->no < FIGURE_MAX ? claim->no : a->highest_no;
+    if (claim->attempt >= FIGURE_MAX) {
+        claim->attempt = 0;
+    }
+    if (claim->no > a->highest_no && claim->no < FIGURE_MAX) {
+        a->highest_no = claim->no;
+    }
     claim->next = a->claims;
     a->claims = claim;
 }

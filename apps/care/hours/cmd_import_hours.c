@@ -96,7 +96,9 @@ static err load_cases(struct import *m)
 {
     struct session *s = &m->session;
     const char *signer = given_value(s->given, "as");
-    signer = signer != NULL ? signer : profile_only_party(&s->profile);
+    if (signer == NULL) {
+        signer = profile_only_party(&s->profile);
+    }
     if (signer == NULL) {
         return err_fail(&s->why, ERR_INVALID,
                         "the profile has several parties; name the signer with --as PARTY");
@@ -189,14 +191,18 @@ static err import(struct import *m)
     m->code = EXIT_DONE;
     for (size_t i = 0; i < m->plan.count; i++) {
         sends |= period_is_sent(&m->plan.periods[i]);
-        m->code = m->plan.periods[i].action == PERIOD_CHANGED ? EXIT_REFUSED : m->code;
+        if (m->plan.periods[i].action == PERIOD_CHANGED) {
+            m->code = EXIT_REFUSED;
+        }
     }
     if (given_has(g, "out")) {
         TRY(hours_requests_write(&requests));
     } else if (sends && !is_preview(g)) {
         TRY(hours_requests_send(&requests));
     }
-    m->code = m->findings.fault_count > 0 ? EXIT_REFUSED : m->code;
+    if (m->findings.fault_count > 0) {
+        m->code = EXIT_REFUSED;
+    }
     m->has_report = true;
     return err_ok();
 }

@@ -279,10 +279,18 @@ static int compare_numbers(int64_t a, int64_t b)
 static int compare_visits(const struct match *a, const struct match *b)
 {
     int order = strcmp(a->agreement->holder->party, b->agreement->holder->party);
-    order = order != 0 ? order : strcmp(a->agreement->id, b->agreement->id);
-    order = order != 0 ? order : compare_numbers(a->visit->day, b->visit->day);
-    order = order != 0 ? order : compare_numbers(a->visit->start_s, b->visit->start_s);
-    order = order != 0 ? order : compare_numbers(a->visit->minutes, b->visit->minutes);
+    if (order == 0) {
+        order = strcmp(a->agreement->id, b->agreement->id);
+    }
+    if (order == 0) {
+        order = compare_numbers(a->visit->day, b->visit->day);
+    }
+    if (order == 0) {
+        order = compare_numbers(a->visit->start_s, b->visit->start_s);
+    }
+    if (order == 0) {
+        order = compare_numbers(a->visit->minutes, b->visit->minutes);
+    }
     return order != 0 ? order : strcmp(a->kind, b->kind);
 }
 
@@ -301,7 +309,9 @@ static void report_repeats(const struct matcher *m, const struct match *all, siz
     for (const struct match *it = all; it < all + count; it++) {
         const struct visit *v = it->visit;
         const bool has_times = v->start_s != v->end_s;
-        latest = latest != NULL && latest->agreement == it->agreement ? latest : NULL;
+        if (latest == NULL || latest->agreement != it->agreement) {
+            latest = NULL;
+        }
         if (has_times && latest != NULL && v->start_s < latest->visit->end_s &&
             !m->options->allows_overlaps) {
             find_fault(m->findings, &v->at, bytes_of(NULL, 0),
@@ -353,8 +363,12 @@ static void add_visit(const struct matcher *m, const struct match *it, struct ca
     d->parts[part].minutes += v->minutes;
     d->minutes += v->minutes;
     d->states_rate |= v->rate != FIGURE_UNKNOWN;
-    d->received = v->received > d->received ? v->received : d->received;
-    d->handed_over = v->handed_over > d->handed_over ? v->handed_over : d->handed_over;
+    if (v->received > d->received) {
+        d->received = v->received;
+    }
+    if (v->handed_over > d->handed_over) {
+        d->handed_over = v->handed_over;
+    }
     care_day_sort_parts(d);
 }
 

@@ -288,7 +288,9 @@ static err find_sharing_claim(struct cases *c, const struct care_day *d,
         if (case_claim_is_alive(claim) && claim->from <= d->day && d->day < claim->before) {
             TRY(cases_load_days(c, claim));
             const struct case_day *line = case_day_find(&claim->days, d->day);
-            *ret = line != NULL && line->minutes > 0 ? claim : *ret;
+            if (line != NULL && line->minutes > 0) {
+                *ret = claim;
+            }
         }
     }
     return err_ok();
@@ -573,7 +575,9 @@ err hours_plan_compare(struct cases *c, struct hours_plan *plan, struct findings
              s = s->next) {
             compare_with_sheet(&p, one, s);
         }
-        TRY(claims ? compare_with_other_agreements(&p, one) : err_ok());
+        if (claims) {
+            TRY(compare_with_other_agreements(&p, one));
+        }
     }
     return err_ok();
 }

@@ -99,8 +99,12 @@ static json_t *claim_json(const struct hours_requests *r, const struct period *p
     int32_t handed_over = NO_DAY;
     for (size_t i = 0; i < p->day_count; i++) {
         const struct care_day *d = p->days[i];
-        received = d->received > received ? d->received : received;
-        handed_over = d->handed_over > handed_over ? d->handed_over : handed_over;
+        if (d->received > received) {
+            received = d->received;
+        }
+        if (d->handed_over > handed_over) {
+            handed_over = d->handed_over;
+        }
     }
     const bool is_same_paper = p->repeats_claim && p->recorded->is_paper;
     received =
@@ -436,8 +440,9 @@ err hours_requests_try(struct hours_requests *r)
     err e = try_all(r, &scratch);
     for (size_t i = 0; i < r->plan->count && !failed(e) && !r->allows_after_death; i++) {
         struct period *p = &r->plan->periods[i];
-        e = p->is_estate && period_has_reason(p, "R19") ? report_days_after_death(r, p, &scratch)
-                                                        : e;
+        if (p->is_estate && period_has_reason(p, "R19")) {
+            e = report_days_after_death(r, p, &scratch);
+        }
     }
     return e;
 }
@@ -491,7 +496,9 @@ static err add_requests(struct sending *s)
     for (size_t i = 0; i < plan->count && !failed(e); i++) {
         arena_reset(&scratch);
         struct period *p = &plan->periods[i];
-        e = period_is_sent(p) && !p->is_refused ? add_request(s, p, &scratch) : e;
+        if (period_is_sent(p) && !p->is_refused) {
+            e = add_request(s, p, &scratch);
+        }
     }
     return e;
 }

@@ -169,7 +169,9 @@ static bool parse_time(const struct reader *r, const struct row *row, enum hours
     }
     if (cell.text.size >= 4 && cell.text.size <= sizeof text) {
         char *sign = (char *)memcpy(text, cell.text.data, cell.text.size) + cell.text.size - 3;
-        *sign = *sign == '.' || *sign == 'u' ? ':' : *sign;
+        if (*sign == '.' || *sign == 'u') {
+            *sign = ':';
+        }
         cell.text = bytes_of(text, cell.text.size);
     }
     return !number_parse(cell.text, '.', &d) && !number_parse(cell.text, ',', &d) &&
@@ -234,7 +236,9 @@ static void read_times(const struct reader *r, const struct row *row, int32_t en
         return;
     }
     const int64_t local_s = start.absolute ? zone_local(zone, start.s) : start.s;
-    v->day = v->day == NO_DAY ? day_at(local_s) : v->day;
+    if (v->day == NO_DAY) {
+        v->day = day_at(local_s);
+    }
     if (!end.date && end_day != NO_DAY) {
         end.s += (int64_t)end_day * DAY_S;
     } else if (!end.date) {

@@ -135,7 +135,9 @@ static int compare_days(const void *left, const void *right)
     const struct care_day *a = left;
     const struct care_day *b = right;
     int order = strcmp(a->agreement->holder->party, b->agreement->holder->party);
-    order = order != 0 ? order : strcmp(a->agreement->id, b->agreement->id);
+    if (order == 0) {
+        order = strcmp(a->agreement->id, b->agreement->id);
+    }
     return order != 0 ? order : (a->day > b->day) - (a->day < b->day);
 }
 

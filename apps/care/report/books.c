@@ -125,8 +125,12 @@ static int compare_lines(const void *one, const void *other)
     const struct owed_line *a = one;
     const struct owed_line *b = other;
     int order = strcmp(a->funder, b->funder);
-    order = order != 0 ? order : strcmp(a->month, b->month);
-    order = order != 0 ? order : (int)a->item - (int)b->item;
+    if (order == 0) {
+        order = strcmp(a->month, b->month);
+    }
+    if (order == 0) {
+        order = (int)a->item - (int)b->item;
+    }
     return order != 0 ? order : strcmp(a->law, b->law);
 }
 

@@ -157,7 +157,9 @@ static err load_contracts(struct reporting *r)
     err e = law_list_names(b->session, names);
     for (size_t i = 0; i < json_array_size(names) && !failed(e); i++) {
         const char *name = json_string_value(json_array_get(names, i));
-        e = is_part(&r->scheme, name) ? e : try_contract(r, arena_text(b->arena, bytes_text(name)));
+        if (!is_part(&r->scheme, name)) {
+            e = try_contract(r, arena_text(b->arena, bytes_text(name)));
+        }
     }
     return e;
 }
@@ -314,7 +316,9 @@ static err report(struct reporting *r, int *ret_code)
     TRY(load_contracts(r));
     TRY(find_reader(r));
     TRY(read_books(r));
-    TRY(csv == NULL ? err_ok() : write_csv(r, csv));
+    if (csv != NULL) {
+        TRY(write_csv(r, csv));
+    }
     json_auto_t *all = report_json(r);
     if (r->given->json) {
         show_json_line(json_incref(all));

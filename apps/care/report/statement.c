@@ -48,7 +48,9 @@ static bool next_account(const struct funder_books *b, struct month_range range,
         if (range.from != NULL && strcmp(l->month, range.from) < 0) {
             ret->opening_cents += l->cents;
         } else if (range.through == NULL || strcmp(l->month, range.through) <= 0) {
-            ret->lines = ret->count++ == 0 ? l : ret->lines;
+            if (ret->count++ == 0) {
+                ret->lines = l;
+            }
         }
     }
     return true;

@@ -192,7 +192,9 @@ static uint32_t last_sealed(const char *first_key, json_t *seals)
         const char *key = json_object_iter_key(at);
         if (strncmp(key, first_key, size) == 0 && key[size] == '+') {
             const uint32_t revision = (uint32_t)strtoul(key + size + 1, NULL, 10);
-            last = revision > last ? revision : last;
+            if (revision > last) {
+                last = revision;
+            }
         }
     }
     return last;

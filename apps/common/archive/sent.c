@@ -494,7 +494,9 @@ err sent_mark_posted(struct archive *a, const struct sent_change *change, size_t
 {
     struct marks m;
     size_t changed = 0;
-    TRY(change->dry_run ? err_ok() : folder_lock(a->request.folder, why_of(a)));
+    if (!change->dry_run) {
+        TRY(folder_lock(a->request.folder, why_of(a)));
+    }
     err e = read_marks(a, a->request.folder, "post", &m);
     json_auto_t *queue = read_queue(a);
     e = failed(e) ? e : change_marks(a, change, &m, queue, &changed);

@@ -68,7 +68,9 @@ static err search_list(void *context, struct list_in_force *list)
         json_object_set_new(s->interim, list->registration.interim.parties[i], json_true());
     }
     bool may_see = sees_all || s->who == NULL || strcmp(s->who, s->reader) == 0;
-    TRY(may_see ? err_ok() : find_if_represents(list, s, &may_see));
+    if (!may_see) {
+        TRY(find_if_represents(list, s, &may_see));
+    }
     if (!may_see) {
         return err_ok();
     }
@@ -98,7 +100,9 @@ static err search_lists(struct directory_command *c, struct search *s)
 static err list_waiting(struct directory_command *c)
 {
     const char *payee = given_value(c->given, "payee");
-    TRY(payee == NULL ? err_ok() : directory_command_check_party(c, payee));
+    if (payee != NULL) {
+        TRY(directory_command_check_party(c, payee));
+    }
     struct search s = {
         .who = payee, .reader = given_value(c->given, "reader"), .accounts = json_array()};
     const err e = search_lists(c, &s);
@@ -269,7 +273,9 @@ static err withdraw_elsewhere(struct directory_command *c, json_t *interim,
         const char *owner = json_object_iter_key(at);
         bool is_hers = false;
         TRY(may_withdraw(c, w->sender.signer, owner, &is_hers));
-        TRY(is_hers ? sender_add(&w->sender, "withdraw", withdrawal(c, owner)) : err_ok());
+        if (is_hers) {
+            TRY(sender_add(&w->sender, "withdraw", withdrawal(c, owner)));
+        }
         *ret_any |= is_hers;
     }
     return err_ok();

@@ -20,7 +20,9 @@ static err find_missing(struct directory_command *c, struct list_in_force *list,
 {
     list->stored.quick = true;
     TRY(stored_list_open(&list->stored));
-    TRY(list->registration.registered ? err_ok() : stored_list_refresh(&list->stored));
+    if (!list->registration.registered) {
+        TRY(stored_list_refresh(&list->stored));
+    }
     for (size_t i = 0; given_each(c->given, "party", i) != NULL; i++) {
         const char *party = given_each(c->given, "party", i);
         TRY(directory_command_check_party(c, party));

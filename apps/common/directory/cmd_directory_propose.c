@@ -215,7 +215,9 @@ static err survey(struct proposal *p)
     TRY(in_force_find(&c->law, &c->folder, p->owner, &p->list));
     p->list.stored.quick = true;
     TRY(stored_list_open(&p->list.stored));
-    TRY(p->list.registration.registered ? err_ok() : stored_list_refresh(&p->list.stored));
+    if (!p->list.registration.registered) {
+        TRY(stored_list_refresh(&p->list.stored));
+    }
     index_sample_people(p->list.stored.index, count_name, p);
     if (p->iban[0] != '\0') {
         index_each_with_iban(p->list.stored.index, p->iban, compare_person, p);

@@ -73,7 +73,9 @@ err edit_values_add(struct edit_values *v, const char *text, struct arena *a,
         v->cells[column] = value;
         return err_ok();
     }
-    v->meter = v->meter != NULL ? v->meter : json_object();
+    if (v->meter == NULL) {
+        v->meter = json_object();
+    }
     json_set_text(v->meter, of_meter, value);
     return err_ok();
 }

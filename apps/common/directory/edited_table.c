@@ -117,7 +117,9 @@ static size_t find_row(const struct patching *p, const json_t *rows, const json_
         if (*ret_has_meter) {
             return at;
         }
-        vacant = number_blank(list_text(row, p->columns.at[METER])) ? at : vacant;
+        if (number_blank(list_text(row, p->columns.at[METER]))) {
+            vacant = at;
+        }
     }
     *ret_has_meter = false;
     return vacant;

@@ -81,7 +81,9 @@ static void on_person(void *context, const char *party)
 static err search_list(const struct expired_entries *e, struct stored_list *list, json_t *people)
 {
     TRY(stored_list_open(list));
-    TRY(list->has_index ? err_ok() : stored_list_refresh(list));
+    if (!list->has_index) {
+        TRY(stored_list_refresh(list));
+    }
     index_each_person(list->index, on_person, &(struct payer_search){e->old, list->index, people});
     return stored_list_status(list);
 }

@@ -389,7 +389,9 @@ static err load(struct loading *l)
         TRY(load_registered(l));
     } else {
         const bool issues = !l->is_external && r->only == NULL && has_history(l);
-        TRY(issues ? returning_owner_check(&l->list) : err_ok());
+        if (issues) {
+            TRY(returning_owner_check(&l->list));
+        }
         load_unregistered(l);
     }
     if (l->findings.fault_count > 0) {

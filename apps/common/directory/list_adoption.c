@@ -11,7 +11,9 @@ void list_adopt(struct list_index *index, const char *party, int64_t version)
     const struct index_row *before = index_listed(versions);
     const struct person *after = NULL;
     for (size_t i = 0; i < versions.count; i++) {
-        after = versions.rows[i].version == version ? &versions.rows[i].person : after;
+        if (versions.rows[i].version == version) {
+            after = &versions.rows[i].person;
+        }
     }
     if (before != NULL || after != NULL) {
         list_edits_note(record, before == NULL ? NULL : &before->person, after);

@@ -16,7 +16,9 @@
 struct index_source index_source(struct list_index *index)
 {
     struct index_source source = {0};
-    index = db_recent(index) != NULL ? index->recent : index;
+    if (db_recent(index) != NULL) {
+        index = index->recent;
+    }
     sqlite3_stmt *query = db_prepare(index, GET_SOURCE);
     while (db_next_row(index, query)) {
         source.size = sqlite3_column_int64(query, 0);

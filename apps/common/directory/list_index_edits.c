@@ -224,8 +224,12 @@ int64_t index_highest_number(struct list_index *index, const char *prefix)
         const bool remembers = db_number(one, HAS_HIGHEST, "highest") != 0;
         const int64_t remembered = remembers ? db_number(one, GET_HIGHEST, prefix) : 0;
         const int64_t found = remembers && !one->changed ? 0 : db_number(one, FIND_HIGHEST, prefix);
-        highest = remembered > highest ? remembered : highest;
-        highest = found > highest ? found : highest;
+        if (remembered > highest) {
+            highest = remembered;
+        }
+        if (found > highest) {
+            highest = found;
+        }
     }
     return highest;
 }

@@ -353,7 +353,9 @@ static err compare(struct list_store *s, struct people *before, json_t *missing)
     const size_t unknown = add_missing(s, missing, before);
     TRY(stored_list_status(&s->list.stored));
     s->first = before->count == 0;
-    TRY(s->request.merge ? merge(s, before, unknown) : err_ok());
+    if (s->request.merge) {
+        TRY(merge(s, before, unknown));
+    }
     s->changes = list_changes_find(before, &s->people, s->lost);
     s->shared = shared_accounts_find(&s->people);
     TRY(check_erased(s));

@@ -47,7 +47,9 @@ int32_t office_term_resumed(const struct law *law, const char *party, const char
     for (size_t i = 0; i < today->party_count; i++) {
         if (bytes_equal(today->parties[i]->text, bytes_text(party))) {
             const int32_t day = role_resumed(law, today->parties[i]->name, holder, other);
-            latest = day > latest ? day : latest;
+            if (day > latest) {
+                latest = day;
+            }
         }
     }
     return latest;

@@ -211,7 +211,9 @@ static err check_orders(const struct law *law, const char *party, json_t *hidden
     if (rows.partial || session_is_hidden(s, e)) {
         json_object_set_new(hidden, scan.table, json_true());
     }
-    TRY(session_is_hidden(s, e) ? err_ok() : e);
+    if (!session_is_hidden(s, e)) {
+        TRY(e);
+    }
     return failed(search.found) ? err_fail(&s->why, ERR_CONFLICT, "%s", order.text) : err_ok();
 }
 

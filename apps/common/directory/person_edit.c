@@ -48,7 +48,9 @@ static err open_list(struct person_edit *e)
     const struct person_edit_request *r = &e->request;
     struct stored_list *stored = &e->list.stored;
     TRY(list_check_owner(r->law, r->owner));
-    TRY(r->dry_run ? err_ok() : folder_lock(r->folder, why(e)));
+    if (!r->dry_run) {
+        TRY(folder_lock(r->folder, why(e)));
+    }
     TRY(in_force_find(r->law, r->folder, r->owner, &e->list));
     TRY(in_force_check_own(&e->list));
     stored->quick = true;
@@ -72,7 +74,9 @@ static err find_person(struct person_edit *e)
 {
     TRY(list_adopt_if_signed(&e->list, e->party));
     e->has_lost_change = lost_change_exists(&e->list, e->party);
-    TRY(e->has_lost_change ? in_force_read_entries(&e->list, e->request.owner) : err_ok());
+    if (e->has_lost_change) {
+        TRY(in_force_read_entries(&e->list, e->request.owner));
+    }
     const struct registry_entry *entry = registry_entries_find(&e->list.entries, e->party);
     const struct index_versions versions = index_versions(e->list.stored.index, e->party);
     const struct index_row *row = e->has_lost_change ? lost_change_last_row(&e->list, versions)
@@ -511,7 +515,9 @@ static err store_registered(struct person_edit *e)
     }
     TRY(check_no_unsigned_upload(e));
     TRY(registry_writer_open(r->law->session, r->owner, r->unsent, &e->writer));
-    TRY(stored->has_file ? err_ok() : create_list(e));
+    if (!stored->has_file) {
+        TRY(create_list(e));
+    }
     const int64_t version = add_version(e);
     TRY(stored_list_save(stored));
     const err sent = sign(e);
@@ -534,7 +540,9 @@ static err store_unregistered(struct person_edit *e)
     const bool ends_account =
         before != NULL && (e->request.removes || (is_filled(before->cells[PEOPLE_IBAN]) &&
                                                   !committed_account_equal(before, &e->next)));
-    TRY(e->list.stored.has_file ? err_ok() : create_list(e));
+    if (!e->list.stored.has_file) {
+        TRY(create_list(e));
+    }
     list_adopt(e->list.stored.index, e->party, add_version(e));
     return ends_account ? stored_list_rewrite(&e->list.stored) : stored_list_save(&e->list.stored);
 }
@@ -572,7 +580,9 @@ err person_edit_run(const struct person_edit_request *request, struct person_edi
     }
     find_changes(ret);
     TRY(check_lost_account(ret));
-    TRY(json_array_size(ret->changes) > 0 ? find_role(ret) : err_ok());
+    if (json_array_size(ret->changes) > 0) {
+        TRY(find_role(ret));
+    }
     TRY(edit_meters(ret));
     return request->dry_run ? stored_list_status(&ret->list.stored) : store(ret);
 }

@@ -120,7 +120,9 @@ static err open_directory(struct pruning *p)
     const struct pruning_request *r = &p->request;
     struct errtext *why = &r->law->session->why;
     TRY(list_check_owner(r->law, r->owner));
-    TRY(r->dry_run ? err_ok() : folder_lock(r->folder, why));
+    if (!r->dry_run) {
+        TRY(folder_lock(r->folder, why));
+    }
     TRY(in_force_find(r->law, r->folder, r->owner, &p->list));
     if (in_force_is_inherited(&p->list)) {
         return err_fail(why, ERR_CONFLICT, "the list is still that of %s; first store it as yours",
@@ -453,15 +455,18 @@ err pruning_delete(struct pruning *p)
     const struct pruning_request *r = &p->request;
     size_t versions = 0;
     require(!r->dry_run);
-    TRY(p->list.registration.registered ? update_ledger(p) : err_ok());
+    if (p->list.registration.registered) {
+        TRY(update_ledger(p));
+    }
     for (size_t i = 0; i < json_array_size(p->documents); i++) {
         TRY(archive_remove(&p->archive, json_array_get(p->documents, i)));
     }
     TRY(sent_prune(&p->archive));
     TRY(expired_entries_delete(&p->entries));
     TRY(expired_origins_delete(r->folder, r->floor, &r->law->session->why));
-    TRY(reads_all_orders(p) ? expired_reasons_delete(r->folder, p->texts, &r->law->session->why)
-                            : err_ok());
+    if (reads_all_orders(p)) {
+        TRY(expired_reasons_delete(r->folder, p->texts, &r->law->session->why));
+    }
     TRY(remember_people(p));
     return json_array_size(p->people) == 0 ? err_ok()
                                            : in_force_forget(&p->list, p->people, &versions);

@@ -223,7 +223,9 @@ static err restore_waits(const struct law *law, const struct registration *r, ui
             status->changed_s + WAIT_MAX_S <= (int64_t)(now_ns / NS_PER_S)) {
             continue;
         }
-        TRY(wait_s == 0 ? read_waiting_time(law, &wait_s) : err_ok());
+        if (wait_s == 0) {
+            TRY(read_waiting_time(law, &wait_s));
+        }
         if (since_opened_s >= wait_s && status->changed_s + wait_s > (int64_t)(now_ns / NS_PER_S)) {
             wait_until(law, status->changed_s + wait_s, now_ns, status);
         }

@@ -102,8 +102,9 @@ static err read_balance(struct bank_tables *b, const char *party, int64_t *sum, 
 {
     for (size_t i = 0; i < sizeof FAMILIES / sizeof *FAMILIES && !*known; i++) {
         for (size_t k = 0; k < FAMILIES_MAX && has_family(b, FAMILIES[i][0]); k++) {
-            TRY(has_family(b, FAMILIES[i][k]) ? add_balance(b, FAMILIES[i][k], party, sum, known)
-                                              : err_ok());
+            if (has_family(b, FAMILIES[i][k])) {
+                TRY(add_balance(b, FAMILIES[i][k], party, sum, known));
+            }
         }
     }
     return err_ok();
@@ -171,7 +172,9 @@ static err read_charges(struct dues *d, const char *party, struct dues_case *c,
     }
     *ret = bank_invoices_charges(&d->invoices, party);
     for (const struct bank_charge *one = *ret; one != NULL; one = one->earlier) {
-        c->last_issued = one->issued > c->last_issued ? one->issued : c->last_issued;
+        if (one->issued > c->last_issued) {
+            c->last_issued = one->issued;
+        }
     }
     return err_ok();
 }

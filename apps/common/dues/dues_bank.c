@@ -162,7 +162,9 @@ err dues_add_orders(struct dues *d, const char *holder, struct arena *a, struct 
             continue;
         }
         const struct match_order *retried = NULL;
-        TRY(o->cents > 0 ? find_failed_debit(d, holder, true, &retried) : err_ok());
+        if (o->cents > 0) {
+            TRY(find_failed_debit(d, holder, true, &retried));
+        }
         const struct payment order = {.cents = o->cents,
                                       .day = o->due,
                                       .due = NO_DAY,
@@ -188,7 +190,9 @@ static void wait_for_account(const struct dues *d, const char *party, struct due
     if (status.state != ACCOUNT_PAYABLE) {
         const int32_t first = ends ? bank_first_day(status.payable_from, true) : DUES_UNKNOWN_DAY;
         means->reason = PAYMENT_WAITING;
-        means->not_before = first > means->not_before ? first : means->not_before;
+        if (first > means->not_before) {
+            means->not_before = first;
+        }
     }
 }
 
@@ -208,7 +212,9 @@ static err check_history(struct dues *d, const struct sepa_holder *account,
         return err_ok();
     }
     means->method = batch->collects ? PAYMENT_DEBIT : PAYMENT_PAYOUT;
-    TRY(batch->collects ? note_failed_debit(d, account->party, means) : err_ok());
+    if (batch->collects) {
+        TRY(note_failed_debit(d, account->party, means));
+    }
     wait_for_account(d, account->party, means);
     if (batch->collects) {
         wait_for_account(d, d->own.party, means);

@@ -240,7 +240,9 @@ static struct dues_debt debt_of(const struct dues_bill *bill, int32_t today, str
     int32_t past = NO_DAY;
     struct dues_debt debt = {.costs_if_late = true, .pay_by = NO_DAY};
     for (const struct dues_instalment *i = bill->instalments; i != NULL; i = i->next, room++) {
-        past = i->due < today && i->due > past ? i->due : past;
+        if (i->due < today && i->due > past) {
+            past = i->due;
+        }
     }
     struct dues_part *parts = arena_new(a, room, sizeof *parts);
     int64_t earlier = dues_bill_fallen_due(bill, today - 1);
@@ -397,7 +399,9 @@ err dues_read_bills(struct dues *d, const char *payer, struct arena *a, struct d
     /* An export tries her bills in this order, and refunds through the first. */
     const bool too_small = credit < rules_term_number(program, bytes_text("smallest_order"), today);
     ret->list->open -= credit;
-    TRY(withheld || too_small ? err_ok() : dues_add_payout(d, payer, credit, a, ret->list));
+    if (!withheld && !too_small) {
+        TRY(dues_add_payout(d, payer, credit, a, ret->list));
+    }
     dues_carry_rest(ret->list, withheld ? PAYMENT_WITHHELD : PAYMENT_MINIMUM, a);
     return err_ok();
 }
@@ -406,7 +410,9 @@ err dues_plan_bill(struct dues *d, const struct dues_bill *bill, struct arena *a
                    struct dues_case *ret)
 {
     struct dues_cases hers = {0};
-    TRY(bill->credit > 0 ? dues_read_bills(d, bill->payer, a, &hers) : err_ok());
+    if (bill->credit > 0) {
+        TRY(dues_read_bills(d, bill->payer, a, &hers));
+    }
     for (size_t i = 0; i < hers.count; i++) {
         if (strcmp(hers.list[i].id, bill->id) == 0) {
             *ret = hers.list[i];

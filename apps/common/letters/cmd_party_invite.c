@@ -157,7 +157,9 @@ static int invite_with_letter(struct session *s, struct invitation *v)
         code = complain(EXIT_USAGE, "%s has no row for %s; check the name", list, v->party);
     }
     err e = open_letters(s, list, NULL, &letters);
-    code = code == EXIT_DONE && !failed(e) ? invite(s, v) : code;
+    if (code == EXIT_DONE && !failed(e)) {
+        code = invite(s, v);
+    }
     if (code == EXIT_DONE && !failed(e)) {
         e = write_letter(s, &letters, v);
         e = failed(e) ? e : finish_letters(&letters);

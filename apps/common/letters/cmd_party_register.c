@@ -148,7 +148,9 @@ static err invite(struct registrar *r, const char *party, const char *key)
 {
     struct invitation v = {.party = party, .officer = r->officer, .expiry = r->expiry};
     enum state state = STATE_OUTSIDE;
-    TRY(key == NULL ? err_ok() : govern_new_key(key, v.key, &r->session.why));
+    if (key != NULL) {
+        TRY(govern_new_key(key, v.key, &r->session.why));
+    }
     TRY(find_state(r, &v, &state));
     const bool is_needed = key != NULL && is_invitable(state) && !has_key(&v);
     if (is_needed && r->left == 0) {

@@ -184,11 +184,15 @@ static err write_letter(const struct writer *w)
     civil_day_print(head->issued, issued);
     const char *facts = arena_printf(&l->arena, "kind=%s issued=%s net=%lld lines=%zu", head->kind,
                                      issued, (long long)head->net, head->line_count);
-    l->date = l->date_given ? l->date : head->issued;
+    if (!l->date_given) {
+        l->date = head->issued;
+    }
     TRY(letters_begin(l, &(struct letter){.id = {"letter", head->number, head->who, facts}}));
     document_fact(d, document_phrase(d, PHRASE_OUR_REFERENCE), head->number);
     TRY(put_text(w));
-    TRY(head->lines == NULL ? err_ok() : put_lines(w));
+    if (head->lines != NULL) {
+        TRY(put_lines(w));
+    }
     l->total_cents += head->net + head->tax;
     return letters_end(l, arena_printf(&l->arena, "%s-%s", head->number, head->who));
 }

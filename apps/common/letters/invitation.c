@@ -70,7 +70,9 @@ void invitation_begin(const struct invitation_letters *l, const struct invitatio
 {
     const struct contact sender = find_sender(l, a);
     struct contact recipient = contacts_find(l->people, code->party, a);
-    recipient.name = recipient.name == NULL ? code->name : recipient.name;
+    if (recipient.name == NULL) {
+        recipient.name = code->name;
+    }
     document_init(d, &(struct locale){l->language, a}, &sender, &recipient);
     document_set_letterhead(d, l->letterhead, false);
     document_fact(d, locale_word(&d->locale, LABEL_DATE),
@@ -139,7 +141,9 @@ err invitation_write_file(const struct invitation_letters *l, const char *path, 
     }
     for (size_t i = 0; i < list.count && f->fault_count == 0 && !failed(e); i++) {
         const struct invitation_code code = read_row(&list, i, &a);
-        e = option_selects(&l->to, code.party) ? invitation_write(l, &code) : e;
+        if (option_selects(&l->to, code.party)) {
+            e = invitation_write(l, &code);
+        }
     }
     list_done(&list);
     return e;

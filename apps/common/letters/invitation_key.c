@@ -121,7 +121,9 @@ const char *invitation_address(struct session *s, const struct invitation *v)
             url = n->gateway;
         }
     }
-    url = given_has(s->given, "url") ? given_value(s->given, "url") : url;
+    if (given_has(s->given, "url")) {
+        url = given_value(s->given, "url");
+    }
     if (url == NULL) {
         return NULL;
     }

@@ -113,7 +113,9 @@ const char *labels_phrase(const struct labels *labels, const struct locale *loca
 {
     const json_t *texts = json_object_get(labels->phrases, source);
     const char *text = json_get_text_or_null(texts, locale_tag(locale));
-    text = text != NULL ? text : json_get_text_or_null(texts, "en");
+    if (text == NULL) {
+        text = json_get_text_or_null(texts, "en");
+    }
     return text != NULL ? text : source;
 }
 
@@ -130,7 +132,9 @@ const char *labels_find(const struct labels *labels, const struct locale *locale
 {
     json_t *texts = json_object_get(labels->by_key, key);
     const json_t *text = json_object_get(texts, locale_tag(locale));
-    text = text != NULL ? text : json_object_get(texts, "en");
+    if (text == NULL) {
+        text = json_object_get(texts, "en");
+    }
     return json_string_value(text != NULL ? text : json_object_iter_value(json_object_iter(texts)));
 }
 

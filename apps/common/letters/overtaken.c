@@ -114,7 +114,9 @@ static err find_case(struct search *s, const json_t *record, const struct dues_c
     TRY(dues_of_party(s->dues, json_get_text(record, "who"), &s->arena, &cases));
     *ret = NULL;
     for (size_t i = 0; i < cases.count; i++) {
-        *ret = strcmp(cases.list[i].id, id) == 0 ? &cases.list[i] : *ret;
+        if (strcmp(cases.list[i].id, id) == 0) {
+            *ret = &cases.list[i];
+        }
     }
     return err_ok();
 }
@@ -145,7 +147,9 @@ static err find_other_method(struct search *s, const json_t *record, const char 
                             &last_debit));
         may_have_missed = letters_announces_missed_debit(stated, last_debit, &means, s->today);
     }
-    TRY(means.method == other || may_have_missed ? find_case(s, record, &c) : err_ok());
+    if (means.method == other || may_have_missed) {
+        TRY(find_case(s, record, &c));
+    }
     /* A current letter may state an order that is still open, and the transfer after it. */
     if (c == NULL || !(is_kind(record, "invoice") || states_other_payments(s, record, c))) {
         return err_ok();
@@ -186,7 +190,9 @@ static err add_if_changed(struct search *s, const json_t *record, json_t *found)
 {
     const char *change = NULL;
     TRY(find_other_method(s, record, &change));
-    TRY(change == NULL ? find_other_order(s, record, &change) : err_ok());
+    if (change == NULL) {
+        TRY(find_other_order(s, record, &change));
+    }
     if (change != NULL) {
         const bool is_bill = is_about_bill(record);
         json_t *one = json_pack("{ss ss ss ss ss}", "document", json_get_text(record, "key"), "who",
@@ -225,7 +231,9 @@ static err compare(struct search *s, const json_t *letters, json_t *to_correct)
          at = json_object_iter_next(s->latest, at)) {
         const json_t *record = json_object_iter_value(at);
         const bool asks = announced_method(record) != PAYMENT_UNKNOWN;
-        TRY(asks ? add_if_changed(s, record, to_correct) : err_ok());
+        if (asks) {
+            TRY(add_if_changed(s, record, to_correct));
+        }
     }
     for (size_t i = 0; i < json_array_size(letters); i++) {
         TRY(mark_if_outdated(s, json_array_get(letters, i)));

@@ -120,7 +120,9 @@ static err read_folder(const char *folder, bool with_logo, struct arena *a, stru
     const char *logo = json_get_text_or_null(file, "logo");
     if (with_logo && logo != NULL && strchr(logo, '/') == NULL) {
         const err drawn = read_logo(arena_printf(a, "%s/%s", folder, logo), a, l, reterr);
-        e = failed(drawn) ? drawn : e;
+        if (failed(drawn)) {
+            e = drawn;
+        }
     }
     json_decref(file);
     return e;

@@ -46,7 +46,9 @@ err list_command_send(struct list_command *c)
     if (m->admits) {
         TRY(list_import_check_names(m));
     }
-    TRY(c->checks_typos ? check_typos(c) : err_ok());
+    if (c->checks_typos) {
+        TRY(check_typos(c));
+    }
     c->code = EXIT_REFUSED;
     if (json_array_size(m->taken) > 0) {
         return err_ok();

@@ -195,7 +195,9 @@ static struct overlap overlap_of(json_t *sought, json_t *among)
         const bool is_equal = look_up(equal, line, NULL, false);
         o.equal += is_equal;
         o.similar += look_up_similar(similar, line, false);
-        o.first_other = o.first_other == NULL && !is_equal ? line : o.first_other;
+        if (o.first_other == NULL && !is_equal) {
+            o.first_other = line;
+        }
     }
     return o;
 }

@@ -99,7 +99,9 @@ static err type_row(struct list_import *m, struct import_row *row)
 {
     SCOPED(arena) scratch = arena_empty(SESSION_ARENA);
     SCOPED_FREE char *json = json_dumps(row->args, JSON_COMPACT);
-    row->typed.action = row->derived ? row->typed.action : m->event;
+    if (!row->derived) {
+        row->typed.action = m->event;
+    }
     row->typed.json = session_text(json);
     const err e = state_cache_type_event(m->law, &row->typed, &scratch);
     if (!failed(e) && m->path != NULL) {
@@ -150,8 +152,12 @@ static const struct row *likely_header(const struct list *l)
         for (uint32_t k = 0; k < l->rows[i].count; k++) {
             width += list_text(&l->rows[i], k).size > 0;
         }
-        header = width > widest ? &l->rows[i] : header;
-        widest = width > widest ? width : widest;
+        if (width > widest) {
+            header = &l->rows[i];
+        }
+        if (width > widest) {
+            widest = width;
+        }
     }
     return header;
 }
@@ -202,7 +208,9 @@ static err convert(struct list_import *m, bool members, struct search *s)
     s->options.notation.never_grouped =
         m->by_state && m->options.decimal == NULL && !list_schema_names_meters(m->facts);
     m->events = list_events(&s->list, s->best, &s->options);
-    TRY(m->findings.fault_count > 0 ? err_ok() : list_meters_use_recorded_names(m));
+    if (m->findings.fault_count <= 0) {
+        TRY(list_meters_use_recorded_names(m));
+    }
     return m->findings.fault_count > 0 ? err_ok() : type_rows(m);
 }
 

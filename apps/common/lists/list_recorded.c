@@ -16,7 +16,9 @@ err list_import_owner(const struct list_import *m, struct bytes *ret)
     }
     *ret = signers->count > 0 ? bytes_text(signers->items[0]) : m->facts->signers[0];
     /* The order of --as must not change the requests' identity. */
-    *ret = needed > 1 && !m->by_state ? m->facts->signers[0] : *ret;
+    if (needed > 1 && !m->by_state) {
+        *ret = m->facts->signers[0];
+    }
     return err_ok();
 }
 

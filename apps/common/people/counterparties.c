@@ -114,7 +114,9 @@ err counterparties_find(struct law *law, struct counterparties_search *search)
         for (uint32_t k = 0; k < t->row->field_count && reveals_names(t); k++) {
             relevant = relevant || holds_parties(t->row->fields[k].type);
         }
-        TRY(relevant ? search_table(law, t, search) : err_ok());
+        if (relevant) {
+            TRY(search_table(law, t, search));
+        }
     }
     return err_ok();
 }

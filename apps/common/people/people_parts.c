@@ -94,10 +94,16 @@ static const char *full_name(struct arena *a, const char *name, bool complete,
             *ret_unused = join(a, first, " ", last);
             return name;
         }
-        first = last[0] == '\0' ? first : name;
-        last = last[0] == '\0' ? name : last;
+        if (last[0] != '\0') {
+            first = name;
+        }
+        if (last[0] == '\0') {
+            last = name;
+        }
     }
-    last = includes(last, part[PART_PARTICLE]) ? last : join(a, part[PART_PARTICLE], " ", last);
+    if (!includes(last, part[PART_PARTICLE])) {
+        last = join(a, part[PART_PARTICLE], " ", last);
+    }
     return join(a, join(a, first, " ", part[PART_MIDDLE_NAME]), " ", last);
 }
 
@@ -141,7 +147,9 @@ void people_parts_join(const struct people_parts *parts, const struct row *row, 
                              part[PART_COMPANY][0] == '\0';
     const char *name = full_name(a, to->cells[only_holder ? PEOPLE_HOLDER : PEOPLE_NAME],
                                  only_holder, part, &unused);
-    name = name[0] == '\0' ? part[PART_COMPANY] : name;
+    if (name[0] == '\0') {
+        name = part[PART_COMPANY];
+    }
     if (unused[0] == '\0' && strcmp(name, part[PART_COMPANY]) != 0) {
         unused = part[PART_COMPANY];
     }

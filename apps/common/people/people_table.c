@@ -50,7 +50,9 @@ uint32_t people_table_add_column(struct people_table *t, struct bytes heading)
 {
     size_t column = t->list.header.count;
     for (size_t i = 0; i < t->list.count; i++) {
-        column = t->list.rows[i].count > column ? t->list.rows[i].count : column;
+        if (t->list.rows[i].count > column) {
+            column = t->list.rows[i].count;
+        }
     }
     set_cell(&t->list.arena, &t->list.header, (uint32_t)column, heading);
     return (uint32_t)column;

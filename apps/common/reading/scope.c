@@ -42,7 +42,9 @@ json_t *reading_scope(const struct reading_subject *c)
     json_t *texts = json_array();
     if (by_case != NULL) {
         const char *date = labels_find(&c->labels, l, "legal_date");
-        date = date != NULL ? date : locale_word(l, READING_SCOPE_DATE);
+        if (date == NULL) {
+            date = locale_word(l, READING_SCOPE_DATE);
+        }
         reading_add_once(texts, SAID(l, READING_SCOPE_BY_CASE, date, by_case, day));
     }
     if (has_others) {

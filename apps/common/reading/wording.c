@@ -112,7 +112,9 @@ static const char *choice_text(const struct reading_subject *c, struct bytes nam
 {
     const char *group = arena_printf(c->locale->arena, "choice.%.*s", BYTES_ARG(name));
     const char *label = find_label(c, group, bytes_text(word));
-    label = label != NULL ? label : find_label(c, "choice", bytes_text(word));
+    if (label == NULL) {
+        label = find_label(c, "choice", bytes_text(word));
+    }
     return label != NULL ? label : word;
 }
 

@@ -70,7 +70,9 @@ static err note_retention(void *ctx, struct law *law)
 {
     struct holding *h = ctx;
     bool covered = false; /* without a register: no version has a floor */
-    TRY(h->has_retention ? err_ok() : hold_register_covers(&h->holds, law, &covered));
+    if (!h->has_retention) {
+        TRY(hold_register_covers(&h->holds, law, &covered));
+    }
     h->has_retention = !covered;
     return err_ok();
 }
@@ -133,7 +135,9 @@ static err search_rows(void *ctx, struct law *law)
 static err require_known(struct holding *h)
 {
     TRY(h->holds.found ? ask_by_register(h) : ask_for_keys(h));
-    TRY(h->known ? err_ok() : hold_each_contract(&h->session, h, search_rows));
+    if (!h->known) {
+        TRY(hold_each_contract(&h->session, h, search_rows));
+    }
     return h->known ? err_ok()
                     : err_fail(&h->session.why, ERR_DENIED,
                                "%s is unknown, as far as this profile can see; a mistyped name "
@@ -275,8 +279,12 @@ static err hold(struct holding *h)
     }
     TRY(hold_register_find(s, given_value(h->given, "register"), &h->holds));
     TRY(h->holds.found ? choose_custodian(h) : require_retention(h));
-    TRY(given_has(h->given, "force") ? err_ok() : require_known(h));
-    TRY(h->holds.found ? place_in_register(h) : err_ok());
+    if (!given_has(h->given, "force")) {
+        TRY(require_known(h));
+    }
+    if (h->holds.found) {
+        TRY(place_in_register(h));
+    }
     TRY(hold_each_contract(s, h, place_if_uncovered));
     if (json_array_size(h->placed) == 0) {
         return err_fail(&s->why, ERR_DENIED,

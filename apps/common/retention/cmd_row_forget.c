@@ -127,7 +127,9 @@ static err forget(struct forgetting *f)
     const struct reader_check check = {given_has(f->given, "force") ? NO_DAY : floors.latest,
                                        given_has(f->given, "holds-checked"), has_holds};
     TRY(retention_check_readers(&f->law, &check));
-    TRY(dry_run ? warn_of_unmatched_holds(&f->law) : err_ok());
+    if (dry_run) {
+        TRY(warn_of_unmatched_holds(&f->law));
+    }
     const struct forget_request request = {.law = &f->law,
                                            .signer = f->signer,
                                            .keys = dry_run ? NULL : &f->keys,

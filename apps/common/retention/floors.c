@@ -136,7 +136,9 @@ static int32_t sort_deciders(const struct law *law, const struct floor *floor,
             json_array_append(own, party);
         } else if (consent < floor->proposed) {
             json_array_append(missing, party);
-            agreed = consent < agreed ? consent : agreed;
+            if (consent < agreed) {
+                agreed = consent;
+            }
         }
     }
     return agreed > floor->present ? agreed : floor->present;
@@ -178,7 +180,9 @@ static err agree(const struct floor_request *request, struct floor *floor,
                                          "raise_floor", arguments_of(floor->kind, floor->proposed)};
         sent = hold_event_submit_jointly(raise, own);
     }
-    TRY(err_is(sent, ERR_CONFLICT) ? err_ok() : sent);
+    if (!err_is(sent, ERR_CONFLICT)) {
+        TRY(sent);
+    }
     const struct errtext rejection = law->session->why;
     struct retention_floors found;
     TRY(retention_read_floors(law, floor->kind, &found));

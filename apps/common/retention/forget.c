@@ -155,8 +155,12 @@ static err submit_batch(struct pass *p)
 static err flush(struct pass *p)
 {
     arena_reset(&p->session->arena);
-    TRY(p->fill.events == 0 ? err_ok() : try_batch(p));
-    TRY(p->fill.events == 0 || p->request->keys == NULL ? err_ok() : submit_batch(p));
+    if (p->fill.events != 0) {
+        TRY(try_batch(p));
+    }
+    if (p->fill.events != 0 && p->request->keys != NULL) {
+        TRY(submit_batch(p));
+    }
     p->accepted += p->fill.events;
     p->fill = (struct request_fill){0};
     arena_reset(&p->arena);
@@ -271,7 +275,9 @@ static err take_row(struct pass *p, const struct table_row *row)
         p->recent++;
         return err_ok();
     }
-    TRY(is_full(p) ? flush(p) : err_ok());
+    if (is_full(p)) {
+        TRY(flush(p));
+    }
     return add_case(p, keys);
 }
 

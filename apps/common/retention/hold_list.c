@@ -105,7 +105,9 @@ static err list_contract(void *ctx, struct law *law)
 err hold_list_all(struct session *s, const char *only_register, json_t *holds)
 {
     struct hold_register named = {.found = false};
-    TRY(only_register == NULL ? err_ok() : hold_register_find(s, only_register, &named));
+    if (only_register != NULL) {
+        TRY(hold_register_find(s, only_register, &named));
+    }
     hold_register_done(&named);
     struct listing listing = {only_register, holds, json_array()};
     const err e = hold_each_contract(s, &listing, list_contract);

@@ -100,7 +100,9 @@ err hold_register_covers(const struct hold_register *r, struct law *law, bool *r
 err hold_register_has_holds(const struct hold_register *r, bool *ret)
 {
     struct hold_count count = {0};
-    TRY(r->found ? retention_count_holds(&r->law, &count) : err_ok());
+    if (r->found) {
+        TRY(retention_count_holds(&r->law, &count));
+    }
     *ret = count.holds > 0 || count.is_hidden;
     return err_ok();
 }

@@ -44,7 +44,9 @@ static int32_t next_version_day(const struct law *law, int32_t after)
     int32_t next = CIVIL_DAY_MAX;
     for (size_t i = 0; i < law->date_count; i++) {
         const int32_t day = law->dates[i].effective;
-        next = day > after && day < next ? day : next;
+        if (day > after && day < next) {
+            next = day;
+        }
     }
     return next;
 }
@@ -97,7 +99,9 @@ err retention_governed_from(struct law *law, int32_t *ret)
         const struct rules_program *program = NULL;
         const int32_t day = law->dates[i].effective;
         TRY(law_in_force(law, day, &program));
-        last_without = !retention_is_supported(program) && day > last_without ? day : last_without;
+        if (!retention_is_supported(program) && day > last_without) {
+            last_without = day;
+        }
     }
     *ret = last_without == NO_DAY ? CIVIL_DAY_MIN : next_version_day(law, last_without);
     return err_ok();
@@ -123,8 +127,12 @@ static void on_floor(void *ctx, struct table_row *row)
     struct retention_floors *found = &search->found;
     const int32_t day = field_day(row, "before");
     if (search->kind == NULL || strcmp(field_text(row, "kind"), search->kind) == 0) {
-        found->earliest = search->count++ == 0 || day < found->earliest ? day : found->earliest;
-        found->latest = day > found->latest ? day : found->latest;
+        if (search->count++ == 0 || day < found->earliest) {
+            found->earliest = day;
+        }
+        if (day > found->latest) {
+            found->latest = day;
+        }
     }
 }
 
@@ -135,7 +143,9 @@ err retention_read_floors(const struct law *law, const char *kind, struct retent
     const struct table_scan scan = {law->programs[0], RULES_FLOOR_TABLE, NULL,
                                     ROWS_OPTIONAL,    on_floor,          &search};
     struct rows rows;
-    TRY(kinds == 0 ? err_ok() : rows_for_each(law->session, &scan, false, &rows));
+    if (kinds != 0) {
+        TRY(rows_for_each(law->session, &scan, false, &rows));
+    }
     if (kind == NULL && search.count < kinds) {
         search.found.earliest = NO_DAY;
     }
@@ -160,7 +170,9 @@ err retention_add_forgotten(const struct law *law, int64_t *cents, bool *ret_is_
     }
     TRY(rows_for_each(law->session, &scan, false, &rows));
     struct retention_floors floors = {NO_DAY, NO_DAY};
-    TRY(is_hidden(&rows) ? retention_read_floors(law, NULL, &floors) : err_ok());
+    if (is_hidden(&rows)) {
+        TRY(retention_read_floors(law, NULL, &floors));
+    }
     *ret_is_hidden = floors.latest != NO_DAY;
     return err_ok();
 }

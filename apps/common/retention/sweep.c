@@ -241,7 +241,9 @@ static err send_pass(struct sweep *s, struct swept_table *t, struct progress *pr
         }
         progress_show(progress, (size_t)t->last.pages, "");
         t->restarts += restart;
-        events = events < EVENTS_PER_REQUEST_MAX ? 2 * events : events;
+        if (events < EVENTS_PER_REQUEST_MAX) {
+            events = 2 * events;
+        }
     }
     return err_ok();
 }

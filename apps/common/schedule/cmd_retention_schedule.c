@@ -44,7 +44,9 @@ static void measure(const struct document_rows *rows, size_t widths[DOCUMENT_COL
         for (size_t i = 0; i < row->count; i++) {
             for (const char *line = row->cells[i]; *line != '\0'; line = next_line(line)) {
                 const size_t width = count_characters(line, strcspn(line, "\n")) + COLUMN_GAP;
-                widths[i] = width > widths[i] ? width : widths[i];
+                if (width > widths[i]) {
+                    widths[i] = width;
+                }
             }
         }
     }

@@ -78,7 +78,9 @@ static const struct term *period_term(const struct rules_program *p, struct byte
 {
     const struct term *t =
         program_term(p, bytes_text(arena_printf(a, "keep_%.*s_years", BYTES_ARG(kind))));
-    t = t != NULL ? t : program_term(p, bytes_text("keep_years"));
+    if (t == NULL) {
+        t = program_term(p, bytes_text("keep_years"));
+    }
     return t != NULL && t->changes == NULL && t->type->kind == TYPE_INT ? t : NULL;
 }
 
@@ -122,7 +124,9 @@ static err add_changes(const struct subject *c, int32_t first_day, json_t *kinds
     const struct version_history *h = &c->versions->history;
     for (int32_t day = first_day; day != INT32_MAX; day = version_next_date(h, day)) {
         struct law law = {0};
-        TRY(day == first_day ? err_ok() : load_in_force(c->session, c->versions, day, &law));
+        if (day != first_day) {
+            TRY(load_in_force(c->session, c->versions, day, &law));
+        }
         for (size_t i = 0; i < json_array_size(kinds); i++) {
             note_changes(c, day == first_day ? c->program : law.programs[0], day,
                          json_array_get(kinds, i));
@@ -352,7 +356,9 @@ static json_t *longest_years(const json_t *contracts)
             if (json_is_null(years)) {
                 return json_null();
             }
-            longest = json_integer_value(years) > longest ? json_integer_value(years) : longest;
+            if (json_integer_value(years) > longest) {
+                longest = json_integer_value(years);
+            }
             longest = longest < 1 ? 1 : longest; /* no floor comes nearer than a year */
         }
     }

@@ -67,7 +67,9 @@ static err check_clocks(struct run_command *r)
     TRY(read_ledger_time(&r->session, &ledger_ns));
     for (size_t i = 0; i < r->survey.count; i++) {
         const uint64_t block_ns = r->survey.at[i].holds.time_ns;
-        ledger_ns = block_ns > ledger_ns ? block_ns : ledger_ns;
+        if (block_ns > ledger_ns) {
+            ledger_ns = block_ns;
+        }
     }
     const uint64_t own_ns = clock_system().wall_ns(NULL);
     r->now_ns = own_ns < ledger_ns ? own_ns : ledger_ns;
@@ -110,7 +112,9 @@ static err find_register(struct run_command *r)
     const char *only = NULL;
     size_t count = 0;
     for (size_t i = 0; i < r->survey.count; i++) {
-        only = r->survey.at[i].is_register ? r->survey.at[i].name : only;
+        if (r->survey.at[i].is_register) {
+            only = r->survey.at[i].name;
+        }
         count += r->survey.at[i].is_register;
     }
     if (name == NULL && count == 0) {

@@ -12,7 +12,9 @@ static int32_t limit_by_readers(const struct given *g, const struct survey *surv
         }
         for (size_t i = 0; i < reader->floors.count; i++) {
             const int32_t day = reader->floors.at[i].proposed;
-            limit = day != NO_DAY && day < limit ? day : limit;
+            if (day != NO_DAY && day < limit) {
+                limit = day;
+            }
         }
     }
     return limit;
@@ -85,7 +87,9 @@ err floors_step(struct yearly *y, struct yearly_contract *c)
             found; /* others may have raised it while the user read the preview */
         TRY(retention_read_floors(&c->is->law, floor->kind, &found));
         floor->present = found.latest;
-        floor->proposed = floor->proposed > floor->present ? floor->proposed : floor->present;
+        if (floor->proposed <= floor->present) {
+            floor->proposed = floor->present;
+        }
         note_lowered(y, c, floor);
         TRY(raise_floor(y, c, floor));
     }

@@ -51,7 +51,9 @@ err history_step(struct yearly *y)
     int32_t day = NO_DAY;
     uint64_t proposal = 0;
     TRY(session_level(y->session, &level));
-    TRY(level < PRUNING_LEVEL ? err_ok() : find_due_day(y, &day));
+    if (level >= PRUNING_LEVEL) {
+        TRY(find_due_day(y, &day));
+    }
     if (day == NO_DAY) {
         return err_ok();
     }

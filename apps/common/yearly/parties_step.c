@@ -112,7 +112,9 @@ static bool has_versions(void *index, const char *party)
 static err spare_list(struct closing *c, struct stored_list *list)
 {
     TRY(stored_list_open(list));
-    TRY(list->has_index ? err_ok() : stored_list_refresh(list));
+    if (!list->has_index) {
+        TRY(stored_list_refresh(list));
+    }
     doubt_if(c, has_versions, list->index);
     return stored_list_status(list);
 }
@@ -201,7 +203,9 @@ static err doubt_erased(struct closing *c)
     json_t *erased = c->y->erased;
     for (void *at = json_object_iter(erased); at != NULL; at = json_object_iter_next(erased, at)) {
         const char *party = json_object_iter_key(at);
-        TRY(is_in(c->departed, party) ? err_ok() : doubt_if_open(c, party));
+        if (!is_in(c->departed, party)) {
+            TRY(doubt_if_open(c, party));
+        }
     }
     return err_ok();
 }

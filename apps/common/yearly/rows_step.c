@@ -36,7 +36,9 @@ static err is_reader_ready(const struct yearly *y, const struct yearly_contract 
     const struct law *law = &reader->is->law;
     struct retention_floors floors = yearly_floors(&reader->floors);
     struct sweep_outcome outcome = {.is_complete = true};
-    TRY(y->is_preview ? err_ok() : retention_read_floors(law, NULL, &floors));
+    if (!y->is_preview) {
+        TRY(retention_read_floors(law, NULL, &floors));
+    }
     if (floors.earliest >= floor && !reader->would_be_swept && sweep_is_supported(law_today(law))) {
         TRY(sweep_read_outcome(law, floor, NULL, &outcome));
     }
@@ -264,7 +266,9 @@ static err delete_rows(struct yearly *y, struct yearly_contract *c, const json_t
 err rows_step(struct yearly *y, struct yearly_contract *c)
 {
     bool is_ready = false;
-    TRY(c->waits_for_holds ? err_ok() : check_readers(y, c, &is_ready));
+    if (!c->waits_for_holds) {
+        TRY(check_readers(y, c, &is_ready));
+    }
     if (!is_ready && !y->is_preview) {
         return err_ok();
     }
@@ -332,10 +336,12 @@ static err forget_again(struct yearly *y, const struct yearly_contract *c)
 err rows_step_finish(struct yearly *y, struct yearly_contract *c)
 {
     if (!y->is_preview && has_source_lost_rows(y, c)) {
-        TRY(c->sweeper != NULL ? sweep(y, c, json_string_value(c->sweeper)) : err_ok());
-        TRY(c->forgetter != NULL && has_kept_rows(json_object_get(c->report, "tables_by_row"))
-                ? forget_again(y, c)
-                : err_ok());
+        if (c->sweeper != NULL) {
+            TRY(sweep(y, c, json_string_value(c->sweeper)));
+        }
+        if (c->forgetter != NULL && has_kept_rows(json_object_get(c->report, "tables_by_row"))) {
+            TRY(forget_again(y, c));
+        }
     }
     return c->sweeper != NULL ? tell_of_sweep(y, c) : err_ok();
 }

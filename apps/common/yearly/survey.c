@@ -79,7 +79,9 @@ static err examine(struct session *s, const char *const *named, size_t named_cou
     for (size_t i = 0; i < named_count; i++) {
         c->is_selected = c->is_selected || strcmp(named[i], c->name) == 0;
     }
-    TRY(c->is_selected && named_count > 0 ? check_named(c) : err_ok());
+    if (c->is_selected && named_count > 0) {
+        TRY(check_named(c));
+    }
     if ((named_count == 0 || c->is_selected) &&
         rules_program_event_find(law_today(&c->law), bytes_text("close_agreement")) != NULL) {
         TRY(hold_find_placers(&c->law, c->funders)); /* every funder places holds there */

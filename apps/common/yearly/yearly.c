@@ -70,8 +70,12 @@ struct retention_floors yearly_floors(const struct floors *floors)
     struct retention_floors found = {NO_DAY, NO_DAY};
     for (size_t i = 0; i < floors->count; i++) {
         const int32_t day = floors->at[i].present;
-        found.earliest = i == 0 || day < found.earliest ? day : found.earliest;
-        found.latest = day > found.latest ? day : found.latest;
+        if (i == 0 || day < found.earliest) {
+            found.earliest = day;
+        }
+        if (day > found.latest) {
+            found.latest = day;
+        }
     }
     return found;
 }
@@ -102,7 +106,9 @@ static err for_each_selected(struct yearly *y,
 {
     for (struct yearly_contract *c = y->contracts; c < y->contracts + y->survey->count; c++) {
         arena_reset(&y->session->arena);
-        TRY(c->is->is_selected ? yearly_note_problem(y, c, step(y, c)) : err_ok());
+        if (c->is->is_selected) {
+            TRY(yearly_note_problem(y, c, step(y, c)));
+        }
     }
     return err_ok();
 }
@@ -113,7 +119,9 @@ static err for_each_source_first(struct yearly *y,
     for (size_t i = y->survey->count; i-- > 0;) {
         struct yearly_contract *c = &y->contracts[i];
         arena_reset(&y->session->arena);
-        TRY(c->is->is_selected ? yearly_note_problem(y, c, step(y, c)) : err_ok());
+        if (c->is->is_selected) {
+            TRY(yearly_note_problem(y, c, step(y, c)));
+        }
     }
     return err_ok();
 }

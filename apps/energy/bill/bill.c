@@ -192,7 +192,9 @@ int64_t bill_price(const struct bill_document *d)
         if (l->price == FIGURE_UNKNOWN || (l->kind != BILL_EXCISE && l->price != price)) {
             return FIGURE_UNKNOWN;
         }
-        excise = l->kind == BILL_EXCISE ? l->price : excise;
+        if (l->kind == BILL_EXCISE) {
+            excise = l->price;
+        }
     }
     return price + excise;
 }

@@ -19,7 +19,9 @@ static int compare(int64_t a, int64_t b)
 static int chain_order(const struct bill_key *a, const struct bill_key *b)
 {
     int order = strcmp(a->payer, b->payer);
-    order = order != 0 ? order : strcmp(a->seller, b->seller);
+    if (order == 0) {
+        order = strcmp(a->seller, b->seller);
+    }
     return order != 0 ? order : compare(a->chain, b->chain);
 }
 
@@ -57,7 +59,9 @@ static int bought_order(const void *left, const void *right)
     const struct bill_key *a = &(*(const struct bill_document *const *)left)->issue.key;
     const struct bill_key *b = &(*(const struct bill_document *const *)right)->issue.key;
     int order = compare(a->revision, b->revision);
-    order = order != 0 ? order : compare(a->chain, b->chain);
+    if (order == 0) {
+        order = compare(a->chain, b->chain);
+    }
     return order != 0 ? order : key_order(a, b);
 }
 
@@ -137,8 +141,12 @@ static void finish(struct bill_month *m, struct bill_document *d, const struct b
     }
     add_lines(d, d->lines, d->line_count, 1);
     add_lines(d, d->undone, d->undone_count, -1);
-    d->issue = issue != NULL ? *issue : d->issue;
-    d->issue.gross = d->issue.gross == FIGURE_UNKNOWN ? d->net + d->tax : d->issue.gross;
+    if (issue != NULL) {
+        d->issue = *issue;
+    }
+    if (d->issue.gross == FIGURE_UNKNOWN) {
+        d->issue.gross = d->net + d->tax;
+    }
     d->wrong |= d->issue.gross != d->net + d->tax - d->issue.earlier;
     const bool first = d->issue.number != 0 ? d->issue.cites == 0 : before == NULL;
     d->title = d->issue.gross < 0               ? BILL_CREDIT_NOTE
@@ -321,7 +329,9 @@ static void name_moves(const struct bill_member *one, struct bill_account *a)
             sum += end->cause == BILL_BILLED ? end->amount : 0;
         }
         for (struct bill_move *move = first; sum == wanted && move != end; move = move->next) {
-            move->cause = move->cause == BILL_BILLED ? BILL_THIS_MONTH : move->cause;
+            if (move->cause == BILL_BILLED) {
+                move->cause = BILL_THIS_MONTH;
+            }
             named = move->day;
         }
     }
@@ -374,7 +384,9 @@ static void notice_all(const struct bill_month *m, struct bill_member *one)
         const struct bill_document *d =
             i < one->bought_count ? one->bought[i] : one->sold[i - one->bought_count];
         wrong |= d->wrong;
-        around = d->issue.substitutes > around ? d->issue.substitutes : around;
+        if (d->issue.substitutes > around) {
+            around = d->issue.substitutes;
+        }
     }
     if (wrong) {
         notice(one, BILL_WRONG, 0, 0);

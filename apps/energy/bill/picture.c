@@ -51,7 +51,9 @@ void picture_put(const struct markup *k, const struct bill_month *m, const struc
 {
     int64_t highest = 1;
     for (int32_t i = 0; i < m->day_count; i++) {
-        highest = e->days[i].energy > highest ? e->days[i].energy : highest;
+        if (e->days[i].energy > highest) {
+            highest = e->days[i].energy;
+        }
     }
     const int64_t step = step_for(highest);
     const int64_t top = (highest + step - 1) / step * step;

@@ -91,7 +91,9 @@ static const char *why_net(const struct locale *locale, const struct bill_line *
     }
     struct bill_line short_one = *l; /* parts of a Wh are shown only where a cent hangs on them */
     short_one.energy = bill_whole(l->energy);
-    l = bill_net_holds(l) && bill_net_holds(&short_one) ? &short_one : l;
+    if (bill_net_holds(l) && bill_net_holds(&short_one)) {
+        l = &short_one;
+    }
     return product_in_words(locale,
                             &(struct product){bill_text_energy(locale, l->energy),
                                               bill_text_price(locale, l->price), bill_line_cost(l),

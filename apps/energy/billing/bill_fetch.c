@@ -88,7 +88,9 @@ static enum bill_cause cause_of(struct fetch *f, const struct posting *p)
         cause = arena_new(&f->source.month->arena, 1, sizeof *cause);
         *cause = BILL_OTHER;
         for (size_t i = 0; i < sizeof events / sizeof *events; i++) {
-            *cause = bytes_equal(event, bytes_text(events[i].event)) ? events[i].cause : *cause;
+            if (bytes_equal(event, bytes_text(events[i].event))) {
+                *cause = events[i].cause;
+            }
         }
         (void)map_put(&f->causes, p->clause, cause);
     }
@@ -116,7 +118,9 @@ static err take_posting(struct fetch *f, const struct posting *p, struct bill_mo
     const enum bill_cause cause = cause_of(f, p);
     struct bill_move *move = **last;
     if (move == NULL || move->position != p->position || move->cause != cause) {
-        *last = move == NULL || move->amount == 0 ? *last : &move->next;
+        if (move != NULL && move->amount != 0) {
+            *last = &move->next;
+        }
         move = **last = arena_new(&s->month->arena, 1, sizeof *move);
         *move = (struct bill_move){p->position, day, cause, source_clause(s, p->clause), 0, NULL};
     }
@@ -161,10 +165,14 @@ static err read_account(struct fetch *f, struct bill_account *a, const char *pla
             TRY(take_posting(f, &r->postings[i], &last));
         }
         a->balance = r->balance_quanta;
-        TRY(r->pruned_postings == 0 || f->history_checked ? err_ok() : require_history(f));
+        if (r->pruned_postings != 0 && !f->history_checked) {
+            TRY(require_history(f));
+        }
         more = session_next_page(session, r->next_page_token);
     }
-    *last = *last != NULL && (*last)->amount == 0 ? NULL : *last;
+    if (*last != NULL && (*last)->amount == 0) {
+        *last = NULL;
+    }
     a->opening = a->balance;
     for (const struct bill_move *move = a->moves; move != NULL; move = move->next) {
         a->opening -= move->amount;
@@ -210,7 +218,9 @@ static err read_members(struct fetch *f, bool named)
             e = read_accounts(f, one);
             one->wanted = !failed(e);
             f->source.filtered = f->source.filtered || session_is_hidden(f->source.session, e);
-            e = !named && session_is_hidden(f->source.session, e) ? err_ok() : e;
+            if (!named && session_is_hidden(f->source.session, e)) {
+                e = err_ok();
+            }
             e = failed(e) ? err_wrapf(&f->source.session->why, e, "the account of %s", one->party)
                           : e;
         }
@@ -309,8 +319,9 @@ static err read_month(struct fetch *f)
     const char *organiser = source_party(s, "organiser");
     const bool named = m->member_count > 0;
     for (size_t i = 0; i < sizeof BOOKS / sizeof(struct bill_tables *); i++) {
-        f->books =
-            program_has_field(s->newest, BOOKS[i]->table, BOOKS[i]->field) ? BOOKS[i] : f->books;
+        if (program_has_field(s->newest, BOOKS[i]->table, BOOKS[i]->field)) {
+            f->books = BOOKS[i];
+        }
     }
     if (f->books == NULL) {
         return err_fail(&s->session->why, ERR_INVALID,

@@ -129,7 +129,9 @@ static const struct bill_member *only_one(const struct bill_month *m)
     const struct bill_member *found = NULL;
     size_t count = 0;
     for (size_t i = 0; i < m->member_count; i++) {
-        found = m->members[i]->wanted ? m->members[i] : found;
+        if (m->members[i]->wanted) {
+            found = m->members[i];
+        }
         count += m->members[i]->wanted;
     }
     return count == 1 ? found : NULL;

@@ -154,7 +154,9 @@ static err read_invoices(struct output *o)
     for (const struct doc_head *head = o->heads.first; head != NULL; head = head->next, i++) {
         const char *wrong = check_head(o, head);
         make_invoice(o, head, &o->invoices[i]);
-        wrong = wrong != NULL ? wrong : check_totals(o, &o->invoices[i]);
+        if (wrong == NULL) {
+            wrong = check_totals(o, &o->invoices[i]);
+        }
         if (wrong != NULL) {
             return err_fail(why, ERR_CONFLICT, "%s for %s: %s; nothing is written", head->number,
                             head->who, wrong);

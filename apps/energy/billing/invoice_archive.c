@@ -212,10 +212,14 @@ static err announce_dues(struct issuing *run, struct invoice *in, struct arena *
         if (p->method == PAYMENT_TRANSFER || p->method == PAYMENT_UNKNOWN) {
             return err_ok();
         }
-        is_debited = p->cents > 0 ? p->method == PAYMENT_DEBIT : is_debited;
+        if (p->cents > 0) {
+            is_debited = p->method == PAYMENT_DEBIT;
+        }
         is_moved |= p->cents > 0 || (has_payout && p->method == PAYMENT_PAYOUT);
     }
-    in->smallest_debit = is_debited ? 0 : in->smallest_debit;
+    if (is_debited) {
+        in->smallest_debit = 0;
+    }
     if (is_moved && in->issued >= dues.last_issued) {
         in->payments = dues.payments;
         in->payment_count = dues.count;
@@ -242,7 +246,9 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
         in->carried += plan->replaced_on != 0 ? in->paid_since : 0;
         in->joint.payable -= plan->replaced_on != 0 ? in->joint.paid_since : 0;
         in->smallest_debit = bank_smallest_debit(run->request.law, run->today);
-        TRY(plan->no_payment ? err_ok() : announce_dues(run, in, a));
+        if (!plan->no_payment) {
+            TRY(announce_dues(run, in, a));
+        }
     }
     copy_usage((struct details){plan->details.state, in->archived}, in, a);
     copy_own_days((struct details){plan->details.state, in->archived}, in, a);

@@ -6,8 +6,12 @@ static void extend(struct invoice_days *days, const struct seller_meter *meter,
 {
     for (int32_t day = range.first; day <= range.last; day++) {
         if (seller_meter_takes_part(meter, day)) {
-            days->first = days->first == 0 || day < days->first ? day : days->first;
-            days->last = day > days->last ? day : days->last;
+            if (days->first == 0 || day < days->first) {
+                days->first = day;
+            }
+            if (day > days->last) {
+                days->last = day;
+            }
         }
     }
 }

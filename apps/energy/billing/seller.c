@@ -299,7 +299,9 @@ static void add_day(struct seller_days *days, int32_t day)
         }
         days->ranges[days->range_count - 1].last = day;
     }
-    days->first = days->count++ == 0 ? day : days->first;
+    if (days->count++ == 0) {
+        days->first = day;
+    }
     days->last = day;
 }
 

@@ -129,7 +129,9 @@ static bool set_usage(const struct output *o, const struct seller_document *d, s
     /* Where producers sell, no one document has all her energy. */
     const bool agree = one->suppliers != NULL || one->sells ? is_latest(d) : difference == 0;
     in->usage = usage;
-    in->usage_count = agree && !in->passes_through ? in->usage_count : 0;
+    if (!agree || in->passes_through) {
+        in->usage_count = 0;
+    }
     return agree;
 }
 
@@ -289,7 +291,9 @@ static void print_table(const struct output *o)
     int width = (int)strlen("PARTY");
     for (size_t i = 0; i < o->count; i++) {
         const int size = (int)strlen(o->statements[i].member->party);
-        width = size > width ? size : width;
+        if (size > width) {
+            width = size;
+        }
     }
     printf("%-*s %11s %11s %13s %13s %12s  NAME\n", width, "PARTY", "BOUGHT KWH", "SOLD KWH",
            "INVOICED EUR", "CREDITED EUR", "BALANCE EUR");

@@ -93,7 +93,9 @@ static err pass_floor(struct seller *s, const struct law_event *typed)
         typed->facts->signer_count > 0 ? typed->facts->signers[0] : bytes_text(s->organiser);
     const struct body body = submission_body(session, signer, &event, 1);
     TRY(submission_try(session, &body, typed->facts, &r));
-    TRY(r->accepted ? err_ok() : seller_check_retained(s));
+    if (!r->accepted) {
+        TRY(seller_check_retained(s));
+    }
     state_cache_ignore(s->mirror, RULES_FLOOR_TABLE);
     return err_ok();
 }
@@ -117,7 +119,9 @@ static err evaluate_closing(struct seller *s, const struct trial *t, struct law_
     struct rules_out out;
     TRY(law_type_event(s->law, typed, a));
     s->checks_amounts = checks_amounts(typed, a);
-    TRY(s->period.first < s->floors.earliest ? pass_floor(s, typed) : err_ok());
+    if (s->period.first < s->floors.earliest) {
+        TRY(pass_floor(s, typed));
+    }
     struct rules_event event = {.name = typed->action,
                                 .signers = typed->facts->signers,
                                 .signer_count = typed->facts->signer_count,

@@ -82,7 +82,9 @@ static int32_t day_in(struct bytes json, const char *const *names)
     int32_t day = NO_DAY;
     for (; *names != NULL && day == NO_DAY; names++) {
         const struct bytes text = session_text(json_get_text_or_null(object, *names));
-        day = civil_day_parse(text, &day) == NUM_OK ? day : NO_DAY;
+        if (civil_day_parse(text, &day) != NUM_OK) {
+            day = NO_DAY;
+        }
     }
     return day;
 }
@@ -102,7 +104,9 @@ static void on_record(void *ctx, const struct watch_entry *entry)
             continue;
         }
         if (!is_among(entry->action, CLOSINGS)) {
-            b->last_change = entry->position > b->last_change ? entry->position : b->last_change;
+            if (entry->position > b->last_change) {
+                b->last_change = entry->position;
+            }
         } else if (b->first_closing == 0 || entry->position < b->first_closing) {
             b->first_closing = entry->position;
         }
@@ -210,9 +214,13 @@ static err check_periods(struct search *s)
                                       ROWS_OPTIONAL,       on_closed, s};
     struct rows rows;
     TRY(rows_for_each(s->law->session, &closed, false, &rows));
-    TRY(s->count > 0 ? read_changes(s) : err_ok());
+    if (s->count > 0) {
+        TRY(read_changes(s));
+    }
     for (const struct billed *b = s->periods; b < s->periods + s->count; b++) {
-        TRY(b->last_change > b->first_closing ? check_period(s->law, b->period) : err_ok());
+        if (b->last_change > b->first_closing) {
+            TRY(check_period(s->law, b->period));
+        }
     }
     return err_ok();
 }

@@ -154,7 +154,9 @@ static void print_balances(const struct books_report *r, struct arena *a)
     struct books_balance total = {0};
     for (size_t i = 0; i < r->balance_count; i++) {
         const int size = (int)strlen(r->balances[i].party->party);
-        width = size > width ? size : width;
+        if (size > width) {
+            width = size;
+        }
     }
     printf("\n%-*s %12s %12s %12s  NAME\n", width, "OWED BY (-: OWED TO)", "AT START", "AT END",
            "OVERDUE");

@@ -67,8 +67,12 @@ static struct statement statement_of(const struct books_party *p, const struct b
         while (civil_day_split(st.range.first - 1).year == civil_day_split(today).year) {
             st.range.first--;
         }
-        st.range.first = debt != NO_DAY && debt < st.range.first ? debt : st.range.first;
-        st.range.first = st.range.first < b->floor ? b->floor : st.range.first;
+        if (debt != NO_DAY && debt < st.range.first) {
+            st.range.first = debt;
+        }
+        if (st.range.first < b->floor) {
+            st.range.first = b->floor;
+        }
     }
     st.entries = books_select(p->entries, st.range);
     st.opening = books_amount(p->entries, st.range.first - 1, today).owed;
@@ -304,7 +308,9 @@ static err write_selected(struct letters *l, struct bill_month *month)
     }
     TRY(books_fetch(&l->law, &query, month, &b));
     TRY(check_recipients(l, &b));
-    TRY(l->selection == NULL ? err_ok() : books_check_range(&l->law, &b, &period));
+    if (l->selection != NULL) {
+        TRY(books_check_range(&l->law, &b, &period));
+    }
     if (period.first > b.today) {
         return err_fail(&l->session.why, ERR_INVALID, "%s has not begun yet", period_name);
     }

@@ -24,7 +24,9 @@ static const char *earliest_change(const json_t *changes)
     JSON_EACH (change, changes) {
         const char *field = json_get_text_or_null(change, "field");
         const char *since = json_get_text_or_null(change, "since");
-        since = since != NULL ? since : "";
+        if (since == NULL) {
+            since = "";
+        }
         if (strcmp(field, "opening_balance") != 0 && strcmp(field, "invoice_prefix") != 0 &&
             strcmp(field, "first_number") != 0 &&
             (earliest == NULL || strcmp(since, earliest) < 0)) {

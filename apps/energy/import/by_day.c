@@ -154,7 +154,9 @@ void by_day_put(struct by_day *d, int64_t start_s, const struct slot_value *valu
             continue; /* a recorded reading of a forgotten meter stays as it is */
         }
         struct recorded_meter **curve = &d->curves[v->inlet - d->plan->inlets][member];
-        *curve = *curve != NULL ? *curve : copy_curve(d, v);
+        if (*curve == NULL) {
+            *curve = copy_curve(d, v);
+        }
         (*curve)->slots[slot].energy = v->mwh;
         (*curve)->substitutes[slot] = v->substitute;
     }

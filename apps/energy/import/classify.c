@@ -184,7 +184,9 @@ err import_try(struct import *im, const struct slot_event *e, bool *ret_accepted
     struct law_event typed;
     struct rules_out out;
     err r = import_type(im, e, &args, &typed);
-    r = failed(r) ? r : state_cache_try(im->mirror, im->law, &typed, &a, &out);
+    if (!failed(r)) {
+        r = state_cache_try(im->mirror, im->law, &typed, &a, &out);
+    }
     *ret_accepted = !failed(r) && out.end == RULES_ACCEPTED;
     if (!failed(r) && out.end != RULES_ACCEPTED) {
         add_rejection(reasons, &out, e->start_s);
@@ -413,7 +415,9 @@ static err judge_event(struct judging *j, const struct slot_event *e)
     TRY(r);
     if (typed.has_legal && rules_pick((const struct rules_program *const *)im->law->programs,
                                       im->law->count, typed.legal) == NULL) {
-        j->before.first_start_s = j->before.count == 0 ? e->start_s : j->before.first_start_s;
+        if (j->before.count == 0) {
+            j->before.first_start_s = e->start_s;
+        }
         j->before.last_start_s = e->start_s;
         j->before.count++;
         return err_ok();
@@ -463,7 +467,9 @@ static void keep_curves(struct judging *j)
     struct import *im = j->im;
     for (struct unit *unit = &im->units[j->day_from]; unit < im->units + im->unit_count; unit++) {
         unit->in_curves = false;
-        unit->state = unit->was = unit->state == UNIT_CORRECT ? UNIT_KEPT : unit->state;
+        if (unit->was = unit->state == UNIT_CORRECT) {
+            unit->state = UNIT_KEPT;
+        }
     }
     im->day.as_curves = false;
     j->day_cancelled = 0;

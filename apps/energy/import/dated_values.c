@@ -259,8 +259,12 @@ static err choose_course(struct comparison *c, const struct dated_meter *meter, 
     *ret = (struct course){.first = c->coming_month, .last = c->coming_month};
     if (!has_begun) {
         ret->first = civil_day_month(meter->first_day > c->founded ? meter->first_day : c->founded);
-        ret->first = ret->first < c->founded ? c->founded : ret->first;
-        ret->last = ret->first > ret->last ? ret->first : ret->last;
+        if (ret->first < c->founded) {
+            ret->first = c->founded;
+        }
+        if (ret->first > ret->last) {
+            ret->last = ret->first;
+        }
         ret->may_skip = true;
     } else if (has_value && is_latest) { /* it may begin later, as the meter does */
         ret->last = ret->first - 1;
@@ -282,7 +286,9 @@ static err find_next_day(const struct comparison *c, const struct dated_meter *m
     int32_t next = course->first > *day ? course->first : NO_DAY;
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const int32_t since = member_row_day(json_array_get(rows, i));
-        next = since > *day && (next == NO_DAY || since < next) ? since : next;
+        if (since > *day && (next == NO_DAY || since < next)) {
+            next = since;
+        }
     }
     json_decref(rows);
     *day = next;
@@ -326,7 +332,9 @@ static err plan_row(struct comparison *c, const struct import_row *row, const js
         .cells = json_object(),
         .since = member_list_day(m, row, json_object_get(row->extra, c->kind->since), NO_DAY),
         .first_day = member_list_day(m, row, json_object_get(row->args, "since"), NO_DAY)};
-    meter.since = meter.since != NO_DAY && meter.since < c->founded ? c->founded : meter.since;
+    if (meter.since != NO_DAY && meter.since < c->founded) {
+        meter.since = c->founded;
+    }
     c->kind->read_row(m, row, context, meter.cells);
     const bool is_stated = json_object_size(meter.cells) > 0;
     json_t *listed = json_pack("[oi]", meter.cells, is_stated ? meter.since : NO_DAY);
@@ -360,7 +368,9 @@ static err plan_rows(struct comparison *c, const json_t *context)
     TRY(member_list_today(m, &today));
     TRY(member_list_first_day(m, &c->founded));
     c->coming_month = next_month(today - 1);
-    c->coming_month = c->coming_month < c->founded ? c->founded : c->coming_month;
+    if (c->coming_month < c->founded) {
+        c->coming_month = c->founded;
+    }
     for (size_t i = 0; i < m->row_count - m->derived; i++) {
         const struct import_row row = m->rows[i];
         if ((json_object_get(row.args, "price") != NULL) == c->kind->of_producers) {

@@ -311,7 +311,9 @@ static bool awaits_quarter_hour(const struct search *s, const struct node *n)
 /* A condition that must hold; what stands under `!` says nothing for sure. */
 static void take_condition(struct search *s, const struct node *n)
 {
-    n = n->kind == NODE_DEFINED ? unfold(s, n) : n;
+    if (n->kind == NODE_DEFINED) {
+        n = unfold(s, n);
+    }
     if (n->kind == NODE_AND) {
         take_condition(s, n->a);
         take_condition(s, n->b);
@@ -405,7 +407,9 @@ static void take_sides(struct intake *in)
     struct intake_inlet *a = &in->inlets[0];
     struct intake_inlet *b = &in->inlets[1];
     if (in->inlet_count == 1) {
-        a->side = a->side == INTAKE_EITHER ? INTAKE_USED : a->side;
+        if (a->side == INTAKE_EITHER) {
+            a->side = INTAKE_USED;
+        }
     } else if (a->max != b->max) {
         a->side = a->max < b->max ? INTAKE_MADE : INTAKE_USED;
         b->side = a->max < b->max ? INTAKE_USED : INTAKE_MADE;

@@ -224,7 +224,9 @@ void intake_days_ask(const struct intake_days *d, const struct intake_day *day,
     const size_t at_once = d->record == NULL ? 1 : d->e->args[d->inlet].type->list_max;
     struct machine *m = NULL;
     for (size_t i = 0; i < count; i++) {
-        m = at_once <= 1 || i % at_once == 0 ? begin(d, day, a) : m;
+        if (at_once <= 1 || i % at_once == 0) {
+            m = begin(d, day, a);
+        }
         ret[i] = true;
         if (m == NULL) {
             continue;

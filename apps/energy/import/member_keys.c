@@ -157,7 +157,9 @@ static void read_rows(struct keying *k)
     const struct import_row *undated = NULL;
     k->listed = arena_new(&m->arena, m->row_count, sizeof *k->listed);
     for (const struct import_row *row = m->rows; row < m->rows + m->row_count - m->derived; row++) {
-        undated = read_row(k, row) && undated == NULL ? row : undated;
+        if (read_row(k, row) && undated == NULL) {
+            undated = row;
+        }
     }
     if (undated != NULL && k->listed_count > 0) {
         find_fault(&m->findings, &undated->at, bytes_of(NULL, 0),
@@ -263,7 +265,9 @@ static int32_t drop_absent(const struct keying *k, int32_t day, struct key *key)
     {
         const int32_t first = takes_part_from(k, meter, day);
         if (first > day) {
-            arrival = first < arrival ? first : arrival;
+            if (first < arrival) {
+                arrival = first;
+            }
             json_object_del(key->parts, meter);
         }
     }
@@ -315,7 +319,9 @@ static err send_event(struct keying *k, struct member_event event, int32_t day)
     bool accepted = false;
     json_object_set_new(event.args, "since", day_to_json(day));
     json_set_text(event.args, "reason", MEMBER_LIST_REASON);
-    k->first_changed = day < k->first_changed ? day : k->first_changed;
+    if (day < k->first_changed) {
+        k->first_changed = day;
+    }
     return member_trial_send(k->trial, event, &accepted);
 }
 
@@ -377,7 +383,9 @@ static void update_intended(struct keying *k, int32_t day, size_t count, const s
     for (const struct listed_part *p = k->listed; p < k->listed + count; p++) {
         put_cell(key->parts, p->meter, "share", p->share);
         put_cell(key->parts, p->meter, "rank", p->rank);
-        key->rounds = p->rounds > 0 ? p->rounds : key->rounds;
+        if (p->rounds > 0) {
+            key->rounds = p->rounds;
+        }
     }
     normalize(k, day, key);
 }
@@ -393,7 +401,9 @@ static err plan_day(struct keying *k, int32_t day, size_t count, int32_t *ret_ne
     const bool is_whole = fits_contract(&wanted);
     if (!is_whole) {
         const int32_t arrival = drop_absent(k, day, &wanted);
-        *ret_next = arrival < *ret_next ? arrival : *ret_next;
+        if (arrival < *ret_next) {
+            *ret_next = arrival;
+        }
     }
     err e = err_ok();
     if (wanted.rounds != old.rounds || !json_equal(wanted.parts, old.parts)) {
@@ -532,7 +542,9 @@ static err plan_keys(struct keying *k, const struct option_values *withdrawn)
         TRY(member_trial_check_complete(k->trial));
         TRY(member_list_first_day(m, &k->earliest));
         TRY(retention_read_floors(m->law, "readings", &floors));
-        k->earliest = floors.latest > k->earliest ? floors.latest : k->earliest;
+        if (floors.latest > k->earliest) {
+            k->earliest = floors.latest;
+        }
         TRY(plan_days(k));
     }
     return m->findings.fault_count > 0 ? err_ok() : check_keys(k);

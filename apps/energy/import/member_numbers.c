@@ -75,7 +75,9 @@ static err plan_first_number(struct numbering *n, const struct stated *s)
         is_recorded |= (is_current || is_used) && first == json_integer_value(s->value);
         was_stated |= json_equal(stated, s->value);
         year_has_documents |= is_current && is_used;
-        old = is_current && json_is_integer(stated) ? stated : old;
+        if (is_current && json_is_integer(stated)) {
+            old = stated;
+        }
     }
     /* An earlier year's unused number cannot be taken over any more, and must not stop the list. */
     is_recorded |= was_stated && year_has_documents;

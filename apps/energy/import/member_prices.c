@@ -54,7 +54,9 @@ static json_t *value_on(json_t *history, const char *day)
     json_t *value = NULL;
     json_object_foreach(history, since, value)
     {
-        found = strcmp(since, day) <= 0 ? value : found;
+        if (strcmp(since, day) <= 0) {
+            found = value;
+        }
     }
     return found;
 }

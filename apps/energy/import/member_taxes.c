@@ -176,7 +176,9 @@ static err read_owners_rate(const struct dated_meter *meter, enum member_state s
         dated_value_copy(own, "rate", value, "vat_rate");
     } else {
         const int64_t in_text = rules_term_number(in_force, bytes_text("producer_vat"), day);
-        general = general != NULL ? general : member_list_percentage_text(m, in_text);
+        if (general == NULL) {
+            general = member_list_percentage_text(m, in_text);
+        }
         json_set_text(value, "vat_rate", general);
     }
     json_decref(rows);
@@ -239,7 +241,9 @@ static err check_first_month(const struct dated_meter *meter, const struct dated
         return err_ok();
     }
     TRY(member_list_first_day(m, &first));
-    first = meter->first_day > first ? civil_day_month(meter->first_day) : first;
+    if (meter->first_day > first) {
+        first = civil_day_month(meter->first_day);
+    }
     TRY(member_list_has_event(m, TAX_EVENT, first, &by_meter));
     TRY(member_trial_rows(meter->trial, MEMBER_PLANNED, &rows, "meter_tax[\"%s\"]", meter->meter));
     if (!by_meter && json_get_text_or_null(member_rows_on(rows, first), "rate") != NULL) {

@@ -22,7 +22,9 @@ void meter_numbers_read(const char *path, const char *contract, struct points_li
     }
     findings_done(&own);
     for (struct meter_known *k = ret->known; k < ret->known + ret->count; k++) {
-        k->point = k->point != NULL ? k->point : mem_text(k->id);
+        if (k->point == NULL) {
+            k->point = mem_text(k->id);
+        }
     }
 }
 

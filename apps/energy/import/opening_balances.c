@@ -116,8 +116,12 @@ static err read_row(struct opening *o, const struct import_row *row)
                    "an earlier row of this member has another opening balance or day; enter the "
                    "member's total in one row, and leave the others empty");
     }
-    listed->amount = amount.value != NULL ? amount.value : listed->amount;
-    listed->day = day != NO_DAY ? day : listed->day;
+    if (amount.value != NULL) {
+        listed->amount = amount.value;
+    }
+    if (day != NO_DAY) {
+        listed->day = day;
+    }
     return err_ok();
 }
 
@@ -162,7 +166,9 @@ static err plan_account(struct opening *o, const struct member_account *account)
         }
         return err_ok();
     }
-    wanted.day = wanted.day == NO_DAY && old != NULL ? old->day : wanted.day;
+    if (wanted.day == NO_DAY && old != NULL) {
+        wanted.day = old->day;
+    }
     if (wanted.day == NO_DAY) {
         find_fault(f, &account->at, bytes_text(wanted.amount),
                    "an opening balance needs its day, in a column 'Opening day'; a positive "

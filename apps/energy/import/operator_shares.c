@@ -132,7 +132,9 @@ static void load_curve(struct merger *m, const char *name, bool produces, struct
     for (size_t slot = 0; slot < CURVE_SLOTS_MAX; slot++) {
         struct curve_slot *q = &c->meter.slots[slot];
         /* What the ledger has let a producer supply does not hold for the operator's shares. */
-        q->local = produces && !c->is_allocated ? NONE : q->local;
+        if (produces && !c->is_allocated) {
+            q->local = NONE;
+        }
         /* If it is unknown which readings are substitutes, each may be one. */
         c->meter.substitutes[slot] |=
             has_only_count(c) && c->marks.recorded > 0 && q->energy != NONE;
@@ -161,7 +163,9 @@ static void derive(const struct merger *m, size_t slot)
         const struct curve_slot *q = &made->curves[i].meter.slots[slot];
         weight += q->energy != NONE && q->local == NONE ? q->energy : 0;
     }
-    rest = rest > weight ? weight : rest;
+    if (rest > weight) {
+        rest = weight;
+    }
     for (size_t i = 0; i < made->roster->count; i++) {
         struct curve_slot *q = &made->curves[i].meter.slots[slot];
         if (q->energy != NONE && q->local == NONE) {
@@ -367,7 +371,9 @@ static void merge_slot(struct merger *m)
     int64_t most_made = NONE;
     require(slot < CURVE_SLOTS_MAX);
     for (const struct slot_value *v = s->values; v < s->values + s->count; v++) {
-        most_made = v->inlet->made && v->mwh > most_made ? v->mwh : most_made;
+        if (v->inlet->made && v->mwh > most_made) {
+            most_made = v->mwh;
+        }
     }
     for (const struct slot_value *v = s->values; v < s->values + s->count; v++) {
         struct curve *c = &m->sides[v->inlet->made].curves[s->plan->points[v->point].member];
@@ -379,8 +385,12 @@ static void merge_slot(struct merger *m)
         if (unusable) {
             report_unusable(m, v, missing);
         }
-        local = missing ? 0 : local;
-        local = local > v->mwh ? v->mwh : local;
+        if (missing) {
+            local = 0;
+        }
+        if (local > v->mwh) {
+            local = v->mwh;
+        }
         const bool other_share =
             c->is_allocated && q->local != NONE && local != NONE && q->local != local;
         const bool substitute = v->substitute && v->inlet->in->marks;

@@ -120,9 +120,15 @@ static struct pair_terms with_defaults(const struct planner *p, struct pair_term
     if (t.schedule != NULL) {
         const int64_t limit =
             rules_term_number(p->import->law->programs[0], bytes_text("highest_price"), since);
-        t.markup = t.markup == FIGURE_UNKNOWN ? 0 : t.markup;
-        t.lowest = t.lowest == FIGURE_UNKNOWN ? 0 : t.lowest;
-        t.highest = t.highest == FIGURE_UNKNOWN ? limit : t.highest;
+        if (t.markup == FIGURE_UNKNOWN) {
+            t.markup = 0;
+        }
+        if (t.lowest == FIGURE_UNKNOWN) {
+            t.lowest = 0;
+        }
+        if (t.highest == FIGURE_UNKNOWN) {
+            t.highest = limit;
+        }
     }
     return t;
 }

@@ -118,7 +118,9 @@ static err choose_events(struct plan *p)
         if (!in->corrects && first != NULL) {
             several |= compete(first, in);
         }
-        first = in->corrects || first != NULL ? first : in;
+        if (!in->corrects && first == NULL) {
+            first = in;
+        }
         former |= !in->corrects && bytes_equal(in->event, bytes_text(FORMER_EVENT));
     }
     if (event.size == 0 && several && !former) {
@@ -127,7 +129,9 @@ static err choose_events(struct plan *p)
                         "another",
                         p->law->name, BYTES_ARG(first->event));
     }
-    event = event.size == 0 && several ? bytes_text(FORMER_EVENT) : event;
+    if (event.size == 0 && several) {
+        event = bytes_text(FORMER_EVENT);
+    }
     size_t kept = 0;
     for (size_t i = 0; i < p->intake_count; i++) {
         struct intake *in = &p->intakes[i];
@@ -168,7 +172,9 @@ static err add_inlets(struct plan *p)
             p->zone = arena_text(&p->arena, in->zone);
         }
     }
-    p->zone = p->zone == NULL ? "UTC" : p->zone;
+    if (p->zone == NULL) {
+        p->zone = "UTC";
+    }
     return err_ok();
 }
 
@@ -224,7 +230,9 @@ void plan_know(struct plan *p, const struct points_list *list)
     for (size_t i = 0; i < list->count; i++) {
         struct meter_known one = list->known[i];
         one.point = member_points_recorded_name(&one, is_admitted, p, &p->arena);
-        one.side = one.side == METER_ASK ? side_of(p, one.point) : one.side;
+        if (one.side == METER_ASK) {
+            one.side = side_of(p, one.point);
+        }
         p->known[p->known_count++] = one;
     }
 }
@@ -302,7 +310,9 @@ static struct plan_inlet *find_inlet(struct plan *p, const char *party, bool mad
         if (roster_find(&inlet->roster, party) != ROSTER_NONE) {
             return inlet;
         }
-        open = inlet->in->rosters[0].place.size == 0 ? inlet : open;
+        if (inlet->in->rosters[0].place.size == 0) {
+            open = inlet;
+        }
     }
     return open;
 }
@@ -492,8 +502,12 @@ err plan_points(struct plan *p, const struct meter *m)
         if (point->count == 0) {
             continue;
         }
-        first_s = point->first_s < first_s ? point->first_s : first_s;
-        last_s = point->last_s > last_s ? point->last_s : last_s;
+        if (point->first_s < first_s) {
+            first_s = point->first_s;
+        }
+        if (point->last_s > last_s) {
+            last_s = point->last_s;
+        }
         if (inlet == NULL || is_named(&p->options.left_out, point->id, point->name)) {
             tell_stranger(p, point, party);
             continue;

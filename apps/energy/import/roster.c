@@ -83,8 +83,12 @@ size_t roster_find(const struct roster *r, const char *party)
         if (order == 0) {
             return middle;
         }
-        low = order < 0 ? middle + 1 : low;
-        high = order < 0 ? high : middle;
+        if (order < 0) {
+            low = middle + 1;
+        }
+        if (order >= 0) {
+            high = middle;
+        }
     }
     return ROSTER_NONE;
 }

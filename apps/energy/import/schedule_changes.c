@@ -175,8 +175,12 @@ static void merge_day(struct month *m, const struct price_day *stated)
     const size_t count = merged.local.slot_count;
     size_t differs = count;
     for (size_t i = count; i-- > 0;) {
-        merged.slots[i] = merged.slots[i].band != NULL ? merged.slots[i] : recorded->slots[i];
-        differs = price_slots_equal(merged.slots[i], recorded->slots[i]) ? differs : i;
+        if (merged.slots[i].band == NULL) {
+            merged.slots[i] = recorded->slots[i];
+        }
+        if (!price_slots_equal(merged.slots[i], recorded->slots[i])) {
+            differs = i;
+        }
     }
     if (find_slot(&merged, 0, false) < count) {
         report_incomplete(m, stated);
@@ -185,15 +189,21 @@ static void merge_day(struct month *m, const struct price_day *stated)
     if (differs == count) {
         return;
     }
-    m->at = m->added + m->changed == 0 ? stated->at : m->at;
+    if (m->added + m->changed == 0) {
+        m->at = stated->at;
+    }
     if (recorded->local.slot_count == 0) {
         m->added++;
     } else {
         note_change(m, recorded, &merged, differs);
     }
     for (size_t i = 0; i < count; i++) {
-        m->lowest = merged.slots[i].price < m->lowest ? merged.slots[i].price : m->lowest;
-        m->highest = merged.slots[i].price > m->highest ? merged.slots[i].price : m->highest;
+        if (merged.slots[i].price < m->lowest) {
+            m->lowest = merged.slots[i].price;
+        }
+        if (merged.slots[i].price > m->highest) {
+            m->highest = merged.slots[i].price;
+        }
     }
     *recorded = merged;
 }
@@ -336,7 +346,9 @@ static void check_magnitude(struct price_changes *c, const struct schedule *s)
         for (const struct price_slot *q = d->slots; q < d->slots + d->local.slot_count; q++) {
             count += q->band != NULL;
             above += q->band != NULL && q->price > limit;
-            most = q->band != NULL && q->price > most ? q->price : most;
+            if (q->band != NULL && q->price > most) {
+                most = q->price;
+            }
         }
     }
     const struct bytes highest = bytes_text(price_text(most, &import->arena));

@@ -440,8 +440,12 @@ static bool is_listed(const struct listing *l, int32_t day)
  * collected again. */
 static err add_changed_days(struct listing *l, int32_t first, int32_t last)
 {
-    l->first = first > l->first ? first : l->first;
-    l->last = last < l->last ? last : l->last;
+    if (first > l->first) {
+        l->first = first;
+    }
+    if (last < l->last) {
+        l->last = last;
+    }
     TRY(scan(l, "recorded", on_recorded));
     for (int32_t from = l->first, day = 0; from <= l->last; from = day + 1) {
         TRY(find_quarter_hours(l, from, &day));

@@ -202,7 +202,9 @@ static const char *party_of(const struct intake_record *r, const json_t *row)
             (r->keys[i] == INTAKE_WORD && !bytes_equal(bytes_text(text), r->words[i]))) {
             return NULL;
         }
-        party = r->keys[i] == INTAKE_METER ? text : party;
+        if (r->keys[i] == INTAKE_METER) {
+            party = text;
+        }
     }
     return party;
 }

@@ -55,7 +55,9 @@ void summary_slot(struct summary *s, const struct slots *slot)
         struct summary_cell *c = &month->cells[v->point];
         c->readings++;
         c->sum_mwh += v->mwh;
-        c->most_mwh = v->mwh > c->most_mwh ? v->mwh : c->most_mwh;
+        if (v->mwh > c->most_mwh) {
+            c->most_mwh = v->mwh;
+        }
         c->night_mwh += hour >= 22 || hour < 4 ? v->mwh : 0;
         c->noon_mwh += hour >= 10 && hour < 16 ? v->mwh : 0;
     }

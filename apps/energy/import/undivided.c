@@ -13,7 +13,9 @@ static uint32_t longest_span(const struct import *im, const struct slot_event *e
     uint32_t longest = 1;
     for (size_t i = 0; i < e->count; i++) {
         const uint32_t span = im->slots.span[e->values[i].point];
-        longest = span > longest ? span : longest;
+        if (span > longest) {
+            longest = span;
+        }
     }
     return longest;
 }

@@ -215,7 +215,9 @@ const char *invoice_line_name(const struct locale *locale, const struct invoice_
         text = SAID(locale, SAY_FEE_ON, l->producer);
     }
     const char *name = contact_join_lines(locale->arena, plain_text(locale->arena, text), " ");
-    name = name[0] == '\0' ? locale_word(locale, NAMES[l->item]) : name;
+    if (name[0] == '\0') {
+        name = locale_word(locale, NAMES[l->item]);
+    }
     if (l->band != NULL) {
         name = SAID(locale, l->average ? SAY_BAND_AVERAGE : SAY_BAND, name,
                     contact_join_lines(locale->arena, plain_text(locale->arena, l->band), " "));

@@ -118,7 +118,9 @@ static struct bill_day total_usage(const struct invoice *in)
         sum.energy += in->usage[i].total;
         sum.local += in->usage[i].local;
     }
-    sum.energy = sum.read ? sum.energy : 0;
+    if (!sum.read) {
+        sum.energy = 0;
+    }
     return sum;
 }
 

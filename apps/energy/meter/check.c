@@ -70,7 +70,9 @@ static void see_distance(struct check *c, struct check_point *p, uint32_t quarte
     uint32_t distance = quarter - p->last;
     bool alternates = may_be_longer(c, p, quarter);
     p->alternating = !alternates ? 0 : distance == p->apart ? p->alternating + 1 : 1;
-    p->apart = alternates && !p->longer ? distance : p->apart;
+    if (alternates && !p->longer) {
+        p->apart = distance;
+    }
     p->alternations += alternates;
     /* In a month some blanks fall on every second slot by chance. */
     p->longer = p->longer ||
@@ -81,7 +83,9 @@ static void see_distance(struct check *c, struct check_point *p, uint32_t quarte
     } else {
         p->distance = distance;
     }
-    c->step = c->step == 0 || distance < c->step ? distance : c->step;
+    if (c->step == 0 || distance < c->step) {
+        c->step = distance;
+    }
 }
 
 /* A register never falls; a new one begins at zero, as the sun does every morning. */
@@ -111,7 +115,9 @@ static void see_reading(struct check *c, struct check_point *p, uint32_t quarter
     clock_see(&p->slots, start_s, false, c->zone);
     p->last = quarter;
     p->last_mwh = mwh;
-    p->max_mwh = mwh > p->max_mwh ? mwh : p->max_mwh;
+    if (mwh > p->max_mwh) {
+        p->max_mwh = mwh;
+    }
     p->decimals = p->decimals || mwh % 1000 != 0;
     p->day_mwh += hour >= 10 && hour < 16 ? mwh : 0;
     p->night_mwh += hour >= 22 || hour < 4 ? mwh : 0;
@@ -215,7 +221,9 @@ uint32_t check_span(const struct check *c, const struct record *reading)
     if (c->options->split_steps && p->longer) {
         const int64_t start_s = (int64_t)reading->quarter * METER_QUARTER_S;
         const uint32_t apart = (uint32_t)(clock_step(&p->slots, start_s, false) / METER_QUARTER_S);
-        span = apart > span ? apart : span;
+        if (apart > span) {
+            span = apart;
+        }
     }
     return span;
 }

@@ -33,7 +33,9 @@ static void make_room(struct clock_rows *c, int64_t quarter)
     int64_t first = c->words == 0 ? word : c->begin / 64;
     int64_t from = word < first ? word - WORDS_MORE : first;
     int64_t until = first + (int64_t)c->words;
-    until = word >= until ? word + WORDS_MORE : until;
+    if (word >= until) {
+        until = word + WORDS_MORE;
+    }
     if (c->words > 0 && from == first && until == first + (int64_t)c->words) {
         return;
     }

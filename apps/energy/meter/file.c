@@ -48,7 +48,9 @@ static void note_layout(const struct layout *l, struct take *take)
         return;
     }
     for (size_t i = 0; i < l->time_count; i++) {
-        stamped = l->time_kinds[i] < stamped ? l->time_kinds[i] : stamped;
+        if (l->time_kinds[i] < stamped) {
+            stamped = l->time_kinds[i];
+        }
     }
     const struct value_column *v = &l->values[0];
     const bool named = v->meter != NULL || l->meter != NO_COLUMN || l->meter_id != NULL;
@@ -110,7 +112,9 @@ static void read_text(struct source *s, const char *path, struct bytes begin, st
         if (read_table(&t, path, true, take, &near_line)) {
             return;
         }
-        at.line = near_line > 0 ? near_line : at.line;
+        if (near_line > 0) {
+            at.line = near_line;
+        }
     }
     for (const char *sign = said ? said_one : ";\t,"; *sign != '\0'; sign++) {
         propose(&(struct table){.source = s, .separator = *sign}, take);

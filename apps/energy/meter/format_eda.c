@@ -73,7 +73,9 @@ static void take_labels(struct layout *l, const struct row *row, uint32_t label)
         } else if (label == HAS_CODES) {
             const struct stated_unit stated = stated_unit_read(text, bytes_text("Wh"));
             v->state = amount_of(text);
-            v->unit = stated_unit_is_empty(&stated) ? v->unit : words_energy_unit(&stated);
+            if (!stated_unit_is_empty(&stated)) {
+                v->unit = words_energy_unit(&stated);
+            }
         } else if (text.size > 0) {
             free(v->meter);
             v->meter = mem_new(1, text.size + 1);

@@ -83,11 +83,17 @@ static void begin_series(struct xml *x, const char **attributes)
     struct reader *r = x->ctx;
     const char *code = xml_attribute(attributes, "MeterCode");
     const char *unit = xml_attribute(attributes, "UOM");
-    code = code == NULL ? "" : code;
-    unit = unit == NULL ? "" : unit;
+    if (code == NULL) {
+        code = "";
+    }
+    if (unit == NULL) {
+        unit = "";
+    }
     r->code = (struct meter_code){.kind = SERIES_OTHER};
     for (size_t i = 0; i < sizeof CODES / sizeof *CODES; i++) {
-        r->code = strcmp(code, CODES[i].text) == 0 ? CODES[i] : r->code;
+        if (strcmp(code, CODES[i].text) == 0) {
+            r->code = CODES[i];
+        }
     }
     r->community = r->community || strstr(code, " G.0") != NULL;
     if (!r->second_pass) {
@@ -127,8 +133,12 @@ static void end_interval(struct xml *x)
     int64_t *until = &r->factor_until_s[r->code.side];
     int64_t mwh;
     if (kind == SERIES_FACTOR) {
-        *from = *from == 0 || v->start_s < *from ? v->start_s : *from;
-        *until = v->end_s > *until ? v->end_s : *until;
+        if (*from == 0 || v->start_s < *from) {
+            *from = v->start_s;
+        }
+        if (v->end_s > *until) {
+            *until = v->end_s;
+        }
     }
     const bool replaced =
         (kind == SERIES_TOTAL || kind == SERIES_GRID) && v->start_s >= *from && v->start_s < *until;

@@ -176,7 +176,9 @@ bool enedis_sheet_heading(struct layout *l, const struct row *row)
         return true;
     }
     bool many;
-    l->meter_side = l->meter_side == METER_ASK ? side : l->meter_side;
+    if (l->meter_side == METER_ASK) {
+        l->meter_side = side;
+    }
     l->french = true;
     l->zone = "Europe/Paris";
     l->date = l->time = begin;

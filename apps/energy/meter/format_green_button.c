@@ -71,7 +71,9 @@ static void keep_link(char to[LINK_MAX], const char *link)
     const char *server = strstr(link, "://");
     if (server != NULL) {
         server = strchr(server + 3, '/');
-        link = server == NULL ? link : server;
+        if (server != NULL) {
+            link = server;
+        }
     }
     size_t size = strlen(link);
     while (size > 0 && link[size - 1] == '/') {

@@ -66,8 +66,9 @@ static size_t word_end(const struct take *take, struct bytes heading, size_t beg
         if (i < heading.size && !ends_word(heading, i)) {
             continue;
         }
-        end =
-            end == SIZE_MAX || is_known(take, bytes_of(heading.data + begin, i - begin)) ? i : end;
+        if (end == SIZE_MAX || is_known(take, bytes_of(heading.data + begin, i - begin))) {
+            end = i;
+        }
         if (i == heading.size || heading.data[i] != ':') {
             return end;
         }
@@ -193,7 +194,9 @@ void plain_column(struct layout *l, uint32_t column, struct bytes text)
     enum column_kind kind = words_kind(folded);
     const struct unit *unit = words_unit(bytes_text(rest), &many);
     l->foreign = l->foreign || words_foreign(folded);
-    kind = kind == COLUMN_SIDE && unit != NULL ? COLUMN_VALUE : kind;
+    if (kind == COLUMN_SIDE && unit != NULL) {
+        kind = COLUMN_VALUE;
+    }
     if (id.size > 0 && only_known_words(folded)) {
         (void)layout_value(l, column, id, words_side(folded), unit);
         return;
@@ -434,7 +437,9 @@ bool plain_heading(struct layout *l, const struct row *row)
         plain_column(l, i, row->cells[i].text);
     }
     if (l->time_count == 0 || l->value_count == 0) {
-        near = l->time_count > 0 && row->count > 1 && near == 0 ? row->line : near;
+        if (l->time_count > 0 && row->count > 1 && near == 0) {
+            near = row->line;
+        }
         l->near_line = near;
         plain_title(l, row);
         return false;
@@ -466,7 +471,9 @@ static uint32_t find_time(const struct layout *l, const struct row *row, enum co
         if (!(date ? m.time : m.date)) {
             return column;
         }
-        found = found == NO_COLUMN ? column : found;
+        if (found == NO_COLUMN) {
+            found = column;
+        }
     }
     return found;
 }
@@ -481,19 +488,31 @@ void plain_first(struct layout *l, const struct row *row)
         l->time = find_time(l, row, ORDER[i], false);
     }
     l->date = find_time(l, row, l->stamped, true);
-    l->date = l->date == NO_COLUMN ? find_time(l, row, COLUMN_TIME, true) : l->date;
-    l->date = l->date == NO_COLUMN ? find_time(l, row, COLUMN_OTHER, true) : l->date;
+    if (l->date == NO_COLUMN) {
+        l->date = find_time(l, row, COLUMN_TIME, true);
+    }
+    if (l->date == NO_COLUMN) {
+        l->date = find_time(l, row, COLUMN_OTHER, true);
+    }
     if (l->stamped == COLUMN_START) {
         l->end_time = find_time(l, row, COLUMN_END, false);
         l->end_date = find_time(l, row, COLUMN_END, true);
-        l->end_date = l->end_date == NO_COLUMN ? l->date : l->end_date;
+        if (l->end_date == NO_COLUMN) {
+            l->end_date = l->date;
+        }
     }
     /* "Date de debut" beside "Heure": the date says what the time is. */
     for (size_t i = 0; i < l->time_count && l->stamped == COLUMN_TIME; i++) {
-        l->stamped = l->times[i] == l->date ? l->time_kinds[i] : l->stamped;
+        if (l->times[i] == l->date) {
+            l->stamped = l->time_kinds[i];
+        }
     }
-    l->date = l->date == NO_COLUMN ? l->times[0] : l->date;
-    l->time = l->time == NO_COLUMN ? l->date : l->time;
+    if (l->date == NO_COLUMN) {
+        l->date = l->times[0];
+    }
+    if (l->time == NO_COLUMN) {
+        l->time = l->date;
+    }
     struct moment m;
     if (l->time < row->count && moment_parse(&row->cells[l->time], METER_DATES_DMY, false, &m) &&
         m.span) {

@@ -279,7 +279,9 @@ static bool load_parts(struct meter *m)
 {
     uint32_t first = UINT32_MAX;
     for (size_t i = 0; i < m->part_count; i++) {
-        first = m->parts[i].quarter < first ? m->parts[i].quarter : first;
+        if (m->parts[i].quarter < first) {
+            first = m->parts[i].quarter;
+        }
     }
     if (m->part_count == 0 || (m->has_ahead && m->ahead.quarter <= first)) {
         return false;

@@ -36,12 +36,18 @@ static bool take_heading(struct reading_list *r, const struct row *row)
     }
     r->side = NO_COLUMN;
     for (uint32_t i = 0; i < row->count; i++) {
-        r->side = words_kind(words_fold(row->cells[i].text, folded)) == COLUMN_SIDE ? i : r->side;
+        if (words_kind(words_fold(row->cells[i].text, folded)) == COLUMN_SIDE) {
+            r->side = i;
+        }
     }
     uint32_t point = row_find(row, "point|punkt|punt|member|membre|mitglied|lid");
     uint32_t id = row_find(row, "id|prm|pdl|ean|cups|pod|cpe|zahlpunkt|zaehlpunkt|compteur|meter");
-    r->point = point == NO_COLUMN ? r->point : point;
-    r->id = id == NO_COLUMN ? r->id : id;
+    if (point != NO_COLUMN) {
+        r->point = point;
+    }
+    if (id != NO_COLUMN) {
+        r->id = id;
+    }
     return true;
 }
 

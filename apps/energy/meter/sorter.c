@@ -205,7 +205,9 @@ static void sink(struct sorter *s, size_t at)
     for (;;) {
         size_t least = at;
         for (size_t child = 2 * at + 1; child <= 2 * at + 2 && child < s->heap_count; child++) {
-            least = before(s, s->heap[child], s->heap[least]) ? child : least;
+            if (before(s, s->heap[child], s->heap[least])) {
+                least = child;
+            }
         }
         if (least == at) {
             return;

@@ -48,8 +48,12 @@ static void look_units(struct layout *l, const struct row *row)
     for (size_t i = 0; i < l->value_count && units > 0; i++) {
         struct value_column *v = &l->values[i];
         struct bytes text = row_text(row, v->column);
-        v->unit = v->unit == NULL ? words_unit(text, &many) : v->unit;
-        v->side = v->side == METER_ASK ? words_side(words_fold(text, folded)) : v->side;
+        if (v->unit == NULL) {
+            v->unit = words_unit(text, &many);
+        }
+        if (v->side == METER_ASK) {
+            v->side = words_side(words_fold(text, folded));
+        }
         l->line = row->line;
     }
 }
@@ -276,7 +280,9 @@ static void see_value(struct tabular *s, const struct cell *cell)
 {
     struct bytes number = cell->text;
     const struct unit *unit = tabular_strip_unit(&number);
-    s->cell_unit = s->cell_unit != NULL ? s->cell_unit : unit;
+    if (s->cell_unit == NULL) {
+        s->cell_unit = unit;
+    }
     s->bare_numbers = s->bare_numbers || (unit == NULL && !number_blank(number));
     if (!cell->number) {
         number_see(&s->signs, number);

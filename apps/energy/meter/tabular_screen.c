@@ -36,7 +36,9 @@ static bool screen_columns(struct tabular *s, const struct row *row)
         const struct value_column *v = &l->values[i];
         const bool is_name = v->meter != NULL && row->line == l->heading_line;
         found[i] = is_name ? QUANTITY_TOTAL : quantity_of_heading(row_text(row, v->column));
-        found[i] = is_expected_part(s, found[i]) ? QUANTITY_TOTAL : found[i];
+        if (is_expected_part(s, found[i])) {
+            found[i] = QUANTITY_TOTAL;
+        }
         replaced[QUANTITY_FOREIGN] |= found[i] == QUANTITY_TOTAL;
         replaced[QUANTITY_PARTIAL] |=
             found[i] == QUANTITY_TOTAL && v->side != METER_PRODUCES &&
@@ -256,7 +258,9 @@ bool tabular_screen_row(struct tabular *s, const struct row *row, struct finding
             report_as_name(f, &at, row->cells[i].text);
             continue;
         }
-        doubtful = q != QUANTITY_TOTAL || c->announced ? i : doubtful;
+        if (q != QUANTITY_TOTAL || c->announced) {
+            doubtful = i;
+        }
     }
     if (doubtful != NO_COLUMN) {
         const struct place at = tabular_place(s, row, doubtful);

@@ -227,9 +227,12 @@ static void note_step(struct tabular *s, const struct row *row, int64_t step_s)
 {
     if (step_s > 0) {
         s->steps |= step_s == METER_QUARTER_S ? 1 : step_s == 1800 ? 2 : 4;
-        s->short_step_s = step_s < METER_QUARTER_S ? step_s : s->short_step_s;
-        s->step_line =
-            s->step_s > 0 && s->step_s != step_s && s->step_line == 0 ? row->line : s->step_line;
+        if (step_s < METER_QUARTER_S) {
+            s->short_step_s = step_s;
+        }
+        if (s->step_s > 0 && s->step_s != step_s && s->step_line == 0) {
+            s->step_line = row->line;
+        }
         s->step_s = step_s;
     }
 }
@@ -298,8 +301,12 @@ static struct parts read_parts(struct tabular *s, const struct row *row,
     uint32_t shared = v->shared;
     uint32_t rest = layout_rest(v, row);
     if ((l->row_shared != NO_COLUMN || l->row_rest != NO_COLUMN) && main_value(s, row) == v) {
-        shared = number_blank(row_text(row, shared)) ? l->row_shared : shared;
-        rest = number_blank(row_text(row, rest)) ? l->row_rest : rest;
+        if (number_blank(row_text(row, shared))) {
+            shared = l->row_shared;
+        }
+        if (number_blank(row_text(row, rest))) {
+            rest = l->row_rest;
+        }
     }
     return (struct parts){.shared = read_part(s, row, shared, v, factor),
                           .rest = read_part(s, row, rest, v, factor)};
@@ -538,7 +545,9 @@ static bool take_row(void *ctx, const struct row *row)
         if (minute >= 0 && number_blank(row_text(row, l->values[i].column))) {
             continue;
         }
-        end = minute >= 0 ? tabular_slot(s, series, row, minute, &slot) : end;
+        if (minute >= 0) {
+            end = tabular_slot(s, series, row, minute, &slot);
+        }
         if (end != SLOT_BAD) {
             take_cell(s, series, row, i, end, &slot);
         }

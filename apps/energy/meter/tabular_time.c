@@ -224,7 +224,9 @@ static void ask_days(struct tabular *s)
         findings_suggest(s->take->findings, "stamped", NULL);
         s->dry = true;
     }
-    l->stamped = l->stamped == COLUMN_TIME && ends > starts ? COLUMN_END : l->stamped;
+    if (l->stamped == COLUMN_TIME && ends > starts) {
+        l->stamped = COLUMN_END;
+    }
 }
 
 /* How far all rows are from each other, if that is no step of readings, or not the format's; else
@@ -269,7 +271,9 @@ void tabular_settle_clocks(struct tabular *s)
 {
     struct layout *l = s->layout;
     enum meter_stamped given = s->take->options->stamped;
-    l->stamped = s->closes && l->stamped == COLUMN_TIME ? COLUMN_END : l->stamped;
+    if (s->closes && l->stamped == COLUMN_TIME) {
+        l->stamped = COLUMN_END;
+    }
     if (given != METER_STAMPED_ASK) {
         l->stamped = given == METER_STAMPED_END ? COLUMN_END : COLUMN_START;
     } else if (l->plain && (l->stamped == COLUMN_TIME || l->own)) {

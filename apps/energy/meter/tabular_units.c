@@ -35,7 +35,9 @@ const struct unit *tabular_strip_unit(struct bytes *text)
     const struct stated_unit stated = stated_unit_read(suffix, bytes_text("Wh"));
     const bool has_sign = memchr(suffix.data, '-', suffix.size) != NULL;
     const struct unit *unit = stated.other_words || has_sign ? NULL : words_energy_unit(&stated);
-    text->size = unit != NULL ? end : text->size;
+    if (unit != NULL) {
+        text->size = end;
+    }
     return unit;
 }
 
@@ -187,7 +189,9 @@ void tabular_check_note_units(struct tabular *s, const struct row *row)
         const struct place at = tabular_place(s, row, i);
         const struct value_column *own = NULL;
         for (size_t k = 0; k < l->value_count; k++) {
-            own = l->values[k].column == i ? &l->values[k] : own;
+            if (l->values[k].column == i) {
+                own = &l->values[k];
+            }
         }
         if (!labels_number(row, i)) {
             check_title(s, &at, row->cells[i].text, (own != NULL ? own : l->values)->unit,

@@ -143,7 +143,9 @@ static uint32_t add_point(struct take *t, struct bytes id, enum meter_side side,
     if (t->point_count % 64 == 0) {
         t->points = mem_resize(t->points, t->point_count + 64, sizeof *t->points);
     }
-    known = known == NULL ? find_known(t, id, '?') : known;
+    if (known == NULL) {
+        known = find_known(t, id, '?');
+    }
     /* A contract that names a party after its meter knows only its own spelling. */
     if (known != NULL && known->point == NULL && strlen(known->id) != id.size) {
         id = bytes_text(known->id);
@@ -199,7 +201,9 @@ uint32_t take_point(struct take *t, struct bytes id, enum meter_side side, const
         }
         side = says;
     }
-    side = side == METER_ASK ? side_from_list(t, id, at) : side;
+    if (side == METER_ASK) {
+        side = side_from_list(t, id, at);
+    }
     if (side == METER_ASK) {
         return TAKE_NO_POINT;
     }

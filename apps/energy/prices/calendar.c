@@ -272,7 +272,9 @@ static bool read_hours(const struct reader *r, const struct row *row, struct cal
         return false;
     }
     to->from_minute %= DAY_MINUTES;
-    to->to_minute = to->to_minute == 0 ? DAY_MINUTES : to->to_minute;
+    if (to->to_minute == 0) {
+        to->to_minute = DAY_MINUTES;
+    }
     return true;
 }
 

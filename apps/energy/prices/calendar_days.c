@@ -99,7 +99,9 @@ static bool choose_row(const struct day_rows *d, size_t slot, const struct calen
                        (unsigned long long)(*ret)->at.line, (*ret)->at.file);
             return false;
         }
-        *ret = applies && *ret == NULL ? matching[i] : *ret;
+        if (applies && *ret == NULL) {
+            *ret = matching[i];
+        }
     }
     return true;
 }
@@ -144,7 +146,9 @@ static bool find_rows(const struct calendar_row *first, struct day_rows *d)
             strcmp(row->schedule, first->schedule) != 0) {
             continue;
         }
-        d->general = d->general == NULL && row->dates == NULL ? row : d->general;
+        if (d->general == NULL && row->dates == NULL) {
+            d->general = row;
+        }
         if (!has_day(row, day)) {
             continue;
         }

@@ -32,7 +32,9 @@ bool price_parse(const char *amount, int64_t *ret, bool *ret_rounded)
         !decimal_to_mwh(d, quanta_of(unit + 1), ret, ret_rounded)) {
         return false;
     }
-    *ret = d.negative ? -*ret : *ret;
+    if (d.negative) {
+        *ret = -*ret;
+    }
     return true;
 }
 

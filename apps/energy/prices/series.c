@@ -238,7 +238,9 @@ static struct time_columns find_time_columns(const struct reader *r)
                                                           : COLUMN_TIME;
     struct time_columns c = {found[main][1], found[main][0], NO_COLUMN, NO_COLUMN,
                              METER_STAMPED_ASK};
-    c.date = c.date != NO_COLUMN ? c.date : found[COLUMN_TIME][1];
+    if (c.date == NO_COLUMN) {
+        c.date = found[COLUMN_TIME][1];
+    }
     if (c.date != NO_COLUMN && has_times(r, c.date)) {
         c.time = NO_COLUMN;
     } else if (c.time == NO_COLUMN) {
@@ -332,7 +334,9 @@ static bool read_time(struct reader *r, const struct row *row, struct series_row
     to->length_s = is_interval && series_is_step(m[1].s - m[0].s)
                        ? m[1].s - m[0].s
                        : stated_length(r, row, &to->shown);
-    s->stamped = count == 2 || to->shown.span ? METER_STAMPED_START : s->stamped;
+    if (count == 2 || to->shown.span) {
+        s->stamped = METER_STAMPED_START;
+    }
     if (!to->shown.absolute && !s->zone.summer && s->zone.history == 0) {
         to->shown.s -= s->zone.offset_s;
         to->shown.absolute = true;

@@ -173,7 +173,9 @@ static int64_t least_distance(const struct series_row *rows, size_t count)
     int64_t least = 0;
     for (size_t i = 1; i < count; i++) {
         const int64_t distance = rows[i].start_s - rows[i - 1].start_s;
-        least = distance > 0 && (least == 0 || distance < least) ? distance : least;
+        if (distance > 0 && (least == 0 || distance < least)) {
+            least = distance;
+        }
     }
     return least;
 }
@@ -182,7 +184,9 @@ static bool set_lengths(const struct series *s, struct series_row *rows, size_t 
                         int64_t step_s)
 {
     for (struct series_row *row = rows; row < rows + count; row++) {
-        row->length_s = row->length_s != 0 ? row->length_s : step_s;
+        if (row->length_s == 0) {
+            row->length_s = step_s;
+        }
         if (!series_is_step(row->length_s)) {
             const struct place at = place_of(s, row);
             find_fault(s->list->findings, &at, bytes_of(NULL, 0),
@@ -207,7 +211,9 @@ static bool find_lengths(struct series *s)
             end++;
         }
         int64_t step_s = least_distance(&s->rows[first], end - first);
-        step_s = step_s != 0 ? step_s : file_step_s;
+        if (step_s == 0) {
+            step_s = file_step_s;
+        }
         if (!set_lengths(s, &s->rows[first], end - first,
                          s->options->step_s != 0 ? s->options->step_s : step_s)) {
             return false;

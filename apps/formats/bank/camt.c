@@ -337,7 +337,9 @@ void camt_finish(struct camt *c)
                         "opens with %s, and the statement before closed with %s: one is missing",
                         sepa_amount(s->opening, texts[0]), sepa_amount(last->closing, texts[1]));
         }
-        last = s->has_balances ? s : last;
+        if (s->has_balances) {
+            last = s;
+        }
     }
     map_done(&stems);
 }

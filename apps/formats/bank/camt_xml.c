@@ -93,7 +93,9 @@ static void keep_iban(char to[SEPA_ID_SIZE], struct bytes text)
 static bool read_cents(const struct camt_xml *r, struct bytes text, struct amount *ret)
 {
     ret->there = r->euros && statement_cents(text, &ret->cents);
-    ret->cents = ret->there ? ret->cents : 0;
+    if (!ret->there) {
+        ret->cents = 0;
+    }
     return ret->there;
 }
 

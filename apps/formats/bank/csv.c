@@ -126,7 +126,9 @@ static bool parse_cents(const struct signs *file, struct cell cell, int64_t *ret
         rounded || *ret > STATEMENT_CENTS_MAX) {
         return false;
     }
-    *ret = negative ? -*ret : *ret;
+    if (negative) {
+        *ret = -*ret;
+    }
     return true;
 }
 
@@ -288,7 +290,9 @@ static void apply_direction(struct reader *r, const struct row *row, const struc
         const struct bytes text =
             column > row->count ? bytes_text("") : row->cells[column - 1].text;
         if (is_one_of(text, DEBITS) || bytes_equal(text, bytes_text("-"))) {
-            *cents = c->at[BANK_DEBIT] > 0 && *cents < 0 ? *cents : as_debit(r, at, *cents);
+            if (c->at[BANK_DEBIT] <= 0 || *cents >= 0) {
+                *cents = as_debit(r, at, *cents);
+            }
         } else if (*cents < 0 ||
                    !(is_one_of(text, CREDITS) || bytes_equal(text, bytes_text("+")))) {
             find_fault(r->camt->findings, at, text,

@@ -68,9 +68,15 @@ static void add_bookings(struct search *s)
     for (size_t i = 0; i < s->match->booking_count; i++) {
         const struct match_booking *b = &s->match->bookings[i];
         struct movement *v = duplicates_find(s->match, b->ref);
-        v = v != NULL ? v : add(s, b->ref, b->day, NULL);
-        v->who = strchr(b->ref, '#') == NULL ? b->who : v->who;
-        v->part = is_numbered(b->ref) ? b : v->part;
+        if (v == NULL) {
+            v = add(s, b->ref, b->day, NULL);
+        }
+        if (strchr(b->ref, '#') == NULL) {
+            v->who = b->who;
+        }
+        if (is_numbered(b->ref)) {
+            v->part = b;
+        }
         v->cents += b->cents;
         v->booked = true;
         v->other_account |= b->account == MATCH_OTHER_ACCOUNT;
@@ -90,7 +96,9 @@ static void add_bookings(struct search *s)
         struct movement *v = o->state == MATCH_BOOKED ? duplicates_find(s->match, o->ref) : NULL;
         if (v != NULL) {
             v->settled = o;
-            v->order = v->cents == o->cents ? o : v->order;
+            if (v->cents == o->cents) {
+                v->order = o;
+            }
         }
     }
 }
@@ -211,7 +219,9 @@ static struct movement *find_spare(const struct search *s, const struct camt_ent
                                                             : duplicates_find(s->match, e->spare);
     if (spare != NULL && has_other_mandate(s->match, e, spare)) {
         struct movement *hers = find_by_mandate(s, e);
-        spare = hers != NULL ? hers : spare;
+        if (hers != NULL) {
+            spare = hers;
+        }
     }
     if (spare == NULL || spare->order == NULL || spare->order == o) {
         return spare;
@@ -274,7 +284,9 @@ static struct movement *find_or_add(struct search *s, const struct camt_entry *e
         return spare;
     }
     const char *ref = duplicates_find(m, e->ref) == NULL ? e->ref : unused_spare(m, e);
-    ref = e->value_dated ? arena_printf(&m->arena, "%s@", ref) : ref;
+    if (e->value_dated) {
+        ref = arena_printf(&m->arena, "%s@", ref);
+    }
     struct movement *fresh = add(s, ref, e->day, payer_of(m, e));
     fresh->cents = e->cents;
     fresh->order = order;
@@ -330,7 +342,9 @@ static void absorb(struct search *s, struct movement *to, const struct movement 
     const bool kept = from->statement->kept; /* then `to` has all its payments, or is new */
     to->repeated |= !kept && (to->booked || to->entry != NULL);
     to->certain |= from->certain;
-    to->kept_entry = from->kept_entry != NULL ? from->kept_entry : to->kept_entry;
+    if (from->kept_entry != NULL) {
+        to->kept_entry = from->kept_entry;
+    }
     if (to->entry == NULL) {
         s->listed[s->listed_count++] = to;
         to->statement = from->statement;
@@ -537,7 +551,9 @@ static void pair(struct search *s, struct group *g)
             pair_by_payer(s, g, v);
         }
         if (is_open(s->match, v) && v->doubt == NULL) {
-            first = rest++ == 0 ? v : first;
+            if (rest++ == 0) {
+                first = v;
+            }
             alike = alike && v->statement->format != CAMT_053 &&
                     bytes_equal(stem_of(v->entry), stem_of(first->entry));
         }
@@ -594,7 +610,9 @@ static void pair_all(struct search *s)
     for (size_t begin = 0, i = 0; i < s->count;) {
         const struct movement *v = sorted[i];
         struct group g = {.known = sorted + s->count, .fresh = sorted + i};
-        begin = in_one_group(v, sorted[begin]) ? begin : i;
+        if (!in_one_group(v, sorted[begin])) {
+            begin = i;
+        }
         if (v->booked) {
             i++;
             continue;

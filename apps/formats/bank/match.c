@@ -11,6 +11,7 @@
 #include "apps/formats/bank/match_payer.h"
 #include "apps/formats/bank/match_recall.h"
 #include "apps/formats/bank/match_rejected.h"
+#include "apps/formats/bank/match_returns.h"
 #include "apps/formats/bank/match_steps.h"
 #include "apps/formats/bank/match_transfers.h"
 #include "apps/formats/bank/match_twins.h"
@@ -46,166 +47,6 @@ static struct match_order *order_named(const struct match *m, const struct line 
     return o != NULL && o->due >= m->latest_floor ? o : match_rejected_order_of(m, l);
 }
 
-/* ---- results ---- */
-
-static void leave(struct match *m, const struct line *l, const char *cause)
-{
-    match_ask(m, l, cause, NULL);
-}
-
-/* ---- fees and returns ---- */
-
-static void take_fee(struct match *m, const struct line *l)
-{
-    if (m->fees != NULL) {
-        match_book_unless_twin(m, l, m->fees, false);
-    } else if (m->skips_fees) {
-        m->skipped_cents += l->cents;
-    } else {
-        match_ask(m, l, "a fee of the bank (for all of them: --fees WHO, or --skip fees)",
-                  m->fee_hint);
-    }
-}
-
-/* What a return cost beyond the amount that it took back. `inherited`, which may be NULL,
- * applies unless the user has decided on the fee itself. */
-static void take_rest(struct match *m, struct line l, int64_t returned,
-                      const struct match_word *inherited)
-{
-    require(l.cents <= returned); /* a fee is never a credit */
-    l.cents -= returned;
-    l.ref = match_ref(m, l.ref, "f", 0);
-    if (l.cents == 0) {
-        return;
-    }
-    const struct match_word *w = match_word_on(m, &l);
-    w = w != NULL ? w : inherited;
-    if (match_take_change(m, &l, w)) {
-        return;
-    }
-    const struct match_booking *booked = match_booked(m, l.ref);
-    if (booked != NULL) {
-        if (w != NULL && w->to != NULL && booked->cents == l.cents) {
-            match_correct(m, l, w->to);
-        } else if (w != NULL && w->to != NULL) {
-            match_leave(m, &l,
-                        "this reference is booked with another amount; compare with the bank");
-        }
-        return;
-    }
-    l.distinct = true; /* its return is not a duplicate */
-    if (w != NULL && w->to == NULL && !w->distinct) {
-        match_skip(m, &l);
-    } else if (w != NULL && w->to != NULL) {
-        match_book(m, &l, w->to);
-    } else {
-        take_fee(m, &l);
-    }
-}
-
-/* The likelier answer comes first. */
-static void ask_return(struct match *m, const struct line *l, const struct match_order *o)
-{
-    char texts[2][SEPA_AMOUNT_SIZE];
-    const int64_t fee_cents = llabs(o->cents + l->cents);
-    const char *ordered = sepa_amount(llabs(o->cents), texts[0]);
-    const char *fee = sepa_amount(fee_cents, texts[1]);
-    const char *why = NULL;
-    if (return_is_claimed(l->payment) && fee_cents <= RETURN_UNSTATED_CHARGES_CENTS_MAX) {
-        why = arena_printf(
-            &m->arena,
-            "it refers to the order %s of %s for %s, but the bank does not state a return with "
-            "charges of %s; --assign '%s=%s' makes the whole order due again and books a fee of "
-            "%s; if it was not returned, give --assign '%s=WHO' or --skip '%s'",
-            o->id, o->who, ordered, fee, l->ref, o->id, fee, l->ref, l->ref);
-    } else {
-        why = arena_printf(&m->arena,
-                           "it refers to the order %s of %s for %s, but the bank does not state a "
-                           "return with charges of %s; for a refund or other payment, give "
-                           "--assign '%s=%s' (or another party) or --skip '%s'; --assign '%s=%s' "
-                           "makes the whole order due again and books a fee of %s",
-                           o->id, o->who, ordered, fee, l->ref, o->who, l->ref, l->ref, o->id, fee);
-    }
-    match_leave(m, l, why)->return_of = o->id;
-}
-
-/* The take-back of a withdrawn order whose share is not booked. */
-static void take_back(struct match *m, const struct line *l, struct match_order *o)
-{
-    struct line back = *l;
-    back.cents = -o->cents;
-    match_rejected_take(m, &back, o);
-    take_rest(m, *l, back.cents, NULL);
-}
-
-static void take_return(struct match *m, const struct line *l, struct match_order *o)
-{
-    const bool withdrawn = o->state == MATCH_WITHDRAWN;
-    struct match_booking *b =
-        withdrawn ? match_rejected_booked_share(m, o, l->confirmed) : match_booked(m, o->ref);
-    if (o->state == MATCH_OPEN) {
-        match_leave(m, l,
-                    arena_printf(&m->arena,
-                                 "it returns the order %s, which no statement has shown yet; "
-                                 "import the one that has it, too",
-                                 o->id));
-    } else if (b == NULL ? !withdrawn : b->undone) {
-        leave(m, l,
-              arena_printf(&m->arena, "it returns the order %s of %s, which is %s", o->id, o->who,
-                           b == NULL ? "withdrawn" : "returned already"));
-    } else if (l->cents > -(b != NULL ? b->cents : o->cents)) {
-        leave(m, l,
-              arena_printf(&m->arena, "it returns another amount than the order %s of %s had",
-                           o->id, o->who));
-    } else if (!l->confirmed && !return_is_proven(l->payment, o->cents) &&
-               match_rejected_order_of(m, l) != o) {
-        ask_return(m, l, o);
-    } else if (b == NULL) {
-        take_back(m, l, o);
-    } else {
-        int64_t returned = -b->cents;
-        o->return_code = return_code_prefer(return_code_of(l->payment), o->rejection);
-        match_undo(m, *l, b)->booking.return_code = o->return_code;
-        take_rest(m, *l, returned, NULL);
-    }
-}
-
-/* How likely a return without an id is of this order; 0: it cannot be. A rejected order may have
- * been ordered and booked again with the same amount. */
-static int return_rank(const struct match *m, const struct match_order *o)
-{
-    const struct match_booking *b = match_booked(m, o->ref);
-    if (b != NULL) {
-        return b->undone ? 0 : o->rejection != NULL ? 3 : 2;
-    }
-    if (!match_rejected_cancels(m, o) || match_rejected_has(m, o, -o->cents)) {
-        return 0;
-    }
-    const bool may_be_shown = match_rejected_booked_twin(m, o) != NULL;
-    return may_be_shown || match_rejected_has(m, o, o->cents) ? 3 : 1;
-}
-
-/* Of several with the same party and amount, the latest: the books come out the same. */
-static struct match_order *find_returned(const struct match *m, const struct line *l,
-                                         const char *who)
-{
-    struct match_order *found = NULL;
-    for (struct match_order *o = NULL; (o = match_next_order(m, who, o)) != NULL;) {
-        bool fits = (o->cents > 0) != (l->cents > 0) &&
-                    (o->cents == -l->cents || llabs(o->cents) == l->payment->instructed);
-        const int rank = fits ? return_rank(m, o) : 0;
-        if (rank == 0 || (who == NULL && !match_payer_holds(m, l->payment, o))) {
-            continue;
-        }
-        if (found != NULL && strcmp(found->who, o->who) != 0) {
-            return NULL;
-        }
-        const int best = found == NULL ? 0 : return_rank(m, found);
-        found = rank > best || (rank == best && o->due > found->due) ? o : found;
-    }
-    return found;
-}
-
 /* ---- orders ---- */
 
 /* Whether the payment may be the order, or its share if it is rejected. */
@@ -233,7 +74,9 @@ static struct match_order *find_open(const struct match *m, const struct line *l
             return o;
         }
         if (found == NULL || found->state == o->state) {
-            found = found == NULL || o->due < found->due ? o : found;
+            if (found == NULL || o->due < found->due) {
+                found = o;
+            }
         } else {
             const int nearer = abs(l->day - found->due) - abs(l->day - o->due);
             struct match_order *open = o->state == MATCH_OPEN ? o : found;
@@ -252,18 +95,21 @@ static void take_order(struct match *m, const struct line *l, struct match_order
 {
     char amount[SEPA_AMOUNT_SIZE];
     if ((o->cents > 0) != (l->cents > 0)) {
-        take_return(m, l, o);
+        match_take_return(m, l, o);
     } else if (o->cents != l->cents) {
-        leave(m, l,
-              arena_printf(&m->arena, "the order %s of %s was over %s", o->id, o->who,
-                           sepa_amount(o->cents, amount)));
+        match_ask(m, l,
+                  arena_printf(&m->arena, "the order %s of %s was over %s", o->id, o->who,
+                               sepa_amount(o->cents, amount)),
+                  NULL);
     } else if (match_shown_before(m, l, o) != NULL) {
         match_count_once(m, l, match_shown_before(m, l, o));
     } else if (o->state == MATCH_BOOKED) {
-        leave(m, l,
-              arena_printf(&m->arena,
-                           "the order %s of %s is booked already, as %s: was its file sent twice?",
-                           o->id, o->who, o->ref));
+        match_ask(
+            m, l,
+            arena_printf(&m->arena,
+                         "the order %s of %s is booked already, as %s: was its file sent twice?",
+                         o->id, o->who, o->ref),
+            NULL);
     } else {
         match_carry_out(m, l, o);
     }
@@ -313,19 +159,23 @@ static void take_unnamed(struct match *m, const struct line *l)
     bool ordered = p->ordered || p->mandate[0] != '\0';
     struct match_order *batch =
         match_find_named(&m->by_batch, p->batch, p->ordered || p->iban[0] == '\0' ? p->text : "");
-    batch = batch != NULL ? batch : match_find_id(&m->by_batch, bytes_text(p->message));
+    if (batch == NULL) {
+        batch = match_find_id(&m->by_batch, bytes_text(p->message));
+    }
     bool named = p->end_to_end[0] != '\0';
     struct match_order *o = !named && (ordered || l->cents < 0) ? find_open(m, l, NULL) : NULL;
     bool certain = false;
     struct match_order *like =
         batch == NULL && p->iban[0] == '\0' ? match_batch_find(m, l, &certain) : NULL;
-    batch = certain ? like : batch;
+    if (certain) {
+        batch = like;
+    }
     if (o != NULL) {
         match_carry_out(m, l, o);
     } else if (batch != NULL) {
         match_batch_take(m, l, batch, false);
     } else if (p->fee && l->cents < 0) {
-        take_fee(m, l);
+        match_take_fee(m, l);
     } else if (match_is_transfer(m, p)) {
         match_take_transfer(m, l);
     } else if (like != NULL && p->ordered && !named && p->batch[0] == '\0') {
@@ -347,7 +197,7 @@ static void take_unnamed_return(struct match *m, const struct line *l)
     if (batch != NULL && (batch->cents > 0) != (l->cents > 0)) {
         match_batch_take(m, l, batch, false);
     } else {
-        leave(m, l, "a return of no booked order of this contract");
+        match_ask(m, l, "a return of no booked order of this contract", NULL);
     }
 }
 
@@ -355,7 +205,7 @@ static void take_word(struct match *m, const struct line *l, const char *to)
 {
     struct match_order *batch = map_get(&m->by_batch, bytes_text(to));
     const struct camt_payment *p = l->payment;
-    struct match_order *back = return_is_claimed(p) ? find_returned(m, l, to) : NULL;
+    struct match_order *back = return_is_claimed(p) ? match_find_returned(m, l, to) : NULL;
     const bool is_debit = p->mandate[0] != '\0' && p->end_to_end[0] == '\0';
     struct match_order *open = l->cents < 0 || p->ordered || is_debit ? find_open(m, l, to) : NULL;
     struct match_order *named = map_get(&m->by_id, bytes_text(to));
@@ -367,7 +217,7 @@ static void take_word(struct match *m, const struct line *l, const char *to)
         take_order(m, &confirmed, named);
     } else if (back != NULL && match_booked(m, back->ref) != NULL &&
                return_is_proven(p, back->cents)) {
-        take_return(m, l, back);
+        match_take_return(m, l, back);
     } else if (open != NULL && open->state == MATCH_OPEN && !return_is_claimed(p)) {
         match_carry_out(m, l, open);
     } else {
@@ -384,7 +234,9 @@ static bool is_return_with_fee(const struct line *l, const struct match_booking 
 static bool is_booked_as(struct match *m, const struct line *l, const struct match_order *o)
 {
     const struct match_booking *b = match_current(m, l->ref);
-    b = b != NULL ? b : match_current(m, match_batch_share(m, l, o).ref);
+    if (b == NULL) {
+        b = match_current(m, match_batch_share(m, l, o).ref);
+    }
     if (b == NULL || o->state == MATCH_OPEN || strcmp(b->who, o->who) != 0) {
         return false;
     }
@@ -412,7 +264,7 @@ static void reassign_return(struct match *m, const struct line *l, const struct 
     const bool stays_return =
         l->payment->instructed == llabs(b->cents) && return_is_proven(l->payment, -b->cents);
     m->there++;
-    take_rest(m, *l, b->cents, stays_return ? NULL : w);
+    match_take_rest(m, *l, b->cents, stays_return ? NULL : w);
 }
 
 /* Corrects the booking, or says why it cannot. False: it is the order or batch that `w` names. */
@@ -451,7 +303,7 @@ static void take_booked(struct match *m, const struct line *l, const struct matc
     }
     if (is_return_with_fee(l, b)) {
         m->there++;
-        take_rest(m, *l, b->cents, NULL);
+        match_take_rest(m, *l, b->cents, NULL);
     } else if (b == NULL || l->whole || b->cents == l->cents) {
         m->there++;
     } else {
@@ -499,10 +351,14 @@ static void take_line(struct match *m, struct line *l)
     const struct camt_payment *p = l->payment;
     const struct match_word *w = match_word_on(m, l);
     struct match_order *o = order_named(m, l);
-    o = o == NULL && return_is_claimed(p) ? find_returned(m, l, NULL) : o;
+    if (o == NULL && return_is_claimed(p)) {
+        o = match_find_returned(m, l, NULL);
+    }
     const struct movement *doubt = l->movement->doubt;
     l->distinct = w != NULL && w->distinct;
-    w = l->distinct && w->to == NULL && w->share_count == 0 ? NULL : w;
+    if (l->distinct && w->to == NULL && w->share_count == 0) {
+        w = NULL;
+    }
     if (o != NULL && (o->cents > 0) != (l->cents > 0) && return_code_of(p) != NULL &&
         (o->state == MATCH_BOOKED || (p->returned && return_is_proven(p, o->cents)))) {
         o->return_code = p->reason; /* also if an earlier import has booked the return */
@@ -521,7 +377,7 @@ static void take_line(struct match *m, struct line *l)
     } else if (o != NULL && !(p->fee && l->cents < 0 && llabs(l->cents) < llabs(o->cents))) {
         take_order(m, l, o);
     } else if (p->fee && l->cents < 0) {
-        take_fee(m, l);
+        match_take_fee(m, l);
     } else if (return_is_claimed(p)) {
         take_unnamed_return(m, l);
     } else {
@@ -559,7 +415,9 @@ static bool is_return(const struct match *m, const struct line *l)
     const struct match_word *w = match_word_on(m, l);
     const char *id = w != NULL && w->to != NULL ? w->to : "";
     const struct match_order *o = match_find_named(&m->by_id, id, l->payment->end_to_end);
-    o = o != NULL ? o : match_find_named(&m->by_batch, id, l->payment->batch);
+    if (o == NULL) {
+        o = match_find_named(&m->by_batch, id, l->payment->batch);
+    }
     return return_is_claimed(l->payment) || (o != NULL && (o->cents > 0) != (l->cents > 0));
 }
 
@@ -574,7 +432,9 @@ static void take_uncounted_line(struct match *m, struct line *l)
     m->in_cents = totals[0];
     m->out_cents = totals[1];
     m->skipped_cents = totals[2];
-    m->there = line_is_kept(l) ? there : m->there;
+    if (line_is_kept(l)) {
+        m->there = there;
+    }
     m->before_floor_cents += line_is_kept(l) ? 0 : l->cents;
 }
 

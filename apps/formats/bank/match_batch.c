@@ -125,7 +125,9 @@ static bool mark_subset(const struct batch *b, struct match_order *const *orders
         if (sum == cents && found != 0) {
             return false;
         }
-        found = sum == cents ? subset : found;
+        if (sum == cents) {
+            found = subset;
+        }
     }
     for (size_t i = 0; i < count; i++) {
         included[orders[i] - b->first] = (found >> i & 1) != 0;

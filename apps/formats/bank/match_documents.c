@@ -20,7 +20,9 @@ struct spelling {
 void named_add(struct named *n, const char *who)
 {
     n->several |= n->who != NULL && strcmp(n->who, who) != 0;
-    n->who = n->who == NULL ? who : n->who;
+    if (n->who == NULL) {
+        n->who = who;
+    }
 }
 
 /* Advances *at past the next run and returns it; empty at the end. */

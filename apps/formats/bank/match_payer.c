@@ -336,7 +336,9 @@ static const char *find_advance(struct match *m, const struct camt_payment *p)
         if (advance == NULL && (f == NULL || !has_account(c, v.who, p->iban))) {
             return NULL;
         }
-        advance = advance == NULL ? qualified(m, c, f->advance) : advance;
+        if (advance == NULL) {
+            advance = qualified(m, c, f->advance);
+        }
     }
     return advance;
 }

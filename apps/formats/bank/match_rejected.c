@@ -169,7 +169,9 @@ struct match_booking *match_rejected_booked_share(struct match *m, const struct 
             return b;
         }
         if (confirmed && b->day >= o->due && b->day <= o->due + LATE_DAYS) {
-            found = found == NULL || b->day < found->day ? b : found;
+            if (found == NULL || b->day < found->day) {
+                found = b;
+            }
         }
     }
     return found;

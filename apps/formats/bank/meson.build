@@ -4,7 +4,7 @@ bank_lib = static_library(
   'bank',
   files(
     'camt.c', 'camt_xml.c', 'columns.c', 'csv.c', 'duplicates.c', 'latin.c', 'match.c',
-    'match_documents.c', 'match_doubles.c',
+    'match_documents.c', 'match_doubles.c', 'match_returns.c',
     'match_payer.c', 'match_steps.c', 'match_twins.c', 'mt940.c', 'pain.c', 'returns.c', 'sepa.c',
     'pain_compare.c', 'statement.c',
     'kept.c', 'match_batch.c', 'match_rejected.c', 'match_transfers.c', 'namesakes.c',

@@ -9,7 +9,9 @@
 static const struct match_order *named_order(const struct match *m, const struct camt_payment *p)
 {
     const struct match_order *o = match_find_id(&m->by_id, bytes_text(p->end_to_end));
-    o = o != NULL ? o : match_find_id(&m->by_batch, bytes_text(p->batch));
+    if (o == NULL) {
+        o = match_find_id(&m->by_batch, bytes_text(p->batch));
+    }
     return o != NULL ? o : match_find_id(&m->by_batch, bytes_text(p->message));
 }
 

@@ -262,8 +262,12 @@ bool statement_add(struct camt *c, struct camt_statement s)
         const int32_t day = c->entries[i].day;
         sum += c->entries[i].cents;
         if (!s.has_balances || s.format == CAMT_TABLE) {
-            s.opening_day = i == s.first || day <= s.opening_day ? day - 1 : s.opening_day;
-            s.closing_day = i == s.first || day > s.closing_day ? day : s.closing_day;
+            if (i == s.first || day <= s.opening_day) {
+                s.opening_day = day - 1;
+            }
+            if (i == s.first || day > s.closing_day) {
+                s.closing_day = day;
+            }
         }
     }
     if (s.has_balances && !s.kept && sum != s.closing) {

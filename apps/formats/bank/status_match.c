@@ -475,7 +475,9 @@ static const struct status_item *take_report(struct matching *s, const struct st
         take_block(s, &b);
         known |= b.first != NULL && !is_before_floor(s, &b);
     } while (at < end && at->level != STATUS_GROUP);
-    counted = group->rejected_count > counted ? group->rejected_count : counted;
+    if (group->rejected_count > counted) {
+        counted = group->rejected_count;
+    }
     if (known && counted > s->rejected_count) {
         ask(s, group, NULL,
             arena_printf(&s->result->arena,

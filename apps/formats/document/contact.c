@@ -65,8 +65,12 @@ struct contact contact_clean(struct arena *a, const struct contact *c)
     }
     to.street = clean(a, c->street, "\n");
     to.note = clean(a, c->note, "\n");
-    to.name = to.name[0] == '\0' ? to.party : to.name;
-    to.holder = to.holder[0] == '\0' ? to.name : to.holder;
+    if (to.name[0] == '\0') {
+        to.name = to.party;
+    }
+    if (to.holder[0] == '\0') {
+        to.holder = to.name;
+    }
     return to;
 }
 

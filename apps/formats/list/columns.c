@@ -13,7 +13,9 @@ static const char *option_for(const char *const *pairs, struct bytes name)
 {
     const char *value = NULL;
     for (; pairs != NULL && *pairs != NULL; pairs++) {
-        value = pair_value(*pairs, name) != NULL ? pair_value(*pairs, name) : value;
+        if (pair_value(*pairs, name) != NULL) {
+            value = pair_value(*pairs, name);
+        }
     }
     return value;
 }
@@ -61,7 +63,9 @@ static struct list_field field_of(const struct row *header, struct list_argument
         const struct bytes text = list_text(header, i);
         if (list_text_is(text, name)) {
             const uint8_t *open = memchr(text.data, '(', text.size);
-            open = open != NULL ? open : memchr(text.data, '[', text.size);
+            if (open == NULL) {
+                open = memchr(text.data, '[', text.size);
+            }
             if (open != NULL) {
                 char label[HEADING_MAX];
                 words_fold(bytes_of(text.data, (size_t)(open - text.data)), label);
@@ -106,7 +110,9 @@ static void match_loosely(const struct row *header, struct list_mapping *m, stru
     char folded[HEADING_MAX];
     const char *names = words_fold(f->field.name, folded);
     for (size_t i = 0; i < sizeof SYNONYMS / sizeof *SYNONYMS; i++) {
-        names = list_text_is(f->field.name, SYNONYMS[i]) ? SYNONYMS[i] : names;
+        if (list_text_is(f->field.name, SYNONYMS[i])) {
+            names = SYNONYMS[i];
+        }
     }
     for (uint32_t i = 0; i < header->count; i++) {
         const struct bytes text = list_text(header, i);
@@ -128,7 +134,9 @@ static void match_party(const struct row *header, struct list_mapping *m)
 {
     const struct member_columns *c = &m->members;
     uint32_t column = c->number != NO_COLUMN ? c->number : c->party;
-    column = column != NO_COLUMN ? column : row_find(header, "meter");
+    if (column == NO_COLUMN) {
+        column = row_find(header, "meter");
+    }
     for (size_t i = 0; i < m->count && column != NO_COLUMN && !is_mapped(m, column); i++) {
         struct list_field *f = &m->fields[i];
         const bool on_meter = f->column != NO_COLUMN && f->column == c->meter && f->heading == NULL;

@@ -48,7 +48,9 @@ void list_shares_prepare(const struct list *l, struct list_field *f)
                        "this column has fractions from 0 to 1; for percentages, use the heading "
                        "'Share'");
         }
-        small = small == NULL && size == SHARE_UP_TO_ONE ? row : small;
+        if (small == NULL && size == SHARE_UP_TO_ONE) {
+            small = row;
+        }
         has_large |= size == SHARE_ABOVE_ONE;
     }
     if (!fractions && small != NULL && !has_large) {

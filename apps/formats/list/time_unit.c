@@ -82,7 +82,9 @@ static bool next_word(struct bytes text, size_t *at, uint8_t *ret_sign, char ret
 {
     *ret_sign = ' ';
     for (; *at < text.size && !is_letter(text.data[*at]); ++*at) {
-        *ret_sign = text.data[*at] == ' ' ? *ret_sign : text.data[*at];
+        if (text.data[*at] != ' ') {
+            *ret_sign = text.data[*at];
+        }
     }
     const size_t start = *at;
     while (*at < text.size && is_letter(text.data[*at]) &&
@@ -123,7 +125,9 @@ static struct reading read_words(struct bytes raw)
             /* But "(week 7)" and "in week 7" say when. */
             const bool ends = rank == RANK_PLURAL || at == text.size || text.data[at] != ' ';
             const bool is_introduced = sign == '(' || sign == '[' || introduces(before, word);
-            rank = is_introduced && ends ? RANK_INTRODUCED : rank;
+            if (is_introduced && ends) {
+                rank = RANK_INTRODUCED;
+            }
             if (rank >= r.rank) {
                 r.stated.unit = rank > r.rank || unit == r.stated.unit ? unit : TIME_UNCLEAR;
                 r.rank = rank;
@@ -176,7 +180,9 @@ void time_stated_merge(struct stated_time *t, struct stated_time other)
         t->unit = units_differ ? TIME_UNCLEAR : other.unit;
     }
     if (other.fraction != FRACTION_UNSTATED) {
-        t->unit = fractions_differ ? TIME_UNCLEAR : t->unit;
+        if (fractions_differ) {
+            t->unit = TIME_UNCLEAR;
+        }
         t->fraction = other.fraction;
     }
 }

@@ -39,7 +39,9 @@ void number_see(struct signs *signs, struct bytes text)
         if (is_digit(c)) {
             digits++;
         } else if (c == '.' || c == ',') {
-            before = count[0] + count[1] == 0 ? digits : before;
+            if (count[0] + count[1] == 0) {
+                before = digits;
+            }
             count[c == ',']++;
             last = i;
         } else if (other_group(text, i) > 0 && digits > 0) {
@@ -134,7 +136,9 @@ static bool all_digits(struct bytes plain)
     }
     bool minus = i + 1 < plain.size && plain.data[i + 1] == '-';
     for (i++; i < plain.size; i++) {
-        exponent = is_digit(plain.data[i]) ? exponent * 10 + (plain.data[i] - '0') : exponent;
+        if (is_digit(plain.data[i])) {
+            exponent = exponent * 10 + (plain.data[i] - '0');
+        }
     }
     return minus || (size_t)exponent < digits || exponent == 0;
 }

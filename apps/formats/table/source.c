@@ -171,7 +171,9 @@ void source_recognise(struct source *s)
     if (s->encoding != SOURCE_UTF8) {
         s->convert = iconv_open("UTF-8", ENCODINGS[s->encoding]);
         require(s->convert != (iconv_t)-1); /* the C library brings them all */
-        s->raw = s->raw == NULL ? mem_new(1, RAW_BYTES) : s->raw;
+        if (s->raw == NULL) {
+            s->raw = mem_new(1, RAW_BYTES);
+        }
     }
     source_rewind(s);
 }

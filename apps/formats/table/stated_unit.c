@@ -488,5 +488,7 @@ void stated_unit_merge(struct stated_unit *u, const struct stated_unit *other)
     u->ambiguous |= !merge_name(u->per, other->per);
     u->ambiguous |= other->ambiguous;
     u->mismatch |= other->mismatch;
-    u->exponent = u->exponent != 0 ? u->exponent : other->exponent;
+    if (u->exponent == 0) {
+        u->exponent = other->exponent;
+    }
 }

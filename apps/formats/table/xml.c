@@ -37,7 +37,9 @@ void xml_stop(struct xml *x)
 
 static void refuse(struct xml *x, const char *why)
 {
-    x->refusal = x->refusal == NULL ? why : x->refusal;
+    if (x->refusal == NULL) {
+        x->refusal = why;
+    }
     XML_StopParser(x->parser, XML_FALSE);
 }
 

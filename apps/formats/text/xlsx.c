@@ -95,7 +95,9 @@ static size_t width_of(const struct locale *locale, const struct sheet *s, size_
     size_t width = utf8_count(bytes_text(sheet_heading(locale, &s->columns[column]))) + filter;
     for (const struct sheet_row *row = s->first; row != NULL; row = row->next) {
         const size_t size = strlen(row->cells[column].text);
-        width = size > width ? size : width;
+        if (size > width) {
+            width = size;
+        }
     }
     return width < WIDTH_MIN ? WIDTH_MIN : width > WIDTH_MAX ? WIDTH_MAX : width;
 }

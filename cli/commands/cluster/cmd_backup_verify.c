@@ -187,7 +187,9 @@ static err cache_fit(const struct given *g, const char *plain, struct errtext *r
 {
     const char *cache = given_value(g, "from");
     bool cleared = false;
-    TRY(cache == NULL ? err_ok() : backup_epoch_fit_cache(plain, cache, &cleared, reterr));
+    if (cache != NULL) {
+        TRY(backup_epoch_fit_cache(plain, cache, &cleared, reterr));
+    }
     if (cleared) {
         (void)complain(EXIT_DONE, "%s held the state from before a recovery, and is rebuilt",
                        cache);
@@ -210,7 +212,9 @@ static int prove(const struct given *g, const struct backup *b, char copy[SCRATC
         return complain_err(e, &r.why);
     } else {
         code = replaying_open(&r, g, plain);
-        code = code == EXIT_DONE ? restore(&r) : code;
+        if (code == EXIT_DONE) {
+            code = restore(&r);
+        }
     }
     return replaying_close(&r, code == EXIT_DONE ? verdict(&r, b) : code);
 }

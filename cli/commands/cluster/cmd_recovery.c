@@ -66,7 +66,9 @@ static int choose(struct plan *p)
     for (size_t i = 0; i < p->count; i++) {
         const struct recovery_source *s = &p->sources[i];
         p->doubtful = p->doubtful || s->why.text[0] != '\0';
-        first = first == NULL && s->readable ? s : first;
+        if (first == NULL && s->readable) {
+            first = s;
+        }
         if (s->readable && memcmp(ledger_id(s->ledger), ledger_id(first->ledger), 32) != 0) {
             return other_ledger(first, s);
         }
@@ -226,7 +228,9 @@ static void tell_table(const struct plan *p)
     char id[2 * 32 + 1];
     for (size_t i = 0; i < p->count; i++) {
         int length = (int)strnlen(p->sources[i].name, 60);
-        width = length > width ? length : width;
+        if (length > width) {
+            width = length;
+        }
     }
     hex_encode(bytes_of(ledger_id(p->best->ledger), 32), id);
     printf("%.*s, ledger %s\n\n", (int)origin.size, (const char *)origin.data, id);
@@ -505,7 +509,9 @@ static int run_plan(const struct given *g)
     p.lacks = mem_new(p.count, sizeof(*p.lacks));
     p.receipts = json_array();
     p.lost = g->json ? json_array() : NULL;
-    code = code == EXIT_DONE ? plan_make(&p, scratch) : code;
+    if (code == EXIT_DONE) {
+        code = plan_make(&p, scratch);
+    }
     recovery_source_close(&p.rewound);
     for (size_t i = 0; i < p.count; i++) {
         recovery_source_close(&p.sources[i]);

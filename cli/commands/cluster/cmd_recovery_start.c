@@ -151,7 +151,9 @@ static err source_choose(struct start *s, struct recovery_source **ret)
         s->why = s->sources[0].why;
         return s->sources[0].failure;
     }
-    *ret = *ret != NULL ? *ret : &s->sources[furthest - s->sources];
+    if (*ret == NULL) {
+        *ret = &s->sources[furthest - s->sources];
+    }
     return err_ok();
 }
 

@@ -75,13 +75,17 @@ static void upgrade_weigh(struct upgrade *u, const struct status_reply *r)
     *u = (struct upgrade){.status = r, .newest = release_of(bytes_text(version_text()))};
     for (size_t i = 0; i < r->node_count; i++) {
         const struct release one = release_of_node(&r->nodes[i]);
-        u->newest = release_compare(&one, &u->newest) > 0 ? one : u->newest;
+        if (release_compare(&one, &u->newest) > 0) {
+            u->newest = one;
+        }
     }
     for (size_t i = 0; i < r->node_count; i++) {
         const struct node_status *n = &r->nodes[i];
         if (is_older(u, n)) {
             u->older++;
-            u->next = u->next == NULL || turn_of(n) < turn_of(u->next) ? n : u->next;
+            if (u->next == NULL || turn_of(n) < turn_of(u->next)) {
+                u->next = n;
+            }
         }
     }
     wait_find(u);
@@ -295,7 +299,9 @@ static err level_wanted(struct session *s, uint32_t *ret)
                         g->arguments[0]);
     }
     TRY(status_ask(&s->profile, NULL, &s->arena, &r, &s->why));
-    level = level == 0 ? level_now(r) + 1 : level;
+    if (level == 0) {
+        level = level_now(r) + 1;
+    }
     const struct ledger_level_facts *facts =
         level > LEVEL_LIMIT ? NULL : ledger_level_facts((uint32_t)level);
     if (facts == NULL) {

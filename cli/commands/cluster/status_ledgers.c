@@ -108,7 +108,9 @@ static int show_all(const struct given *g, struct profiles profiles, ledger_repo
     int worst = EXIT_DONE;
     for (size_t i = 0; i < profiles.count; i++) {
         const int code = add_ledger(g, profiles.paths[i], report, ledgers);
-        worst = code > worst ? code : worst;
+        if (code > worst) {
+            worst = code;
+        }
     }
     if (g->json) {
         show_json_line(json_pack("{sO}", "ledgers", ledgers));
@@ -127,7 +129,9 @@ int status_of_ledgers(const struct given *g, ledger_reporter *report)
     }
     SCOPED(arena) a = arena_empty(ARENA_BYTES_MAX);
     struct profiles profiles = all ? installed_profiles(&a) : named_profiles(g, &a);
-    profiles = profiles.count > 0 ? profiles : subfolder_profiles(&a);
+    if (profiles.count <= 0) {
+        profiles = subfolder_profiles(&a);
+    }
     const int code = profiles.count > 0
                          ? show_all(g, profiles, report)
                          : complain(EXIT_UNKNOWN, "--all: no ledger is installed here, and no "

@@ -357,7 +357,9 @@ static int run_check(const struct given *g)
     policy_file_warn_retention_beside(&t, &map.arena);
     if (given_has(g, "against")) {
         code = check_against(g, &t, &map);
-        code = code == EXIT_DONE ? variants_visit(&t, NULL, NULL) : code;
+        if (code == EXIT_DONE) {
+            code = variants_visit(&t, NULL, NULL);
+        }
     } else if (given_has(g, "retention")) {
         print_permanent(t.program, &map.arena);
     } else {

@@ -210,7 +210,9 @@ static int run_expand(const struct given *g)
         SCOPED(arena) a = arena_empty(EXPAND_ARENA_MAX);
         struct job job = {.given = g, .arena = &a, .expanded.path = g->arguments[i]};
         const int code = run_job(&job, &env);
-        worst = code > worst ? code : worst;
+        if (code > worst) {
+            worst = code;
+        }
     }
     return law_file_close(&env, worst);
 }

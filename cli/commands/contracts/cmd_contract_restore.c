@@ -180,7 +180,9 @@ static err write_step(struct session *s, struct restoration *r, const struct res
     const char *stem = arena_printf(&r->arena, "%.*s", (int)(strrchr(out, '.') - out), out);
     char day[11];
     rules_day_print(step->effective, day);
-    stem = step == r->steps ? stem : arena_printf(&r->arena, "%s-%s", stem, day);
+    if (step != r->steps) {
+        stem = arena_printf(&r->arena, "%s-%s", stem, day);
+    }
     const char *path = arena_printf(&r->arena, "%s.rules", stem);
     const char *policy = arena_printf(&r->arena, "%s.access", stem);
     const struct bytes text = step->version.text;

@@ -46,7 +46,9 @@ static int read_options(const struct given *g, struct asked *ret)
     const char *day = given_value(g, "legal-date");
     *ret = (struct asked){.given = g, .has_day = day != NULL};
     for (size_t i = 0; stubs != NULL && i < sizeof LANGUAGES / sizeof *LANGUAGES; i++) {
-        ret->stubs = strcmp(stubs, LANGUAGES[i].name) == 0 ? &LANGUAGES[i] : ret->stubs;
+        if (strcmp(stubs, LANGUAGES[i].name) == 0) {
+            ret->stubs = &LANGUAGES[i];
+        }
     }
     if (stubs != NULL && ret->stubs == NULL) {
         return complain(EXIT_USAGE, "--stubs %s: python or typescript is expected", stubs);
@@ -152,7 +154,9 @@ static err pick_by_day(struct law *law, const struct asked *q, const struct rule
     int32_t first = CIVIL_DAY_MAX;
     for (size_t i = 0; i < law->count; i++) {
         const int32_t effective = rules_program_facts(law->programs[i])->effective;
-        first = effective < first ? effective : first;
+        if (effective < first) {
+            first = effective;
+        }
     }
     if (day < first && q->has_day) {
         char since[11];

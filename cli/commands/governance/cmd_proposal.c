@@ -499,7 +499,9 @@ static int send_votes(const struct given *g, struct own_vote vote, const uint64_
             complain(outcome, "proposal %s: %s", g->arguments[i],
                      failed(e) ? "stopped here" : "the vote was rejected");
         }
-        code = outcome == EXIT_DONE ? code : outcome;
+        if (outcome != EXIT_DONE) {
+            code = outcome;
+        }
     }
     signers_done(&signers);
     return session_finish(&s, e, code);

@@ -156,7 +156,9 @@ static err propose_upgrades(struct session *s, struct template_input *in, struct
     for (const struct template_upgrade *u = plan; u != NULL; u = u->next) {
         int code = EXIT_DONE;
         TRY(propose_versions(s, in, dry ? NULL : signers, u, &code));
-        *ret_code = code == EXIT_DONE ? *ret_code : code;
+        if (code != EXIT_DONE) {
+            *ret_code = code;
+        }
     }
     return err_ok();
 }

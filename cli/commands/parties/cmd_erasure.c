@@ -156,7 +156,9 @@ static bool gather_note(struct gathering *x, struct bytes wire)
         if (is_awaited(&x->certificate, line->name)) {
             note_signature_print(line, &x->note);
             e = erasure_check(x->policy, buf_bytes(&x->note), &x->certificate, &x->s.why);
-            x->note.size = is_awaited(&x->certificate, line->name) ? before : x->note.size;
+            if (is_awaited(&x->certificate, line->name)) {
+                x->note.size = before;
+            }
         }
     }
     return !failed(e);
@@ -253,7 +255,9 @@ static int run_status(const struct given *g)
     for (size_t i = 0; i < list.count && (code == EXIT_DONE || code == EXIT_REFUSED); i++) {
         const uint64_t spent = (clock_monotonic_ns(&clock) - began_ns) / NS_PER_S;
         const int one = status_of(g, list.positions[i], spent < seconds ? seconds - spent : 0);
-        code = one == EXIT_DONE ? code : one;
+        if (one != EXIT_DONE) {
+            code = one;
+        }
     }
     return code;
 }

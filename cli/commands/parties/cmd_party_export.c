@@ -388,7 +388,9 @@ static err write_export(struct exporting *x, const char *path)
     TRY(session_level(s, &level));
     TRY(put_identity(x));
     TRY(put_records(x));
-    TRY(level >= LEVEL_4 ? search_if_pruned(x) : err_ok());
+    if (level >= LEVEL_4) {
+        TRY(search_if_pruned(x));
+    }
     TRY(put_each(x, x->tables, put_table));
     TRY(put_each(x, x->accounts, put_account));
     const struct applications *apps = applications_of(x->s->given);

@@ -110,7 +110,9 @@ static err read_export(struct erasure_plan *p)
         const char *start = text + (strncmp(text, BOM, strlen(BOM)) == 0 ? strlen(BOM) : 0);
         json_auto_t *line = json_loads(start, JSON_ALLOW_NUL, NULL);
         number++;
-        e = start[strspn(start, " \t\r\n")] == '\0' ? e : take_line(p, line);
+        if (start[strspn(start, " \t\r\n")] != '\0') {
+            e = take_line(p, line);
+        }
     }
     free(text);
     (void)fclose(file);
@@ -162,7 +164,9 @@ static err choose(struct erasure_plan *p, struct erase_list *list)
     JSON_EACH (request, p->requests) {
         const json_int_t position = json_get_int(request, "position");
         enum group_id group = group_of(request, given_has(g, "shared"));
-        group = group == PROPOSED && list->count == count_max ? LATER : group;
+        if (group == PROPOSED && list->count == count_max) {
+            group = LATER;
+        }
         report(p, group, request);
         if (group == PROPOSED) {
             list->positions[list->count++] = (uint64_t)position;

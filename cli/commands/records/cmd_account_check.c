@@ -76,7 +76,9 @@ static err add_total(struct trial *t, const struct trial_balance_line *l)
     for (size_t i = 0; i < t->total_count; i++) {
         struct total *have = &t->totals[i];
         if (strcmp(have->contract, one.contract) == 0 && strcmp(have->measure, one.measure) == 0) {
-            have->scale = one.sum != 0 ? one.scale : have->scale;
+            if (one.sum != 0) {
+                have->scale = one.scale;
+            }
             return __builtin_add_overflow(have->sum, one.sum, &have->sum)
                        ? err_fail(&t->s->why, ERR_LIMIT, "the sums of %s overflow", one.contract)
                        : err_ok();

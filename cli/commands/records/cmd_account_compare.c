@@ -60,7 +60,9 @@ static void print_table(const struct given *g, const struct balances_reply *r)
     int width = 0;
     for (size_t i = 0; i < r->balance_count; i++) {
         const int own = (int)strlen(g->arguments[i]);
-        width = own > width ? own : width;
+        if (own > width) {
+            width = own;
+        }
     }
     for (size_t i = 0; i < r->balance_count; i++) {
         const struct account_balance *b = &r->balances[i];
@@ -100,7 +102,9 @@ static int run(const struct given *g)
     }
     (g->json ? print_json : print_table)(g, r);
     for (size_t i = 0; i < r->balance_count; i++) {
-        code = r->balances[i].has_quanta ? code : EXIT_REFUSED;
+        if (!r->balances[i].has_quanta) {
+            code = EXIT_REFUSED;
+        }
     }
     return session_close(&s, code);
 }

@@ -176,7 +176,9 @@ static err begin(struct certifying *c)
     TRY(law_load(s, c->contract, &c->law));
     TRY(type_event(c, &typed));
     const int32_t today = today_of(&s->clock, &typed);
-    c->entry.since = today > c->entry.since ? today : c->entry.since;
+    if (today > c->entry.since) {
+        c->entry.since = today;
+    }
     TRY(type_event(c, &typed));
     sign(c, &typed);
     TRY(store(c, c->pending));

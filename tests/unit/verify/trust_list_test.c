@@ -1,5 +1,5 @@
-/* From one trust list of a real ledger to the next, as a client sees it: proved, or refused with the
- * reason. */
+/* From one trust list of a real ledger to the next, as a client sees it: proved, or refused with
+ * the reason. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -459,7 +459,9 @@ static err export_all(struct bank_export *x)
         return bank_export_reprint(x);
     }
     /* Orders that were recorded before a pause need no further request to become a file. */
-    TRY(x->options->writes ? paused_check(&b->session, b->law.name) : err_ok());
+    if (x->options->writes) {
+        TRY(paused_check(&b->session, b->law.name));
+    }
     if (x->options->batch != NULL) {
         return write_one_batch(x);
     }

@@ -166,7 +166,9 @@ static struct bank_obstacle obstacle_of(struct bank_export *x, const struct bank
 
 static void refuse(struct bank_export *x, int code)
 {
-    x->report->code = x->report->code == EXIT_DONE ? code : x->report->code;
+    if (x->report->code == EXIT_DONE) {
+        x->report->code = code;
+    }
 }
 
 static void check_orders(struct bank_export *x, const struct bank_file *file, json_t *blocked)
@@ -215,8 +217,12 @@ static void keep_format(struct bank_export *x, const struct bank_file *file)
         format = bank_plans_format(&x->plans, x->tables, file->batch->name);
     }
     options->due = file->batch->due;
-    options->edition = options->has_edition ? options->edition : format.edition;
-    options->text = options->text != NULL ? options->text : format.text;
+    if (!options->has_edition) {
+        options->edition = format.edition;
+    }
+    if (options->text == NULL) {
+        options->text = format.text;
+    }
 }
 
 static err export_batch(struct bank_export *x, const struct bank_tables_batch *batch,
@@ -317,7 +323,9 @@ err bank_export_files(struct bank_export *x)
 {
     const struct bank_tables *b = x->tables;
     const char *named = x->options->batch;
-    TRY(named == NULL ? err_ok() : check_named_batch(x->tables, named));
+    if (named != NULL) {
+        TRY(check_named_batch(x->tables, named));
+    }
     for (size_t i = 0; i < b->batch_count; i++) {
         if (named != NULL && strcmp(named, b->batches[i].name) != 0) {
             continue;

@@ -123,8 +123,12 @@ err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_ba
         return err_ok();
     }
     *ret = bank_recoveries_obstacle(x->recoveries, o->who);
-    *ret = ret->cause != NULL ? *ret : bank_obstacle_to_order(x->tables, batch, o);
-    TRY(ret->cause == NULL ? bank_export_check_booking(x, batch->collects, o, ret) : err_ok());
+    if (ret->cause == NULL) {
+        *ret = bank_obstacle_to_order(x->tables, batch, o);
+    }
+    if (ret->cause == NULL) {
+        TRY(bank_export_check_booking(x, batch->collects, o, ret));
+    }
     if (ret->cause != NULL || bank_export_names(&x->options->release, o)) {
         return err_ok();
     }

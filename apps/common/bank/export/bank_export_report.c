@@ -83,7 +83,9 @@ void bank_export_warn_address(struct bank_export *x, const struct match_order *o
     if (h == NULL || x->options->edition != PAIN_2009 || x->warned_of_address) {
         return;
     }
-    h = collects || h->city[0] != '\0' ? h : x->tables->own;
+    if (!collects && h->city[0] == '\0') {
+        h = x->tables->own;
+    }
     if (h->city[0] != '\0') {
         x->warned_of_address = true;
         complain(

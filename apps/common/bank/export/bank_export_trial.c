@@ -217,7 +217,9 @@ err bank_export_check_booking(struct bank_export *x, bool collects, const struct
                               struct bank_obstacle *ret)
 {
     struct bank_tables *b = x->tables;
-    TRY(x->former_parties == NULL ? find_former_parties(x) : err_ok());
+    if (x->former_parties == NULL) {
+        TRY(find_former_parties(x));
+    }
     if (json_object_get(x->former_parties, o->who) == NULL) {
         return err_ok();
     }

@@ -199,7 +199,9 @@ static err find_versions(struct lowered *l)
         const int32_t day = law->dates[i].effective;
         TRY(law_in_force(law, day, &version));
         l->has_earlier |= !withholds(version);
-        first = withholds(version) && day < first ? day : first;
+        if (withholds(version) && day < first) {
+            first = day;
+        }
     }
     l->withholds_from = first == INT32_MAX ? NULL : bank_tables_day(l->tables, first);
     return err_ok();
@@ -217,7 +219,9 @@ static void add_payouts(struct lowered *l, const char *who, bool is_wanted)
             return;
         }
         const long long no = strtoll(json_string_value(next), NULL, 10);
-        l->first_payout = no < l->first_payout ? no : l->first_payout;
+        if (no < l->first_payout) {
+            l->first_payout = no;
+        }
     }
     json_auto_t *payouts = json_pack("[O]", next);
     json_object_set_new(l->credits, who, json_object());
@@ -299,9 +303,13 @@ static err check_all(struct lowered *l, const struct bank_export *x)
 {
     bool is_hidden = false;
     TRY(find_versions(l));
-    TRY(l->has_earlier ? read_table(l, "flagged", take_flagged, &is_hidden) : err_ok());
+    if (l->has_earlier) {
+        TRY(read_table(l, "flagged", take_flagged, &is_hidden));
+    }
     TRY(read_table(l, "lowered", take_lowered, &is_hidden));
-    TRY(json_object_size(l->excess) > 0 ? subtract_stopped(l) : err_ok());
+    if (json_object_size(l->excess) > 0) {
+        TRY(subtract_stopped(l));
+    }
     TRY(read_table(l, "overpaid", take_overpaid, &is_hidden));
     const bool checks_all = json_object_size(l->flagged) > 0 ||
                             (is_hidden && l->has_earlier && l->withholds_from != NULL);

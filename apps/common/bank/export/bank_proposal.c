@@ -167,7 +167,9 @@ static err propose(struct bank_export *x, bool collects)
 err bank_proposal_make(struct bank_export *x)
 {
     require(!x->options->writes);
-    TRY(bank_export_wants(x, true) ? propose(x, true) : err_ok());
+    if (bank_export_wants(x, true)) {
+        TRY(propose(x, true));
+    }
     return bank_export_wants(x, false) ? propose(x, false) : err_ok();
 }
 
@@ -180,7 +182,9 @@ static err count_bills(struct bank_tables *b, uint64_t *ret)
     struct rows_reply *reply = NULL;
     request.sum = bytes_text("amount");
     const err e = rows_fetch_page(&b->session, &request, &b->session.arena, &reply);
-    TRY(err_is(e, ERR_TIMEOUT) ? e : err_ok());
+    if (err_is(e, ERR_TIMEOUT)) {
+        TRY(e);
+    }
     *ret = failed(e) ? 0 : reply->sum_rows;
     return err_ok();
 }
@@ -210,7 +214,9 @@ static err find_earlier_instalment(struct bank_tables *b, int32_t first, int32_t
 err bank_proposal_is_large(struct bank_tables *b, uint64_t bills_max, bool *ret)
 {
     uint64_t bills = 0;
-    TRY(bank_schema_has_bills(&b->schema) ? count_bills(b, &bills) : err_ok());
+    if (bank_schema_has_bills(&b->schema)) {
+        TRY(count_bills(b, &bills));
+    }
     *ret = bills > bills_max;
     return err_ok();
 }
@@ -231,7 +237,9 @@ static err propose_days(struct bank_export *x)
     json_object_set_new(proposals, bank_way(true), days_json(b, due, announced, true));
     json_t *refunds = days_json(b, first, NO_DAY, false);
     json_object_set_new(proposals, bank_way(false), refunds);
-    TRY(bank_export_wants(x, false) ? try_day(x, false, first) : err_ok());
+    if (bank_export_wants(x, false)) {
+        TRY(try_day(x, false, first));
+    }
     if (x->owed_count > 0) {
         json_object_set_new(refunds, "has_orders", json_true());
     }

@@ -145,15 +145,21 @@ static err find_candidates(struct bank_tables *b, struct candidates *ret)
         struct law law;
         e = law_load_outline(&b->session, name, &law);
         if (failed(e)) {
-            e = err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
+            if (err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID)) {
+                e = err_ok();
+            }
             continue;
         }
         if (owns(&law, "recovery") && has_event(&law, "bank_order")) {
             const struct bytes care = owner_of(&law, "overpaid");
             const bool linked = bytes_equal(care, bytes_text(b->law.name));
-            ret->linked = linked ? name : ret->linked;
+            if (linked) {
+                ret->linked = name;
+            }
             ret->linked_count += linked;
-            ret->unlinked = care.size == 0 ? name : ret->unlinked;
+            if (care.size == 0) {
+                ret->unlinked = name;
+            }
         }
         law_done(&law);
     }
@@ -198,7 +204,9 @@ static err check_interface(struct bank_recoveries *r)
 static const char *take_number(struct bank_recoveries *r, struct bank_tables *b, const json_t *key)
 {
     const int64_t no = json_integer_value(json_array_get(key, 0));
-    r->last_no = no > r->last_no ? no : r->last_no;
+    if (no > r->last_no) {
+        r->last_no = no;
+    }
     return arena_printf(&b->arena, "%lld", (long long)no);
 }
 
@@ -248,7 +256,9 @@ static err read_all(struct bank_recoveries *r, struct bank_tables *b, const char
         return err_fail(&r->other->session.why, ERR_DENIED, "this profile may not read %s of %s",
                         table, b->law.name);
     }
-    r->other->session.why = failed(e) ? b->session.why : r->other->session.why;
+    if (failed(e)) {
+        r->other->session.why = b->session.why;
+    }
     return e;
 }
 

@@ -124,7 +124,9 @@ static err limit_to_rest(struct bank_export *x, const json_t *payer, int64_t *ce
     TRY(rules_account_key(b->law.programs[0], bytes_text(place_of(b, "excess", payer)), &key,
                           &family, &b->session.why));
     const int64_t rest = store->balance(store->ctx, buf_bytes(&key)) - taken;
-    *cents = rest < *cents ? rest : *cents;
+    if (rest < *cents) {
+        *cents = rest;
+    }
     return state_cache_failure(x->mirror);
 }
 

@@ -201,7 +201,9 @@ static err try_order(struct search *s, bool collects, struct failure *const *som
     int32_t due = s->today;
     for (size_t i = 0; i < count; i++) {
         json_array_append_new(whom, json_string(some[i]->order->who));
-        due = some[i]->order->due > due ? some[i]->order->due : due;
+        if (some[i]->order->due > due) {
+            due = some[i]->order->due;
+        }
     }
     const struct bank_tables_event trial = {.action = "bank_order",
                                             .args = json_pack("{s:s,s:s,s:s,s:o}", "batch", "trial",
@@ -215,7 +217,9 @@ static err try_order(struct search *s, bool collects, struct failure *const *som
         e = take_trial(s, collects, &out, &a);
         for (size_t i = 0; i < count && !failed(e); i++) {
             struct failure *f = some[i];
-            f->open_cents = f->due_cents < f->open_cents ? f->due_cents : f->open_cents;
+            if (f->due_cents < f->open_cents) {
+                f->open_cents = f->due_cents;
+            }
         }
     }
     return err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
@@ -270,7 +274,9 @@ static err list_failures(struct search *s, json_t *list)
     for (size_t i = 0; i < b->booking_count; i++) {
         note_booking(s, &b->bookings[i]);
     }
-    TRY(s->failures[true].count > 0 ? deduct_write_offs(s) : err_ok());
+    if (s->failures[true].count > 0) {
+        TRY(deduct_write_offs(s));
+    }
     TRY(limit_to_due(s, true));
     TRY(limit_to_due(s, false));
     for (size_t i = 0; i < b->order_count; i++) {
@@ -297,7 +303,9 @@ static err mark_hold(struct bank_tables *b, struct archive *archive, struct bank
     struct bank_past past = {0};
     if (account != NULL &&
         sepa_hold_of(json_get_text_or_null(one, "return_code")) != SEPA_HOLD_NONE) {
-        TRY(history->tables == NULL ? bank_history_read(b, archive, history) : err_ok());
+        if (history->tables == NULL) {
+            TRY(bank_history_read(b, archive, history));
+        }
         TRY(bank_history_of(history, account, &next, &past));
     }
     json_object_set_new(one, "held", json_boolean(past.hold != NULL));

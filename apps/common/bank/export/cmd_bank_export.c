@@ -238,7 +238,9 @@ int bank_export_command(const struct given *g, void (*check_amounts)(struct law 
     err e = bank_export_run(&tables, &options, &report);
     const struct bank_tables_batch *named =
         options.batch == NULL ? NULL : bank_tables_batch(&tables, options.batch);
-    options.due = named == NULL ? options.due : named->due;
+    if (named != NULL) {
+        options.due = named->due;
+    }
     if (!failed(e) && g->json) {
         show_json_line(json_pack("{s:s,s:b,s:O,s:O,s:O,s:O*,s:O*,s:s,s:s*,s:O,s:O,s:O}", "due",
                                  bank_tables_day(&tables, options.due), "dry_run", options.dry,

@@ -74,7 +74,9 @@ static err propose(struct bank_tables *b, const struct given *g, bool is_large)
                                                 .dry = true,
                                                 .json = g->json};
     struct bank_export_report found;
-    TRY(options.without_list ? err_ok() : bank_tables_load_people(b));
+    if (!options.without_list) {
+        TRY(bank_tables_load_people(b));
+    }
     const err e = bank_export_run(b, &options, &found);
     if (!failed(e)) {
         report(found.proposals, options.without_list ? NULL : found.related, g->json);

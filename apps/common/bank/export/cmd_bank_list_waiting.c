@@ -119,7 +119,9 @@ static err list_waiting(struct bank_tables *b, json_t *entries, json_t *rejectio
     TRY(bank_window_set(b, today - BANK_WINDOW_DAYS));
     const err e = bank_tables_read_bookings(b);
     TRY(err_is(e, ERR_DENIED) ? err_ok() : e); /* another party may book the statements */
-    TRY(bank_tables_may_sign(b, "bank_paid") ? bank_kept_list(b, entries) : err_ok());
+    if (bank_tables_may_sign(b, "bank_paid")) {
+        TRY(bank_kept_list(b, entries));
+    }
     TRY(bank_unsettled_list(b, today, rejections));
     *ret_excess = bank_excess_list(b, today);
     drop_paid(rejections, *ret_excess);

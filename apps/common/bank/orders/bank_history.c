@@ -54,7 +54,9 @@ static void note_undone(struct bank_history *h, const struct match_booking *k)
         (void)map_put(&h->undone_by_party, bytes_text(k->who), total);
     }
     total->cents += k->cents;
-    total->last_day = k->day > total->last_day ? k->day : total->last_day;
+    if (k->day > total->last_day) {
+        total->last_day = k->day;
+    }
 }
 
 void bank_history_index(struct bank_tables *b, struct archive *archive, struct bank_history *ret)
@@ -137,7 +139,9 @@ err bank_history_read(struct bank_tables *b, struct archive *archive, struct ban
     }
     for (size_t i = 0; i < b->order_count && b->window.is_set; i++) {
         const struct match_order o = b->orders[i];
-        TRY(o.state == MATCH_OPEN ? bank_history_cover(ret, o.holder, o.cents > 0) : err_ok());
+        if (o.state == MATCH_OPEN) {
+            TRY(bank_history_cover(ret, o.holder, o.cents > 0));
+        }
     }
     return err_ok();
 }

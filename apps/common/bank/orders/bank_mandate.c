@@ -42,7 +42,9 @@ static err find_record_start(struct bank_history *h, int32_t *ret)
         }
     }
     /* A legal hold keeps an old batch, while other people's orders are forgotten. */
-    TRY(first == NO_DAY ? err_ok() : read_floor(h));
+    if (first != NO_DAY) {
+        TRY(read_floor(h));
+    }
     *ret = first == NO_DAY ? NO_DAY : later_of(first, h->floor);
     return err_ok();
 }
@@ -116,7 +118,9 @@ static err amend_unused(struct bank_history *h, const struct sepa_holder *accoun
         }
     }
     const struct bank_file *file = NULL;
-    TRY(first == batch ? err_ok() : bank_history_file(h, first, &file));
+    if (first != batch) {
+        TRY(bank_history_file(h, first, &file));
+    }
     if (file != NULL && file->own != NULL) {
         compare_creditor(file->own->creditor, file->own->name, b->own, ret);
     }
@@ -150,7 +154,9 @@ err bank_mandate_amendment(struct bank_history *h, const struct sepa_holder *acc
     if (debit == NULL || d.new_mandate) {
         /* The signed mandate names that account, whether or not a bank has executed it. */
         ret->new_account = rejected_elsewhere;
-        TRY(debit == NULL ? may_be_forgotten(h, account, ret_uncertain) : err_ok());
+        if (debit == NULL) {
+            TRY(may_be_forgotten(h, account, ret_uncertain));
+        }
         return amend_unused(h, account, batch, ret);
     }
     ret->new_account = d.old_iban != NULL;

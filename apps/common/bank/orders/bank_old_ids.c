@@ -42,7 +42,9 @@ err bank_old_ids_restore(struct bank_tables *b, struct archive *archive)
     for (size_t i = 0; i < b->batch_count; i++) {
         struct bank_tables_batch *batch = &b->batches[i];
         bool is_old = false;
-        TRY(batch->count == 0 ? err_ok() : is_before_floor(b, batch->due, &is_old));
+        if (batch->count != 0) {
+            TRY(is_before_floor(b, batch->due, &is_old));
+        }
         if (!is_old) {
             continue;
         }

@@ -75,7 +75,9 @@ static err read_order(struct bank_tables *b, const json_t *file, const char *rec
     const json_t *line = json_object_get(json_object_get(file, "lines"), o->id);
     const json_t *batch = json_object_get(json_object_get(file, "files"), o->batch);
     bool is_hers = false;
-    TRY(noted == NULL && line == NULL ? err_ok() : bank_old_ids_is_true(b, o, &is_hers));
+    if (noted != NULL || line != NULL) {
+        TRY(bank_old_ids_is_true(b, o, &is_hers));
+    }
     o->reports = reports_of(batch, is_hers ? line : NULL);
     const char *code = return_code_prefer(is_hers ? json_string_value(noted) : NULL, recorded);
     o->rejection =

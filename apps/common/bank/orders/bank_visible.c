@@ -78,9 +78,13 @@ static err take_order(struct bank_tables *b, void *ctx, const json_t *key, const
     o.batch = name;
     o.id = "";
     TRY(find_batch(b, &o, &batch));
-    batch->first = batch->count++ == 0 ? b->order_count : batch->first;
+    if (batch->count++ == 0) {
+        batch->first = b->order_count;
+    }
     o.due = batch->due;
-    o.cents = batch->collects ? o.cents : -o.cents;
+    if (!batch->collects) {
+        o.cents = -o.cents;
+    }
     bank_tables_append_order(b, o);
     return err_ok();
 }
@@ -197,7 +201,9 @@ static err read_reasons(struct bank_tables *b, struct archive *archive)
     for (size_t i = 0; i < b->order_count; i++) {
         struct match_order *o = &b->orders[i];
         const bool holds = sepa_hold_of(o->return_code) != SEPA_HOLD_NONE;
-        TRY(holds && o->id[0] == '\0' ? identify(b, archive, o) : err_ok());
+        if (holds && o->id[0] == '\0') {
+            TRY(identify(b, archive, o));
+        }
     }
     return err_ok();
 }

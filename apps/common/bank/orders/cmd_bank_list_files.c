@@ -59,7 +59,9 @@ static err open_archive(struct listing *l)
         return err_fail(&b->session.why, ERR_INVALID, "no signer: give --as PARTY");
     }
     const err e = issuer_list_is_registered(&b->law, request.issuer, &request.registered);
-    TRY(err_is(e, ERR_DENIED) ? err_ok() : e);
+    if (!err_is(e, ERR_DENIED)) {
+        TRY(e);
+    }
     return archive_begin(&request, &l->archive);
 }
 

@@ -138,7 +138,9 @@ static err send_events(struct withdrawal *w)
         }
     }
     const bool atomic = bank_tables_join(b, events, count);
-    TRY(w->records || b->settings.writes_unsigned ? bank_tables_send(b, events, count) : err_ok());
+    if (w->records || b->settings.writes_unsigned) {
+        TRY(bank_tables_send(b, events, count));
+    }
     for (size_t i = 0; i < count; i++) {
         json_decref(events[i].args); /* NULL once it is sent */
         if (events[i].refusal != NULL) {
@@ -148,7 +150,9 @@ static err send_events(struct withdrawal *w)
             w->cents += cents[i];
         }
     }
-    w->cents = w->refused == count ? 0 : w->cents;
+    if (w->refused == count) {
+        w->cents = 0;
+    }
     w->withdrawn = count - w->refused;
     w->open -= w->withdrawn;
     return err_ok();
@@ -192,7 +196,9 @@ static err withdraw(struct withdrawal *w, const struct given *g)
     TRY(bank_tables_read_orders(w->tables));
     TRY(bank_rejections_read(w->tables));
     TRY(find_batch(w, g->arguments[1]));
-    TRY(g->argument_count == 2 ? choose_all(w) : err_ok());
+    if (g->argument_count == 2) {
+        TRY(choose_all(w));
+    }
     for (size_t i = 2; i < g->argument_count; i++) {
         TRY(choose_one(w, g->arguments[i]));
     }

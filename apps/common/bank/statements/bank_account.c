@@ -42,7 +42,9 @@ static void append_bookings(struct bank_bookings *all, struct bank_tables *from,
     for (size_t i = 0; i < from->booking_count; i++) {
         struct match_booking *k = &all->list[all->count++];
         *k = from->bookings[i];
-        k->who = contract == NULL ? k->who : arena_printf(&from->arena, "%s/%s", contract, k->who);
+        if (contract != NULL) {
+            k->who = arena_printf(&from->arena, "%s/%s", contract, k->who);
+        }
     }
 }
 
@@ -55,7 +57,9 @@ err bank_account_read_bookings(struct bank_account *a)
         TRY(forward(a, i, bank_tables_read_bookings(b)));
         bool is_hidden = false;
         TRY(forward(a, i, retention_add_forgotten(&b->law, &a->unread_cents, &is_hidden)));
-        a->hides_forgotten = is_hidden ? b->law.name : a->hides_forgotten;
+        if (is_hidden) {
+            a->hides_forgotten = b->law.name;
+        }
         a->unread_cents += b->window.unread_cents;
         bank_origins_mark(a, b, b->law.name);
         append_bookings(&a->bookings, b, a->count == 1 ? NULL : b->law.name);
@@ -98,7 +102,9 @@ static err read_other(struct bank_account *a, const char *contract)
         bank_origins_mark(a, b, contract);
         append_bookings(&a->elsewhere, b, contract);
         json_array_append_new(a->others, json_string(contract));
-        TRY(recovers ? bank_documents_add_outside(b, contract, &a->outside) : err_ok());
+        if (recovers) {
+            TRY(bank_documents_add_outside(b, contract, &a->outside));
+        }
     }
     return err_ok();
 }
@@ -133,7 +139,9 @@ static err read_elsewhere(struct bank_account *a)
     for (void *at = json_object_iter(names); at != NULL && !failed(e);
          at = json_object_iter_next(names, at)) {
         e = read_other(a, json_object_iter_key(at));
-        e = err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
+        if (err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID)) {
+            e = err_ok();
+        }
     }
     return e;
 }
@@ -171,7 +179,9 @@ static err read_known(struct bank_account *a, size_t index, bool all)
 static err read_all_known(struct bank_account *a)
 {
     for (size_t i = 0; i < a->count; i++) {
-        TRY(a->tables[i].knows_all ? err_ok() : read_known(a, i, true));
+        if (!a->tables[i].knows_all) {
+            TRY(read_known(a, i, true));
+        }
     }
     return err_ok();
 }
@@ -302,8 +312,12 @@ static err read_floors(struct bank_account *a, struct match *m)
     for (size_t i = 0; i < a->count; i++) {
         struct retention_floors own;
         TRY(forward(a, i, bank_floor_read(&a->tables[i], &own)));
-        m->floor = i == 0 || own.earliest < m->floor ? own.earliest : m->floor;
-        m->latest_floor = i == 0 || own.latest > m->latest_floor ? own.latest : m->latest_floor;
+        if (i == 0 || own.earliest < m->floor) {
+            m->floor = own.earliest;
+        }
+        if (i == 0 || own.latest > m->latest_floor) {
+            m->latest_floor = own.latest;
+        }
     }
     return err_ok();
 }
@@ -321,7 +335,9 @@ err bank_account_read(struct bank_account *a, struct match *m)
         order_count += a->tables[i].order_count;
     }
     a->others = json_array();
-    TRY(a->orders_only ? err_ok() : read_elsewhere(a));
+    if (!a->orders_only) {
+        TRY(read_elsewhere(a));
+    }
     TRY(bank_account_read_bookings(a));
     TRY(read_floors(a, m));
     m->orders = arena_new(&a->tables->arena, order_count + 1, sizeof *m->orders);

@@ -27,7 +27,9 @@ static void advise_contract(const struct bank_status *s, size_t contract, const 
         if (o->cents > 0 && (is_rejected || is_returned) &&
             match_contract_of(m, o->who) == contract) {
             name_list_add(&names, match_bare(m, o->who), &b->arena);
-            letter = letter != NULL ? letter : letter_for(b, match_bare(m, o->who));
+            if (letter == NULL) {
+                letter = letter_for(b, match_bare(m, o->who));
+            }
         }
     }
     if (letter != NULL) {

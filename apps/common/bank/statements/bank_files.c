@@ -74,7 +74,9 @@ bool bank_files_read(struct bank_account *a, const struct given *g, struct colum
     struct bank_tables *b = a->tables;
     const struct files files = {g->arguments + 1, g->argument_count - 1, columns};
     const bool is_given = a->iban != NULL;
-    a->iban = is_given ? a->iban : b->own->iban;
+    if (!is_given) {
+        a->iban = b->own->iban;
+    }
     if (!read_as(&files, a->iban, c)) {
         return true;
     }

@@ -165,7 +165,9 @@ void bank_kept_store(struct bank_kept *k, const struct match *m, const char *con
         json_array_append_new(decisions, with_scope(a, kept_decision(&m->decisions[i])));
     }
     err e = replace(k, 0, statements, decisions);
-    k->stored_decisions = failed(e) ? k->stored_decisions : m->decision_count;
+    if (!failed(e)) {
+        k->stored_decisions = m->decision_count;
+    }
     /* A job may write only to its first contract's folder. An entry counts once in any case. */
     for (size_t i = 1; i < a->count && !failed(e); i++) {
         e = folder_is_writable(&a->tables[i].folder) ? replace(k, i, none, none) : err_ok();

@@ -48,7 +48,9 @@ err bank_mapping_load(struct bank_tables *b, const struct bank_mapping *mapping,
 {
     const char *values[BANK_FIELDS + 1] = {NULL};
     const char *text = mapping->path;
-    TRY(text == NULL ? err_ok() : load_file(b, text, values));
+    if (text != NULL) {
+        TRY(load_file(b, text, values));
+    }
     for (size_t i = 0; (text = mapping->columns[i]) != NULL; i++) {
         TRY(take_column(b, text, values));
     }

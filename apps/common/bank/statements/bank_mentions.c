@@ -30,7 +30,9 @@ static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const
     if (rules_day_parse(session_text(json_get_text_or_null(row, "due")), due)) {
         (void)map_put(&mentions->batches, session_text(json_string_value(json_array_get(key, 0))),
                       due);
-        mentions->last_due = *due > mentions->last_due ? *due : mentions->last_due;
+        if (*due > mentions->last_due) {
+            mentions->last_due = *due;
+        }
     }
     return err_ok();
 }
@@ -108,7 +110,9 @@ int32_t bank_mentions_window_start(const struct bank_mentions *mentions)
     for (size_t i = 0; i < m->word_count; i++) {
         due = earlier(due, due_of(mentions, session_text(m->words[i].to)));
     }
-    due = m->recalls ? 0 : due;
+    if (m->recalls) {
+        due = 0;
+    }
     const int32_t start = earlier(first - BANK_WINDOW_DAYS, due - EARLY_DAYS);
     return start > 0 ? start : 0;
 }

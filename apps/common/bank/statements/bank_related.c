@@ -37,7 +37,9 @@ err bank_related_find(struct bank_tables *b, bool only_here, json_t *names)
          at = json_object_iter_next(all, at)) {
         const char *contract = json_object_iter_key(at);
         e = only_here && !has_folder(b, contract) ? err_ok() : add_if_related(b, contract, names);
-        e = err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
+        if (err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID)) {
+            e = err_ok();
+        }
     }
     return e;
 }

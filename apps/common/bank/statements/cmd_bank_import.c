@@ -299,7 +299,9 @@ static void warn_of_future_entries(struct bank_tables *b, const struct match *m)
     const int32_t plausible = sepa_business_day(bank_today() + 1);
     int32_t last = plausible;
     for (size_t i = 0; i < m->step_count; i++) {
-        last = m->steps[i].booking.day > last ? m->steps[i].booking.day : last;
+        if (m->steps[i].booking.day > last) {
+            last = m->steps[i].booking.day;
+        }
     }
     if (last > plausible) {
         complain(EXIT_DONE,

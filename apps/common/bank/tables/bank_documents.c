@@ -77,7 +77,9 @@ static err read_invoices(struct bank_tables *b, bool old_too, struct bank_docume
 err bank_documents_read(struct bank_tables *b, bool all, struct bank_documents *ret)
 {
     *ret = (struct bank_documents){0};
-    TRY(b->schema.who_is_party ? read_invoices(b, all, ret) : err_ok());
+    if (b->schema.who_is_party) {
+        TRY(read_invoices(b, all, ret));
+    }
     const err e = b->schema.who_is_party ? bank_tables_each_row(b, "recovery", take_recovery, ret)
                                          : bank_window_each_unpaid_bill(b, take_bill, ret);
     for (size_t i = 0; i < ret->count && b->filtered; i++) {

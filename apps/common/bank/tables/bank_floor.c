@@ -15,7 +15,9 @@ err bank_floor_read(const struct bank_tables *b, struct retention_floors *ret)
         return err_ok();
     }
     for (size_t i = 0; i < kinds.count; i++) {
-        kind = bytes_equal(kinds.words[i], bytes_text(PAYMENTS_KIND)) ? PAYMENTS_KIND : kind;
+        if (bytes_equal(kinds.words[i], bytes_text(PAYMENTS_KIND))) {
+            kind = PAYMENTS_KIND;
+        }
     }
     return retention_read_floors(&b->law, kind, ret);
 }

@@ -67,7 +67,9 @@ static err take_document(struct bank_tables *b, void *ctx, const json_t *key, co
         .payer = arena_text(&b->arena, field_text(row, "who")),
         .cents = cents};
     if (is_invoice && rules_day_parse(field_text(row, "issued"), &one.issued)) {
-        one.due = rules_day_parse(field_text(row, "due"), &one.due) ? one.due : one.issued;
+        if (!rules_day_parse(field_text(row, "due"), &one.due)) {
+            one.due = one.issued;
+        }
         append(((const struct reader *)ctx)->invoices, one);
     }
     return err_ok();
@@ -164,7 +166,9 @@ static err query(struct bank_tables *b, struct rows_request q, const char *table
 {
     const char *only = b->settings.only;
     if (strcmp(table, "doc_head") == 0) {
-        q = only == NULL ? q : bank_tables_where(b, q, "who", ROW_ONE_OF, only);
+        if (only != NULL) {
+            q = bank_tables_where(b, q, "who", ROW_ONE_OF, only);
+        }
         return bank_tables_query(b, q, take_document, r);
     }
     return only == NULL ? bank_tables_query(b, q, take_invoice, r) : query_hers(b, q, table, r);
@@ -257,7 +261,9 @@ err bank_invoices_read_with_charges(struct bank_tables *b, struct bank_invoices 
             q.keys = &only;
             q.key_count = only.size > 0;
             const err e = bank_tables_query(b, q, take_charge, ret);
-            TRY(session_is_hidden(&b->session, e) ? err_ok() : e);
+            if (!session_is_hidden(&b->session, e)) {
+                TRY(e);
+            }
         }
     }
     return err_ok();

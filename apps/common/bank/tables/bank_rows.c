@@ -181,7 +181,9 @@ static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const
         o->no = first_no + (uint32_t)++one.count;
         o->id = arena_printf(&b->arena, "%s-%u", one.name, o->no);
         o->due = one.due;
-        o->cents = one.collects ? o->cents : -o->cents;
+        if (!one.collects) {
+            o->cents = -o->cents;
+        }
     }
     struct bank_tables_batch *last = b->batch_count == 0 ? NULL : &b->batches[b->batch_count - 1];
     if (last != NULL && strcmp(last->name, name) == 0 && last->collects == one.collects &&

@@ -42,7 +42,9 @@ bool bank_tables_cents(const json_t *value, int64_t *ret)
         !decimal_to_mwh(d, 100, ret, &rounded) || rounded || *ret > 1000 * SEPA_CENTS_MAX) {
         return false;
     }
-    *ret = d.negative ? -*ret : *ret;
+    if (d.negative) {
+        *ret = -*ret;
+    }
     return true;
 }
 
@@ -275,8 +277,12 @@ static err find_own(struct bank_tables *b)
     b->own = party == NULL ? NULL : holders_find(&b->holders, party);
     for (size_t i = 0; i < BANK_EVENT_COUNT && b->settings.own == NULL; i++) {
         const char *signer = bank_tables_signer(b, BANK_EVENTS[i]);
-        party = party == NULL ? signer : party;
-        b->own = b->own != NULL || signer == NULL ? b->own : holders_find(&b->holders, signer);
+        if (party == NULL) {
+            party = signer;
+        }
+        if (b->own == NULL && signer != NULL) {
+            b->own = holders_find(&b->holders, signer);
+        }
     }
     if (b->own == NULL && b->settings.own == NULL) {
         TRY(find_inherited_own(b));
@@ -336,7 +342,9 @@ static const char *find_issuer(struct bank_tables *b, bool takes_own_list)
         if (!takes_own_list || acts_for(&b->session.profile, signer)) {
             return signer;
         }
-        issuer = issuer == NULL ? signer : issuer;
+        if (issuer == NULL) {
+            issuer = signer;
+        }
     }
     if (issuer != NULL) {
         return issuer;

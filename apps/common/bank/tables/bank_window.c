@@ -146,7 +146,9 @@ err bank_window_read_earlier(struct bank_tables *b, const char *const *refs, siz
     uint64_t rows = 0;
     struct map seen;
     require(b->window.namesake_count == 0);
-    TRY(b->window.is_set ? read_sum(b, &rows) : err_ok());
+    if (b->window.is_set) {
+        TRY(read_sum(b, &rows));
+    }
     map_init(&seen, 0, 0);
     const err e = rows == 0 ? err_ok() : read_namesakes(b, refs, count, &seen);
     map_done(&seen);
