@@ -1,5 +1,6 @@
 #include "cli/governance/proposal_diff.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
