@@ -63,7 +63,8 @@ static err store(struct list *l, bool only_checks, bool *ret_differs)
         list_changes_print(c->items);
     }
     if (is_last && !failed(e) && l->registration.registered && !l->registration.loading &&
-        strcmp(l->request.owner, r->roles[ROLE_PAYER]) == 0) {
+        strcmp(l->request.owner, r->roles[ROLE_PAYER]) == 0 &&
+        list_changes_waiting(c->items) != NULL) {
         run_then(r, RUN_TEXT(r,
                              "new bank accounts wait for confirmation; see `concordat directory "
                              "list-waiting %s`",

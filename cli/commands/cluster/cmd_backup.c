@@ -274,8 +274,8 @@ static void taken_tell(const struct given *g, const struct taken *t, bool stale)
            " KiB an earlier backup had\n",
            bytes >> 10, b->file_count, t->written >> 10, t->shared >> 10);
     if (b->cosigned_size == 0) {
-        puts("  cosigned  nothing: no signed head is on the node's disk yet. With --profile the "
-             "node is asked for them");
+        printf("  cosigned  nothing: no signed head is on the node's disk yet%s\n",
+               given_has(g, "profile") ? "" : ". With --profile the node is asked for them");
     } else {
         printf("  cosigned  %" PRIu64 " records\n", b->cosigned_size);
     }

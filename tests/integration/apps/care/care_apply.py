@@ -122,8 +122,13 @@ def people_are_stored_once_complete(bench, scheme):
                  if step["state"] == "waiting"]
     check('iban "NL85TEST0000000004" -> ' in waiting["detail"],
           "but it names an account that differs from the files")
-    equal(len(steps(scheme.apply("--update-people", party=scheme.payer), "done")), 1,
-          "which an option takes")
+    updated = scheme.apply("--update-people", party=scheme.payer)
+    equal(len(steps(updated, "done")), 1, "which an option takes")
+    check("wait for confirmation" in str(updated["next"]), "the account then waits")
+    write(scheme, "staff.csv", STAFF.replace("North,", "North office,"))
+    renamed = scheme.apply("--update-people", party=scheme.payer)
+    check(steps(renamed, "done") and "wait for confirmation" not in str(renamed["next"]),
+          "a change of somebody without an account announces no confirmation")
 
 
 def changes_are_differences(bench, scheme, today):
