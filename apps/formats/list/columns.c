@@ -164,6 +164,13 @@ struct extra_column {
     const char *unit; /* NULL: a date */
 };
 
+/* A day given with --arg is only for the rows that have none. If it replaced a row's own day, it
+ * would move that change into months that are billed already. */
+static bool seeks_column(const struct list_field *f)
+{
+    return f->heading == NULL && (f->constant == NULL || f->field.kind == CELL_DATE);
+}
+
 static void add_extra(const struct row *header, struct extra_column extra,
                       const struct list_options *options, struct list_mapping *m)
 {
@@ -173,7 +180,7 @@ static void add_extra(const struct row *header, struct extra_column extra,
                                         .unit = bytes_text(extra.unit == NULL ? "" : extra.unit)};
     struct list_field f = field_of(header, field, false, options);
     f.extra = true;
-    if (f.heading == NULL && f.constant == NULL) {
+    if (seeks_column(&f)) {
         f.column = f.duplicate = NO_COLUMN;
         for (uint32_t i = 0; i < header->count; i++) {
             const struct bytes text = list_text(header, i);
@@ -198,9 +205,10 @@ static void add_term(const struct row *header, const struct member_term *term,
                                         .unit = bytes_text(term->unit)};
     struct list_field f = field_of(header, field, false, options);
     f.extra = true;
-    if (f.heading == NULL && f.constant == NULL) {
+    if (seeks_column(&f)) {
         f.column = f.duplicate = NO_COLUMN;
-        if (term->needs != NULL && list_mapping_extra(m, term->needs) == NULL) {
+        if (f.constant == NULL && term->needs != NULL &&
+            list_mapping_extra(m, term->needs) == NULL) {
             return;
         }
         for (uint32_t i = 0; i < header->count; i++) {

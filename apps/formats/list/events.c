@@ -26,7 +26,7 @@ static json_t *field_value(const struct conversion *c, const struct row *row,
                            const struct list_field *f)
 {
     struct cell cell = {.text = bytes_text(f->constant == NULL ? "" : f->constant)};
-    if (f->column < row->count) {
+    if (f->column < row->count && (f->constant == NULL || row->cells[f->column].text.size > 0)) {
         cell = row->cells[f->column];
     }
     const struct list_argument *type = &f->field;

@@ -300,6 +300,9 @@ def keys(c: Office) -> None:
     check("only 22.5000 pct" in notices, "so is a total below 100 percent")
     equal((got(11), got(12)), ([1000, 2000, 400], [900, 1125, 0]), "the key applies from its day")
     equal(c.send(first), [], "a key is sent once")
+    equal(c.send(first.replace("12.5;;2023-01-12", "12.5;;"), "--arg=key_since=2023-01-12"), [],
+          "--arg gives the day of a row that has none")
+    equal(c.send(first, "--arg=key_since=2023-01-02"), [], "and does not backdate the others")
     c.send(header + "3;AT0003;;1;2023-01-14\n")
     equal(got(14), [900, 1125, 400], "a later key keeps the other meters' parts")
     later = header + "3;AT0003;;1;2023-01-16\n"
