@@ -14,6 +14,7 @@
 #include "apps/energy/import/missing.h"
 #include "apps/energy/import/operator_shares.h"
 #include "apps/energy/import/undivided.h"
+#include "apps/formats/text/day_text.h"
 #include "cli/common/pipeline.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
@@ -148,9 +149,8 @@ static void report_json(const struct import *im, double seconds)
     json_object_set_new(all, "shares", json_string(im->by_operator ? "operator" : "ledger"));
     json_object_set_new(all, "missing", missing);
     if (im->plan->missing_count > 0) {
-        json_object_set_new(all, "missing_from", member_list_day_json(im->plan->missing_from));
-        json_object_set_new(all, "missing_through",
-                            member_list_day_json(im->plan->missing_through));
+        json_object_set_new(all, "missing_from", day_to_json(im->plan->missing_from));
+        json_object_set_new(all, "missing_through", day_to_json(im->plan->missing_through));
     }
     json_object_set_new(all, "members", summary_json(&im->summary));
     if (im->allocation.members != NULL) {

@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "base/require.h"
+#include "base/scoped.h"
 #include "cli/governance/pauses.h"
 #include "cli/governance/proposals.h"
 #include "rules/rules.h"
@@ -16,7 +17,6 @@ static const struct {
     const char *key;
     const char *texts[RULES_LANGUAGES];
 } ROWS[] = {
-#include "base/scoped.h"
 #include "cli/governance/sentence_rows.inc"
 };
 

@@ -6,13 +6,13 @@
 
 #define ESCAPES_ONES UINT64_C(0x0101010101010101)
 
-/* Not zero if an byte of the word is below n, which is at most 128. */
+/* Not zero if a byte of the word is below n, which is at most 128. */
 static inline uint64_t escapes_below(uint64_t word, uint8_t n)
 {
     return (word - ESCAPES_ONES * n) & ~word & ESCAPES_ONES * 0x80;
 }
 
-/* Whether an byte of the word must be escaped in JSON, or else in a key. */
+/* Whether a byte of the word must be escaped in JSON, or else in a key. */
 ALWAYS bool escapes_needed(uint64_t word, bool json)
 {
     if (!json) {

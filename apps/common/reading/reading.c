@@ -121,7 +121,7 @@ static const char *role_of(const struct reading_subject *c, struct bytes party)
             return reading_label(c, "parties", c->program->parties[i]->name);
         }
     }
-    return json_get_text(c, party);
+    return arena_text(c->locale->arena, party);
 }
 
 static const char *joined(const struct reading_subject *c, const char *list,

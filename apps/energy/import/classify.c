@@ -467,9 +467,10 @@ static void keep_curves(struct judging *j)
     struct import *im = j->im;
     for (struct unit *unit = &im->units[j->day_from]; unit < im->units + im->unit_count; unit++) {
         unit->in_curves = false;
-        if (unit->was = unit->state == UNIT_CORRECT) {
+        if (unit->state == UNIT_CORRECT) {
             unit->state = UNIT_KEPT;
         }
+        unit->was = unit->state;
     }
     im->day.as_curves = false;
     j->day_cancelled = 0;

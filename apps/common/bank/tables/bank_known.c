@@ -6,11 +6,15 @@
 #include "base/compare.h"
 #include "base/limits.h"
 #include "base/mem.h"
-#include "input/json_access.h"
 #include "proto/service.h"
 #include "rules/host/lookup.h"
 
 enum { GROWTH = 1024 };
+
+static struct bytes bytes_in(const json_t *value)
+{
+    return session_text(json_string_value(value));
+}
 
 struct search {
     struct map found;
@@ -38,11 +42,11 @@ static err take_names(struct bank_tables *b, void *ctx, const json_t *key, const
     struct search *s = ctx;
     for (size_t i = 0; i < BANK_NAME_KEYS_MAX; i++) {
         if (s->columns.keys[i]) {
-            add_recorded(b, s, json_get_text(json_array_get(key, i)));
+            add_recorded(b, s, bytes_in(json_array_get(key, i)));
         }
     }
     for (size_t i = 0; i < s->columns.field_count; i++) {
-        add_recorded(b, s, json_get_text(json_object_get(row, s->columns.fields[i])));
+        add_recorded(b, s, bytes_in(json_object_get(row, s->columns.fields[i])));
     }
     return err_ok();
 }
@@ -172,7 +176,7 @@ enum { CREDITS_PER_PAGE = ROW_CONDITION_VALUES_MAX, CREDITED_BILLS_MAX = 1000 };
 
 static err take_bill(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
-    add_known(b, ctx, json_get_text(json_array_get(key, 0)));
+    add_known(b, ctx, bytes_in(json_array_get(key, 0)));
     return err_ok();
 }
 

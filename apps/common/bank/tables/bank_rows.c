@@ -12,6 +12,11 @@
 
 enum { GROWTH = 1024 };
 
+static struct bytes bytes_in(const json_t *value)
+{
+    return session_text(json_string_value(value));
+}
+
 static err misfit(struct bank_tables *b, const char *table)
 {
     return err_fail(
@@ -89,17 +94,17 @@ static void *grown(void *array, size_t count, size_t size)
 err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row,
                      struct match_order *ret)
 {
-    struct bytes state = json_get_text(json_object_get(row, "state"));
+    struct bytes state = bytes_in(json_object_get(row, "state"));
     const json_t *holder = json_object_get(row, "holder");
     const json_t *ref = json_object_get(row, "ref");
     *ret =
-        (struct match_order){.batch = arena_text(&b->arena, json_get_text(json_array_get(key, 0))),
-                             .who = arena_text(&b->arena, json_get_text(json_array_get(key, 1))),
+        (struct match_order){.batch = arena_text(&b->arena, bytes_in(json_array_get(key, 0))),
+                             .who = arena_text(&b->arena, bytes_in(json_array_get(key, 1))),
                              .state = bytes_equal(state, bytes_text("open"))     ? MATCH_OPEN
                                       : bytes_equal(state, bytes_text("booked")) ? MATCH_BOOKED
                                                                                  : MATCH_WITHDRAWN,
-                             .ref = arena_text(&b->arena, json_get_text(ref))};
-    ret->holder = json_is_string(holder) ? arena_text(&b->arena, json_get_text(holder)) : ret->who;
+                             .ref = arena_text(&b->arena, bytes_in(ref))};
+    ret->holder = json_is_string(holder) ? arena_text(&b->arena, bytes_in(holder)) : ret->who;
     bool fits = state.size > 0 && bank_tables_cents(json_object_get(row, "amount"), &ret->cents);
     return fits && ret->cents > 0 ? err_ok() : misfit(b, "bank_item");
 }
@@ -130,8 +135,8 @@ uint32_t bank_tables_cut_part(char *name)
 
 static err note_if_open(struct bank_tables *b, void *ctx, const json_t *key, const json_t *row)
 {
-    if (bytes_equal(json_get_text(json_object_get(row, "state")), bytes_text("open"))) {
-        char *name = arena_text(&b->arena, json_get_text(json_array_get(key, 0)));
+    if (bytes_equal(bytes_in(json_object_get(row, "state")), bytes_text("open"))) {
+        char *name = arena_text(&b->arena, bytes_in(json_array_get(key, 0)));
         (void)bank_tables_cut_part(name);
         (void)map_put(&b->window.open_batches, bytes_text(name), b);
     }
@@ -159,15 +164,15 @@ static err take_batch(struct bank_tables *b, void *ctx, const json_t *key, const
 {
     size_t *next = ctx;
     struct civil_time made;
-    const char *part = arena_text(&b->arena, json_get_text(json_array_get(key, 0)));
+    const char *part = arena_text(&b->arena, bytes_in(json_array_get(key, 0)));
     char *name = arena_text(&b->arena, bytes_text(part));
     const uint32_t first_no = bank_tables_cut_part(name) * BANK_PART_ORDERS_MAX;
     struct bank_tables_batch one = {
         .name = name,
-        .collects = bytes_equal(json_get_text(json_object_get(row, "way")), bytes_text("collect")),
+        .collects = bytes_equal(bytes_in(json_object_get(row, "way")), bytes_text("collect")),
         .first = *next};
-    if (!rules_day_parse(json_get_text(json_object_get(row, "due")), &one.due) ||
-        civil_time_parse(json_get_text(json_object_get(row, "made")), &made) != NUM_OK) {
+    if (!rules_day_parse(bytes_in(json_object_get(row, "due")), &one.due) ||
+        civil_time_parse(bytes_in(json_object_get(row, "made")), &made) != NUM_OK) {
         return misfit(b, "bank_batch");
     }
     one.made_s = made.seconds;
@@ -251,15 +256,14 @@ int32_t bank_tables_day_ordered(const struct bank_tables *b, const struct bank_t
 err bank_tables_booking(struct bank_tables *b, const json_t *key, const json_t *row,
                         struct match_booking *ret)
 {
-    struct match_booking one = {
-        .ref = arena_text(&b->arena, json_get_text(json_array_get(key, 0))),
-        .who = arena_text(&b->arena, json_get_text(json_object_get(row, "who"))),
-        .undone = json_get_bool(row, "undone")};
+    struct match_booking one = {.ref = arena_text(&b->arena, bytes_in(json_array_get(key, 0))),
+                                .who = arena_text(&b->arena, bytes_in(json_object_get(row, "who"))),
+                                .undone = json_get_bool(row, "undone")};
     if (!bank_tables_cents(json_object_get(row, "amount"), &one.cents) ||
-        !rules_day_parse(json_get_text(json_object_get(row, "booked")), &one.day)) {
+        !rules_day_parse(bytes_in(json_object_get(row, "booked")), &one.day)) {
         return misfit(b, "bank_entry");
     }
-    const struct bytes reason = json_get_text(json_object_get(row, "return_code"));
+    const struct bytes reason = bytes_in(json_object_get(row, "return_code"));
     one.return_code = reason.size == 0 ? NULL : arena_text(&b->arena, reason);
     const char *purpose = json_get_text_or_null(row, "purpose");
     if (purpose != NULL && bank_schema_books_own(b->schema.program)) {

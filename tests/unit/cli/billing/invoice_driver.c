@@ -111,5 +111,5 @@ int main(int argc, char **argv)
     bill.run = run;
     const struct command *const commands[] = {&bill, NULL};
     const struct noun nouns[] = {{NULL, NULL, NULL}};
-    return command_main(&(struct command_table){commands, nouns}, argc, argv);
+    return command_main(&(struct command_table){commands, nouns, NULL}, argc, argv);
 }
