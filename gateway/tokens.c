@@ -64,7 +64,7 @@ void tokens_close(struct tokens *t)
 
 /* ---- loading ---- */
 
-/* What an editor puts around it does not count. */
+/* Strips the byte order mark and white space that an editor may add around the secret. */
 static bool trim_secret(struct bytes file, struct bytes *ret)
 {
     size_t from = bytes_has_prefix(file, bytes_text("\xef\xbb\xbf")) ? 3 : 0;
@@ -156,7 +156,8 @@ static err load_one(struct tokens *t, const struct settings_token *files, struct
     return err_ok();
 }
 
-/* A TLS context takes milliseconds, so the keys of a large directory are checked on first use. */
+/* Loads a token from the settings, and checks its TLS key at once. Creating a TLS context takes
+ * milliseconds, so the keys in token_dir, which may be many, are checked only on first use. */
 static err check_and_load(struct tokens *t, const struct settings_token *files,
                           struct errtext *reterr)
 {
@@ -253,7 +254,7 @@ void tokens_poll(struct tokens *t)
 {
     const bool new_cas = node_trust_take_change(t->trust);
     struct token *first = TAILQ_FIRST(&t->list);
-    /* They take turns, since some may still have a certificate from a revoked CA. */
+    /* The tokens take turns, since some may still have a certificate from a revoked CA. */
     if (first != NULL && node_trust_learn(t->trust, &first->files)) {
         TAILQ_REMOVE(&t->list, first, link);
         TAILQ_INSERT_TAIL(&t->list, first, link);

@@ -5,8 +5,8 @@
 #include "cli/common/command.h"
 
 /* Reads the first argument, --signer and --out, and returns the exit code. It writes nothing unless
- * the result compiles. The result deletes none of the author's own rows: only she knows when a case
- * is closed. */
+ * the result compiles. The result deletes none of the author's own rows: only the author knows when
+ * a case is closed. */
 int add_retention(const struct given *g);
 
 #endif

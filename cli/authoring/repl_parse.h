@@ -19,7 +19,7 @@ err repl_parse_event(const struct sandbox *s, const char *text, struct arena *a,
                      struct repl_parse_event *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* "2026-10-01" (its noon), "2026-10-01 08:30", "18:00", all in the contract's zone;
- * "2026-10-01T08:30:00Z"; "3 days" from now; or an expression of a test. INVALID. */
+ * "2026-10-01T08:30:00Z"; "3 days" from now; or an expression of a test. Fails with INVALID. */
 err repl_parse_time(const struct sandbox *s, const char *text, struct arena *a,
                     struct rules_time *ret, struct errtext *reterr) ERR_MUST_USE;
 

@@ -9,7 +9,7 @@
 
 /* Merges the access log of `from`, a data directory or an unencrypted backup, into the data
  * directory `data`, and adds the number of files written to *count. `from` need not have one. After
- * a failure, the remaining files are still tried. FULL, LIMIT, IO. */
+ * a failure, the remaining files are still tried. Fails with FULL, LIMIT or IO. */
 err access_log_merge(const char *from, const char *data, size_t *count,
                      struct errtext *reterr) ERR_MUST_USE;
 

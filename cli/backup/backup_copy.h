@@ -33,19 +33,19 @@ void copying_end(struct copying *c);
 
 /* Before the first file: all are encrypted, with a key that outlives the copying. Until it ends
  * this process alone can read them as they are in the directory `view`: it has links to files that
- * the process holds open, so nothing plain is written to any disk. IO. */
+ * the process holds open, so nothing plain is written to any disk. Fails with IO. */
 err copying_encrypt(struct copying *c, const struct cipher_key *key,
                     struct errtext *reterr) ERR_MUST_USE;
 
 /* How many bytes copying_file would write for this file, at most. */
 uint64_t copying_cost(const struct copying *c, const struct node_file *f);
 
-/* A small file, synced. FULL, IO. */
+/* A small file, synced. Fails with FULL or IO. */
 err copying_put(struct copying *c, const char *name, struct bytes content,
                 struct errtext *reterr) ERR_MUST_USE;
 
-/* A file of the node, synced. CORRUPT: its content has not the sum that the node's manifest says.
- * FULL, IO. */
+/* A file of the node, synced. Fails with CORRUPT if its content does not match the checksum in the
+ * node's manifest. Can also fail with FULL or IO. */
 err copying_file(struct copying *c, const struct node_file *f, struct errtext *reterr) ERR_MUST_USE;
 
 /* Reads a file of a backup and compares size and SHA-256. CORRUPT with what is wrong; IO. */

@@ -47,12 +47,13 @@ err node_files_open(const char *data, struct node_files *ret, struct errtext *re
 void node_files_close(struct node_files *n);
 
 /* The files of the access log in a data directory or backup, if any, into an all-zero struct that
- * the caller frees with tree_names_done. LIMIT, IO. */
+ * the caller frees with tree_names_done. Fails with LIMIT or IO. */
 err node_access_log_list(const char *data, struct tree_names *ret,
                          struct errtext *reterr) ERR_MUST_USE;
 
 /* Reads a growing segment up to the last group that is whole; ret allows LOG_SEGMENT_BYTES_MAX. A
- * group that is being written is left out: it was acknowledged to nobody. CORRUPT, IO. */
+ * group that is being written is left out: it was acknowledged to nobody. Fails with CORRUPT or
+ * IO. */
 err node_segment_read(const struct node_file *f, struct buf *ret,
                       struct errtext *reterr) ERR_MUST_USE;
 

@@ -14,7 +14,7 @@ struct rotation {
 
 /* Removes all but the newest `keep`, the newest that is verified, and the last one before each
  * recovery. Also removes all that hold erased content of which a verified one is free, whose number
- * *ret_erased is. IO. */
+ * *ret_erased is. Fails with IO. */
 err backups_rotate(const char *folder, const struct rotation *r, size_t *ret_erased,
                    struct errtext *reterr) ERR_MUST_USE;
 

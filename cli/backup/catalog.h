@@ -67,14 +67,15 @@ void backup_add(struct backup *b, const char *name, uint64_t size, const uint8_t
 const struct backup_file *backup_find(const struct backup *b, const char *name);
 uint64_t backup_bytes(const struct backup *b);
 
-/* Makes the directory of one, with those in it. FULL, IO. */
+/* Makes the directory of one, with those in it. Fails with FULL or IO. */
 err backup_dirs_make(const char *dir, struct errtext *reterr) ERR_MUST_USE;
 
-/* Writes the manifest, durably, when the names of all files are. FULL, IO. */
+/* Writes the manifest, durably, when the names of all files are. Fails with FULL or IO. */
 err backup_write(const struct backup *b, struct errtext *reterr) ERR_MUST_USE;
 
-/* Reads a manifest into *ret, which the caller frees, on failure too. NOT_FOUND: there is none, so
- * this is no backup, or one that was interrupted. INVALID, UNSUPPORTED, IO. */
+/* Reads a manifest into *ret, which the caller frees, on failure too. Fails with NOT_FOUND if there
+ * is none, so this is no backup, or one that was interrupted. Can also fail with INVALID,
+ * UNSUPPORTED or IO. */
 err backup_read(const char *dir, struct backup *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* Whether it is from before the recovery that began that epoch, or may be. */
@@ -94,7 +95,8 @@ struct backup_names {
 };
 err backups_list(const char *dir, struct backup_names *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* The directory of one backup: `dir` itself if it is one, else the newest in it. NOT_FOUND. */
+/* The directory of one backup: `dir` itself if it is one, else the newest in it. Fails with
+ * NOT_FOUND. */
 err backups_newest(const char *dir, char ret[BACKUP_PATH_MAX], struct errtext *reterr) ERR_MUST_USE;
 
 /* What is noted beside a backup; writing replaces it. A missing or broken note: is = false. Root

@@ -13,8 +13,9 @@ struct recovery_loss {
     bool committed; /* for certain; false: it was only in the log, and perhaps never answered */
 };
 
-/* Calls on_loss for each request that `from` has recorded and `to` has not, in order. IO, CORRUPT.
- * PRUNED: `to` ends below the cut of `from`. Cost: reads the blocks in which they differ. */
+/* Calls on_loss for each request that `from` has recorded and `to` has not, in order. Fails with IO
+ * or CORRUPT. PRUNED: `to` ends below the cut of `from`. Cost: reads the blocks in which they
+ * differ. */
 err recovery_loss_each(const struct recovery_source *from, const struct recovery_source *to,
                        void *ctx, void (*on_loss)(void *ctx, const struct recovery_loss *loss),
                        struct errtext *reterr) ERR_MUST_USE;

@@ -62,8 +62,8 @@ err recovery_source_compute(struct recovery_source *s, const char *scratch, bool
                             struct errtext *reterr) ERR_MUST_USE;
 
 /* Makes recovery_source_compute start from the source's signed snapshot (signed_snapshot.h), and
- * returns its height; 0: there is none. The policy may be empty. CORRUPT: it does not verify. IO,
- * FULL. */
+ * returns its height; 0: there is none. The policy may be empty. Fails with CORRUPT if it does not
+ * verify. Can also fail with IO or FULL. */
 err recovery_source_use_snapshot(const struct recovery_source *s, const char *scratch,
                                  struct bytes policy, uint64_t *ret_height,
                                  struct errtext *reterr) ERR_MUST_USE;
@@ -71,22 +71,23 @@ err recovery_source_use_snapshot(const struct recovery_source *s, const char *sc
 /* Frees everything but the copy; accepts an all-zero struct. */
 void recovery_source_close(struct recovery_source *s);
 
-/* The height up to which both have the same blocks. IO, CORRUPT. */
+/* The height up to which both have the same blocks. Fails with IO or CORRUPT. */
 err recovery_source_fork(const struct recovery_source *a, const struct recovery_source *b,
                          uint64_t *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* How many records there are up to a height that it has. IO, CORRUPT. */
+/* How many records there are up to a height that it has. Fails with IO or CORRUPT. */
 err recovery_source_size_at(const struct recovery_source *s, uint64_t height, uint64_t *ret,
                             struct errtext *reterr) ERR_MUST_USE;
 
 /* Does `a` reach further than `b`? After a recovery everything does. Between logs the last entry
  * decides, first by term: so the choice has everything that was acknowledged, if any of them has
- * it. What has no log holds committed blocks alone, and is compared block by block. IO, CORRUPT. */
+ * it. What has no log holds committed blocks alone, and is compared block by block. Fails with IO
+ * or CORRUPT. */
 err recovery_source_further(const struct recovery_source *a, const struct recovery_source *b,
                             bool *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* The readable one that reaches furthest, of sources of one ledger; NULL: there is none. A recovery
- * goes on from it. IO, CORRUPT. */
+ * goes on from it. Fails with IO or CORRUPT. */
 err recovery_source_furthest(const struct recovery_source sources[], size_t count,
                              const struct recovery_source **ret,
                              struct errtext *reterr) ERR_MUST_USE;

@@ -24,7 +24,7 @@ bool signed_snapshot_exists(const char *source);
 uint64_t signed_snapshot_height(const char *source);
 
 /* Verifies the snapshot and makes it the state of the work directory. If verification fails, the
- * finding says why and no state is left. IO, FULL, UNSUPPORTED. */
+ * finding says why and no state is left. Fails with IO, FULL or UNSUPPORTED. */
 err signed_snapshot_restore(const struct signed_snapshot_options *o, struct finding *finding,
                             struct errtext *reterr) ERR_MUST_USE;
 
@@ -34,7 +34,7 @@ err signed_snapshot_copy(const char *source, const char *to, struct errtext *ret
 /* The height of the snapshot that a work directory started from; 0: it started from the genesis. */
 uint64_t signed_snapshot_base(const char *work);
 
-/* Removes the state of a work directory, and the note of where it started. IO. */
+/* Removes the state of a work directory, and the note of where it started. Fails with IO. */
 err signed_snapshot_clear(const char *work, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

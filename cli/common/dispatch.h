@@ -11,7 +11,7 @@ int command_main(const struct command_table *table, int argc, char **argv);
 const struct command *command_find(const struct command_table *table, const char *const *words,
                                    size_t count);
 
-/* Also by an earlier name, and among the options of all commands. NULL: it has none. */
+/* Also by an earlier name, and among the options of all commands. Returns NULL if it has none. */
 const struct option *command_option(const struct command *c, const char *name);
 
 #endif

@@ -16,7 +16,8 @@ struct reader {
 };
 
 /* The language of --lang ("fr"), or if that is NULL the one that LC_ALL, LC_MESSAGES or LANG names,
- * the first that is set; English if there are no words in it. False: --lang names none of ours. */
+ * the first that is set; English if there are no words in it. Returns false if --lang names an
+ * unsupported language. */
 bool reader_language(const char *lang, enum rules_language *ret);
 
 /* The words as they stand in the table. */

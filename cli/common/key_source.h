@@ -10,7 +10,8 @@
 err key_source_open(const char *source, struct sign_key **ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* The file in which a command records what a key has signed: SOURCE.SUFFIX, or for a key in a
- * token, which has many URIs, ~/.local/state/concordat/PUBLIC_KEY.SUFFIX. INVALID, IO. */
+ * token, which has many URIs, ~/.local/state/concordat/PUBLIC_KEY.SUFFIX. Fails with INVALID or
+ * IO. */
 err key_source_state_path(const char *source, const struct sign_key *key, const char *suffix,
                           char ret[PATH_MAX], struct errtext *reterr) ERR_MUST_USE;
 

@@ -45,7 +45,7 @@ struct keygen_institution {
     struct bytes passphrase; /* of the signing keys */
 };
 
-/* Writes the CA, the governance key and the officers' keys. EXISTS, INVALID, IO. */
+/* Writes the CA, the governance key and the officers' keys. Fails with EXISTS, INVALID or IO. */
 err keygen_institution(const struct keygen *k, const struct keygen_institution *in,
                        struct errtext *reterr) ERR_MUST_USE;
 

@@ -1,4 +1,5 @@
-/* What the ledger counts in, so that a contract compiles here as it does there. */
+/* Fetches the ledger's measures (units), so that a contract compiles locally as it does on a
+ * node. */
 #ifndef CLI_COMMON_MEASURES_H
 #define CLI_COMMON_MEASURES_H
 
@@ -6,7 +7,8 @@
 #include "proto/service.h"
 #include "rules/rules.h"
 
-/* The ledger's measures, in the session's arena; none if the node's release does not tell them. */
+/* Fetches the ledger's measures into the session's arena. The list is empty if the node's release
+ * does not report them. */
 err measures_ask(struct session *s, bool local, struct measures_reply **ret) ERR_MUST_USE;
 
 /* The registry that --registry names, or else the ledger's, or else the default one; the caller

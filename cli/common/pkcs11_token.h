@@ -17,7 +17,7 @@ struct pkcs11_token {
 };
 
 /* The URI must match exactly one token, so that no other receives the PIN. Messages never repeat
- * the URI, which might contain a PIN. INVALID, NOT_FOUND, IO. */
+ * the URI, which might contain a PIN. Fails with INVALID, NOT_FOUND or IO. */
 err pkcs11_token_open(const char *uri, bool writable, struct pkcs11_token *ret,
                       struct errtext *reterr) ERR_MUST_USE;
 

@@ -10,7 +10,7 @@
 struct signers;
 
 /* Reads the profile that the command line, the environment or the home folder names. On failure
- * *ret is empty; reterr says file, line and remedy. IO, NOT_FOUND, INVALID, LIMIT. */
+ * *ret is empty; reterr says file, line and remedy. Fails with IO, NOT_FOUND, INVALID or LIMIT. */
 err profile_load(const struct given *g, struct profile *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* The same for a file that no option has named. */
@@ -26,7 +26,7 @@ const char *profile_only_party(const struct profile *p);
 err signers_add(struct signers *s, const char *party, const char *path,
                 struct errtext *reterr) ERR_MUST_USE;
 
-/* The same, by the profile. INVALID: the profile has no key of that party. */
+/* The same, by the profile. Fails with INVALID if the profile has no key of that party. */
 err signers_add_party(struct signers *s, const struct profile *p, const char *party,
                       struct errtext *reterr) ERR_MUST_USE;
 

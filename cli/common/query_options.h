@@ -34,7 +34,8 @@ struct reading {
 };
 
 /* Makes the next call go to a node of that revision; nothing to do for revision 0. The call may yet
- * end at another node, so each answer is checked. DENIED: all that answer are older. */
+ * end at another node, so each answer is checked. Fails with DENIED if all nodes that answer are
+ * older. */
 err reading_find_node(struct reading *r) ERR_MUST_USE;
 
 /* The same after an answer of a lower revision, which the caller drops to ask again. */

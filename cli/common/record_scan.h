@@ -14,7 +14,7 @@ struct record_scan {
     bool pruned;
 };
 
-/* Resets the session's arena. DENIED, TIMEOUT, INVALID. */
+/* Resets the session's arena. Fails with DENIED, TIMEOUT or INVALID. */
 err record_scan_run(struct session *s, struct watch_request filter,
                     struct record_scan *scan) ERR_MUST_USE;
 

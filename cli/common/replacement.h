@@ -27,8 +27,9 @@ struct replacement_read {
     enum replacement_answer answer;
 };
 
-/* Checks a read of any table or event; only the older form costs a call. DENIED: the answer is
- * empty, or would stay so, although there are data in the newer form. Warns if it is incomplete. */
+/* Checks a read of any table or event; only the older form costs a call. Fails with DENIED if the
+ * answer is empty, or would stay so, although there are data in the newer form. Warns if it is
+ * incomplete. */
 err replacement_check(struct session *s, const struct replaced_form *r,
                       const struct replacement_read *read) ERR_MUST_USE;
 

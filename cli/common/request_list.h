@@ -11,11 +11,12 @@
 /* Whether this is a regular file of JSON lines, or an empty one, and not one encoded request. */
 bool request_list_is(const char *path);
 
-/* Returns an array of the lines, which the caller owns even after a failure. INVALID, LIMIT, IO. */
+/* Returns an array of the lines, which the caller owns even after a failure. Fails with INVALID,
+ * LIMIT or IO. */
 err request_list_read(struct session *s, const char *path, json_t **ret) ERR_MUST_USE;
 
-/* Checks that each envelope holds what its line shows, and adds these signatures, if any. Sets
- * each line's "signatures" to their count. INVALID, LIMIT, TIMEOUT. */
+/* Checks that each envelope holds what its line shows, and adds these signatures, if any. Sets each
+ * line's "signatures" to their count. Fails with INVALID, LIMIT or TIMEOUT. */
 err request_list_sign(struct session *s, json_t *lines, const struct signers *signers) ERR_MUST_USE;
 
 err request_list_write(struct session *s, const json_t *lines, const char *path) ERR_MUST_USE;

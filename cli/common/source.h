@@ -30,7 +30,7 @@ err source_expand(struct source_file file, struct arena *a, struct expansion *re
 err source_find_module(const char *source_path, const char *name, struct arena *a,
                        struct source_file *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* INVALID: there is none of this name. */
+/* Fails with INVALID if there is none of this name. */
 err source_delivered_module(const char *name, struct arena *a, struct source_file *ret,
                             struct errtext *reterr) ERR_MUST_USE;
 

@@ -18,7 +18,8 @@ err submission_send(struct session *s, const struct body *body, const struct sig
 err submission_try(struct session *s, const struct body *body,
                    const struct rules_event_facts *event, struct simulate_reply **ret) ERR_MUST_USE;
 
-/* Whether the profile reads all that the party reads; having her key does not prove that. */
+/* Whether the profile reads all that the party reads; having the party's key does not prove
+ * that. */
 err submission_reads_as(struct session *s, struct bytes contract, struct bytes party,
                         bool *ret) ERR_MUST_USE;
 

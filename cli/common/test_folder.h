@@ -28,7 +28,8 @@ bool looks_like_contract(struct bytes text);
 
 bool test_file_named(const char *path);
 
-/* The contract that a test file belongs to. INVALID: it is not in a contract's folder. */
+/* The contract that a test file belongs to. Fails with INVALID if it is not in a contract's
+ * folder. */
 err test_file_contract(const char *path, struct arena *a, const char **ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
@@ -46,7 +47,7 @@ typedef void test_passed(const void *ctx, const struct rules_test_result *result
 bool test_files_run(const struct test_files *files, const struct rules_program *contract,
                     const void *ctx, test_passed *on_passed);
 
-/* Reads and runs a contract's folder. False: it has printed why. */
+/* Reads and runs a contract's folder. Returns false after printing an error. */
 bool test_folder_passes(const char *contract_path, const struct rules_program *contract);
 
 #endif

@@ -24,7 +24,8 @@ struct unsigned_requests {
     size_t count;
 };
 
-/* Adds a body whose events were typed by this law. INVALID: no version takes their arguments. */
+/* Adds a body whose events were typed by this law. Fails with INVALID if no version takes their
+ * arguments. */
 err unsigned_add(struct unsigned_requests *u, const struct law *law,
                  const struct body *body) ERR_MUST_USE;
 
@@ -32,10 +33,11 @@ err unsigned_add(struct unsigned_requests *u, const struct law *law,
 err unsigned_add_mixed(struct unsigned_requests *u, const struct law *const *laws,
                        const struct body *body) ERR_MUST_USE;
 
-/* Writes the file of --unsigned, also an empty one; nothing without that option. LIMIT, IO. */
+/* Writes the file of --unsigned, also an empty one; nothing without that option. Fails with LIMIT
+ * or IO. */
 err unsigned_write(const struct unsigned_requests *u, struct session *s) ERR_MUST_USE;
 
-/* Adds them at the end of that file, which unsigned_write has written. IO. */
+/* Adds them at the end of that file, which unsigned_write has written. Fails with IO. */
 err unsigned_append(const struct unsigned_requests *u, struct session *s) ERR_MUST_USE;
 
 void unsigned_done(struct unsigned_requests *u);

@@ -15,8 +15,8 @@ struct issuer {
     struct cert_key *key; /* likewise */
 };
 
-/* Reads a directory of keygen_institution. Call issuer_done also on failure.
- * NOT_FOUND, IO, INVALID, DENIED. */
+/* Reads a directory of keygen_institution. Call issuer_done also on failure. Fails with NOT_FOUND,
+ * IO, INVALID or DENIED. */
 err issuer_read(const char *dir, struct issuer *ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* These two set only the names, which is enough for a CSR. */
@@ -36,7 +36,8 @@ struct certificate_order {
     bool request; /* write a CSR instead of a certificate */
 };
 
-/* Writes DIR/KIND.key and DIR/KIND.crt, and a new node's head key. EXISTS, INVALID, LIMIT, IO. */
+/* Writes DIR/KIND.key and DIR/KIND.crt, and a new node's head key. Fails with EXISTS, INVALID,
+ * LIMIT or IO. */
 err certificate_make(const struct certificate_order *m, const struct issuer *by,
                      struct errtext *reterr) ERR_MUST_USE;
 
@@ -50,8 +51,8 @@ struct certificate_approval {
     const char *out;
 };
 
-/* Writes the certificate, and sets the identity and hosts of *request to those certified.
- * DENIED: the request asks for something else. INVALID, LIMIT, IO. */
+/* Writes the certificate, and sets the identity and hosts of *request to those certified. Fails
+ * with DENIED if the request asks for something else. Can also fail with INVALID, LIMIT or IO. */
 err certificate_sign_request(const struct certificate_approval *approval, const struct issuer *by,
                              struct cert_request *request, struct errtext *reterr) ERR_MUST_USE;
 

@@ -5,7 +5,8 @@
 #include "base/arena.h"
 #include "base/err.h"
 
-/* The subfolder whose ca.crt has issued node/node.crt, in the arena. NOT_FOUND, IO, INVALID. */
+/* The subfolder whose ca.crt has issued node/node.crt, in the arena. Fails with NOT_FOUND, IO or
+ * INVALID. */
 err current_ca_find(const char *dir, struct arena *a, const char **ret,
                     struct errtext *reterr) ERR_MUST_USE;
 

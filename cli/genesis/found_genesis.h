@@ -13,7 +13,7 @@ struct found_join {
     bool public_reading;
 };
 
-/* Reads all files into *ret, in the arena. INVALID, CONFLICT, NOT_FOUND, IO. */
+/* Reads all files into *ret, in the arena. Fails with INVALID, CONFLICT, NOT_FOUND or IO. */
 err found_genesis_join(const struct found_join *join, struct arena *a, struct genesis *ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
@@ -21,7 +21,7 @@ err found_genesis_join(const struct found_join *join, struct arena *a, struct ge
 err found_genesis_make(struct genesis *from, struct genesis_file *ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
-/* Compares the institution's part with the file that it sent. INVALID, CONFLICT. */
+/* Compares the institution's part with the file that it sent. Fails with INVALID or CONFLICT. */
 err found_genesis_check_part(const struct founder *own, const struct genesis_file *f,
                              struct arena *a, struct errtext *reterr) ERR_MUST_USE;
 

@@ -15,7 +15,8 @@ struct found_keys {
     struct bytes passphrase; /* of the signing keys; empty: none */
 };
 
-/* Validates everything but the passphrase, so that nobody types one in vain. INVALID, EXISTS. */
+/* Validates everything but the passphrase, so that nobody types one in vain. Fails with INVALID or
+ * EXISTS. */
 err found_keys_check(const struct found_keys *keys, struct arena *a,
                      struct errtext *reterr) ERR_MUST_USE;
 

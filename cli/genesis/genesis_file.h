@@ -16,7 +16,7 @@ struct genesis_file {
     struct rules_program *programs[GENESIS_CONTRACTS_MAX];
 };
 
-/* Reads one. On failure *ret is empty. NOT_FOUND, IO, LIMIT, INVALID, UNSUPPORTED. */
+/* Reads one. On failure *ret is empty. Fails with NOT_FOUND, IO, LIMIT, INVALID or UNSUPPORTED. */
 err genesis_file_read(const char *path, struct genesis_file *ret,
                       struct errtext *reterr) ERR_MUST_USE;
 
@@ -29,7 +29,7 @@ err genesis_file_make(struct genesis *from, struct genesis_file *ret,
 err genesis_file_examples(const struct genesis_file *f, struct errtext *reterr) ERR_MUST_USE;
 
 /* Opens a ledger with it in a temporary folder: whatever a node would refuse at its first start is
- * refused here. INVALID. */
+ * refused here. Fails with INVALID. */
 err genesis_file_try(const struct genesis_file *f, struct errtext *reterr) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */

@@ -25,12 +25,13 @@
 enum { GENESIS_LEVEL_DEFAULT = 5 }; /* the newest that is finished */
 
 /* What the options say, instead of what stands there. A finished level gets no mark of a draft.
- * Contracts that are replaced for that level are in the arena. INVALID. */
+ * Contracts that are replaced for that level are in the arena. Fails with INVALID. */
 err genesis_level_given(const struct given *g, struct genesis *to, struct arena *a,
                         struct errtext *reterr) ERR_MUST_USE;
 
 /* Whether this release may found a ledger of that level, and knows what the signers would sign.
- * UNSUPPORTED: a later release does. INVALID: the mark of a draft is missing. */
+ * Fails with UNSUPPORTED if only a later release does. Fails with INVALID if the mark of a draft is
+ * missing. */
 err genesis_level_check(const struct genesis *g, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "base/err.h"
 
-/* Opens and closes a TCP connection, waiting at most two seconds. INVALID, IO. */
+/* Opens and closes a TCP connection, waiting at most two seconds. Fails with INVALID or IO. */
 err address_check(const char *address, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

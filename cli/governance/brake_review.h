@@ -28,8 +28,8 @@ void brake_review_print(const json_t *review, const struct reader *r);
 /* Reviews, and prints in English on standard error. */
 void brake_review_warn(struct session *s, struct bytes action, struct bytes args);
 
-/* For the commands that build a request. DENIED: it asks for a grace period that has a risk. The
- * ledger accepts such a request from another client, so voters are warned too. */
+/* For the commands that build a request. Fails with DENIED if it asks for a grace period that has a
+ * risk. The ledger accepts such a request from another client, so voters are warned too. */
 err brake_review_check(struct session *s, struct bytes action, struct bytes args) ERR_MUST_USE;
 
 #endif

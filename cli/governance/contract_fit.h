@@ -45,7 +45,8 @@ void fit_target_add(struct fit_target *t, struct bytes name, struct bytes text, 
 /* Takes a proposed version for the latest one of its contract. */
 void fit_target_expect(struct fit_target *t, struct bytes name, struct bytes text, struct arena *a);
 
-/* INVALID: no ledger would compile the text. With a session, reterr must be its `why`. */
+/* Fails with INVALID if no ledger would compile the text. With a session, reterr must be its
+ * `why`. */
 err contract_fit(struct fit_target *t, const struct template_source *version, struct arena *a,
                  struct obstacle *ret, struct errtext *reterr) ERR_MUST_USE;
 

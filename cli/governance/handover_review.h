@@ -11,7 +11,8 @@
 #include "cli/governance/version_list.h"
 #include "rules/rules.h"
 
-/* Appends to the array. `proposed` follows the deployed versions of its contract. TIMEOUT. */
+/* Appends to the array. `proposed` follows the deployed versions of its contract. Fails with
+ * TIMEOUT. */
 err handover_review(const struct version_list *deployed, const struct rules_registry *registry,
                     const struct rules_program *proposed, json_t *kept) ERR_MUST_USE;
 

@@ -20,7 +20,7 @@ struct node_change {
     bool has_old, is_new, describes; /* NODE is there; NAME is new; options describe it */
 };
 
-/* NULL: there is no such change. */
+/* Returns NULL if there is no such change. */
 const struct node_change *node_change_find(const char *verb);
 
 /* Appends the arguments of the action. NODE and NAME stand among the command's words from `first`

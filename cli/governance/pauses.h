@@ -20,10 +20,10 @@ err pause_ask(struct session *s, struct bytes contract, struct contract_info *re
 err pause_ask_timers(struct session *s, struct bytes contract,
                      struct timers_reply **ret) ERR_MUST_USE;
 
-/* The grace period in the arguments of a resume. False: it is as long as the pause. */
+/* The grace period in the arguments of a resume. Returns false if it is as long as the pause. */
 bool pause_grace_given(struct bytes args, int64_t *ret_s);
 
-/* Reads the duration of --grace: "0", "90min", "48h". INVALID. */
+/* Reads the duration of --grace: "0", "90min", "48h". Fails with INVALID. */
 err pause_grace_parse(const char *text, int64_t *ret_s, struct errtext *reterr) ERR_MUST_USE;
 
 /* "0s", "2d", "1h 30min". */

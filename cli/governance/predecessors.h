@@ -11,7 +11,8 @@ struct predecessor {
     struct predecessor *next; /* the one that is executed after it */
 };
 
-/* Reads --after; 0 if it is not given. INVALID: it is no number, or the ledger's level is lower. */
+/* Reads --after; 0 if it is not given. Fails with INVALID if it is not a number, or the ledger's
+ * level is lower. */
 err predecessor_option(struct session *s, uint64_t *ret) ERR_MUST_USE;
 
 /* Lists the open deployments of the chain that ends with proposal `last`, in the session's arena.

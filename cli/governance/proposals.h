@@ -8,7 +8,7 @@
 #include "cli/common/session.h"
 #include "proto/service.h"
 
-/* Proposals in the session's arena. DENIED: there is no such one. */
+/* Proposals in the session's arena. Fails with DENIED if there is no such proposal. */
 err proposals_ask(struct session *s, const struct list_proposals_request *q,
                   struct list_proposals_reply **ret) ERR_MUST_USE;
 

@@ -21,7 +21,8 @@ struct request_file {
 /* Whether it is a list whose first request is one of governance. */
 bool request_file_is_governance_list(const char *path);
 
-/* Reads an envelope, a body that nobody has signed yet, or such a list. INVALID, LIMIT, IO. */
+/* Reads an envelope, a body that nobody has signed yet, or such a list. Fails with INVALID, LIMIT
+ * or IO. */
 err request_file_read(const char *path, struct arena *a, struct request_file *ret,
                       struct errtext *reterr) ERR_MUST_USE;
 
@@ -29,7 +30,7 @@ err request_file_read(const char *path, struct arena *a, struct request_file *re
 err request_file_add(struct request_file *file, const struct body *body, struct arena *a,
                      struct errtext *reterr) ERR_MUST_USE;
 
-/* Adds the signatures to each request, and writes the file. LIMIT, IO. */
+/* Adds the signatures to each request, and writes the file. Fails with LIMIT or IO. */
 err request_file_sign(struct request_file *file, const struct signers *signers, const char *path,
                       struct arena *a, struct errtext *reterr) ERR_MUST_USE;
 

@@ -26,20 +26,20 @@ struct restoration {
     struct arena arena;
     struct rules_registry *registry;
     const struct contract_versions *contract;
-    struct restoration_step steps[UPGRADE_STEPS_MAX]; /* by date; none: it is restored already */
+    struct restoration_step steps[UPGRADE_STEPS_MAX]; /* by date; empty if already restored */
     size_t count;
     int32_t unplanned; /* the first date beyond the last step that needs one; or INT32_MAX */
 };
 
-/* DENIED: no such contract or version. After INVALID or LIMIT, the last step may have a text that
- * an author can correct. The result must be closed in any case. */
+/* Fails with DENIED if there is no such contract or version. After INVALID or LIMIT, the last step
+ * may have a text that an author can correct. The result must be closed in any case. */
 err restoration_plan(struct session *s, const char *contract, uint64_t version,
                      struct restoration *ret) ERR_MUST_USE;
 
 void restoration_close(struct restoration *r);
 
-/* Describes a version with the rules of an earlier one. `widening` (read_widening.h) is against
- * today, or null if the version applies only to past days.
+/* Describes a version with the rules of an earlier one. `widening` (read_widening.h) compares it
+ * with today's, or is null if the version applies only to past days.
  *
  *   {"version":3,"rules_of":1,"same_policy":true,"adapted":"table late","widening":{...}} */
 err restoration_describe_step(const struct restoration *r, const struct restoration_step *step,

@@ -28,7 +28,7 @@ err signature_count_ask(struct session *s, const struct envelope *e,
                         struct signature_count *count) ERR_MUST_USE;
 
 /* Whether submitting the request now would record nothing but a rejection for lack of signatures.
- * False where a node cannot tell, and if the request is recorded already. TIMEOUT. */
+ * False where a node cannot tell, and if the request is recorded already. Fails with TIMEOUT. */
 err signature_count_check(struct session *s, const struct envelope *e,
                           struct signature_count *count, bool *ret_lacks) ERR_MUST_USE;
 

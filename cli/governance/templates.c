@@ -55,9 +55,9 @@ static const char *name_of(const char *path, struct arena *a)
     return name;
 }
 
-/* Reads the template's file with this extension, if there is one. */
-static err read_beside(const char *template_path, const char *extension, struct arena *a,
-                       struct bytes *ret, struct errtext *reterr)
+/* Reads the file that has the template's name and this extension, if there is one. */
+static err read_companion_file(const char *template_path, const char *extension, struct arena *a,
+                               struct bytes *ret, struct errtext *reterr)
 {
     const char *path = contract_companion(template_path, extension, a);
     struct stat file;
@@ -95,8 +95,8 @@ static err find_source(const char *name, struct arena *a, struct template_source
     if (ret_tests->count > 0) {
         ret->example = test_folder_example(ret_tests);
     }
-    TRY(read_beside(name, ".conditions", a, &ret->conditions, reterr));
-    TRY(read_beside(name, ".exact", a, &ret->exact, reterr));
+    TRY(read_companion_file(name, ".conditions", a, &ret->conditions, reterr));
+    TRY(read_companion_file(name, ".exact", a, &ret->exact, reterr));
     const char *policy = policy_file_beside(name, a);
     return policy == NULL ? err_ok() : policy_file_read(policy, a, &ret->policy, reterr);
 }
@@ -114,7 +114,8 @@ static err read_settings(const char *path, struct template_input *in, struct err
     return err_ok();
 }
 
-/* A template's own messages cite the expansion, so those about a source are printed here. */
+/* Compiles and tests a template. template_open reports lines of the expanded text, so errors in a
+ * source that was expanded are printed here, with the author's lines. */
 static err open_tested(const struct template_source *source, const char *path,
                        const struct rules_env *env, struct template_input *in,
                        struct errtext *reterr)

@@ -34,7 +34,8 @@ struct template_input {
     const char *notice; /* if `from` stands in for the version that was asked for; or NULL */
 };
 
-/* INVALID: the rendered read policy needs a higher feature level than the ledger has. */
+/* Fails with INVALID if the rendered read policy needs a higher feature level than the ledger
+ * has. */
 err template_check_level(const struct template_input *in, const struct template_build *built,
                          struct errtext *reterr) ERR_MUST_USE;
 
@@ -78,7 +79,7 @@ void template_note_withheld(const struct upgrade_step *step, struct arena *a);
 err template_file_read(const char *path, struct arena *a, struct bytes *ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
-/* INVALID: the file exists with other content, and --force is not given. */
+/* Fails with INVALID if the file exists with other content, and --force is not given. */
 err template_check_overwrite(const struct given *g, const char *path, struct bytes content,
                              struct arena *a, struct errtext *reterr) ERR_MUST_USE;
 

@@ -28,7 +28,8 @@
 
 #include "cli/backup/recovery_source.h"
 
-/* The annex of a recovery from the ledger's last block; the caller owns it. IO, CORRUPT. */
+/* The annex of a recovery from the ledger's last block; the caller owns it. Fails with IO or
+ * CORRUPT. */
 err recovery_annex_new(const struct ledger *base, json_t **ret,
                        struct errtext *reterr) ERR_MUST_USE;
 
@@ -44,12 +45,13 @@ json_t *recovery_annex_parse(struct bytes text);
  * because its correction is abandoned as well. The caller owns the array. */
 json_t *recovery_annex_stopped(const struct recovery_source *base);
 
-/* Adds what a rewound source gives up. lost_requests NULL: they could not be counted. INVALID: an
- * erasure or a pause could not be repeated at that height. IO, CORRUPT. */
+/* Adds what a rewound source gives up. lost_requests NULL: they could not be counted. Fails with
+ * INVALID if an erasure or a pause could not be repeated at that height. Can also fail with IO or
+ * CORRUPT. */
 err recovery_annex_abandon(json_t *annex, const struct recovery_source *base,
                            const uint64_t *lost_requests, struct errtext *reterr) ERR_MUST_USE;
 
-/* False: the signers have nothing to agree to, so the document is a plain request. */
+/* Returns false if the signers have nothing to agree to, so the document is a plain request. */
 bool recovery_annex_is_needed(const json_t *annex);
 
 /* For people. Accepts any JSON, and NULL. */

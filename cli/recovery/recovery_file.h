@@ -49,7 +49,7 @@ err recovery_file_sign(const struct recovery_file *f, const json_t *annex, const
                        struct errtext *reterr) ERR_MUST_USE;
 
 /* The document without the signatures of keys that the ledger does not know or has revoked, with a
- * warning for each: one of them would void all others. In the arena. INVALID. */
+ * warning for each: one of them would void all others. In the arena. Fails with INVALID. */
 err recovery_file_drop_strangers(const struct recovery_file *f, const struct ledger *l,
                                  struct arena *a, struct recovery_file *ret,
                                  struct errtext *reterr) ERR_MUST_USE;

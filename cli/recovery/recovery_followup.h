@@ -39,7 +39,8 @@ err recovery_followups_make(const struct body *recovery, const json_t *annex, st
 /* How many blocks they fill. */
 uint64_t recovery_followups_blocks(const struct recovery_followups *f);
 
-/* Applies them to a ledger whose last block is the recovery. DENIED: one had no effect. FULL. */
+/* Applies them to a ledger whose last block is the recovery. Fails with DENIED if one had no
+ * effect. Can also fail with FULL. */
 err recovery_followups_apply(const struct recovery_followups *f, struct ledger *l,
                              struct errtext *reterr) ERR_MUST_USE;
 

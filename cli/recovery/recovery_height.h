@@ -12,14 +12,15 @@ struct recovery_height {
     uint64_t value;
 };
 
-/* Reads --height, --before and --before-record. False: it was said what is wrong. */
+/* Reads --height, --before and --before-record. Returns false after printing an error. */
 bool recovery_height_given(const struct given *g, struct recovery_height *ret);
 
 /* The height that was asked for. Errors as recovery_rewind_find. */
 err recovery_height_find(const struct recovery_height *asked, const struct recovery_rewind *r,
                          uint64_t *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* Appends the file of --policy, if that is given. INVALID: it is empty. IO. */
+/* Appends the file of --policy, if that is given. Fails with INVALID if it is empty. Can also fail
+ * with IO. */
 err recovery_policy_read(const struct given *g, struct buf *ret,
                          struct errtext *reterr) ERR_MUST_USE;
 

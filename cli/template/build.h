@@ -11,7 +11,7 @@ struct template_build {
 };
 
 /* Renders and compiles version 1, or the version after the source `previous`; upgrade.h finds the
- * settings of that one. INVALID or LIMIT. */
+ * settings of that one. Fails with INVALID or LIMIT. */
 err template_build(const struct contract_template *t, const struct template_settings *settings,
                    struct bytes previous, const struct rules_env *env, struct template_build *ret,
                    struct errtext *reterr) ERR_MUST_USE;

@@ -13,7 +13,8 @@ struct violation {
 };
 
 /* Evaluates each condition on the rendered contract's effective date and whenever one of its terms
- * changes later, and lists its first violation. INVALID or LIMIT: the conditions do not compile. */
+ * changes later, and lists its first violation. Fails with INVALID or LIMIT if the conditions do
+ * not compile. */
 err template_violations(const struct contract_template *t, const struct template_output *rendered,
                         struct violation **ret, struct errtext *reterr) ERR_MUST_USE;
 

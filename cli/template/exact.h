@@ -7,7 +7,7 @@
 #include "cli/template/template.h"
 
 /* The combined source, as `access 2` or higher. It has only the tests of NAME.exact, because the
- * others may expect a reader that it removes. INVALID or LIMIT. */
+ * others may expect a reader that it removes. Fails with INVALID or LIMIT. */
 err template_exact_policy(const struct template_source *source, struct arena *a, struct bytes *ret,
                           struct errtext *reterr) ERR_MUST_USE;
 

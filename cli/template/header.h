@@ -14,7 +14,7 @@ struct template_header {
     struct template_settings settings;
 };
 
-/* Returns the header followed by `body`. LIMIT. */
+/* Returns the header followed by `body`. Fails with LIMIT. */
 err template_header_add(const struct contract_template *t, const struct template_settings *settings,
                         struct bytes body, struct bytes *ret, struct errtext *reterr) ERR_MUST_USE;
 

@@ -21,7 +21,7 @@ struct optional_parts {
 };
 
 /* Finds the parts of a contract, and then those that only its read policy has, which may be empty.
- * Lines whose mark reads no new contract are only comments. INVALID or LIMIT. */
+ * Lines whose mark reads no new contract are only comments. Fails with INVALID or LIMIT. */
 err optional_parts_find(struct bytes text, struct bytes policy, struct arena *a,
                         struct optional_parts *ret, struct errtext *reterr) ERR_MUST_USE;
 

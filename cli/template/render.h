@@ -11,7 +11,7 @@ struct template_output {
     const char *merged_signers; /* "correct, refund": events in which one party has two roles */
 };
 
-/* The result is not compiled; template_open does that. INVALID or LIMIT. */
+/* The result is not compiled; template_open does that. Fails with INVALID or LIMIT. */
 err template_render(const struct contract_template *t, const struct template_settings *settings,
                     int64_t version, struct template_output *ret,
                     struct errtext *reterr) ERR_MUST_USE;

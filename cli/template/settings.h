@@ -60,7 +60,7 @@ err template_settings_parse(struct bytes yaml, struct arena *a, struct template_
 void template_settings_print(const struct template_settings *s, const char *prefix,
                              struct buf *out);
 
-/* Adds a setting, or replaces the one with its key. LIMIT. */
+/* Adds a setting, or replaces the one with its key. Fails with LIMIT. */
 err template_settings_put(struct template_settings *s, struct template_setting setting,
                           struct errtext *reterr) ERR_MUST_USE;
 

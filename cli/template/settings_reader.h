@@ -21,7 +21,7 @@ struct settings_reader {
 bool settings_is_null(const char *plain);
 
 /* Calls `read` at the start of the file's one mapping, which it must read to its end. The caller
- * sets `arena` and `why`. INVALID or LIMIT. */
+ * sets `arena` and `why`. Fails with INVALID or LIMIT. */
 err settings_reader_run(struct settings_reader *r, struct bytes yaml,
                         err (*read)(struct settings_reader *r)) ERR_MUST_USE;
 

@@ -53,7 +53,7 @@ struct contract_template {
 };
 
 /* Compiles a source. The environment's registry must outlive the result, which must be closed even
- * after a failure. INVALID or LIMIT. */
+ * after a failure. Fails with INVALID or LIMIT. */
 err template_open(const struct template_source *source, const struct rules_env *env,
                   struct arena *a, struct contract_template *ret,
                   struct errtext *reterr) ERR_MUST_USE;
@@ -70,7 +70,7 @@ uint32_t template_parts_on(const struct contract_template *t,
 /* The first feature level at which it compiles with these parts; UINT32_MAX if there is none. */
 uint32_t template_level_needed(const struct contract_template *t, uint32_t on);
 
-/* Compiles the policy, and runs the tests of the contract and the policy. INVALID. */
+/* Compiles the policy, and runs the tests of the contract and the policy. Fails with INVALID. */
 err template_test(const struct contract_template *t, struct errtext *reterr) ERR_MUST_USE;
 
 /* Accepts an all-zero struct. */

@@ -52,7 +52,7 @@ struct token_edit {
     size_t end;       /* the token after the replaced ones */
 };
 
-/* The source with the edits, which are indexed by their first token. LIMIT. */
+/* The source with the edits, which are indexed by their first token. Fails with LIMIT. */
 err tokens_write(const struct source_tokens *k, const struct token_edit *edits, bool keep_tests,
                  struct arena *a, struct bytes *ret, struct errtext *reterr) ERR_MUST_USE;
 

@@ -57,13 +57,13 @@ struct upgrade_plan {
 };
 
 /* All other values, and all earlier ones, stay as they are, even where the template's default has
- * changed. The plan is in the template's arena. INVALID or LIMIT. */
+ * changed. The plan is in the template's arena. Fails with INVALID or LIMIT. */
 err template_upgrade_plan(const struct contract_template *t, const struct version_history *history,
                           const struct upgrade_request *request, struct upgrade_plan *ret,
                           struct errtext *reterr) ERR_MUST_USE;
 
 /* Adds to *ret what keeps the values of `old` under the template `t`: the recorded settings that
- * still exist, and the old values of defaults that differ. LIMIT. */
+ * still exist, and the old values of defaults that differ. Fails with LIMIT. */
 err template_inherit_settings(const struct contract_template *t,
                               const struct contract_template *old,
                               const struct template_settings *recorded,

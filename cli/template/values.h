@@ -8,7 +8,7 @@
 struct term;
 struct type;
 
-/* Returns the settings in the template's order and in canonical spelling. INVALID. */
+/* Returns the settings in the template's order and in canonical spelling. Fails with INVALID. */
 err template_check_settings(const struct contract_template *t,
                             const struct template_settings *given, struct template_settings *ret,
                             struct errtext *reterr) ERR_MUST_USE;

@@ -12,6 +12,7 @@
 /* A program that declares the table. The caller frees it before the registry. */
 struct rules_program *successors_program(const struct rules_registry *registry);
 
+/* Whether the key belongs to this table. */
 bool successors_own_key(struct bytes key);
 
 /* Appends the stored form of a key's row on a day. Returns false if there is no such row. */

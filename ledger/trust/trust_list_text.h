@@ -17,14 +17,15 @@ struct member {
 struct trust_list {
     struct bytes origin;
     const uint8_t *id;
-    uint64_t named_from; /* heads of this size or more name the ledger; UINT64_MAX: none does */
+    uint64_t named_from; /* the first tree size whose head names the ledger, or UINT64_MAX */
     struct signer signers[POLICY_LOGS_MAX];
     size_t signer_count;
     struct member members[INSTITUTIONS_MAX];
     size_t member_count;
 };
 
-/* These append the list without and with its seal. They fail as ledger_trust_list does. */
+/* These append the list without and with its seal, the line with its SHA-256. They fail as
+ * ledger_trust_list does. */
 err trust_list_text_put(const struct trust_list *c, struct buf *ret,
                         struct errtext *reterr) ERR_MUST_USE;
 err trust_list_sealed_put(const struct trust_list *c, struct buf *ret,

@@ -1,4 +1,4 @@
-/* Generated source text that quotes the author's pieces.
+/* Generated source text that quotes tokens of the author's source (pieces.h).
  *
  * The generated parts are written like any text. A quotation stands in it as a placeholder, so it
  * keeps its own place, and a mistake in it is reported where the author made it. */
@@ -17,7 +17,7 @@ struct outline_quote {
 
 struct outline {
     struct expander *x;
-    const struct piece *site; /* the place of all that is generated */
+    const struct piece *site; /* the source location given to all generated text */
     struct buf text;
     uint32_t depth; /* of the open blocks */
     struct outline_quote *quotes;
@@ -27,8 +27,8 @@ struct outline {
 /* Fails with LIMIT. */
 err outline_begin(struct expander *x, const struct piece *site, struct outline *ret) ERR_MUST_USE;
 
-/* Begins a line. It is indented by the blocks that earlier lines have opened with their last
- * character, and closed with their first. */
+/* Begins a line. Indentation follows the depth of blocks: a line's last character can open a block,
+ * and its first character can close one. */
 void outline_line(struct outline *o, const char *fmt, ...) ERR_PRINTF(2, 3);
 
 /* Continues the statement on a further line. */
@@ -38,7 +38,8 @@ void outline_continue(struct outline *o, const char *fmt, ...) ERR_PRINTF(2, 3);
 const char *outline_quote(struct outline *o, struct span pieces);
 const char *outline_quote_block(struct outline *o, struct span statements);
 
-/* Adds the text, after an empty line. `option` is the mark for all its lines, or empty. */
+/* Adds the text, after an empty line. `option` is the prefix that marks all its lines as optional,
+ * such as "//+ ", or is empty. */
 err outline_finish(struct outline *o, struct bytes option, struct pieces *out) ERR_MUST_USE;
 
 #endif

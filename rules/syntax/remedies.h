@@ -1,5 +1,5 @@
-/* From feature level 4 on, says what to write where a message would only name the expected token.
- * The ledger records these texts for rejected contracts. */
+/* From feature level 4 on, these functions replace some "token expected" messages with advice on
+ * what to write. The ledger records these texts for rejected contracts. */
 #ifndef RULES_SYNTAX_REMEDIES_H
 #define RULES_SYNTAX_REMEDIES_H
 
@@ -8,7 +8,7 @@
 /* May replace c->diag->message, which is about that token. */
 void remedy_at_token(struct compile *c, uint32_t token);
 
-/* Names the formatter by its current command. */
+/* Replaces the message's hint about the formatter with one that names the current command. */
 void remedy_respell(struct compile *c);
 
 #endif

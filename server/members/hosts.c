@@ -3,7 +3,7 @@
 #include "ledger/state/institutions.h"
 #include "server/parts.h"
 
-/* Its oldest row, or NULL. */
+/* Returns the institution's oldest node row, or NULL. */
 static const struct ledger_node *first_of(const struct ledger_node *rows, size_t count,
                                           struct bytes institution)
 {
@@ -15,7 +15,7 @@ static const struct ledger_node *first_of(const struct ledger_node *rows, size_t
     return NULL;
 }
 
-static bool is_for_hosts_only(const struct ledger *l)
+static bool has_founder_without_node(const struct ledger *l)
 {
     size_t node_count = 0;
     size_t count = 0;
@@ -30,7 +30,8 @@ static bool is_for_hosts_only(const struct ledger *l)
     return false;
 }
 
-/* Not the ledger's own table, which is behind on a node that is joining or replaying. */
+/* Uses the membership table, because the ledger's node table lags on a node that is joining or
+ * replaying. */
 static bool has_node(const struct node *n, struct bytes institution)
 {
     return first_of(n->members.rows, n->members.count, institution) != NULL;
@@ -38,7 +39,7 @@ static bool has_node(const struct node *n, struct bytes institution)
 
 bool hosts_exclude_institution(const struct node *n, struct bytes institution)
 {
-    return !has_node(n, institution) && is_for_hosts_only(n->ledger);
+    return !has_node(n, institution) && has_founder_without_node(n->ledger);
 }
 
 bool hosts_exclude_party(const struct node *n, struct bytes party)

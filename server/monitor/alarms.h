@@ -24,7 +24,7 @@ enum { ALARM_NO_STEP = -1 };
 /* An alarm that an event raised. Alarms that follow from metrics are computed for each status. */
 struct raised {
     uint64_t since_ns; /* wall clock, of the latest step if any; 0 in a free slot */
-    uint64_t last_ns;  /* when it was last raised; monotonic: the wall clock may be what is wrong */
+    uint64_t last_ns;  /* when it was last raised; monotonic, since the wall clock may be wrong */
     enum alarm_code code;
     uint64_t node; /* the node concerned; 0: unknown */
     int step;      /* the one of EXPIRY_STEPS that was reached, or ALARM_NO_STEP */

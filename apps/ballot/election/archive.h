@@ -36,7 +36,7 @@ void bulletin_put_result(struct election *e, json_t *votes, struct bel *out);
 /* Writes all that follows the ballots in a counted election. */
 err bulletin_put_ending(struct election *e, struct bel *out) ERR_MUST_USE;
 
-/* Closes a file that was written. IO. */
+/* Closes a file that was written. Fails with IO. */
 err bulletin_close(struct election *e, FILE *file, const char *path) ERR_MUST_USE;
 
 /* Lists discarded ballots and their boxes on standard error. */

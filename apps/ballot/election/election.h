@@ -58,7 +58,7 @@ const char *row_string(const json_t *row, const char *name);
 int64_t row_integer(const json_t *row, const char *name);
 bool row_flag(const json_t *row, const char *name);
 
-/* INVALID: --decimal is neither point nor comma. */
+/* Fails with INVALID if --decimal is neither point nor comma. */
 err election_check_decimal(struct election *e) ERR_MUST_USE;
 
 /* The election's rows in a table; all rows if it has no id. `keys` is NULL or a new array of the
@@ -68,10 +68,10 @@ err election_rows(struct election *e, const char *table, json_t *keys, json_t **
 /* Reads `paused_since_s` and `grace_end_s`. */
 err election_load_pause(struct election *e) ERR_MUST_USE;
 
-/* Reads `row` and the pause. NOT_FOUND. */
+/* Reads `row` and the pause. Fails with NOT_FOUND. */
 err election_load_row(struct election *e) ERR_MUST_USE;
 
-/* Reads `row`, `options`, `trustees` and `paper_counts`. NOT_FOUND. */
+/* Reads `row`, `options`, `trustees` and `paper_counts`. Fails with NOT_FOUND. */
 err election_load(struct election *e) ERR_MUST_USE;
 
 /* Compiles `law`, once. */
@@ -103,7 +103,8 @@ err election_rules(struct election *e, struct ballot_rules *ret) ERR_MUST_USE;
 /* Loads the signing key: of --as, else of the profile's person, else of `role` if given. */
 err election_sign_in(struct election *e, const char *role) ERR_MUST_USE;
 
-/* Submits an event with the election's id and `args`, a new object. DENIED: it was rejected. */
+/* Submits an event with the election's id and `args`, a new object. Fails with DENIED if it was
+ * rejected. */
 err election_submit(struct election *e, const char *action, json_t *args) ERR_MUST_USE;
 
 /* The same, but a repetition is recorded only once. Waits for a receipt unless that is NULL. */

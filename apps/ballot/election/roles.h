@@ -19,11 +19,12 @@ err box_cast_file(struct election *e) ERR_MUST_USE;
 /* Loads the election and the key of one of its boxes. */
 err box_sign_in(struct election *e) ERR_MUST_USE;
 
-/* After that, checks and submits one ballot. Sets `tracker` in `answer`, with
- * `receipt` if wanted, or else `refused` and `message`. A refusal is not a failure. */
+/* Checks and submits one ballot. Call box_sign_in first. Sets `tracker` in `answer`, with `receipt`
+ * if wanted, or else `refused` and `message`. A refusal is not a failure. */
 err box_cast(struct election *e, struct bytes text, bool receipt, json_t *answer) ERR_MUST_USE;
 
-/* Answers a public job. */
+/* Reads a JSON request from the file in the settings, runs the job that they name, and prints the
+ * answer as JSON. */
 err box_serve(struct election *e) ERR_MUST_USE;
 
 #endif

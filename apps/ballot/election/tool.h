@@ -20,7 +20,7 @@ struct tool {
 err tool_session(struct election *e, err (*work)(struct tool *t)) ERR_MUST_USE;
 
 /* Runs the tool with arguments that are separated by spaces. `input` names a file, or is NULL.
- * DENIED: it exited with an error. */
+ * Fails with DENIED if it exited with an error. */
 err tool_run(struct tool *t, const char *arguments, const char *input) ERR_MUST_USE;
 
 /* Files in the temporary directory. Writing adds a final newline, and reading removes it. */

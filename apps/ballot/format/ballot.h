@@ -42,11 +42,11 @@ struct ballot {
 /* Base64 without padding: the form of fingerprints and trackers. */
 void ballot_hash_text(const uint8_t hash[SHA256_SIZE], char ret[BALLOT_HASH_TEXT_SIZE]);
 
-/* Checks the form and the election, without any group arithmetic. INVALID. */
+/* Checks the form and the election, without any group arithmetic. Fails with INVALID. */
 err ballot_parse(const struct ballot_rules *rules, struct bytes text, struct ballot *ret,
                  struct errtext *reterr) ERR_MUST_USE;
 
-/* Checks the signature, then the proofs. The caller checks the roll. INVALID. */
+/* Checks the signature, then the proofs. The caller checks the roll. Fails with INVALID. */
 err ballot_verify(const struct ballot_rules *rules, const struct ballot *b,
                   struct errtext *reterr) ERR_MUST_USE;
 

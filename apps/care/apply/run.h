@@ -87,7 +87,7 @@ bool run_has_key(const struct run *r, const char *party);
 
 /* ---- the stages ---- */
 
-/* Sets `roles` and `is_stated`, and warns of a weak arrangement. INVALID. */
+/* Sets `roles` and `is_stated`, and warns of a weak arrangement. Fails with INVALID. */
 err roles_resolve(struct run *r) ERR_MUST_USE;
 
 /* Whether the funder needs a row in the table `funder`. */

@@ -14,7 +14,8 @@ struct planned_version {
     struct planned_version *next;
 };
 
-/* In the order of deployment. It changes nothing. INVALID: the templates refuse the settings. */
+/* In the order of deployment. It changes nothing. Fails with INVALID if the templates refuse the
+ * settings. */
 err versions_plan(struct run *r, struct planned_version **ret) ERR_MUST_USE;
 
 /* Writes them to the file of --out, or proposes those that the ledger takes now. */

@@ -14,7 +14,8 @@ struct case_files {
  * changed name and account to the plan's changes. Free *ret either way. */
 void case_files_prepare(struct case_plan *p, const char *path, struct case_files *ret);
 
-/* Before anything is sent, so that no recorded commitment lacks its salt. IO, LIMIT. */
+/* Before anything is sent, so that no recorded commitment lacks its salt. Fails with IO or
+ * LIMIT. */
 err case_files_write(struct case_files *files, const struct case_plan *p,
                      struct errtext *reterr) ERR_MUST_USE;
 
@@ -24,7 +25,7 @@ void case_files_done(struct case_files *files);
 /* The name of the file that ends the budgets of an exported caseload. */
 const char *case_files_end_path(struct arena *a, const char *caseload);
 
-/* The headings and an example row. EXISTS, IO. */
+/* The headings and an example row. Fails with EXISTS or IO. */
 err case_files_write_blank(const char *path, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

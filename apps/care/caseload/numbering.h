@@ -18,7 +18,7 @@ struct numbering {
 };
 
 /* The funder that `funder` is today, and all that it has taken over. The result is in the arena.
- * DENIED, TIMEOUT, INVALID. */
+ * Fails with DENIED, TIMEOUT or INVALID. */
 err numbering_read(const struct law *care, const char *funder, struct arena *a,
                    struct numbering *ret) ERR_MUST_USE;
 

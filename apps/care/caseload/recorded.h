@@ -19,7 +19,7 @@ struct recorded {
     json_t *parties;  /* the set of all people in these rows */
 };
 
-/* Free *ret either way. DENIED, TIMEOUT, INVALID. */
+/* Free *ret either way. Fails with DENIED, TIMEOUT or INVALID. */
 err recorded_read(struct scheme *scheme, struct recorded *ret) ERR_MUST_USE;
 
 /* Adds the cents of `avail` to the budgets. */

@@ -6,7 +6,7 @@
 #include "apps/care/caseload/plan.h"
 
 /* Type-checks all events, and has a node evaluate them without recording any. Drops the mandates
- * that exist already. TIMEOUT. */
+ * that exist already. Fails with TIMEOUT. */
 err case_send_check(struct case_plan *p, struct scheme *scheme) ERR_MUST_USE;
 
 struct send_result {

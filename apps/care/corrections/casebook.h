@@ -33,7 +33,8 @@ struct casebook {
 /* Loads the contract, and checks the officer. Call casebook_done also after a failure. */
 err casebook_open(struct session *s, struct casebook *ret) ERR_MUST_USE;
 
-/* Reads or rereads the claims. INVALID: an option is malformed. NOT_FOUND: one matches no claim. */
+/* Reads or rereads the claims. Fails with INVALID if an option is malformed. Fails with NOT_FOUND
+ * if one matches no claim. */
 err casebook_read(struct casebook *book) ERR_MUST_USE;
 
 /* The rows of a table that the officer reads; all, or those with this first key. None if the

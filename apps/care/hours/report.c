@@ -18,7 +18,7 @@ static const char *const ACTIONS[] = {[PERIOD_UNCHANGED] = "unchanged",
 
 struct totals {
     size_t sent, unchanged, differing, refused;
-    int64_t minutes, claimed, paid, waiting; /* of those that are sent */
+    int64_t minutes, claimed, paid, waiting; /* sums over the periods that are sent */
     size_t for_holder, for_second_officer, for_review;
 };
 
@@ -125,7 +125,7 @@ static const char *people_text(const struct cases *c, const struct period *p)
                                        caregiver != NULL ? caregiver : wording_of(p)->caregiver));
 }
 
-static void print_strange_lines(const struct hours_plan *plan)
+static void print_other_funders_lines(const struct hours_plan *plan)
 {
     if (plan->strange_count == 0) {
         return;
@@ -153,7 +153,7 @@ static void print_waiting(const struct totals *t, bool is_preview)
     }
 }
 
-/* Last, since one such line among hundreds is overlooked. */
+/* Unpaid claims are printed last, since one such line among hundreds is easily overlooked. */
 static void print_unpaid(const struct cases *c, const struct hours_plan *plan)
 {
     struct arena *a = c->arena;
@@ -195,7 +195,7 @@ void hours_report_print(const struct cases *c, const struct hours_plan *plan, bo
                plan->days_left_out);
     }
     putchar('\n');
-    print_strange_lines(plan);
+    print_other_funders_lines(plan);
     if (t.sent > 0) {
         printf("total: %lld:%02lld h, %s claimed, %s paid, %s waiting\n",
                (long long)(t.minutes / 60), (long long)(t.minutes % 60), entry_money(a, t.claimed),

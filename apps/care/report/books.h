@@ -45,7 +45,7 @@ struct funder_books {
     size_t line_count;
 };
 
-/* Reads the lines again. DENIED, TIMEOUT, INVALID. */
+/* Reads the lines again. Fails with DENIED, TIMEOUT or INVALID. */
 err funder_books_read(struct funder_books *b) ERR_MUST_USE;
 
 /* Calls `on_row` for the rows that the reader may see; the payer must see all if `is_whole`. */

@@ -10,7 +10,7 @@
 
 enum catch_up_mode { CATCH_UP_SEND, CATCH_UP_COUNT, CATCH_UP_WRITE_UNSIGNED };
 
-/* *ret_count is the number of cases. DENIED, TIMEOUT, INVALID, IO. */
+/* *ret_count is the number of cases. Fails with DENIED, TIMEOUT, INVALID or IO. */
 err catch_up_run(const struct funder_books *b, enum catch_up_mode mode,
                  size_t *ret_count) ERR_MUST_USE;
 

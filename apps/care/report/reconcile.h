@@ -24,7 +24,7 @@ struct reconciliation {
 };
 
 /* As of now, from books that were read as the payer. The caller frees `unassigned`, also after a
- * failure. DENIED, TIMEOUT, INVALID. */
+ * failure. Fails with DENIED, TIMEOUT or INVALID. */
 err reconcile_read(const struct funder_books *b, struct reconciliation *ret) ERR_MUST_USE;
 
 /* Whether the lines are the payer's own losses, and not a funder's. */

@@ -68,15 +68,16 @@ void archive_done(struct archive *a);
 void archive_entry_done(struct archive_entry *entry);
 
 /* Unless the document is new or found, the session's `why` has the cause and the remedy. While
- * issuing, a new document locks the folder. The caller frees *ret either way. DENIED, TIMEOUT. */
+ * issuing, a new document locks the folder. The caller frees *ret either way. Fails with DENIED or
+ * TIMEOUT. */
 err archive_find(struct archive *a, const struct archive_id *id,
                  struct archive_entry *ret) ERR_MUST_USE;
 
 /* Whether the folder has the document or the ledger its seal. It reads and checks no file, and
- * needs only the id's kind and number. DENIED, TIMEOUT. */
+ * needs only the id's kind and number. Fails with DENIED or TIMEOUT. */
 err archive_was_issued(struct archive *a, const struct archive_id *id, bool *ret) ERR_MUST_USE;
 
-/* Replaces *ret by the file of an entry that was found. CORRUPT. */
+/* Replaces *ret by the file of an entry that was found. Fails with CORRUPT. */
 err archive_content(struct archive *a, const struct archive_entry *entry,
                     struct buf *ret) ERR_MUST_USE;
 
@@ -100,7 +101,8 @@ void archive_group_begin(struct archive *a);
 err archive_group_end(struct archive *a) ERR_MUST_USE;
 
 /* Records the seals that the documents found or issued so far lack. With `unsent`, only adds the
- * requests to it. Warns if the profile has no key of the issuer. CONFLICT, DENIED, TIMEOUT. */
+ * requests to it. Warns if the profile has no key of the issuer. Fails with CONFLICT, DENIED or
+ * TIMEOUT. */
 err archive_seal(struct archive *a, struct unsigned_requests *unsent) ERR_MUST_USE;
 
 /* ---- audit.c; each result is new JSON ---- */
@@ -117,18 +119,18 @@ enum archive_origin archive_find_origin(const struct folder *folder, const struc
  * {documents, unsealed, lost, problems: [{document, problem: missing|damaged|conflict, text}]}. */
 err archive_verify(struct archive *a, json_t **ret) ERR_MUST_USE;
 
-/* The intact document with these bytes: {kind, number, revision, who, sealed, replaced}.
- * NOT_FOUND, CORRUPT. */
+/* The intact document with these bytes: {kind, number, revision, who, sealed, replaced}. Fails with
+ * NOT_FOUND or CORRUPT. */
 err archive_identify(struct archive *a, struct bytes content, json_t **ret) ERR_MUST_USE;
 
 /* The intact revisions that the issuer and her predecessors archived before that day:
  * [{kind, number, revision, who, archived, sha256, key, file, facts, sealed}]. */
 err archive_list_before(struct archive *a, int32_t day, json_t **ret) ERR_MUST_USE;
 
-/* The details of one of those. CORRUPT, IO. */
+/* The details of one of those. Fails with CORRUPT or IO. */
 err archive_read_details(struct archive *a, const json_t *document, json_t **ret) ERR_MUST_USE;
 
-/* Deletes the files of one of those. Needs the folder's lock. IO. */
+/* Deletes the files of one of those. Needs the folder's lock. Fails with IO. */
 err archive_remove(struct archive *a, const json_t *document) ERR_MUST_USE;
 
 /* Up to this many documents, reading every record is quick enough for a page that is opening. */
@@ -147,11 +149,12 @@ struct archive_search {
 err archive_list_to(struct archive *a, const struct archive_search *search,
                     json_t **ret) ERR_MUST_USE;
 
-/* Replaces *ret by the file of one of those, and checks it against its seal. CORRUPT, IO. */
+/* Replaces *ret by the file of one of those, and checks it against its seal. Fails with CORRUPT or
+ * IO. */
 err archive_read_file(struct archive *a, const json_t *document, struct buf *ret) ERR_MUST_USE;
 
-/* All revisions addressed to a party, whose right to them the caller has checked:
- * [{kind, number, revision, who, archived, sha256, path}]. CORRUPT, IO. */
+/* All revisions addressed to a party, whose right to them the caller has checked: [{kind, number,
+ * revision, who, archived, sha256, path}]. Fails with CORRUPT or IO. */
 err archive_documents_of(const struct folder *folder, const char *who, json_t **ret,
                          struct errtext *reterr) ERR_MUST_USE;
 

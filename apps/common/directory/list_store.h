@@ -65,8 +65,8 @@ err list_check_owner(const struct law *law, const char *owner) ERR_MUST_USE;
 /* An invalid IBAN is an error if the list is to be signed, and otherwise a notice. */
 void list_check_people(const struct people *people, bool signs, struct findings *f);
 
-/* If `next` replaces an IBAN that still waits or is disputed, marks her row in `target`, so that a
- * mistyped IBAN is not shown as her previous account. `next` may be NULL. */
+/* If `next` replaces an IBAN that still waits or is disputed, marks the person's row in `target`,
+ * so that a mistyped IBAN is not shown as the previous account. `next` may be NULL. */
 void list_mark_unconfirmed(const struct list_in_force *list, struct list_index *target,
                            const struct registry_entry *entry, const struct person *next);
 

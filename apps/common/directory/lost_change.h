@@ -18,14 +18,16 @@ bool lost_change_exists(const struct list_in_force *list, const char *party);
 
 /* The following are for a person with a lost change. */
 
-/* Her newest version that was signed. NULL if she was added after the backup. */
+/* Returns the person's newest signed row, or NULL if the person was added after the backup. */
 const struct index_row *lost_change_last_row(const struct list_in_force *list,
                                              struct index_versions versions);
 
-/* Whether this row has the signed account. Without her salt, only a row without any can. */
+/* Whether this row has the signed account. Without the person's salt, only a row without any
+ * can. */
 bool lost_change_keeps_account(const struct list_in_force *list, const struct person *p);
 
-/* Whether this row would replace the lost account by one with an IBAN that she had before. */
+/* Whether this row would replace the lost account by one with an IBAN that the person had
+ * before. */
 bool lost_change_reverts_account(const struct list_in_force *list, const struct person *p);
 
 /* A new object: {concerns: "account" | "details" | "all", account_changed?: DAY, text}. */

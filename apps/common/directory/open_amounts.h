@@ -7,20 +7,22 @@
 #include "clients/core/contract_fetch.h"
 #include "rules/model/civil.h"
 
-/* Before her erasure from the owner's list. CONFLICT, naming the amount: she has an open bank order
- * or a balance. DENIED: the profile cannot tell, and does not read as the owner. It warns of what
- * the owner may not read either. Resets the session's arena. */
+/* Checks that a party can be erased from the owner's list. Fails with CONFLICT, naming the amount,
+ * if the party has an open bank order or a balance. Fails with DENIED if the profile cannot tell,
+ * and does not read as the owner. It warns of what the owner may not read either. Resets the
+ * session's arena. */
 err open_amounts_check(const struct law *law, const char *owner, const char *party) ERR_MUST_USE;
 
 /* For each party in an array that has a balance, sets a text that names it in the object `ret`.
- * Every account with her in its key counts, unless it holds energy. Resets the session's arena. */
+ * Every account with the party in its key counts, unless it holds energy. Resets the session's
+ * arena. */
 err open_amounts_find_balances(const struct law *law, const json_t *parties,
                                json_t *ret) ERR_MUST_USE;
 
 /* Warns of each contract in which the profile sees such a balance. Resets the session's arena. */
 err open_amounts_warn_of_balances(struct session *s, const char *party) ERR_MUST_USE;
 
-/* Why an energy community may still have to bill her. */
+/* Why an energy community may still have to bill a party. */
 struct meter_need {
     /* She has a meter whose last day has not passed. */
     bool is_admitted;

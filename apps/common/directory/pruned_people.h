@@ -13,7 +13,7 @@
 
 #define PRUNED_PEOPLE_FILE "pruned.json"
 
-/* What storing her again takes. */
+/* What it takes to store a pruned person again. */
 enum pruned_return { PRUNED_NOT, PRUNED_WARNS, PRUNED_NEEDS_READMIT };
 
 struct pruned_people {

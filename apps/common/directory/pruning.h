@@ -52,8 +52,9 @@ struct pruning {
     json_t *texts; /* of the rows */
 };
 
-/* Finds what the readable rows do not need. Free *ret either way. DENIED: the profile does not read
- * as the owner. CONFLICT: the list is still her predecessor's. Resets the session's arena. */
+/* Finds what the readable rows do not need. Free *ret either way. Fails with DENIED if the profile
+ * does not read as the owner. Fails with CONFLICT if the list is still that of the owner's
+ * predecessor. Resets the session's arena. */
 err pruning_find(const struct pruning_request *request, struct pruning *ret) ERR_MUST_USE;
 
 /* Adds the idle people to those who are erased. */

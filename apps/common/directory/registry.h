@@ -11,7 +11,7 @@
 
 enum { PARTY_SIZE = NAME_BYTES_MAX + 1 };
 
-/* A party, then those who held her roles before her, latest first. */
+/* A party, then the earlier holders of its roles, latest first. */
 struct succession {
     char parties[LAW_VERSIONS_MAX + 1][PARTY_SIZE];
     size_t count;
@@ -77,7 +77,7 @@ err registry_entries_read(struct law *law, const struct registration *r, const c
 const struct registry_entry *registry_entries_find(const struct registry_entries *entries,
                                                    const char *party);
 
-/* The same, and NULL if she is erased. */
+/* The same, but returns NULL if the person is erased. */
 const struct registry_entry *registry_entries_listed(const struct registry_entries *entries,
                                                      const char *party);
 

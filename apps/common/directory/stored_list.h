@@ -50,7 +50,7 @@ void stored_list_parse(const struct stored_list *list, const char *path, struct 
 err stored_list_table(const struct stored_list *list, struct people_table **ret) ERR_MUST_USE;
 
 /* Indexes the stored file if it was replaced, or if its roles have new holders. Writes nothing.
- * INVALID: the file has errors, which are not quoted. */
+ * Fails with INVALID if the file has errors, which are not quoted. */
 err stored_list_refresh(struct stored_list *list) ERR_MUST_USE;
 
 /* The following need the folder's lock. */

@@ -13,7 +13,7 @@
 #include "apps/common/directory/issuer_list.h"
 #include "apps/formats/document/payment.h"
 
-/* A tax bill, or her account. */
+/* A tax bill, or a party's account. */
 struct dues_case {
     const char *id;
     const char *reference;    /* for a transfer */
@@ -29,7 +29,7 @@ struct dues_cases {
     size_t count;
 };
 
-/* Whether she must transfer some of it because a direct debit would come too late. */
+/* Whether the party must transfer some of it because a direct debit would come too late. */
 bool dues_replaces_debit(const struct dues_case *c);
 
 /* What it points to outlives the dues. */
@@ -53,13 +53,14 @@ void dues_free(struct dues *d);
 /* Whether the contract has bank orders. Only then may the following be called. */
 bool dues_supports(const struct law *law);
 
-/* The results are in the arena. DENIED: the profile may not read her accounts. TIMEOUT. */
+/* The results are in the arena. Fails with DENIED if the profile may not read the party's accounts.
+ * Can also fail with TIMEOUT. */
 err dues_of_party(struct dues *d, const char *party, struct arena *a,
                   struct dues_cases *ret) ERR_MUST_USE;
 
 enum { DUES_UNKNOWN_DAY = INT32_MAX }; /* of the end of a wait */
 
-/* What an export would do with an amount of hers. */
+/* What an export would do with a party's amount. */
 struct dues_means {
     enum payment_method method;
     enum payment_reason reason;
@@ -75,12 +76,13 @@ bool dues_debit_is_too_late(int32_t due, const struct dues_means *means, int32_t
 err dues_means_of_debt(struct dues *d, const char *party, int32_t day,
                        struct dues_means *ret) ERR_MUST_USE;
 
-/* Only the open orders of one bill or account of hers. They need no reads of her own. */
+/* Only the open orders of one of the party's bills or accounts. This needs no reads specific to the
+ * party. */
 err dues_of_orders(struct dues *d, const char *party, const char *id, struct arena *a,
                    struct dues_case *ret) ERR_MUST_USE;
 
 /* The day of that bill's last direct debit; NO_DAY if it has failed, or there is none. It needs no
- * reads of her own either. */
+ * reads specific to the party either. */
 err dues_last_debit(struct dues *d, const char *party, const char *id, int32_t *ret) ERR_MUST_USE;
 
 /* ---- for a caller that reads many tax bills at once ---- */

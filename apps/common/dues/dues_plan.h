@@ -10,7 +10,7 @@ struct dues_part {
     bool overdue;
 };
 
-/* What she owes apart from open orders. */
+/* What a party owes apart from open orders. */
 struct dues_debt {
     const struct dues_part *parts; /* by due date */
     size_t count;

@@ -30,7 +30,8 @@ err dues_find_last_debit(struct dues *d, const char *holder, const char *id,
 err dues_find_means(struct dues *d, const char *party, bool collects, int32_t day,
                     struct dues_means *ret) ERR_MUST_USE;
 
-/* Appends the payments for what she owes, and for a credit that the contract would pay out. */
+/* Appends the payments for what the party owes, and for a credit that the contract would pay
+ * out. */
 err dues_add_debt(struct dues *d, const char *party, const struct dues_debt *debt, struct arena *a,
                   struct dues_case *c) ERR_MUST_USE;
 err dues_add_payout(struct dues *d, const char *party, int64_t credit, struct arena *a,

@@ -4,7 +4,7 @@
 
 #include "apps/common/letters/letters.h"
 
-/* Writes those of l->kind. INVALID: a label is missing, or names an unknown field. */
+/* Writes those of l->kind. Fails with INVALID if a label is missing, or names an unknown field. */
 err doc_letters_write(struct letters *l) ERR_MUST_USE;
 
 #endif

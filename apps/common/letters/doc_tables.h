@@ -68,11 +68,12 @@ enum doc_field doc_field_of(const struct law *law, const char *name);
 /* The header's role `issuer`, or else its first; "" if it has none. In the arena. */
 const char *doc_issuer_role(const struct law *law, struct arena *a);
 
-/* In the arena. INVALID: a table or row does not fit the interface. DENIED, TIMEOUT. */
+/* In the arena. Fails with INVALID if a table or row does not fit the interface. Can also fail with
+ * DENIED or TIMEOUT. */
 err doc_tables_read(struct law *law, const struct doc_query *query, struct arena *a,
                     struct doc_list *ret) ERR_MUST_USE;
 
-/* Its text, or else the label item.ITEM. NULL: it has neither. */
+/* Its text, or else the label item.ITEM. Returns NULL if it has neither. */
 const char *doc_line_name(const struct doc_line *line, const struct labels *labels,
                           const struct locale *locale);
 

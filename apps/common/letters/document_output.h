@@ -32,8 +32,8 @@ struct given;
 const struct letterhead *output_load_letterhead(struct document_output *o, const struct given *g,
                                                 const char *people);
 
-/* `stem` is from output_stem. INVALID: e-mail needs the sender's address. EXISTS: the stem was
- * used before. IO. */
+/* `stem` is from output_stem. Fails with INVALID if e-mail needs the sender's address. Fails with
+ * EXISTS if the stem was used before. Can also fail with IO. */
 err output_add(struct document_output *o, const struct document *d, const char *stem) ERR_MUST_USE;
 
 /* For a caller that renders all files itself. Whether it needs one for each document that lacks
@@ -72,7 +72,8 @@ err output_make_folder(const char *path, struct errtext *reterr) ERR_MUST_USE;
 err output_keep_previous(const char *path, struct bytes content,
                          struct errtext *reterr) ERR_MUST_USE;
 
-/* Writes a whole file and clears the buffer. INVALID: the file is `input`. LIMIT, IO. */
+/* Writes a whole file and clears the buffer. Fails with INVALID if the file is `input`. Can also
+ * fail with LIMIT or IO. */
 err output_save(const char *path, struct buf *content, const char *input,
                 struct errtext *reterr) ERR_MUST_USE;
 

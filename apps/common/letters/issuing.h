@@ -100,8 +100,8 @@ struct issuing_plan {
  * the caller frees it either way. */
 int issuing_open(const struct issuing_request *request, struct issuing *ret);
 
-/* The id's texts outlive *ret, which the caller frees either way. CONFLICT: the issuer's archive
- * cannot supply an issued document. DENIED, TIMEOUT. */
+/* The id's texts outlive *ret, which the caller frees either way. Fails with CONFLICT if the
+ * issuer's archive cannot supply an issued document. Can also fail with DENIED or TIMEOUT. */
 err issuing_find(struct issuing *run, const struct archive_id *id,
                  struct issuing_plan *ret) ERR_MUST_USE;
 

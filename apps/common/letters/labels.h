@@ -32,7 +32,8 @@ const char *labels_phrase_filled(const struct labels *labels, const struct local
                                  struct bytes source, const struct rules_program *program,
                                  int32_t day);
 
-/* In the locale's language, or else in English, or else in any. NULL: there is no such label. */
+/* In the locale's language, or else in English, or else in any. Returns NULL if there is no such
+ * label. */
 const char *labels_find(const struct labels *labels, const struct locale *locale, const char *key);
 
 void labels_done(struct labels *labels);

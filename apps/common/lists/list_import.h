@@ -124,8 +124,9 @@ err list_import_check_parties(struct list_import *m, json_t *parties) ERR_MUST_U
 json_t *list_import_new_parties(const struct list_import *m);
 
 /* Reports and counts the new rows' parties that the signer's stored people list lacks, and the
- * bills whose payment reference is taken. `directory` may be NULL. INVALID if `needs_list` and she
- * has none; TIMEOUT. After list_import_find_recorded. */
+ * bills whose payment reference is taken. `directory` may be NULL. Fails with INVALID if
+ * `needs_list` is set and the signer has no list, or with TIMEOUT. Call it after
+ * list_import_find_recorded. */
 err list_import_find_doubts(struct list_import *m, const char *directory, bool needs_list,
                             size_t *ret) ERR_MUST_USE;
 

@@ -12,7 +12,7 @@ struct name_words {
     size_t count;
 };
 
-/* "O'Brien" has the words o, brien and obrien, so that each way of typing it finds her. */
+/* "O'Brien" has the words o, brien and obrien, so that each way of typing it finds the person. */
 struct name_words name_words_of_name(const char *name);
 
 struct name_words name_words_of_search(const char *text);

@@ -80,7 +80,8 @@ void people_copy_without(const char *path, const char *contract, const struct ma
 
 void people_init(struct people *p);
 
-/* Copies a person, unless the list has her. Pointers into the list become invalid. */
+/* Copies a person, unless the list already has that person. Pointers into the list become
+ * invalid. */
 void people_add(struct people *p, const struct person *person);
 
 /* Keeps the order of the others. Pointers into the list become invalid. */
@@ -104,7 +105,7 @@ bool people_is_heading(struct bytes text, enum people_column column);
 /* Whether a cell `visible to` is a word for everybody. */
 bool people_is_everybody(const char *cell);
 
-/* Whether she has a value from PEOPLE_FIRST_ADDED on. */
+/* Whether the person has a value from PEOPLE_FIRST_ADDED on. */
 bool people_uses_added_columns(const struct person *person);
 
 struct rules_program;

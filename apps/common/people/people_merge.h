@@ -15,8 +15,8 @@ const char *people_add_readers(struct arena *a, const char *cell, const char *re
 /* Between the names in such a cell. */
 #define PEOPLE_READER_SEPARATORS " ,;\t\r\n"
 
-/* Fills an empty buffer with CSV that people_read reads the same, and gives each person her line
- * in it. */
+/* Fills an empty buffer with CSV that people_read reads the same, and sets each person's line
+ * number in it. */
 void people_write(struct people *people, struct buf *out);
 
 #endif

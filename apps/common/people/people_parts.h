@@ -29,7 +29,8 @@ struct people_parts {
 size_t people_parts_find(const struct row *heading, const uint32_t columns[PEOPLE_COLUMNS],
                          struct people_parts *ret);
 
-/* Completes the name and address of a person from her row. An unused name gets a notice. */
+/* Completes the name and address of a person from that person's row. An unused name gets a
+ * notice. */
 void people_parts_join(const struct people_parts *parts, const struct row *row, struct arena *a,
                        struct person *to, struct findings *f);
 

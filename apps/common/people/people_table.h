@@ -20,7 +20,7 @@ void people_read_table(const char *path, const char *contract, struct people *re
 
 uint32_t people_table_add_column(struct people_table *t, struct bytes heading);
 
-/* Appends a row that has only her party, member number or role, and returns its index. */
+/* Appends a row that has only the person's party, member number or role, and returns its index. */
 size_t people_table_add_row(struct people_table *t, const char *contract, const char *party);
 
 /* Copies the text. */
@@ -29,7 +29,8 @@ void people_table_set(struct people_table *t, size_t row, uint32_t column, const
 /* Copies a cell to another row, with the type that it has in a workbook. */
 void people_table_copy(struct people_table *t, size_t from, size_t to, uint32_t column);
 
-/* Changes one of her rows so that it reads as `is` instead of `was`. Adds the missing columns. */
+/* Changes one of a person's rows so that it reads as `is` instead of `was`. Adds the missing
+ * columns. */
 void people_table_set_person(struct people_table *t, size_t row, const struct person *was,
                              const struct person *is);
 

@@ -4,7 +4,7 @@
 
 #include "clients/core/session_ask.h"
 
-/* Passes if the ledger has no register, the register has no holds, or it releases her to the
+/* Passes if the ledger has no register, the register has no holds, or it releases the party to the
  * profile's archivist, which is recorded. Otherwise CONFLICT, with the reason in the session's
  * `why`. `named` is as for hold_register_find. */
 err hold_check_released(struct session *s, const char *named, const char *who) ERR_MUST_USE;

@@ -28,7 +28,8 @@ struct hold_register {
 bool hold_register_is(const struct rules_program *program);
 
 /* Loads the register that is `named`, or else the ledger's only one. A ledger without one is no
- * failure. INVALID: it has several, or the named contract is none. Resets the session's arena. */
+ * failure. Fails with INVALID if it has several, or the named contract is not a register. Resets
+ * the session's arena. */
 err hold_register_find(struct session *s, const char *named,
                        struct hold_register *ret) ERR_MUST_USE;
 

@@ -17,8 +17,8 @@ struct schedule_request {
     struct locale locale;
 };
 
-/* Fills an empty object. It needs no read permission. The reason is in the session's `why`.
- * INVALID: there is no such contract. */
+/* Fills an empty object. It needs no read permission. The reason is in the session's `why`. Fails
+ * with INVALID if there is no such contract. */
 err schedule_read(struct session *s, const struct schedule_request *request,
                   json_t *schedule) ERR_MUST_USE;
 

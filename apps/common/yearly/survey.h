@@ -25,7 +25,8 @@ struct survey {
 };
 
 /* Selects the named contracts, or without names all that have a floor and in whose header the
- * profile has a party. Free *ret either way. INVALID, CONFLICT: a named one is not such. */
+ * profile has a party. Free *ret either way. Fails with INVALID or CONFLICT if a named one does
+ * not qualify. */
 err survey_make(struct session *s, const char *const *named, size_t named_count,
                 struct survey *ret) ERR_MUST_USE;
 

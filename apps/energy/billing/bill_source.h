@@ -23,7 +23,8 @@ struct bill_source {
     bool filtered;      /* rows or accounts were hidden from the reader */
 };
 
-/* INVALID: no such table, or a row is not as needed. DENIED, TIMEOUT. */
+/* Fails with INVALID if there is no such table, or a row is not as needed. Can also fail with
+ * DENIED or TIMEOUT. */
 err source_read(struct bill_source *s, const struct table_scan *scan) ERR_MUST_USE;
 
 /* The same for one row of an existing table, given as {"key":[...],"row":{...}}. */

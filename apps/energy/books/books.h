@@ -41,7 +41,7 @@ struct books {
     size_t party_count;
 };
 
-/* What she is asked for today. Neither amount is being collected. */
+/* What a party is asked to pay today. Neither amount is being collected. */
 struct books_request {
     int64_t overdue, not_due;
     int32_t pay_by; /* of a reminder of what is overdue, or NO_DAY */
@@ -86,21 +86,21 @@ struct books_report {
 /* The part of ordered entries that is posted in the range. */
 struct journal_entries books_select(struct journal_entries all, struct books_range range);
 
-/* A party's entries up to that day. Payments and credits cover her oldest debts first, and a debt
+/* A party's entries up to that day. Payments and credits cover the oldest debts first, and a debt
  * is overdue from the day after its due date. A day after `today` makes nothing more overdue. */
 struct books_amount books_amount(struct journal_entries hers, int32_t day, int32_t today);
 
-/* Her deposit at the end of that day. */
+/* The party's deposit at the end of that day. */
 int64_t books_deposit(struct journal_entries hers, int32_t day);
 
 /* Like the contract's reminders, it counts orders that are under way as carried out. */
 struct books_request books_request(const struct books_party *p, int32_t today);
 
-/* The day of her oldest entry that is not yet paid in full, or NO_DAY. */
+/* The day of the party's oldest entry that is not yet paid in full, or NO_DAY. */
 int32_t books_oldest_debt(struct journal_entries hers);
 
-/* The amount of her last direct debit that the bank has rejected or returned, while a debt of that
- * time is unpaid; otherwise 0. */
+/* The amount of the party's last direct debit that the bank has rejected or returned, while a debt
+ * of that time is unpaid; otherwise 0. */
 int64_t books_failed_debit(const struct books_party *p);
 
 /* The documents in the range need their lines. The result is in the arena. */

@@ -53,7 +53,7 @@ void by_day_put(struct by_day *d, int64_t start_s, const struct slot_value *valu
 struct law_event by_day_event(const struct by_day *d);
 
 /* The events for the meters that have changed, numbered from `number`; arguments are in the arena.
- * LIMIT: they fit no request. */
+ * Fails with LIMIT if they do not fit in a request. */
 err by_day_request(struct by_day *d, int64_t number, struct arena *arena,
                    struct day_request *ret) ERR_MUST_USE;
 

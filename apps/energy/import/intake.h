@@ -73,8 +73,8 @@ size_t intake_find(const struct rules_program *program, struct arena *a, const s
 /* Whether `by` can correct what `first` settled: it counts, and has the same lists. */
 bool intake_may_correct(const struct intake *first, const struct intake *by);
 
-/* The number that the next event of a slot must have, from the state. False: it cannot be computed
- * there (no `number`, or a fault). The arena needs RULES_APPLY_ARENA_MAX. */
+/* The number that the next event of a slot must have, from the state. Returns false if it cannot be
+ * computed there (no `number`, or a fault). The arena needs RULES_APPLY_ARENA_MAX. */
 bool intake_number(const struct rules_program *program, const struct intake *in, int64_t start_s,
                    const struct rules_store *store, struct arena *a, int64_t *ret);
 

@@ -10,7 +10,7 @@
 
 struct intake_days;
 
-/* In the arena; the program outlives it. NULL: the text has no such condition. */
+/* In the arena; the program outlives it. Returns NULL if the text has no such condition. */
 struct intake_days *intake_days_find(const struct rules_program *program, const struct intake *in,
                                      size_t inlet, struct arena *a);
 

@@ -22,7 +22,7 @@ err mapping_file_open(const struct given *g, struct mapping_file **ret,
 void mapping_file_free(struct mapping_file *f);
 
 /* Reads the meter files, prints the findings and any proposed mapping, and writes --save-mapping.
- * False: an error was printed. The caller frees *ret in any case. */
+ * Returns false after printing an error. The caller frees *ret in any case. */
 bool mapping_file_read_meter(struct mapping_file *f, struct meter_options *o, struct meter **ret);
 
 #endif

@@ -12,8 +12,8 @@
 void meter_numbers_read(const char *path, const char *contract, struct points_list *ret,
                         struct findings *findings);
 
-/* Finds the organiser's stored list. `directory` is the option, or NULL.
- * INVALID: there is none. TIMEOUT. */
+/* Finds the organiser's stored list. `directory` is the option, or NULL. Fails with INVALID if
+ * there is none. Can also fail with TIMEOUT. */
 err meter_numbers_find_stored(struct law *law, const char *directory,
                               char ret[PATH_MAX]) ERR_MUST_USE;
 

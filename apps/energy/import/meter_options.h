@@ -50,17 +50,17 @@ struct meter_given {
     struct points_list points; /* of --points; options.known shows it */
 };
 
-/* The number of the word that an option says, from 1; 0: it is not there. False: it is another
- * word, and an error was printed. */
+/* The number of the word that an option says, from 1; 0: it is not there. Returns false if it is
+ * another word, and an error was printed. */
 bool meter_given_word(const struct given *g, const char *option, const char *first,
                       const char *second, int *ret);
 
-/* Reads them all; usual_zone is the caller's. False: it was said what is wrong, and nothing is
- * owned. */
+/* Reads them all; usual_zone is the caller's. Returns false after printing an error; there is then
+ * nothing to free. */
 bool meter_given_read(const struct given *g, struct meter_given *ret);
 
 /* Completes it once the contract is known: if --points is a member list, names its meters as
- * member_points_read does. False: an error was printed. */
+ * member_points_read does. Returns false after printing an error. */
 bool meter_given_members(const struct given *g, bool per_meter, struct meter_given *m);
 
 /* Accepts an all-zero struct. */

@@ -83,8 +83,8 @@ struct plan {
     bool untyped;  /* a fault is one of the arguments' types: exit code 2 in any case */
 };
 
-/* Finds the events and reads the rosters. INVALID: the contract takes no readings, or it is not
- * clear which event does. plan_done frees it in any case. */
+/* Finds the events and reads the rosters. Fails with INVALID if the contract takes no readings, or
+ * it is not clear which event does. plan_done frees it in any case. */
 err plan_open(struct session *s, struct law *law, const struct plan_options *options,
               struct plan *ret) ERR_MUST_USE;
 

@@ -4,8 +4,8 @@
  * nothing once the day is settled. No period is billed while one of its days is listed, so every
  * command whose events can list days ends with one of these:
  *
- *     it has submitted them       settle_run
- *     it writes them unsigned     settle_add_unsigned or settle_append_unsigned
+ *     if it submitted its events     settle_run
+ *     if it writes them unsigned     settle_add_unsigned or settle_append_unsigned
  *
  * All do nothing for a contract without `settle_day`. They read only tables that both the organiser
  * and the grid operator may read. Reasons of failures are in the session's `why`. */
@@ -22,7 +22,7 @@ enum settle_stage { SETTLE_COLLECT, SETTLE_SHARE, SETTLE_QUEUE, SETTLE_PRICE };
 
 struct settle_request {
     struct law *law;
-    /* NULL: the organiser, or the grid operator if the profile has only that key. */
+    /* If NULL, the organiser signs, or the grid operator if the profile has only that key. */
     const char *signer;
     /* The days to settle; CIVIL_DAY_MIN and CIVIL_DAY_MAX for all. */
     int32_t first, last;
@@ -45,11 +45,11 @@ struct settle_days {
     size_t count;
 };
 
-/* The unsettled days of the request, in the arena. DENIED, TIMEOUT. */
+/* The unsettled days of the request, in the arena. Fails with DENIED or TIMEOUT. */
 err settle_list(const struct settle_request *r, struct arena *a,
                 struct settle_days *ret) ERR_MUST_USE;
 
-/* As the contract writes it, such as "share". */
+/* Returns the stage's name in the contract, such as "share". */
 const char *settle_stage_name(enum settle_stage stage);
 
 struct settle_result {
@@ -58,8 +58,8 @@ struct settle_result {
 };
 
 /* Submits `settle_day` until no day is left or none makes progress. Each day that is left gets an
- * error in `findings`, with its cause and fix. *ret is set also on failure.
- * INVALID: the profile lacks the signer's key. DENIED, TIMEOUT. */
+ * error in `findings`, with its cause and fix. *ret is set also on failure. Fails with INVALID if
+ * the profile lacks the signer's key. Can also fail with DENIED or TIMEOUT. */
 err settle_run(const struct settle_request *r, struct findings *findings,
                struct settle_result *ret) ERR_MUST_USE;
 
@@ -74,17 +74,19 @@ json_t *settle_json(const struct settle_result *result);
 /* How many events settle a day at most, from the beginning of that stage. */
 size_t settle_steps_max(enum settle_stage stage, size_t meters);
 
-/* What the caller's earlier requests will do. All zero: they list no day. */
+/* What the caller's earlier requests will do. A zeroed struct means that they add no unsettled
+ * day. */
 struct settle_forecast {
     /* They bring readings for these days, which they leave at that stage. `meters` is not used. */
     struct settle_days new_readings;
     /* They change a key, seller or price, which may list each day with readings in this span. */
     bool changes_days;
     int32_t first_changed, last_changed;
-    size_t new_meters; /* that they admit */
+    size_t new_meters; /* the number of meters that those requests admit */
 };
 
-/* Adds enough `settle_day` events for the days that are listed now or will be. DENIED, TIMEOUT. */
+/* Adds enough `settle_day` events for the days that are listed now or will be. Fails with DENIED or
+ * TIMEOUT. */
 err settle_add_unsigned(const struct settle_request *r, const struct settle_forecast *forecast,
                         struct unsigned_requests *u) ERR_MUST_USE;
 

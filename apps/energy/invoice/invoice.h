@@ -141,7 +141,7 @@ int64_t invoice_tax_on(int64_t net, int64_t rate);
 /* Whether net and tax are the sums of invoice_rates, and no line is miscalculated. */
 bool invoice_adds_up(struct arena *a, const struct invoice *in);
 
-/* What the member has to pay after `carried`. Negative: her credit. */
+/* What the member has to pay after `carried`. A negative amount is a credit. */
 int64_t invoice_payable(const struct invoice *in);
 
 /* The number of the document that requests or announces the amount instead of this one, or NULL. */

@@ -33,7 +33,7 @@ struct sales {
     int64_t own; /* what the documents addressed to her charge; negative: they credit */
 };
 
-/* What is left for her, or 0. */
+/* The amount that is left to pay out to the seller, or 0. */
 int64_t sales_payout(const struct sales *sales);
 
 /* Allocates in the locale's arena. */

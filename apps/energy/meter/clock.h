@@ -71,8 +71,8 @@ bool clock_has(const struct clock_rows *c, int64_t s);
 void clock_days(const struct clock_rows *c, int64_t step_s, struct civil_zone zone, bool local,
                 uint64_t *ret_starts, uint64_t *ret_ends);
 
-/* The instant of the next row, at this local time; it calls clock_later. False: the clock skipped
- * that time. */
+/* The instant of the next row, at this local time; it calls clock_later. Returns false if the clock
+ * skipped that time. */
 bool clock_instant(struct clock_rows *c, int64_t local_s, bool ends, struct civil_zone zone,
                    int64_t *ret_s);
 

@@ -25,7 +25,8 @@ bool document_xml(struct source *s, struct take *t, struct xml *x);
 bool document_amount(struct take *t, struct bytes text, int64_t mwh, const struct place *at,
                      int64_t *ret);
 
-/* A whole number of at most 15 digits, perhaps with a minus before it. False: it is none. */
+/* A whole number of at most 15 digits, perhaps with a minus before it. Returns false if the text is
+ * not such a number. */
 bool document_whole(struct bytes text, int64_t *ret);
 
 extern const struct document_format FORMAT_SDAT;

@@ -48,7 +48,7 @@ struct take;
  * frees it. */
 struct mapping_proposal *mapping_propose(const struct table *t, const struct take *take);
 
-/* INVALID: a column of shares is mapped without the column of their readings. */
+/* Fails with INVALID if a column of shares is mapped without the column of their readings. */
 err mapping_check_shares(const char *const columns[MAPPING_FIELDS],
                          struct errtext *reterr) ERR_MUST_USE;
 

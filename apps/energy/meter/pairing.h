@@ -30,7 +30,7 @@ void pairing_report(struct pairing *p);
  * its share alike. */
 void pairing_split(struct pairing *p, const struct record *reading, uint32_t parts, uint32_t apart);
 
-/* The share of a paired reading, or of one of its parts. False: there is none. */
+/* The share of a paired reading, or of one of its parts. Returns false if there is none. */
 bool pairing_share(const struct pairing *p, const struct record *reading, int64_t *ret_mwh);
 
 #endif

@@ -31,7 +31,7 @@ void sorter_free(struct sorter *s);
 
 void sorter_put(struct sorter *s, struct record r);
 
-/* Ends the putting. IO: the temporary file could not be written. */
+/* Ends the putting. Fails with IO if the temporary file could not be written. */
 err sorter_finish(struct sorter *s, struct errtext *reterr) ERR_MUST_USE;
 
 /* The next record in order of quarter, point, file; false after the last. */

@@ -119,7 +119,7 @@ struct series *tabular_series(struct tabular *s, const struct row *row);
  * finding says why. */
 bool tabular_screen_head(struct tabular *s);
 
-/* False: the row is of another quantity, and a finding says so. */
+/* Returns false if the row is of another quantity, and a finding says so. */
 bool tabular_screen_row(struct tabular *s, const struct row *row, struct findings *f);
 
 /* Removes the unit from a reading like "0,6 kWh" and returns it; NULL if there is none. */

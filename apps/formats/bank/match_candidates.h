@@ -16,8 +16,8 @@ bool match_candidates_ask_return(struct match *m, const struct line *l);
 void match_candidates_ask_duplicate(struct match *m, const struct line *l, const char *of,
                                     const char *why);
 
-/* Books a payment that the user has assigned to `who`, and notes her withdrawn or booked transfer
- * that it carries out. `named` is the order whose id it has, or NULL. */
+/* Books a payment that the user has assigned to `who`, and notes that party's withdrawn or booked
+ * transfer that it carries out. `named` is the order whose id it has, or NULL. */
 void match_candidates_book(struct match *m, const struct line *l, const char *who,
                            const struct match_order *named);
 

@@ -10,8 +10,8 @@ void match_doubles_index(struct match *m);
 /* The reference by which that list knows the entry of a booking. */
 const char *match_doubles_ref(const struct match *m, const char *who, const char *ref);
 
-/* Asks about such a payment, or undoes the surplus bookings. False: it is an ordinary payment.
- * `w` and `order`, which the payment names, may be NULL. */
+/* Asks about such a payment, or undoes the surplus bookings. Returns false if it is an ordinary
+ * payment. `w` and `order`, which the payment names, may be NULL. */
 bool match_doubles_take(struct match *m, const struct line *l, const struct match_word *w,
                         const struct match_order *order);
 

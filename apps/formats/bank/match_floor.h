@@ -8,8 +8,8 @@
 
 #include "apps/formats/bank/match_steps.h"
 
-/* Takes a payment from before the floor. False: it is booked apart from a kept rest, such as the
- * fee of a return, and must be matched to find that. */
+/* Takes a payment from before the floor. Returns false if it is booked apart from a kept rest, such
+ * as the fee of a return, and must be matched to find that. */
 bool match_floor_take(struct match *m, const struct line *l);
 
 /* Whether later imports may remember an unbooked payment. An old statement must not bring the

@@ -14,7 +14,7 @@ struct payer {
 void match_payer_index(struct match *m);
 void match_payer_done(struct match *m);
 
-/* Whether the payment has the mandate of the order's holder or, without any, her IBAN. */
+/* Whether the payment has the mandate of the order's holder or, without any, the holder's IBAN. */
 bool match_payer_holds(const struct match *m, const struct camt_payment *p,
                        const struct match_order *o);
 

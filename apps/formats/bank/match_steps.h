@@ -52,7 +52,7 @@ const struct match_decision *match_decided(const struct match *m, const struct l
 /* Adds to m->decisions. `order` is NULL for a skipped payment. */
 void match_decide(struct match *m, const struct line *l, const char *order);
 
-/* What the user says about the payment, or else that she has skipped it before; or NULL. */
+/* What the user says about the payment, or else that the user has skipped it before; or NULL. */
 const struct match_word *match_word_on(const struct match *m, const struct line *l);
 
 /* Leaves the payment out of the books, also in later imports. */

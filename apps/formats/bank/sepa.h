@@ -34,7 +34,7 @@ const char *sepa_creditor(const char *text, char ret[SEPA_ID_SIZE]);
 const char *sepa_mandate(const char *text, char ret[SEPA_ID_SIZE]);
 
 /* The ISO 11649 creditor reference, "RF18539007547034", of an identifier's letters and digits.
- * False: it has none, or more than 21. */
+ * Returns false if it has none, or more than 21. */
 bool sepa_reference(const char *id, char ret[SEPA_ID_SIZE]);
 
 /* UTF-8 in the SEPA character set, cut to size - 1: accents go, other signs become a blank.

@@ -83,7 +83,7 @@ struct document {
     bool no_payment; /* see document_withhold_payment */
 };
 
-/* Uses the recipient's language if she has one, else the locale's. Everything is allocated in the
+/* Uses the recipient's language if one is set, else the locale's. Everything is allocated in the
  * locale's arena. */
 void document_init(struct document *d, const struct locale *locale, const struct contact *sender,
                    const struct contact *recipient);

@@ -67,7 +67,7 @@ void canvas_qr(struct canvas *c, const struct document_qr *qr, struct canvas_col
 void canvas_image(struct canvas *c, cairo_surface_t *image, struct canvas_column column,
                   struct canvas_position at, double height);
 
-/* Emits all pages. False: no installed font has some character. */
+/* Emits all pages. Returns false if a character is in no installed font. */
 bool canvas_paint(struct canvas *c, cairo_t *cairo);
 
 #endif

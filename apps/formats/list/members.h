@@ -94,8 +94,8 @@ struct member_name {
 bool member_name_read(const struct list *l, const struct row *row, uint32_t column,
                       const char *contract, struct member_name *ret);
 
-/* Extends a member's name to that of her meter: CONTRACT.m17.3fa9c1. The suffix is a short hash of
- * name, direction and meter number, so it does not depend on the order of the rows. */
+/* Extends a member's name to that of the member's meter: CONTRACT.m17.3fa9c1. The suffix is a short
+ * hash of name, direction and meter number, so it does not depend on the order of the rows. */
 void member_name_add_meter(const struct list *l, const struct row *row,
                            const struct member_columns *columns, struct member_name *name);
 

@@ -8,8 +8,8 @@
 
 struct archive;
 
-/* The source outlives it. INVALID with the reason: no archive, or a damaged one. LIMIT: it
- * would unpack to more than any workbook. */
+/* The source outlives it. INVALID with the reason: no archive, or a damaged one. Fails with LIMIT
+ * if it would unpack to more than any workbook. */
 err archive_open(struct source *s, struct archive **ret, struct errtext *reterr) ERR_MUST_USE;
 
 /* Accepts NULL. */
@@ -21,8 +21,8 @@ bool archive_has(const struct archive *a, const char *part);
 /* The name of a part, which the archive owns; NULL beyond the last one. */
 const char *archive_part(const struct archive *a, size_t index);
 
-/* Reads a part with xml_read, whose callbacks and ctx are set. INVALID: the reason, which
- * names the part. */
+/* Reads a part with xml_read, whose callbacks and ctx are set. Fails with INVALID, and a reason
+ * that names the part. */
 err archive_read(struct archive *a, const char *part, struct xml *x,
                  struct errtext *reterr) ERR_MUST_USE;
 

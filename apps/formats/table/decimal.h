@@ -14,8 +14,8 @@ struct decimal {
     int32_t exponent;
 };
 
-/* As programs write numbers: "-12.50", "1.5E-02"; no blanks, no groups. False: it is none, or has
- * more than 18 digits that count. */
+/* Parses a number in plain notation: "-12.50", "1.5E-02"; no blanks, no groups. Returns false if
+ * the text is not a number, or has more than 18 significant digits. */
 bool decimal_parse(struct bytes text, struct decimal *ret);
 
 /* Keeps 15 digits that count, half up: what a spreadsheet means by 0.20000000000000001. */

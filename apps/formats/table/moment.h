@@ -16,8 +16,8 @@ struct moment {
     bool day_end; /* 24:00 */
 };
 
-/* Reads a cell; what follows a slash in doubt is read by `dates` (ASK: day first). False: it is no
- * date and no time. */
+/* Reads a cell; what follows a slash in doubt is read by `dates` (ASK: day first). Returns false if
+ * it is neither a date nor a time. */
 bool moment_parse(const struct cell *cell, enum meter_dates dates, bool date1904,
                   struct moment *ret);
 

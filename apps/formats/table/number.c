@@ -11,16 +11,16 @@ static bool is_digit(uint8_t c)
     return c >= '0' && c <= '9';
 }
 
-/* The size of a sign that groups thousands and is neither point nor comma, or 0: blanks of all
- * widths and apostrophes. */
-static size_t other_group(struct bytes text, size_t at)
+/* Returns the size of the thousands separator at `at` if it is a space of any width or an
+ * apostrophe, and otherwise 0. */
+static size_t other_separator_size(struct bytes text, size_t at)
 {
-    static const char *const SIGNS[] = {
+    static const char *const SEPARATORS[] = {
         " ", "'", "\xc2\xa0", "\xe2\x80\xaf", "\xe2\x80\x89", "\xe2\x80\x99"};
     struct bytes rest = bytes_of(text.data + at, text.size - at);
-    for (size_t i = 0; i < sizeof SIGNS / sizeof *SIGNS; i++) {
-        if (bytes_has_prefix(rest, bytes_text(SIGNS[i]))) {
-            return strlen(SIGNS[i]);
+    for (size_t i = 0; i < sizeof SEPARATORS / sizeof *SEPARATORS; i++) {
+        if (bytes_has_prefix(rest, bytes_text(SEPARATORS[i]))) {
+            return strlen(SEPARATORS[i]);
         }
     }
     return 0;
@@ -29,8 +29,8 @@ static size_t other_group(struct bytes text, size_t at)
 void number_see(struct signs *signs, struct bytes text)
 {
     size_t count[2] = {0, 0};
-    size_t last = 0;   /* where the last sign stands */
-    size_t before = 0; /* digits before the first sign */
+    size_t last = 0;   /* offset of the last point or comma */
+    size_t before = 0; /* digits before the first point or comma */
     size_t digits = 0;
     bool grouped = false; /* by blanks */
     bool zero = text.size > 0 && text.data[0] == '0';
@@ -44,14 +44,14 @@ void number_see(struct signs *signs, struct bytes text)
             }
             count[c == ',']++;
             last = i;
-        } else if (other_group(text, i) > 0 && digits > 0) {
+        } else if (other_separator_size(text, i) > 0 && digits > 0) {
             grouped = true;
         } else if (i > 0) {
             return; /* no number, or one with an exponent */
         }
     }
-    size_t signs_there = count[0] + count[1];
-    if (signs_there == 0) {
+    size_t separators = count[0] + count[1];
+    if (separators == 0) {
         signs->large += digits >= 3 && !zero;
         return;
     }
@@ -59,7 +59,7 @@ void number_see(struct signs *signs, struct bytes text)
     if (count[0] > 0 && count[1] > 0) {
         signs->decimal[which]++;
         signs->groups[!which]++;
-    } else if (signs_there > 1) {
+    } else if (separators > 1) {
         signs->groups[which]++;
     } else if (!grouped && !zero && before >= 1 && before <= 3 && digits - before == 3) {
         signs->unclear[which]++;
@@ -88,11 +88,12 @@ enum number_sign number_settle(const struct signs *s, bool plain)
     return s->unclear[1] > 0 ? NUMBER_COMMA : NUMBER_POINT;
 }
 
-/* Copies the number as programs write it; 0: groups of thousands are wrong, or it is too long. */
+/* Copies the number with a decimal point and without thousands separators, and returns its size.
+ * Returns 0 if the digits are grouped wrongly or the number is too long. */
 static size_t simplify(struct bytes text, char decimal, char to[NUMBER_TEXT_MAX])
 {
     size_t size = 0;
-    size_t group = 0; /* digits since the last sign that groups */
+    size_t group = 0; /* digits since the last thousands separator */
     bool grouped = false;
     bool fraction = false;
     size_t i = 0;
@@ -102,7 +103,7 @@ static size_t simplify(struct bytes text, char decimal, char to[NUMBER_TEXT_MAX]
     }
     while (i < text.size && size < NUMBER_TEXT_MAX) {
         uint8_t c = text.data[i];
-        size_t other = c == (decimal == '.' ? ',' : '.') ? 1 : other_group(text, i);
+        size_t other = c == (decimal == '.' ? ',' : '.') ? 1 : other_separator_size(text, i);
         if (other > 0) {
             if (fraction || group == 0 || group > 3 || (grouped && group != 3)) {
                 return 0;
@@ -125,8 +126,9 @@ static size_t simplify(struct bytes text, char decimal, char to[NUMBER_TEXT_MAX]
     return size == NUMBER_TEXT_MAX || (grouped && group != 3) ? 0 : size;
 }
 
-/* 1.2E+05 has lost digits; 2.901E+00 and 5E-05 have not. */
-static bool all_digits(struct bytes plain)
+/* Whether the exponent notation shows every integer digit. 1.2E+05 has lost digits; 2.901E+00 and
+ * 5E-05 have not. */
+static bool has_full_precision(struct bytes plain)
 {
     size_t digits = 0;
     int exponent = 0;
@@ -149,11 +151,11 @@ bool number_parse(struct bytes text, char decimal, struct decimal *ret)
     require(decimal == '.' || decimal == ',');
     if (text.size == 0 || text.data[text.size - 1] == (uint8_t)decimal ||
         text.data[0] == (uint8_t)decimal) {
-        return false; /* "1." and ".5" are cut off */
+        return false; /* "1." and ".5" look truncated */
     }
     size_t size = simplify(text, decimal, plain);
     return size > 0 && decimal_parse(bytes_of(plain, size), ret) &&
-           all_digits(bytes_of(plain, size));
+           has_full_precision(bytes_of(plain, size));
 }
 
 bool number_blank(struct bytes text)

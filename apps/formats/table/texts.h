@@ -21,7 +21,7 @@ err texts_read(struct texts *s, struct archive *a, const char *part,
 /* Accepts an all-zero struct. */
 void texts_done(struct texts *s);
 
-/* False: there is no such text. */
+/* Returns false if there is no such text. */
 bool texts_at(const struct texts *s, struct bytes index, struct bytes *ret);
 
 /* Appends what stands in an element <t>, where _x000D_ is a character. */

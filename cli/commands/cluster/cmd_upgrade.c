@@ -22,9 +22,9 @@ enum { STATUS_ARENA = 16 << 20, WHY_SIZE = 256 };
 struct upgrade {
     const struct status_reply *status;
     struct release newest; /* of all nodes and this command */
-    size_t older;          /* nodes that run an older one, or have not been heard */
+    size_t older;          /* nodes whose release is older or unknown */
     const struct node_status *next;
-    char wait[WHY_SIZE]; /* why no node should be stopped now; "": one may be */
+    char wait[WHY_SIZE]; /* why no node should be stopped now; empty if it is safe */
 };
 
 static bool is_older(const struct upgrade *u, const struct node_status *n)
@@ -34,13 +34,13 @@ static bool is_older(const struct upgrade *u, const struct node_status *n)
 }
 
 /* Standbys first, the leader last: so leadership moves once. */
-static int turn_of(const struct node_status *n)
+static int upgrade_order(const struct node_status *n)
 {
     return n->role == NODE_ROLE_LEADER ? 2 : n->role == NODE_ROLE_STANDBY ? 0 : 1;
 }
 
 /* One node at a time: while it is away the others must be a quorum, and none far behind. */
-static void wait_find(struct upgrade *u)
+static void find_reason_to_wait(struct upgrade *u)
 {
     const struct status_reply *r = u->status;
     for (size_t i = 0; i < r->node_count && u->wait[0] == '\0'; i++) {
@@ -70,7 +70,7 @@ static void wait_find(struct upgrade *u)
     }
 }
 
-static void upgrade_weigh(struct upgrade *u, const struct status_reply *r)
+static void upgrade_assess(struct upgrade *u, const struct status_reply *r)
 {
     *u = (struct upgrade){.status = r, .newest = release_of(bytes_text(version_text()))};
     for (size_t i = 0; i < r->node_count; i++) {
@@ -83,17 +83,17 @@ static void upgrade_weigh(struct upgrade *u, const struct status_reply *r)
         const struct node_status *n = &r->nodes[i];
         if (is_older(u, n)) {
             u->older++;
-            if (u->next == NULL || turn_of(n) < turn_of(u->next)) {
+            if (u->next == NULL || upgrade_order(n) < upgrade_order(u->next)) {
                 u->next = n;
             }
         }
     }
-    wait_find(u);
+    find_reason_to_wait(u);
 }
 
 /* ---- levels ---- */
 
-/* A node of a release before levels does not say any. */
+/* A node whose release predates feature levels reports 0, which means level 1. */
 static uint32_t level_now(const struct status_reply *r)
 {
     return r->level == 0 ? 1 : r->level;
@@ -130,7 +130,7 @@ static json_t *levels_json(const struct status_reply *r)
                      "missing", missing);
 }
 
-static void tell_levels(const struct status_reply *r)
+static void print_levels(const struct status_reply *r)
 {
     const struct ledger_level_facts *next = ledger_level_facts(level_now(r) + 1);
     printf("\nThe ledger is at level %u%s.", level_now(r), r->draft ? ", as a draft" : "");
@@ -155,14 +155,14 @@ static void tell_levels(const struct status_reply *r)
     printf("\n");
 }
 
-/* ---- telling ---- */
+/* ---- output ---- */
 
 static void release_print(const struct release *r, char ret[72])
 {
     snprintf(ret, 72, "%" PRIu64 ".%" PRIu64 ".%" PRIu64, r->parts[0], r->parts[1], r->parts[2]);
 }
 
-static void tell_json(const struct upgrade *u)
+static void print_json(const struct upgrade *u)
 {
     json_t *nodes = json_array();
     char newest[72];
@@ -183,7 +183,7 @@ static void tell_json(const struct upgrade *u)
                              levels_json(u->status)));
 }
 
-static void tell_next(const struct upgrade *u, const char *newest)
+static void print_next_step(const struct upgrade *u, const char *newest)
 {
     if (u->older == 0) {
         printf("\nAll nodes run %s.%s%s\n", newest, u->wait[0] == '\0' ? "" : " But ", u->wait);
@@ -204,7 +204,7 @@ static void tell_next(const struct upgrade *u, const char *newest)
            newest);
 }
 
-static const char *age_words(const struct upgrade *u, const struct node_status *n)
+static const char *outdated_note(const struct upgrade *u, const struct node_status *n)
 {
     const struct release reported = release_of(n->software_version);
     return !is_older(u, n) ? ""
@@ -213,7 +213,7 @@ static const char *age_words(const struct upgrade *u, const struct node_status *
                : "  older: it lacks this release's feature level";
 }
 
-static void tell(const struct upgrade *u)
+static void print_table(const struct upgrade *u)
 {
     char newest[72];
     release_print(&u->newest, newest);
@@ -224,11 +224,11 @@ static void tell(const struct upgrade *u)
         printf("%-14.*s %-14.*s %-12s %.*s%s%s\n", BYTES_ARG(n->institution), BYTES_ARG(n->name),
                status_role(n->role),
                BYTES_ARG(known ? n->software_version : bytes_text("not heard yet")),
-               known ? age_words(u, n) : "",
+               known ? outdated_note(u, n) : "",
                known && !n->connected ? "  (when it was last heard)" : "");
     }
-    tell_next(u, newest);
-    tell_levels(u->status);
+    print_next_step(u, newest);
+    print_levels(u->status);
 }
 
 static int run(const struct given *g)
@@ -247,8 +247,8 @@ static int run(const struct given *g)
     if (failed(e)) {
         code = complain_err(e, &why);
     } else {
-        upgrade_weigh(&u, r);
-        g->json ? tell_json(&u) : tell(&u);
+        upgrade_assess(&u, r);
+        g->json ? print_json(&u) : print_table(&u);
         code = u.older == 0 ? EXIT_DONE : EXIT_REFUSED;
     }
     profile_done(&p);

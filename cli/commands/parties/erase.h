@@ -5,7 +5,7 @@
 #include "cli/common/session.h"
 #include "ledger/governance/govern_erase_list.h"
 
-/* The positions that the command line names. INVALID. */
+/* The positions that the command line names. Fails with INVALID. */
 err erase_positions(const struct given *g, struct erase_list *ret,
                     struct errtext *reterr) ERR_MUST_USE;
 

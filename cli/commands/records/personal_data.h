@@ -19,13 +19,15 @@ err watch_collect(struct session *s, json_t *records) ERR_MUST_USE;
 /* Opens a person's session with the current list of nodes; otherwise as session_open. */
 int access_log_open(const struct given *g, struct session *ret);
 
-/* Appends each node's log, as `access-log show --json` prints it. False: one has an "error". */
+/* Appends each node's log, as `access-log show --json` prints it. Returns false if one has an
+ * "error". */
 bool access_log_collect(struct session *s, uint64_t deadline_s, json_t *nodes);
 
 /* A line of `statement show --json`. */
 json_t *posting_json(const struct posting *p);
 
-/* Selects a node that classifies records and shows their requests. UNSUPPORTED: there is none. */
+/* Selects a node that classifies records and shows their requests. Fails with UNSUPPORTED if there
+ * is none. */
 err personal_find_node(struct session *s) ERR_MUST_USE;
 
 /* Sets each record's "relation" to an enum relation. Records need "position" and "request_hash";

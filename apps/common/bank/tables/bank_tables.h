@@ -99,7 +99,8 @@ err bank_tables_load(struct bank_tables *b) ERR_MUST_USE;
 /* Loads the people list of tables that were loaded without it. */
 err bank_tables_load_people(struct bank_tables *b) ERR_MUST_USE;
 
-/* NULL: the settings name no signer, and the version in force does not name exactly one. */
+/* Returns NULL if the settings name no signer, and the version in force does not name exactly
+ * one. */
 const char *bank_tables_signer(struct bank_tables *b, const char *action);
 
 /* False if the event's signer is another party than the one of the contract's signers for which
@@ -145,11 +146,12 @@ err bank_tables_read_known(struct bank_tables *b, const struct holders *holders,
 /* For a contract with bills: only those of payers with credit are known, up to about a thousand. */
 err bank_tables_read_credited(struct bank_tables *b) ERR_MUST_USE;
 
-/* A row of bank_entry. INVALID: it is none. */
+/* A row of bank_entry. Fails with INVALID if the row is not of that form. */
 err bank_tables_booking(struct bank_tables *b, const json_t *key, const json_t *row,
                         struct match_booking *ret) ERR_MUST_USE;
 
-/* Who, holder and amount, without its sign, of a row of bank_item. INVALID: it is none. */
+/* Who, holder and amount, without its sign, of a row of bank_item. Fails with INVALID if the row is
+ * not of that form. */
 err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row,
                      struct match_order *ret) ERR_MUST_USE;
 
@@ -166,8 +168,8 @@ err bank_tables_type(struct bank_tables *b, const char *action, const json_t *ar
 /* Makes events of one contract and signer atomic, if one request holds them. */
 bool bank_tables_join(struct bank_tables *b, struct bank_tables_event *events, size_t count);
 
-/* Signs and enters events in their order. TIMEOUT: what became of some is not known. With
- * --unsigned it writes that file instead. */
+/* Signs and enters events in their order. Fails with TIMEOUT if the outcome of some is unknown.
+ * With --unsigned it writes that file instead. */
 err bank_tables_send(struct bank_tables *b, struct bank_tables_event *events,
                      size_t count) ERR_MUST_USE;
 
