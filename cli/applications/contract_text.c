@@ -59,7 +59,7 @@ static err read_with_earlier(struct session *s, struct bytes text, uint64_t awai
     struct rules_diag diag;
     TRY(law_ledger_day(s, &request.day));
     TRY(proposal_diff_fetch_replaced(s, awaited, text, &replaced));
-    TRY(registry_ask(s, &registry));
+    TRY(registry_fetch(s, &registry));
     struct rules_program *earlier =
         replaced == NULL ? NULL : law_compile_deployed(replaced->text, registry, &diag);
     struct rules_program *program =

@@ -145,7 +145,7 @@ err law_file_ask(struct session *s, struct law_file *ret)
 {
     uint32_t level = 0;
     TRY(session_level(s, &level));
-    TRY(registry_ask(s, &ret->registry));
+    TRY(registry_fetch(s, &ret->registry));
     ret->env = (struct rules_env){ret->registry, sha256,
                                   level < RULES_LEVEL_LAST ? level : RULES_LEVEL_LAST};
     return err_ok();

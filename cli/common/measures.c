@@ -4,7 +4,7 @@
 #include "base/scoped.h"
 #include "cli/common/law.h"
 
-err measures_ask(struct session *s, bool local, struct measures_reply **ret)
+err measures_fetch(struct session *s, bool local, struct measures_reply **ret)
 {
     const struct measures_request q = {.local = local};
     struct bytes answer;
@@ -19,14 +19,14 @@ err measures_ask(struct session *s, bool local, struct measures_reply **ret)
     return measures_reply_decode(answer, &s->arena, ret, &s->why);
 }
 
-err registry_ask(struct session *s, struct rules_registry **ret)
+err registry_fetch(struct session *s, struct rules_registry **ret)
 {
     struct measures_reply *r = NULL;
     SCOPED(buf) lines = buf_empty(RULES_REGISTRY_BYTES_MAX + 1);
     if (given_value(s->given, "registry") != NULL) {
         return law_registry(s->given, ret, &s->why);
     }
-    TRY(measures_ask(s, false, &r));
+    TRY(measures_fetch(s, false, &r));
     if (r->measure_count == 0) {
         return law_registry(s->given, ret, &s->why);
     }

@@ -9,10 +9,10 @@
 
 /* Fetches the ledger's measures into the session's arena. The list is empty if the node's release
  * does not report them. */
-err measures_ask(struct session *s, bool local, struct measures_reply **ret) ERR_MUST_USE;
+err measures_fetch(struct session *s, bool local, struct measures_reply **ret) ERR_MUST_USE;
 
 /* The registry that --registry names, or else the ledger's, or else the default one; the caller
  * frees it. */
-err registry_ask(struct session *s, struct rules_registry **ret) ERR_MUST_USE;
+err registry_fetch(struct session *s, struct rules_registry **ret) ERR_MUST_USE;
 
 #endif

@@ -23,9 +23,8 @@ err typed_event_make(struct law *law, const char *action, const json_t *args, st
     }
     struct law_event typed = {.action = bytes_text(action), .json = bytes_text(json)};
     TRY(law_type_event(law, &typed, a));
-    *ret = (struct typed_event){.event = event_from_typed(law, &typed),
-.bound = typed.bound,
-                                .facts = typed.facts};
+    *ret = (struct typed_event){
+        .event = event_from_typed(law, &typed), .bound = typed.bound, .facts = typed.facts};
     return err_ok();
 }
 

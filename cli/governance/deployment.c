@@ -52,7 +52,7 @@ static err load_proposed(struct session *s, const char *name, struct bytes text,
 {
     struct rules_diag diag;
     *ret = (struct law){.session = s, .name = name, .count = 1};
-    TRY(registry_ask(s, &ret->registries[0]));
+    TRY(registry_fetch(s, &ret->registries[0]));
     ret->programs[0] = law_compile_deployed(text, ret->registries[0], &diag);
     if (ret->programs[0] == NULL) {
         law_done(ret);

@@ -58,7 +58,7 @@ static err describe_policy(struct session *s, struct bytes contract, struct byte
 {
     struct rules_registry *registry = NULL;
     struct rules_diag diag;
-    TRY(registry_ask(s, &registry));
+    TRY(registry_fetch(s, &registry));
     struct rules_program *program = law_compile_deployed(contract, registry, &diag);
     *ret = program != NULL ? policy_show_json(program, policy)
                            : json_pack("{s:s}", "error", "its contract does not compile");
@@ -141,7 +141,7 @@ static void fill_titles(struct session *s, struct bytes text, json_t *parts, boo
             (strcmp(change, "gone") == 0) != of_removed) {
             continue;
         }
-        if (registry == NULL && !failed(registry_ask(s, &registry))) {
+        if (registry == NULL && !failed(registry_fetch(s, &registry))) {
             program = law_compile_deployed(text, registry, &diag);
         }
         if (program != NULL) {

@@ -149,7 +149,7 @@ err template_input_open_named(const struct given *g, struct session *s, const ch
     if (s != NULL) {
         TRY(session_level(s, &level));
     }
-    TRY(s != NULL ? registry_ask(s, &ret->registry) : law_registry(g, &ret->registry, reterr));
+    TRY(s != NULL ? registry_fetch(s, &ret->registry) : law_registry(g, &ret->registry, reterr));
     ret->level = level;
     ret->env = (struct rules_env){ret->registry, sha256,
                                   level < RULES_LEVEL_LAST ? level : RULES_LEVEL_LAST};

@@ -316,4 +316,3 @@ json_t *proposal_diff_of_texts(struct bytes before, struct bytes after)
     text_done(&b);
     return parts;
 }
-

@@ -162,7 +162,7 @@ static err review_handover(struct reviewer *r, const struct version_list *deploy
 static err review(struct reviewer *r, const struct bytes *args, size_t count)
 {
     struct version_list deployed;
-    TRY(registry_ask(r->session, &r->registry));
+    TRY(registry_fetch(r->session, &r->registry));
     compile_all(r, args, count);
     if (r->count == 0) {
         return err_ok();

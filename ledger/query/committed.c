@@ -23,7 +23,7 @@ struct ledger_committed {
 static bool get(void *ctx, struct bytes key, struct bytes *ret_row)
 {
     struct ledger_committed *c = ctx;
-    if (!successors_own_key(key)) {
+    if (!successors_is_table_key(key)) {
         return rows_get(&c->rows, key, ret_row);
     }
     buf_clear(&c->successor_row);

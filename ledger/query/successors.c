@@ -23,7 +23,7 @@ struct rules_program *successors_program(const struct rules_registry *registry)
     return program;
 }
 
-bool successors_own_key(struct bytes key)
+bool successors_is_table_key(struct bytes key)
 {
     return bytes_has_prefix(key, bytes_of(PREFIX, sizeof PREFIX));
 }
@@ -70,7 +70,7 @@ static struct bytes next_name(struct bytes *rest)
 
 bool successors_row(const struct ledger *l, int32_t day, struct bytes key, struct buf *out)
 {
-    require(successors_own_key(key));
+    require(successors_is_table_key(key));
     struct bytes rest = bytes_of(key.data + sizeof PREFIX, key.size - sizeof PREFIX);
     const struct contract_entry *now = ledger_contract_in_force(l, next_name(&rest), day);
     const struct bytes former = next_name(&rest);

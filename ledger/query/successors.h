@@ -13,7 +13,7 @@
 struct rules_program *successors_program(const struct rules_registry *registry);
 
 /* Whether the key belongs to this table. */
-bool successors_own_key(struct bytes key);
+bool successors_is_table_key(struct bytes key);
 
 /* Appends the stored form of a key's row on a day. Returns false if there is no such row. */
 bool successors_row(const struct ledger *l, int32_t day, struct bytes key, struct buf *out);

@@ -46,7 +46,7 @@ static void locate(struct compile *c, size_t offset, struct rules_diag *d)
 static _Noreturn void stop(struct compile *c, size_t offset, enum err_code code)
 {
     if (compile_knows(c, 4)) {
-        remedy_respell(c);
+        remedy_update_fmt_hint(c);
     }
     locate(c, offset, c->diag);
     c->code = code;

@@ -44,7 +44,7 @@ void remedy_at_token(struct compile *c, uint32_t token)
     }
 }
 
-void remedy_respell(struct compile *c)
+void remedy_update_fmt_hint(struct compile *c)
 {
     char *hint = strstr(c->diag->message, FMT_HINT);
     if (hint != NULL) {

@@ -9,6 +9,6 @@
 void remedy_at_token(struct compile *c, uint32_t token);
 
 /* Replaces the message's hint about the formatter with one that names the current command. */
-void remedy_respell(struct compile *c);
+void remedy_update_fmt_hint(struct compile *c);
 
 #endif

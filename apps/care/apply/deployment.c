@@ -336,7 +336,7 @@ static err send_all(struct deployment *d, const struct planned_version *first)
     if (d->can_govern && !r->is_dry) {
         TRY(govern_signers(r->given, &s->profile, &r->arena, &d->signers, &s->why));
     }
-    TRY(registry_ask(s, &d->registry));
+    TRY(registry_fetch(s, &d->registry));
     TRY(list_open_proposals(d));
     for (const struct planned_version *v = first; v != NULL; v = v->next) {
         TRY(send_version(d, v, &waits));

@@ -84,11 +84,11 @@ struct case_agreement *cases_assume_agreement(struct cases *c, const char *id,
 {
     struct case_agreement *a = add_agreement(c, id, holder);
     a->wordings = arena_new(c->arena, 1, sizeof *a->wordings);
-    *a->wordings = (struct case_wording){.from = CIVIL_DAY_MIN,
-                                         .until = CIVIL_DAY_MAX,
-                                         .caregiver = "",
-                                         .rate = FIGURE_UNKNOWN,
-                                         .may_top_up = true};
+    *a->wordings = (struct agreement_version){.from = CIVIL_DAY_MIN,
+                                              .until = CIVIL_DAY_MAX,
+                                              .caregiver = "",
+                                              .rate = FIGURE_UNKNOWN,
+                                              .may_top_up = true};
     return a;
 }
 
@@ -102,14 +102,14 @@ static void on_wording(void *ctx, struct table_row *row)
     if (a == NULL) {
         a = add_agreement(c, id, holder_of(c, row));
     }
-    struct case_wording *w = arena_new(c->arena, 1, sizeof *w);
-    *w = (struct case_wording){.earlier = a->wordings,
-                               .from = field_day(row, field_has(row, "since") ? "since" : "from"),
-                               .until = field_has(row, "until") ? field_day(row, "until")
-                                                                : CIVIL_DAY_MAX,
-                               .caregiver = copy_text(c->arena, row, "caregiver"),
-                               .rate = field_hourly(row, "rate"),
-                               .may_top_up = field_true(row, "top_up")};
+    struct agreement_version *w = arena_new(c->arena, 1, sizeof *w);
+    *w = (struct agreement_version){
+        .earlier = a->wordings,
+        .from = field_day(row, field_has(row, "since") ? "since" : "from"),
+        .until = field_has(row, "until") ? field_day(row, "until") : CIVIL_DAY_MAX,
+        .caregiver = copy_text(c->arena, row, "caregiver"),
+        .rate = field_hourly(row, "rate"),
+        .may_top_up = field_true(row, "top_up")};
     for (; w->kind_count < json_array_size(kinds) && w->kind_count < CARE_KINDS_MAX;
          w->kind_count++) {
         const char *kind = json_string_value(json_array_get(kinds, w->kind_count));
@@ -155,7 +155,7 @@ static void find_names(struct cases *c)
         const struct case_holder *holder = found;
         json_object_set_new(parties, holder->party, json_true());
         for (const struct case_agreement *a = holder->agreements; a != NULL; a = a->next) {
-            for (const struct case_wording *w = a->wordings; w != NULL; w = w->earlier) {
+            for (const struct agreement_version *w = a->wordings; w != NULL; w = w->earlier) {
                 json_object_set_new(parties, w->caregiver, json_true());
             }
         }
@@ -199,9 +199,9 @@ err cases_load(struct scheme *scheme, const char *signer, struct arena *a, struc
     return cases_scan(ret, "paid_ahead", NULL, ret, on_paid_days);
 }
 
-const struct case_wording *case_wording_on(const struct case_agreement *a, int32_t day)
+const struct agreement_version *case_wording_on(const struct case_agreement *a, int32_t day)
 {
-    const struct case_wording *w = a->wordings;
+    const struct agreement_version *w = a->wordings;
     while (w->from > day && w->earlier != NULL) {
         w = w->earlier;
     }

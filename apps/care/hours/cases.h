@@ -10,8 +10,8 @@
 
 enum { CARE_KINDS_MAX = 8, CLAIM_DAYS_MAX = 62 }; /* as in the contracts */
 
-struct case_wording {
-    struct case_wording *earlier;
+struct agreement_version {
+    struct agreement_version *earlier;
     int32_t from, until;
     const char *caregiver;
     int64_t rate; /* FIGURE_UNKNOWN if the agreement is not readable */
@@ -87,7 +87,7 @@ struct case_agreement {
     struct case_agreement *next; /* of the same holder */
     const char *id;
     struct case_holder *holder;
-    struct case_wording *wordings; /* the latest first; never NULL */
+    struct agreement_version *wordings; /* the latest first; never NULL */
     struct case_claim *claims;
     struct case_sheet *sheets;
     int64_t highest_no; /* of the readable claims, and of those that the import adds */
@@ -151,7 +151,7 @@ bool case_claim_is_alive(const struct case_claim *claim);
 bool case_claim_awaits_confirmation(const struct case_claim *claim);
 
 /* As in the contract, days before the first wording are judged by it. */
-const struct case_wording *case_wording_on(const struct case_agreement *a, int32_t day);
+const struct agreement_version *case_wording_on(const struct case_agreement *a, int32_t day);
 
 /* NULL if there is none. */
 const struct case_day *case_day_find(const struct case_days *days, int32_t day);

@@ -54,7 +54,7 @@ static void *find_named(const struct matcher *m, const struct visit *v, enum cas
 }
 
 static bool is_caregiver(const struct matcher *m, const struct visit *v,
-                         const struct case_wording *w)
+                         const struct agreement_version *w)
 {
     return v->caregiver[0] == '\0' || strcmp(w->caregiver, m->cases->signer) == 0 ||
            hours_names_is_caregiver(&m->names, v->caregiver, w->caregiver);
@@ -63,7 +63,7 @@ static bool is_caregiver(const struct matcher *m, const struct visit *v,
 /* The higher, the better the agreement fits; 0: not at all. */
 static int fit_of(const struct matcher *m, const struct visit *v, const struct case_agreement *a)
 {
-    const struct case_wording *w = case_wording_on(a, v->day);
+    const struct agreement_version *w = case_wording_on(a, v->day);
     return is_caregiver(m, v, w) ? 1 + (w->from <= v->day && v->day <= w->until) : 0;
 }
 
@@ -192,7 +192,7 @@ static void check_name(const struct matcher *m, const struct visit *v, const cha
 
 /* "Personal care" and "Persoonlijke verzorging" are personal_care. NULL after an error. */
 static const char *find_kind(const struct matcher *m, const struct visit *v,
-                             const struct case_wording *w)
+                             const struct agreement_version *w)
 {
     const char *agreed = "";
     const char *found = NULL;
@@ -221,7 +221,7 @@ static const char *find_kind(const struct matcher *m, const struct visit *v,
 }
 
 static void check_terms(const struct matcher *m, const struct match *it,
-                        const struct case_wording *w)
+                        const struct agreement_version *w)
 {
     const struct visit *v = it->visit;
     const struct bytes id = bytes_text(it->agreement->id);
@@ -253,7 +253,7 @@ static bool match_visit(const struct matcher *m, const struct visit *v, struct m
     if (ret->agreement == NULL) {
         return false;
     }
-    const struct case_wording *w = case_wording_on(ret->agreement, v->day);
+    const struct agreement_version *w = case_wording_on(ret->agreement, v->day);
     check_name(m, v, v->client_name, ret->agreement->holder->party);
     if (strcmp(w->caregiver, m->cases->signer) != 0) { /* an agency may name its employees */
         check_name(m, v, v->caregiver_name, w->caregiver);
@@ -404,11 +404,11 @@ struct care_days match_visits(struct cases *c, const struct visits *visits,
                               .names_clients = visits->names_clients};
     struct match *all = arena_new(c->arena, visits->count + 1, sizeof *all);
     size_t count = 0;
-    struct care_days days = {.strange_lines =
+    struct care_days days = {.other_funder_lines =
                                  arena_new(c->arena, visits->count + 1, sizeof(uint64_t))};
     for (const struct visit *v = visits->items; v < visits->items + visits->count; v++) {
         if (is_for_other_funder(c, v)) {
-            days.strange_lines[days.strange_count++] = v->at.line;
+            days.other_funder_lines[days.strange_count++] = v->at.line;
             find_notice(
                 f, &v->at, bytes_of(NULL, 0),
                 "this row is LEFT OUT, since it is another funder's; its officer enters it");

@@ -26,7 +26,7 @@ struct care_days {
     size_t count;
     struct care_day *cancelled; /* of rows with 0 hours; without an agreement if they name none */
     size_t cancelled_count;
-    uint64_t *strange_lines; /* of the rows that are left to other funders' officers */
+    uint64_t *other_funder_lines; /* of the rows that are left to other funders' officers */
     size_t strange_count;
 };
 

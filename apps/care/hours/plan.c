@@ -42,7 +42,7 @@ static void set_bounds(struct period *p, int32_t day)
     p->before = civil_day_valid((int64_t)p->from + MONTH_DAYS_MAX)
                     ? civil_day_month(p->from + MONTH_DAYS_MAX)
                     : CIVIL_DAY_MAX;
-    for (const struct case_wording *w = p->agreement->wordings; w != NULL; w = w->earlier) {
+    for (const struct agreement_version *w = p->agreement->wordings; w != NULL; w = w->earlier) {
         /* Days before the first wording are refused with the claim of their month. */
         if (w->earlier != NULL || p->role == ROLE_CAREGIVER) {
             cut_at(p, day, w->from);
@@ -550,7 +550,7 @@ err hours_plan_make(struct cases *c, struct care_days days, const struct plan_op
                     struct findings *f, struct hours_plan *ret)
 {
     struct planner p = {.cases = c, .options = options, .findings = f, .plan = ret};
-    *ret = (struct hours_plan){.strange_lines = days.strange_lines,
+    *ret = (struct hours_plan){.other_funder_lines = days.other_funder_lines,
                                .strange_count = days.strange_count};
     for (size_t i = 0; i < days.count; i++) {
         TRY(place_day(&p, &days.items[i]));

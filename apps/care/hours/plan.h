@@ -49,7 +49,7 @@ struct hours_plan {
     struct period *periods; /* owned; by holder and agreement */
     size_t count;
     size_t days_left_out;
-    const uint64_t *strange_lines; /* as in struct care_days */
+    const uint64_t *other_funder_lines; /* as in struct care_days */
     size_t strange_count;
     size_t sheets_too_recent; /* for the report; see waiting.h */
 };

@@ -41,7 +41,7 @@ static int64_t claimed_of(const struct period *p)
     return (sum + 30) / 60;
 }
 
-static const struct case_wording *wording_of(const struct period *p)
+static const struct agreement_version *wording_of(const struct period *p)
 {
     return case_wording_on(p->agreement, p->days[0]->day);
 }
@@ -132,7 +132,7 @@ static void print_other_funders_lines(const struct hours_plan *plan)
     }
     printf("rows of other funders, left out: %zu; lines", plan->strange_count);
     for (size_t i = 0; i < plan->strange_count; i++) {
-        const uint64_t *line = &plan->strange_lines[i];
+        const uint64_t *line = &plan->other_funder_lines[i];
         const bool follows = i > 0 && line[-1] + 1 == *line;
         if (!follows || i + 1 == plan->strange_count || line[1] != *line + 1) {
             printf("%s%llu", follows ? "-" : i > 0 ? ", " : " ", (unsigned long long)*line);
@@ -244,7 +244,7 @@ json_t *hours_report_json(const struct cases *c, const struct hours_plan *plan, 
     }
     json_t *lines = json_array();
     for (size_t i = 0; i < plan->strange_count; i++) {
-        json_array_append_new(lines, json_integer((json_int_t)plan->strange_lines[i]));
+        json_array_append_new(lines, json_integer((json_int_t)plan->other_funder_lines[i]));
     }
     return json_pack("{sb so so sI sI sI sI sI sI ss ss ss s{sI sI sI} sI}", "preview", is_preview,
                      "periods", periods, "lines_of_other_funders", lines, "sent",

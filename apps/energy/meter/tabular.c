@@ -285,14 +285,14 @@ static void see_value(struct tabular *s, const struct cell *cell)
     }
     s->bare_numbers = s->bare_numbers || (unit == NULL && !number_blank(number));
     if (!cell->number) {
-        number_see(&s->signs, number);
+        number_count_separators(&s->signs, number);
     }
 }
 
 static void see_share(struct tabular *s, const struct row *row, uint32_t column)
 {
     if (column < row->count && !row->cells[column].number && row->cells[column].text.size > 0) {
-        number_see(&s->share_signs, row->cells[column].text);
+        number_count_separators(&s->share_signs, row->cells[column].text);
     }
 }
 
@@ -368,7 +368,7 @@ static void settle_numbers(struct tabular *s)
     const struct unit *unit = s->layout->values[0].unit;
     /* Formats in kWh have decimals; whole Wh and W may have their thousands grouped. */
     bool doubted = s->layout->plain || (unit != NULL && unit->mwh == 1000);
-    enum number_sign sign = given == METER_DECIMAL_ASK     ? number_settle(&s->signs, doubted)
+    enum number_sign sign = given == METER_DECIMAL_ASK ? number_infer_separator(&s->signs, doubted)
                             : given == METER_DECIMAL_COMMA ? NUMBER_COMMA
                                                            : NUMBER_POINT;
     if (sign == NUMBER_UNCLEAR || sign == NUMBER_BOTH) {

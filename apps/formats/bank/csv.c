@@ -113,7 +113,7 @@ static bool parse_cents(const struct signs *file, struct cell cell, int64_t *ret
     bool negative = false;
     bool rounded = false;
     const struct bytes text = bare_number(cell.text, &negative);
-    number_see(&own, text);
+    number_count_separators(&own, text);
     const bool unclear = !cell.number && own.unclear[0] + own.unclear[1] > 0; /* 1.250 */
     if (unclear && (file->decimal[0] > 0) == (file->decimal[1] > 0)) {
         return false;
@@ -238,7 +238,7 @@ static bool survey_row(void *ctx, const struct row *row)
         bool negative = false;
         const struct bytes text = bare_number(cell.text, &negative);
         if (!cell.number) {
-            number_see(&r->signs, text);
+            number_count_separators(&r->signs, text);
         }
         r->has_negative |= negative;
     }

@@ -21,7 +21,7 @@ void match_take_fee(struct match *m, const struct line *l)
 }
 
 void match_take_rest(struct match *m, struct line l, int64_t returned,
-                      const struct match_word *inherited)
+                     const struct match_word *inherited)
 {
     require(l.cents <= returned); /* a fee is never a credit */
     l.cents -= returned;
@@ -103,11 +103,15 @@ void match_take_return(struct match *m, const struct line *l, struct match_order
                                  "import the one that has it, too",
                                  o->id));
     } else if (b == NULL ? !withdrawn : b->undone) {
-        match_ask(m, l, arena_printf(&m->arena, "it returns the order %s of %s, which is %s", o->id, o->who,
-                           b == NULL ? "withdrawn" : "returned already"), NULL);
+        match_ask(m, l,
+                  arena_printf(&m->arena, "it returns the order %s of %s, which is %s", o->id,
+                               o->who, b == NULL ? "withdrawn" : "returned already"),
+                  NULL);
     } else if (l->cents > -(b != NULL ? b->cents : o->cents)) {
-        match_ask(m, l, arena_printf(&m->arena, "it returns another amount than the order %s of %s had",
-                           o->id, o->who), NULL);
+        match_ask(m, l,
+                  arena_printf(&m->arena, "it returns another amount than the order %s of %s had",
+                               o->id, o->who),
+                  NULL);
     } else if (!l->confirmed && !return_is_proven(l->payment, o->cents) &&
                match_rejected_order_of(m, l) != o) {
         ask_return(m, l, o);
@@ -137,7 +141,7 @@ static int return_rank(const struct match *m, const struct match_order *o)
 }
 
 struct match_order *match_find_returned(const struct match *m, const struct line *l,
-                                         const char *who)
+                                        const char *who)
 {
     struct match_order *found = NULL;
     for (struct match_order *o = NULL; (o = match_next_order(m, who, o)) != NULL;) {
@@ -157,4 +161,3 @@ struct match_order *match_find_returned(const struct match *m, const struct line
     }
     return found;
 }
-

@@ -9,12 +9,12 @@ void match_take_fee(struct match *m, const struct line *l);
 /* What a return cost beyond the amount that it took back. `inherited`, which may be NULL,
  * applies unless the user has decided on the fee itself. */
 void match_take_rest(struct match *m, struct line l, int64_t returned,
-                      const struct match_word *inherited);
+                     const struct match_word *inherited);
 
 void match_take_return(struct match *m, const struct line *l, struct match_order *o);
 
 /* Of several with the same party and amount, the latest: the books come out the same. */
 struct match_order *match_find_returned(const struct match *m, const struct line *l,
-                                         const char *who);
+                                        const char *who);
 
 #endif

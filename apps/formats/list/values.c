@@ -104,7 +104,7 @@ void list_notation_infer(const struct list *l, uint32_t column, bool day_first,
         struct bytes unit;
         if (text.size > 0 && !l->rows[i].cells[column].number) {
             shown[moment_order(text)] = true;
-            number_see(&signs, without_minus(split_amount(text, &unit)));
+            number_count_separators(&signs, without_minus(split_amount(text, &unit)));
         }
     }
     shown[METER_DATES_DMY] |= day_first && !shown[METER_DATES_MDY];
@@ -249,7 +249,7 @@ static enum parsed parse_number(struct bytes text, bool typed, const struct list
         return decimal_parse(text, &d) && print_decimal(decimal_of_sheet(d), ret) ? PARSED
                                                                                   : NO_NUMBER;
     }
-    number_see(&signs, without_minus(text));
+    number_count_separators(&signs, without_minus(text));
     const bool unclear = signs.unclear[0] + signs.unclear[1] > 0;
     if (unclear && n->never_grouped) {
         (void)snprintf(ret, DECIMAL_TEXT_MAX, "%.*s.%.3s", (int)text.size - 4,

@@ -26,7 +26,7 @@ static size_t other_separator_size(struct bytes text, size_t at)
     return 0;
 }
 
-void number_see(struct signs *signs, struct bytes text)
+void number_count_separators(struct signs *signs, struct bytes text)
 {
     size_t count[2] = {0, 0};
     size_t last = 0;   /* offset of the last point or comma */
@@ -68,7 +68,7 @@ void number_see(struct signs *signs, struct bytes text)
     }
 }
 
-enum number_sign number_settle(const struct signs *s, bool plain)
+enum number_sign number_infer_separator(const struct signs *s, bool plain)
 {
     for (size_t i = 0; i < 2; i++) {
         if (s->decimal[i] > 0 && (s->decimal[!i] > 0 || s->groups[i] > 0)) {

@@ -14,13 +14,13 @@ struct signs {
     uint64_t large;      /* whole numbers from 100 on */
 };
 
-void number_see(struct signs *signs, struct bytes text);
+void number_count_separators(struct signs *signs, struct bytes text);
 
 enum number_sign { NUMBER_POINT, NUMBER_COMMA, NUMBER_UNCLEAR, NUMBER_BOTH };
 
 /* The decimal sign; UNCLEAR only for plain tables, where 1.250 beside 980 may be 1250. BOTH: the
  * file contradicts itself. */
-enum number_sign number_settle(const struct signs *signs, bool plain);
+enum number_sign number_infer_separator(const struct signs *signs, bool plain);
 
 /* Reads a number by its decimal sign; groups of thousands must have three digits. */
 bool number_parse(struct bytes text, char decimal, struct decimal *ret);

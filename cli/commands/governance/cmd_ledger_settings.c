@@ -53,7 +53,7 @@ static err list_settings(struct session *s)
     struct institutions_reply *r = NULL;
     struct measures_reply *m = NULL;
     TRY(govern_ask(s, &r));
-    TRY(measures_ask(s, true, &m));
+    TRY(measures_fetch(s, true, &m));
     (g->json ? print_json : print_table)(r, m);
     return err_ok();
 }

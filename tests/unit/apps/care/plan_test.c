@@ -31,7 +31,7 @@ static const char *claim_for(int32_t day, struct case_claim *claims)
     struct case_budget budget = {
         .id = "budget", .from = JAN_1 - 365, .before = JAN_1 + 365, .paid_through = NO_DAY};
     struct case_holder holder = {.party = "ann", .budgets = &budget};
-    struct case_wording wording = {.from = budget.from, .caregiver = "bob"};
+    struct agreement_version wording = {.from = budget.from, .caregiver = "bob"};
     struct case_agreement agreement = {
         .id = "agreement", .holder = &holder, .wordings = &wording, .claims = claims};
     struct care_day hour = {.agreement = &agreement, .day = day, .minutes = 60};
