@@ -1,5 +1,6 @@
-/* T26: the core never sends an entry again that a follower has acknowledged in this term. A
- * follower whose disk has lost such entries would stay behind until the next election.
+/* The Raft core never resends an entry that a follower has acknowledged in this term. A follower
+ * whose disk has lost such entries would stay behind until the next election (T26 in
+ * docs/internals/raft-pitfalls.md).
  *
  * The driver therefore answers its rejection, with a message that the core could have sent earlier
  * in this term. If the rejection was only late, that is a duplicate, which Raft allows. */
@@ -27,8 +28,9 @@ static uint32_t count_for_frame(const struct consensus *c, uint64_t first, uint6
     return count;
 }
 
-/* Without a commit index: the follower must not take itself for restored (abstain.c) before it
- * accepts a message of the core, which follows all that it has acknowledged. */
+/* The message has no commit index, so that the follower does not consider its log restored
+ * (abstain.c) too early. It must first accept a message from the core, which comes after all the
+ * entries that it has acknowledged. */
 static struct raft_message entries_message(const struct consensus *c, uint64_t first, uint64_t last)
 {
     return (struct raft_message){

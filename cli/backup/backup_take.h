@@ -18,7 +18,7 @@ struct taking {
     void *ctx;
     uint64_t rate;                /* bytes a second */
     uint64_t reserve;             /* bytes that stay free on the node's own disk */
-    const struct cipher_key *key; /* NULL: it is not encrypted */
+    const struct cipher_key *key; /* NULL for an unencrypted backup */
     bool silent;                  /* no progress */
     /* The ledger's height shortly before, and the wall clock then; 0 and 0 if it is not known. */
     uint64_t ledger_height, ledger_seen_ns;

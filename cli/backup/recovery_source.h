@@ -86,8 +86,8 @@ err recovery_source_size_at(const struct recovery_source *s, uint64_t height, ui
 err recovery_source_further(const struct recovery_source *a, const struct recovery_source *b,
                             bool *ret, struct errtext *reterr) ERR_MUST_USE;
 
-/* The readable one that reaches furthest, of sources of one ledger; NULL: there is none. A recovery
- * goes on from it. Fails with IO or CORRUPT. */
+/* Among sources of one ledger, finds the readable one that reaches furthest, from which a recovery
+ * continues. *ret is NULL if none is readable. Fails with IO or CORRUPT. */
 err recovery_source_furthest(const struct recovery_source sources[], size_t count,
                              const struct recovery_source **ret,
                              struct errtext *reterr) ERR_MUST_USE;

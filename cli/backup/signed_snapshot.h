@@ -13,7 +13,7 @@ struct signed_snapshot_options {
     const char *source;       /* one backup, or a node's data directory; not modified */
     const char *work;         /* the replay's directory, which has no state yet */
     struct bytes policy;      /* empty: follow the chain of trust */
-    const uint8_t *ledger_id; /* expected; NULL: any */
+    const uint8_t *ledger_id; /* the expected id, or NULL to accept any */
     bool silent;              /* no progress on standard error */
 };
 

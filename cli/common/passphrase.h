@@ -9,7 +9,7 @@
 
 enum { PASSPHRASE_BYTES_MAX = 1023 }; /* what libcrypto takes */
 
-/* The file that the command line names; NULL: none. */
+/* Sets the passphrase file that the command line names. `path` is NULL if it names none. */
 void passphrase_file(const char *path);
 
 /* Whether a file is named: then new keys of people are encrypted, too. */

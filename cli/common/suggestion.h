@@ -7,7 +7,7 @@
 /* Zero but for `typed`, before the first candidate. */
 struct suggestion {
     const char *typed;
-    const char *best; /* NULL: nothing is near */
+    const char *best; /* NULL if no candidate is similar enough */
     size_t distance;
 };
 

@@ -8,9 +8,9 @@ struct found_files {
     struct founder own;
     const struct genesis_file *genesis;
     const char *data;   /* directory of the node's data; NULL: beside its node.yaml */
-    const char *listen; /* of the first node, without a port; NULL: all of the machine */
+    const char *listen; /* the first node's host to listen on; NULL for listen_at's default */
     const char *gateways[INSTITUTIONS_MAX]; /* URLs, in the genesis' order; NULL: none */
-    struct cert *rotated_ca; /* found_files_write finds it; NULL: the genesis has the CA */
+    struct cert *rotated_ca; /* set by found_files_write; NULL if the genesis has the CA */
 };
 
 /* Takes one --gateway: "URL" for the own institution, or "INSTITUTION=URL". Fails with INVALID. */

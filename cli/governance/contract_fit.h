@@ -15,7 +15,7 @@ struct fit_contract {
 
 /* A running ledger, or a genesis. */
 struct fit_target {
-    struct session *session; /* NULL: a genesis */
+    struct session *session; /* NULL if the target is a genesis */
     const struct rules_registry *registry;
     uint32_t level;
     struct fit_contract *contracts;
@@ -30,7 +30,7 @@ struct fit_target {
 };
 
 struct obstacle {
-    const char *reason;   /* the first one; NULL: the version fits */
+    const char *reason;   /* the first obstacle found, or NULL if the version fits */
     const char *commands; /* that remove all of them, each on a new line; may be empty */
 };
 

@@ -18,7 +18,7 @@ struct margin_change {
     struct margins before, after;
     struct bytes new_host;     /* the institution that gets its only node; empty: none does */
     struct bytes most_voters;  /* the one that comes to run most voters; empty: none does */
-    const char *receipts_stop; /* why they would, in the session's arena; NULL: they go on */
+    const char *receipts_stop; /* why receipts would stop, in the session's arena; or NULL */
 };
 
 /* Whether the governance action is about a node, or adds or removes an institution. */

@@ -35,8 +35,9 @@ void proposal_diff_print(const struct proposal_diff *d, const struct reader *r);
 /* The lines that it prints for a change of nodes or institutions, in the reader's arena. */
 const char *proposal_diff_membership(const struct proposal_diff *d, const struct reader *r);
 
-/* The version that a contract's text is compared with: the replaced one if the proposal `awaited`
- * or one before it is yet to deploy that, and else the one that it displaces. NULL: none. */
+/* Fetches the version that a contract's text is compared with. That is the version that it
+ * replaces, if the proposal `awaited` or an earlier one has yet to deploy it, and otherwise the
+ * version that it displaces. *ret is NULL if there is none. */
 err proposal_diff_fetch_replaced(struct session *s, uint64_t awaited, struct bytes text,
                                  struct get_contract_reply **ret) ERR_MUST_USE;
 

@@ -14,7 +14,8 @@ struct sentences {
     size_t count;
 };
 
-/* What it asks for; NULL: an action or a setting that only a newer release knows. */
+/* Returns what the proposal asks for, or NULL if only a newer release knows its action or
+ * setting. */
 const char *sentences_title(const struct proposal_shown *p, const struct reader *r);
 
 /* What holds after it and before it, and what cannot be undone. */

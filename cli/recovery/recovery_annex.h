@@ -37,7 +37,8 @@ err recovery_annex_new(const struct ledger *base, json_t **ret,
  * parties, and a signer may be a member that must not hold the ledger's data. */
 char *recovery_annex_encode(const json_t *annex);
 
-/* That of a document, which the caller owns; NULL: the text is empty, or no JSON. */
+/* Parses the annex of a recovery document. The caller owns the result, which is NULL if the text is
+ * empty or is not JSON. */
 json_t *recovery_annex_parse(struct bytes text);
 
 /* The names of the contracts that run in a rewound source (cli/backup/recovery_rewind.h), although

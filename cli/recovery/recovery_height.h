@@ -6,8 +6,9 @@
 #include "cli/common/command.h"
 
 struct recovery_height {
-    const char *option; /* static; NULL: none is given, so the end of the best source */
-    bool is_exact;      /* the value is a height, and no limit */
+    /* Static. NULL if no option is given; the end of the best source is then used. */
+    const char *option;
+    bool is_exact; /* the value is a height, and no limit */
     enum recovery_limit kind;
     uint64_t value;
 };

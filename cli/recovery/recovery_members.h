@@ -17,7 +17,7 @@ size_t recovery_members_hosts(const json_t *members);
 bool recovery_members_all_host(const json_t *members);
 bool recovery_members_is_non_hosting(const json_t *members, struct bytes institution);
 
-/* The institution that has this governance key; NULL: none. */
+/* Returns the institution that has this governance key, or NULL. */
 const char *recovery_members_signer(const json_t *members, const uint8_t key_id[32]);
 
 #endif

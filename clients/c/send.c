@@ -1,4 +1,4 @@
-/* Sending a request until its one answer comes, and asking for that answer later. */
+/* Sends a request until its outcome is known, and looks up the outcome of an earlier request. */
 #include <stdlib.h>
 
 #include "base/hex.h"
@@ -70,8 +70,8 @@ static err ask_outcome(struct connection *c, struct bytes party, const uint8_t i
     return ask(c, METHOD_GET_OUTCOME, ret);
 }
 
-/* Refusals that every copy of these bytes gets, and that a node gives only when it has seen all
- * that is recorded (server/request/deferred_refusals.h). */
+/* Whether the refusal proves that no copy of the request is recorded. Every copy would get these
+ * reasons, and a node gives them only after catching up (server/request/deferred_refusals.h). */
 static bool rules_out_every_copy(const struct connection *c)
 {
     static const enum reason FINAL[] = {
@@ -85,9 +85,10 @@ static bool rules_out_every_copy(const struct connection *c)
     return final;
 }
 
-/* After a refusal that says nothing of an earlier copy the ledger is asked what it has. A node that
- * is behind calls a request expired that others have recorded. */
-static struct submit_reply *settle(struct concordat_request *r, struct concordat_error **error)
+/* Looks up the outcome if a refusal leaves open whether an earlier copy was recorded. For example,
+ * a lagging node may answer EXPIRED for a request that the others have recorded. */
+static struct submit_reply *resolve_refusal(struct concordat_request *r,
+                                            struct concordat_error **error)
 {
     struct connection *c = &r->ledger->connection;
     const bool expired = connection_refused(c, REASON_EXPIRED);
@@ -131,7 +132,7 @@ static struct submit_reply *submit(struct concordat_request *r, struct concordat
         connection_fail(c, CONNECTION_SENDS, error);
         return NULL;
     }
-    if ((reply = settle(r, error)) == NULL) {
+    if ((reply = resolve_refusal(r, error)) == NULL) {
         return NULL;
     }
     r->doubt = true;
@@ -147,7 +148,7 @@ static struct submit_reply *submit(struct concordat_request *r, struct concordat
     return reply;
 }
 
-/* The error takes done. */
+/* The error takes ownership of `done`. */
 static void fail_rejected(struct concordat_done *done, struct concordat_error **error)
 {
     const struct concordat_outcome *const *o = done->outcomes;
@@ -181,7 +182,8 @@ struct concordat_done *concordat_request_send(struct concordat_request *request,
     struct connection *c = &request->ledger->connection;
     ledger_begin(request->ledger);
     struct submit_reply *reply = submit(request, error);
-    /* Not by WAIT_COSIGNED: time that runs out meanwhile must not make the outcome unknown. */
+    /* The receipt is fetched separately. With WAIT_COSIGNED, a timeout while waiting for it would
+     * make the outcome unknown. */
     if (reply != NULL && flags != 0 &&
         failed(records_ask_receipt(c, reply->outcomes[0].position, &reply->receipt))) {
         reply->receipt = bytes_of(NULL, 0);
@@ -213,8 +215,8 @@ static bool is_not_recorded(const struct connection *c)
     return connection_refused(c, REASON_NOT_FOUND) || connection_refused(c, REASON_PAUSED);
 }
 
-/* Messages and the command show ids in hexadecimal: "none" for such a name would invite paying
- * again. */
+/* Fails if `name` is the hexadecimal form of a recorded request's raw id, as messages and the CLI
+ * print it. Reporting that request as not recorded could make the caller pay twice. */
 static void refuse_shown_id(struct connection *c, const char *party, const char *name,
                             struct concordat_error **error)
 {

@@ -26,38 +26,39 @@
 
 #define AGAIN_NS (600 * NS_PER_S)          /* after a kill, or when space ran out */
 #define FAILED_AGAIN_NS (86400 * NS_PER_S) /* after a process that failed by itself */
-#define TOLD_EVERY_NS (30 * NS_PER_S)      /* between progress messages */
+#define PROGRESS_EVERY_NS (30 * NS_PER_S)  /* between progress messages */
 enum {
     BEHIND_MAX = 200, /* blocks that another voter may lack: it may have to lead at once */
 };
 
-/* ---- the process ---- */
+/* ---- in the worker process ---- */
 
 struct progress {
     struct clock clock;
-    uint64_t told_ns;
+    uint64_t logged_ns;
 };
 
-static bool tell_progress(void *ctx, uint64_t done, uint64_t all)
+static bool log_progress(void *ctx, uint64_t done, uint64_t all)
 {
     struct progress *p = ctx;
     const uint64_t now = clock_monotonic_ns(&p->clock);
-    if (now - p->told_ns >= TOLD_EVERY_NS) {
-        p->told_ns = now;
+    if (now - p->logged_ns >= PROGRESS_EVERY_NS) {
+        p->logged_ns = now;
         log_info("the state in its new layout: %" PRIu64 " %% of the blocks",
                  all == 0 ? 100 : done / (all / 100 + 1));
     }
     return true;
 }
 
-/* Gives way to the node in everything. */
-static void stand_back(void)
+/* Lowers this process's CPU priority, makes it the OOM killer's first choice, and has it killed
+ * when the node exits. */
+static void lower_priority(void)
 {
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL); /* nobody would ask for the result */
     int now = nice(BACKGROUND_NICE);
     (void)now;
     FILE *f = fopen("/proc/self/oom_score_adj", "w");
-    if (f != NULL) { /* rather this one than the node that shares its limit */
+    if (f != NULL) { /* the worker shares the node's memory limit */
         (void)fputs("1000", f);
         (void)fclose(f);
     }
@@ -72,14 +73,14 @@ err migration_remake(const struct config *c, uint32_t level, struct errtext *ret
     const struct migration_plan plan = {
         .layout = layout_of_level(level),
         .memory_mib = (mib < MEMORY_MIB ? mib : MEMORY_MIB) / 2,
-        .watch = {tell_progress, &progress},
+        .watch = {log_progress, &progress},
     };
-    progress.told_ns = clock_monotonic_ns(&progress.clock);
-    stand_back();
+    progress.logged_ns = clock_monotonic_ns(&progress.clock);
+    lower_priority();
     return migration_make(&paths, &plan, reterr);
 }
 
-/* ---- the node: begins ---- */
+/* ---- in the node: starting the worker ---- */
 
 /* A pruned state cannot be rebuilt from its blocks, and works in any layout. */
 static bool is_wanted(const struct node *n)
@@ -128,7 +129,7 @@ static void begin(struct node *n)
     log_info("process %d makes the state again in its new layout, beside this node", (int)pid);
 }
 
-/* ---- the node: looks after the process ---- */
+/* ---- in the node: monitoring the worker ---- */
 
 static void give_up(struct node *n, const char *why)
 {
@@ -148,12 +149,12 @@ void migration_restart(struct node *n)
     if (n->config.file != NULL && is_wanted(n)) {
         n->layout.made = false;
         give_up(n, "something was erased");
-        n->layout.again_ns = 0; /* as soon as the state is free of it */
+        n->layout.again_ns = 0; /* retry as soon as the erased data is purged */
     }
 }
 
 /* Discards a migration that is no longer needed, for example after a snapshot was installed. */
-static void clear_rest(struct node *n)
+static void discard_leftovers(struct node *n)
 {
     struct checkpoint_paths p = checkpoint_paths_of(n);
     struct errtext why;
@@ -166,7 +167,7 @@ static void clear_rest(struct node *n)
     }
 }
 
-static void look_after(struct node *n)
+static void poll_worker(struct node *n)
 {
     int status = 0;
     if (!disk_budget_renew(n, DISK_WORK_MIGRATION)) {
@@ -191,14 +192,14 @@ static void look_after(struct node *n)
 void migration_done(struct node *n)
 {
     if (n->layout.worker != 0) {
-        (void)kill(n->layout.worker, SIGKILL); /* it may be, at any moment */
+        (void)kill(n->layout.worker, SIGKILL); /* safe at any point of its work */
         while (waitpid(n->layout.worker, NULL, 0) < 0 && errno == EINTR) {
         }
         n->layout.worker = 0;
     }
 }
 
-/* ---- the node: exchanges the state ---- */
+/* ---- in the node: swapping the state ---- */
 
 /* Everything that reads the state is closed. */
 static void replace_state(struct node *n)
@@ -230,23 +231,24 @@ static void replace_state(struct node *n)
 static bool others_have_caught_up(struct node *n, const struct consensus_status *s)
 {
     const uint64_t now = loop_now_ns(n->loop);
-    bool well = !s->installing && !s->changing;
-    for (uint32_t i = 0; i < s->peer_count && well; i++) {
+    bool ready = !s->installing && !s->changing;
+    for (uint32_t i = 0; i < s->peer_count && ready; i++) {
         const struct told *t = gossip_of(n, s->peers[i].id);
         bool heard = t != NULL && t->id == s->peers[i].id && now - t->received_ns < TOLD_FRESH_NS;
-        well = s->peers[i].member != CONSENSUS_VOTER ||
-               (heard && !t->draining && t->behind <= BEHIND_MAX);
+        ready = s->peers[i].member != CONSENSUS_VOTER ||
+                (heard && !t->draining && t->behind <= BEHIND_MAX);
     }
-    return well;
+    return ready;
 }
 
-static void exchange_if_fit(struct node *n)
+static void swap_when_ready(struct node *n)
 {
     struct consensus_status s;
     consensus_status(n->consensus, &s);
     const bool busy = n->checkpoints.fetch.phase != FETCH_IDLE || n->checkpoints.cutting != 0 ||
                       n->checkpoints.taking != TAKING_NOTHING || n->repair.wanted;
-    /* The turn lapses some seconds after the swap, when the others know how far behind it is. */
+    /* This node's turn for disk work expires a few seconds after the swap. By then the other nodes
+     * know how far behind it is. */
     if (busy || !others_have_caught_up(n, &s) ||
         !disk_budget_ask(n, DISK_WORK_MIGRATION, (struct disk_need){.pauses_node = true})) {
         return;
@@ -260,12 +262,12 @@ static void exchange_if_fit(struct node *n)
     loop_post(n->loop, &n->layout.task);
 }
 
-static void exchange(struct loop_task *task)
+static void swap_state(struct loop_task *task)
 {
     struct node *n = task->ctx;
     if (n->applying_begun || n->checkpoints.closing || n->checkpoints.fetch.working ||
         n->checkpoints.taking != TAKING_NOTHING || n->failure[0] != '\0') {
-        return; /* the next second asks again */
+        return; /* migration_second retries */
     }
     n->layout.made = false; /* if the new state is too old by now, another process updates it */
     notify_work_begin();
@@ -281,11 +283,11 @@ void migration_second(struct node *n)
         return;
     }
     if (!is_wanted(n)) {
-        clear_rest(n);
+        discard_leftovers(n);
     } else if (n->layout.worker != 0) {
-        look_after(n);
+        poll_worker(n);
     } else if (n->layout.made) {
-        exchange_if_fit(n);
+        swap_when_ready(n);
     } else if (loop_now_ns(n->loop) >= n->layout.again_ns && !purge_holds_checkpoints(n)) {
         begin(n);
     }
@@ -293,7 +295,7 @@ void migration_second(struct node *n)
 
 void migration_init(struct node *n)
 {
-    loop_task_init(&n->layout.task, exchange, n);
+    loop_task_init(&n->layout.task, swap_state, n);
 }
 
 err migration_prepare(struct node *n, const struct logstore_recovered *r, struct errtext *reterr)

@@ -64,7 +64,7 @@ void case_plan_done(struct case_plan *p);
 
 #define PLAN_AT(p, record) (&(struct place){.file = (p)->file->path, .line = (record)->line})
 
-/* `rows` has her recorded budgets by id, or is NULL. */
+/* `rows` has the client's recorded budgets by id, or is NULL. */
 void case_plan_budgets(struct case_plan *p, const struct case_record *client, json_t *rows);
 
 void case_plan_agreement(struct case_plan *p, const struct case_record *agreement);

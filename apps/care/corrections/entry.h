@@ -10,13 +10,13 @@
 
 /* Minutes on those days of a claim that a timesheet covers. */
 struct sheet_difference {
-    const char *first_day; /* NULL: no day differs */
+    const char *first_day; /* NULL if no day differs */
     int64_t claimed, handed_over;
 };
 
 /* The first day that a claim of another agreement also has, for the same client and caregiver. */
 struct shared_day {
-    const char *claim, *day; /* NULL: there is none */
+    const char *claim, *day; /* NULL if no day is shared */
 };
 
 /* The rows of `claim`, `filing` and `paper`, with the proposals that wait. */
@@ -80,7 +80,7 @@ struct entry {
     int64_t own_after; /* the part of `after` that is own money; that of `before` is the claim's */
     bool knows_own;    /* a dry run has shown it; otherwise it is the claim's too */
     int64_t moved;     /* what its budget gets back, because another one bears the days */
-    const char *to_budget; /* NULL: no move */
+    const char *to_budget; /* NULL unless the days move to another budget */
     bool is_split;         /* only some of its days move */
     int64_t no;            /* of the correction */
     unsigned causes;

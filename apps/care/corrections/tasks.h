@@ -15,7 +15,7 @@ enum { TASK_STEPS_MAX = 3 };
 struct task_step {
     const char *event, *arguments; /* the latter as JSON */
     /* Set for on_result. */
-    const char *rejection; /* NULL: accepted. In the casebook's arena */
+    const char *rejection; /* in the casebook's arena; NULL if the event was accepted */
     const json_t *effects; /* of a dry run, as far as the officer reads them; or NULL */
 };
 

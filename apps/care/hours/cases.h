@@ -118,7 +118,7 @@ struct cases {
 err cases_load(struct scheme *scheme, const char *signer, struct arena *a,
                struct cases *ret) ERR_MUST_USE;
 
-/* Her name in the stored people list, or NULL. */
+/* Returns the party's name in the stored people list, or NULL. */
 const char *cases_name_of(const struct cases *c, const char *party);
 
 /* Adds an agreement that the signer cannot read. */

@@ -5,7 +5,7 @@
 
 #include "apps/care/hours/plan.h"
 
-/* `waiting`: how many of the periods wait for her. */
+/* `waiting` is the number of periods that await a second officer's confirmation. */
 void hours_handover_print(const struct cases *c, const struct hours_plan *plan, size_t waiting,
                           bool is_preview);
 

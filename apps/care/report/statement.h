@@ -6,7 +6,7 @@
 #include "apps/formats/text/spreadsheet.h"
 
 struct month_range {
-    const char *from, *through; /* "2027-03"; NULL: open */
+    const char *from, *through; /* "2027-03", or NULL for no bound */
 };
 
 /* The caller owns the results. An array with an object for each funder. */

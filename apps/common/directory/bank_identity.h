@@ -39,7 +39,7 @@ json_t *bank_identity_fold(const json_t *payment);
 
 enum payment_link bank_identity_link(const struct bank_identity *identity, const json_t *folded);
 
-/* Whether an id has her IBAN, or a part of her name. */
+/* Whether an id contains the person's IBAN, or a part of the person's name. */
 bool bank_identity_is_in_id(const struct bank_identity *identity, const char *id);
 
 /* Accepts an all-zero struct. */

@@ -16,7 +16,7 @@ enum {
 /* In hexadecimal. */
 struct commitment {
     char details[COMMITMENT_TEXT_SIZE];
-    char account[COMMITMENT_TEXT_SIZE]; /* "": she has no IBAN */
+    char account[COMMITMENT_TEXT_SIZE]; /* empty if the person has no IBAN */
 };
 
 /* A cell without what saving or typing may vary: spacing, line endings, the encoding of accents,

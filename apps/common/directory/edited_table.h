@@ -29,7 +29,8 @@ json_t *edited_table_report_kept(json_t *edits, struct findings *f);
  * NULL if it is none. */
 const char *edited_table_meter_heading(const char *heading);
 
-/* Her rows that have a meter, as a new array of objects by English heading. */
+/* Returns the named party's rows that have a meter, as a new array of objects by English
+ * heading. */
 json_t *edited_table_meters(const struct people_table *t, const char *name);
 
 /* The English headings of the columns that describe a meter, as a new array. */

@@ -6,9 +6,9 @@
 
 #include "apps/common/people/people.h"
 
-/* A new array with an object for each row: her filled cells by their headings. NULL if the file has
- * errors. It reads the whole file, and ignores later edits, which may hide what is still stored.
- * `header` names the parties that roles in the list stand for. */
+/* Returns a new array with an object for each row of the party: its filled cells by their headings.
+ * Returns NULL if the file has errors. It reads the whole file, and ignores later edits, which may
+ * hide what is still stored. `header` names the parties that roles in the list stand for. */
 json_t *file_rows_of(const char *path, const char *contract, const struct rules_program *header,
                      const char *party);
 

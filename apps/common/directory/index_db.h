@@ -71,7 +71,7 @@ enum statement {
 struct list_index {
     sqlite3 *db;
     sqlite3_stmt *statements[STATEMENTS]; /* prepared at their first use */
-    char *path;                           /* NULL: it was never a file */
+    char *path;                           /* NULL if the database has never been a file */
     int format;
     bool in_memory, changed;
     struct list_index *recent; /* OWNER.changes; owned, or NULL */
@@ -112,7 +112,7 @@ void db_lower_format(struct list_index *index);
 /* The recent edits while they are separate, or NULL. */
 struct list_index *db_recent(const struct list_index *index);
 
-/* Of these two, the one that has her versions. */
+/* Returns db_recent(index) if that has the party's versions, and otherwise `index`. */
 struct list_index *db_of(struct list_index *index, const char *party);
 
 /* These three are in list_index.c. */

@@ -13,9 +13,12 @@ struct issuer_list_request {
     struct law *law;
     struct folder *folder; /* locked, and left so, if a version is kept */
     const char *issuer;
-    const char *path; /* of --people; NULL: her stored list, or else her predecessor's */
-    const char *only; /* NULL: everybody. Otherwise this party and the issuer may be all */
-    bool dry_run;     /* keeps no version */
+    /* The value of --people. If NULL, the issuer's stored list is used, or else the
+     * predecessor's. */
+    const char *path;
+    /* If not NULL, the result may have only this party and the issuer. */
+    const char *only;
+    bool dry_run; /* keeps no version */
 };
 
 struct issuer_list {
@@ -36,17 +39,18 @@ int issuer_list_load(const struct issuer_list_request *request, struct issuer_li
 
 struct account_status issuer_list_account(const struct issuer_list *list, const char *party);
 
-/* Her former IBAN, if the list's versions show a change after that day; otherwise NULL. */
+/* Returns the party's former IBAN if the list's versions show a change after that day, or else
+ * NULL. */
 const char *issuer_list_replaced_iban(const struct issuer_list *list, const char *party,
                                       int32_t day);
 
-/* Warns if the owner's own account has changed, to which her documents ask people to pay. */
+/* Warns of a recent change of the owner's account, to which the documents ask people to pay. */
 void issuer_list_warn(const struct issuer_list *list, const struct law *law);
 
 /* Accepts an all-zero struct. */
 void issuer_list_done(struct issuer_list *list);
 
-/* Whether her list, or the one that she inherits, is registered. Needs no folder. */
+/* Whether the issuer's own or inherited list is registered. Needs no folder. */
 err issuer_list_is_registered(struct law *law, const char *issuer, bool *ret) ERR_MUST_USE;
 
 #endif

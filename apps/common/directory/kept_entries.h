@@ -42,9 +42,9 @@ struct kept_search {
 err kept_entries_find(const struct folder *folder, const struct kept_search *search,
                       struct errtext *reterr) ERR_MUST_USE;
 
-/* Removes the name, account, mandate and text from the payments that are certainly hers, and
- * replaces their ids that name her. The amounts stay, because the money is still not booked. Needs
- * the lock. CORRUPT, IO. */
+/* Removes the name, account, mandate and text from the payments that are certainly the person's,
+ * and replaces those of their ids that name the person. The amounts stay, because the money is
+ * still not booked. Needs the lock. Fails with CORRUPT or IO. */
 err kept_entries_forget(struct folder *folder, const struct bank_identity *identity,
                         struct errtext *reterr) ERR_MUST_USE;
 

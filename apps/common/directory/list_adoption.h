@@ -8,10 +8,11 @@
 
 #include "apps/common/directory/list_in_force.h"
 
-/* Lists this version of hers, or with 0 removes her, and records the change. Writes nothing. */
+/* Puts this version of the party's row in the list, or removes the party if `version` is 0, and
+ * records the change. Writes nothing to disk. */
 void list_adopt(struct list_index *index, const char *party, int64_t version);
 
-/* Reads her entry, and adopts her edit if it is signed. */
+/* Reads the party's entry on the ledger, and adopts the party's edit if it is signed. */
 err list_adopt_if_signed(struct list_in_force *list, const char *party) ERR_MUST_USE;
 
 /* The same for the latest edits that await a signature; see index_pending. */

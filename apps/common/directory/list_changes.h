@@ -21,7 +21,8 @@ struct list_changes {
 struct list_changes list_changes_find(const struct people *before, const struct people *after,
                                       const json_t *lost);
 
-/* One of those items, as a new object. NULL for one of the two: she is added or removed. */
+/* Returns one of those items, as a new object. `before` is NULL for an added person, and `after`
+ * for a removed one. */
 json_t *list_changes_item(const struct person *before, const struct person *after);
 
 /* For an item that replaces a signed row which the folder lacks. */

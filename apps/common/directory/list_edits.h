@@ -2,13 +2,13 @@
  *
  * The edits are an object with a record for each party. All its members are optional:
  *
- *   role      her name in a member list, such as "organiser"
- *   added     the file may lack her
- *   removed   the file may still have her
+ *   role      the party's name in a member list, such as "organiser"
+ *   added     an edit added the party, so the file may lack it
+ *   removed   an edit removed the party, so the file may still have it
  *   cells     {COLUMN: {is: TEXT, was: [TEXT]}}
- *   meters    [{meter, produces, added, removed, cells}]: her rows in a member list
+ *   meters    [{meter, produces, added, removed, cells}]: the party's rows in a member list
  *   pending   the Unix time of an edit that awaits its signature, and is not in the record yet
- *   removing  that edit removes her
+ *   removing  the pending edit removes the party
  *
  * An edit applies wherever a file still has a value from before it. So the same rule yields the
  * stored list, and protects the edit from the upload of a spreadsheet that is older than it. */
@@ -22,7 +22,8 @@
 /* Whether two cells differ at most as committed_value allows. */
 bool list_edits_same(enum people_column column, const char *a, const char *b);
 
-/* Adds a change to her record. NULL: she is not listed. */
+/* Adds a change to a person's record. `before` is NULL if the person is added, and `after` is NULL
+ * if the person is removed. */
 void list_edits_note(json_t *record, const struct person *before, const struct person *after);
 
 /* Adds the change of one cell to an object of cells. `was` may be NULL. */
@@ -31,12 +32,12 @@ void list_edits_note_cell(json_t *cells, const char *column, const char *was, co
 /* The party, or its role, as the file names it. */
 const char *list_edits_name(const char *party, const json_t *record);
 
-/* How an upload meets the edits. */
+/* The options and results of applying the edits to an uploaded file. */
 struct edits_upload {
     bool is_partial; /* a blank cell or a missing person says nothing, as with --merge */
     struct findings *findings;
     json_t *kept; /* gets an item of list_changes.h, from the file to the edit, for each person */
-    size_t appended; /* so many people follow those of the file */
+    size_t appended; /* the number of people that the edits added after the file's rows */
 };
 
 /* Applies the edits to a file's people, before roles are bound, and marks the parts that the file
@@ -47,7 +48,7 @@ void list_edits_apply(json_t *edits, struct people *people, struct edits_upload 
 void list_edits_mark(json_t *part);
 bool list_edits_is_marked(const json_t *part);
 
-/* Empties the records of these people, or all if it is NULL. */
+/* Empties the records of `people`, or all records if `people` is NULL. */
 void list_edits_overwrite(json_t *edits, const struct people *people);
 
 /* After an upload has become the list `result`: deletes the parts that the file had or replaced. */

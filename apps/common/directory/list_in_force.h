@@ -25,7 +25,8 @@ void in_force_done(struct list_in_force *list);
 
 bool in_force_is_inherited(const struct list_in_force *list);
 
-/* DENIED if it is inherited; CONFLICT if it is of her earlier term (returning_owner.h). */
+/* Fails with DENIED if the list is inherited, and with CONFLICT if it dates from the owner's
+ * earlier term of office (returning_owner.h). */
 err in_force_check_own(const struct list_in_force *list) ERR_MUST_USE;
 
 /* Reads one person's entry, or all if `who` is NULL. Does nothing for an unregistered list. */
@@ -35,7 +36,8 @@ err in_force_read_entries(struct list_in_force *list, const char *who) ERR_MUST_
  * them. */
 err in_force_check_readable(const struct list_in_force *list) ERR_MUST_USE;
 
-/* Her row among her versions. NULL if she is not in the list, or her signed row is missing. */
+/* Returns the row in force among one person's versions. Returns NULL if the person is not in the
+ * list, or the signed row is missing. */
 const struct index_row *in_force_row(const struct list_in_force *list,
                                      struct index_versions versions);
 
@@ -48,7 +50,7 @@ int64_t in_force_edition(const struct list_in_force *list);
  * signed row is missing to an array. The caller frees *ret. */
 void in_force_people(const struct list_in_force *list, struct people *ret, json_t *missing);
 
-/* Whether a row, with her salt, has the commitment of her entry. */
+/* Whether the row, hashed with the person's salt, matches the commitment on the ledger. */
 bool in_force_is_signed(const struct list_in_force *list, const struct person *p);
 
 /* A new array of the parties in which a file differs from the entries that were read. */

@@ -56,7 +56,7 @@ bool index_is_changed(const struct list_index *index);
 struct index_source index_source(struct list_index *index);
 struct index_versions index_versions(struct list_index *index, const char *party);
 
-/* NULL if the stored file does not have her. */
+/* Returns the version that is in the stored list, or NULL if the person is not listed. */
 const struct index_row *index_listed(struct index_versions versions);
 
 /* The row that a listed person had in that edition, or NULL. */
@@ -114,7 +114,7 @@ void index_mark_unconfirmed(struct list_index *index, const char *party, int64_t
 /* Call it before people are forgotten, so that their numbers are not given out again. */
 void index_remember_numbers(struct list_index *index);
 
-/* Deletes her salt, versions and edits. */
+/* Deletes the party's salt, versions and edits. */
 void index_forget(struct list_index *index, const char *party);
 
 /* Writes a new file, without traces of deleted rows. */

@@ -20,10 +20,10 @@ struct list_index *index_begin_edit(struct list_index *index, const char *party)
 /* Adds a version that is neither listed nor known to be signed, and returns its number. */
 int64_t index_add_unsigned(struct list_index *target, const struct person *p);
 
-/* Lists this version of hers, as a signed one. With 0, she is no longer listed. */
+/* Marks this version of the party's row as listed and signed. Version 0 unlists the party. */
 void index_set_listed(struct list_index *target, const char *party, int64_t version);
 
-/* Her record (list_edits.h) as a new object, which is empty if she has none. */
+/* Returns the party's record of edits (list_edits.h) as a new object, which may be empty. */
 json_t *index_edit_of(struct list_index *index, const char *party);
 
 void index_put_edit(struct list_index *target, const char *party, const json_t *record);

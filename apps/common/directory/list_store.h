@@ -26,7 +26,7 @@ struct list_store_request {
     const char *path, *owner;
     const char *const *more_paths;    /* with `merge`: NULL, or later files and then NULL */
     const char *checker;              /* or NULL */
-    struct unsigned_requests *unsent; /* NULL: sign and submit */
+    struct unsigned_requests *unsent; /* if NULL, requests are signed and submitted */
     size_t names_max;                 /* in the JSON report */
     bool registers, check;
     bool merge;            /* keep the people whom the file lacks; see people_merge */
@@ -59,7 +59,7 @@ struct list_store {
     bool signs, first;
 };
 
-/* DENIED unless the contract version in force names her. */
+/* Fails with DENIED unless the contract version in force names `owner`. */
 err list_check_owner(const struct law *law, const char *owner) ERR_MUST_USE;
 
 /* An invalid IBAN is an error if the list is to be signed, and otherwise a notice. */

@@ -1,5 +1,5 @@
-/* What a directory holds about one person. Her export consists of it, and her erasure reports what
- * is left of it. */
+/* What a directory holds about one person. A data export consists of this, and an erasure reports
+ * what is left of it. */
 #ifndef APPS_COMMON_DIRECTORY_PERSONAL_FILES_H
 #define APPS_COMMON_DIRECTORY_PERSONAL_FILES_H
 

@@ -12,8 +12,9 @@ enum { DOC_QUANTITY_DECIMALS = 6 };
 /* Units are those of figures.h. Absent texts are NULL, and absent days 0. */
 struct doc_line {
     const char *item, *text;
-    const char
-        *unit; /* of quantity and price, as contracts spell it; "": pieces; NULL: no quantity */
+    /* The unit of quantity and price, as contracts spell it. It is "" for pieces, and NULL if the
+     * line has no quantity. */
+    const char *unit;
     int64_t quantity; /* in millionths */
     int64_t price, net, rate;
     bool has_price, has_net;
@@ -32,9 +33,11 @@ struct doc_head {
 };
 
 struct doc_query {
-    const char *kind;   /* NULL: invoices and credit notes */
-    const char *number; /* NULL: any */
-    int32_t first, end; /* it has its last day, or else its issue, in these; `end` is excluded */
+    const char *kind;   /* NULL selects invoices and credit notes */
+    const char *number; /* NULL selects any number */
+    /* Selects documents with first <= day < end. A document's day is its field `last`, or else its
+     * date of issue. */
+    int32_t first, end;
     const struct option_values *recipients;
     bool local;
 };
@@ -55,7 +58,8 @@ bool doc_tables_exist(const struct law *law);
 /* Whether the contract can have such documents, as far as its types tell. */
 bool doc_tables_have_kind(const struct law *law, const char *kind);
 
-/* How a field of doc_head is printed. NONE: it has no such field, or that is a list or record. */
+/* How a field of doc_head is printed. DOC_FIELD_NONE means that the field does not exist, or is a
+ * list or record. */
 enum doc_field {
     DOC_FIELD_NONE,
     DOC_FIELD_PLAIN,
@@ -68,12 +72,12 @@ enum doc_field doc_field_of(const struct law *law, const char *name);
 /* The header's role `issuer`, or else its first; "" if it has none. In the arena. */
 const char *doc_issuer_role(const struct law *law, struct arena *a);
 
-/* In the arena. Fails with INVALID if a table or row does not fit the interface. Can also fail with
- * DENIED or TIMEOUT. */
+/* Reads the documents that match the query into the arena. Fails with INVALID if a table or row
+ * does not fit the interface. Can also fail with DENIED or TIMEOUT. */
 err doc_tables_read(struct law *law, const struct doc_query *query, struct arena *a,
                     struct doc_list *ret) ERR_MUST_USE;
 
-/* Its text, or else the label item.ITEM. Returns NULL if it has neither. */
+/* Returns the line's text, or else the label item.ITEM, or NULL if it has neither. */
 const char *doc_line_name(const struct doc_line *line, const struct labels *labels,
                           const struct locale *locale);
 

@@ -42,7 +42,8 @@ err invitation_enter(struct session *s, const struct invitation *v,
 err invitation_revoke_keys(struct session *s, const struct invitation *v,
                            struct submit_reply **ret) ERR_MUST_USE;
 
-/* The link that contains the code; NULL: the profile names no gateway. */
+/* Returns the link that contains the code, or NULL if neither --url nor the profile names a
+ * gateway. */
 const char *invitation_address(struct session *s, const struct invitation *v);
 
 #endif

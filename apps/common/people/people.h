@@ -113,7 +113,7 @@ struct rules_program;
 /* Replaces roles such as "organiser" by the parties that have them in the contract. */
 void people_bind_roles(struct people *p, const struct rules_program *program);
 
-/* NULL: not in the list. */
+/* Returns NULL if the party is not in the list. */
 const struct person *people_find(const struct people *p, const char *party);
 
 /* Accepts an all-zero struct. */

@@ -7,7 +7,8 @@
 
 struct people_table {
     struct list list;
-    const char **parties; /* owned; of each row, before roles are bound; NULL: it names nobody */
+    /* The party of each row before roles are bound, or NULL for a row that names nobody. Owned. */
+    const char **parties;
     uint32_t columns[PEOPLE_COLUMNS];
     struct people_parts parts;
     enum meter_dates dates;

@@ -22,7 +22,7 @@ enum { FORGET_EXAMPLES_MAX = 20 };
 struct forget_request {
     struct law *law;
     const char *signer;
-    const struct signers *keys; /* NULL: only a dry run */
+    const struct signers *keys; /* NULL for a dry run */
     int32_t floor;              /* the contract's latest */
     const char *hold_register;  /* a register that has holds, or NULL */
     bool skips_swept;           /* leave out the tables that have a sweep */

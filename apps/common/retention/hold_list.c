@@ -118,7 +118,7 @@ err hold_list_all(struct session *s, const char *only_register, json_t *holds)
 
 void hold_warn_of_pruning(struct session *s)
 {
-    const struct arena callers = s->arena;
+    const struct arena saved_arena = s->arena;
     json_auto_t *holds = json_array();
     arena_init(&s->arena, SESSION_ARENA);
     if (failed(hold_list_all(s, NULL, holds))) {
@@ -131,5 +131,5 @@ void hold_warn_of_pruning(struct session *s)
                  "ledger watch --party NAME --json`, or vote no");
     }
     arena_done(&s->arena);
-    s->arena = callers;
+    s->arena = saved_arena;
 }

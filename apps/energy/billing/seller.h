@@ -159,7 +159,8 @@ struct seller_member *seller_party(const struct seller *s, const char *party);
 err seller_read_rows(struct seller *s, const char *table, int32_t month,
                      void (*on_row)(void *seller, struct table_row *row)) ERR_MUST_USE;
 
-/* Each takes a row of the community's or of the producers' table. NULL: the filter excludes it. */
+/* Each takes a row of the community's or of the producers' table, and returns NULL if the filter
+ * excludes the row. */
 struct seller_document *seller_add_document(struct seller *s, struct table_row *row);
 void seller_on_line(void *seller, struct table_row *row);
 

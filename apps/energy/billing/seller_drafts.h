@@ -6,10 +6,10 @@
 
 #define SELLER_SALE_EVENT "close_sale"
 
-/* Adds the documents that the member would get, even if the period is not over yet: those of her
- * producers, then the community's. Sets her `needs_closing`. Call seller_read_suppliers first.
- * DENIED: the contract would reject it, or data is hidden. CONFLICT: the period lies before the
- * retention floor, and no legal hold keeps it open. */
+/* Adds the documents that the member would get, even if the period is not over yet: first the
+ * producers', then the community's. Sets member->needs_closing. Call seller_read_suppliers first.
+ * Fails with DENIED if the contract would reject the event or data is hidden, and with CONFLICT if
+ * the period lies before the retention floor and no legal hold keeps it open. */
 err seller_draft(struct seller *s, struct seller_period period,
                  struct seller_member *member) ERR_MUST_USE;
 

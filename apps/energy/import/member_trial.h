@@ -8,8 +8,8 @@
 
 struct member_trial {
     struct list_import *import;
-    struct state_cache *mirror;   /* with the import's events */
-    struct state_cache *recorded; /* without */
+    struct state_cache *mirror;   /* the state after the import's events */
+    struct state_cache *recorded; /* the state before them */
     struct arena scratch;
 };
 
@@ -18,23 +18,23 @@ struct member_event {
     const char *name;
     json_t *args;              /* each function below takes this reference */
     const char *table, *field; /* what it writes, or NULL; see struct member_outcome */
-    bool quiet;                /* a rejection is not a fault of the list */
+    bool quiet;                /* a rejection is not reported as an error in the list */
 };
 
 struct member_outcome {
     bool accepted;
-    bool malformed;    /* an argument has not its type; the caller reports which cell that is */
+    bool malformed;    /* an argument has the wrong type; the caller reports the cell */
     const char *value; /* of the field, in the ledger's notation; NULL if its row is unchanged */
 };
 
 void member_trial_open(struct list_import *m, struct member_trial *ret);
 
-/* Evaluates a row that the import has already. Later trials see its effects, and a rejection is a
- * fault. DENIED, TIMEOUT. */
+/* Evaluates a row that is already in the import. Later trials see its effects, and a rejection is
+ * reported as an error in the list. Fails with DENIED or TIMEOUT. */
 err member_trial_row(struct member_trial *t, const struct import_row *row,
                      bool *ret_accepted) ERR_MUST_USE;
 
-/* Only evaluates the event. DENIED, TIMEOUT. */
+/* Evaluates the event without adding it to the import. Fails with DENIED or TIMEOUT. */
 err member_trial_run(struct member_trial *t, struct member_event event,
                      struct member_outcome *ret) ERR_MUST_USE;
 
@@ -43,14 +43,15 @@ err member_trial_run(struct member_trial *t, struct member_event event,
 err member_trial_add(struct member_trial *t, struct member_event event,
                      struct member_outcome *ret) ERR_MUST_USE;
 
-/* Like member_trial_add, for arguments that were checked: a malformed one is a fault as well. */
+/* Like member_trial_add, for arguments that were checked. A malformed argument is also reported as
+ * an error in the list. */
 err member_trial_send(struct member_trial *t, struct member_event event,
                       bool *ret_accepted) ERR_MUST_USE;
 
 enum member_state { MEMBER_RECORDED, MEMBER_PLANNED };
 
-/* A new array of the rows under a prefix such as `tariff["roof"]`, in key order. Each has its
- * fields, and its keys in the array "keys". DENIED, TIMEOUT. */
+/* Returns a new array of the rows under a prefix such as `tariff["roof"]`, in key order. Each has
+ * its fields, and its keys in the array "keys". Fails with DENIED or TIMEOUT. */
 err member_trial_rows(struct member_trial *t, enum member_state state, json_t **ret,
                       const char *prefix, ...) ERR_PRINTF(4, 5) ERR_MUST_USE;
 
@@ -61,12 +62,13 @@ int32_t member_row_day(const json_t *row);
 /* Of such rows whose last key is a day, the latest that is not after `day`; or NULL. */
 json_t *member_rows_on(const json_t *rows, int32_t day);
 
-/* The value that an event has given a parameter for that day, in the import's arena. NULL if the
- * value in the text of `program`, the version in force, applies. DENIED, TIMEOUT. */
+/* Gets the value that an event has given a parameter for that day, in the import's arena. *ret is
+ * NULL if the value in the text of `program`, the version in force, applies. Fails with DENIED or
+ * TIMEOUT. */
 err member_trial_parameter(struct member_trial *t, const struct rules_program *program,
                            const char *name, int32_t day, const char **ret) ERR_MUST_USE;
 
-/* DENIED if rows that were read are hidden from the profile. */
+/* Fails with DENIED if rows that were read are hidden from the profile. */
 err member_trial_check_complete(const struct member_trial *t) ERR_MUST_USE;
 
 void member_trial_done(struct member_trial *t);

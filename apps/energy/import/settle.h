@@ -36,7 +36,7 @@ struct settle_day {
     int32_t day;
     enum settle_stage stage;
     size_t next;   /* the first quarter-hour, or place in the queue, that the stage has not done */
-    size_t meters; /* at most so many have readings */
+    size_t meters; /* an upper bound on the number of meters with readings */
 };
 
 /* Ascending. */
@@ -79,7 +79,8 @@ size_t settle_steps_max(enum settle_stage stage, size_t meters);
 struct settle_forecast {
     /* They bring readings for these days, which they leave at that stage. `meters` is not used. */
     struct settle_days new_readings;
-    /* They change a key, seller or price, which may list each day with readings in this span. */
+    /* They change a key, seller or price, which may add each day with readings in this span to
+     * `unsettled`. */
     bool changes_days;
     int32_t first_changed, last_changed;
     size_t new_meters; /* the number of meters that those requests admit */
@@ -90,7 +91,8 @@ struct settle_forecast {
 err settle_add_unsigned(const struct settle_request *r, const struct settle_forecast *forecast,
                         struct unsigned_requests *u) ERR_MUST_USE;
 
-/* The same, at the end of the file that the command has written with unsigned_write. Also IO. */
+/* Like settle_add_unsigned, but appends to the file that the command has written with
+ * unsigned_write. Can also fail with IO. */
 err settle_append_unsigned(const struct settle_request *r,
                            const struct settle_forecast *forecast) ERR_MUST_USE;
 

@@ -112,7 +112,7 @@ enum slot_end tabular_slot(struct tabular *s, struct series *series, const struc
 void tabular_settle_dates(struct tabular *s);
 void tabular_settle_clocks(struct tabular *s);
 
-/* The series of a row; NULL: too many (a fault was told). */
+/* Returns the series of a row. If there are too many series, reports an error and returns NULL. */
 struct series *tabular_series(struct tabular *s, const struct row *row);
 
 /* Removes columns of other quantities from the layout. False: nothing of the table is read, and a

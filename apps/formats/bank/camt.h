@@ -74,7 +74,7 @@ struct camt_statement {
 struct camt {
     const char *iban; /* of the account */
     struct findings *findings;
-    struct columns *columns;           /* for tables; NULL: found by their headings */
+    struct columns *columns;           /* for tables; if NULL, the headings identify the columns */
     struct camt_statement *statements; /* the four arrays are owned */
     struct camt_entry *entries;
     struct camt_payment *payments;

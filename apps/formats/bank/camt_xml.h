@@ -10,8 +10,8 @@ struct camt_xml;
 /* Sets the callbacks of x, which the caller then reads. The name outlives the findings. */
 struct camt_xml *camt_xml_new(struct camt *c, const char *name, struct xml *x);
 
-/* Frees it. NULL: it was a statement or a status report;
- * else what it is instead, and what to do (static). */
+/* Frees the reader. Returns NULL if the document was a statement or a status report. Otherwise
+ * returns a static text that says what it is, and what to do. */
 const char *camt_xml_end(struct camt_xml *r);
 
 #endif

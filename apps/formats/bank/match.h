@@ -42,8 +42,8 @@ struct match_order {
     enum match_state state;
     const char *ref;         /* BOOKED: of the booking */
     const char *part;        /* the contract's name for its part of the batch; NULL: as `batch` */
-    const char *return_code; /* why it was returned, such as "MD07"; NULL: it was not, or unknown */
-    const char *rejection;   /* the code with which the bank has rejected it; NULL: it has not */
+    const char *return_code; /* the bank's reason for a return, such as "MD07", or NULL */
+    const char *rejection;   /* the bank's rejection code, or NULL if not rejected */
     struct match_reports reports;
 };
 
@@ -214,7 +214,7 @@ struct match {
     int32_t floor, latest_floor;
     const char *own_hint; /* how to book the office's own money; may be NULL */
     const char *fee_hint; /* the same for fees */
-    const char *fees;     /* who pays the bank's fees; NULL: they are left */
+    const char *fees;     /* who pays the bank's fees; if NULL, they are not booked */
     bool skips_fees;      /* they are not the contract's money */
     bool recalls;         /* all orders are given, so words may correct what no statement has */
 

@@ -24,7 +24,7 @@ enum status_note_kind {
 struct status_note {
     enum status_note_kind kind;
     const char *file;
-    const struct match_order *order; /* NULL: it is about a whole file, or an unknown order */
+    const struct match_order *order; /* NULL for a note on a whole file or an unknown order */
     const char *batch;               /* if it only repeats the status of that batch; else NULL */
     const char *why;
 };
@@ -33,7 +33,7 @@ struct status_match {
     struct status_note *notes; /* owned */
     size_t note_count;
     size_t report_count;
-    const struct status_item **rejected_by; /* for each order; NULL: no report rejects it */
+    const struct status_item **rejected_by; /* for each order, the item that rejects it, or NULL */
     bool *contradicted; /* for each order: its rejection or withdrawal does not stand */
     struct arena arena;
 };

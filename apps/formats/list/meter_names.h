@@ -1,7 +1,8 @@
 /* The name that the ledger has for a meter of a member list (members.h).
  *
- * A name hashes the number, and earlier releases included the zero of "...001.0". Such a name stays
- * in use; a meter without a recorded name gets that of the plain number. */
+ * A name contains a hash of the meter number. Earlier releases also hashed the zeros that a
+ * spreadsheet appends, as in "...001.0". A name that was recorded that way stays in use. A meter
+ * without a recorded name gets that of the plain number. */
 #ifndef APPS_FORMATS_LIST_METER_NAMES_H
 #define APPS_FORMATS_LIST_METER_NAMES_H
 
@@ -17,7 +18,8 @@ struct listed_meter {
 /* Reads a cell. The id is in the arena, and the name is NULL. */
 struct listed_meter meter_names_read_number(struct bytes cell, struct arena *a);
 
-/* Whether such a row gives its meter that name, or once gave it. */
+/* Whether `name` is the name of the owner's meter with this number, in the current form or in that
+ * of an earlier release. */
 bool meter_names_match(const char *name, const char *owner, bool produces, const char *number);
 
 /* The name to use: a text in the arena, or meter->name if that was not made from the number. */

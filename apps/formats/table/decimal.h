@@ -32,7 +32,7 @@ struct unit {
     bool power;
 };
 
-/* Wh, kWh, MWh, W, kW or MW, letter case as people mix it; NULL: no unit. */
+/* Parses Wh, kWh, MWh, W, kW or MW, ignoring case. Returns NULL for any other text. */
 const struct unit *unit_read(struct bytes text);
 
 #endif

@@ -39,8 +39,8 @@ enum column_kind words_kind(const char *folded);
 /* The direction that a text names ("Afname Nacht", "Production"), or ASK. */
 enum meter_side words_side(const char *folded);
 
-/* The unit that a heading names: "c01 (kWh)", "in kWh", "kwh". NULL: none, or more than one, which
- * sets *ret_many. */
+/* Returns the unit that a heading names: "c01 (kWh)", "in kWh", "kwh". Returns NULL if it names
+ * none or several, and sets *ret_many in the latter case. */
 const struct unit *words_unit(struct bytes heading, bool *ret_many);
 
 /* The unit of readings that a statement amounts to: MWh for "in 1000 kWh". May be NULL. */

@@ -42,7 +42,7 @@ void xml_stop(struct xml *x);
 /* Within a callback: sets line and column to the tag that is being told. */
 void xml_find_place(struct xml *x);
 
-/* The value of an attribute, whatever its prefix; NULL: it is not there. */
+/* Returns the value of an attribute, whatever its prefix, or NULL if it is absent. */
 const char *xml_attribute(const char **attributes, const char *name);
 
 #endif

@@ -7,7 +7,8 @@
 #include "base/buf.h"
 #include "base/err.h"
 
-/* Appends the file. LIMIT: it is larger than `out` may be; IO: libzip has failed. */
+/* Appends the workbook to `out`. Fails with LIMIT if it does not fit, and with IO if libzip
+ * fails. */
 err xlsx_put(const struct locale *locale, const struct sheet *sheets, size_t count, struct buf *out,
              struct errtext *reterr) ERR_MUST_USE;
 

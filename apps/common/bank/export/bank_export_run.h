@@ -108,7 +108,8 @@ err bank_lowered_warn_ordered(const struct bank_export *x) ERR_MUST_USE;
  * and warns of the open transfers to these holders. */
 void bank_export_find_paid_unbooked(struct bank_export *x);
 
-/* What the options, the list and her history say against a new order. She is covered. */
+/* Finds what prevents a new order: the options, the people list or the holder's earlier orders.
+ * Call bank_history_cover for the holder first. */
 err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_batch *batch,
                               const struct match_order *order,
                               struct bank_obstacle *ret) ERR_MUST_USE;

@@ -19,7 +19,8 @@ err bank_recoveries_plan(struct bank_export *x) ERR_MUST_USE;
 /* Sends what was planned. DENIED if the ledger rejects any of it: the orders would be wrong. */
 err bank_recoveries_send(struct bank_export *x) ERR_MUST_USE;
 
-/* Nothing is ordered for a party while only one of the contracts has booked a set-off of hers. */
+/* Returns an obstacle to any order for `who` while a set-off of that party is booked in only one of
+ * the contracts. */
 struct bank_obstacle bank_recoveries_obstacle(const struct bank_recoveries *r, const char *who);
 
 /* Accepts NULL. */

@@ -25,7 +25,7 @@ struct bank_history {
 };
 
 struct bank_past {
-    const char *previous_iban;      /* NULL unless her account has changed since her last order */
+    const char *previous_iban;      /* NULL unless the account has changed since the last order */
     const struct match_order *hold; /* the latest order that stops further ones, or NULL */
     const char **hold_ids;          /* of all that do; in the arena of the tables */
     size_t hold_count;
@@ -35,9 +35,9 @@ struct bank_past {
 
 /* How today's account differs from that of an earlier order. */
 struct account_difference {
-    const char *old_iban; /* NULL: it is the same, as far as is known */
+    const char *old_iban; /* NULL if the IBAN is not known to have changed */
     bool new_mandate;
-    const struct bank_payment *payment; /* NULL: not archived */
+    const struct bank_payment *payment; /* NULL if the order is not archived */
 };
 
 /* Reads the orders and their returns; valid until they are read again.
@@ -51,7 +51,8 @@ void bank_history_index(struct bank_tables *b, struct archive *archive, struct b
 /* After the caller has recorded orders for covered holders. */
 err bank_history_read_new_orders(struct bank_history *h) ERR_MUST_USE;
 
-/* If orders before the window matter for her next one, reads everything again without it. */
+/* If orders before the window matter for the holder's next order, reads everything again without
+ * the window. */
 err bank_history_cover(struct bank_history *h, const char *holder, bool collects) ERR_MUST_USE;
 
 /* Considers the orders before `batch`, which may be only planned. The holder has an open order, or
@@ -59,7 +60,7 @@ err bank_history_cover(struct bank_history *h, const char *holder, bool collects
 err bank_history_of(struct bank_history *h, const struct sepa_holder *account,
                     const struct bank_tables_batch *batch, struct bank_past *ret) ERR_MUST_USE;
 
-/* Her newest order before `batch`, or NULL. */
+/* Returns the holder's newest order before `batch`, or NULL. */
 const struct past_order *bank_history_before(const struct bank_history *h, const char *holder,
                                              const struct bank_tables_batch *batch);
 

@@ -20,8 +20,9 @@ err bank_mandate_life(struct bank_history *h, const struct sepa_holder *account,
 err bank_mandate_add_use(struct bank_history *other, const struct sepa_holder *account,
                          struct mandate_life *life) ERR_MUST_USE;
 
-/* What her direct debit in `batch` must announce. The texts are in the arena of the tables.
- * *ret_uncertain: a change may be missing, because an earlier debit or its file may be deleted. */
+/* Finds the mandate changes that the account's direct debit in `batch` must announce. The texts are
+ * in the arena of the tables. Sets *ret_uncertain if a change may be missing, because an earlier
+ * debit or its file may have been deleted. */
 err bank_mandate_amendment(struct bank_history *h, const struct sepa_holder *account,
                            const struct bank_tables_batch *batch, struct pain_amendment *ret,
                            bool *ret_uncertain) ERR_MUST_USE;

@@ -1,4 +1,4 @@
-/* Open direct debits that exceed the debt, because she has paid or was credited since the order.
+/* Open direct debits that exceed the debt, because of a payment or credit since the order.
  * Debts are known in contracts that keep them in the account `wallet`, or by bill in `owed`.
  * Results are new arrays of `excess_orders` (docs/reference/bank.md). */
 #ifndef APPS_COMMON_BANK_STATEMENTS_BANK_EXCESS_H

@@ -17,8 +17,8 @@ int32_t bank_debit_day(int32_t due, int32_t today);
 /* In cents; less waits for a later direct debit. 0 if the contract collects any amount. */
 int64_t bank_smallest_debit(const struct law *law, int32_t day);
 
-/* The last due date among her charges: those that she owes if `collects`, otherwise those in her
- * favour. NO_DAY if she has none. */
+/* Returns the last due date among the party's charges: its debts if `collects`, otherwise its
+ * credits. Returns NO_DAY if there are none. */
 int32_t bank_announced_day(const struct bank_invoices *invoices, const char *party, bool collects);
 
 /* Fills the object with the tax bills whose payment the bank has returned so recently that the

@@ -24,11 +24,12 @@ struct sepa_holder holders_account(const struct person *person);
  * address. The party is in the list. */
 void holders_warn_of_lost_text(const struct holders *h, const char *party);
 
-/* NULL: not in the list, or without an IBAN. */
+/* Returns NULL if the party is not in the list, or has no IBAN. */
 const struct sepa_holder *holders_find(const struct holders *h, const char *party);
 
-/* Copies one of the list's accounts with its holder's address, which only those outside the
- * European Economic Area have otherwise. False if her row lacks the city or the country. */
+/* Copies one of the list's accounts and adds its holder's address, which otherwise only accounts
+ * outside the European Economic Area have. Returns false if the holder's row lacks the city or the
+ * country. */
 bool holders_with_address(const struct holders *h, const struct sepa_holder *account,
                           struct sepa_holder *ret);
 

@@ -9,7 +9,7 @@ struct bank_invoice {
     const char *number;        /* "" if the table has none */
     struct serial serial;      /* with a seller: the printed number may be series_short_number */
     const char *reference;     /* what a transfer quotes instead; NULL or "": none */
-    const char *payer, *payee; /* NULL: the contract's organiser */
+    const char *payer, *payee; /* NULL stands for the contract's organiser */
     int64_t cents;             /* negative for a correction in the payer's favour */
     int32_t issued, due;
     int32_t period; /* the first day that it bills; 0 if the table has none */
@@ -18,7 +18,7 @@ struct bank_invoice {
 
 /* One party's side of an invoice, or of another change of her account that has a due date. */
 struct bank_charge {
-    int64_t cents;  /* negative in her favour */
+    int64_t cents;  /* negative for a credit to the party */
     int32_t issued; /* NO_DAY: it is no invoice */
     int32_t due;
     struct bank_charge *earlier; /* by due date */
@@ -39,7 +39,7 @@ err bank_invoices_read(struct bank_tables *b, bool all, struct bank_invoices *re
 /* The same for the window, or for settings.only, and also indexes each party's charges. */
 err bank_invoices_read_with_charges(struct bank_tables *b, struct bank_invoices *ret) ERR_MUST_USE;
 
-/* Her charge that falls due last, or NULL. */
+/* Returns the party's charge that falls due last, or NULL. */
 const struct bank_charge *bank_invoices_charges(const struct bank_invoices *invoices,
                                                 const char *party);
 

@@ -13,7 +13,7 @@ struct bank_obstacle {
     bool is_input_error;     /* rather than a refusal; it decides the exit code */
 };
 
-/* What her row in the people list lacks for an order. The account may be NULL. */
+/* Returns what the holder's row in the people list lacks for an order. `h` may be NULL. */
 struct bank_obstacle bank_obstacle_in_list(const struct bank_tables *b,
                                            const struct bank_tables_batch *batch,
                                            const struct sepa_holder *h);

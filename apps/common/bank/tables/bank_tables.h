@@ -84,12 +84,12 @@ struct bank_tables {
 };
 
 struct bank_tables_event {
-    struct bank_tables *contract; /* NULL: the one that sends it */
+    struct bank_tables *contract; /* NULL for the contract that sends the event */
     const char *action;
     json_t *args;        /* bank_tables_send takes the reference */
     bool with_next;      /* both or none */
     const char *funder;  /* whose advance this funding entry is, or NULL; see bank_advances.h */
-    const char *refusal; /* set by bank_tables_send; NULL: accepted */
+    const char *refusal; /* set by bank_tables_send; NULL if the event was accepted */
 };
 
 /* Fetches the contract and, if needed, the people list. The caller has set `settings` and opened
@@ -155,7 +155,7 @@ err bank_tables_booking(struct bank_tables *b, const json_t *key, const json_t *
 err bank_tables_item(struct bank_tables *b, const json_t *key, const json_t *row,
                      struct match_order *ret) ERR_MUST_USE;
 
-/* NULL: not among the batches that were read. */
+/* Returns NULL if no batch of that name was read. */
 const struct bank_tables_batch *bank_tables_batch(const struct bank_tables *b, const char *name);
 
 /* The ledger's day on which the batch was recorded. */
