@@ -88,7 +88,7 @@ static int run(const char *path, enum deed deed, uint32_t level)
     if (!failed(e) && deed == RUN) {
         e = run_node(&config, &n, &text);
     } else if (!failed(e) && deed == REMAKE) {
-        e = migration_remake(&config, level, &text);
+        e = migration_run_worker(&config, level, &text);
     } else if (!failed(e)) {
         e = deed == CHECK ? node_check(&config, &text) : reload_ask(&config, &text);
     }

@@ -284,7 +284,7 @@ static void each_second(struct loop_timer *timer)
     repair_second(n);
     party_index_second(n);
     purge_second(n);
-    migration_second(n);
+    migration_tick(n);
     fetch_watch(n);
     alarm_expire(n);
     status_send_alarms(n);

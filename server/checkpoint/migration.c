@@ -64,7 +64,7 @@ static void lower_priority(void)
     }
 }
 
-err migration_remake(const struct config *c, uint32_t level, struct errtext *reterr)
+err migration_run_worker(const struct config *c, uint32_t level, struct errtext *reterr)
 {
     const struct fileops files = fileops_system();
     const struct checkpoint_paths paths = {.files = &files, .data = c->data};
@@ -267,7 +267,7 @@ static void swap_state(struct loop_task *task)
     struct node *n = task->ctx;
     if (n->applying_begun || n->checkpoints.closing || n->checkpoints.fetch.working ||
         n->checkpoints.taking != TAKING_NOTHING || n->failure[0] != '\0') {
-        return; /* migration_second retries */
+        return; /* migration_tick retries */
     }
     n->layout.made = false; /* if the new state is too old by now, another process updates it */
     notify_work_begin();
@@ -277,7 +277,7 @@ static void swap_state(struct loop_task *task)
     loop_post(n->loop, &n->restored_task);
 }
 
-void migration_second(struct node *n)
+void migration_tick(struct node *n)
 {
     if (n->config.file == NULL || n->draining || n->failing[0] != '\0' || n->failure[0] != '\0') {
         return;

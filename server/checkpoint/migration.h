@@ -22,7 +22,7 @@ err migration_prepare(struct node *n, const struct logstore_recovered *r,
                       struct errtext *reterr) ERR_MUST_USE;
 void migration_init(struct node *n);
 /* Call it once a second. Starts and supervises the process, and swaps the state when it is done. */
-void migration_second(struct node *n);
+void migration_tick(struct node *n);
 /* Discards the new state, because it holds data that has been erased since. */
 void migration_restart(struct node *n);
 /* Kills the process, if there is one. */
@@ -32,6 +32,7 @@ void migration_done(struct node *n);
 
 /* Rebuilds the state in the storage format of that feature level. The level is a parameter because
  * the state on disk may date from before it was raised. */
-err migration_remake(const struct config *c, uint32_t level, struct errtext *reterr) ERR_MUST_USE;
+err migration_run_worker(const struct config *c, uint32_t level,
+                         struct errtext *reterr) ERR_MUST_USE;
 
 #endif

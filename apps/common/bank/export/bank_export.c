@@ -85,7 +85,7 @@ static err cover_history(struct bank_export *x, const struct bank_tables_batch *
 {
     for (const struct match_order *o = x->owed; o < x->owed + x->owed_count; o++) {
         if (bank_obstacle_to_order(x->tables, batch, o).cause == NULL) {
-            TRY(bank_history_cover(&x->history, o->holder, batch->collects));
+            TRY(bank_history_load_older(&x->history, o->holder, batch->collects));
         }
     }
     return err_ok();

@@ -109,7 +109,7 @@ err bank_lowered_warn_ordered(const struct bank_export *x) ERR_MUST_USE;
 void bank_export_find_paid_unbooked(struct bank_export *x);
 
 /* Finds what prevents a new order: the options, the people list or the holder's earlier orders.
- * Call bank_history_cover for the holder first. */
+ * Call bank_history_load_older for the holder first. */
 err bank_export_find_obstacle(struct bank_export *x, const struct bank_tables_batch *batch,
                               const struct match_order *order,
                               struct bank_obstacle *ret) ERR_MUST_USE;

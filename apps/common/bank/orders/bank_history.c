@@ -119,7 +119,7 @@ static err read_without_window(struct bank_history *h)
     return bank_history_read(b, archive, h);
 }
 
-err bank_history_cover(struct bank_history *h, const char *holder, bool collects)
+err bank_history_load_older(struct bank_history *h, const char *holder, bool collects)
 {
     bool older = false;
     if (h->tables->window.unread_part_count > 0 && may_need_older(h, holder, collects)) {
@@ -140,7 +140,7 @@ err bank_history_read(struct bank_tables *b, struct archive *archive, struct ban
     for (size_t i = 0; i < b->order_count && b->window.is_set; i++) {
         const struct match_order o = b->orders[i];
         if (o.state == MATCH_OPEN) {
-            TRY(bank_history_cover(ret, o.holder, o.cents > 0));
+            TRY(bank_history_load_older(ret, o.holder, o.cents > 0));
         }
     }
     return err_ok();

@@ -53,7 +53,7 @@ err bank_history_read_new_orders(struct bank_history *h) ERR_MUST_USE;
 
 /* If orders before the window matter for the holder's next order, reads everything again without
  * the window. */
-err bank_history_cover(struct bank_history *h, const char *holder, bool collects) ERR_MUST_USE;
+err bank_history_load_older(struct bank_history *h, const char *holder, bool collects) ERR_MUST_USE;
 
 /* Considers the orders before `batch`, which may be only planned. The holder has an open order, or
  * is covered. */

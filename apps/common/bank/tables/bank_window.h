@@ -6,7 +6,7 @@
  *   invoices: none                             | every invoice
  *
  * The node scans the older rows, but does not send them. A command that meets something older moves
- * or drops the window: see bank_mentions.h and bank_history_cover. */
+ * or drops the window: see bank_mentions.h and bank_history_load_older. */
 #ifndef APPS_COMMON_BANK_TABLES_BANK_WINDOW_H
 #define APPS_COMMON_BANK_TABLES_BANK_WINDOW_H
 
