@@ -40,6 +40,9 @@ static int on_field_value(llhttp_t *parser, const char *at, size_t size)
 {
     struct head *h = parser->data;
     if (is_field(h, "accept")) {
+        while (size > 0 && (at[size - 1] == ' ' || at[size - 1] == '\t')) {
+            size--; /* llhttp leaves trailing white space in the value */
+        }
         h->accept = bytes_of(at, size);
     }
     return 0;
