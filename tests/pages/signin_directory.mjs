@@ -38,7 +38,7 @@ async function storing(stage) {
   await page.locator("header").getByText("Loket Burenhulp").waitFor();
   await step(stage, page, "directory");
   await page.upload("directory.file", stage.scratch("fout.csv", `${LIST}p1;Nog eens;;;;;\r\n`));
-  await page.sees("directory.refused");
+  await page.sees("community.faults");
   await step(stage, page, "directory-refused");
   assert.equal(readFileSync((await page.saved("directory.download")).path, "utf8"), LIST);
   stage.ok("the office stores its list; one with errors leaves it as it was");

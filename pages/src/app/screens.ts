@@ -17,7 +17,6 @@ import { communityTasks } from "../community/tasks";
 import { Sign } from "../cosign";
 import { Council } from "../council";
 import { ReportPage, TillPage } from "../currency";
-import { Lists } from "../directory";
 import { Documents } from "../documents";
 import { makePaper } from "../entry/enrol";
 import { KeysPage, knownKeys, revokeDevices } from "../entry/keys";
@@ -31,6 +30,7 @@ import { My } from "../my";
 import { OperatorPage } from "../operator";
 import { PeoplePage } from "../people";
 import { PersonPage } from "../people/person";
+import { Lists } from "../people/stored-lists";
 import { Setup } from "../setup";
 
 const Community = (props: { path: string[] }) =>

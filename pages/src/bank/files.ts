@@ -9,6 +9,7 @@ import { gather } from "../shell/load";
 import { atThisGateway } from "../shell/names";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
+import { t, UserError } from "../shell/words";
 import type { Bank, Way } from "./contract";
 
 const ORDER_STATES = ["open", "booked", "withdrawn"] as const;
@@ -137,7 +138,9 @@ async function archivedOf(of: Bank, names: string[]): Promise<Archived[]> {
   async function ask(): Promise<Archived[]> {
     const options = { contract: of.name, batch: names.join("\n") };
     const work = await desk("bank-files", { options }, atThisGateway());
-    return work.exit === 0 ? JSON.parse(work.output).batches : [];
+    if (work.exit !== 0)
+      throw new UserError(t("person.documents.failed"), { cause: work.messages });
+    return JSON.parse(work.output).batches;
   }
   return cached([ARCHIVE, of.name, ...names], ask, ARCHIVE_FRESH_MS);
 }

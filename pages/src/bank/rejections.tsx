@@ -2,15 +2,16 @@
 import { filesOf, runJob } from "../jobs/job";
 import { money, shortDay } from "../jobs/parts";
 import { isSeller } from "../my/shapes";
+import { ActionMenu } from "../shell/action-menu";
 import { href } from "../shell/address";
-import { Action, save } from "../shell/controls";
+import { save, useAction } from "../shell/controls";
 import { Badge, Card, Table } from "../shell/layout";
 import { type ListColumn, LoadedList } from "../shell/list";
 import { Loaded, useLive } from "../shell/load";
 import { translateText } from "../shell/messages";
 import { knownName } from "../shell/names";
 import { visit } from "../shell/visit";
-import { language, t, UserError } from "../shell/words";
+import { language, t, UserError, type Word } from "../shell/words";
 import { reasonOf } from "../values/return-reason";
 import { maySign } from "../view/offices";
 import type { Account, Rejection } from "./booking";
@@ -77,12 +78,19 @@ function Advice({ failure }: { failure: Failure }) {
   );
 }
 
+const link = (address: string, label: Word) => (
+  <a class="button" href={address}>
+    {t(label)}
+  </a>
+);
+
 /** Her page has her account and mandate, and the write-off. `isHers`: this is that page. */
 function NextStep(props: { account: Account; failure: Failure; isHers: boolean }) {
   const { account, failure, isHers } = props;
   const { of } = account;
   const { state, way, held, holder, obstacle } = failure;
-  const letter = way === "collect" && letterOf(of, failure);
+  const letter = way === "collect" ? letterOf(of, failure) : undefined;
+  const writing = useAction(() => letter && saveLetter(account, letter));
   const person = href("person", holder);
   const mayAct = state === "due" && of.mayOrder;
   const needsEdit = held || (obstacle && !obstacle.cause?.endsWith("waiting"));
@@ -93,24 +101,19 @@ function NextStep(props: { account: Account; failure: Failure; isHers: boolean }
         <span>{t("bank.failed.correct.here", { edit: t("details.edit") })}</span>
       )}
       {mayAct && (
-        <div class="bank-actions">
-          {needsEdit && !isHers && (
-            <a class="button" href={person}>
-              {t("bank.failed.correct")}
-            </a>
-          )}
-          {!held && !obstacle && (
-            <a class="button" href={bankHref(of, way)}>
-              {t(`bank.failed.again.${way}`)}
-            </a>
-          )}
+        <ActionMenu about={knownName(holder, of.name)}>
+          {needsEdit && !isHers && link(person, "bank.failed.correct")}
+          {!held && !obstacle && link(bankHref(of, way), `bank.failed.again.${way}`)}
           {letter && (
-            <Action label={t("bank.failed.letter")} run={() => saveLetter(account, letter)} />
+            <button type="button" aria-disabled={writing.busy} onClick={writing.start}>
+              {t("bank.failed.letter")}
+            </button>
           )}
-          {held && <a href={bankHref(of, way)}>{t("bank.release")}</a>}
-          {way === "collect" && !isHers && <a href={person}>{t("bank.failed.write_off")}</a>}
-        </div>
+          {held && link(bankHref(of, way), "bank.release")}
+          {way === "collect" && !isHers && link(person, "bank.failed.write_off")}
+        </ActionMenu>
       )}
+      {writing.note}
     </div>
   );
 }

@@ -1,5 +1,5 @@
 /** A list that admits people also gives the office their names. */
-import { Storing } from "../directory/storing";
+import { Storing } from "../jobs/storing";
 import { desk } from "../shell/desk";
 import { Notice } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";

@@ -65,11 +65,11 @@ async function droppedBy(of: Community, file: File, { people = [], meters = [] }
   const meterNumbers = lacking.flatMap(({ meter }) => meterNumberOf(meter) ?? []);
   const upload = { contract: of.name, file, merges: false, overwrites: false };
   // If the file cannot be stored, the step that stores it says why.
-  const preview =
+  const checked =
     people.length > 0 && absent.length + meterNumbers.length > 0
       ? await previewList(upload).catch(orElse(undefined))
       : undefined;
-  const { kept = [], kept_meters: keptMeters = [] } = preview?.report ?? {};
+  const { kept = [], kept_meters: keptMeters = [] } = checked?.preview?.report ?? {};
   return {
     dropped: absent.filter((party) => !kept.some((one) => one.party === party)).length,
     droppedMeters: meterNumbers.filter((number) => !keptMeters.includes(number)),

@@ -18,7 +18,7 @@ import { href } from "../shell/address";
 import { current } from "../shell/cache";
 import * as format from "../shell/format";
 import { Badge, Card, Facts, Notice } from "../shell/layout";
-import { Loaded, useLive, useLoad } from "../shell/load";
+import { Incomplete, Loaded, useLive, useLoad } from "../shell/load";
 import { hasDirectory, partyName, useNames } from "../shell/names";
 import { t } from "../shell/words";
 import { addDays } from "../values/days";
@@ -358,6 +358,7 @@ export function Meters(member: Membership) {
           {spansOf(removed).length > 0 && <CloseAgain of={of} since={firstDayOf(removed)} />}
         </div>
       )}
+      <Incomplete load={numbers} text={t("member.meters.failed")} />
       <Loaded load={records}>
         {(all) =>
           all.meters

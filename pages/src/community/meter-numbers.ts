@@ -3,6 +3,7 @@ import { stored } from "../directory/list";
 import { adoptMeterNumbers, meterNumberOf, ownerOf, peopleListOf } from "../jobs/parts";
 import { desk } from "../shell/desk";
 import { atThisGateway } from "../shell/names";
+import { t, UserError } from "../shell/words";
 import type { Community, Member } from "./contract";
 
 type Numbered = { member: string; party: string; meter: string };
@@ -12,10 +13,11 @@ export async function readMeterNumbers(of: Community, member?: string): Promise<
   const file = await peopleListOf(of.name);
   if (file === undefined) return [];
   const options = { contract: of.name, ...(member && { member }) };
-  const { exit, output } = await (stored.has(file)
+  const { exit, output, messages } = await (stored.has(file)
     ? desk("community-meters", { options }, atThisGateway())
     : desk("community-meters", { options, files: [{ role: "points", file }] }));
-  return exit === 0 ? JSON.parse(output).meters : [];
+  if (exit !== 0) throw new UserError(t("member.meters.failed"), { cause: messages });
+  return JSON.parse(output).meters;
 }
 
 /** Without them, screens show the member's number. */

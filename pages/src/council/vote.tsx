@@ -10,6 +10,7 @@ import { useDraft } from "../shell/drafts";
 import { hex } from "../shell/hex";
 import { institutionName } from "../shell/institution-names";
 import { Card, Notice } from "../shell/layout";
+import { tooLateText } from "../shell/problem";
 import { Receipt } from "../shell/receipt";
 import { site } from "../shell/site";
 import { visit } from "../shell/visit";
@@ -35,12 +36,6 @@ const REFUSALS: Record<string, Word> = {
   CHANGE_PENDING: "council.vote.nodes",
   CHANGE_REFUSED: "council.vote.nodes",
   QUORUM_AT_RISK: "council.vote.nodes",
-};
-
-/** The ledger's clauses for a proposal that has moved on since the page showed it. */
-const TOO_LATE: Record<string, Word> = {
-  "21.2": "council.vote.over",
-  "22.2": "council.withdraw.late",
 };
 
 function eventOf({ number: proposal }: Motion["proposal"], ballot: Vote["ballot"] | undefined) {
@@ -96,11 +91,11 @@ export function VoteForm({ motion, onCast }: { motion: Motion; onCast(cast: Cast
   });
   const { result, isUnderWay } = confirmation;
   const isRejected = result?.is === "recorded" && !result.done.accepted;
-  const tooLate = isRejected && TOO_LATE[result.done.outcomes[0]?.clause ?? ""];
+  const tooLate = isRejected && tooLateText(result.done.outcomes[0] ?? {});
   if (tooLate) {
     return (
       <Notice tone="bad" focus>
-        {t(tooLate)}
+        {tooLate}
       </Notice>
     );
   }

@@ -4,7 +4,7 @@ import { ActionMenu, openerOf } from "../shell/action-menu";
 import { Action, Form } from "../shell/controls";
 import * as format from "../shell/format";
 import { Card, Facts, Notice } from "../shell/layout";
-import { Loaded, useLoad } from "../shell/load";
+import { Incomplete, Loaded, useLoad, Waiting } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { ChangedFields, FieldValue, fieldLabel, PersonFields, type Values } from "./fields";
@@ -165,27 +165,28 @@ function Leaving(props: Shown & { erases: boolean; onDone(): void; onCancel(): v
   const { party } = person;
   const load = useLoad(() => meterNeedOf(contract, party), [contract, party]);
   const leave = () => (erases ? erasePerson : removePerson)(contract, party).then(props.onDone);
+  if (load.state === "loading") return <Waiting />;
+  const { admitted, correctable_until: until } = load.value ?? {};
   return (
-    <Loaded load={load}>
-      {({ admitted, correctable_until: until }) => (
-        <Notice tone={admitted ? "bad" : "warn"} focus>
-          <p>{t(erases ? "details.erase.help" : "details.remove.help")}</p>
-          {admitted && <p>{t("details.admitted")}</p>}
-          {until && <p>{t("details.correctable", { day: format.day(until) })}</p>}
-          {erases && <p>{t("details.erase.sure", { name: person.versions[0]?.name ?? party })}</p>}
-          <div class="buttons">
-            <Action
-              kind="danger"
-              label={t(erases ? "details.erase.yes" : "details.remove.yes")}
-              run={leave}
-            />
-            <button type="button" onClick={props.onCancel}>
-              {t("shell.cancel")}
-            </button>
-          </div>
-        </Notice>
-      )}
-    </Loaded>
+    <>
+      {person.listed && <Incomplete load={load} />}
+      <Notice tone={admitted ? "bad" : "warn"} focus>
+        <p>{t(erases ? "details.erase.help" : "details.remove.help")}</p>
+        {admitted && <p>{t("details.admitted")}</p>}
+        {until && <p>{t("details.correctable", { day: format.day(until) })}</p>}
+        {erases && <p>{t("details.erase.sure", { name: person.versions[0]?.name ?? party })}</p>}
+        <div class="buttons">
+          <Action
+            kind="danger"
+            label={t(erases ? "details.erase.yes" : "details.remove.yes")}
+            run={leave}
+          />
+          <button type="button" onClick={props.onCancel}>
+            {t("shell.cancel")}
+          </button>
+        </div>
+      </Notice>
+    </>
   );
 }
 

@@ -237,7 +237,8 @@ export async function meterNeedOf(contract: string, party: string): Promise<Mete
     remove: "true",
     "dry-run": "true",
   });
-  return JSON.parse(work.output || "{}");
+  if (work.exit !== 0) throw await refusal(work);
+  return JSON.parse(work.output);
 }
 
 /** Her versions stay. */

@@ -3,6 +3,7 @@
 import { confirmPresence } from "../entry/passkey";
 import { insist, requestsOf, submitAll, type Unsigned } from "../outbox/requests";
 import { desk, type Work } from "../shell/desk";
+import type { Finding } from "../shell/findings";
 import { hex } from "../shell/hex";
 import { loadMessages, translate } from "../shell/messages";
 import { atThisGateway, reloadNames } from "../shell/names";
@@ -10,7 +11,6 @@ import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { hasRegistry, REGISTRY, type Registration, registryRows } from "./registry";
 
-const ERRORS_SHOWN = 5;
 const STORING_EVENTS = ["open", "store", "finish", "forget"];
 
 export interface Change {
@@ -49,9 +49,14 @@ interface Upload {
   overwrites: boolean;
 }
 
+/** `preview` is undefined if the file has errors, which are then among the findings. */
+export interface Checked {
+  preview: Preview | undefined;
+  findings: Finding[];
+}
+
 export interface Preview extends Upload {
   report: Report;
-  notices: string[];
   isSigned: boolean;
   keepsEdits: boolean;
   registration: Registration | undefined;
@@ -77,22 +82,25 @@ async function runStore(upload: Upload, more: Record<string, string>) {
     ...more,
   };
   const order = { options, files: [{ role: "list", file }] };
-  const work = await desk("directory-store", order, atThisGateway());
-  const notices = await translatedMessages(work);
-  if (work.exit !== 0) {
-    throw new UserError(t("directory.refused", { why: notices.slice(-ERRORS_SHOWN).join(" · ") }));
-  }
-  const report: Report = JSON.parse(work.output);
-  return { report, notices, requests: requestsOf<Args>(work) };
+  const [work] = await Promise.all([
+    desk("directory-store", order, atThisGateway()),
+    loadMessages(),
+  ]);
+  return work;
 }
 
-/** Throws UserError if the file has errors. */
-export async function previewList(upload: Upload): Promise<Preview> {
+export async function previewList(upload: Upload): Promise<Checked> {
   const { contract } = upload;
-  const { report, notices } = await runStore(upload, { check: "true", "revert-account": "true" });
+  const { exit, output, findings } = await runStore(upload, {
+    check: "true",
+    "revert-account": "true",
+  });
+  if (exit !== 0) return { findings, preview: undefined };
+  const report: Report = JSON.parse(output);
   const [registration] = await registryRows<Registration>("register", [visit().party, contract]);
   const keepsEdits = report.keeps_edits === true;
-  return { ...upload, report, notices, keepsEdits, isSigned: await hasRegistry(), registration };
+  const isSigned = await hasRegistry();
+  return { findings, preview: { ...upload, report, keepsEdits, isSigned, registration } };
 }
 
 export const changeCount = ({ added, changed, removed }: Report) => added + changed + removed;
@@ -122,10 +130,14 @@ export async function storeList(
   revertsAccounts = false,
 ): Promise<void> {
   await confirmPresence(); // bank files take their account numbers from the list
-  const { requests } = await runStore(preview, {
+  const work = await runStore(preview, {
     ...(checker && { checker }),
     ...(revertsAccounts && { "revert-account": "true" }),
   });
+  if (work.exit !== 0) {
+    throw new UserError(t("directory.refused", { why: work.findings.map(translate).join(" · ") }));
+  }
+  const requests = requestsOf<Args>(work);
   await checkRequests(preview, checker, requests);
   await submitAll(requests, onProgress);
   await reloadNames(preview.contract);

@@ -134,6 +134,11 @@ export async function casesOf(
   });
 }
 
+/** Whether the lack of `cases` is a failure. Otherwise this gateway or contract never has any. */
+export function hasFailed(cases: Dues[] | undefined, schema: SchemaReply, party: string): boolean {
+  return cases === undefined && hasJobFor(party) && bankOrderOf(schema) !== undefined;
+}
+
 /** One case. Without an answer it has the ledger's `balance` (what she owes), and no day or method. */
 export async function duesOf(
   schema: SchemaReply,
@@ -146,8 +151,7 @@ export async function duesOf(
   const open = await balance();
   if (!(open instanceof Amount) || open.unit !== "EUR" || open.decimals !== 2) return undefined;
   const cents = Number(open.count);
-  const hasFailed = cases === undefined && hasJobFor(party) && bankOrderOf(schema) !== undefined;
-  const why = hasFailed ? { reason: "unavailable" } : {};
+  const why = hasFailed(cases, schema, party) ? { reason: "unavailable" } : {};
   const payments: Payment[] = cents === 0 ? [] : [{ cents, method: "unknown", day: null, ...why }];
   return { id, open_cents: cents, payments };
 }

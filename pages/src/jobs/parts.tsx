@@ -4,7 +4,6 @@ import { Amount } from "concordat";
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { hasStoredList, stored } from "../directory/list";
-import { Storing } from "../directory/storing";
 import { currentPath, href } from "../shell/address";
 import { cache } from "../shell/cache";
 import { Files } from "../shell/controls";
@@ -15,6 +14,7 @@ import { Loaded, useLoad, useUpdates } from "../shell/load";
 import { translate } from "../shell/messages";
 import { hasDirectory, hasNamesake, knownName } from "../shell/names";
 import { t } from "../shell/words";
+import { Storing } from "./storing";
 
 /** A task that is folded away. Closing it drops all but its draft. */
 export function Fold({ title, children }: { title: string; children: ComponentChildren }) {

@@ -1,7 +1,7 @@
 /** What a person is going to pay or get, as her own pages and documents state it. */
-import { casesOf } from "../dues/answer";
+import { casesOf, hasFailed } from "../dues/answer";
 import { Schedule } from "../dues/panel";
-import { Card } from "../shell/layout";
+import { Card, Notice } from "../shell/layout";
 import { Incomplete, useLive } from "../shell/load";
 import { t } from "../shell/words";
 import type { Office } from "../view/offices";
@@ -10,6 +10,9 @@ type Props = { office: Office; party: string };
 
 function OpenCases({ office, party }: Props) {
   const load = useLive(() => casesOf(office.schema, party), [office.contract, party]);
+  if (load.state === "ready" && hasFailed(load.value, office.schema, party)) {
+    return <Notice tone="warn">{t("dues.reason.unavailable")}</Notice>;
+  }
   // The ledger's own table on this page has those that are ordered, and her totals have the sum.
   const open = (load.value ?? [])
     .map((dues) => ({ ...dues, payments: dues.payments.filter(({ ordered }) => !ordered) }))

@@ -29,6 +29,13 @@ export class NotManager extends Refused {}
 
 export class JobNotOffered extends UserError {}
 
+/** The job was stopped at the time limit, and would probably take as long again. */
+class JobTimedOut extends UserError {}
+
+/** By job and request. A screen's own refreshes must not start these again, but the visitor may. */
+const timedOut = new Map<string, JobTimedOut>();
+for (const event of ["click", "hashchange"]) addEventListener(event, () => timedOut.clear(), true);
+
 const EXIT_UNKNOWN = 3;
 /** A gateway with `signed_changes` runs these only with the party's signature. */
 const SIGNED_JOBS = [
@@ -128,6 +135,7 @@ async function post(route: Route, call: Call, fresh = false) {
   if (reason === "UNSIGNED" && !call.signs) return post(route, { ...call, signs: true });
   if (response.status === 404) throw new JobNotOffered(t("problem.no_desk"), { cause: message });
   if (response.status === 413) throw new Refused("TOO_LARGE", message, "send less");
+  if (response.status === 504) throw new JobTimedOut(t("problem.timed_out"), { cause: message });
   // The command has crashed or cannot be started. Another gateway may do better, but waiting won't.
   if (answer.code === "internal" && !reason)
     throw new UserError(t("problem.other"), { cause: message });
@@ -158,6 +166,8 @@ export async function desk(
     return { role, name: file.name, content };
   });
   const body = JSON.stringify({ options, files: await Promise.all(encoded) });
+  const key = `${job} ${body}`;
+  if (timedOut.has(key)) throw timedOut.get(key);
   const managed = where.ledger ? undefined : await managedBy(visit().party);
   const isOwnSession = !where.ledger && Boolean(visit().party);
   const signer = where.ledger ? where.signer : visit().signer;
@@ -180,6 +190,10 @@ export async function desk(
           files: made.map((f) => ({ ...f, content: base64Decode(f.content) })),
         };
       } catch (error) {
+        if (error instanceof JobTimedOut) {
+          timedOut.set(key, error);
+          throw error;
+        }
         if (!(error instanceof Unavailable || error instanceof UserError)) throw error;
         errors.push(error);
       }

@@ -21,6 +21,8 @@ import { t, UserError } from "./words";
 
 export const NO_FUNDS_CLAUSE = "0.4";
 const ROLLED_BACK_CLAUSE = "0.7";
+const PROPOSAL_ENDED_CLAUSE = "21.2";
+const PROPOSAL_AGREED_CLAUSE = "22.2";
 
 /** The first event that failed by itself, not with its atomic request. */
 export function firstFailure(outcomes: Outcome[]): Outcome | undefined {
@@ -32,8 +34,17 @@ export function reasonOf(contract: string | undefined, text: string | undefined)
   return phraseOf(contract, text).replace(/^(R\d\d|[A-Z]+(_[A-Z]+)+):? (?=.)/, "");
 }
 
+/** For a vote or withdrawal whose proposal has moved on since the page showed it. */
+export function tooLateText({ contract, clause }: Partial<Outcome>): string | undefined {
+  if (contract !== "ledger") return undefined;
+  if (clause === PROPOSAL_ENDED_CLAUSE) return t("council.vote.over");
+  return clause === PROPOSAL_AGREED_CLAUSE ? t("council.withdraw.late") : undefined;
+}
+
 export function rejectionText({ contract, clause, text, end }: Partial<Outcome>): string {
   if (end === "fault") return t("forms.fault");
+  const tooLate = tooLateText({ contract, clause });
+  if (tooLate) return tooLate;
   const reason = clause === NO_FUNDS_CLAUSE ? t("forms.no_funds") : reasonOf(contract, text);
   return reason ? t("problem.rejected", { text: reason }) : t("problem.rejected.plain");
 }

@@ -1,12 +1,20 @@
 /** Shows what a file changes in the stored list, and stores it once the manager agrees. */
 import { useState } from "preact/hooks";
+import { ChangedFields } from "../directory/fields";
+import { SharedAccounts } from "../directory/iban";
+import {
+  type Change,
+  type Checked,
+  changeCount,
+  type Preview,
+  previewList,
+  storeList,
+} from "../directory/store";
 import { Choice, Field, Form } from "../shell/controls";
 import { Badge, Notice, Table } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { t } from "../shell/words";
-import { ChangedFields } from "./fields";
-import { SharedAccounts } from "./iban";
-import { type Change, changeCount, type Preview, previewList, storeList } from "./store";
+import { Said } from "./parts";
 
 function ChangeTable({ caption, changes }: { caption: string; changes: Change[] }) {
   const difference = (change: Change) => (
@@ -47,7 +55,7 @@ function Changes({ report }: Pick<Preview, "report">) {
 
 function Review(props: { preview: Preview; onStored(): void; onOverwrites(is: boolean): void }) {
   const { preview, onStored } = props;
-  const { report, notices, isSigned, registration } = preview;
+  const { report, isSigned, registration } = preview;
   const [checker, setChecker] = useState("");
   const [progress, setProgress] = useState<number>();
   const [reverts, setReverts] = useState(false);
@@ -86,9 +94,6 @@ function Review(props: { preview: Preview; onStored(): void; onOverwrites(is: bo
           />
         </>
       )}
-      {notices.map((line) => (
-        <p key={line}>{line}</p>
-      ))}
       {report.changes.some(({ account }) => account) && (registration || !isSigned) && (
         <Notice tone="warn">{t(isSigned ? "directory.waits" : "directory.at_once")}</Notice>
       )}
@@ -108,6 +113,10 @@ function Review(props: { preview: Preview; onStored(): void; onOverwrites(is: bo
   );
 }
 
+function needsNoReview({ isSigned, report, keepsEdits, overwrites }: Preview): boolean {
+  return !isSigned && report.changes.length === 0 && !keepsEdits && !overwrites;
+}
+
 /** Give it the file as its key. With nothing to review or sign, the file is stored at once. */
 export function Storing(props: {
   contract: string;
@@ -125,38 +134,44 @@ export function Storing(props: {
   }
   const load = useLoad(async () => {
     const { contract, file, merges = false } = props;
-    const preview = await previewList({ contract, file, merges, overwrites });
-    const isPlain = preview.report.changes.length === 0 && !preview.keepsEdits && !overwrites;
-    if (!preview.isSigned && isPlain) {
-      await storeList(preview);
+    const checked = await previewList({ contract, file, merges, overwrites });
+    if (checked.preview && needsNoReview(checked.preview)) {
+      await storeList(checked.preview);
       onStored();
     }
-    return preview;
+    return checked;
   }, [overwrites]);
+  function show({ preview, findings }: Checked) {
+    if (!preview) return <Said tone="bad" title={t("community.faults")} lines={findings} />;
+    const notes = findings.length > 0 && (
+      <Said tone="warn" title={t("community.notes")} lines={findings} />
+    );
+    if (isStored) {
+      return (
+        <>
+          <Notice tone="good" live="status" focus>
+            {t("directory.stored", { count: preview.report.count })}
+          </Notice>
+          {notes}
+          <SharedAccounts shared={preview.report.shared} />
+        </>
+      );
+    }
+    return (
+      <>
+        {props.isSecondStep && (
+          <Notice tone="warn" focus>
+            {t("directory.step_left")}
+          </Notice>
+        )}
+        {notes}
+        <Review preview={preview} onStored={onStored} onOverwrites={setOverwrites} />
+      </>
+    );
+  }
   return (
-    <Loaded load={load} waiting={t("shell.working")}>
-      {(preview) =>
-        isStored ? (
-          <>
-            <Notice tone="good" live="status" focus>
-              <p>{t("directory.stored", { count: preview.report.count })}</p>
-              {preview.notices.map((line) => (
-                <p key={line}>{line}</p>
-              ))}
-            </Notice>
-            <SharedAccounts shared={preview.report.shared} />
-          </>
-        ) : (
-          <>
-            {props.isSecondStep && (
-              <Notice tone="warn" focus>
-                {t("directory.step_left")}
-              </Notice>
-            )}
-            <Review preview={preview} onStored={onStored} onOverwrites={setOverwrites} />
-          </>
-        )
-      }
+    <Loaded load={load} waiting={t("community.reading")}>
+      {show}
     </Loaded>
   );
 }

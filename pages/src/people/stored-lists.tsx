@@ -1,32 +1,16 @@
-/** The visitor's own people list for a contract, stored at this page's gateway. */
+/** #/directory: a people list for each contract that names the visitor as a signer. */
+
 import { useMemo, useState } from "preact/hooks";
+import { hasStoredList, storedList } from "../directory/list";
+import { Storing } from "../jobs/storing";
 import { Action, Choice, Files, save } from "../shell/controls";
-import { desk } from "../shell/desk";
+import { Card, Page } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
-import { atThisGateway, listsOf } from "../shell/names";
-import { visit } from "../shell/visit";
-import { t, UserError } from "../shell/words";
-import { Storing } from "./storing";
+import { contractTitle } from "../shell/presentation";
+import { contractsSignedByVisitor } from "../shell/roles";
+import { t } from "../shell/words";
 
-export { hasDirectory } from "../shell/names";
-
-/** Files that stand for the list that this gateway has stored. */
-export const stored = new WeakSet<File>();
-
-export async function hasStoredList(contract: string): Promise<boolean> {
-  return (await listsOf(contract)).owners.includes(visit().party);
-}
-
-async function storedList(contract: string): Promise<File | undefined> {
-  if (!(await hasStoredList(contract))) return undefined;
-  const work = await desk("directory-get", { options: { contract } }, atThisGateway());
-  const content = work.files[0]?.content;
-  if (!content) throw new UserError(t("directory.unavailable"), { cause: work.messages });
-  const isWorkbook = String.fromCharCode(...content.subarray(0, 4)) === "PK\x03\x04";
-  return new File([content as BlobPart], `${contract}.${isWorkbook ? "xlsx" : "csv"}`);
-}
-
-export function StoredList({ contract }: { contract: string }) {
+function StoredList({ contract }: { contract: string }) {
   const exists = useLoad(() => hasStoredList(contract), [contract]);
   const [chosen, setChosen] = useState<File>();
   const [merges, setMerges] = useState(false);
@@ -65,5 +49,25 @@ export function StoredList({ contract }: { contract: string }) {
         </>
       )}
     </Loaded>
+  );
+}
+
+export function Lists() {
+  const load = useLoad(() => contractsSignedByVisitor(), []);
+  return (
+    <Page title={t("directory.title")} lead={t("directory.lead")}>
+      <Loaded load={load}>
+        {(schemas) =>
+          schemas.map((schema) => {
+            const name = schema.contract?.name ?? "";
+            return (
+              <Card key={name} title={contractTitle(schema) || name}>
+                <StoredList contract={name} />
+              </Card>
+            );
+          })
+        }
+      </Loaded>
+    </Page>
   );
 }
