@@ -5,6 +5,14 @@ import { readFileSync } from "node:fs";
 import { expect } from "./expect.mjs";
 import { signUp, step } from "./journey.mjs";
 
+/** The card of her online account is loaded only once it is in view. */
+async function seesAccount(page, word, values) {
+  await page.control("details.edit").waitFor();
+  await page.locator(".person-page .waiting").first().waitFor({ state: "detached" });
+  await page.evaluate(() => document.querySelector(".when-seen")?.scrollIntoView({ block: "center" }));
+  await page.sees(word, values);
+}
+
 const DESKTOP = { width: 1440, height: 900 };
 const [USED, MADE, MISTYPED] = ["09900000000777", "09900000000778", "09900000000787"];
 
@@ -76,7 +84,7 @@ export async function boardAdmits(stage, page, contract, party) {
   assert.ok(draft.startsWith("mailto:kiosque@example.org?") && draft.includes(first.address), draft);
   assert.match(draft, /Beste Kiosque du Quai,.*geldig tot en met \d+ [a-z]+ \d{4}/s);
   await page.press("adding.open");
-  await page.sees("invite.state.invited");
+  await seesAccount(page, "invite.state.invited");
   await page.press("invite.again");
   const second = await letterOf(stage, page, party);
   assert.notEqual(second.address, first.address);
@@ -85,7 +93,7 @@ export async function boardAdmits(stage, page, contract, party) {
   await shop.reach("till.title");
   await shop.context().close();
   await page.reload();
-  await page.sees("invite.state.signed-up");
+  await seesAccount(page, "invite.state.signed-up");
   await expect(page.control("invite.again")).toHaveCount(0);
   stage.ok("the board invites without a key file, and the newcomer signs in to her till");
 }
@@ -106,7 +114,7 @@ export async function boardAdmitsResident(stage, page, contract) {
   await page.press("confirm");
   await page.sees("adding.admitted");
   await page.press("adding.open");
-  await page.sees("invite.elsewhere", { party: "ville.r7" });
+  await seesAccount(page, "invite.elsewhere", { party: "ville.r7" });
   await (await stage.signIn("ville.r7", { lang: "fr" })).sees("till.top_up");
   stage.ok("a resident of another service is admitted under the name that she has");
 }
@@ -123,7 +131,7 @@ export async function officeAdds(stage, page, party, outcome) {
   assert.match(letter.text, /Nadia Perrin.*2 rue du Lac/s);
   await page.press("adding.open");
   await page.getByRole("heading", { level: 1, name }).waitFor();
-  await page.sees("invite.state.invited");
+  await seesAccount(page, "invite.state.invited");
   return letter;
 }
 

@@ -16,13 +16,17 @@ async function measure(stage, page, what, work) {
     bytes += encodedDataLength;
     calls++;
   });
+  const jobs = [];
+  const noteJob = (request) => jobs.push(...request.url().split("/desk/").slice(1));
+  page.on("request", noteJob);
   const began = performance.now();
   await work();
   await page.locator(".waiting").first().waitFor({ state: "detached" });
   const ms = Math.round(performance.now() - began);
   await cdp.detach();
+  page.off("request", noteJob);
   assert.ok(calls > 0 && bytes < BYTES_MAX, `${what}: ${bytes} bytes in ${calls} calls`);
-  stage.ok(`${what}: ${(bytes / 1000).toFixed(1)} kB in ${calls} calls and ${ms} ms`);
+  stage.ok(`${what}: ${(bytes / 1000).toFixed(1)} kB in ${calls} calls and ${ms} ms; jobs: ${jobs.join(", ")}`);
 }
 
 async function test(stage) {

@@ -6,6 +6,7 @@ import { confirmPresence } from "../entry/passkey";
 import { Action } from "../shell/controls";
 import { Badge, Card } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
+import { WhenSeen } from "../shell/when-seen";
 import { t } from "../shell/words";
 import { type Mailing, mailingTo } from "./issue";
 import { Issuing } from "./issuing";
@@ -36,8 +37,21 @@ async function accountOf(contracts: string[], party: string): Promise<Found | un
   return { ...found, isElsewhere: own !== undefined && ![own, ""].includes(prefixOf(party)) };
 }
 
-/** `contracts`: those in whose stored list the visitor has her. */
-export function Account({ contracts, party }: { contracts(): Promise<string[]>; party: string }) {
+interface Props {
+  /** Those in whose stored list the visitor has her. */
+  contracts(): Promise<string[]>;
+  party: string;
+}
+
+export function Account(props: Props) {
+  return (
+    <WhenSeen>
+      <AccountCard {...props} />
+    </WhenSeen>
+  );
+}
+
+function AccountCard({ contracts, party }: Props) {
   const load = useLoad(async () => accountOf(await contracts(), party), [party]);
   const [mailing, setMailing] = useState<Mailing>();
   async function invite(contract: string): Promise<void> {

@@ -1,7 +1,7 @@
 /** Reads what the visitor's offices record about one person. */
-import { ownsList } from "../directory/person";
+import { findPerson, ownsList } from "../directory/person";
 import { isNarrowed, listState } from "../shell/list";
-import { isPartyName, partyName } from "../shell/names";
+import { isPartyName, noteName, partyName } from "../shell/names";
 import { personSectionsOf } from "../shell/presentation";
 import { allCases, type Case, rootScope } from "../view/cases";
 import { type Content, contentOf } from "../view/content";
@@ -50,10 +50,18 @@ async function sectionsOf(of: Case) {
   return { contents: contents.flat(), history: history.flat() };
 }
 
+/** Her details have her name, and the page loads them anyway. Their card tells of a failure. */
+async function nameIn(contract: string, party: string): Promise<string> {
+  const person = await findPerson(contract, party).catch(() => undefined);
+  const name = person?.listed && !person.lost && person.fields.name;
+  if (name) noteName(contract, party, name);
+  return partyName(contract, party);
+}
+
 async function officeRecord(office: Office, party: string): Promise<OfficeRecord> {
   const of = await personCase(office.contract, party);
   const [name, owns, sections, applying] = await Promise.all([
-    partyName(office.contract, party),
+    nameIn(office.contract, party),
     ownsList(office.contract).catch(() => false), // the frame says that the lists are unavailable
     of ? sectionsOf(of) : { contents: [], history: [] },
     Promise.all(PERSON_PARTS.map((part) => part.appliesTo({ office, party }))),

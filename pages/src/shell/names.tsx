@@ -121,6 +121,13 @@ export async function partyName(shownIn: string, party: string): Promise<string>
   return knownName(party, contract);
 }
 
+/** For a name that another job has read from the visitor's own list. It spares the lookup. */
+export function noteName(contract: string, party: string, name: string): void {
+  const known = knownIn(contract);
+  if (known.get(party) === name) return;
+  cache.setQueryData([NAMES, "known", contract], new Map(known).set(party, name));
+}
+
 export async function listsOf(contract: string): Promise<Lists> {
   const read = async () => {
     const { owners, registered, people } = await ask(contract, () => ({

@@ -1,8 +1,11 @@
 // How often the pages ask a gateway for a job.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { filesOf } from "pages/bank/files";
 import { waitingOf } from "pages/bank/waiting";
+import { readMeterNumbers } from "pages/community/meter-numbers";
 import { findPerson, showPerson } from "pages/directory/person";
+import { ownPrefix } from "pages/invitations/registrar";
 import { noteChange } from "pages/shell/cache";
 import { desk } from "pages/shell/desk";
 import { isOutage } from "pages/shell/outage";
@@ -61,6 +64,30 @@ test("what waits at the bank is asked again only after a record or an import", a
   assert.equal(await runsAfterRefresh(), 3);
   mock.timers.tick(60_000);
   assert.equal(await runsAfterRefresh(), 4, "or when an idle page refreshes");
+});
+
+test("a job that has timed out is an error, and a refresh does not start it again", async () => {
+  const { runs } = await gatewayWith({ slow: () => Response.json({ code: "deadline_exceeded" }, { status: 504 }) });
+  const isTold = (error) => /took too long/.test(error.message) && !isOutage(error);
+  await assert.rejects(desk("slow", {}), isTold);
+  await assert.rejects(desk("slow", {}), isTold);
+  assert.equal(runs.slow, 1);
+  await assert.rejects(desk("slow", { options: { month: "2026-05" } }), isTold);
+  assert.equal(runs.slow, 2, "another request is tried");
+});
+
+test("a job that ends with an error is no empty answer", async () => {
+  const fails = () => Response.json({ exit: 2, findings: [], output: "", messages: "unreadable" });
+  await gatewayWith({
+    "directory-names": done({ owners: ["manager"] }),
+    "bank-files": fails,
+    "community-meters": fails,
+    "directory-propose": fails,
+  });
+  const isTold = (error) => error.cause === "unreadable";
+  await assert.rejects(filesOf({ name: "c", schema: SCHEMA }, [{ name: "f", isLarge: true }]), isTold);
+  await assert.rejects(readMeterNumbers({ name: "c" }), isTold);
+  await assert.rejects(ownPrefix("c"), isTold);
 });
 
 test("a job that crashes is an error at once, and a busy gateway is asked again", async () => {
