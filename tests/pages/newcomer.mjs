@@ -8,8 +8,8 @@ import { signUp, step } from "./journey.mjs";
 /** The card of her online account is loaded only once it is in view. */
 async function seesAccount(page, word, values) {
   await page.control("details.edit").waitFor();
-  await page.locator(".person-page .waiting").first().waitFor({ state: "detached" });
-  await page.evaluate(() => document.querySelector(".when-seen")?.scrollIntoView({ block: "center" }));
+  const scroll = () => page.locator(".when-seen").evaluateAll((all) => all.map((one) => one.scrollIntoView()).length);
+  await expect.poll(scroll).toBe(0);
   await page.sees(word, values);
 }
 

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { readHeading } from "pages/council/heading";
 import { changeText } from "pages/council/title";
+import { rejectionText } from "pages/shell/problem";
 import { textOf } from "./screen.mjs";
 
 const WORDS = 'rules 1 contract solar.roq version 3 effective 2024-02-01 replaces 2 "Title"'.split(" ");
@@ -28,4 +29,9 @@ test("a proposal's title states a value only if nothing else changes", () => {
   assert.match(title([fee, clause(1), clause(2)]), /Fee, Article 1,? and Article 2$/);
   assert.match(title([fee, clause(1), clause(2), clause(3)]), /Article 2,? and other parts$/);
   assert.equal(changeText({ items: [], other_parts: 2 }), undefined);
+});
+
+test("a withdrawal that comes too late is not told in the ledger's English", () => {
+  const late = { contract: "ledger", clause: "22.2", text: "proposal 3 is agreed, and waits for its day" };
+  assert.match(rejectionText(late), /^The proposal was not withdrawn/);
 });
