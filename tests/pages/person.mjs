@@ -137,6 +137,7 @@ async function careOfficer(stage) {
   await find(page, "noor", "Noor de Vries");
   await rowsOf(page, "care:view.funds").getByText("€18,000.00").waitFor();
   await step(stage, page, "person-client");
+  await expect(page.getByText(page.t("shell.incomplete"))).toHaveCount(0);
   await expect(page.locator("a.primary").first()).toHaveText(page.t("care:event.paper_claim"));
   await page.press("care:event.paper_claim");
   await page.sees("care.entry.whose");

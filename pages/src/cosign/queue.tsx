@@ -58,6 +58,7 @@ export function Queue() {
               <Table
                 caption={t("cosign.sent")}
                 rows={sent}
+                isWide
                 columns={[
                   { head, cell: describe },
                   {

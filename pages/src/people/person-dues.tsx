@@ -1,18 +1,25 @@
 /** What a person is going to pay or get, as her own pages and documents state it. */
+import { ownsList } from "../directory/person";
 import { casesOf, hasFailed } from "../dues/answer";
 import { Schedule } from "../dues/panel";
-import { Card, Notice } from "../shell/layout";
+import { Card } from "../shell/layout";
 import { Incomplete, useLive } from "../shell/load";
-import { t } from "../shell/words";
+import { t, UserError } from "../shell/words";
 import type { Office } from "../view/offices";
 
 type Props = { office: Office; party: string };
 
-function OpenCases({ office, party }: Props) {
-  const load = useLive(() => casesOf(office.schema, party), [office.contract, party]);
-  if (load.state === "ready" && hasFailed(load.value, office.schema, party)) {
-    return <Notice tone="warn">{t("dues.reason.unavailable")}</Notice>;
+/** Staff of another institution get no answer here, which is no failure. They have no list here. */
+async function readCases({ office, party }: Props) {
+  const cases = await casesOf(office.schema, party);
+  if (hasFailed(cases, office.schema, party) && (await ownsList(office.contract))) {
+    throw new UserError(t("dues.reason.unavailable"));
   }
+  return cases;
+}
+
+function OpenCases({ office, party }: Props) {
+  const load = useLive(() => readCases({ office, party }), [office.contract, party]);
   // The ledger's own table on this page has those that are ordered, and her totals have the sum.
   const open = (load.value ?? [])
     .map((dues) => ({ ...dues, payments: dues.payments.filter(({ ordered }) => !ordered) }))
