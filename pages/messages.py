@@ -27,6 +27,8 @@ def command_rows(path: Path) -> Iterator[list[str]]:
             sys.exit(f"{path}:{number}: expected one text for each language, separated by tabs")
         if any(not 1 <= int(n) <= count for n in re.findall(r"\{(\d+)\}", "".join(texts))):
             sys.exit(f"{path}:{number}: the format has only {count} conversions")
+        if "%s" in "".join(texts):
+            sys.exit(f"{path}:{number}: a translation has {{1}}, {{2}} and so on in place of %s")
         yield [form, *texts]
 
 
