@@ -17,7 +17,7 @@ import { type ListColumn, LoadedList } from "../shell/list";
 import { Loaded, useLive, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
-import { choiceOf } from "../values/labels";
+import { adjustmentReason, choiceOf } from "../values/labels";
 import { type RecordAction, useActions } from "./actions";
 import { type Community, rowsOf, total } from "./contract";
 
@@ -91,7 +91,12 @@ function editsOf(of: Community, { who, day, kind, reason, amount, rate }: Adjust
       without: ["vat_rate", "may_owe", "additional"],
     },
   };
-  const row = [withName(who), shortDay(day), choiceOf(of.name, "kind", kind), reason].join(", ");
+  const row = [
+    withName(who),
+    shortDay(day),
+    choiceOf(of.name, "kind", kind),
+    adjustmentReason(reason),
+  ].join(", ");
   return (["change", "cancel"] as const).map((edit): RecordAction => {
     const label = t(edit === "change" ? "member.change" : "community.adjust.cancel");
     const form = () => (
@@ -128,7 +133,7 @@ export function AdjustmentList(props: { of: Community; rows: Adjustment[]; isHer
             rank: ({ day }) => Date.parse(day),
           },
           { head: t("community.what"), text: ({ kind }) => choiceOf(of.name, "kind", kind) },
-          { head: t("arg.reason"), text: ({ reason }) => reason },
+          { head: t("arg.reason"), text: ({ reason }) => adjustmentReason(reason) },
           {
             head: t("community.amount"),
             text: ({ amount }) => format.amount(amount),

@@ -139,7 +139,8 @@ export function Changes({ changes, today }: { changes: Change[]; today: string }
   // `TermEvents` shows these values too, so a first one is left out here.
   const rows = changes.filter(({ field, old }) => !isTermField(field) || old !== null);
   if (rows.length === 0) return null;
-  const meterOf = ({ meter, number = "" }: Change) => `${withName(meter)} ${number}`;
+  const meterOf = ({ meter, number = "" }: Change) =>
+    withName(meter).includes(`(${number})`) ? withName(meter) : `${withName(meter)} ${number}`;
   const dayOf = (change: Change) => (
     <>
       {firstDay(change.since)}{" "}

@@ -45,7 +45,7 @@ interface Props {
 
 export function Account(props: Props) {
   return (
-    <WhenSeen>
+    <WhenSeen title={t("invite.account")}>
       <AccountCard {...props} />
     </WhenSeen>
   );

@@ -10,7 +10,7 @@ import { phraseOf } from "../shell/presentation";
 import { type Proof, prove } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { isWord, t } from "../shell/words";
-import { choiceOf, postingTitle } from "../values/labels";
+import { adjustmentReason, choiceOf, postingTitle } from "../values/labels";
 import { reasonOf as returnReason } from "../values/return-reason";
 import type { Account } from "./holdings";
 import { periodOf, periodText } from "./periods";
@@ -117,7 +117,8 @@ async function adjustmentTitle(line: Line): Promise<Line["title"]> {
   if (!Array.isArray(keys)) return undefined;
   const [, , kind, reason] = keys as [string, string, string, string];
   const word = action === "del" ? "my.adjustment.cancelled" : "my.adjustment";
-  return () => t(word, { kind: choiceOf(contract, "kind", kind), reason });
+  return () =>
+    t(word, { kind: choiceOf(contract, "kind", kind), reason: adjustmentReason(reason) });
 }
 
 /** The bank's reason is on the entry that it has returned. A correction has none. */

@@ -1,13 +1,14 @@
 /** For what costs a job, and often stands below the part of a page that is read. */
 import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { Card } from "./layout";
 import { t } from "./words";
 
 /** While a page fills, its last card is in view for a moment. */
 const IN_VIEW_MS = 500;
 
-/** Mounts its children once their place has been in view. */
-export function WhenSeen({ children }: { children: ComponentChildren }) {
+/** Mounts its children once their place has been in view. Until then, a card has their title. */
+export function WhenSeen({ title, children }: { title: string; children: ComponentChildren }) {
   const [isSeen, setSeen] = useState(false);
   const place = useRef<HTMLParagraphElement>(null);
   useEffect(() => {
@@ -25,8 +26,10 @@ export function WhenSeen({ children }: { children: ComponentChildren }) {
   }, [isSeen]);
   if (isSeen) return <>{children}</>;
   return (
-    <p class="hint when-seen" ref={place}>
-      {t("shell.loading")}
-    </p>
+    <Card title={title}>
+      <p class="hint when-seen" ref={place}>
+        {t("shell.loading")}
+      </p>
+    </Card>
   );
 }

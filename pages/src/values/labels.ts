@@ -69,3 +69,10 @@ export function maySign({ signers }: SchemaEvent): boolean {
   if (signers?.kind === Signed.ANYONE) return true;
   return signers?.kind === Signed.PARTIES && signers.parties.includes(visit().party);
 }
+
+/** An import records this reason, in English (apps/energy/invoice/journal.h). */
+const MEMBER_LIST_REASON = "member list";
+
+export function adjustmentReason(recorded: string): string {
+  return recorded === MEMBER_LIST_REASON ? t("my.why.member_list") : recorded;
+}
