@@ -94,10 +94,13 @@ export function BalancesAfter({ rows }: { rows: Balances[] }) {
     figures: true,
   }));
   return (
-    <Table
-      caption={t("forms.after")}
-      rows={rows}
-      columns={[{ head: t("forms.after"), cell: (row) => <Name {...row} /> }, ...figures]}
-    />
+    <>
+      <p>{t("forms.after")}</p>
+      <Table
+        caption={t("forms.after")}
+        rows={rows}
+        columns={[{ head: t("arg.name"), cell: (row) => <Name {...row} /> }, ...figures]}
+      />
+    </>
   );
 }
