@@ -206,6 +206,7 @@ async function importReadings(stage, page, slots) {
   await page.sees("community.recorded");
   await page.sees("0,000 kWh laut Netzbetreiber");
   await german(stage, page, "setup-readings");
+  assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), "a meter number is too wide");
 
   await page.upload("community.files", meterFile(stage, "Rest.csv", slots.slice(4)));
   await page.press("community.record");

@@ -67,6 +67,7 @@ function Terms({ of, records }: { of: Community; records: TermRecord[] }) {
       <Table
         caption={t("community.prices")}
         rows={records}
+        isWide
         columns={[
           { head: t("community.what"), cell: labelOf },
           { head: t("community.history.value"), cell: valuesOf },
