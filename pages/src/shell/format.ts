@@ -21,8 +21,9 @@ export function number(value: number | bigint | string, options: Intl.NumberForm
 
 /** All its digits, unless `decimals` rounds it for the eye. */
 export function amount(value: Amount, shown: { decimals?: number; signed?: boolean } = {}): string {
-  // A settings file may give an hourly rate as 22.1.
-  const decimals = shown.decimals ?? Math.max(value.decimals, value.unit === "EUR/h" ? 2 : 0);
+  // A settings file may give an hourly rate as 22.1, and a contract's text a fee as 7.5.
+  const needsCents = value.unit === "EUR/h" || (value.unit === "EUR" && value.decimals > 0);
+  const decimals = shown.decimals ?? Math.max(value.decimals, needsCents ? 2 : 0);
   const [digits = ""] = `${value}`.split(" ");
   const options: Intl.NumberFormatOptions = {
     minimumFractionDigits: decimals,

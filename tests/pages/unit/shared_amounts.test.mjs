@@ -26,6 +26,7 @@ test("amounts are written with their sign, digits and unit", () => {
     [format.amount(eur("1.50"), { signed: true }), "+€1.50"],
     [format.amount(eur("0.00"), { signed: true }), "€0.00"],
     [format.amount(new Amount("22.1 EUR/h")), "22.10 €/h"],
+    [format.amount(new Amount("7.5 EUR")), "€7.50"],
     [format.energy(wh("1249.999")), "1.2 kWh"],
     [format.energy(wh(1250)), "1.3 kWh"],
     [format.energy(new Amount("2.5 MWh")), "2.5 MWh"],
