@@ -170,6 +170,27 @@ async function refund(stage, shop, customer) {
   stage.ok("a sale that is refunded is no longer shown as paid");
 }
 
+/** Of the sale of 12.50, the shop has refunded 10. The board finds that only 1.00 was due. */
+async function correctedSale(stage, shop) {
+  const { customer, shop: seller } = stage.story.roles;
+  const args = { payer: customer.party, payee: seller.party, no: 1, reason: "Typing error" };
+  const amounts = { coins: "12.50 GAL", due: "1.00 GAL", refunded: "10.00 GAL" };
+  await dayTotal(shop, "67,50");
+  await stage.run(
+    ...["submit", CONTRACT, "correct_payment", "--as=galet.bureau", "--as=galet.controle"],
+    ...Object.entries({ ...args, ...amounts }).map(([name, value]) => `--arg=${name}=${value}`),
+  );
+  await shop.sees("till.correction");
+  await dayTotal(shop, "66,00");
+  await shop.press(shop.locator("li", { hasText: NOTE }).getByRole("link"));
+  await shop.sees("my.when");
+  await shop.enter("my.pay.amount", "1,01");
+  await shop.press("my.pay.next");
+  await shop.sees("till.refund.most", { rest: "1,00 GAL" });
+  await shop.press("till.back");
+  stage.ok("the board's correction lowers the takings, and cannot be refunded a second time");
+}
+
 async function shops(stage, page) {
   await page.press("my.shops");
   await page.sees("Librairie La Vigie");
@@ -306,7 +327,7 @@ await play(
     await report(stage);
     const shop = await stage.signIn(stage.story.roles.shop.party, FRENCH);
     const customer = await signUp(stage, stage.story.roles.customer, FRENCH);
-    for (const part of [sale, failover, refund]) await part(stage, shop, customer);
+    for (const part of [sale, failover, refund, correctedSale]) await part(stage, shop, customer);
     await shops(stage, customer);
     const office = await board(stage);
     const member = await newcomer(stage, office);

@@ -3,7 +3,7 @@ import type { Amount } from "concordat";
 import { Payment } from "../my/pay";
 import type { Way } from "../my/payment";
 import { nameOf } from "../my/shapes";
-import { isRefund, noteOf, refundMemo, sumOf, transfersFrom } from "../my/transfers";
+import { noteOf, refundMemo, returnsPartOf, sumOf, transfersFrom } from "../my/transfers";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Facts } from "../shell/layout";
@@ -17,7 +17,7 @@ export async function refundable(way: Way, position: bigint) {
     throw new UserError(t("my.not_yours"));
   // It would turn a voucher into unrestricted money.
   if (sale.isVoucher) throw new UserError(t("till.refund.voucher"));
-  const earlier = later.filter((one) => isRefund(one) && one.memo === refundMemo(sale));
+  const earlier = later.filter((one) => returnsPartOf(sale, one));
   const rest = sale.amount.subtract(sumOf(way, earlier));
   if (rest.count <= 0n) throw new UserError(t("till.refund.done"));
   return { sale, rest };

@@ -15,6 +15,8 @@ import { t } from "../shell/words";
 import { DayField } from "../values/day-field";
 import { signed, takingsOf, totalsOf } from "./day";
 
+const describe = (one: Transfer) => (one.isCorrection ? t("till.correction") : noteOf(one.memo));
+
 async function exportSpan(way: Way, span: string): Promise<void> {
   const zone = zoneOf(way.schema);
   const transfers = await takingsOf(way, span);
@@ -31,7 +33,7 @@ async function exportSpan(way: Way, span: string): Promise<void> {
       dayOf(+one.time, zone),
       clockOf(+one.time, zone),
       signed(one),
-      noteOf(one.memo),
+      describe(one),
     ]),
   ]);
 }
@@ -40,7 +42,7 @@ function Row({ way, one }: { way: Way; one: Transfer }) {
   return (
     <li>
       <div>
-        {noteOf(one.memo) || t("till.sale")}
+        {describe(one) || t("till.sale")}
         <p class="hint">
           {clockOf(+one.time, zoneOf(way.schema))} · {t("till.number")} {`${one.position}`}
         </p>

@@ -13,14 +13,26 @@ export interface Transfer {
   amount: Amount;
   memo: string;
   isVoucher: boolean;
+  /** Its row in the contract's table `payment`, as "PAYER/NO". A correction has that of its sale. */
+  row: string | undefined;
+  /** The board has taken this back from the visitor, who was paid too much. */
+  isCorrection: boolean;
 }
 
+const CORRECTION = "correct_payment";
 const SALE = / ?\[[0-9a-f]{8}\]$/;
 const REFUND = /^\[refund (\d{1,18})\]$/;
 
 export const saleMemo = (note: string) => `${note} [${crypto.randomUUID().slice(0, 8)}]`.trim();
 export const refundMemo = ({ position }: Transfer) => `[refund ${position}]`;
-export const isRefund = ({ memo, payer }: Transfer) => REFUND.test(memo) && payer === visit().party;
+export const isRefund = ({ memo, payer, isCorrection }: Transfer) =>
+  isCorrection || (REFUND.test(memo) && payer === visit().party);
+
+/** Whether `later` returns a part of that sale, at the shop's wish or the board's. */
+export function returnsPartOf(sale: Transfer, later: Transfer): boolean {
+  if (later.isCorrection) return later.row !== undefined && later.row === sale.row;
+  return isRefund(later) && later.memo === refundMemo(sale);
+}
 
 /** A memo as people read it. */
 export function noteOf(memo: string): string {
@@ -28,7 +40,39 @@ export function noteOf(memo: string): string {
   return number ? t("till.refund.of", { number }) : memo.replace(SALE, "");
 }
 
+function paymentRow(entry: Entry, payee: string): string | undefined {
+  for (const one of entry.namedEffects ?? []) {
+    if (one.kind === "put" && one.table === "payment" && one.keys.payee === payee) {
+      return `${one.keys.payer}/${one.keys.no}`;
+    }
+  }
+  return undefined;
+}
+
+/** Undefined if the visitor is the one who had paid too much. */
+function correctionOf(entry: Entry): Transfer | undefined {
+  const { party } = visit();
+  for (const one of entry.namedEffects ?? []) {
+    // The coins are retired if the payer's wallet cannot take them.
+    if (one.kind !== "transfer" && one.kind !== "retire") continue;
+    if (one.from.family !== "wallet" || one.from.keys.who !== party) continue;
+    return {
+      position: entry.position,
+      time: entry.time,
+      payer: party,
+      payee: "",
+      amount: new Amount(one.amount),
+      memo: "",
+      isVoucher: false,
+      row: paymentRow(entry, party),
+      isCorrection: true,
+    };
+  }
+  return undefined;
+}
+
 export function transferOf(entry: Entry): Transfer | undefined {
+  if (entry.action === CORRECTION) return correctionOf(entry);
   const effect = entry.namedEffects?.find((one) => one.kind === "transfer");
   if (entry.action !== "pay" || !entry.accepted || effect === undefined) return undefined;
   return {
@@ -39,14 +83,18 @@ export function transferOf(entry: Entry): Transfer | undefined {
     amount: new Amount(effect.amount),
     memo: `${entry.args.memo ?? ""}`,
     isVoucher: effect.from.family !== effect.to.family,
+    row: paymentRow(entry, `${effect.to.keys.who}`),
+    isCorrection: false,
   };
 }
 
 function ownPayments({ schema }: Way, fromPosition: bigint): WatchOptions {
-  return { contract: nameOf(schema), actions: "pay", parties: visit().party, fromPosition };
+  const hasCorrections = schema.events.some(({ name }) => name === CORRECTION);
+  const actions = hasCorrections ? ["pay", CORRECTION] : ["pay"];
+  return { contract: nameOf(schema), actions, parties: visit().party, fromPosition };
 }
 
-/** The visitor's payments from that position until now. */
+/** The visitor's payments and their corrections, from that position until now. */
 export async function* transfersFrom(way: Way, position: bigint): AsyncGenerator<Transfer> {
   const filter = { ...ownPayments(way, position), follow: false };
   for await (const entry of visit().ledger.watch(filter)) {
