@@ -158,7 +158,7 @@ def opened_by(policy: str) -> set[str]:
 
 
 def check_page_warns(page: Path, sums: list[str]) -> None:
-    section = read(page).partition(f"\n## {SUMS_SECTION}\n")[2].partition("\n## ")[0]
+    section = read(page).partition(f"## {SUMS_SECTION}\n")[2].partition("\n##")[0]
     for name in sums:
         assert f"`{name}`" in section, f'{page.name} lacks {name} under "{SUMS_SECTION}"'
 
@@ -174,7 +174,7 @@ def check_sums() -> None:
                                 f"and has too many: {sorted(reviewed - opened)}")
     for _contracts, names, steps in rows:
         if SUMS_SECTION in steps:
-            for page in re.findall(r"\w+\.md", steps):
+            for page in re.findall(r"[\w./-]+\.md", steps):
                 check_page_warns(REFERENCES / page, names.split())
 
 
