@@ -79,15 +79,15 @@ static int fmt_finish(const struct given *g, struct bytes before, struct bytes a
     return same ? EXIT_DONE : replace_text(path, after);
 }
 
-static void report_normalized(const struct given *g, json_t *mended, bool written)
+static void report_normalized(const struct given *g, json_t *normalized, bool written)
 {
     if (g->json && (given_has(g, "write") || given_has(g, "check"))) {
         show_json_line(
             json_pack("{s:o*,s:O}", "file",
                       g->argument_count > 1 ? show_text(bytes_text(g->arguments[0])) : NULL,
-                      written ? "mended" : "to_mend", mended));
+                      written ? "mended" : "to_mend", normalized));
     } else {
-        mending_print(mended, g->arguments[0], written ? "mended" : "to mend");
+        mending_print(normalized, g->arguments[0], written ? "mended" : "to mend");
     }
 }
 
@@ -113,7 +113,7 @@ static int fmt_generated(const struct given *g, struct bytes file, const struct 
 
 /* The mended text is written even if a mistake stays, or `check` would go on naming the first. */
 static int fmt_text(const struct given *g, struct law_file *t, struct bytes file, struct bytes text,
-                    json_t *mended)
+                    json_t *normalized)
 {
     const bool write = given_has(g, "write") && !given_has(g, "check");
     const struct source_file source = {g->arguments[0], text};
@@ -125,10 +125,10 @@ static int fmt_text(const struct given *g, struct law_file *t, struct bytes file
         t->program != NULL || !failed(rules_compile(&t->env, text, &t->program, &diag));
     if (!compiles && !is_part(source.path, text)) {
         /* Any file may have a tab; only a contract is changed before it compiles. */
-        const bool keep = write && json_array_size(mended) > 0 && looks_like_contract(text);
+        const bool keep = write && json_array_size(normalized) > 0 && looks_like_contract(text);
         errno = 0;
         const int code = keep ? replace_text(g->arguments[0], text) : EXIT_DONE;
-        report_normalized(g, mended, keep && code == EXIT_DONE);
+        report_normalized(g, normalized, keep && code == EXIT_DONE);
         rules_program_free(law_text_compile(&t->env, text, g->arguments[0]));
         return code == EXIT_DONE ? EXIT_REFUSED : code;
     }
@@ -148,8 +148,8 @@ static int fmt_text(const struct given *g, struct law_file *t, struct bytes file
             (struct source_place){.file = &source, .line = diag.line, .column = diag.column},
             diag.message);
     }
-    if (json_array_size(mended) > 0) {
-        report_normalized(g, mended, !given_has(g, "check") && code == EXIT_DONE);
+    if (json_array_size(normalized) > 0) {
+        report_normalized(g, normalized, !given_has(g, "check") && code == EXIT_DONE);
     }
     buf_done(&out);
     return code;
@@ -174,9 +174,9 @@ static int fmt_file(const struct given *g)
         code = complain_err(e, &why);
     } else { /* what compiles has nothing to mend */
         const bool whole = !failed(rules_compile(&t.env, buf_bytes(&file), &t.program, &diag));
-        json_t *mended = whole ? json_array() : mending_run(buf_bytes(&file), &text);
-        code = fmt_text(g, &t, buf_bytes(&file), buf_bytes(&text), mended);
-        json_decref(mended);
+        json_t *normalized = whole ? json_array() : mending_run(buf_bytes(&file), &text);
+        code = fmt_text(g, &t, buf_bytes(&file), buf_bytes(&text), normalized);
+        json_decref(normalized);
     }
     buf_done(&file);
     buf_done(&text);
