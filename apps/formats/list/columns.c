@@ -164,11 +164,12 @@ struct extra_column {
     const char *unit; /* NULL: a date */
 };
 
-/* A day given with --arg is only for the rows that have none. If it replaced a row's own day, it
- * would move that change into months that are billed already. */
+/* --arg replaces a column, except for the day on which a key, price or tax changes. That is only
+ * for the rows that have none, or it would move their changes into months that are billed. */
 static bool seeks_column(const struct list_field *f)
 {
-    return f->heading == NULL && (f->constant == NULL || f->field.kind == CELL_DATE);
+    const bool dates_a_change = list_text_has(f->field.name, "since");
+    return f->heading == NULL && (f->constant == NULL || dates_a_change);
 }
 
 static void add_extra(const struct row *header, struct extra_column extra,
