@@ -76,8 +76,8 @@ WORDING = {
 GLOSSARY = "docs/glossary.md"
 
 # Former pages. Those that still exist only link to today's, for the files that cannot change.
-REDIRECTS = re.compile(r"(?<![\w/])(?:(?:docs/)?(?:ARCHITECTURE|FORMATS|GATEWAY|OPERATING|RULES|TESTING"
-                       r"|VERIFYING)\.md|docs/formats/)")
+REDIRECTS = re.compile(r"(?<![\w/])(?:(?:docs/)?(?:ARCHITECTURE|BANK|FORMATS|GATEWAY|OPERATING|RULES"
+                       r"|TESTING|VERIFYING)\.md|docs/formats/)")
 # Contracts are hashed with their comments, and vectors hold recorded messages.
 MAY_CITE_REDIRECTS = re.compile(r"tests/(tidy|vectors|compat)/|.*\.(rules|md)$")
 
