@@ -97,6 +97,8 @@ def test(compose, nodes):
 
     up()
     cli.must(cli.main)
+    cli.must("concordat submit transfer.roquefort pay --as pmo.roquefort "
+             "--arg debtor=lea --arg creditor=mill --arg 'amount=12.50 EUR'")
     installation.settle(cli, grid)
     for node in nodes:
         node.stop()
