@@ -98,6 +98,10 @@ def fix_of(old: TaxRun, new: TaxRun, results: list[Line]) -> str | None:
     if any(row["day"] < earlier[key]["day"] if key in earlier else "withdrawn" in row
            for key, row in new.rows("payment").items()):
         return "debit for a later day"
+    debited = {key[0] for key, row in new.rows("bank_asked").items() if row["amount"] != "0.00 EUR"}
+    if any(e[0] == "schedule" and e[1] in ("6.1", "7.1") and e[4]["id"] in debited
+           for e in effects):
+        return "wait for an open debit"
     frees = any(e[0] == "transfer" and e[3] in ("costs", "penalties") and e[5] == "excess"
                 for e in effects)
     return "charges first" if frees and old.totals() == new.totals() else None
