@@ -99,6 +99,7 @@ struct dues_bill {
     const char *id, *payer;
     int64_t being_debited;
     int64_t written_off; /* the part of `open` that is not collected */
+    bool is_waived;      /* nothing of `open` is claimed, so it withholds no credit */
     struct dues_instalment *instalments;
     /* Payments that were booked on it by mistake, and taken off on the latest such day. */
     int64_t moved;

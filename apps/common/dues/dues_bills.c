@@ -15,9 +15,13 @@ static_assert(DUES_BILLS_PER_READ * ACCOUNTS <= BALANCES_MAX, "one call reads th
 
 struct dues_bill dues_bill_from_row(struct table_row *row, struct arena *a)
 {
+    /* The contract counts a written-off bill among her other debts while it is claimed. */
+    const bool is_claimed =
+        strcmp(field_text(row, "status"), "paid") != 0 || field_true(row, "counted");
     return (struct dues_bill){
         .id = arena_text(a, bytes_text(field_text(row, "id"))),
         .payer = arena_text(a, bytes_text(field_text(row, "payer"))),
+        .is_waived = !is_claimed && field_has(row, "written_off"),
         .written_off = field_has(row, "written_off") ? field_money(row, "written_off") : 0};
 }
 
@@ -394,7 +398,7 @@ err dues_read_bills(struct dues *d, const char *payer, struct arena *a, struct d
     bool withheld = false;
     for (size_t i = 0; i < all.count; i++) {
         TRY(plan_debt(d, *all.list[i], a, &ret->list[i]));
-        withheld |= sets_off && all.list[i]->open > 0;
+        withheld |= sets_off && all.list[i]->open > 0 && !all.list[i]->is_waived;
     }
     /* An export tries her bills in this order, and refunds through the first. */
     const bool too_small = credit < rules_term_number(program, bytes_text("smallest_order"), today);

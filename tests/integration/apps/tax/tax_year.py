@@ -457,6 +457,19 @@ def instalments_after_an_order(city):
           "he is told what the bank will take, not what he has chosen")
 
 
+def credit_after_a_discharge(city):
+    """The contract refunds it, since the debt is waived. The list has no account of hers."""
+    payer, submit = "annecy.c2000", city.story.submit
+    for bill in "W-1", "W-2":
+        submit(OFFICE, TAX, "assess", id=bill, payer=payer, kind="land", base="1200 EUR",
+               base_day=f"{YEAR}-01-01", object=bill)
+    submit([OFFICE, CONTROLLER], TAX, "write_off", ref="D-2", who="W-1", amount="310 EUR",
+           grounds="Effacement", waived=True)
+    submit(OFFICE, TAX, "pay", ref="W", id="W-2", paid="330 EUR")
+    equal(city.dues(payer), {"W-1": [(-2000, None, "carried", "no_account")], "W-2": []},
+          "a waived debt withholds no credit")
+
+
 def main(bench, _args):
     city = City(bench)
     reference = spring(city)
@@ -471,6 +484,7 @@ def main(bench, _args):
     strangers_payment(city)
     large_print(city)
     failed_debits(city)
+    credit_after_a_discharge(city)
 
 
 if __name__ == "__main__":
