@@ -20,9 +20,12 @@ export function spelled(minutes: bigint): string {
 
 /** "4", "4,5", "4:30", "4 h 30". To some "4,30" is half past, and to others 4:18. */
 export function typedMinutes(typed: string): bigint {
-  const text = typed.toLowerCase().replace(/\s/g, "");
-  const [, whole, mark, rest = ""] =
-    /^(\d{1,3})(?:([:hu.,])(\d\d?)?)?(?:h|u|min)?$/.exec(text) ?? [];
+  // The first number is hours, so "20 min" and "0 20" must not match.
+  const text = typed
+    .toLowerCase()
+    .replace(/(?<!\d)\s+|\s+(?!\s*\d)/g, "")
+    .replace(/([:hu]\d\d)min$/, "$1");
+  const [, whole, mark, rest = ""] = /^(\d{1,3})(?:([:hu.,])(\d\d?)?)?[hu]?$/.exec(text) ?? [];
   if (whole === undefined) throw new UserError(t("care.hours.bad"));
   const readings = new Set<bigint>();
   if (rest === "" || /^[0-5]\d$/.test(rest)) readings.add(BigInt(rest));

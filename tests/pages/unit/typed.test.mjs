@@ -24,6 +24,13 @@ test("hours that are ambiguous or impossible are refused", () => {
   }
 });
 
+test("minutes alone, or after a space, are not taken for hours", () => {
+  for (const text of ["20 min", "15min", "7,5 min", "4 h min", "0 15", "4 30"]) {
+    assert.throws(() => typedMinutes(text), { message: t("care.hours.bad") }, text);
+  }
+  assert.deepEqual(["0:20", "0 h 20 min", "20 h", "1,5 h"].map(typedMinutes), [20n, 20n, 1200n, 90n]);
+});
+
 test("written hours read back", () => {
   for (let minutes = 0n; minutes <= 1440n; minutes++) assert.equal(typedMinutes(hours(minutes)), minutes);
   assert.deepEqual([60n, 125n].map(spelled), ["1 hour", "2 hours 5 minutes"]);
