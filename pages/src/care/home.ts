@@ -34,6 +34,9 @@ import {
 } from "./rows";
 import { type Ranked, rankedSchemes } from "./standing";
 
+/** The node's limit on the values of one filter. */
+const AGREEMENTS_PER_CALL = 100;
+
 const isResident = ({ rank }: Ranked) => rank > 1;
 
 export async function careServices(): Promise<Service[]> {
@@ -55,11 +58,14 @@ async function about({ scheme }: Ranked, holder = "", caregiver?: string): Promi
   return t(caregiver ? "care.about" : "care.for", { holder: client ?? "", caregiver: carer ?? "" });
 }
 
-function rowsOfAgreements<T>({ scheme }: Ranked, table: string, ids: string[]): Promise<T[]> {
-  const where = { agreement: [...new Set(ids)].slice(0, 100) };
-  return ids.length > 0
-    ? gather(visit().ledger.rows<T>(scheme.care, table, [], { where }))
-    : Promise.resolve([]);
+async function rowsOfAgreements<T>({ scheme }: Ranked, table: string, ids: string[]): Promise<T[]> {
+  const left = [...new Set(ids)];
+  const found: T[][] = [];
+  while (left.length > 0) {
+    const agreement = left.splice(0, AGREEMENTS_PER_CALL);
+    found.push(await rowsWhere<T>(scheme.care, table, { agreement }));
+  }
+  return found.flat();
 }
 
 const dueOn = ({ standing }: Ranked, day: string): LastDay => ({

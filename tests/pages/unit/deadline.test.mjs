@@ -51,6 +51,19 @@ test("a caregiver is asked for a month's hours from the day after it, for six we
   assert.deepEqual(await Promise.all(days.map(deadlines)), [[], ["2027-05-12"], ["2027-05-12"], []]);
 });
 
+test("she is not asked for hours that she has sent, however many agreements she has", async () => {
+  const agreement = Array.from({ length: 250 }, (_, no) => ({ ...MARCH, id: `a${no}` }));
+  const sheets = agreement.slice(0, -1).map(({ id }) => ({ agreement: id, since: MARCH.from, lines: [] }));
+  function rows(_, table, _keys, { where }) {
+    if (table === "agreement") return agreement;
+    assert.ok(where.agreement.length <= 100, "the node's limit");
+    return table === "timesheet" ? sheets.filter((it) => where.agreement.includes(it.agreement)) : [];
+  }
+  await signInAs("bob", { rows });
+  const standing = { schema, today: "2027-04-10", openFrom: {}, takesHours: true };
+  assert.equal((await toSend({ scheme: { care: "c", documents: "d" }, standing })).length, 1);
+});
+
 test("she is not asked for a month that ended before the funder entered her agreement", () => {
   const asked = (entered) => periodDue(MARCH, { schema, today: "2027-04-10" }, [], [], entered)?.from;
   assert.deepEqual(["2027-03-31", "2027-04-01"].map(asked), ["2027-03-01", undefined]);
