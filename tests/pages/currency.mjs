@@ -189,6 +189,13 @@ async function correctedSale(stage, shop) {
   await shop.sees("till.refund.most", { rest: "1,00 GAL" });
   await shop.press("till.back");
   stage.ok("the board's correction lowers the takings, and cannot be refunded a second time");
+  const again = { payer: seller.party, payee: customer.party, no: 1, coins: "1.50 GAL", due: "0.50 GAL", reason: "Too much" };
+  await stage.run(
+    ...["submit", CONTRACT, "correct_payment", "--as=galet.bureau", "--as=galet.controle"],
+    ...Object.entries(again).map(([name, value]) => `--arg=${name}=${value}`),
+  );
+  await dayTotal(shop, "67,00");
+  stage.ok("what the board gives back of its correction counts again");
 }
 
 async function shops(stage, page) {

@@ -15,7 +15,7 @@ export interface Transfer {
   isVoucher: boolean;
   /** Its row in the contract's table `payment`, as "PAYER/NO". A correction has that of its sale. */
   row: string | undefined;
-  /** The board has taken this back from the visitor, who was paid too much. */
+  /** The board has taken this back from the visitor. Below zero: it had taken too much. */
   isCorrection: boolean;
 }
 
@@ -49,22 +49,35 @@ function paymentRow(entry: Entry, payee: string): string | undefined {
   return undefined;
 }
 
-/** Undefined if the visitor is the one who had paid too much. */
+/** The row of the sale, if the entry corrects an earlier correction of one of the visitor's sales. */
+function recorrectedRow(entry: Entry): string | undefined {
+  for (const one of entry.namedEffects ?? []) {
+    if (one.kind !== "put" || one.table !== "payment" || one.keys.payer !== visit().party) continue;
+    if (one.fields.corrects !== undefined) return `${one.keys.payee}/${one.fields.corrects}`;
+  }
+  return undefined;
+}
+
+/** Undefined if it corrects a payment that the visitor has made herself. */
 function correctionOf(entry: Entry): Transfer | undefined {
   const { party } = visit();
   for (const one of entry.namedEffects ?? []) {
     // The coins are retired if the payer's wallet cannot take them.
-    if (one.kind !== "transfer" && one.kind !== "retire") continue;
-    if (one.from.family !== "wallet" || one.from.keys.who !== party) continue;
+    if ((one.kind !== "transfer" && one.kind !== "retire") || one.from.family !== "wallet")
+      continue;
+    const isTaken = one.from.keys.who === party;
+    const row = isTaken ? paymentRow(entry, party) : recorrectedRow(entry);
+    if (!isTaken && row === undefined) continue;
+    const amount = new Amount(one.amount);
     return {
       position: entry.position,
       time: entry.time,
       payer: party,
       payee: "",
-      amount: new Amount(one.amount),
+      amount: isTaken ? amount : amount.negate(),
       memo: "",
       isVoucher: false,
-      row: paymentRow(entry, party),
+      row,
       isCorrection: true,
     };
   }

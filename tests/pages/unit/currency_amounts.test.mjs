@@ -47,6 +47,25 @@ test("a day's takings are its sales less its refunds, without what the shop buys
   assert.deepEqual(await takingsOf(WAY, "2026-05-04", takings.slice(0, 1)), takings);
 });
 
+test("a correction that the board takes back counts again, and can be refunded again", async () => {
+  const wallet = (who) => ({ family: "wallet", keys: { who } });
+  const moved = (from, to, amount) => ({ kind: "transfer", from: wallet(from), to: wallet(to), amount });
+  const put = (payer, payee, no, fields = {}) => ({ kind: "put", table: "payment", keys: { payer, payee, no }, fields });
+  const [sale, corrected] = [put("ann", "shop", 1), put("shop", "ann", 1, { corrects: 1 })];
+  const records = [
+    ["pay", moved("ann", "shop", "10.00 EUR"), sale],
+    ["correct_payment", sale, corrected, moved("shop", "ann", "9.00 EUR")],
+    ["correct_payment", corrected, sale, put("ann", "shop", 2, { corrects: 1 }), moved("ann", "shop", "5.00 EUR")],
+    // The shop's own purchase.
+    ["correct_payment", put("shop", "mill", 1), put("mill", "shop", 1, { corrects: 1 }), moved("mill", "shop", "3.00 EUR")],
+  ].map(([action, ...namedEffects], at) => {
+    return { position: BigInt(at), time: new Date("2026-05-04T12:00+02:00"), action, accepted: true, args: {}, namedEffects };
+  });
+  await signInAs("shop", { statement: () => records, watch: () => records });
+  assert.deepEqual(totalsOf(WAY, await takingsOf(WAY, "2026-05-04")), { net: eur("6.00"), refunded: eur("4.00"), count: 1 });
+  assert.deepEqual((await refundable(WAY, 0n)).rest, eur("6.00"));
+});
+
 test("a sale can be refunded up to what its earlier refunds have left", async () => {
   await signInAsShop([
     ["ann", "shop", "10.00"],
