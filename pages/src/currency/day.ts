@@ -2,7 +2,7 @@
 import { dayOf, startOf, step } from "../my/calendar";
 import { type Way, zoneOf } from "../my/payment";
 import { nameOf } from "../my/shapes";
-import { isRefund, sumOf, type Transfer, transfersFrom } from "../my/transfers";
+import { isRefund, refundsPurchase, sumOf, type Transfer, transfersFrom } from "../my/transfers";
 import * as format from "../shell/format";
 import { gather } from "../shell/load";
 import type { Figure } from "../shell/task";
@@ -10,8 +10,9 @@ import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { tills } from "./access";
 
-/** What the shop pays its suppliers is not part of its takings. */
-const counts = (one: Transfer) => one.payee === visit().party || isRefund(one);
+/** What the shop pays its suppliers, and what they refund, is not part of its takings. */
+const counts = async (way: Way, one: Transfer) =>
+  isRefund(one) || (one.payee === visit().party && !(await refundsPurchase(way, one)));
 export const signed = (one: Transfer) => (isRefund(one) ? one.amount.negate() : one.amount);
 
 /** Of a day or a month. Those that are `known` are not read again. */
@@ -30,7 +31,7 @@ export async function takingsOf(
   const transfers = [...known];
   for await (const one of from === undefined ? [] : transfersFrom(way, from)) {
     if (+one.time >= end) break;
-    if (counts(one)) transfers.push(one);
+    if (await counts(way, one)) transfers.push(one);
   }
   return transfers;
 }

@@ -1,5 +1,6 @@
 /** Payments in a local currency, and the marks by which a memo refers to a sale or a refund. */
 import { Amount, type Entry, type WatchOptions } from "concordat";
+import { gather } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import type { Way } from "./payment";
@@ -114,6 +115,16 @@ export async function* transfersFrom(way: Way, position: bigint): AsyncGenerator
     const transfer = transferOf(entry);
     if (transfer) yield transfer;
   }
+}
+
+/** Whether it refunds a payment of the visitor. Any payer can write such a memo, so this looks. */
+export async function refundsPurchase(way: Way, one: Transfer): Promise<boolean> {
+  const number = REFUND.exec(one.memo)?.[1];
+  if (number === undefined || BigInt(number) >= one.position) return false;
+  const filter = { ...ownPayments(way, BigInt(number)), follow: false, skipPruned: true };
+  const [entry] = await gather(visit().ledger.watch(filter), 1);
+  const cited = entry && transferOf(entry);
+  return cited?.position === BigInt(number) && cited.payee === one.payer;
 }
 
 export function sumOf({ decimals, unit }: Way, transfers: Transfer[]): Amount {

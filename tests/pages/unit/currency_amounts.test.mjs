@@ -47,6 +47,16 @@ test("a day's takings are its sales less its refunds, without what the shop buys
   assert.deepEqual(await takingsOf(WAY, "2026-05-04", takings.slice(0, 1)), takings);
 });
 
+test("a supplier's refund is no sale", async () => {
+  await signInAsShop([
+    ["shop", "mill", "40.00", "", "2026-05-03T12:00+02:00"],
+    ["mill", "shop", "15.00", "[refund 0]"],
+    ["ann", "shop", "2.00", "[refund 0]"], // The shop has not paid her.
+    ["mill", "shop", "1.00", "[refund 99]"],
+  ]);
+  assert.deepEqual((await takingsOf(WAY, "2026-05-04")).map(signed), ["2.00", "1.00"].map(eur));
+});
+
 test("a correction that the board takes back counts again, and can be refunded again", async () => {
   const wallet = (who) => ({ family: "wallet", keys: { who } });
   const moved = (from, to, amount) => ({ kind: "transfer", from: wallet(from), to: wallet(to), amount });
