@@ -200,24 +200,16 @@ class Commands(Desk):
         return {account["funder"]: account for account in report["funders"]}
 
     def owed(self, funder: str) -> int:
-        return cents_of(self.report(funder)[funder]["totals"]["cost"])
-
-    def check_debts_to_payer(self, world: World) -> None:
-        """The recoveries have made up for what was overpaid. This office proposes them last, so
-        that of a claim which has moved goes to its new funder, as the manual warns."""
-        owing = {funder: cents_of(one["owes"]) for funder, one in self.report(PAYER).items()}
-        model = {funder: owed for funder in self.setting.funders if (owed := world.owed(funder))}
-        self.ledger.expect("the payer's report equals the model", sum(owing.values()),
-                           sum(model.values()), PAYER)
-        overpaid = {row["holder"] for row in self.ledger.table(PAYER, CARE, "overpaid").values()}
-        if all(len(world.budgets(client)) == 1 for client in self.setting.clients
-               if client.party in overpaid):
-            self.ledger.expect("the payer's report equals the model", owing, model, PAYER)
+        """The recoveries have made up for what was overpaid."""
+        return cents_of(self.report(funder)[funder]["owes"])
 
     def check_reads(self, world: World) -> None:
         """A client who has moved counts for both funders."""
         expect = self.ledger.expect
-        self.check_debts_to_payer(world)
+        owing = {funder: cents_of(one["owes"]) for funder, one in self.report(PAYER).items()}
+        expect("the payer's report equals the model", owing,
+               {funder: owed for funder in self.setting.funders if (owed := world.owed(funder))},
+               PAYER)
         for team in self.teams:
             for reader in team.officers[0], *team.funders:
                 funders = team.funders if reader in team.officers else (reader,)
