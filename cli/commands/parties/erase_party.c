@@ -29,23 +29,29 @@ static const struct {
 struct erasure_plan {
     struct session *s;
     const char *party, *path;
-    json_t *requests; /* the first exported record of each */
+    json_t *requests; /* the first exported record of each, with the `kinds` of all its events */
     json_t *report;   /* positions by group */
     json_t *kinds;    /* by group, how many there are of each CONTRACT EVENT */
     json_int_t last;  /* position */
     bool begun, ended;
 };
 
-/* `record` has a position, a contract and an action. */
-static void report(struct erasure_plan *p, enum group_id group, const json_t *record)
+static json_t *kind_of(const json_t *record)
 {
-    json_t *kinds = json_object_get(p->kinds, GROUPS[group].key);
-    json_auto_t *kind =
-        json_sprintf("%s %s", json_get_text(record, "contract"), json_get_text(record, "action"));
-    const char *key = json_string_value(kind);
-    json_set_int(kinds, key, json_get_int(kinds, key) + 1);
+    return json_sprintf("%s %s", json_get_text(record, "contract"),
+                        json_get_text(record, "action"));
+}
+
+/* `request` has a position and an array of kinds. */
+static void report(struct erasure_plan *p, enum group_id group, const json_t *request)
+{
+    json_t *counts = json_object_get(p->kinds, GROUPS[group].key);
+    JSON_EACH (kind, json_object_get(request, "kinds")) {
+        const char *key = json_string_value(kind);
+        json_set_int(counts, key, json_get_int(counts, key) + 1);
+    }
     json_array_append_new(json_object_get(p->report, GROUPS[group].key),
-                          json_integer(json_get_int(record, "position")));
+                          json_integer(json_get_int(request, "position")));
 }
 
 static err check_header(const struct erasure_plan *p, const json_t *line)
@@ -84,13 +90,14 @@ static err take_line(struct erasure_plan *p, const json_t *line)
         return err_fail(&p->s->why, ERR_INVALID, "records out of order; export the data again");
     }
     p->last = position;
+    json_auto_t *request = json_pack("{sI ss s[o]}", "position", position, "request_hash", hash,
+                                     "kinds", kind_of(line));
     if (strcmp(json_get_text(line, "kind"), "event") != 0) {
-        report(p, PERMANENT, line);
+        report(p, PERMANENT, request);
     } else if (previous == NULL || strcmp(json_get_text(previous, "request_hash"), hash) != 0) {
-        json_array_append_new(p->requests,
-                              json_pack("{sI ss ss ss}", "position", position, "request_hash", hash,
-                                        "contract", json_get_text(line, "contract"), "action",
-                                        json_get_text(line, "action")));
+        json_array_append(p->requests, request);
+    } else {
+        json_array_append_new(json_object_get(previous, "kinds"), kind_of(line));
     }
     return err_ok();
 }

@@ -77,6 +77,10 @@ def bad_files(bench, officer, lines, foreign):
     report = plan(bench, officer, LEA, "edited", "--shared")
     check(not report["erase"] and len(report["unrelated"]) == 3,
           "another person's record, a wrong hash and an unknown position are ignored")
+    write([lines[0], own, dict(own, position=own["position"] + 1, action="object"), lines[-1]])
+    said = bench.run("erasure", "new", "party", LEA, "edited", "--dry-run", profile=officer).stdout
+    check(f"1 of {CARE} submit" in said and f"1 of {CARE} object" in said,
+          "the report names every event of a request")
     for items, message in ((lines[:-1], "incomplete"), ([], "incomplete"),
                            (lines[1:], "not a file"),
                            ([dict(lines[0], party="mother")], "not the export of"),
