@@ -40,7 +40,6 @@ struct erasure {
 static err record_erasure(struct directory_command *c, struct erasure *x)
 {
     TRY(in_force_check_own(&x->list));
-    TRY(stored_list_open(&x->list.stored));
     if (!x->list.stored.has_index) {
         return err_fail(&c->session.why, ERR_CONFLICT,
                         "'%s' does not have the list of %s; name its folder with --directory",
@@ -61,6 +60,28 @@ static err record_erasure(struct directory_command *c, struct erasure *x)
     return registry_writer_store(&x->writer, c->law.name, x->who, entry, &mark);
 }
 
+static err check_holds(struct directory_command *c, json_t *people)
+{
+    for (void *at = json_object_iter(people); at != NULL; at = json_object_iter_next(people, at)) {
+        TRY(retention_check_not_held(&c->law, json_object_iter_key(at)));
+    }
+    return hold_check_released(&c->session, given_value(c->given, "register"), people);
+}
+
+/* As in a pruning, a client's hold also keeps her representatives and caregivers. */
+static err check_circle(struct directory_command *c, const struct erasure *x)
+{
+    json_auto_t *circle = in_force_circle(&x->list, x->who);
+    TRY(stored_list_status(&x->list.stored));
+    const err e = check_holds(c, circle);
+    if (err_is(e, ERR_CONFLICT) && json_object_size(circle) > 1) {
+        return err_wrapf(&c->session.why, e,
+                         "nothing was erased; a hold on anybody who may see the row of %s keeps it",
+                         x->who);
+    }
+    return e;
+}
+
 static err erase(struct directory_command *c, struct erasure *x)
 {
     TRY(law_compile(&c->law));
@@ -76,9 +97,10 @@ static err erase(struct directory_command *c, struct erasure *x)
     }
     TRY(owed);
     TRY(open_amounts_warn_if_admitted(&c->law, x->who, &x->need));
-    TRY(hold_check_released(&c->session, given_value(c->given, "register"), x->who));
     TRY(folder_lock(&c->folder, &c->session.why));
     TRY(in_force_find(&c->law, &c->folder, x->owner, &x->list));
+    TRY(stored_list_open(&x->list.stored));
+    TRY(check_circle(c, x));
     if (x->list.registration.registered) {
         TRY(record_erasure(c, x));
     }

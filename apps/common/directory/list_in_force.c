@@ -6,8 +6,10 @@
 #include "apps/common/directory/planned_accounts.h"
 #include "apps/common/directory/returning_owner.h"
 #include "apps/common/people/counterparties.h"
+#include "apps/common/people/people_merge.h"
 #include "cli/common/show.h"
 #include "input/json_access.h"
+#include "rules/host/lookup.h"
 
 static const char *first_with_file(const struct folder *folder, const struct succession *line)
 {
@@ -249,6 +251,37 @@ err in_force_identify(const struct list_in_force *list, const json_t *parties,
         stored_list_close(&stored);
     }
     return e;
+}
+
+void in_force_add_readers(const struct list_in_force *list, const struct index_row *row,
+                          json_t *set)
+{
+    const char *readers = row->person.cells[PEOPLE_VISIBLE];
+    for (size_t size = 0; *readers != '\0'; readers += size + (readers[size] != '\0')) {
+        size = strcspn(readers, PEOPLE_READER_SEPARATORS);
+        if (size > 0 &&
+            !rules_declares_party(law_today(list->stored.law), bytes_of(readers, size))) {
+            json_object_setn_new(set, readers, size, json_true());
+        }
+    }
+}
+
+json_t *in_force_circle(const struct list_in_force *list, const char *party)
+{
+    struct list_index *index = list->stored.index;
+    const struct index_versions versions = index_versions(index, party);
+    json_auto_t *readers = json_object();
+    json_t *circle = json_pack("{sb}", party, true);
+    for (size_t i = 0; i < versions.count; i++) {
+        in_force_add_readers(list, &versions.rows[i], readers);
+    }
+    for (void *at = json_object_iter(readers); at != NULL;
+         at = json_object_iter_next(readers, at)) {
+        if (index_versions(index, json_object_iter_key(at)).count > 0) {
+            json_object_set_new(circle, json_object_iter_key(at), json_true());
+        }
+    }
+    return circle;
 }
 
 static err forget_in_bank_files(const struct list_in_force *list, const json_t *parties)

@@ -63,6 +63,15 @@ json_t *in_force_account(const struct list_in_force *list, const struct registry
 err in_force_identify(const struct list_in_force *list, const json_t *parties,
                       struct bank_identity *identity) ERR_MUST_USE;
 
+/* Adds to the set those who may see the row, apart from the contract's own parties. */
+void in_force_add_readers(const struct list_in_force *list, const struct index_row *row,
+                          json_t *set);
+
+/* A new set of the person and of those in the list who could see her entry. A client sees those of
+ * her representatives and caregivers, who belong to her case although no row here may name them.
+ * People who are already erased are left out, because asking the register would name them again. */
+json_t *in_force_circle(const struct list_in_force *list, const char *party);
+
 /* Deletes an array of parties from the files of the whole succession. Needs the folder's lock.
  * `stored` must be opened again afterwards. */
 err in_force_forget(const struct list_in_force *list, const json_t *parties,

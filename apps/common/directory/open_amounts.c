@@ -292,6 +292,61 @@ static int32_t last_day_of_corrections(const struct law *law, int32_t until, int
     return today < end ? end - 1 : NO_DAY;
 }
 
+/* The contract that has a care contract's agreements; empty for any other. */
+static struct bytes owner_of_agreements(const struct rules_program *program)
+{
+    for (size_t i = 0; i < rules_program_facts(program)->table_count; i++) {
+        const struct rules_table_facts *table = rules_program_table(program, i);
+        if (bytes_equal(table->name, bytes_text("agreement")) &&
+            program_has_field(program, "agreement", "caregiver")) {
+            return table->owner;
+        }
+    }
+    return bytes_of(NULL, 0);
+}
+
+static bool runs_for(const json_t *agreement, const char *party, int32_t today)
+{
+    int32_t last = NO_DAY;
+    if (strcmp(json_get_text(agreement, "holder"), party) != 0 &&
+        strcmp(json_get_text(agreement, "caregiver"), party) != 0) {
+        return false;
+    }
+    return civil_day_parse(bytes_text(json_get_text(agreement, "until")), &last) != NUM_OK ||
+           last >= today;
+}
+
+static err warn_of_agreements(const struct law *law, const char *party, int32_t today)
+{
+    const struct rows_query query = {.request = {.contract = owner_of_agreements(law->programs[0]),
+                                                 .place = bytes_text("agreement"),
+                                                 .page_size = PAGE_SIZE_MAX},
+                                     .view = ROWS_VISIBLE};
+    if (query.request.contract.size == 0) {
+        return err_ok();
+    }
+    struct rows rows;
+    bool runs = false;
+    rows_open(&rows, law->session, &query);
+    while (!runs && rows_next(&rows)) {
+        runs = runs_for(rows.row.fields, party, today);
+    }
+    const err e = rows_close(&rows);
+    const bool is_hidden = session_is_hidden(law->session, e);
+    if (runs) {
+        complain(EXIT_DONE,
+                 "warning: %s has a running care agreement, whose letters and payments need her "
+                 "details; set its last day",
+                 party);
+    } else if (is_hidden || rows.partial) {
+        complain(EXIT_DONE,
+                 "warning: this profile does not read all care agreements; ask her funder whether "
+                 "%s has a running one",
+                 party);
+    }
+    return is_hidden ? err_ok() : e;
+}
+
 json_t *meter_need_day(const struct meter_need *need)
 {
     return need->correctable_until[0] == '\0' ? NULL : json_string(need->correctable_until);
@@ -335,5 +390,5 @@ err open_amounts_warn_if_admitted(const struct law *law, const char *party, stru
                  "she would have to be stored again",
                  party, ret->correctable_until);
     }
-    return err_ok();
+    return warn_of_agreements(law, party, today);
 }

@@ -30,7 +30,7 @@ struct meter_need {
     char correctable_until[CIVIL_DATE_TEXT_MAX + 1];
 };
 
-/* Warns of either. */
+/* Warns of either, and of a care agreement that is, or may be, still running. */
 err open_amounts_warn_if_admitted(const struct law *law, const char *party,
                                   struct meter_need *ret) ERR_MUST_USE;
 

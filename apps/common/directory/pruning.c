@@ -5,7 +5,6 @@
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/open_amounts.h"
 #include "apps/common/directory/pruned_people.h"
-#include "apps/common/people/people_merge.h"
 #include "apps/common/retention/retention.h"
 #include "base/clock.h"
 #include "base/require.h"
@@ -38,18 +37,6 @@ static bool has_any(json_t *people, const json_t *set)
     return false;
 }
 
-/* Adds to the set those who may see the row, apart from the contract's own parties. */
-static void add_readers(const struct pruning *p, const struct index_row *row, json_t *set)
-{
-    const char *readers = row->person.cells[PEOPLE_VISIBLE];
-    for (size_t size = 0; *readers != '\0'; readers += size + (readers[size] != '\0')) {
-        size = strcspn(readers, PEOPLE_READER_SEPARATORS);
-        if (size > 0 && !rules_declares_party(law_today(p->request.law), bytes_of(readers, size))) {
-            json_object_setn_new(set, readers, size, json_true());
-        }
-    }
-}
-
 /* No row names a representative until she acts, but her own row is visible to her client. */
 static bool is_shown_to_named(const struct pruning *p, const struct index_row *row)
 {
@@ -57,7 +44,7 @@ static bool is_shown_to_named(const struct pruning *p, const struct index_row *r
         return false;
     }
     json_auto_t *readers = json_object();
-    add_readers(p, row, readers);
+    in_force_add_readers(&p->list, row, readers);
     const bool is_shown = has_any(readers, p->texts);
     return is_shown;
 }
@@ -192,31 +179,10 @@ void pruning_add_idle(struct pruning *p)
 struct concerned {
     json_t *people;      /* set of all whom a deletion would concern */
     json_t *by_document; /* a set for each of the documents */
-    json_t *by_person;   /* a set for each of those to erase; see find_circle */
+    json_t *by_person;   /* a set for each of those to erase; see in_force_circle */
     json_t *held;        /* set */
     json_t *numbers;     /* set: of the old documents that stay */
 };
-
-/* A new set of the person and of those in the list who could see her entry. A client sees those of
- * her representatives and caregivers, who belong to her case although no row here may name them.
- * People who are already erased are left out, because asking the register would name them again. */
-static json_t *find_circle(const struct pruning *p, const char *party)
-{
-    struct list_index *index = p->list.stored.index;
-    const struct index_versions versions = index_versions(index, party);
-    json_auto_t *readers = json_object();
-    json_t *circle = json_pack("{sb}", party, true);
-    for (size_t i = 0; i < versions.count; i++) {
-        add_readers(p, &versions.rows[i], readers);
-    }
-    for (void *at = json_object_iter(readers); at != NULL;
-         at = json_object_iter_next(readers, at)) {
-        if (index_versions(index, json_object_iter_key(at)).count > 0) {
-            json_object_set_new(circle, json_object_iter_key(at), json_true());
-        }
-    }
-    return circle;
-}
 
 static err find_concerned(struct pruning *p, const struct concerned *c)
 {
@@ -228,7 +194,7 @@ static err find_concerned(struct pruning *p, const struct concerned *c)
         json_object_update(c->people, people);
     }
     for (size_t i = 0; i < json_array_size(p->people); i++) {
-        json_t *circle = find_circle(p, text_at(p->people, i));
+        json_t *circle = in_force_circle(&p->list, text_at(p->people, i));
         json_array_append_new(c->by_person, circle);
         json_object_update(c->people, circle);
     }

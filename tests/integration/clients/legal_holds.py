@@ -234,14 +234,22 @@ def forget(t):
 
 
 def erase_from_list(t):
+    folder = f"--directory={t.bench.folder}/directory"
+
     def refusal(party, contract, who):
         return t.run(party, "directory", "forget", who, f"--contract={contract}", "--force",
-                     code=(1, 2)).stderr
+                     folder, code=(1, 2)).stderr
 
     check("only an archivist can ask" in refusal(OFFICE, REGISTERS, "bob"),
           "`directory forget` needs an archivist while there are holds")
     check("ann is under a legal hold" in refusal(COURT, MANDATES, "ann"), "who is refused for her")
     check("hold" not in refusal(COURT, MANDATES, "bob"), "and gets as far as the list for another")
+    people = write(t.bench, "people.csv", "party,name,visible to\nann,Ann,\nbob,Bob,\n"
+                   "mum,Mum,ann\ndad,Dad,bob\n")
+    t.run(COURT, "directory", "store", MANDATES, people, folder)
+    check("ann is under a legal hold" in refusal(COURT, MANDATES, "mum"),
+          "a hold keeps her representative too")
+    t.run(COURT, "directory", "forget", "dad", f"--contract={MANDATES}", "--force", folder)
 
 
 def her_own_copy(t):

@@ -315,6 +315,11 @@ def people(north, south):
     equal(set(names(client)), {client, caregiver, parent, f"{north.party}.r3009"},
           "a client sees her caregiver and representatives, and nobody else")
     equal(set(names(caregiver)), {client, caregiver}, "a caregiver sees her client")
+    for party, words in (scheme.payer, "ask her funder"), (north.party, "has a running care"):
+        said = bench.run("directory", "forget", caregiver, "--contract", scheme.care, *folder,
+                         "--owner", scheme.payer, "--force", "--out", f"{north.people}.{party}",
+                         profile=scheme.profile(party), code=(0, 1)).stderr
+        check(words in said, f"{party} is warned of a running agreement before an erasure")
 
 
 def stored_names(north, south):
