@@ -5,7 +5,7 @@
 #include "apps/formats/list/columns.h"
 
 /* Completes the field's notation, so that its cells are read as percentages. Reports those that
- * may be either, such as 0.125 in a column whose numbers are all up to 1. */
+ * may be either, such as 0.125 among numbers of up to 1 whose sum is at most 10. */
 void list_shares_prepare(const struct list *l, struct list_field *f);
 
 #endif

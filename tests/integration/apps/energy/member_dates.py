@@ -288,6 +288,10 @@ def keys(c: Office) -> None:
                           ("Share (fraction)", "0,125000")):
         text = f"Member number;Meter;{heading};Clé depuis\n2;AT0002;{cell};01/02/2023\n"
         equal(shown(c.send(text, "--dry-run"))[0], ("share", None, "12.5000 pct"), heading)
+    text = "Member number;Meter;Part (%);Clé depuis\n" + "".join(
+        f"{n};AT{n:04};0,66;2023-02-01\n" for n in range(100, 250))
+    check(("share", None, "0.6600 pct") in shown(c.send(text, "--dry-run")),
+          "150 small shares cannot be fractions")
     for text, cause in (("1;AT0001;0,125;;2023-01-12\n", "a fraction or a percentage"),
                         ("1;AT0001;60;;2023-01-12\n2;AT0002;50;;2023-01-12\n", "110.0000 pct"),
                         ("1;AT0001;60;;2023-01-12\n2;AT0002;30;;\n", "has no day"),
