@@ -26,6 +26,7 @@ struct import_row {
     bool repeats;         /* it equals an earlier row */
     bool replaces;        /* it does not count in addition to an earlier row */
     bool rejected;        /* by this import, or its dry run */
+    bool fails_alone;     /* the contract rejects it unless other rows go first */
     bool amends;          /* it changes what an earlier event has admitted */
     bool keeps_price;     /* its price is recorded already, for a later month */
     bool there;           /* already recorded */

@@ -29,6 +29,7 @@ struct held_meter {
     const char *prices; /* its recorded prices as text, for a notice */
     const char *coming_price, *last_price, *last_price_day; /* a producer's recorded ones */
     bool recorded, cancelled, has_dated_price;
+    bool fails_alone; /* as one of its rows does */
     size_t row_count; /* in the list */
     struct place at;
     struct membership membership;
@@ -38,7 +39,7 @@ struct held_meter {
 
 /* The rows with one meter number and direction. */
 struct holder {
-    const struct held_meter *meter;
+    struct held_meter *meter;
     const struct holder *next;
 };
 
@@ -196,7 +197,7 @@ static err read_ledger(struct comparison *c)
 
 /* ---- the list ---- */
 
-static void add_holder(struct comparison *c, const struct held_meter *meter)
+static void add_holder(struct comparison *c, struct held_meter *meter)
 {
     const struct bytes number = meter_number_key(bytes_text(meter->number));
     char *key = arena_printf(c->arena, "%d%s", meter->price != NULL, arena_text(c->arena, number));
@@ -371,7 +372,17 @@ static bool share_a_day(const struct held_meter *a, const struct held_meter *b)
     return false;
 }
 
-static void check_holders(struct comparison *c)
+/* A full community rejects any admission, so a past tenant needs the present one's seat. */
+static void lend_seat(const struct comparison *c, const struct holder *holders)
+{
+    for (const struct holder *h = holders; h != NULL; h = h->next) {
+        if (map_get(&c->seated, bytes_text(h->meter->name)) != NULL) {
+            membership_lend_seat(&h->meter->membership);
+        }
+    }
+}
+
+static void plan_holders(struct comparison *c)
 {
     struct bytes key = {0};
     void *value = NULL;
@@ -387,6 +398,8 @@ static void check_holders(struct comparison *c)
                     "%s and %s have the same meter on the same days; correct the first and last "
                     "days, and import the member list",
                     b->meter->owner, a->meter->owner);
+            } else if (a->meter->fails_alone) {
+                lend_seat(c, value);
             }
         }
     }
@@ -561,13 +574,18 @@ static err plan_changes(struct comparison *c, json_t *changes)
         return err_ok();
     }
     TRY(member_prices_plan(m, changes));
+    for (size_t i = 0; i < m->row_count; i++) {
+        if (m->rows[i].fails_alone) {
+            meter_named(c, member_list_party(m, &m->rows[i], "meter"))->fails_alone = true;
+        }
+    }
     for (struct held_meter *meter = c->first; meter != NULL; meter = meter->next) {
         if (c->dated && meter->row_count > 0) {
             change_listed(c, meter);
         }
         meter->after = membership_days(&meter->membership);
     }
-    check_holders(c);
+    plan_holders(c);
     for (struct held_meter *meter = c->first; meter != NULL; meter = meter->next) {
         if (c->per_meter && meter->recorded && meter->row_count == 0 && meter->before.count > 0) {
             check_direction(c, meter);

@@ -234,6 +234,7 @@ static err compare_row(struct list_import *m, struct state_cache *mirror, struct
     if (row->there) {
         return err_ok();
     }
+    row->fails_alone = !accepted;
     if (!accepted && rejections == MEMBER_REPORT_REJECTIONS) {
         member_list_reject(m, row, &out);
     } else if (accepted && is_abandoned(m, &out, row->args)) {

@@ -8,8 +8,7 @@
 enum turn {
     TURN_FREES_SEAT,   /* up to the last departure of a meter that has a seat */
     TURN_BORROWS_SEAT, /* the same for any other meter, which needs a seat until then */
-    TURN_REST,
-    TURN_COUNT
+    TURN_REST
 };
 
 static const enum turn *find_turns(struct list_import *m, const struct map *seated)
@@ -34,17 +33,42 @@ static const enum turn *find_turns(struct list_import *m, const struct map *seat
     return turns;
 }
 
+/* Each borrower leaves before the next one comes, so that they need only one seat. */
+static void add_borrowers(struct list_import *m, const enum turn *turns, struct member_order *order)
+{
+    struct bytes *waiting = arena_new(&m->arena, m->row_count, sizeof *waiting);
+    for (size_t i = 0; i < m->row_count; i++) {
+        waiting[i] =
+            turns[i] == TURN_BORROWS_SEAT ? member_list_meter(m, &m->rows[i]) : bytes_text("");
+    }
+    for (size_t first = 0; first < m->row_count; first++) {
+        const struct bytes meter = waiting[first];
+        for (size_t i = first; i < m->row_count && meter.size > 0; i++) {
+            if (bytes_equal(waiting[i], meter)) {
+                order->rows[order->count++] = i;
+                waiting[i].size = 0;
+            }
+        }
+    }
+}
+
+static void add_turn(const struct list_import *m, const enum turn *turns, enum turn turn,
+                     struct member_order *order)
+{
+    for (size_t i = 0; i < m->row_count; i++) {
+        if (turns[i] == turn) {
+            order->rows[order->count++] = i;
+        }
+    }
+}
+
 struct member_order member_order_of(struct list_import *m, const struct map *seated)
 {
     const enum turn *turns = find_turns(m, seated);
     struct member_order order = {.rows = arena_new(&m->arena, m->row_count, sizeof(size_t))};
-    for (enum turn turn = TURN_FREES_SEAT; turn < TURN_COUNT; turn++) {
-        for (size_t i = 0; i < m->row_count; i++) {
-            if (turns[i] == turn) {
-                order.rows[order.count++] = i;
-            }
-        }
-    }
+    add_turn(m, turns, TURN_FREES_SEAT, &order);
+    add_borrowers(m, turns, &order);
+    add_turn(m, turns, TURN_REST, &order);
     require(order.count == m->row_count);
     return order;
 }

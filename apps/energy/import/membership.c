@@ -200,3 +200,14 @@ void membership_change(struct membership *m, struct spans wanted)
         correct_from(m, wanted, day);
     }
 }
+
+void membership_lend_seat(struct membership *m)
+{
+    bool leaves = false;
+    for (const struct membership_step *s = m->steps; s != NULL; s = s->next) {
+        leaves |= !s->admits;
+    }
+    if (m->has_current && m->current.until == SPAN_NEVER && !leaves) {
+        start_span(m, (struct span){later(m->current.since, SPAN_ALWAYS), SPAN_NEVER});
+    }
+}

@@ -54,4 +54,7 @@ struct spans membership_days(const struct membership *m);
 /* Applies and appends the steps that give an admitted meter exactly these days. */
 void membership_change(struct membership *m, struct spans wanted);
 
+/* Frees the seat of a meter without a last day until the last step, and keeps its days. */
+void membership_lend_seat(struct membership *m);
+
 #endif

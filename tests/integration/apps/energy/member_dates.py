@@ -383,6 +383,13 @@ def full_community(c: Office) -> None:
     rows = {**rows, 700: (1, "", date(10)), 1: (1, date(11), "")}
     state(rows)
     read(400)
+    rows |= {701: (3, "", date(4)), 702: (3, date(5), date(8)), 3: (3, date(9), "")}
+    state(rows)
+    rows |= {701: (3, "", date(2)), 703: (3, date(3), date(4)),
+             704: (439, "", date(8)), 439: (439, date(9), "")}
+    state(rows)
+    equal(state(rows), [], "a full community inserts past tenants")
+    check("300 consuming" in state(rows | {301: (301, "", "")}, code=2), "and is still full")
     for meter in 2, 299, 440:
         rows = {500 + meter: (meter, date(12), ""), **rows, meter: (meter, "", date(11))}
     state(rows)
