@@ -254,6 +254,16 @@ class Office:
         return model.settle(world, [self.energy(world, months_after(period, n))
                                     for n in range(self.setting.period_months)])
 
+    def close(self, period):
+        """Only a write-off with VAT stops a credit note. The rest is written off again later."""
+        [report] = self.manager.do("community", "close", CONTRACT, period,
+                                   codes=(0, 1) if +self.taxed_losses else (0,))
+        if report["rejected"]:
+            for party, cents in (+self.taxed_losses).items():
+                self.take_back(party, cents, "Corrected")
+                self.written_off[party] -= cents
+            self.manager.do("community", "close", CONTRACT, period)
+
     def close_periods(self, months):
         """Closes what is over and is new, has changed or contains one of `months`. Returns those
         periods."""
@@ -263,8 +273,7 @@ class Office:
                 break
             wanted = self.settlement(self.world, period)
             if wanted != self.settled.get(period) or period in map(self.setting.period_of, months):
-                self.manager.do("community", "close", CONTRACT,
-                                period_text(period, self.setting.period_months))
+                self.close(period_text(period, self.setting.period_months))
                 self.settled[period] = wanted
                 closed.append(period)
         return closed
@@ -356,12 +365,13 @@ class Office:
             self.adjust(party, "write_off", cents, "Deceased", vat_rate="0 pct")
             self.counts["write-offs refused for their VAT"] += 1
 
-    def take_back(self, party, cents):
+    def take_back(self, party, cents, reason="Paid"):
         taxed = min(cents, self.taxed_losses[party])
         self.taxed_losses[party] -= taxed
         for rate, part in (20, taxed), (0, cents - taxed):
             if part:
-                self.adjust(party, "write_off", -part, f"Paid, {rate} %", vat_rate=f"{rate} pct")
+                self.adjust(party, "write_off", -part, f"{reason}, {rate} %",
+                            vat_rate=f"{rate} pct")
 
     def chase_debts(self, books):
         """The debts of the dead are written off, less later credit; others get a reminder."""

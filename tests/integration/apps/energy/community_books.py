@@ -334,6 +334,33 @@ def at_the_gateway(c, gateway):
     check("only part of the books" in done.stderr, "her profile is refused the books")
 
 
+def credit_note_after_write_off(c):
+    def charge(who, amount):
+        c.submit("charge", who=c.party(who), period="2022-12-01", text="Panel",
+                 amount=f"{amount} EUR", vat_rate="20 pct")
+
+    def write_off(amount):
+        c.submit("adjust", who=c.party(5), day=datetime.date.today(), kind="write_off",
+                 amount=f"{amount} EUR", reason="Insolvent", vat_rate="20 pct")
+
+    def close(code=0):
+        done = c.run("community", "close", c.contract, "2022-Q4", "--json", code=code)
+        return json.loads(done.stdout), done.stderr
+
+    charge(5, 1000)
+    close()
+    write_off(1080)
+    charge(5, 0)
+    charge(4, 10)
+    report, said = close(code=1)
+    check(report["rejected"] == 1 and "take that write-off back" in said,
+          "a credit note does not reclaim the VAT of a write-off again")
+    write_off(0)
+    report, _ = close()
+    equal((report["documents"], report["invoiced_cents"]), (1, -120000),
+          "the others were billed, and she is once it is taken back")
+
+
 def first_version(bench):
     """It has no adjustments."""
     def run(*words):
@@ -373,6 +400,7 @@ def main(bench, _args):
     with Gateway(bench, profile=bench.lab.profile, desk=bench.cli, pages="none",
                  directory=str(c.home / "directory"), managers=[c.manager]) as gateway:
         at_the_gateway(c, gateway)
+    credit_note_after_write_off(c)
     first_version(bench)
 
 
