@@ -21,6 +21,7 @@ struct part {
     struct bytes title; /* its first line, without the brace */
     struct bytes key;   /* what it is called whatever it says: "clause 4", "table holder" */
     size_t from, count; /* lines */
+    const struct part *declaration; /* the event or function that has this clause; or NULL */
 };
 
 struct line {
@@ -34,8 +35,9 @@ struct text {
     size_t line_count, part_count;
     const struct line *open[BRACES_FOLLOWED_MAX]; /* `inside` at each depth of braces */
     size_t depth;
-    const struct line *opening; /* a loop or branch whose brace is yet to come */
-    bool has_code;              /* the leading comments are over */
+    const struct line *opening;     /* a loop or branch whose brace is yet to come */
+    const struct part *declaration; /* the last one so far */
+    bool has_code;                  /* the leading comments are over */
 };
 
 static struct bytes trimmed(struct bytes b)
@@ -65,9 +67,14 @@ static struct bytes key_of(struct bytes line)
     return bytes_of(line.data, at);
 }
 
+static bool is_clause(struct bytes line)
+{
+    return bytes_has_prefix(line, bytes_text("clause "));
+}
+
 static bool begins_part(struct bytes line, bool indented)
 {
-    return bytes_has_prefix(line, bytes_text("clause ")) || (!indented && isalpha(line.data[0]));
+    return is_clause(line) || (!indented && isalpha(line.data[0]));
 }
 
 /* "else" of "} else {". */
@@ -142,8 +149,13 @@ static void take_line(struct text *t, struct bytes whole)
     if (t->part_count == 0 || begins_part(line, line.data != whole.data)) {
         struct bytes title = line;
         title.size -= title.data[title.size - 1] == '{';
-        t->parts[t->part_count++] =
-            (struct part){.title = trimmed(title), .key = key_of(line), .from = t->line_count};
+        struct part *part = &t->parts[t->part_count++];
+        *part = (struct part){.title = trimmed(title), .key = key_of(line), .from = t->line_count};
+        if (is_clause(line)) {
+            part->declaration = t->declaration;
+        } else {
+            t->declaration = part;
+        }
     }
     t->lines[t->line_count].text = line;
     follow_braces(t, &t->lines[t->line_count++]);
@@ -286,6 +298,58 @@ static const struct part *find_part(const struct text *t, struct bytes key)
     return NULL;
 }
 
+/* ---- where a clause stands ---- */
+
+static struct bytes key_or_empty(const struct part *p)
+{
+    return p == NULL ? bytes_text("") : p->key;
+}
+
+static bool same_key(const struct part *a, const struct part *b)
+{
+    return bytes_equal(key_or_empty(a), key_or_empty(b));
+}
+
+/* The nearest clause before this one that the other text has in the same declaration; or NULL.
+ * The other clauses are reported themselves, and do not move their neighbours. */
+static const struct part *kept_before(const struct part *clause, const struct text *other)
+{
+    if (clause->declaration == NULL) {
+        return NULL;
+    }
+    for (const struct part *p = clause - 1; p != clause->declaration; p--) {
+        const struct part *twin = find_part(other, p->key);
+        if (twin != NULL && same_key(twin->declaration, p->declaration)) {
+            return p;
+        }
+    }
+    return NULL;
+}
+
+static json_t *place_line(char sign, const struct part *clause, const struct part *after)
+{
+    SCOPED(buf) text = buf_empty(SIZE_MAX / 2);
+    buf_printf(&text, "%c // inside: %.*s", sign, BYTES_ARG(key_or_empty(clause->declaration)));
+    if (after != NULL) {
+        buf_printf(&text, ", after %.*s", BYTES_ARG(after->key));
+    }
+    return show_text(buf_bytes(&text));
+}
+
+/* The same lines do something else in another event, or in another order. */
+static void say_move(json_t *lines, const struct text *a, const struct part *old,
+                     const struct text *b, const struct part *new)
+{
+    const struct part *was_after = kept_before(old, b);
+    const struct part *is_after = kept_before(new, a);
+    if (!same_key(old->declaration, new->declaration) || !same_key(was_after, is_after)) {
+        json_array_insert_new(lines, 0, place_line('-', old, was_after));
+        json_array_insert_new(lines, 1, place_line('+', new, is_after));
+    }
+}
+
+/* ---- both texts ---- */
+
 static void say_part(json_t *parts, struct bytes title, const char *change, json_t *lines)
 {
     if (json_array_size(lines) == 0) {
@@ -303,8 +367,11 @@ json_t *proposal_diff_of_texts(struct bytes before, struct bytes after)
     json_t *parts = json_array();
     for (size_t i = 0; i < b.part_count; i++) {
         const struct part *old = find_part(&a, b.parts[i].key);
-        say_part(parts, b.parts[i].title, old == NULL ? "new" : "changed",
-                 lines_of(lines_in(&a, old), lines_in(&b, &b.parts[i])));
+        json_t *lines = lines_of(lines_in(&a, old), lines_in(&b, &b.parts[i]));
+        if (old != NULL) {
+            say_move(lines, &a, old, &b, &b.parts[i]);
+        }
+        say_part(parts, b.parts[i].title, old == NULL ? "new" : "changed", lines);
     }
     for (size_t i = 0; i < a.part_count; i++) {
         if (find_part(&b, a.parts[i].key) == NULL) {

@@ -53,6 +53,27 @@ static void parts_come_and_go(void **state)
                       "\"+ test \\\"a c\\\" {\",\"+ y\",\"+ }\"]}]");
 }
 
+#define REFUND "on refund(x: int) signed by p {\n"
+#define CLAUSE(number) "  clause " #number "\n  step" #number "\n"
+#define MOVED(number, from, to)                                                                    \
+    "{\"part\":\"clause " #number "\",\"change\":\"changed\",\"lines\":[\"- // inside: " from      \
+    "\",\"+ // inside: " to "\"]}"
+
+static void a_clause_that_moves_has_changed(void **state)
+{
+    (void)state;
+    const char *text = ON CLAUSE(1) CLAUSE(2) CLAUSE(3) "}\n" REFUND CLAUSE(4) "}\n";
+    assert_difference(text, ON CLAUSE(1) CLAUSE(3) "}\n" REFUND CLAUSE(2) CLAUSE(4) "}\n",
+                      "[" MOVED(2, "on pay, after clause 1", "on refund") "]");
+    assert_difference(
+        text, ON CLAUSE(2) CLAUSE(1) CLAUSE(3) "}\n" REFUND CLAUSE(4) "}\n",
+        "[" MOVED(2, "on pay, after clause 1", "on pay") "," MOVED(
+            1, "on pay", "on pay, after clause 2") "," MOVED(3, "on pay, after clause 2",
+                                                             "on pay, after clause 1") "]");
+    /* The order of events says nothing. */
+    assert_difference(text, REFUND CLAUSE(4) "}\n" ON CLAUSE(1) CLAUSE(2) CLAUSE(3) "}\n", "[]");
+}
+
 static void any_bytes_are_compared(void **state)
 {
     (void)state;
@@ -66,6 +87,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_what_differs_is_told),
         cmocka_unit_test(parts_come_and_go),
+        cmocka_unit_test(a_clause_that_moves_has_changed),
         cmocka_unit_test(any_bytes_are_compared),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
