@@ -152,12 +152,11 @@ static err check_levels(const struct genesis_file *f, struct errtext *reterr)
         const uint32_t needed =
             f->programs[i] != NULL ? 0 : law_level_needed(&env, g->contracts[i]);
         if (needed > env.level) {
-            const struct bytes heading = proposal_heading(g->contracts[i]);
+            const struct proposal_heading heading = proposal_heading(g->contracts[i]);
             return err_fail(reterr, ERR_INVALID,
-                            "%.*s needs level %u, and the ledger would begin at level %u: found it "
+                            "%s needs level %u, and the ledger would begin at level %u: found it "
                             "with --level %u; `concordat contract check FILE --level %u` shows why",
-                            (int)heading.size, (const char *)heading.data, needed, env.level,
-                            needed, env.level);
+                            heading.line, needed, env.level, needed, env.level);
         }
     }
     return err_ok();

@@ -43,7 +43,8 @@ err predecessors_fetch(struct session *s, uint64_t last, struct predecessor **re
         if (p->ended_height == 0 && bytes_equal(p->action, bytes_text("contract_deploy"))) {
             struct predecessor *added = arena_new(&s->arena, 1, sizeof *added);
             const struct bytes text = proposal_argument(p, "text");
-            *added = (struct predecessor){proposal_contract(text), text,
+            const char *contract = arena_printf(&s->arena, "%s", proposal_heading(text).contract);
+            *added = (struct predecessor){bytes_text(contract), text,
                                           proposal_argument(p, "policy"), p->args, first};
             first = added;
         }

@@ -1,6 +1,5 @@
 #include "cli/governance/proposal_diff.h"
 
-#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -25,33 +24,6 @@
 #include "rules/rules.h"
 
 /* ---- contracts ---- */
-
-/* The word after the one that is given, in "contract NAME version N effective DATE replaces M". */
-static struct bytes word_after(struct bytes heading, const char *name)
-{
-    bool found = false;
-    for (size_t at = 0; at < heading.size;) {
-        size_t end = at;
-        while (end < heading.size && !isspace(heading.data[end])) {
-            end++;
-        }
-        const struct bytes word = bytes_of(heading.data + at, end - at);
-        if (found && word.size > 0) {
-            return word;
-        }
-        found = found || bytes_equal(word, bytes_text(name));
-        at = end + 1;
-    }
-    return bytes_of("", 0);
-}
-
-static uint64_t number_after(struct bytes heading, const char *name)
-{
-    char text[24];
-    const struct bytes word = word_after(heading, name);
-    snprintf(text, sizeof text, "%.*s", BYTES_ARG(word));
-    return strtoull(text, NULL, 10);
-}
 
 static err describe_policy(struct session *s, struct bytes contract, struct bytes policy,
                            json_t **ret)
@@ -83,23 +55,23 @@ static err policy_difference(struct session *s, const struct proposal_shown *p,
 
 /* The version, up to the replaced one, that would otherwise be in force on the heading's date. NULL
  * if the ledger lacks the replaced one: a contract's first deployment need not be version 1. */
-static err fetch_displaced(struct session *s, struct bytes heading, struct get_contract_reply **ret)
+static err fetch_displaced(struct session *s, const struct proposal_heading *heading,
+                           struct get_contract_reply **ret)
 {
-    const struct bytes name = word_after(heading, "contract");
-    const uint64_t replaces = number_after(heading, "replaces");
+    const struct bytes name = bytes_text(heading->contract);
     const struct rules_program *displaced = NULL;
     int32_t day = INT32_MAX;
     struct law law;
-    err e = law_load_version(s, arena_text(&s->arena, name), replaces, &law);
+    err e = law_load_version(s, heading->contract, heading->replaces, &law);
     if (session_is_not_found(s, e)) {
         *ret = NULL;
         return err_ok();
     }
     if (err_is(e, ERR_INVALID)) { /* a source that does not compile here can still be compared */
-        return version_fetch(s, name, replaces, ret);
+        return version_fetch(s, name, heading->replaces, ret);
     }
     TRY(e);
-    (void)rules_day_parse(word_after(heading, "effective"), &day);
+    (void)rules_day_parse(bytes_text(heading->effective), &day);
     e = law_in_force(&law, day, &displaced);
     e = failed(e) ? e
                   : version_fetch(s, name, (uint64_t)rules_program_facts(displaced)->version, ret);
@@ -110,19 +82,19 @@ static err fetch_displaced(struct session *s, struct bytes heading, struct get_c
 err proposal_diff_fetch_replaced(struct session *s, uint64_t awaited, struct bytes text,
                                  struct get_contract_reply **ret)
 {
-    const struct bytes heading = proposal_heading(text);
+    const struct proposal_heading heading = proposal_heading(text);
     struct predecessor *before = NULL;
     *ret = NULL;
-    if (number_after(heading, "replaces") == 0) {
+    if (heading.replaces == 0) {
         return err_ok();
     }
     TRY(predecessors_fetch(s, awaited, &before));
-    const struct predecessor *last = predecessors_find(before, word_after(heading, "contract"));
+    const struct predecessor *last = predecessors_find(before, bytes_text(heading.contract));
     if (last == NULL) {
-        return fetch_displaced(s, heading, ret);
+        return fetch_displaced(s, &heading, ret);
     }
     *ret = arena_new(&s->arena, 1, sizeof **ret);
-    (*ret)->contract.version = number_after(proposal_heading(last->text), "version");
+    (*ret)->contract.version = proposal_heading(last->text).version;
     (*ret)->text = last->text;
     (*ret)->policy = last->policy;
     return err_ok();
@@ -157,9 +129,7 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
                                struct proposal_diff *ret)
 {
     const struct bytes text = proposal_argument(p, "text");
-    const struct bytes heading = proposal_heading(text);
-    const struct bytes name = word_after(heading, "contract");
-    const uint64_t replaces = number_after(heading, "replaces");
+    const struct proposal_heading heading = proposal_heading(text);
     struct bytes old = bytes_of(NULL, 0);
     json_t *policy = NULL;
     struct get_contract_reply *replaced = NULL;
@@ -171,13 +141,14 @@ static err contract_difference(struct session *s, const struct proposal_shown *p
     if (proposal_argument(p, "policy").size > 0) {
         TRY(describe_policy(s, text, proposal_argument(p, "policy"), &policy));
     }
-    ret->json = json_pack("{s:o,s:I,s:o,s:o,s:o*}", "contract", show_text(name), "version",
-                          (json_int_t)number_after(heading, "version"), "replaces",
-                          replaced == NULL ? json_null() : json_integer((json_int_t)replaces),
-                          "parts", proposal_diff_of_texts(old, text), "policy", policy);
+    ret->json =
+        json_pack("{s:o,s:I,s:o,s:o,s:o*}", "contract", show_text(bytes_text(heading.contract)),
+                  "version", (json_int_t)heading.version, "replaces",
+                  replaced == NULL ? json_null() : json_integer((json_int_t)heading.replaces),
+                  "parts", proposal_diff_of_texts(old, text), "policy", policy);
     fill_titles(s, text, json_object_get(ret->json, "parts"), false);
     fill_titles(s, old, json_object_get(ret->json, "parts"), true);
-    if (replaced != NULL && replaced->contract.version != replaces) {
+    if (replaced != NULL && replaced->contract.version != heading.replaces) {
         json_set_int(ret->json, "compared_with", (json_int_t)replaced->contract.version);
     }
     json_object_set_new(ret->json, "provenance",

@@ -10,6 +10,7 @@
 #include "cli/governance/pauses.h"
 #include "cli/governance/predecessors.h"
 #include "cli/governance/sentences.h"
+#include "cli/template/tokens.h"
 #include "input/json_access.h"
 #include "ledger/governance/proposals.h"
 #include "rules/rules.h"
@@ -59,29 +60,45 @@ struct proposal_shown proposal_asked_by(struct bytes action, struct bytes args)
                : own;
 }
 
-struct bytes proposal_heading(struct bytes text)
+struct proposal_heading proposal_heading(struct bytes text)
 {
-    static const char WORD[] = "contract ";
-    for (size_t at = 0; at < text.size;) {
-        const uint8_t *end = memchr(text.data + at, '\n', text.size - at);
-        const size_t size = end == NULL ? text.size - at : (size_t)(end - text.data) - at;
-        if (size > sizeof WORD && memcmp(text.data + at, WORD, sizeof WORD - 1) == 0) {
-            return bytes_of(text.data + at, size);
-        }
-        at += size + 1;
+    enum { NAME = 3, DATE_TOKENS = 5 }; /* the name follows `rules 1 contract` */
+    SCOPED(arena) a = arena_empty(RULES_COMPILE_ARENA_MAX);
+    struct proposal_heading h = {.version = 0};
+    struct source_tokens k = {0};
+    if (failed(tokens_read(text, &a, &k, NULL)) || k.count <= NAME ||
+        !token_is(&k.at[NAME - 1], "contract")) {
+        return h;
     }
-    return bytes_of(NULL, 0);
+    const size_t name_end = tokens_name_end(&k, NAME);
+    const size_t date = name_end + 3; /* after `version N effective` */
+    const size_t date_end = date + DATE_TOKENS;
+    if (date_end > k.count) {
+        return h;
+    }
+    snprintf(h.contract, sizeof h.contract, "%s", tokens_join(&k, NAME, name_end, &a));
+    h.version = k.at[name_end + 1].number;
+    snprintf(h.effective, sizeof h.effective, "%04u-%02u-%02u", (uint16_t)k.at[date].number,
+             (uint8_t)k.at[date + 2].number, (uint8_t)k.at[date + 4].number);
+    const char *replaces = "";
+    if (token_is(&k.at[date_end], "replaces")) {
+        h.replaces = k.at[date_end + 1].number;
+        replaces = arena_printf(&a, " replaces %llu", (unsigned long long)h.replaces);
+    }
+    snprintf(h.line, sizeof h.line, "contract %s version %llu effective %s%s", h.contract,
+             (unsigned long long)h.version, h.effective, replaces);
+    return h;
 }
 
 /* "contract solar.roquefort version 4 effective ...", or "node_promote node 4". */
 static void what_of(const struct proposal_shown *p, char ret[WHAT_SIZE])
 {
-    struct bytes heading = proposal_heading(proposal_argument(p, "text"));
+    const struct proposal_heading heading = proposal_heading(proposal_argument(p, "text"));
     struct rules_arg arg;
     size_t at = 0;
     bool more = false;
-    if (heading.size > 0) {
-        snprintf(ret, WHAT_SIZE, "%.*s", BYTES_ARG(heading));
+    if (heading.line[0] != '\0') {
+        snprintf(ret, WHAT_SIZE, "%s", heading.line);
         return;
     }
     int used = snprintf(ret, WHAT_SIZE, "%.*s", BYTES_ARG(p->action));
@@ -302,20 +319,6 @@ void proposal_print(const struct proposal_shown *p, const struct reader *r)
     print_votes(p, r, VOTE_NONE, p->ended_height != 0 ? WORD_SILENT : WORD_MISSING);
     print_dates(p, r);
     print_sentences(sentences_rule(p, r));
-}
-
-struct bytes proposal_contract(struct bytes text)
-{
-    const struct bytes heading = proposal_heading(text);
-    size_t first = strlen("contract");
-    while (first < heading.size && heading.data[first] == ' ') {
-        first++;
-    }
-    size_t end = first;
-    while (end < heading.size && heading.data[end] != ' ') {
-        end++;
-    }
-    return end > first ? bytes_of(heading.data + first, end - first) : bytes_text("");
 }
 
 /* ---- requests ---- */

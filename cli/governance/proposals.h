@@ -4,6 +4,7 @@
 
 #include <jansson.h>
 
+#include "base/limits.h"
 #include "cli/common/i18n.h"
 #include "cli/common/session.h"
 #include "proto/service.h"
@@ -19,11 +20,15 @@ int64_t proposal_number(const struct proposal_shown *p, const char *name);
 /* Action and arguments of what a governance event proposes, or else its own. */
 struct proposal_shown proposal_asked_by(struct bytes action, struct bytes args);
 
-/* The line `contract NAME version N ...` of a contract's text; empty: it has none. */
-struct bytes proposal_heading(struct bytes text);
+/* The heading of a contract's text, whatever its layout. All is empty or 0 if it has none. */
+struct proposal_heading {
+    char contract[NAME_BYTES_MAX + 1];
+    uint64_t version, replaces; /* replaces 0: none */
+    char effective[16];
+    char line[NAME_BYTES_MAX + 128]; /* contract NAME version N effective DATE replaces M */
+};
 
-/* The NAME of that line; empty: it has none. */
-struct bytes proposal_contract(struct bytes text);
+struct proposal_heading proposal_heading(struct bytes text);
 
 /* By which a vote names the content, from level 5 on. */
 void proposal_digest(const struct proposal_shown *p, uint8_t ret[32]);

@@ -111,15 +111,14 @@ static const char *number(const struct proposal_shown *p, const struct reader *r
 static const char *action_sentence(const struct proposal_shown *p, const struct reader *r,
                                    const char *part)
 {
-    const struct bytes deployed = proposal_contract(proposal_argument(p, "text"));
+    const struct proposal_heading deployed = proposal_heading(proposal_argument(p, "text"));
     char grace[PAUSE_GRACE_TEXT_SIZE];
     char unit[32] = "";
     char step[32] = "";
     pause_grace_print(proposal_number(p, "grace"), grace);
     (void)sscanf(argument(p, r, "line"), " measure %31s to %31[0-9.]", unit, step);
     const struct placeholder with[] = {
-        {"contract",
-         deployed.size > 0 ? arena_text(r->arena, deployed) : argument(p, r, "contract")},
+        {"contract", deployed.contract[0] != '\0' ? deployed.contract : argument(p, r, "contract")},
         {"event", argument(p, r, "event")},
         {"grace", grace},
         {"institution", argument(p, r, "institution")},
@@ -201,9 +200,8 @@ struct sentences sentences_change(const struct proposal_shown *p, const struct r
     if (p->current_value.size > 0) {
         add(&all, setting_sentence(r, "now", name, arena_text(r->arena, p->current_value)));
     }
-    const char *heading = arena_text(r->arena, proposal_heading(proposal_argument(p, "text")));
-    add(&all, strstr(heading, " version 1 ") != NULL ? row(r, "new_service")
-                                                     : action_sentence(p, r, "then"));
+    const bool is_new = proposal_heading(proposal_argument(p, "text")).version == 1;
+    add(&all, is_new ? row(r, "new_service") : action_sentence(p, r, "then"));
     return all;
 }
 

@@ -54,9 +54,9 @@ static err list_contracts(struct planner *p)
 
 static void mark_pending(struct planner *p, const struct proposal_shown *proposal)
 {
-    const struct bytes contract = proposal_contract(proposal_argument(proposal, "text"));
+    const struct proposal_heading heading = proposal_heading(proposal_argument(proposal, "text"));
     for (struct template_upgrade *u = p->list; u != NULL; u = u->next) {
-        if (bytes_equal(contract, bytes_text(u->contract))) {
+        if (strcmp(heading.contract, u->contract) == 0) {
             u->state = UPGRADE_PENDING;
             u->detail = arena_printf(&p->in->arena, "see proposal %llu",
                                      (unsigned long long)proposal->number);

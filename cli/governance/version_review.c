@@ -220,7 +220,7 @@ static void drop_handed_over(json_t *review, const struct predecessor *before)
 
 json_t *version_review_json_after(struct session *s, uint64_t after, struct bytes args)
 {
-    const struct bytes contract = proposal_contract(argument(args, "text"));
+    const struct proposal_heading heading = proposal_heading(argument(args, "text"));
     struct bytes all[UPGRADE_STEPS_MAX];
     struct predecessor *before = NULL;
     size_t count = 0;
@@ -229,7 +229,7 @@ json_t *version_review_json_after(struct session *s, uint64_t after, struct byte
     }
     for (const struct predecessor *p = before; p != NULL && count + 1 < UPGRADE_STEPS_MAX;
          p = p->next) {
-        if (bytes_equal(p->contract, contract)) {
+        if (bytes_equal(p->contract, bytes_text(heading.contract))) {
             all[count++] = p->args;
         }
     }
@@ -448,8 +448,8 @@ void version_review_warn_request(struct session *s, const struct body *body)
         const struct proposal_shown asked = proposal_asked_by(e->action, e->args);
         brake_review_warn(s, asked.action, asked.args);
         if (is_deployment(asked.action)) {
-            if (count > 0 && !bytes_equal(proposal_contract(argument(args[0], "text")),
-                                          proposal_contract(argument(asked.args, "text")))) {
+            if (count > 0 && strcmp(proposal_heading(argument(args[0], "text")).contract,
+                                    proposal_heading(argument(asked.args, "text")).contract) != 0) {
                 version_review_warn(s, args, count); /* a review covers one contract */
                 count = 0;
             }

@@ -115,8 +115,8 @@ static err list_open_proposals(struct deployment *d)
         TRY(proposals_ask(s, &q, &r));
         for (const struct proposal_shown *p = r->proposals; p < r->proposals + r->proposal_count;
              p++) {
-            const char *contract =
-                arena_text(&s->arena, proposal_contract(proposal_argument(p, "text")));
+            const char *contract = arena_printf(
+                &s->arena, "%s", proposal_heading(proposal_argument(p, "text")).contract);
             if (json_object_get(d->open, contract) == NULL) {
                 json_object_set_new(d->open, contract, json_array());
             }

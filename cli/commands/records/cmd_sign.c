@@ -92,7 +92,8 @@ static void describe_meaning(json_t *j, const struct event *e)
 {
     const struct proposal_shown asked = proposal_asked_by(e->action, e->args);
     if (source_of(e).size > 0) {
-        json_object_set_new(j, "deploys", show_text(proposal_heading(source_of(e))));
+        json_object_set_new(j, "deploys",
+                            show_text(bytes_text(proposal_heading(source_of(e)).line)));
         json_object_set_new(j, "provenance",
                             provenance_json(source_of(e), proposal_argument(&asked, "policy")));
     } else if (bytes_equal(asked.action, bytes_text("contract_resume"))) {
@@ -186,7 +187,8 @@ static void show_with_sources(json_t *shown, const struct body *body, struct are
         const struct bytes source = source_of(&body->events[i]);
         if (source.size > 0) {
             deploys = true;
-            complain(EXIT_DONE, "it deploys %s", printable(proposal_heading(source), a));
+            complain(EXIT_DONE, "it deploys %s",
+                     printable(bytes_text(proposal_heading(source).line), a));
             provenance_complain(json_array_get(provenances, i));
         }
     }

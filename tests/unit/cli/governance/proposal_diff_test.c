@@ -82,13 +82,29 @@ static void any_bytes_are_compared(void **state)
     assert_difference("\n\n{", "{", "[]");
 }
 
+static void a_heading_is_read_in_any_layout(void **state)
+{
+    (void)state;
+    static const char *const TEXTS[] = {
+        "rules 1\ncontract a.b version 3 effective 2026-01-01 replaces 2\n",
+        "rules 1\ncontract a.b version 3 effective 2026-01-01\n  replaces 2\n",
+        "rules 1 contract a . b // replaces 1\nversion 3 effective 2026-1-1 replaces 0x2 \"Title\"",
+    };
+    for (size_t i = 0; i < sizeof TEXTS / sizeof *TEXTS; i++) {
+        assert_string_equal(proposal_heading(bytes_text(TEXTS[i])).line,
+                            "contract a.b version 3 effective 2026-01-01 replaces 2");
+    }
+    assert_int_equal(proposal_heading(bytes_text(HEAD)).replaces, 0);
+    assert_string_equal(proposal_heading(bytes_text("rules 1 contract a version")).line, "");
+    assert_string_equal(proposal_heading(bytes_of(NULL, 0)).line, "");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_what_differs_is_told),
-        cmocka_unit_test(parts_come_and_go),
-        cmocka_unit_test(a_clause_that_moves_has_changed),
-        cmocka_unit_test(any_bytes_are_compared),
+        cmocka_unit_test(only_what_differs_is_told),       cmocka_unit_test(parts_come_and_go),
+        cmocka_unit_test(a_clause_that_moves_has_changed), cmocka_unit_test(any_bytes_are_compared),
+        cmocka_unit_test(a_heading_is_read_in_any_layout),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
