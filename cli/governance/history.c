@@ -159,7 +159,11 @@ err history_check_vote(struct session *s, uint64_t number, bool *ret_prunes)
     struct list_proposals_reply *shown = NULL;
     struct history_reply *history = NULL;
     struct list_proposals_request q = {.number = number};
-    *ret_prunes = !failed(proposals_ask(s, &q, &shown)) && shown->proposal_count == 1 &&
+    const err e = proposals_ask(s, &q, &shown);
+    if (err_is(e, ERR_AGAIN) || err_is(e, ERR_TIMEOUT)) {
+        return e; /* each further question would wait for the deadline again */
+    }
+    *ret_prunes = !failed(e) && shown->proposal_count == 1 &&
                   bytes_equal(shown->proposals[0].action, bytes_text("prune"));
     if (!*ret_prunes) {
         return err_ok(); /* the vote reports whatever is wrong with it */

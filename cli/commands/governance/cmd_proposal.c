@@ -486,10 +486,11 @@ static int send_votes(const struct given *g, struct own_vote vote, const uint64_
         arena_reset(&s.arena);
         vote.number = numbers[i];
         put_vote(&vote, &args);
-        if (strcmp(vote.ballot, "yes") == 0) {
+        const bool agrees = strcmp(vote.ballot, "yes") == 0;
+        e = agrees ? history_check_vote(&s, numbers[i], &prunes) : err_ok();
+        if (agrees && !failed(e)) {
             version_review_warn_vote(&s, numbers[i]);
             margin_change_warn_vote(&s, numbers[i]);
-            e = history_check_vote(&s, numbers[i], &prunes);
         }
         if (prunes && !failed(e) && applications_of(g) != NULL) {
             applications_of(g)->warn_of_holds(&s);

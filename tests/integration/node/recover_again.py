@@ -4,6 +4,7 @@ Each is an epoch with new nodes. What a backup had not yet is told before anybod
 there again with the disk; a node that joins later gets everything from the new ones.
 """
 import os
+import time
 from pathlib import Path
 
 import harness
@@ -78,6 +79,10 @@ def from_nothing(bench):
     said = bench.run("recovery", "propose", bench.lab.path(first, "data"), "--nodes", "nodes.json",
                      "--institution", first, "--out", bench.lab.path("nothing.request"), code=2)
     check("has no block yet" in said.stderr, f"nothing to recover: {said.stderr.strip()}")
+    began = time.monotonic()
+    bench.run("proposal", "vote", "1", "yes", "--node", first, "--deadline=3", code=3,
+              profile=bench.lab.path(first, "profile.json"))
+    check(time.monotonic() - began < 9, "a vote at a dead node does not wait for three deadlines")
     bench.start(first)
     bench.wait_well()
 
