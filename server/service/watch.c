@@ -279,9 +279,18 @@ static bool end_broken(struct watcher *w, struct grpc_call *call, const struct e
     return false;
 }
 
+/* Only in epoch 2 is there one other history, which parts where the epoch began. Later, the watcher
+ * may have read an epoch that was abandoned, and of which this ledger has no trace. */
 static struct refusal refusal_replaced(const struct watcher *w)
 {
     const struct ledger_epoch epoch = ledger_epoch(w->who.node->ledger);
+    if (epoch.number != 2 || w->from <= epoch.size) {
+        return refusal_of(REASON_RECORDS_REPLACED,
+                          "record %llu is not the one that you have seen, and earlier ones may "
+                          "differ too (the ledger is in epoch %u); read again after the last "
+                          "record whose digest is accepted, or from the start",
+                          (unsigned long long)(w->from - 1), epoch.number);
+    }
     return refusal_of(REASON_RECORDS_REPLACED,
                       "record %llu is not the one that you have seen: the ledger was recovered "
                       "without it; epoch %u began with %llu records, so read again from there",

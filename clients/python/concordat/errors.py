@@ -136,7 +136,7 @@ REFUSALS: dict[str, tuple[type[Refused], str]] = {
     "DUPLICATE": (Refused, "the request is recorded: read its outcomes with ledger.watch()"),
     "DENIED": (Refused, "use a profile that may make this call"),
     "RECORDS_REPLACED": (Refused, "undo what was done for the lost records, remove the checkpoint "
-                                  "file, and watch again from the position that is named"),
+                                  "file, and watch again from an earlier position"),
     "PRUNED": (Refused, "read from the oldest record on, as with skip_pruned=True; earlier "
                         "history is only in your own archive"),
     "LEDGER_FORKED": (Refused, "tell the operators; `concordat status` has the alarm"),

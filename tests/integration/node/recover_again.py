@@ -31,11 +31,12 @@ def from_backup(bench, backup, receipt, late, seen):
           "a watcher who is ahead of the recovered ledger is told at once")
     recovery_load.pay(bench, "second")
     said = watch_on(bench, seen, code=1).stderr
-    check("was recovered without it" in said, f"a watcher who had seen it is told: {said.strip()}")
+    check("epoch 2 began with 2 records" in said, f"a watcher who saw it is told: {said.strip()}")
 
 
 def from_disk(bench, disk, late):
     """A better disk turns up: the next document goes on from there, without the epoch before."""
+    seen = bench.lines("ledger", "watch")[-1]
     burn(bench, "second")
     epoch = Epoch(bench, 3, disk)
     said = bench.run("recovery", "plan", disk, os.path.join(bench.folder, "second", bench.nodes[0]),
@@ -52,6 +53,9 @@ def from_disk(bench, disk, late):
     bench.wait_alarm(third, "digest-differs")
     note("a node that began with another copy of the document is told")
     check(kept(bench, late), "what the backup lacked is there again")
+    said = watch_on(bench, seen, code=1).stderr
+    check("earlier ones may differ" in said and "began with" not in said,
+          f"a watcher of the abandoned epoch is given no position that is too late: {said.strip()}")
 
 
 def from_export(bench):
