@@ -4,6 +4,7 @@
 
 #include "ledger/state/history.h"
 #include "ledger/state/stored.h"
+#include "ledger/state/stub.h"
 #include "proto/block.h"
 #include "proto/envelope.h"
 
@@ -26,15 +27,26 @@ static err answer_of(struct losses *l, const struct recovery_source *s, const st
     return err_ok();
 }
 
-static err envelope_weigh(struct losses *l, const struct block *b, struct bytes wire,
+/* Of an erased request, what its stub keeps. NULL: it is void. */
+static const struct envelope *envelope_at(const struct block *b, uint32_t index, struct arena *a)
+{
+    if (block_is_stub(b, index)) {
+        const struct stub *stub = stub_decode(b->envelopes[index], a);
+        return stub == NULL || stub->reason != REASON_NONE ? NULL : &stub->envelope;
+    }
+    struct envelope *v = NULL;
+    return failed(envelope_decode(b->envelopes[index], a, &v, NULL)) ? NULL : v;
+}
+
+static err envelope_weigh(struct losses *l, const struct block *b, uint32_t index,
                           struct errtext *reterr)
 {
-    struct envelope *v = NULL;
     const struct ledger_answer *had = NULL;
     const struct ledger_answer *has = NULL;
     arena_reset(&l->answers);
-    if (failed(envelope_decode(wire, &l->answers, &v, NULL))) {
-        return err_ok(); /* void everywhere */
+    const struct envelope *v = envelope_at(b, index, &l->answers);
+    if (v == NULL) {
+        return err_ok();
     }
     const err first = answer_of(l, l->from, v, &had, reterr);
     if (!err_is(first, ERR_PRUNED)) {
@@ -52,10 +64,11 @@ static err envelope_weigh(struct losses *l, const struct block *b, struct bytes 
         .party = v->body.on_behalf,
         .height = b->height,
         .time_ns = b->time_ns,
-        .contract = v->body.events[0].contract,
-        .action = v->body.events[0].action,
+        .contract = had->outcomes[0].contract,
+        .action = had->outcomes[0].action,
         .event_count = v->body.event_count,
         .committed = had->outcomes[had->outcome_count - 1].position < l->from->applied,
+        .erased = block_is_stub(b, index),
     };
     memcpy(loss.request_id, v->body.request_id, sizeof(loss.request_id));
     l->on_loss(l->ctx, &loss);
@@ -70,10 +83,7 @@ static err block_weigh(struct losses *l, uint64_t height, struct buf *wire, stru
     TRY(stored_block(l->from->kv, height, wire, reterr));
     TRY(block_decode_stored(buf_bytes(wire), &l->blocks, &b, reterr));
     for (uint32_t i = 0; i < b->envelope_count; i++) {
-        /* Of what was erased, the decision to do so is listed. */
-        if (!block_is_stub(b, i)) {
-            TRY(envelope_weigh(l, b, b->envelopes[i], reterr));
-        }
+        TRY(envelope_weigh(l, b, i, reterr));
     }
     return err_ok();
 }
@@ -93,7 +103,8 @@ err recovery_loss_each(const struct recovery_source *from, const struct recovery
             from->name);
     }
     arena_init(&l.blocks, BLOCK_ARENA_MAX);
-    arena_init(&l.answers, LEDGER_QUERY_ARENA_MAX + ENVELOPE_ARENA_MAX);
+    arena_init(&l.answers, LEDGER_QUERY_ARENA_MAX + ENVELOPE_ARENA_MAX +
+                               EVENTS_MAX * sizeof(struct stub_record));
     buf_init(&wire, STORED_BLOCK_BYTES_MAX);
     err e = err_ok();
     while (!failed(e) && height < from->head.height) {

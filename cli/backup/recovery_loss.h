@@ -11,6 +11,7 @@ struct recovery_loss {
     struct bytes contract, action; /* of its first event */
     uint64_t event_count;
     bool committed; /* for certain; false: it was only in the log, and perhaps never answered */
+    bool erased;    /* its arguments are; its postings count all the same */
 };
 
 /* Calls on_loss for each request that `from` has recorded and `to` has not, in order. Fails with IO

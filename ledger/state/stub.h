@@ -6,7 +6,7 @@
  *   u8 count, count x 32 key id | 32 salt of its timers, or zeros | i64 steps, effects, bytes
  *   | u32 count, count x { 32 seal, sized stored record }
  *
- * This module is internal to ledger/. */
+ * Outside ledger/, only stub_decode is used. */
 #ifndef LEDGER_STATE_STUB_H
 #define LEDGER_STATE_STUB_H
 

@@ -132,19 +132,21 @@ static void on_loss(void *ctx, const struct recovery_loss *loss)
     if (p->lost != NULL) {
         json_array_append_new(
             p->lost,
-            json_pack("{s:o,s:o,s:o,s:I,s:o,s:o,s:I,s:b}", "party", show_text(loss->party),
+            json_pack("{s:o,s:o,s:o,s:I,s:o,s:o,s:I,s:b,s:b}", "party", show_text(loss->party),
                       "request_id", show_hex(bytes_of(loss->request_id, 16)), "time",
                       show_time_json(loss->time_ns), "height", (json_int_t)loss->height, "contract",
                       show_text(loss->contract), "action", show_text(loss->action), "events",
-                      (json_int_t)loss->event_count, "committed", (int)loss->committed));
+                      (json_int_t)loss->event_count, "committed", (int)loss->committed, "erased",
+                      (int)loss->erased));
         return;
     }
     show_time(loss->time_ns, time);
     hex_encode(bytes_of(loss->request_id, 16), id);
-    printf("  %s  %s  %.*s: %.*s %.*s%s\n", time, id, (int)loss->party.size,
+    printf("  %s  %s  %.*s: %.*s %.*s%s%s\n", time, id, (int)loss->party.size,
            (const char *)loss->party.data, (int)loss->contract.size,
            (const char *)loss->contract.data, (int)loss->action.size,
-           (const char *)loss->action.data, loss->committed ? "" : " (log only)");
+           (const char *)loss->action.data, loss->erased ? " (erased)" : "",
+           loss->committed ? "" : " (log only)");
 }
 
 static json_t *source_json(const struct plan *p, size_t i)

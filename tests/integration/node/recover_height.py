@@ -146,6 +146,10 @@ def planned(case, erased, position, lost):
     by_time, _ = recovery_load.plan(bench, f"--before={told['lost'][0]['time']}",
                                     sources=[case.data])
     equal(by_time["height"], told["height"], "the payment's time leads to the same block")
+    earlier, _ = recovery_load.plan(bench, f"--before-record={erased}", sources=[case.data])
+    first = earlier["lost"][0]
+    equal((first["party"], first["action"], first.get("erased")),
+          (recovery_load.PARTY, "pay", True), "an erased request is listed too")
     said = bench.run("recovery", "plan", case.data, "--height=999", code=2).stderr
     check(f"possible heights: 1 to {told['sources'][0]['height']}" in said, said.strip())
     return told["height"]
