@@ -140,9 +140,11 @@ def retire(folder: Folder, certificates: list[bytes]) -> None:
 def revoke_retired(folder: Folder, ledger: Ledger) -> None:
     signer = next(iter(folder.json("profile.json").get("officers", {})), folder.institution)
     while (pending := folder.record.get("retired")) and ledger.level >= REVOCATION_LEVEL:
-        with tempfile.NamedTemporaryFile("w", encoding="ascii", suffix=".crt") as file:
-            print(pending[0], file=file, flush=True)
-            done = attempt(*folder.command("certificate", "revoke", file.name, "--as", signer))
+        with tempfile.TemporaryDirectory() as scratch:  # the command writes a second file
+            path = os.path.join(scratch, "retired.crt")
+            with open(path, "w", encoding="ascii") as file:
+                print(pending[0], file=file)
+            done = attempt(*folder.command("certificate", "revoke", path, "--as", signer))
         said = (done.stderr or done.stdout).strip()
         if done.returncode == EXIT_FAILED:  # rejected, as when it is revoked already
             folder.report({"action": "note", "text": f"warning: not revoked: {said}"})

@@ -7,6 +7,7 @@
 #include "cli/common/applications.h"
 #include "cli/common/profile_options.h"
 #include "cli/common/show.h"
+#include "cli/genesis/certificates.h"
 #include "cli/governance/govern.h"
 #include "cli/governance/key_options.h"
 #include "crypto/cert.h"
@@ -188,27 +189,29 @@ const struct command PARTY_CLOSE = {
 
 /* ---- certificates of clients ---- */
 
-static err certificate_hash(const char *path, uint8_t ret[32], struct errtext *reterr)
+/* The ledger also accepts a revocation by another institution, which has no effect. */
+static void mark_revoked(struct session *s, const char *path, const struct cert_facts *facts)
 {
-    struct cert *cert = NULL;
-    struct cert_facts facts;
-    TRY(cert_read(path, &cert, reterr));
-    cert_read_facts(cert, &facts, reterr);
-    memcpy(ret, facts.fingerprint, 32);
-    cert_free(cert);
-    return err_ok();
+    const char *signer = govern_party(&s->profile, given_value(s->given, "as"));
+    const char *issuer = arena_printf(&s->arena, "ledger.%s.", facts->identity.institution);
+    if (!bytes_has_prefix(bytes_text(arena_printf(&s->arena, "%s.", signer)), bytes_text(issuer))) {
+        complain(EXIT_DONE, "warning: %s stays valid: only its issuer can revoke it", path);
+    } else if (failed(certificate_mark_revoked(path, &s->why))) {
+        complain(EXIT_DONE, "warning: delete %s, or a renewal makes its key valid again: %s", path,
+                 s->why.text);
+    }
 }
 
 static int run_client_revoke(const struct given *g)
 {
     struct session s;
     struct buf args;
-    uint8_t hash[32];
+    struct cert_facts facts;
     struct errtext why;
     if (given_value(g, "as") == NULL) {
         return complain(EXIT_USAGE, "certificate revoke needs --as OFFICER");
     }
-    err e = certificate_hash(g->arguments[0], hash, &why);
+    err e = certificate_facts(g->arguments[0], &facts, &why);
     if (failed(e)) {
         return complain_err(e, &why);
     }
@@ -217,8 +220,11 @@ static int run_client_revoke(const struct given *g)
         return code;
     }
     buf_init(&args, ARGS_BYTES_MAX);
-    rules_args_put_octets(&args, "certificate", bytes_of(hash, sizeof hash));
+    rules_args_put_octets(&args, "certificate", bytes_of(facts.fingerprint, SHA256_SIZE));
     e = govern_act(&s, "certificate_revoke", &args, &code);
+    if (!failed(e) && code == EXIT_DONE && facts.has_identity) {
+        mark_revoked(&s, g->arguments[0], &facts);
+    }
     buf_done(&args);
     return failed(e) ? session_fail(&s, e) : session_close(&s, code);
 }
@@ -240,7 +246,9 @@ const struct command CLIENT_REVOKE = {
     "Revoke a client or officer certificate\n\n"
     "Must be signed by an officer of the issuing institution. From the next block,\n"
     "all nodes refuse the certificate and close its connections. Requires feature\n"
-    "level 2. To revoke a signing key, use `concordat key revoke`.",
+    "level 2. Other certificates for the same key, from before or after a renewal,\n"
+    "stay valid. The command writes CERTIFICATE.revoked, so that this file is not\n"
+    "renewed. To revoke a signing key, use `concordat key revoke`.",
     REVOKE_OPTIONS,
     "  concordat certificate revoke laptop.crt --as energie.officer\n",
     run_client_revoke};

@@ -55,13 +55,10 @@ static void print_certificate(const struct renewal *r, const char *path,
 /* False: it is no certificate of this institution's node, client or officer. */
 static bool read_own(const struct renewal *r, const char *path, struct cert_facts *ret)
 {
-    struct cert *cert = NULL;
     struct errtext why;
-    if (failed(cert_read(path, &cert, &why))) {
+    if (failed(certificate_facts(path, ret, &why))) {
         return false;
     }
-    cert_read_facts(cert, ret, NULL);
-    cert_free(cert);
     return ret->has_identity && strcmp(ret->identity.origin, r->issuer.origin) == 0 &&
            strcmp(ret->identity.institution, r->issuer.institution) == 0;
 }
@@ -163,8 +160,10 @@ const struct command CERTIFICATE_RENEW = {
     ARGUMENTS_MAX,
     "Renew all of an institution's certificates\n\n"
     "Searches each DIR, by default `founding`, for certificates of nodes, clients and\n"
-    "officers. They keep their keys, hosts and parties, and a revoked key stays\n"
-    "revoked. Then install them where they are used, and reload those services.",
+    "officers. They keep their keys, hosts and parties. Then install them where they\n"
+    "are used, and reload those services. It asks no node, and refuses a revoked\n"
+    "certificate only if `certificate revoke` was given that very file. Delete all\n"
+    "other copies first, because a renewal would make their key valid again.",
     OPTIONS,
     "  concordat certificate renew --dry-run\n"
     "  concordat certificate renew founding staff\n"

@@ -185,6 +185,10 @@ def credentials(it):
     it.bench.run("certificate", "revoke", str(it.home / "gateway/staff/anna/client.crt"),
                  "--as", "ville.officer")
     it.names("tokens", "anna/client.crt is refused")
+    anna, keys = str(it.home / "gateway/staff/anna"), str(it.home / "keys")
+    for command in ("renew", anna), ("new", "anna", "--renew", "--dir", anna):
+        done = it.bench.run("certificate", *command, "--institution-dir", keys, code=(0, 1, 2))
+        check(done.returncode != 0 and "was revoked" in done.stderr, "no renewal brings it back")
     it.issue("gateway/staff/anna", "--force")
 
 
