@@ -70,7 +70,39 @@ static void keep_differing(json_t *ours, const json_t *theirs)
     }
 }
 
-/* Adds the clauses whose statements differ; returns how many other declarations do. */
+static const char *declaration_of(const json_t *clause)
+{
+    return json_string_value(json_array_get(clause, 0));
+}
+
+/* Adds the clauses that stand after one which they used to precede, since statements run in order.
+ * Jansson keeps an object's members in the order of their insertion. */
+static void add_reordered(json_t *old, json_t *new, json_t *reworked)
+{
+    json_auto_t *old_place = json_object();
+    json_auto_t *latest_place = json_object(); /* by declaration, among the clauses so far */
+    const char *number = NULL;
+    json_t *clause = NULL;
+    json_object_foreach(old, number, clause)
+    {
+        json_set_int(old_place, number, (json_int_t)json_object_size(old_place));
+    }
+    json_object_foreach(new, number, clause)
+    {
+        const json_t *earlier = json_object_get(old, number);
+        const char *declaration = declaration_of(clause);
+        if (earlier == NULL || strcmp(declaration_of(earlier), declaration) != 0) {
+            continue;
+        }
+        if (json_get_int(old_place, number) < json_get_int(latest_place, declaration)) {
+            json_object_set(reworked, number, clause);
+        } else {
+            json_set_int(latest_place, declaration, json_get_int(old_place, number));
+        }
+    }
+}
+
+/* Adds the clauses whose statements or order differ; returns how many other declarations do. */
 static size_t code_changes(struct bytes before, struct bytes after, struct arena *a,
                            json_t *reworked)
 {
@@ -79,6 +111,7 @@ static size_t code_changes(struct bytes before, struct bytes after, struct arena
     json_auto_t *others = json_copy(new.declarations);
     json_object_update(reworked, new.clauses);
     keep_differing(reworked, old.clauses);
+    add_reordered(old.clauses, new.clauses, reworked);
     keep_differing(others, old.declarations);
     keep_differing(old.declarations, new.declarations);
     json_object_update(others, old.declarations);

@@ -164,6 +164,13 @@ def test_own_contract(folder: Path) -> None:
     assert (changes["compared_with"], changes["other_parts"]) == (1, 1)
     scope = reading(second, "--against", first)["scope"]
     assert scope[0].startswith("The new rules apply to everything that is done from 1 June"), scope
+
+    moved, other = '  clause 2.10 "Last"\n', '  clause 2 "A member may leave"\n'
+    second.write_text(CLUB.replace("version 1 effective 2026-01-01",
+                                   "version 2 effective 2026-06-01 replaces 1")
+                      .replace(moved, "").replace(other, moved + other))
+    items = reading(second, "--against", first)["changes"]["items"]
+    assert [one["name"] for one in items if one["note"]] == ["2"], "another order is a change"
     for wrong in (["--lang", "nl"], ["--text", "--lang", "eo"], ["--text", "--proposal", "1"]):
         run("show", first, *wrong, code=2)
 
