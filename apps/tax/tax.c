@@ -96,7 +96,8 @@ static void put_changes(struct document *d, const struct tax_bill *b, const stru
                -b->relieved);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_FEES, b->fees);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_PENALTIES, b->penalties);
-    put_amount(d, STYLE_NORMAL, PHRASE_TAX_PAID, -paid - surplus);
+    put_amount(d, STYLE_NORMAL, paid + surplus < 0 ? PHRASE_TAX_OWED_AGAIN : PHRASE_TAX_PAID,
+               -paid - surplus);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_SURPLUS, surplus);
     put_amount(d, STYLE_NORMAL, PHRASE_TAX_WRITTEN_OFF, -b->debt.written_off);
     put_amount(d, STYLE_NORMAL, PHRASE_CARRIED_CREDIT,
@@ -226,7 +227,11 @@ static void put_objection(struct document *d, const struct tax_bill *b, int32_t 
 /* The new term never ends before the bill's own. */
 static void put_moved(struct document *d, const struct tax_bill *b, const struct dues_case *dues)
 {
-    const int32_t due = dues->count > 0 ? dues->payments[0].due : NO_DAY;
+    size_t first = 0;
+    while (first < dues->count && dues->payments[first].cents <= 0) { /* a refund under way */
+        first++;
+    }
+    const int32_t due = first < dues->count ? dues->payments[first].due : NO_DAY;
     const int32_t last_day = due > b->debt.replace_by ? due : b->debt.replace_by;
     document_text(d, STYLE_NOTICE,
                   PHRASE_WITH(d, PHRASE_TAX_MOVED, locale_money(&d->locale, b->debt.moved),

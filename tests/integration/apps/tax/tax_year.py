@@ -336,6 +336,21 @@ def strangers_payment(city):
           "that is a new version, although the amount is the same again")
 
 
+def refunded_payment_undone(city):
+    city.go("11-15")
+    submit = city.story.submit
+    submit(OFFICE, TAX, "assess", id="TF-7", payer="annecy.c2001", kind="land", base="2200 EUR",
+           base_day=f"{YEAR}-01-01", object="AB 7")
+    submit(OFFICE, TAX, "bank_received", ref="S3", who="TF-7", amount="700 EUR",
+           booked=f"{YEAR}-11-14")
+    submit(OFFICE, TAX, "bank_order", batch="R7", way="pay", due=f"{YEAR}-11-20", whom=["TF-7"])
+    submit(OFFICE, TAX, "bank_returned", ref="S4", of="S3", booked=f"{YEAR}-11-14", misbooked=True)
+    city.run(f"letter write tax-notice {TAX} bill:TF-7 --lang fr --pdf moved.pdf")
+    text = " ".join(city.pages("moved.pdf"))
+    says(text, "réglée au plus tard le 30 décembre", "sur un paiement annulé")
+    check("Déjà payé" not in text, "a refund that she owes again is not called a payment")
+
+
 def failed_debits(city):
     """The import says how to tell Omar, after a rejection and after a return."""
     def order(day="10-04"):
@@ -485,6 +500,7 @@ def main(bench, _args):
     large_print(city)
     failed_debits(city)
     credit_after_a_discharge(city)
+    refunded_payment_undone(city)
 
 
 if __name__ == "__main__":
