@@ -98,6 +98,10 @@ def fix_of(old: TaxRun, new: TaxRun, results: list[Line]) -> str | None:
     if any(row["day"] < earlier[key]["day"] if key in earlier else "withdrawn" in row
            for key, row in new.rows("payment").items()):
         return "debit for a later day"
+    if any(result["outcome"].get("event") == "set_off" for result in results) and any(
+            row.get("undated") != old.rows("bill")[key].get("undated")
+            for key, row in new.rows("bill").items()):
+        return "a set-off keeps its payment"
     debited = {key[0] for key, row in new.rows("bank_asked").items() if row["amount"] != "0.00 EUR"}
     if any(e[0] == "schedule" and e[1] in ("6.1", "7.1") and e[4]["id"] in debited
            for e in effects):

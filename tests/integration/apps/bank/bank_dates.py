@@ -91,9 +91,8 @@ def set_off(desk, collector, submit):
     desk.day += datetime.timedelta(70)
     submit("relieve", "tax.office", "audit.dam", id="W-001", amount="80 EUR", reason="Empty")
     said = desk.run("export", "--due", str(desk.next_day()), "--dry-run", profile=collector).stdout
-    check("50.00 EUR of the credit of ines, against her bill W-004" in said,
-          "a set-off names the payer of the credit, and the bill")
-    check("W-001 is owed 30.00 EUR: withheld" in said, "only the rest is reported as withheld")
+    check("W-004" not in said, "her new bill is not debited, and the export sets nothing off")
+    check("W-001 is owed 80.00 EUR: withheld" in said, "the credit waits for the clock")
     submit("relieve", "tax.office", "audit.dam", id="W-002", amount="30 EUR", reason="Empty")
     large = desk.bench.json("bank", "list-due", TAX, "--max-bills=2", profile=collector)
     check(large["pay"].get("has_orders"), "a large contract shows that Omar's refund is due")
