@@ -230,6 +230,8 @@ def delivered_conditions():
         done = new(path.stem, {"name": "a", "terms": terms})
         named = " ".join(line for line in done.stderr.splitlines() if "violates" in line)
         assert all(re.search(rf"\b{name}: -1", named) for name in terms), (path, named)
+    assert violations("local", {"idle_months": 0}), "each run would take demurrage"
+    assert not violations("local", {"idle_months": 0, "idle_part": "0 pct"})
 
 
 def stable_output():
