@@ -30,6 +30,8 @@ function holderOf({ family, keys }: Extract<Effect, { kind: "issue" }>["to"]): H
 }
 
 export function kindOf(action: string, effect: Effect): Movement["kind"] {
+  // These two restore money that was counted when it was first issued.
+  if (action === "correct_payment" || action === "reopen_wallet") return "other";
   if (effect.kind === "issue") return "issued";
   if (action === "pay") return "paid";
   return action.startsWith("redeem") || action === "close_wallet" ? "redeemed" : "other";

@@ -50,25 +50,31 @@ function paymentRow(entry: Entry, payee: string): string | undefined {
   return undefined;
 }
 
-/** The row of the sale, if the entry corrects an earlier correction of one of the visitor's sales. */
-function recorrectedRow(entry: Entry): string | undefined {
-  for (const one of entry.namedEffects ?? []) {
-    if (one.kind !== "put" || one.table !== "payment" || one.keys.payer !== visit().party) continue;
-    if (one.fields.corrects !== undefined) return `${one.keys.payee}/${one.fields.corrects}`;
-  }
-  return undefined;
+/** The payment that a chain of corrections starts from: it is cited, and cites no other row. */
+function originOf(entry: Entry): { payee: string; row: string } | undefined {
+  const corrections = (entry.namedEffects ?? []).flatMap((one) =>
+    one.kind === "put" && one.table === "payment" && one.fields.corrects !== undefined ? [one] : [],
+  );
+  const own = corrections.map(({ keys }) => `${keys.payer}/${keys.no}`);
+  return corrections
+    .map(({ keys, fields }) => ({
+      payee: `${keys.payer}`,
+      row: `${keys.payee}/${fields.corrects}`,
+    }))
+    .find(({ row }) => !own.includes(row));
 }
 
 /** Undefined if it corrects a payment that the visitor has made herself. */
 function correctionOf(entry: Entry): Transfer | undefined {
   const { party } = visit();
+  const origin = originOf(entry);
+  if (origin && origin.payee !== party) return undefined;
   for (const one of entry.namedEffects ?? []) {
     // The coins are retired if the payer's wallet cannot take them.
     if ((one.kind !== "transfer" && one.kind !== "retire") || one.from.family !== "wallet")
       continue;
     const isTaken = one.from.keys.who === party;
-    const row = isTaken ? paymentRow(entry, party) : recorrectedRow(entry);
-    if (!isTaken && row === undefined) continue;
+    if (!isTaken && origin === undefined) continue;
     const amount = new Amount(one.amount);
     return {
       position: entry.position,
@@ -78,7 +84,7 @@ function correctionOf(entry: Entry): Transfer | undefined {
       amount: isTaken ? amount : amount.negate(),
       memo: "",
       isVoucher: false,
-      row,
+      row: origin?.row,
       isCorrection: true,
     };
   }

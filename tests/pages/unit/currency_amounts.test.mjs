@@ -64,10 +64,12 @@ test("a correction that the board takes back counts again, and can be refunded a
   const [sale, corrected] = [put("ann", "shop", 1), put("shop", "ann", 1, { corrects: 1 })];
   const records = [
     ["pay", moved("ann", "shop", "10.00 EUR"), sale],
-    ["correct_payment", sale, corrected, moved("shop", "ann", "9.00 EUR")],
+    ["correct_payment", corrected, sale, moved("shop", "ann", "9.00 EUR")],
     ["correct_payment", corrected, sale, put("ann", "shop", 2, { corrects: 1 }), moved("ann", "shop", "5.00 EUR")],
     // The shop's own purchase.
     ["correct_payment", put("shop", "mill", 1), put("mill", "shop", 1, { corrects: 1 }), moved("mill", "shop", "3.00 EUR")],
+    ["correct_payment", put("mill", "shop", 1, { corrects: 1 }), put("shop", "mill", 1), put("shop", "mill", 2, { corrects: 1 }), moved("shop", "mill", "2.00 EUR")],
+    ["correct_payment", put("shop", "mill", 2, { corrects: 1 }), put("mill", "shop", 1, { corrects: 1 }), put("mill", "shop", 2, { corrects: 2 }), moved("mill", "shop", "0.50 EUR")],
   ].map(([action, ...namedEffects], at) => {
     return { position: BigInt(at), time: new Date("2026-05-04T12:00+02:00"), action, accepted: true, args: {}, namedEffects };
   });
@@ -155,6 +157,7 @@ test("an account cannot spend more than the history has given it", () => {
 test("a closed wallet counts as redeemed, and demurrage does not count", () => {
   const kinds = ["pay", "redeem", "close_wallet", "demurrage"].map((action) => kindOf(action, { kind: "transfer" }));
   assert.deepEqual([kindOf("buy", { kind: "issue" }), ...kinds], ["issued", "paid", "redeemed", "redeemed", "other"]);
+  for (const action of ["correct_payment", "reopen_wallet"]) assert.equal(kindOf(action, { kind: "issue" }), "other");
 });
 
 test("the report draws the four largest categories of the year, and the rest together", () => {
