@@ -43,14 +43,19 @@ function totalName({ side, vat_pct, reverse_charge }: VatTotal): string {
   return t(`community.vat.${side}`, { rate });
 }
 
-/** The range's sum is proposed only if none of its months has a return, so none counts twice. */
+/**
+ * A return is recorded under its last month, so the next one after the range may cover it too.
+ * The range's sum is proposed only if there is no such return, so that no month counts twice.
+ */
 function Return(props: { of: Community; months: string[]; cents: number }) {
   const { of, months, cents } = props;
   const load = useLoad(async () => {
     const all = await rowsOf<Declared>(of, "vat_paid");
-    return all.filter(({ period, amount }) => months.includes(period) && amount.count !== 0n);
+    return all
+      .filter(({ period, amount }) => period >= (months[0] as string) && amount.count !== 0n)
+      .filter(({ period }, at) => at === 0 || months.includes(period));
   }, [months.join()]);
-  const proposal = { period: months[0], amount: new Amount(BigInt(cents), 2, "EUR") };
+  const proposal = { period: months.at(-1), amount: new Amount(BigInt(cents), 2, "EUR") };
   const title = t("community.vat.record");
   const formOf = (declared: Declared[]) => (
     <>

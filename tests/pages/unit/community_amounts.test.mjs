@@ -24,7 +24,7 @@ import { openSteps, unbilledSteps } from "pages/community/tasks";
 import { Vat, VatFigure } from "pages/community/vat";
 import { DocumentList } from "pages/letters/document-list";
 import { merged } from "pages/people/person-documents";
-import { draw, drawChild, elementsWith, figuresIn, loadedWith, plotIn, propsWith, tableIn, textOf } from "./screen.mjs";
+import { draw, drawChild, elementsWith, figuresIn, loadedWith, plotIn, propsWith, show, tableIn, textOf } from "./screen.mjs";
 import { eur, schemaWith, signInAs, wh } from "./visitor.mjs";
 
 mock.timers.enable({ apis: ["Date"], now: Date.parse("2026-03-31T12:00Z") });
@@ -46,9 +46,19 @@ test("the VAT return proposes that sum with its sign, unless a month has a retur
     const [action] = propsWith("all", loadedWith(declared, drawChild("cents", card))).all;
     return propsWith("given", action.form()).given;
   }
-  assert.deepEqual(proposed(TOTALS), { period: "2026-01-01", amount: eur("18.20") });
+  assert.deepEqual(proposed(TOTALS), { period: "2026-03-01", amount: eur("18.20") });
   assert.deepEqual(proposed([vat("purchases", 730)]).amount, eur("-7.30"));
   assert.equal(proposed(TOTALS, [{ period: "2026-02-01", amount: eur("1.00") }]), undefined);
+});
+
+test("a month's VAT is not proposed once a return is recorded under a later month", async (context) => {
+  await signInAs("manager", { tables: { vat_paid: [{ period: "2026-03-01", amount: eur("18.20") }] } });
+  const card = draw(Vat, { of, totals: TOTALS, from: "2026-02-01", to: "2026-02-28" });
+  const [{ type, props }] = elementsWith("cents", card);
+  const shown = show(context, type, props);
+  await new Promise((resolve) => setTimeout(resolve, 50));
+  const [action] = propsWith("all", loadedWith(propsWith("load", shown()).load.value, shown())).all;
+  assert.equal(propsWith("given", action.form()).given, undefined);
 });
 
 test("the books do not set one member's credit against another's debt", () => {
