@@ -37,7 +37,8 @@ export async function currencyEffectsOf(of: Bank, job: Booking): Promise<Effects
     )
     .map(([, , , , , , keys, amount]) => ({ who: `${keys}`, amount: `${amount}` }))
     .filter(({ amount }) => Number.parseFloat(amount) > 0);
-  return { unexchanged, balances };
+  // The bookings that were not tried may change any balance.
+  return { unexchanged, balances: job.events.length > TRIED_MAX ? [] : balances };
 }
 
 export function CurrencyEffects({ of, unexchanged, balances }: Effects & { of: Bank }) {

@@ -9,11 +9,15 @@ import { usePeople } from "./list";
 import { Unsettled } from "./rejections";
 import { billsOf } from "./who";
 
+/** The node takes no more values in a filter. */
+const FILTER_MAX = 100;
+
 type Props = { office: Office; party: string };
 
 /** Her own rows spare most pages the job, which reads everybody's orders. */
-async function hasFailedOrder(of: Bank, party: string): Promise<boolean> {
+async function mayHaveFailedOrder(of: Bank, party: string): Promise<boolean> {
   const who = of.isByParty ? [party] : (await billsOf(of, [party])).map(({ id }) => id);
+  if (who.length > FILTER_MAX) return true;
   if (who.length === 0) return false;
   const found = await Promise.all([
     rowsIn(of.schema, "bank_item", [], { where: { who, state: "withdrawn" } }, 1),
@@ -33,7 +37,7 @@ export const FAILED_ORDERS = {
     (await officesWithBank()).some(({ contract }) => contract === office.contract),
   Top({ office, party }: Props) {
     const of = bankOf(office);
-    const load = useLive(() => hasFailedOrder(of, party), [of.name, party]);
+    const load = useLive(() => mayHaveFailedOrder(of, party), [of.name, party]);
     return load.value ? <Failed of={of} party={party} /> : <Incomplete load={load} />;
   },
 };

@@ -18,7 +18,6 @@ import { type Bank, banks } from "./contract";
 
 export const PURPOSES = ["funding", "treasury", "fees"] as const;
 const FOUND_MAX = 8;
-const BILLS_MAX = 100;
 const TYPING_MS = 300;
 
 type Bill = { id: string; payer: string; status?: string };
@@ -29,7 +28,7 @@ const hasBills = (of: Bank) =>
 export function billsOf(of: Bank, payers: string[]): Promise<Bill[]> {
   if (!hasBills(of) || payers.length === 0) return Promise.resolve([]);
   const where = { payer: payers };
-  return gather(visit().ledger.rows<Bill>(of.name, "bill", [], { where }), BILLS_MAX);
+  return gather(visit().ledger.rows<Bill>(of.name, "bill", [], { where }));
 }
 
 export async function billOf(of: Bank, id: string): Promise<Bill | undefined> {
