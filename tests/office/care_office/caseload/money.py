@@ -10,6 +10,7 @@ from care_office.facts import START, days
 from care_office.ledger import CARE, PAYER, RECOVERY, cents_of, euros
 
 ORDERS_SEEN = "every ordered amount is one that a signer saw"
+FAILURES_MAX = 10  # in a row; the contract follows no more than 11
 
 
 class Money:
@@ -22,6 +23,29 @@ class Money:
         self.senders: dict[tuple[date, int], str] = {}
         self.ledger.use_bank(self.bank, self.senders)
         self.ordered: collections.Counter[str] = collections.Counter()
+        self.lost: dict[tuple[str, str], int] = {}  # cents, by batch and caregiver
+
+    def lose_order(self, who: str) -> None:
+        """Her transfer is ordered, and its file never reaches the bank."""
+        [cents] = self.ledger.balances(PAYER, CARE, [f"payable[{who}]"])
+        if cents:
+            batch = f"lost/{self.ledger.events}"
+            self.ledger.tell(PAYER, CARE, "bank_order", batch=batch, way="pay",
+                             due=self.ledger.today + days(3), whom=[who])
+            self.lost[batch, who] = cents
+
+    def withdraw_lost(self, since: date) -> None:
+        """The bank has paid her nothing for care from that day on."""
+        for batch, who in self.lost:
+            self.ledger.tell(PAYER, CARE, "bank_withdraw", batch=batch, who=who)
+            overpaid = self.ledger.table(PAYER, CARE, "overpaid")
+            left = [claim for (caregiver, claim), row
+                    in self.ledger.table(PAYER, CARE, "lowered").items()
+                    if caregiver == who and row["from"] >= str(since)
+                    and cents_of(overpaid[claim, ]["amount"])]
+            self.ledger.expect("a failed transfer is not repeated in full", left, [], who)
+            self.desk.counts["withdrawn orders"] += 1
+        self.lost.clear()
 
     def import_files(self, last: bool = False) -> None:
         self.ledger.import_files(self.accounts, last)
@@ -39,6 +63,8 @@ class Money:
         due = signed.copy()
         for row in self.ledger.table(PAYER, CARE, "overpaid").values():
             due[row["caregiver"]] += cents_of(row["amount"])
+        for (_, who), cents in self.lost.items():
+            due[who] -= cents
         self.ledger.expect(ORDERS_SEEN, dict(self.ordered), dict(+due), "caregivers")
         self.desk.keep_wage_book(wages)
 

@@ -9,10 +9,11 @@ from care_office.caseload.checks import Claim
 from care_office.caseload.desk import Desk, Entry, Listed, Team, grant_arguments, wording, written
 from care_office.caseload.facts import IMPORT_DAY, Client, Hours
 from care_office.caseload.model import Budget, World
-from care_office.caseload.money import Money
+from care_office.caseload.money import FAILURES_MAX, Money
 from care_office.facts import START, days, months_after
 from care_office.ledger import CARE, DOCUMENTS, MANDATES, Row, cents_of, euros
 from care_office.model import value_on
+from care_office.offline import Offline
 from story import Story
 
 STRANGER_REFUSED = "an officer of another funder is refused"
@@ -28,7 +29,7 @@ COUNTED = (*(f"stories with funders: {name}" for name in facts.ARRANGEMENTS),
            "claims corrected by hand", "refused: an officer of another funder",
            "refused: days paid before the import", "refused: days paid by the former funder",
            "refused: days paid before the import and a move", "refused: a grant without a referral",
-           "objections by letter", "recoveries", *meddler.COUNTED)
+           "objections by letter", "recoveries", "withdrawn orders", *meddler.COUNTED)
 
 
 class Office:
@@ -343,13 +344,25 @@ class Office:
             self.file_all(list(sheets.values()))
             self.check_claims(list(self.setting.clients))
 
+    def fail_transfers(self, money: Money, is_last: bool) -> None:
+        """For some months after a move, each order for the client's caregiver is withdrawn a month
+        later. On nodes, `bank export` would write the lost file again."""
+        moves = [fact for fact in self.story.facts() if isinstance(fact, facts.Move)]
+        if moves and isinstance(self.ledger, Offline):
+            since = months_after(moves[0].day, 0)
+            money.withdraw_lost(since)
+            if not is_last and since <= self.ledger.today < months_after(since, FAILURES_MAX):
+                money.lose_order(self.clients[moves[0].holder].caregiver)
+
     def live(self) -> None:
         self.start()
         money = Money(self.desk)
-        for n in range(self.setting.months + facts.QUIET_MONTHS):
+        visits = self.setting.months + facts.QUIET_MONTHS
+        for n in range(visits):
             self.ledger.go(months_after(IMPORT_DAY, n).replace(day=IMPORT_DAY.day))
             money.import_files()
             self.visit()
+            self.fail_transfers(money, n == visits - 1)
             with self.meddler.during_export(self.world):
                 money.pay(self.signed)
         self.ledger.expect("a further run lists nothing", self.run(list(self.setting.clients)), {},
