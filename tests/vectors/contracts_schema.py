@@ -30,9 +30,20 @@ EXCEPTIONS |= {f"0.5/{contract}.rules{variant}: one request holds {what}"
                for contract, what in [("community", "520 forget_member instead of 521"),
                                       ("community", "421 correct instead of 430"),
                                       ("community", "969 adjust instead of 1374"),
-                                      ("tax", "763 bank_received instead of 778")]}
-EXCEPTIONS.add("0.5/community.rules with the optional lines: one request holds 129 sweep_member "
-               "instead of 130")
+                                      ("tax", "763 bank_received instead of 778"),
+                                      ("care", "679 bank_returned instead of 1069"),
+                                      ("care", "680 bank_withdraw instead of 1072"),
+                                      ("care", "176 confirm_split instead of 204")]}
+EXCEPTIONS |= {"0.5/care-recovery.rules: one request holds 715 charge_recovery instead of 716",
+               "0.5/care.rules: one request holds 2973 forget_claim instead of 3681",
+               "0.5/care.rules: one request holds 3310 forget_overpaid instead of 4096"}
+EXCEPTIONS |= {f"0.5/{contract}.rules with the optional lines: one request holds {what}"
+               for contract, what in [("community", "129 sweep_member instead of 130"),
+                                      ("care", "2935 forget_claim instead of 3623"),
+                                      ("care", "3263 forget_overpaid instead of 4096"),
+                                      ("care", "229 sweep_claim instead of 270"),
+                                      ("care", "249 sweep_overpaid instead of 297"),
+                                      ("mandates", "3343 sweep_death instead of 3424")]}
 # Releases up to 0.4 did not promise how many events one request holds.
 KEEP_THEIR_EVENTS_PER_REQUEST = [release for release in RELEASES if release >= "0.5"]
 # The limits of a request, and the numbers that docs/reference/contracts/README.md promises.
