@@ -145,6 +145,12 @@ static err apply_holidays(struct registers *g)
 
 /* ---- funders ---- */
 
+/* Empty unless the funder was merged into another. */
+static const char *successor_of(const struct registers *g, const char *funder)
+{
+    return json_get_text(json_object_get(g->funders, funder), "followed_by");
+}
+
 /* To the contracts of release 0.4, each officer is one of office and city, and reads all cases. */
 static err find_old_contract(struct registers *g, const char **ret)
 {
@@ -282,6 +288,34 @@ static err apply_funder(struct registers *g, const struct file_funder *f)
     return apply_identification(g, f->party, false);
 }
 
+/* A merger does not reach the issuers of documents and mandates. */
+static err name_missing_successors(struct registers *g, enum care_contract contract,
+                                   json_t *issuers)
+{
+    struct run *r = g->run;
+    json_auto_t *successors = json_object();
+    TRY(change_read_table(r, contract, "successor", successors, NULL));
+    for (void *at = json_object_iter(issuers); at != NULL;
+         at = json_object_iter_next(issuers, at)) {
+        const char *key = json_object_iter_key(at); /* TYPE/PARTY */
+        const char *slash = strrchr(key, '/');
+        const char *former = slash == NULL ? "" : slash + 1;
+        const char *heir = successor_of(g, former);
+        const char *named = json_get_text(json_object_get(successors, key), "who");
+        if (heir[0] == '\0' || (named[0] != '\0' && successor_of(g, named)[0] == '\0')) {
+            continue;
+        }
+        const char *type = TEXT(g, "%.*s", (int)(slash - key), key);
+        run_report(r, STEP_WAITING, TEXT(g, "let %s succeed %s for '%s'", heir, former, type),
+                   "a merger does not do that");
+        run_then(r, TEXT(g,
+                         "council and court sign `concordat submit %s end_entitlement --arg "
+                         "'type=%s' --arg who=%s --arg since=%s --arg followed_by=%s`",
+                         r->file->contracts[contract], type, former, r->today, heir));
+    }
+    return err_ok();
+}
+
 /* One that has left still approves agreements, since it must be able to end and correct its own. */
 static err apply_funders(struct registers *g)
 {
@@ -363,8 +397,7 @@ static err end_unlisted_officers(struct registers *g)
          at = json_object_iter_next(g->officers, at)) {
         const char *party = json_object_iter_key(at);
         const json_t *row = json_object_iter_value(at);
-        const char *successor =
-            json_get_text(json_object_get(g->funders, json_get_text(row, "of")), "followed_by");
+        const char *successor = successor_of(g, json_get_text(row, "of"));
         const char *funder = successor[0] != '\0' ? successor : json_get_text(row, "of");
         const struct file_funder *listed = scheme_file_employer(g->run->file, party);
         const bool has_moved = listed != NULL && strcmp(listed->party, funder) != 0 &&
@@ -395,6 +428,8 @@ static err apply_all(struct registers *g)
     TRY(apply_rates(g));
     TRY(apply_holidays(g));
     TRY(apply_funders(g));
+    TRY(name_missing_successors(g, CONTRACT_DOCUMENTS, g->approvers));
+    TRY(name_missing_successors(g, CONTRACT_MANDATES, g->attesters));
     if (g->skipped_tasks) {
         run_report(r, STEP_UNCHECKED, "which funders identify people",
                    TEXT(g, "left to the run of %s", r->roles[ROLE_COUNCIL]));

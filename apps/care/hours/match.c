@@ -86,6 +86,10 @@ static struct case_agreement *choose_agreement(const struct matcher *m, const st
         find_fault(m->findings, &v->at, bytes_text(v->client),
                    "this client has several agreements; add a column 'Caregiver number' or "
                    "'Agreement'");
+    } else if (holder->agreements == NULL) {
+        find_fault(m->findings, &v->at, bytes_text(v->client),
+                   "this client has no agreement that you can read; import her caseload, or after "
+                   "a merger of funders see what `concordat care apply` names");
     } else if (count == 0) {
         find_fault(m->findings, &v->at, bytes_text(v->client),
                    "this client has no agreement with the caregiver of this row");

@@ -507,9 +507,14 @@ def merger(north, south):
     board = scheme.settings["board"]
     bench.run("submit", scheme.registers, "merge_funders", f"--arg=who={south.party}",
               f"--arg=followed_by={north.party}", "--as", board, profile=scheme.profile(board))
+    step = f"{scheme.agreements} end_entitlement"
+    check(step in str(scheme.apply("--dry-run")["next"]), "`care apply` names what a merger leaves")
+    check("after a merger" in hours(north, ["1001;;"], f"--funder={south.party}", code=2).stderr,
+          "and an import of hours does not deny the agreement")
     bench.run("submit", scheme.agreements, "end_entitlement", "--arg=type=approval of agreements",
               f"--arg=who={south.party}", f"--arg=since={datetime.datetime.now(ZONE).date()}",
               f"--arg=followed_by={north.party}", "--as", board, profile=scheme.profile(board))
+    check(step not in str(scheme.apply("--dry-run")["next"]), "until the successor is named")
     check("several funders" in hours(north, ["1001;;"], code=2).stderr,
           "after a merger, hours under a number that both have are refused")
     theirs = f"--funder={south.party}"
