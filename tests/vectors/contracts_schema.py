@@ -29,7 +29,7 @@ EXCEPTIONS |= {f"0.5/{contract}.rules{variant}: one request holds {what}"
                for variant in ("", " with the optional lines")
                for contract, what in [("community", "520 forget_member instead of 521"),
                                       ("community", "421 correct instead of 430"),
-                                      ("community", "969 adjust instead of 1374"),
+                                      ("community", "934 adjust instead of 1374"),
                                       ("tax", "763 bank_received instead of 778"),
                                       ("care", "679 bank_returned instead of 1069"),
                                       ("care", "680 bank_withdraw instead of 1072"),
