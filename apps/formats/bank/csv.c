@@ -339,21 +339,6 @@ static int64_t read_amount(struct reader *r, const struct row *row, const struct
     return sum;
 }
 
-/* Tables have no column for the ISO 20022 reason of a return. Banks put it in the text, where
- * those that stop further orders are looked for. */
-static void read_reason(struct camt_payment *p)
-{
-    static const char SEPARATORS[] = " /:;,.()";
-    for (const char *at = p->text; *at != '\0' && p->reason[0] == '\0';) {
-        const size_t size = strcspn(at, SEPARATORS);
-        char code[RETURN_CODE_LENGTH + 1] = "";
-        if (size == RETURN_CODE_LENGTH && sepa_final_return(memcpy(code, at, size)) != NULL) {
-            memcpy(p->reason, code, sizeof code);
-        }
-        at += size + strspn(at + size, SEPARATORS);
-    }
-}
-
 /* Tags in these columns stay text, because a name or IBAN would change the row's reference. */
 static void read_further_texts(const struct reader *r, const struct row *row,
                                struct camt_payment *p)
@@ -388,8 +373,9 @@ static void read_payment(const struct reader *r, const struct row *row, struct c
                                    "ruckbelastung rueckbelastung retoure impaye rejet stornering "
                                    "ruckuberweisung rueckueberweisung retour ruckbuchung "
                                    "rueckbuchung storno terugboeking retourboeking");
-    if (p->returned) {
-        read_reason(p);
+    const char *reason = return_code_in(type);
+    if (reason != NULL) {
+        KEEP(p->reason, bytes_text(reason));
     }
     p->ordered = has_one_of(type, "batch sammel sammler sammellastschrift sammeluberweisung "
                                   "lastschrifteinzug verzamelbetaling");

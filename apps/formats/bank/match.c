@@ -346,6 +346,27 @@ static const char *doubt_reason(struct match *m, const struct line *l)
                : arena_printf(&m->arena, "%s has the same day and amount", doubt->ref);
 }
 
+/* Also if an earlier import has booked the return, perhaps only because a person assigned it. */
+static void note_reason(struct match *m, const struct line *l, const struct match_word *w,
+                        struct match_order *o)
+{
+    const struct camt_payment *p = l->payment;
+    const char *code = return_code_of(p);
+    if (code == NULL) {
+        return;
+    }
+    if (o == NULL) {
+        o = match_find_named(&m->by_id, w != NULL && w->to != NULL ? w->to : "", p->text);
+        if (o == NULL || !is_booked_as(m, l, o)) {
+            return;
+        }
+    }
+    if ((o->cents > 0) != (l->cents > 0) &&
+        (o->state == MATCH_BOOKED || (p->returned && return_is_proven(p, o->cents)))) {
+        o->return_code = code;
+    }
+}
+
 static void take_line(struct match *m, struct line *l)
 {
     const struct camt_payment *p = l->payment;
@@ -359,10 +380,7 @@ static void take_line(struct match *m, struct line *l)
     if (l->distinct && w->to == NULL && w->share_count == 0) {
         w = NULL;
     }
-    if (o != NULL && (o->cents > 0) != (l->cents > 0) && return_code_of(p) != NULL &&
-        (o->state == MATCH_BOOKED || (p->returned && return_is_proven(p, o->cents)))) {
-        o->return_code = p->reason; /* also if an earlier import has booked the return */
-    }
+    note_reason(m, l, w, o);
     if (match_doubles_take(m, l, w, o) || match_take_change(m, l, w)) {
         return;
     }

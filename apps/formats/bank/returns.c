@@ -41,9 +41,24 @@ bool return_code_is_valid(const char *code)
     return length == RETURN_CODE_LENGTH && code[length] == '\0';
 }
 
+const char *return_code_in(struct bytes text)
+{
+    static const char SEPARATORS[] = " /:;,.()";
+    const char *found = NULL;
+    for (size_t start = 0, end = 0; start < text.size; start = ++end) {
+        while (end < text.size && strchr(SEPARATORS, text.data[end]) == NULL) {
+            end++;
+        }
+        const struct bytes word = bytes_of(text.data + start, end - start);
+        found = return_code_prefer(found, sepa_return_code(word));
+    }
+    return found;
+}
+
 const char *return_code_of(const struct camt_payment *payment)
 {
-    return return_code_is_valid(payment->reason) ? payment->reason : NULL;
+    return return_code_is_valid(payment->reason) ? payment->reason
+                                                 : return_code_in(bytes_text(payment->text));
 }
 
 const char *return_code_prefer(const char *first, const char *second)

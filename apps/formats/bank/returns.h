@@ -19,7 +19,11 @@ enum { RETURN_CODE_LENGTH = 4 };
 /* Whether the text has the form of an ISO 20022 reason. */
 bool return_code_is_valid(const char *code);
 
-/* The ISO 20022 reason, such as "MD07"; NULL if the payment has none. */
+/* The reason that is a word of the text, above all one that stops further orders; or NULL. */
+const char *return_code_in(struct bytes text);
+
+/* The ISO 20022 reason, such as "MD07", from its field or else from the text; NULL if the payment
+ * has none. It does not show that the payment is a return. */
 const char *return_code_of(const struct camt_payment *payment);
 
 /* Of two codes for one order, either of which may be NULL: the first, unless only the second would

@@ -237,6 +237,24 @@ static struct final_return find_final_return(const char *code)
     return (struct final_return){0};
 }
 
+const char *sepa_return_code(struct bytes word)
+{
+    static const char *const OTHERS[] = {"AC13", "AG02", "AM04", "AM05", "BE04", "BE05",
+                                         "CNOR", "DNOR", "ED05", "FF01", "FOCR", "MD02",
+                                         "MS03", "RC01", "RR01", "RR02", "RR03", "RR04"};
+    for (size_t i = 0; i < sizeof FINAL_RETURNS / sizeof *FINAL_RETURNS; i++) {
+        if (bytes_equal(word, bytes_text(FINAL_RETURNS[i].code))) {
+            return FINAL_RETURNS[i].code;
+        }
+    }
+    for (size_t i = 0; i < sizeof OTHERS / sizeof *OTHERS; i++) {
+        if (bytes_equal(word, bytes_text(OTHERS[i]))) {
+            return OTHERS[i];
+        }
+    }
+    return NULL;
+}
+
 const char *sepa_final_return(const char *code)
 {
     return find_final_return(code).meaning;

@@ -7,6 +7,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "base/bytes.h"
 #include "input/iban.h"
 
 enum {
@@ -69,6 +70,9 @@ enum sepa_hold sepa_hold_of(const char *code);
 
 /* The meaning of a reason that rules something out; NULL for others. */
 const char *sepa_final_return(const char *code);
+
+/* The word as a constant, if SEPA gives returns such a reason; otherwise NULL. */
+const char *sepa_return_code(struct bytes word);
 
 /* "-12.05"; returns ret. */
 const char *sepa_amount(int64_t cents, char ret[SEPA_AMOUNT_SIZE]);

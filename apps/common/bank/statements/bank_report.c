@@ -297,6 +297,8 @@ static void tell_step(struct report *u, const struct match_step *s)
     }
     if (s->of != NULL && s->payment->reason[0] != '\0') {
         json_object_set_new(j, "reason", show_text(bytes_text(s->payment->reason)));
+    } else if (s->booking.return_code != NULL) {
+        json_set_text(j, "reason", s->booking.return_code);
     }
     json_array_append_new(u->booked, j);
 }

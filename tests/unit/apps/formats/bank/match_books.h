@@ -113,6 +113,7 @@ static const char *import_once(const char *xml)
     }
     for (size_t i = 0; i < ORDERS; i++) {
         books.orders[i].ref = kept(books.orders[i].ref);
+        books.orders[i].return_code = kept(books.orders[i].return_code);
     }
     match_done(&m);
     camt_done(&c);

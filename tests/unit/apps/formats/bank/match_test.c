@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 
 #include <cmocka.h>
 
@@ -186,6 +187,32 @@ static void proven_returns_are_booked_once(void **state)
             fail_msg("file %zu: %s", i, told);
         }
         import(CASES[i].file, "");
+    }
+}
+
+static void a_return_keeps_its_reason(void **state)
+{
+    static const char *const CASES[][2] = {
+        {ROW("-10.00;REJET DD1-1 MD06;debit;"), "MD06"},
+        {ROW("-10.00;DD1-1;Rejet AC04;"), "AC04"},
+        {ROW("-10.00;DD1-1 AM04;Rejet;"), "AM04"},
+        {ROW("-10.00;DD1-1 (RR01);Rejet;"), "RR01"},
+        {ROW("-10.00;DD1-1 MS03 AC04;Rejet;"), "AC04"},
+        {DEBIT("10", TAG(AddtlNtryInf, "REJET DD1-1 MD06")), "MD06"},
+    };
+    for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
+        begin_booked();
+        char ref[64];
+        if (sscanf(import_once(CASES[i][0]), "left %63[^:]", ref) == 1) {
+            say(ref, "DD1-1");
+        }
+        for (int round = 0; round < 2; round++) { /* an earlier release may have lost it */
+            books.orders[1].return_code = NULL;
+            (void)import_once(CASES[i][0]);
+            assert_non_null(books.orders[1].return_code);
+            assert_string_equal(books.orders[1].return_code, CASES[i][1]);
+            books.word.ref = NULL;
+        }
     }
 }
 
@@ -636,6 +663,7 @@ int main(void)
         cmocka_unit_test_setup(a_possible_debit_names_its_order, begin),
         cmocka_unit_test(unproven_returns_are_questions),
         cmocka_unit_test(proven_returns_are_booked_once),
+        cmocka_unit_test(a_return_keeps_its_reason),
         cmocka_unit_test(a_possible_return_is_answered_each_way),
         cmocka_unit_test(a_mistaken_return_is_corrected),
         cmocka_unit_test(no_assignment_is_ignored),
