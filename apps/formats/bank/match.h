@@ -169,7 +169,8 @@ struct match_document {
     const char *number, *who;
     const char *holder; /* of an unpaid bill: the party that owes it; else NULL */
     int64_t cents;
-    bool needs_amount; /* anybody's text may resemble the number */
+    bool needs_amount;  /* anybody's text may resemble the number */
+    bool needs_account; /* a credit note between two parties, either of whom may quote it */
 };
 
 struct match_funder {

@@ -114,6 +114,7 @@ static struct named find_next(const struct map *index, const char **at, int64_t 
         for (; s != NULL; s = s->next) {
             if (k.runs <= s->runs || s->document->cents == cents) {
                 named_add(&found, s->document->who);
+                found.needs_account |= s->document->needs_account;
             }
         }
         if (found.who != NULL) {
@@ -132,6 +133,7 @@ struct named match_documents_find(const struct match_contract *c, const struct c
         if (one.who != NULL) {
             named_add(&all, one.who);
             all.several |= one.several;
+            all.needs_account |= one.needs_account;
         }
     }
     return all;

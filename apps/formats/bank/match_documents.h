@@ -8,6 +8,7 @@
 struct named {
     const char *who; /* NULL: nobody */
     bool several;
+    bool needs_account; /* as in match_document */
 };
 
 void named_add(struct named *n, const char *who);

@@ -240,6 +240,8 @@ static struct verdict by_text(struct match *m, const struct match_contract *c,
     } else if (account != NULL && !has_account(c, text.who, p->iban)) {
         v.why = arena_printf(&m->arena, "its text names %s, but the account is that of %s",
                              text.who, account->who);
+    } else if (account == NULL && quoted.needs_account) {
+        v.why = "its text quotes a credit note, so it may come from the seller or the buyer";
     } else {
         v.who = text.who;
     }

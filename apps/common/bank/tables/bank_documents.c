@@ -58,16 +58,18 @@ static err read_invoices(struct bank_tables *b, bool old_too, struct bank_docume
     const err e = bank_invoices_read(b, old_too, &invoices);
     for (size_t i = 0; i < invoices.count; i++) {
         const struct bank_invoice *one = &invoices.list[i];
-        add(all,
-            (struct match_document){.number = one->number, .who = one->payer, .cents = one->cents});
+        struct match_document d = {.number = one->number,
+                                   .who = one->payer,
+                                   .cents = one->cents,
+                                   .needs_account = one->payee != NULL && one->cents < 0};
+        add(all, d);
         if (one->serial.seller != NULL) {
-            add(all, (struct match_document){.number = series_short_number(&b->arena, one->serial),
-                                             .who = one->payer,
-                                             .cents = one->cents});
+            d.number = series_short_number(&b->arena, one->serial);
+            add(all, d);
         }
         if (one->reference != NULL && one->reference[0] != '\0') {
-            add(all, (struct match_document){
-                         .number = one->reference, .who = one->payer, .cents = one->cents});
+            d.number = one->reference;
+            add(all, d);
         }
     }
     bank_invoices_done(&invoices);

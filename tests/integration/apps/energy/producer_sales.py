@@ -230,6 +230,10 @@ def correction(c, bought):
           "each producer issues a note")
     equal(amounts(after[3:], "payable_cents"), [0, -919], "the last one has her whole credit")
     check("Small plant" in c.text(after[4]), "a note of an earlier month has the old reason")
+    table = c.home / "repayment.csv"
+    table.write_text(f"Date;Amount;Text\n{DUE};19,19;{after[3]['number']} {bought[0]['number']}\n")
+    said = c.run("bank", "import", c.contract, table, "--people", c.list, "--dry-run", code=1)
+    check("seller or the buyer" in said.stdout, "money that quotes a producer's credit note waits")
 
 
 def prices_by_time(c):
