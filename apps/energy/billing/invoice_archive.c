@@ -157,6 +157,28 @@ static const char *own_number(const struct issuing_plan *plan, const struct invo
                                                              : arena_text(a, bytes_text(number));
 }
 
+static size_t count_meters(const char *list)
+{
+    size_t count = list != NULL;
+    while (list != NULL && (list = strchr(list, ',')) != NULL) {
+        list++;
+        count++;
+    }
+    return count;
+}
+
+/* The list only gives the meters' numbers. A departure or admission that is entered later changes
+ * which meters the ledger has for the period, but is no reason for a reissue. */
+static void keep_delivery_points(const struct issuing_plan *plan, struct invoice *in,
+                                 struct arena *a)
+{
+    const char *issued = NULL;
+    details_text((struct details){plan->archived.listed, true}, "delivered_to", &issued);
+    if (issued != NULL && count_meters(issued) != count_meters(in->delivered_to)) {
+        in->delivered_to = arena_text(a, bytes_text(issued));
+    }
+}
+
 /* Archives store this text: a change would make all their invoices conflict. */
 static const char *facts(const struct invoice *in, struct arena *a)
 {
@@ -234,6 +256,7 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
     const char *number = own_number(plan, in, a);
     TRY(issuing_check_mandate(run, plan, invoice_debit_day(in),
                               in->self_billed ? &in->seller : &in->buyer));
+    keep_delivery_points(plan, in, a);
     copy_listed((struct details){plan->details.listed, false}, in, a);
     plan->complete = !in->unfinished && invoice_checks_pass(in);
     plan->payee = invoice_issuer(in)->party;

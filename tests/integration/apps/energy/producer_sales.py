@@ -274,6 +274,15 @@ def second_debit(c):
           {*october[3:], *november}, "a debit cites no invoice that an earlier one has collected")
 
 
+def backdated_departure(c):
+    c.run("directory", "store", c.list, "--contract", c.contract, "--readmit")
+    c.read("2022-11-15", {P: 1000, Q: 500000, SCHOOL: 0})
+    c.submit("leave", who=SCHOOL, last_day="2022-10-31")
+    said = c.run("invoice", "write", c.contract, "2022-11", "--people", c.list, "--member", SCHOOL,
+                 "--reissue", "--out", c.home / "bills").stderr
+    check("nothing was reissued" in said, "issued invoices keep their delivery point: " + said)
+
+
 def erased_buyer(c):
     """She has left, and a price of her last month is corrected after she was erased."""
     listed = ("--contract", c.contract)
@@ -357,6 +366,7 @@ def main(bench, _):
     only_sums(c)
     change_of_seller(c)
     erased_buyer(c)
+    backdated_departure(c)
 
 
 if __name__ == "__main__":
