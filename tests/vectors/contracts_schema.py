@@ -174,6 +174,13 @@ def check_planted():
                 yield f"planted break: {found} instead of {expected}"
 
 
+def is_edited_in_place(released: Path, delivered: Path) -> bool:
+    """A ledger that has the released text would count as current, and never get the edit."""
+    texts = [path.read_text("utf-8") for path in (released, delivered)]
+    versions = {re.findall(r"^contract \S+ version (\d+)", text, re.M)[0] for text in texts}
+    return len(versions) == 1 and texts[0] != texts[1]
+
+
 def check_release(release):
     folder = CONTRACTS / "released" / release
     paths = sorted(folder.iterdir())
@@ -182,6 +189,8 @@ def check_release(release):
     for path in sorted(folder.glob("*.rules")):
         for what in breaks(schema(path), schema(CONTRACTS / path.name)):
             yield f"{release}/{path.name}: {what}"
+        if release == max(RELEASES) and is_edited_in_place(path, CONTRACTS / path.name):
+            yield f"{release}/{path.name}: the delivered text differs, but has the same version"
 
 
 def main():
