@@ -159,6 +159,8 @@ def reported_late(desk: Desk) -> None:
     desk.bank.give_back(debit, desk.next_day(), "MS03")
     equal(states(desk.book(desk.statement())), [], "until the bank takes the order back")
     equal(held(desk), ["home"], "the report's reason holds, though the statement has none")
+    said = desk.bench.run("bank", "withdraw", desk.contract, debit.batch, "home", "--reason=AC04")
+    check("unless one already has" in said.stdout, f"no second return is promised: {said.stdout}")
 
 
 def taken_back_early(desk: Desk) -> None:

@@ -179,8 +179,9 @@ static void report(const struct withdrawal *w, bool json)
         printf("the bank is not notified: if it has the file and has not rejected these orders, "
                "have it cancel them, or they are executed twice\n");
     }
-    if (w->booked > 0) {
-        printf("%zu booked already: the reason is kept, and a statement will take them back\n",
+    if (w->booked > 0) { /* a returned order stays booked, and the bookings may be hidden */
+        printf("%zu booked already: the reason is kept; a statement will take them back, unless "
+               "one already has\n",
                w->booked);
     }
     if (w->open > 0) {

@@ -164,8 +164,10 @@ static const char *outcome_text(const json_t *rejection, bool dry)
     if (strcmp(state, "withdrawn") == 0) {
         return dry ? "it would be withdrawn" : "it is withdrawn, and its amount is due again";
     }
+    if (strcmp(state, "booked") == 0) {
+        return "it is booked; a statement will take it back, unless one already has";
+    }
     return strcmp(state, "returned") == 0 ? "the bank has taken it back"
-           : strcmp(state, "booked") == 0 ? "it is booked; a statement will take it back"
                                           : "it was withdrawn before";
 }
 
