@@ -23,6 +23,14 @@ static int32_t end_of(const json_t *attestation)
     return revoked <= until ? revoked - 1 : until;
 }
 
+/* One that was ended before its first day must not hide the one before it. */
+static int32_t rank_of(const json_t *attestation)
+{
+    const bool is_void = end_of(attestation) < recorded_day(attestation, "from") &&
+                         strcmp(json_get_text(attestation, "reason"), "end") == 0;
+    return is_void ? CIVIL_DAY_MIN : end_of(attestation);
+}
+
 /* The one of this representative and relation that ends last, or NULL. */
 static const json_t *find_attestation(const struct case_plan *p, const struct case_record *m,
                                       bool *ret_has_other)
@@ -36,7 +44,7 @@ static const json_t *find_attestation(const struct case_plan *p, const struct ca
         }
         if (strcmp(json_get_text(one, "type"), m->facts[CASE_RELATION]->text) != 0) {
             *ret_has_other |= end_of(one) >= p->today;
-        } else if (found == NULL || end_of(one) > end_of(found)) {
+        } else if (found == NULL || rank_of(one) > rank_of(found)) {
             found = one;
         }
     }
@@ -104,6 +112,49 @@ static void shorten(struct case_plan *p, const struct case_record *m, const json
     }
 }
 
+/* Whether it is of this representative and relation, and counts today or later. */
+static bool is_running(const struct case_plan *p, const struct case_record *m, const json_t *one)
+{
+    return strcmp(json_get_text(one, "agent"), m->key) == 0 &&
+           strcmp(json_get_text(one, "type"), m->facts[CASE_RELATION]->text) == 0 &&
+           strcmp(json_get_text(one, "state"), "active") == 0 && end_of(one) >= p->today;
+}
+
+/* She may have several that follow each other. Returns whether one runs beyond that day. */
+static bool shorten_all(struct case_plan *p, const struct case_record *m, int32_t last)
+{
+    const json_t *all = json_object_get(p->recorded->mandates, m->client->key);
+    bool found = false;
+    JSON_EACH (one, all) {
+        if (is_running(p, m, one) && last < end_of(one)) {
+            shorten(p, m, one, last);
+            found = true;
+        }
+    }
+    return found;
+}
+
+/* No event moves a first day. Past ones need not agree, since none is attested for the past. */
+static void check_first_day(struct case_plan *p, const struct case_record *m, const json_t *was)
+{
+    const json_t *all = json_object_get(p->recorded->mandates, m->client->key);
+    const struct fact *first = m->facts[CASE_MANDATE_FIRST];
+    if (first == NULL || was == NULL || !is_running(p, m, was) || first->number > end_of(was)) {
+        return;
+    }
+    JSON_EACH (one, all) {
+        const int32_t from = recorded_day(one, "from");
+        if (is_running(p, m, one) &&
+            (from == first->number || (from <= p->today && first->number <= p->today))) {
+            return;
+        }
+    }
+    find_notice(p->findings, PLAN_AT(p, m), bytes_text(m->key),
+                "this mandate is recorded from %s, and its first day is not changed; if that is "
+                "wrong, send `revoke` for %s, and `attest` for the right days",
+                json_get_text(was, "from"), json_get_text(was, "id"));
+}
+
 static void lengthen(struct case_plan *p, const struct case_record *m, const json_t *was,
                      int32_t last)
 {
@@ -112,10 +163,11 @@ static void lengthen(struct case_plan *p, const struct case_record *m, const jso
     const int32_t end = end_of(was);
     const int32_t longest = longest_until(p, p->today);
     const bool begins_anew = first != NULL && first->number > end;
+    const bool has_gap = first != NULL && first->number > end + 1;
     if (!begins_anew && (strcmp(reason, "fraud") == 0 || strcmp(reason, "court") == 0)) {
         find_notice(p->findings, PLAN_AT(p, m), bytes_text(m->key),
                     "this mandate was revoked for fraud or by the court, and is not given again");
-    } else if (reason[0] != '\0' || end < p->today) {
+    } else if (reason[0] != '\0' || end < p->today || has_gap) {
         const char *doubt = reason[0] != '\0' && !begins_anew ? "the mandate was revoked" : NULL;
         if (moves_end(p, m, was, last < longest ? last : longest, doubt)) {
             attest(p, m, end < p->today ? p->today : end + 1);
@@ -136,10 +188,11 @@ void case_plan_mandate(struct case_plan *p, const struct case_record *mandate)
     const int32_t last = stated == NULL ? CIVIL_DAY_MAX : (int32_t)stated->number;
     bool has_other = false;
     const json_t *was = find_attestation(p, mandate, &has_other);
-    if (was != NULL && end_of(was) >= p->today && last < end_of(was) &&
-        strcmp(json_get_text(was, "state"), "active") == 0) {
-        shorten(p, mandate, was, last);
-    } else if (last < p->today) {
+    check_first_day(p, mandate, was);
+    if (shorten_all(p, mandate, last)) {
+        return;
+    }
+    if (last < p->today) {
         find_notice(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
                     "this mandate is over, and is skipped");
     } else if (was == NULL) {

@@ -502,6 +502,28 @@ def export(north):
     equal(earlier["running"], written["running"] - 1, "the others still pay for earlier days")
 
 
+def mandate_periods(north):
+    def load(first, last):
+        row = {"Cliëntnummer": "1012", "Nummer vertegenwoordiger": "3099", "Relatie": "mentor",
+               "Vertegenwoordiger vanaf": day(first), "Vertegenwoordiger tot en met": day(last)}
+        return north.run(*REASON, rows=[row]).stderr
+
+    def periods():
+        return sorted((m["from"], m["until"]) for m in north.mandates(3099)
+                      if m["state"] == "active")
+
+    notice = "first day is not changed"
+    load(-5, 60)
+    seen = [notice in load(10, 60)]
+    load(100, 200)
+    seen += [periods(), notice in load(100, 200)]
+    load(-5, 30)
+    seen += [periods(), notice in load(-5, 30)]
+    equal(seen, [True, [(day(0), day(60)), (day(100), day(200))], False,
+                 [(day(0), day(30))], False],
+          "another first day is named, a gap stays one, and a last day ends all her mandates")
+
+
 def merger(north, south):
     bench, scheme = north.bench, north.scheme
     board = scheme.settings["board"]
@@ -552,6 +574,7 @@ def main(bench, args):
     stored_names(north, south)
     names_in_hours(north, south)
     move_within_paid_days(north, south)
+    mandate_periods(north)
     merger(north, south)
 
 
