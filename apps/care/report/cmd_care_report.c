@@ -13,6 +13,7 @@
 #include "cli/common/i18n.h"
 #include "cli/common/session.h"
 #include "cli/common/show.h"
+#include "cli/common/submission.h"
 #include "cli/common/unsigned.h"
 #include "rules/host/lookup.h"
 #include "rules/model/civil.h"
@@ -226,6 +227,22 @@ static bool is_dry(const struct given *g)
     return given_has(g, "dry-run") || given_has(g, "out");
 }
 
+/* Rows that are hidden from the profile would look like a debt of nothing. */
+static err read_own_books(struct funder_books *b)
+{
+    bool reads = true;
+    TRY(funder_books_read(b));
+    if (b->line_count == 0) {
+        TRY(submission_reads_as(b->session, bytes_text(b->laws[0]->name), bytes_text(b->reader),
+                                &reads));
+    }
+    return reads ? err_ok()
+                 : err_fail(&b->session->why, ERR_DENIED,
+                            "this profile reads no figures of %s; use the profile of %s, or the "
+                            "payer's report",
+                            b->funder, b->reader);
+}
+
 static err read_books(struct reporting *r)
 {
     const enum catch_up_mode mode = given_has(r->given, "out") ? CATCH_UP_WRITE_UNSIGNED
@@ -233,7 +250,7 @@ static err read_books(struct reporting *r)
                                                                : CATCH_UP_SEND;
     TRY(catch_up_run(&r->books, mode, &r->caught_up));
     if (r->books.funder != NULL) {
-        return funder_books_read(&r->books);
+        return read_own_books(&r->books);
     }
     for (size_t i = 0; i < READ_TRIES_MAX && (i == 0 || r->bank.parts[PART_UNCHARGED] != 0); i++) {
         TRY(funder_books_read(&r->books));

@@ -524,6 +524,14 @@ def mandate_periods(north):
           "another first day is named, a gap stays one, and a last day ends all her mandates")
 
 
+def report_of_another(north, south):
+    words = "care", "report", north.scheme.care, "--as", north.party
+    check("owes the payer" in north.bench.run(*words, profile=north.profile).stdout,
+          "a funder gets its report")
+    check("reads no figures" in north.bench.run(*words, profile=south.profile, code=1).stderr,
+          "a profile that cannot read them is not told that it owes nothing")
+
+
 def merger(north, south):
     bench, scheme = north.bench, north.scheme
     board = scheme.settings["board"]
@@ -575,6 +583,7 @@ def main(bench, args):
     names_in_hours(north, south)
     move_within_paid_days(north, south)
     mandate_periods(north)
+    report_of_another(north, south)
     merger(north, south)
 
 
