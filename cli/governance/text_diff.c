@@ -72,9 +72,20 @@ static bool is_clause(struct bytes line)
     return bytes_has_prefix(line, bytes_text("clause "));
 }
 
-static bool begins_part(struct bytes line, bool indented)
+/* Of text outside all braces. Any other word there continues a declaration, as `signed by` does. */
+static bool begins_declaration(struct bytes text)
 {
-    return is_clause(line) || (!indented && isalpha(line.data[0]));
+    static const char *const WORDS[] = {"rules",     "contract", "measure", "party", "term",
+                                        "parameter", "define",   "record",  "table", "uses",
+                                        "account",   "on",       "test"};
+    for (size_t i = 0; i < sizeof WORDS / sizeof *WORDS; i++) {
+        const size_t size = strlen(WORDS[i]);
+        if (bytes_has_prefix(text, bytes_text(WORDS[i])) &&
+            (text.size == size || strchr(" \t\"", text.data[size]) != NULL)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* "else" of "} else {". */
@@ -105,17 +116,19 @@ static const struct line *inside_at(const struct text *t, size_t depth)
     return t->open[depth < BRACES_FOLLOWED_MAX ? depth : BRACES_FOLLOWED_MAX - 1];
 }
 
-/* Braces decide what a statement belongs to, whatever its indentation suggests. */
-static void follow_braces(struct text *t, struct line *line)
+/* Braces decide what a statement belongs to, whatever its indentation suggests. If another
+ * declaration follows the last brace of one, it is cut from the line and returned. */
+static struct bytes follow_braces(struct text *t, struct line *line)
 {
     const struct bytes b = line->text;
+    struct bytes rest = bytes_text("");
     uint8_t quote = 0;
     bool opened = false;
     line->inside = inside_at(t, t->depth - (b.data[0] == '}' && t->depth > 0));
     if (opens_block(b)) {
         t->opening = line;
     }
-    for (size_t i = 0; i < b.size; i++) {
+    for (size_t i = 0; i < line->text.size; i++) {
         const uint8_t c = b.data[i];
         if (quote != 0) {
             i += c == '\\';
@@ -130,50 +143,64 @@ static void follow_braces(struct text *t, struct line *line)
             t->open[t->depth] = t->opening != NULL ? t->opening : t->open[t->depth - 1];
             opened = true;
         } else if (c == '}' && t->depth > 0) {
-            t->depth--;
+            const struct bytes after = trimmed(bytes_of(b.data + i + 1, b.size - i - 1));
+            if (--t->depth == 0 && begins_declaration(after)) {
+                line->text.size = i + 1;
+                rest = after;
+            }
         }
     }
     if (opened) {
         t->opening = NULL;
     }
+    return rest;
 }
 
-static void take_line(struct text *t, struct bytes whole)
+/* Returns the rest of the line that is yet to be taken. */
+static struct bytes take_line(struct text *t, struct bytes whole)
 {
     const struct bytes line = trimmed(whole);
     /* The hashes of a generated text differ in every version, and say nothing to a voter. */
     if (line.size == 0 || (!t->has_code && notice_has_line(line))) {
-        return;
+        return bytes_text("");
     }
     t->has_code = t->has_code || !bytes_has_prefix(line, bytes_text("//"));
-    if (t->part_count == 0 || begins_part(line, line.data != whole.data)) {
-        struct bytes title = line;
+    const bool begins_part =
+        t->part_count == 0 || is_clause(line) || (t->depth == 0 && begins_declaration(line));
+    struct line *taken = &t->lines[t->line_count];
+    taken->text = line;
+    const struct bytes rest = follow_braces(t, taken);
+    if (begins_part) {
+        struct bytes title = taken->text;
         title.size -= title.data[title.size - 1] == '{';
         struct part *part = &t->parts[t->part_count++];
-        *part = (struct part){.title = trimmed(title), .key = key_of(line), .from = t->line_count};
+        *part = (struct part){
+            .title = trimmed(title), .key = key_of(taken->text), .from = t->line_count};
         if (is_clause(line)) {
             part->declaration = t->declaration;
         } else {
             t->declaration = part;
         }
     }
-    t->lines[t->line_count].text = line;
-    follow_braces(t, &t->lines[t->line_count++]);
+    t->line_count++;
     t->parts[t->part_count - 1].count++;
+    return rest;
 }
 
 static struct text text_make(struct bytes text)
 {
     size_t most = 1;
     for (size_t i = 0; i < text.size; i++) {
-        most += text.data[i] == '\n';
+        most += text.data[i] == '\n' || text.data[i] == '}';
     }
     struct text t = {.lines = mem_new(most, sizeof *t.lines),
                      .parts = mem_new(most, sizeof *t.parts)};
     for (size_t at = 0; at < text.size;) {
         const uint8_t *end = memchr(text.data + at, '\n', text.size - at);
         const size_t size = end == NULL ? text.size - at : (size_t)(end - text.data) - at;
-        take_line(&t, bytes_of(text.data + at, size));
+        for (struct bytes rest = bytes_of(text.data + at, size); rest.size > 0;) {
+            rest = take_line(&t, rest);
+        }
         at += size + 1;
     }
     return t;

@@ -74,6 +74,21 @@ static void a_clause_that_moves_has_changed(void **state)
     assert_difference(text, REFUND CLAUSE(4) "}\n" ON CLAUSE(1) CLAUSE(2) CLAUSE(3) "}\n", "[]");
 }
 
+static void layout_does_not_decide_where_a_declaration_begins(void **state)
+{
+    (void)state;
+    const char *text = ON CLAUSE(1) "}\n" REFUND "  signed by q\n" CLAUSE(2) "}\n";
+    assert_difference(text, ON CLAUSE(1) "}\n " REFUND "  signed by q\n" CLAUSE(2) "}\n", "[]");
+    assert_difference(text, ON CLAUSE(1) "} " REFUND "signed by q\n" CLAUSE(2) "}\n", "[]");
+    assert_difference("on a()\n  signed by p {\n" CLAUSE(1) "}\n",
+                      "on a()\nsigned by p {\nclause 1\nstep1\n}\n", "[]");
+    /* Some commands leave tests out, so a test must not absorb what follows it. */
+    const char *added = "[{\"part\":\"term t: int\",\"change\":\"new\",\"lines\":["
+                        "\"+ term t: int\"]}]";
+    assert_difference("test \"a\" { }\n", "test \"a\" { }\n  term t: int\n", added);
+    assert_difference("test \"a\" { }\n", "test \"a\" { } term t: int\n", added);
+}
+
 static void any_bytes_are_compared(void **state)
 {
     (void)state;
@@ -102,8 +117,11 @@ static void a_heading_is_read_in_any_layout(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(only_what_differs_is_told),       cmocka_unit_test(parts_come_and_go),
-        cmocka_unit_test(a_clause_that_moves_has_changed), cmocka_unit_test(any_bytes_are_compared),
+        cmocka_unit_test(only_what_differs_is_told),
+        cmocka_unit_test(parts_come_and_go),
+        cmocka_unit_test(a_clause_that_moves_has_changed),
+        cmocka_unit_test(any_bytes_are_compared),
+        cmocka_unit_test(layout_does_not_decide_where_a_declaration_begins),
         cmocka_unit_test(a_heading_is_read_in_any_layout),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
