@@ -1,5 +1,6 @@
 #include "cli/genesis/certificates.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -146,11 +147,20 @@ static void set_identity(struct wording *w, enum identity_kind kind, const struc
 
 #define REVOKED_COPY "%s.revoked"
 
+enum { REVOKED_PATH_SIZE = PATH_MAX + sizeof REVOKED_COPY };
+
+/* Beside the file itself, so that it is found through every symbolic link to that file. */
+static void revoked_copy_path(const char *path, char ret[REVOKED_PATH_SIZE])
+{
+    char real[PATH_MAX];
+    snprintf(ret, REVOKED_PATH_SIZE, REVOKED_COPY, realpath(path, real) != NULL ? real : path);
+}
+
 err certificate_mark_revoked(const char *path, struct errtext *reterr)
 {
-    char copy[KEYGEN_PATH_MAX + sizeof REVOKED_COPY];
+    char copy[REVOKED_PATH_SIZE];
     struct cert *cert = NULL;
-    snprintf(copy, sizeof copy, REVOKED_COPY, path);
+    revoked_copy_path(path, copy);
     TRY(cert_read(path, &cert, reterr));
     const err e = cert_write(cert, copy, reterr);
     cert_free(cert);
@@ -167,12 +177,12 @@ err certificate_facts(const char *path, struct cert_facts *ret, struct errtext *
 }
 
 /* The ledger revokes one certificate, so another one for the same key would be accepted. */
-static err check_not_revoked(const char *path, struct errtext *reterr)
+err certificate_check_not_revoked(const char *path, struct errtext *reterr)
 {
-    char copy[KEYGEN_PATH_MAX + sizeof REVOKED_COPY];
+    char copy[REVOKED_PATH_SIZE];
     struct cert_facts revoked;
     struct cert_facts present;
-    snprintf(copy, sizeof copy, REVOKED_COPY, path);
+    revoked_copy_path(path, copy);
     const err e = certificate_facts(copy, &revoked, reterr);
     if (failed(e)) {
         return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
@@ -206,7 +216,7 @@ static err holder_key(const struct certificate_order *m, struct cert_key **ret,
     if (m->renew) {
         char certificate[KEYGEN_PATH_MAX];
         file_path(m, "crt", certificate);
-        TRY(check_not_revoked(certificate, reterr));
+        TRY(certificate_check_not_revoked(certificate, reterr));
         return cert_key_read(path, ret, reterr);
     }
     keygen_make_way(m->keygen, path);

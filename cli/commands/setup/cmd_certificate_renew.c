@@ -92,7 +92,8 @@ static void visit(struct renewal *r, const FTSENT *file)
     }
     r->found++;
     if (given_has(r->given, "dry-run")) {
-        print_certificate(r, file->fts_path, &facts, "-");
+        const err e = certificate_check_not_revoked(file->fts_path, &why);
+        print_certificate(r, file->fts_path, &facts, err_is(e, ERR_DENIED) ? "revoked" : "-");
     } else if (failed(renew(r, file, &facts.identity, &why))) {
         print_certificate(r, file->fts_path, &facts, "failed");
         complain(EXIT_REFUSED, "%s: %s", file->fts_path, why.text);

@@ -182,13 +182,17 @@ def credentials(it):
         it.bench.run("node", "keygen", "ville", "--institution-dir", str(it.home / "keys"),
                      "--dir", str(it.home / "node"), "--renew", "--days=3")
         it.names("node", "node.crt expires within 3 days")
-    it.bench.run("certificate", "revoke", str(it.home / "gateway/staff/anna/client.crt"),
-                 "--as", "ville.officer")
+    link = it.home / "link.crt"
+    link.symlink_to("gateway/staff/anna/client.crt")
+    it.bench.run("certificate", "revoke", str(link), "--as", "ville.officer")
+    link.unlink()
     it.names("tokens", "anna/client.crt is refused")
     anna, keys = str(it.home / "gateway/staff/anna"), str(it.home / "keys")
     for command in ("renew", anna), ("new", "anna", "--renew", "--dir", anna):
         done = it.bench.run("certificate", *command, "--institution-dir", keys, code=(0, 1, 2))
         check(done.returncode != 0 and "was revoked" in done.stderr, "no renewal brings it back")
+    listed = it.bench.lines("certificate", "renew", anna, "--institution-dir", keys, "--dry-run")
+    check([line["result"] for line in listed] == ["revoked"], "and a dry run says so")
     it.issue("gateway/staff/anna", "--force")
 
 
