@@ -420,6 +420,14 @@ static bool all_deployed_after(const struct ledger *l, const struct watch_names 
     return after;
 }
 
+/* Whether a recovery can have lost the record that this watcher has seen last. After epoch 2 that
+ * is so for any record, as refusal_replaced explains. */
+static bool may_be_replaced(const struct watcher *w)
+{
+    const struct ledger_epoch epoch = ledger_epoch(w->who.node->ledger);
+    return w->doubts && (epoch.number > 2 || (epoch.number == 2 && w->from > epoch.size));
+}
+
 /* A cursor never passes pruned records unnoticed. False: the call is over. */
 static bool cursor_retained(struct node *n, struct watcher *w, struct grpc_call *call)
 {
@@ -431,6 +439,14 @@ static bool cursor_retained(struct node *n, struct watcher *w, struct grpc_call 
     const bool misses = !all_deployed_after(n->ledger, &w->filter.contracts, cut->height);
     if (misses && !w->skip_pruned) {
         return end_refused(w, call, refusal_of(REASON_PRUNED, "%s", why.text));
+    }
+    if (may_be_replaced(w)) {
+        return end_refused(w, call,
+                           refusal_of(REASON_RECORDS_REPLACED,
+                                      "a recovery may have lost records that you have seen: record "
+                                      "%llu was pruned, so its digest cannot be checked; compare "
+                                      "your data with the ledger, then watch without the digest",
+                                      (unsigned long long)(w->from - 1)));
     }
     w->skipped_to = misses ? cut->position : 0;
     w->from = w->quiet_from = w->told = cut->position;

@@ -360,6 +360,26 @@ def earlier_heights(town, source, before_pruning):
           "a retained block is replayed from the signed snapshot")
 
 
+def recover(bench, number, source):
+    epoch = epochs.Epoch(bench, number, source)
+    epoch.propose()
+    epoch.sign("energie")
+    for name in bench.nodes:
+        epoch.begin(name)
+    epoch.start()
+
+
+def unchecked_digest(bench, source):
+    """The first recovery has kept all pruned records. After a second one, no node can know that."""
+    watch = "ledger", "watch", "--from=3", f"--digest={'00' * 32}", "--skip-pruned"
+    bench.run(*watch)
+    stop(bench, *bench.nodes, how=signal.SIGTERM)
+    recover(bench, 3, source)
+    check("a recovery may have lost" in bench.run(*watch, code=1).stderr,
+          "a watch does not skip a pruned record that a recovery may have replaced")
+    bench.run("ledger", "watch", "--from=3", "--skip-pruned")
+
+
 def operations(town):
     bench, folder = town.bench, town.folder
     machine = membership.Machine(bench, "ville", "second")
@@ -376,12 +396,7 @@ def operations(town):
     town.pay("ann", "bob", 1, "--node=ville")
     stop(bench, *bench.nodes, how=signal.SIGTERM)
     earlier_heights(town, source, str(min(folder.glob("backups/*/backup.json")).parent))
-    epoch = epochs.Epoch(bench, 2, source)
-    epoch.propose()
-    epoch.sign("energie")
-    for name in bench.nodes:
-        epoch.begin(name)
-    epoch.start()
+    recover(bench, 2, source)
     # An export ends at the newest cosigned head.
     town.pay("ann", "bob", 1, "--node=ville", f"--receipt={folder / 'last.receipt'}")
     equal(town.balances()[0][1], "-35.00 EUR", "the ledger is recovered from that backup")
@@ -389,6 +404,7 @@ def operations(town):
     check(backups.verify(bench, source)["snapshot_height"] > 0,
           "the chain of trust leads through a recovery that a rotated key has signed")
     export(town, source, "exported-after-recovery")
+    unchecked_digest(bench, source)
 
 
 def main(bench, _args):
