@@ -4,7 +4,9 @@
 #include <stdio.h>
 
 #include "base/scoped.h"
+#include "crypto/checkpoint.h"
 #include "crypto/keyfile.h"
+#include "crypto/note.h"
 #include "crypto/proof.h"
 #include "ledger/state/recovery.h"
 #include "ledger/state/stored.h"
@@ -70,25 +72,32 @@ err recovery_compare_missing(const struct recovery_source *best,
     return err_ok();
 }
 
+static err parse_receipt(struct bytes wire, struct arena *a, struct proof *proof,
+                         struct checkpoint *head, struct errtext *reterr)
+{
+    struct note note;
+    TRY(proof_parse(wire, a, proof, reterr));
+    TRY(note_parse(proof->note, &note, reterr));
+    return checkpoint_parse(note.text, head, reterr);
+}
+
 err recovery_compare_receipt(const struct recovery_source *in, const char *file,
-                             uint64_t *ret_position, bool *ret_kept, struct errtext *reterr)
+                             struct compared_receipt *ret, struct errtext *reterr)
 {
     SCOPED(arena) arena = arena_empty(PROOF_BYTES_MAX);
     SCOPED(buf) wire = buf_empty(PROOF_BYTES_MAX);
     SCOPED(buf) value = buf_empty(ROW_BYTES_MAX);
     struct proof proof = {.index = 0};
+    struct checkpoint head = {.size = 0};
     struct ledger_record record;
-    err e = keyfile_read_public(file, &wire, reterr);
-    if (!failed(e) && failed(e = proof_parse(buf_bytes(&wire), &arena, &proof, reterr))) {
-        e = err_wrapf(reterr, e, "%s is no receipt", file);
+    TRY(keyfile_read_public(file, &wire, reterr));
+    err e = parse_receipt(buf_bytes(&wire), &arena, &proof, &head, reterr);
+    if (failed(e)) {
+        return err_wrapf(reterr, e, "%s is no receipt", file);
     }
-    if (!failed(e)) {
-        e = stored_record(in->kv, proof.index, &value, &record, reterr);
-        *ret_kept = !failed(e) && bytes_equal(record.bytes, proof.extra);
-        *ret_position = proof.index;
-        if (err_is(e, ERR_NOT_FOUND)) {
-            e = err_ok();
-        }
-    }
-    return e;
+    e = stored_record(in->kv, proof.index, &value, &record, reterr);
+    *ret = (struct compared_receipt){.position = proof.index,
+                                     .kept = !failed(e) && bytes_equal(record.bytes, proof.extra),
+                                     .head_lost = head.size > in->head.position};
+    return err_is(e, ERR_NOT_FOUND) ? err_ok() : e;
 }

@@ -14,9 +14,14 @@ err recovery_compare_missing(const struct recovery_source *best,
                              const struct recovery_source *sources, size_t count, uint64_t *ret,
                              struct errtext *reterr) ERR_MUST_USE;
 
+struct compared_receipt {
+    uint64_t position;
+    bool kept;      /* the source contains its record */
+    bool head_lost; /* its tree head covers records that the source lacks */
+};
+
 /* Reads a receipt file and checks whether the source contains its record. */
 err recovery_compare_receipt(const struct recovery_source *in, const char *file,
-                             uint64_t *ret_position, bool *ret_kept,
-                             struct errtext *reterr) ERR_MUST_USE;
+                             struct compared_receipt *ret, struct errtext *reterr) ERR_MUST_USE;
 
 #endif

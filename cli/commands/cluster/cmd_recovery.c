@@ -110,13 +110,13 @@ static err receipts_check(struct plan *p)
     const struct recovery_source *in = p->than != NULL ? p->than : p->best;
     const char *file = NULL;
     for (size_t i = 0; (file = given_each(p->given, "receipt", i)) != NULL; i++) {
-        uint64_t position = 0;
-        bool kept = false;
-        TRY(recovery_compare_receipt(in, file, &position, &kept, &p->why));
+        struct compared_receipt r;
+        TRY(recovery_compare_receipt(in, file, &r, &p->why));
         json_array_append_new(p->receipts,
-                              json_pack("{s:o,s:I,s:b}", "file", show_text(bytes_text(file)),
-                                        "position", (json_int_t)position, "kept", (int)kept));
-        p->doubtful = p->doubtful || !kept;
+                              json_pack("{s:o,s:I,s:b,s:b}", "file", show_text(bytes_text(file)),
+                                        "position", (json_int_t)r.position, "kept", (int)r.kept,
+                                        "fetch_again", r.kept && r.head_lost));
+        p->doubtful = p->doubtful || !r.kept;
     }
     return err_ok();
 }
@@ -258,6 +258,10 @@ static void tell_receipts(const struct plan *p)
                goes_back(p)      ? "the blocks that are kept"
                : p->than != NULL ? p->than->name
                                  : p->best->name);
+        if (json_get_bool(r, "fetch_again")) {
+            puts("  Its tree head is lost, so the new trust policy will reject this file. Fetch "
+                 "the receipt again after the recovery.");
+        }
     }
 }
 

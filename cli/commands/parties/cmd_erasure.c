@@ -75,7 +75,7 @@ static void print_json(const struct erasure_certificate *c)
         "decided_at", show_time_json(c->decided_s * NS_PER_S), "nodes", nodes));
 }
 
-static void print_lines(const struct erasure_certificate *c)
+static void print_lines(const struct erasure_certificate *c, const char *why_incomplete)
 {
     char time[SHOW_TIME_SIZE];
     show_time(c->decided_s * NS_PER_S, time);
@@ -93,14 +93,17 @@ static void print_lines(const struct erasure_certificate *c)
         }
     }
     printf("%zu of %zu nodes have confirmed%s\n", confirmed_count(c), c->node_count,
-           confirmed_count(c) == c->node_count ? ""
-                                               : "; the others are still at work, do not answer, "
-                                                 "or were removed first: `concordat status`");
+           confirmed_count(c) == c->node_count ? "" : why_incomplete);
 }
 
-static int tell(const struct given *g, const struct erasure_certificate *c)
+static int tell(const struct given *g, const struct erasure_certificate *c,
+                const char *why_incomplete)
 {
-    (g->json ? print_json : print_lines)(c);
+    if (g->json) {
+        print_json(c);
+    } else {
+        print_lines(c, why_incomplete);
+    }
     return confirmed_count(c) == c->node_count ? EXIT_DONE : EXIT_REFUSED;
 }
 
@@ -231,7 +234,12 @@ static int status_of(const struct given *g, uint64_t position, uint64_t seconds)
     if (!failed(e) && given_has(g, "out") && confirmed_count(&x.certificate) > 0) {
         e = proofs_write(given_value(g, "out"), buf_bytes(&x.note), &x.s.why);
     }
-    return failed(e) ? session_fail(&x.s, e) : session_close(&x.s, tell(g, &x.certificate));
+    if (failed(e)) {
+        return session_fail(&x.s, e);
+    }
+    return session_close(&x.s, tell(g, &x.certificate,
+                                    "; the others are still at work, do not answer, "
+                                    "or were removed first: `concordat status`"));
 }
 
 static int run_status(const struct given *g)
@@ -309,8 +317,12 @@ static int run_verify(const struct given *g)
                         "--policy FILE is needed: `concordat ledger get-policy --out FILE`");
     }
     err e = verify(g, &a, &c, &why);
-    const int code = failed(e) ? complain_err(e, &why) : tell(g, &c);
-    return code;
+    if (failed(e)) {
+        return complain_err(e, &why);
+    }
+    return tell(g, &c,
+                "; the file has no signature of the others that this policy accepts. For the "
+                "present state, also after a disaster recovery, run `concordat erasure status`");
 }
 
 static const struct option VERIFY_OPTIONS[] = {

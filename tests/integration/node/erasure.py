@@ -117,7 +117,8 @@ def certificate(case, position):
     with open(path, encoding="utf-8") as f:
         text = f.read()
     for changed, words in ((text.replace(f"records {position}", "records 0"), "not one of this"),
-                           ("".join(text.splitlines(True)[:-1]), "2 of 3 nodes"),
+                           ("".join(text.splitlines(True)[:-1]),
+                            "2 of 3 nodes have confirmed; the file has no signature"),
                            (re.sub("ledger .{8}", "ledger 00000000", text), "another ledger")):
         with open(path, "w", encoding="utf-8") as f:
             f.write(changed)

@@ -73,6 +73,10 @@ def survivors(bench, best, poor, export, facts):
           f"{len(lost)} requests would be lost, every acknowledged one among them")
     check([r["kept"] for r in told["receipts"]] == [True, False],
           "of the two receipts' records one would be lost")
+    check(not any(r["fetch_again"] for r in told["receipts"]), "the kept one has a kept tree head")
+    said = bench.run("recovery", "plan", poor, "--receipt", f"{early}.later").stdout
+    check("is kept" in said and "Fetch the receipt again" in said,
+          "a receipt of the same record with a lost tree head must be fetched again")
 
 
 def damaged(bench, best, poor, backup):
@@ -160,6 +164,7 @@ def main(bench, _args):
     bench.kill(bench.nodes[2])
     behind = bench.facts()["size"]
     acknowledged = [pay(bench, "late", "--receipt", late)] + [pay(bench, f"n{i}") for i in range(4)]
+    bench.run("receipt", "get", PARTY, both[0], "--out", f"{early}.later")
     export = os.path.join(bench.folder, "export")
     bench.run("ledger", "export", export, profile=bench.officer())
     acknowledged += killed_at_work(bench, os.path.join(bench.folder, "acks.txt"))
