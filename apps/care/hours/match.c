@@ -88,8 +88,8 @@ static struct case_agreement *choose_agreement(const struct matcher *m, const st
                    "'Agreement'");
     } else if (holder->agreements == NULL) {
         find_fault(m->findings, &v->at, bytes_text(v->client),
-                   "this client has no agreement that you can read; import her caseload, or after "
-                   "a merger of funders see what `concordat care apply` names");
+                   "this client has no agreement that you can read; if her case is new, import her "
+                   "caseload, or after a merger of funders see what `concordat care apply` names");
     } else if (count == 0) {
         find_fault(m->findings, &v->at, bytes_text(v->client),
                    "this client has no agreement with the caregiver of this row");
