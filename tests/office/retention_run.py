@@ -419,12 +419,28 @@ def check_unread_rows(scene):
     scene.tell("city", HOLDS, "place", who="late")
 
 
+def check_caregivers(scene):
+    """The payer reads whom she has paid for, but no agreement."""
+    def refusal(contract, who, *words):
+        return scene.roles["payer"].run("directory", "forget", who, "--contract", contract, *words,
+                                        codes=(1,)).stderr
+
+    for contract in CARE, RECOVERY:
+        check("held is under a legal hold" in refusal(contract, "bram", "--force"),
+              f"a held client keeps her paid caregiver in {contract}")
+    check("whose caregiver" in refusal(CARE, "els"), "anybody may be her unpaid caregiver")
+    report = scene.run("payer", "--dry-run")
+    check("whose caregiver" in waits(report, CARE), "so the run asks for the funders' word")
+    equal(of(report, CARE)["directories"][0]["people"], [], "and erases nobody without it")
+
+
 def check_files(scene):
+    check_caregivers(scene)
     payer = scene.roles["payer"]
     (payer.home / "bank.csv").write_text(
         f"date;amount;name;text\n{scene.town.today};-1.05;MME SAVER NAME;Unknown\n")
     payer.run("bank", "import", CARE, "bank.csv", "--mapping=bank.yaml", codes=(1,))
-    report = scene.run("payer", "--yes")
+    report = scene.run("payer", "--yes", "--holds-checked")
     [directory] = of(report, CARE)["directories"]
     check("your own spreadsheets" in notes(report), "the run says where else to delete them")
     equal(directory["listed_without_rows"], [], "the representative of a client has not left")

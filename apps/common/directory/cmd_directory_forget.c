@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "apps/common/directory/care_clients.h"
 #include "apps/common/directory/directory_command.h"
 #include "apps/common/directory/list_store.h"
 #include "apps/common/directory/open_amounts.h"
@@ -17,7 +18,7 @@
 static const struct option OPTIONS[] = {
     {"contract", "NAME", "contract of the list", false},
     OWNER_OPTION,
-    {"force", NULL, "erase her despite a balance or an open bank order", false},
+    {"force", NULL, "erase her despite a balance, an open bank order or unknown clients", false},
     UNSIGNED_OPTION("out"),
     DIRECTORY_OPTION,
     HOLD_REGISTER_OPTION,
@@ -33,6 +34,7 @@ struct erasure {
     struct unsigned_requests unsent;
     size_t versions;
     struct meter_need need;
+    struct care_clients clients;
     struct bank_identity identity; /* as the list had it before */
     struct personal_files remains;
 };
@@ -60,26 +62,37 @@ static err record_erasure(struct directory_command *c, struct erasure *x)
     return registry_writer_store(&x->writer, c->law.name, x->who, entry, &mark);
 }
 
-static err check_holds(struct directory_command *c, json_t *people)
+static err check_holds(struct directory_command *c, json_t *people, bool *ret_has_holds)
 {
     for (void *at = json_object_iter(people); at != NULL; at = json_object_iter_next(people, at)) {
         TRY(retention_check_not_held(&c->law, json_object_iter_key(at)));
     }
-    return hold_check_released(&c->session, given_value(c->given, "register"), people);
+    struct hold_count own;
+    TRY(retention_count_holds(&c->law, &own));
+    TRY(hold_check_released(&c->session, given_value(c->given, "register"), people, ret_has_holds));
+    *ret_has_holds = *ret_has_holds || own.holds > 0 || own.is_hidden;
+    return err_ok();
 }
 
 /* As in a pruning, a client's hold also keeps her representatives and caregivers. */
 static err check_circle(struct directory_command *c, const struct erasure *x)
 {
-    json_auto_t *circle = in_force_circle(&x->list, x->who);
+    json_auto_t *circle =
+        in_force_circle(&x->list, x->who, json_object_get(x->clients.by_caregiver, x->who));
+    bool has_holds = false;
     TRY(stored_list_status(&x->list.stored));
-    const err e = check_holds(c, circle);
+    const err e = check_holds(c, circle, &has_holds);
     if (err_is(e, ERR_CONFLICT) && json_object_size(circle) > 1) {
         return err_wrapf(&c->session.why, e,
                          "nothing was erased; a hold on anybody who may see the row of %s keeps it",
                          x->who);
     }
-    return e;
+    TRY(e);
+    if (has_holds && x->clients.is_partial && !given_has(c->given, "force")) {
+        return err_fail(&c->session.why, ERR_CONFLICT,
+                        "nothing was erased; " CARE_CLIENTS_UNKNOWN_FORMAT, x->owner, "--force");
+    }
+    return err_ok();
 }
 
 static err erase(struct directory_command *c, struct erasure *x)
@@ -97,6 +110,7 @@ static err erase(struct directory_command *c, struct erasure *x)
     }
     TRY(owed);
     TRY(open_amounts_warn_if_admitted(&c->law, x->who, &x->need));
+    TRY(care_clients_read(&c->law, &x->clients));
     TRY(folder_lock(&c->folder, &c->session.why));
     TRY(in_force_find(&c->law, &c->folder, x->owner, &x->list));
     TRY(stored_list_open(&x->list.stored));
@@ -209,6 +223,7 @@ static err forget(struct directory_command *c)
         report(&x, c->given);
     }
     personal_files_done(&x.remains);
+    json_decref(x.clients.by_caregiver);
     bank_identity_done(&x.identity);
     in_force_done(&x.list);
     registry_writer_done(&x.writer);

@@ -75,12 +75,17 @@ static err prune_directory(struct prune_command *p)
                                             .folder = &c->folder,
                                             .owner = p->owner,
                                             .floor = floors.earliest,
+                                            .holds_checked = given_has(c->given, "holds-checked"),
                                             .dry_run = given_has(c->given, "dry-run")};
     TRY(pruning_find(&request, &p->pruning));
     TRY(find_archivist(p));
     TRY(read_contract_holds(p));
     TRY(pruning_spare_held(&p->pruning, p->held, &p->holds,
                            json_string_value(json_array_get(p->archivists, 0))));
+    if (p->pruning.unchecked > 0) {
+        complain(EXIT_DONE, "warning: former people stay (%zu); " CARE_CLIENTS_UNKNOWN_FORMAT,
+                 p->pruning.unchecked, p->owner, "--holds-checked");
+    }
     return request.dry_run ? err_ok() : pruning_delete(&p->pruning);
 }
 

@@ -266,12 +266,13 @@ void in_force_add_readers(const struct list_in_force *list, const struct index_r
     }
 }
 
-json_t *in_force_circle(const struct list_in_force *list, const char *party)
+json_t *in_force_circle(const struct list_in_force *list, const char *party, json_t *clients)
 {
     struct list_index *index = list->stored.index;
     const struct index_versions versions = index_versions(index, party);
     json_auto_t *readers = json_object();
-    json_t *circle = json_pack("{sb}", party, true);
+    json_t *circle = clients == NULL ? json_object() : json_copy(clients);
+    json_object_set_new(circle, party, json_true());
     for (size_t i = 0; i < versions.count; i++) {
         in_force_add_readers(list, &versions.rows[i], readers);
     }

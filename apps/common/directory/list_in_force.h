@@ -67,10 +67,10 @@ err in_force_identify(const struct list_in_force *list, const json_t *parties,
 void in_force_add_readers(const struct list_in_force *list, const struct index_row *row,
                           json_t *set);
 
-/* A new set of the person and of those in the list who could see her entry. A client sees those of
- * her representatives and caregivers, who belong to her case although no row here may name them.
- * People who are already erased are left out, because asking the register would name them again. */
-json_t *in_force_circle(const struct list_in_force *list, const char *party);
+/* A new set of the person and of those to whose case she belongs: her `clients`, a set that may be
+ * NULL, and the readers of her entry, as a client is of her representative's. Erased readers are
+ * left out, because asking the register would name them again. */
+json_t *in_force_circle(const struct list_in_force *list, const char *party, json_t *clients);
 
 /* Deletes an array of parties from the files of the whole succession. Needs the folder's lock.
  * `stored` must be opened again afterwards. */

@@ -1,6 +1,7 @@
 office_sources += files(
   'backup_age.c',
   'bank_identity.c',
+  'care_clients.c',
   'cmd_directory_accounts.c',
   'cmd_directory_check.c',
   'cmd_directory_edit.c',

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <time.h>
 
+#include "apps/common/directory/care_clients.h"
 #include "apps/common/directory/registry.h"
 #include "apps/common/retention/hold_events.h"
 #include "base/require.h"
@@ -292,19 +293,6 @@ static int32_t last_day_of_corrections(const struct law *law, int32_t until, int
     return today < end ? end - 1 : NO_DAY;
 }
 
-/* The contract that has a care contract's agreements; empty for any other. */
-static struct bytes owner_of_agreements(const struct rules_program *program)
-{
-    for (size_t i = 0; i < rules_program_facts(program)->table_count; i++) {
-        const struct rules_table_facts *table = rules_program_table(program, i);
-        if (bytes_equal(table->name, bytes_text("agreement")) &&
-            program_has_field(program, "agreement", "caregiver")) {
-            return table->owner;
-        }
-    }
-    return bytes_of(NULL, 0);
-}
-
 static bool runs_for(const json_t *agreement, const char *party, int32_t today)
 {
     int32_t last = NO_DAY;
@@ -318,10 +306,11 @@ static bool runs_for(const json_t *agreement, const char *party, int32_t today)
 
 static err warn_of_agreements(const struct law *law, const char *party, int32_t today)
 {
-    const struct rows_query query = {.request = {.contract = owner_of_agreements(law->programs[0]),
-                                                 .place = bytes_text("agreement"),
-                                                 .page_size = PAGE_SIZE_MAX},
-                                     .view = ROWS_VISIBLE};
+    const struct rows_query query = {
+        .request = {.contract = care_agreements_owner(law->programs[0]),
+                    .place = bytes_text("agreement"),
+                    .page_size = PAGE_SIZE_MAX},
+        .view = ROWS_VISIBLE};
     if (query.request.contract.size == 0) {
         return err_ok();
     }

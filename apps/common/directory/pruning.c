@@ -158,6 +158,7 @@ err pruning_find(const struct pruning_request *request, struct pruning *ret)
         .in_use = json_object(),
         .entries = {.law = request->law, .folder = request->folder, .floor = request->floor},
         .texts = json_object()};
+    TRY(care_clients_read(request->law, &ret->clients));
     TRY(open_directory(ret));
     TRY(expired_documents_begin(&ret->archive, request->floor, &ret->archived));
     struct text_search search = {ret->texts, ret->hidden, expired_documents_see, &ret->archived};
@@ -194,7 +195,9 @@ static err find_concerned(struct pruning *p, const struct concerned *c)
         json_object_update(c->people, people);
     }
     for (size_t i = 0; i < json_array_size(p->people); i++) {
-        json_t *circle = in_force_circle(&p->list, text_at(p->people, i));
+        const char *party = text_at(p->people, i);
+        json_t *circle =
+            in_force_circle(&p->list, party, json_object_get(p->clients.by_caregiver, party));
         json_array_append_new(c->by_person, circle);
         json_object_update(c->people, circle);
     }
@@ -262,6 +265,11 @@ static err spare_held(struct pruning *p, const json_t *held, struct hold_registe
 {
     if (json_object_size(held) == 0 && archivist == NULL) {
         return err_ok();
+    }
+    if (p->clients.is_partial && !p->request.holds_checked) {
+        p->unchecked = json_array_size(p->people);
+        json_array_extend(p->former, p->people);
+        json_array_clear(p->people);
     }
     const struct concerned c = {.people = json_object(),
                                 .by_document = json_array(),
@@ -456,6 +464,7 @@ void pruning_done(struct pruning *p)
     for (size_t i = 0; i < sizeof owned / sizeof(json_t *); i++) {
         json_decref(owned[i]);
     }
+    json_decref(p->clients.by_caregiver);
     expired_documents_done(&p->archived);
     expired_entries_done(&p->entries);
     registry_writer_done(&p->writer);

@@ -8,6 +8,7 @@
 #ifndef APPS_COMMON_DIRECTORY_PRUNING_H
 #define APPS_COMMON_DIRECTORY_PRUNING_H
 
+#include "apps/common/directory/care_clients.h"
 #include "apps/common/directory/expired_bank_notes.h"
 #include "apps/common/directory/expired_documents.h"
 #include "apps/common/directory/list_in_force.h"
@@ -27,8 +28,9 @@ struct pruning_request {
     struct folder *folder;
     const char *owner;
     int32_t floor;
-    bool dry_run;     /* then nothing is locked, asked of the register or deleted */
-    bool bars_return; /* a list that has an erased person is refused, and not only warned of */
+    bool dry_run;       /* then nothing is locked, asked of the register or deleted */
+    bool bars_return;   /* a list that has an erased person is refused, and not only warned of */
+    bool holds_checked; /* no hold that the profile cannot know of concerns these people */
 };
 
 /* It points into itself, so it cannot be copied. */
@@ -43,12 +45,14 @@ struct pruning {
     json_t *former;    /* no longer listed, but a row or a balance names them */
     json_t *hidden;    /* set of the tables with people that the profile does not read in full */
     json_t *in_use;    /* set of the other people: listed and needed, or changed since the floor */
+    size_t unchecked;  /* how many stay because they may be caregivers of a held client */
     struct expired_documents archived;
     struct expired_entries entries;
     /* Private. */
     struct list_in_force list;
     struct archive archive;
     struct registry_writer writer;
+    struct care_clients clients;
     json_t *texts; /* of the rows */
 };
 
@@ -60,9 +64,9 @@ err pruning_find(const struct pruning_request *request, struct pruning *ret) ERR
 /* Adds the idle people to those who are erased. */
 void pruning_add_idle(struct pruning *p);
 
-/* Takes out all that concerns a held person, including the people whose entries were visible to
- * her. She is in the set, or the register does not release her to the archivist. Give a NULL
- * archivist only if the register need not be asked. Sets `named` and `doubtful`. */
+/* Takes out all that concerns a held person, including her representatives and caregivers.
+ * She is in the set, or the register does not release her to the archivist. Give a NULL
+ * archivist only if the register need not be asked. Sets `named`, `doubtful` and `unchecked`. */
 err pruning_spare_held(struct pruning *p, const json_t *held, struct hold_register *holds,
                        const char *archivist) ERR_MUST_USE;
 

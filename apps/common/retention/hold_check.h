@@ -9,6 +9,7 @@
 /* Passes if the ledger has no register, the register has no holds, or it releases all of a set of
  * people to the profile's archivist, which is recorded. Otherwise CONFLICT, with the reason in the
  * session's `why`. `named` is as for hold_register_find. */
-err hold_check_released(struct session *s, const char *named, json_t *people) ERR_MUST_USE;
+err hold_check_released(struct session *s, const char *named, json_t *people,
+                        bool *ret_has_holds) ERR_MUST_USE;
 
 #endif

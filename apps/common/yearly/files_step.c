@@ -153,6 +153,10 @@ static err prune(struct yearly *y, const struct yearly_contract *c,
     if (!is_done) {
         return err_ok();
     }
+    if (p->unchecked > 0) {
+        yearly_tell(y, "waits", c, "former people stay (%zu); " CARE_CLIENTS_UNKNOWN_FORMAT,
+                    p->unchecked, request->owner, "--holds-checked");
+    }
     note_idle(y, c, p);
     if (json_array_size(p->people) > 0 && !y->is_preview) {
         yearly_tell(y, "notes", c,
@@ -253,6 +257,7 @@ err files_step(struct yearly *y, struct yearly_contract *c)
                                       .folder = &folder,
                                       .floor = floor_of_files(y, c),
                                       .dry_run = y->is_preview,
+                                      .holds_checked = given_has(y->given, "holds-checked"),
                                       .bars_return = true};
     if (request.floor == NO_DAY) {
         return err_ok();

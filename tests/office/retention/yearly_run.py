@@ -4,7 +4,7 @@ institution proposes the pruning, and the others vote."""
 import collections
 
 import harness
-from retention.cast import MEMBERS, REGISTRAR
+from retention.cast import MEMBERS, PAYER, REGISTRAR
 
 COMMANDS_MAX = 3
 
@@ -29,7 +29,9 @@ def run(office, order, prunes=False):
     waiting = order
     for _ in range(COMMANDS_MAX):
         for name in waiting:
-            [reports[name]] = office.role(name).lines("retention", "run", "--yes")
+            # The payer reads no agreements, and has asked the funders about held clients.
+            [reports[name]] = office.role(name).lines("retention", "run", "--yes",
+                                                      *["--holds-checked"] * (name == PAYER))
             commands[name] += 1
             deleted[name] += deleted_rows(reports[name])
         is_last = waiting[-1] == REGISTRAR
