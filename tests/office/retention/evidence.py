@@ -149,10 +149,13 @@ def case_of(name, inventory):
 
 
 def losses(name, expected, inventory):
-    """What differs of her case in `expected`."""
+    """What differs of her case in `expected`. An upgrade may add a column that is empty."""
+    def filled(content):
+        return {column: value for column, value in content.fields.items() if value is not None}
+
     return {item: (inventory[item].fields if item in inventory else "is gone")
             for item in case_of(name, expected)
-            if item not in inventory or inventory[item].fields != expected[item].fields}
+            if item not in inventory or filled(inventory[item]) != filled(expected[item])}
 
 
 def tables(items):
