@@ -131,8 +131,8 @@ static err evaluate_closing(struct seller *s, const struct trial *t, struct law_
         event.now.seconds = (((int64_t)typed->legal + 1) * DAY_S) + (DAY_S / 2);
     }
     store.balance = no_balance;
-    /* Nor on her write-offs, whose check needs her balance. It would stop everybody's drafts. */
-    state_cache_omit(s->mirror, "at_rate");
+    /* Nor on her write-offs: their check would stop everybody's drafts. */
+    state_cache_omit(s->mirror, "written_off");
     rules_apply(typed->program, &event, &store, a, &out);
     TRY(state_cache_failure(s->mirror));
     if (out.end != RULES_ACCEPTED) {
