@@ -34,7 +34,7 @@ struct closing {
     struct list_import parts;
     int64_t gross[BILL_SIDES]; /* of the community's documents */
     int64_t sales_gross;       /* of the producers' */
-    size_t sale_count;
+    size_t sale_count, document_count;
     struct findings settling;
     json_t *parties[READING_ISSUES]; /* those with each issue */
     json_t *readings;                /* the issues by meter */
@@ -168,8 +168,6 @@ static err add_sales(struct closing *c, const struct seller_member *buyer)
         if (d->producer == NULL) {
             continue;
         }
-        c->sales_gross += d->invoice.net + d->invoice.tax;
-        c->sale_count++;
         json_t *args = seller_arguments(c->seller.period, buyer->party, d->producer);
         expect_gross(c, args, "invoiced_gross", d->invoice.net + d->invoice.tax);
         TRY(list_import_derive(&c->parts, (struct place){.file = buyer->party}, SELLER_SALE_EVENT,
@@ -187,8 +185,6 @@ static err add_part(struct closing *c, const struct seller_member *member)
             gross[d->invoice.self_billed] += d->invoice.net + d->invoice.tax;
         }
     }
-    c->gross[BILL_USED] += gross[BILL_USED];
-    c->gross[BILL_MADE] += gross[BILL_MADE];
     json_t *args = seller_arguments(period, member->party, NULL);
     expect_gross(c, args, "invoiced_gross", gross[BILL_USED]);
     expect_gross(c, args, "credited_gross", gross[BILL_MADE]);
@@ -211,6 +207,35 @@ static err plan_events(struct closing *c)
         }
     }
     return err_ok();
+}
+
+static void count_document(struct closing *c, const struct seller_document *d)
+{
+    const int64_t gross = d->invoice.net + d->invoice.tax;
+    c->document_count++;
+    if (d->producer != NULL) {
+        c->sales_gross += gross;
+        c->sale_count++;
+    } else {
+        c->gross[d->invoice.self_billed] += gross;
+    }
+}
+
+/* Each event is accepted or rejected by itself. The rows are in the order of plan_events. */
+static void count_unless_rejected(struct closing *c)
+{
+    const struct seller *s = &c->seller;
+    size_t sale = 0;
+    size_t part = c->parts.derived;
+    for (size_t i = 0; i < s->member_count; i++) {
+        const struct seller_member *one = s->members[i];
+        const bool is_closed = one->needs_closing && !c->parts.rows[part++].rejected;
+        for (const struct seller_document *d = one->documents; d != NULL; d = d->next) {
+            if (d->producer == NULL ? is_closed : !c->parts.rows[sale++].rejected) {
+                count_document(c, d);
+            }
+        }
+    }
 }
 
 /* The value says whether she was erased, which leaves a marked entry. Without an entry, her row was
@@ -297,34 +322,35 @@ static void report(struct closing *c, const struct given *g)
     struct arena *a = &c->seller.month.arena;
     const char *period = seller_period_text(a, c->seller.period);
     const bool dry = given_has(g, "dry-run") || given_has(g, "out") || c->refused;
+    count_unless_rejected(c);
+    if (!g->json && c->parts.rejected > 0) {
+        printf("%s: %zu parties billed, %zu rejected\n", period, c->parts.accepted,
+               c->parts.rejected);
+    }
     if (g->json) {
         show_json_line(json_pack(
             "{ss ss sI sI sI sI sI sb sb sO sO sO sO sO* sI sI sO}", "contract", c->law.name,
             "period", period, "parties", (json_int_t)(c->parts.row_count - c->parts.derived),
-            "documents", (json_int_t)c->seller.document_count, "invoiced_cents",
+            "documents", (json_int_t)c->document_count, "invoiced_cents",
             (json_int_t)c->gross[BILL_USED], "credited_cents", (json_int_t)c->gross[BILL_MADE],
             "rejected", (json_int_t)c->parts.rejected, "dry_run", dry, "refused", c->refused,
             "incomplete", c->parties[READING_GAPS], "estimated", c->parties[READING_SUBSTITUTES],
             "outside", c->parties[READING_OUTSIDE], "readings", c->readings, "recovery",
             c->recovery, "producer_documents", (json_int_t)c->sale_count, "producer_invoiced_cents",
             (json_int_t)c->sales_gross, "erased", c->erased));
-    } else if (c->parts.rejected > 0) {
-        printf("%s: %zu parties billed, %zu rejected\n", period, c->parts.accepted,
-               c->parts.rejected);
-    } else if (c->seller.document_count == 0) {
+    } else if (c->seller.document_count == 0 && c->parts.rejected == 0) {
         printf("%s: nothing to bill\n", period);
     } else if (c->sale_count > 0) {
         printf("%s: %zu document%s %s: %s EUR invoiced by producers, %s EUR invoiced and %s EUR "
                "credited by the community\n",
-               period, c->seller.document_count, c->seller.document_count == 1 ? "" : "s",
+               period, c->document_count, c->document_count == 1 ? "" : "s",
                dry ? "to issue" : "issued",
                locale_digits(a, c->sales_gross, EUR_DECIMALS, EUR_DECIMALS),
                locale_digits(a, c->gross[BILL_USED], EUR_DECIMALS, EUR_DECIMALS),
                locale_digits(a, c->gross[BILL_MADE], EUR_DECIMALS, EUR_DECIMALS));
     } else {
         printf("%s: %zu document%s %s: %s EUR invoiced, %s EUR credited to producers\n", period,
-               c->seller.document_count, c->seller.document_count == 1 ? "" : "s",
-               dry ? "to issue" : "issued",
+               c->document_count, c->document_count == 1 ? "" : "s", dry ? "to issue" : "issued",
                locale_digits(a, c->gross[BILL_USED], EUR_DECIMALS, EUR_DECIMALS),
                locale_digits(a, c->gross[BILL_MADE], EUR_DECIMALS, EUR_DECIMALS));
     }

@@ -345,7 +345,7 @@ void issuing_decide(struct issuing *run, struct issuing_plan *plan)
     const struct issuer_list *list = &run->list;
     const bool unconfirmed = plan->payee != NULL && issuing_is_unconfirmed(run, plan->payee);
     const bool may_issue = run->archive.request.issuing && issuing_is_own(run, plan->id.who) &&
-                           plan->complete && !unconfirmed &&
+                           plan->complete && !plan->premature && !unconfirmed &&
                            (!is_lost(plan) || run->request.reissue);
     if (plan->entry.state == ARCHIVE_FOUND && keep_archived(run, plan, may_issue)) {
         plan->action = ISSUING_REPRINT;

@@ -84,6 +84,7 @@ struct issuing_plan {
     /* The caller then fills these in as of today. */
     struct issuing_details details; /* owned; issuing_decide makes them those to print */
     bool complete;
+    bool premature;     /* it cannot be issued yet, and the caller says why */
     const char *payee;  /* whose account it gives for payments, or NULL */
     bool follows_state; /* another state makes a new version */
     /* Set by issuing_decide. */

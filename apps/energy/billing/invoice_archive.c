@@ -258,7 +258,8 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
                               in->self_billed ? &in->seller : &in->buyer));
     keep_delivery_points(plan, in, a);
     copy_listed((struct details){plan->details.listed, false}, in, a);
-    plan->complete = !in->unfinished && invoice_checks_pass(in);
+    plan->complete = invoice_checks_pass(in);
+    plan->premature = in->unfinished;
     plan->payee = invoice_issuer(in)->party;
     issuing_decide(run, plan);
     in->archived = plan->action == ISSUING_REPRINT;

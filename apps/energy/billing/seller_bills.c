@@ -19,6 +19,9 @@
 
 const struct notice_text NOTICE_TEXTS[NOTICES] = {
     {"open", "not billed yet; close the period"},
+    {"open",
+     "billed only in part, because the closing was interrupted or rejected; until you close "
+     "the period again, that part is not archived and requests no payment"},
     {"corrected", "the amounts have changed since they were billed; close the period again"},
     {"unsettled", "days of the period are not settled yet; run `concordat community settle`"},
     {"gaps", "readings are missing on some days"},
@@ -189,7 +192,7 @@ static const struct seller_document *add_closing(struct output *o, struct statem
     const bool unfinished = !first->invoice.draft && !last->ends_closing &&
                             first->invoice.first >= o->seller->floors.earliest;
     size_t count = 0;
-    st->notices[NOTICE_OPEN] |= unfinished;
+    st->notices[NOTICE_UNFINISHED] |= unfinished;
     for (const struct seller_document *d = first; d != last->next; d = d->next) {
         st->notices[d->previous == NULL ? NOTICE_OPEN : NOTICE_CORRECTED] |= d->invoice.draft;
         if (!d->invoice.draft || o->options->draft) {
@@ -261,6 +264,7 @@ static void add_statement(struct output *o, const struct seller_member *one, str
         d = add_closing(o, &st, d);
     }
     add_sales(o, &st);
+    st.notices[NOTICE_OPEN] &= !st.notices[NOTICE_UNFINISHED];
     for (const struct seller_meter *m = one->meters; m != NULL; m = m->next) {
         const struct bill_day sum = energy_between(o->seller, m, INT32_MIN, INT32_MAX);
         st.energy[m->made].read |= sum.read;

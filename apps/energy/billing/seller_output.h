@@ -9,6 +9,7 @@
 
 enum notice {
     NOTICE_OPEN,
+    NOTICE_UNFINISHED, /* in place of NOTICE_OPEN, with its code */
     NOTICE_CORRECTED,
     NOTICE_UNSETTLED,
     NOTICE_GAPS,

@@ -355,6 +355,7 @@ def credit_note_after_write_off(c):
     report, said = close(code=1)
     check(report["rejected"] == 1 and "take that write-off back" in said,
           "a credit note does not reclaim the VAT of a write-off again")
+    equal((report["documents"], report["invoiced_cents"]), (1, 1200), "only what is issued counts")
     write_off(-12)  # in place of 1080, and takes back that of March too
     report, _ = close()
     equal((report["documents"], report["invoiced_cents"]), (1, -120000),

@@ -251,6 +251,10 @@ def prices_by_time(c):
     c.submit("close_sale", period=NOVEMBER, months=1, who=SCHOOL, producer=P)
     equal(amounts(c.bills("2022-11")[SCHOOL]["bought"], "payable_cents"), [0],
           "an interrupted closing requests nothing")
+    said = c.run("invoice", "write", c.contract, "2022-11", "--people", c.list, "--member", SCHOOL,
+                 "--out", c.home / "part").stderr
+    check("billed only in part" in said and "not billed yet" not in said
+          and "missing details" not in said, "and that is given as the cause")
     c.close("2022-11")
     bill = c.bills("2022-11", "--out", c.home / "bills")[SCHOOL]
     equal(amounts(bill["bought"], "settled_with")[:2], [bill["bought"][2]["number"]] * 2,
