@@ -12,6 +12,7 @@
 #include "base/require.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/unsigned.h"
+#include "input/json_access.h"
 #include "input/plain_text.h"
 #include "rules/host/lookup.h"
 #include "rules/tools/contract_zone.h"
@@ -313,6 +314,20 @@ static void replace(json_t **object, json_t *by)
     *object = json_incref(by);
 }
 
+/* A mandate that was held or has lapsed since then is no mistake in the document. */
+static bool has_other_details(const struct issuing_plan *plan)
+{
+    json_auto_t *issued = json_deep_copy(plan->archived.listed);
+    for (void *at = json_object_iter(issued); at != NULL; at = json_object_iter_next(issued, at)) {
+        json_t *contact = json_object_iter_value(at);
+        const char *party = json_get_text_or_null(contact, "party");
+        if ((plan->held || plan->lapsed) && party != NULL && strcmp(party, plan->id.who) == 0) {
+            json_object_del(contact, "mandate");
+        }
+    }
+    return !json_equal(plan->details.listed, issued);
+}
+
 /* Returns whether the archived version is the one to print. */
 static bool keep_archived(struct issuing *run, struct issuing_plan *plan, bool may_issue)
 {
@@ -325,7 +340,7 @@ static bool keep_archived(struct issuing *run, struct issuing_plan *plan, bool m
         return false;
     }
     replace(&plan->details.state, plan->archived.state);
-    const bool differs = plan->complete && !json_equal(plan->details.listed, plan->archived.listed);
+    const bool differs = plan->complete && has_other_details(plan);
     if (differs && may_issue && run->request.reissue) {
         return false;
     }

@@ -332,6 +332,7 @@ def written_off(c: Office) -> None:
 
 
 def closed_account(c: Office) -> None:
+    sent = c.write(DECEMBER, "--reissue")
     bank = play_bank.Bank(ACCOUNT)
     [debit] = (p for p in bank.take(c.debits["file"]) if p.iban == play_bank.iban("FR", 4))
     bank.give_back(debit, DUE + datetime.timedelta(7), "AC04")
@@ -345,6 +346,8 @@ def closed_account(c: Office) -> None:
     check(0 < text.find("the account is closed") < text.find("Please transfer")
           < text.find("Balance on"), "its reason and her payment come before the entries")
     check("your new IBAN" in text, "it asks for her new account")
+    check(c.write(DECEMBER) == sent and "--reissue" not in c.messages,
+          "a return makes no earlier invoice wrong")
     c.submit("charge", who=c.member, period="2023-01-01", text="Fee", amount="10 EUR")
     c.close("2023-01")
     text = text_of(only_pdf(c.write("2023-01", "--lang=en")))
@@ -355,6 +358,8 @@ def closed_account(c: Office) -> None:
           "her dues say why")
     c.run("submit", c.contract, "bank_received", "--as", c.manager, f"--arg=who={c.member}",
           "--arg=ref=cash", f"--arg=amount={debit.cents / 100:.2f} EUR", "--arg=booked=2023-02-01")
+    c.edit("Huber 4", "Lechner")
+    c.run("directory", "store", c.list, "--contract", c.contract)
     check("Nothing remains to be paid" in text_of(only_pdf(c.write(DECEMBER, "--reissue"))),
           "a paid invoice is reissued as paid, although a later one is open")
     c.edit(debit.iban, play_bank.iban("FR", 44))
