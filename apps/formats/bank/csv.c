@@ -19,7 +19,14 @@ static const char DEBITS[] = "d dr dbit debit s soll ausgang belastung af out";
 static const char PENDING[] =
     "pending pdng vorgemerkt offen attente venir behandeling declined "
     "reverted failed cancelled rejected abgelehnt refuse geweigerd "
-    "canceled denied ausstehend storniert annule annulee refusee geannuleerd";
+    "canceled denied ausstehend storniert annule annulee refusee geannuleerd "
+    "processing progress scheduled reserved cours bearbeitung reserviert verwerking afwachting "
+    "gereserveerd";
+static const char BOOKED[] =
+    "book booked completed complete executed posted settled cleared paid processed success ok "
+    "gebucht ausgefuhrt abgeschlossen comptabilise comptabilisee execute executee effectue "
+    "effectuee termine terminee valide validee geboekt uitgevoerd verwerkt voltooid geaccepteerd";
+static const char NEGATIONS[] = "not nicht non pas niet";
 static const char BALANCES[] =
     "anfangssaldo endsaldo kontostand saldo solde balance beginsaldo eindsaldo";
 
@@ -33,10 +40,11 @@ struct reader {
     uint64_t first_line; /* of the entries; 0: no header was found */
     bool headerless;
     struct signs signs;
-    bool orders[3];      /* by enum meter_dates: some date shows it */
-    bool has_negative;   /* some amount has a sign */
-    bool debit_signs[2]; /* some debit is written without, or with, a minus sign */
-    bool has_own;        /* some row is of the account */
+    bool orders[3];            /* by enum meter_dates: some date shows it */
+    bool has_negative;         /* some amount has a sign */
+    bool debit_signs[2];       /* some debit is written without, or with, a minus sign */
+    bool has_own;              /* some row is of the account */
+    char doubted[HEADING_MAX]; /* the last unknown status that was reported */
     /* By the balance column, if the oldest or the newest row comes first. */
     int64_t sum, opening, closing;
     bool not_ascending, not_descending;
@@ -352,6 +360,19 @@ static void read_further_texts(const struct reader *r, const struct row *row,
     p->appended = (int64_t)(strlen(p->text) - size);
 }
 
+static void read_reason(struct bytes type, struct camt_payment *p)
+{
+    char upper[sizeof p->text];
+    KEEP(upper, type);
+    for (char *c = upper; *c != '\0'; c++) {
+        *c = (char)toupper((unsigned char)*c);
+    }
+    const char *reason = return_code_in(bytes_text(upper));
+    if (reason != NULL) {
+        KEEP(p->reason, bytes_text(reason));
+    }
+}
+
 /* Only the bank writes the type, so a payer's text cannot make a payment a fee or a return. */
 static void read_payment(const struct reader *r, const struct row *row, struct camt_payment *p)
 {
@@ -373,10 +394,7 @@ static void read_payment(const struct reader *r, const struct row *row, struct c
                                    "ruckbelastung rueckbelastung retoure impaye rejet stornering "
                                    "ruckuberweisung rueckueberweisung retour ruckbuchung "
                                    "rueckbuchung storno terugboeking retourboeking");
-    const char *reason = return_code_in(type);
-    if (reason != NULL) {
-        KEEP(p->reason, bytes_text(reason));
-    }
+    read_reason(type, p);
     p->ordered = has_one_of(type, "batch sammel sammler sammellastschrift sammeluberweisung "
                                   "lastschrifteinzug verzamelbetaling");
     p->untyped = r->columns->at[BANK_MANDATE] == 0;
@@ -424,6 +442,21 @@ static void check_row(struct reader *r, const struct row *row, const struct plac
     }
 }
 
+/* Not an error, because no list has every bank's word for a booked row. */
+static void check_status(struct reader *r, const struct row *row, const struct place *at)
+{
+    char folded[HEADING_MAX];
+    const struct bytes status = cell_of(r, row, BANK_STATUS).text;
+    words_fold(status, folded);
+    const bool is_booked = has_one_of(status, BOOKED) && !has_one_of(status, NEGATIONS);
+    if (folded[0] != '\0' && !is_booked && strcmp(folded, r->doubted) != 0) {
+        find_notice(r->camt->findings, at, status,
+                    "rows with this unknown status count as booked; check that the bank has "
+                    "booked them");
+        KEEP(r->doubted, bytes_text(folded));
+    }
+}
+
 static bool take_row(void *ctx, const struct row *row)
 {
     struct reader *r = ctx;
@@ -449,6 +482,7 @@ static bool take_row(void *ctx, const struct row *row)
     }
     r->has_own = true;
     check_row(r, row, &at, dated);
+    check_status(r, row, &at);
     struct camt_payment p = {.cents = read_amount(r, row, &at)};
     read_payment(r, row, &p);
     follow_balance(r, row, p.cents);

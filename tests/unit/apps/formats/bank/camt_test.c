@@ -64,6 +64,32 @@ static void run(const struct example *examples, size_t count, bool faulty, bool 
     }
 }
 
+#define WITH_STATUS(status) "Date;Amount;Status\n2026-08-17;5.00;" status "\n"
+
+static void no_status_of_a_table_books_money_silently(void **state)
+{
+    static const struct example PENDING[] = {{WITH_STATUS("Processing"), ""},
+                                             {WITH_STATUS("En cours"), ""},
+                                             {WITH_STATUS("In Bearbeitung"), ""},
+                                             {WITH_STATUS("In afwachting"), ""}};
+    static const struct example UNKNOWN[] = {{WITH_STATUS("Frozen"), "unknown status"},
+                                             {WITH_STATUS("Nicht gebucht"), "unknown status"}};
+    run(PENDING, sizeof PENDING / sizeof *PENDING, false, true);
+    run(UNKNOWN, sizeof UNKNOWN / sizeof *UNKNOWN, false, false);
+}
+
+static void the_reason_in_a_type_may_be_in_lower_case(void **state)
+{
+    static const char TABLE[] = "Date;Amount;Type;Status\n2026-08-17;-5.00;Rejet ac04;Booked\n";
+    struct findings f = {0};
+    struct camt c;
+    camt_init(&c, OWN, &f);
+    read_bytes(&c, TABLE, strlen(TABLE));
+    assert_string_equal(c.payments[0].reason, "AC04");
+    findings_done(&f);
+    camt_done(&c);
+}
+
 static void files_are_read_however_they_are_saved(void **state)
 {
     static const struct example EXAMPLES[] = {
@@ -332,6 +358,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(files_are_read_however_they_are_saved),
+        cmocka_unit_test(no_status_of_a_table_books_money_silently),
+        cmocka_unit_test(the_reason_in_a_type_may_be_in_lower_case),
         cmocka_unit_test(payments_add_up_to_their_entry),
         cmocka_unit_test(a_reversal_is_read_in_both_spellings),
         cmocka_unit_test(references_tell_entries_apart),
