@@ -2,7 +2,7 @@
 import { filesOf, type Job, runJob } from "../jobs/job";
 import { insist, type Unsigned } from "../outbox/requests";
 import { visit } from "../shell/visit";
-import type { Bank, Way } from "./contract";
+import { type Bank, banks, type Way } from "./contract";
 import { withRelated } from "./due";
 import { fileNameOf } from "./files";
 import type { Obstacle, Payee } from "./payees";
@@ -38,7 +38,7 @@ export interface Report {
   }[];
 }
 
-type Arguments = Record<"batch" | "way" | "due" | "no" | "who" | "at_most", string>;
+type Arguments = Record<"batch" | "way" | "due" | "no" | "who" | "at_most" | "ref", string>;
 export type Export = Job<Report, Arguments & { whom: string[]; amounts?: string[] }>;
 type Asked = {
   options: Record<string, string>;
@@ -49,19 +49,23 @@ type Asked = {
 
 /** The amounts that are shown assume that these events were accepted. */
 const PREPARATIONS = ["recount", "send_set_off", "take_set_off"];
-const ACTIONS = ["bank_order", "bank_set_off", ...PREPARATIONS];
+/** Lowers a recovery to what is still overpaid. The contract computes the amount. */
+const LOWERING = "follow_correction";
+const ACTIONS = ["bank_order", "bank_set_off", LOWERING, ...PREPARATIONS];
+export const loweringsOf = ({ events }: Export) =>
+  events.filter(({ action }) => action === LOWERING);
 export const preparesOrders = ({ events }: Unsigned) =>
   events.some(({ action }) => PREPARATIONS.includes(action));
 const across = (report?: Report) => (report?.set_off ?? []).filter(({ contract }) => contract);
-const others = (report: Report) => across(report).map(({ contract }) => `${contract}`);
 
-/** Another contract only books the set-offs that the page shows. */
+/** Apart from lowerings, another contract only books the set-offs that the page shows. */
 function checkSetOffsAcross(of: Bank, job: Export): void {
   const shown = across(job.report).flatMap(({ who, amount, contract, no }) => [
     [of.name, "send_set_off", `${no}`, who, amount],
     [contract, "take_set_off", `${no}`, null, null],
   ]);
   const signed = job.events
+    .filter(({ action }) => action !== LOWERING)
     .filter(({ contract, action }) => contract !== of.name || action.match(/^(send|take)_/))
     .map(({ contract, action, args }) => [contract, action, `${args.no}`, args.who, args.at_most]);
   insist(JSON.stringify(shown) === JSON.stringify(signed), "other set-offs than those shown");
@@ -78,9 +82,10 @@ function checkAmounts({ report, events }: Export): void {
 /** It writes no file: the archive is to have only those that were downloaded. */
 export async function exportOf(of: Bank, asked: Asked): Promise<Export> {
   const { options, people, released } = asked;
+  const hers = (await banks()).filter(({ mayOrder }) => mayOrder).map(({ name }) => name);
   const run = (related: string[]): Promise<Export> =>
     runJob(
-      { name: "bank-export", actions: ACTIONS, of, others, as: visit() },
+      { name: "bank-export", actions: ACTIONS, of, others: hers, as: visit() },
       {
         options: {
           ...options,

@@ -19,7 +19,14 @@ import { DayField } from "../values/day-field";
 import { type Bank, bankHref, type Way } from "./contract";
 import { noteOrdered } from "./download";
 import { dueOf, type Proposal } from "./due";
-import { type Export, exportOf, type Planned, preparesOrders, type Report } from "./export";
+import {
+  type Export,
+  exportOf,
+  loweringsOf,
+  type Planned,
+  preparesOrders,
+  type Report,
+} from "./export";
 import { sumOf } from "./files";
 import { usePeople } from "./list";
 import { Holder, NamedSaid, PayeeAccount, Reason, useNaming } from "./payees";
@@ -112,11 +119,13 @@ interface SigningProps extends Shown<Export> {
   report: Report;
 }
 
-function Signing(props: SigningProps) {
+export function Signing(props: SigningProps) {
   const { of, way, proposal, report } = props;
   const { batches } = report;
   const nameOf = useNames(of.name);
   const uploadFrom = batches[0]?.upload_from;
+  const lowerings = loweringsOf(props.job);
+  const withoutOrders = lowerings.length > 0 ? "bank.lowering.record" : "bank.set_off.record";
   /** The file's page shows what the ledger has recorded. */
   function openFile(answers: Done[]): void {
     const [name, last] = [batches[0]?.batch, answers.at(-1)];
@@ -142,10 +151,13 @@ function Signing(props: SigningProps) {
           {t("bank.set_off", { name: nameOf(payer ?? who), amount: money(amount) })}
         </p>
       ))}
+      {lowerings.map(({ contract, args: { ref } }) => (
+        <p key={`${contract} ${ref}`}>{t("bank.lowering", { ref, contract })}</p>
+      ))}
       {uploadFrom && <p>{t("bank.upload_from", { day: format.day(uploadFrom) })}</p>}
       <Recording
         {...props.signing}
-        label={t(batches.length > 0 ? "community.order" : "bank.set_off.record")}
+        label={t(batches.length > 0 ? "community.order" : withoutOrders)}
         isNeeded={preparesOrders}
         onAccepted={openFile}
       />

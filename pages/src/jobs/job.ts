@@ -43,8 +43,8 @@ interface Definition<Report, Args> {
   name: string;
   actions: string[];
   of: { name: string };
-  /** Contracts that it may also change. A function finds them in what the page shows. */
-  others?: string[] | ((report: Report) => string[]);
+  /** Contracts that it may also change. */
+  others?: string[];
   as: Actor;
   /** For a job whose runs differ although no fact has changed. Default: report and events. */
   essence?: Essence<Report, Args> | undefined;
@@ -98,7 +98,7 @@ async function runOnce<Report, Args>(
   const events = requests.flatMap((request) => request.events);
   const { mapping, ...report } = JSON.parse(work.output.trim() || "{}");
   if (report.issued > 0) noteChange(); // the archive has new letters to post
-  const others = typeof job.others === "function" ? job.others(report) : (job.others ?? []);
+  const { others = [] } = job;
   for (const { contract, action } of events) {
     insist(
       [job.of.name, ...others].includes(contract) && job.actions.includes(action),

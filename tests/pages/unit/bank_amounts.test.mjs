@@ -3,13 +3,15 @@ import assert from "node:assert/strict";
 import { mock, test } from "node:test";
 import { checkBookings } from "pages/bank/booking";
 import { typedShares } from "pages/bank/decisions";
+import { exportOf } from "pages/bank/export";
 import { FilePage } from "pages/bank/file";
 import { remainderOf } from "pages/bank/file-list";
 import { fileOf, openSumOf, tallyOf } from "pages/bank/files";
-import { DayWarning, Figures, Preview } from "pages/bank/orders";
+import { DayWarning, Figures, Preview, Signing } from "pages/bank/orders";
 import { bankSteps, isToOrder, isTooEarly } from "pages/bank/tasks";
 import { figuresOf } from "pages/bank/waiting";
 import { loadSite } from "pages/shell/site";
+import { visit } from "pages/shell/visit";
 import { UserError } from "pages/shell/words";
 import { act } from "preact/test-utils";
 import { draw, figuresIn, loadedWith, propsWith, show, textOf } from "./screen.mjs";
@@ -106,6 +108,33 @@ test("people are debited before their announced day only if the clerk chooses an
   act(() => propsWith("onValue", screen()).onValue({ due: YESTERDAY }));
   act(() => propsWith("onValue", screen()).run());
   assert.equal((await earlier)["as-announced"], "false");
+});
+
+test("an export may lower a recovery of her other contract, which is shown, and do nothing else there", async () => {
+  await signInAs("payer", { headers: async () => ({}) });
+  const orderedBy = (name, party) => ({ ...schemaWith(), contract: { name }, events: [{ name: "bank_order", arguments: [], signers: { parties: [party] } }] });
+  visit().schemas = async () => [orderedBy("care", "payer"), orderedBy("recovery", "payer"), orderedBy("foreign", "other")];
+  visit().signer = {};
+  globalThis.fetch = async () => Response.json({ nodes: [{ name: "ville" }], desk: ["bank-export"] });
+  await loadSite();
+  const of = { name: "care", isByParty: true };
+  const report = { batches: [] };
+  function exportWith(contract, action) {
+    const request = { id: "0".repeat(32), as: "payer", events: [{ contract, action, args: { ref: "R7" } }] };
+    const files = [{ name: "requests.jsonl", content: btoa(JSON.stringify(request)) }];
+    globalThis.fetch = async () => Response.json({ exit: 0, findings: [], output: JSON.stringify(report), files });
+    return exportOf(of, { options: {}, released: [] });
+  }
+  for (const contract of ["recovery", "care"]) {
+    const job = await exportWith(contract, "follow_correction");
+    const tree = draw(Signing, { of, way: "pay", job, report });
+    assert.match(textOf(tree), new RegExp(`Recovery R7 \\(${contract}\\) will be reduced`));
+    assert.equal(propsWith("label", tree).label, "Record these changes");
+  }
+  await assert.rejects(exportWith("foreign", "follow_correction"), /differs from what is shown/);
+  for (const action of ["revise", "recount", "take_set_off", "bank_order"]) {
+    await assert.rejects(exportWith("recovery", action), /differs from what is shown/);
+  }
 });
 
 test("the clerk is warned of a debit before the announced day", () => {
