@@ -1,5 +1,5 @@
 /** Paying: fill in, look at it once more, and send the one request that was shown. */
-import { Amount, type Done, type Signer } from "concordat";
+import { Amount, type Done, type Posting, type Signer } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type Act, prepare, prepareUnsigned } from "../forms/trial";
 import { Confirm, useConfirmation } from "../outbox/confirm";
@@ -85,6 +85,27 @@ async function paidOutNow(way: Way, { act, payer }: Checked): Promise<string | u
 }
 
 /** Tries it first, so that what would be refused is not recorded. */
+/** A correction or a fee can move the same amount to the same party. */
+function isOfOtherEvent({ schema, event }: Way, { clause }: Posting): boolean {
+  const events = schema.events.filter(({ clauses }) =>
+    clauses.some(({ number }) => number === clause),
+  );
+  return events.length > 0 && events.every(({ name }) => name !== event);
+}
+
+export async function samePayments(
+  way: Way,
+  source: Account,
+  { payee, amount }: Values,
+  time: Date,
+): Promise<Duplicate[]> {
+  const since = new Date(+time - DUPLICATE_WINDOW_MS);
+  return (await gather(postingsOf(source, { since }), 1000))
+    .filter((one) => one.amount.equals(amount.negate()) && (counterOf(one).who ?? "") === payee)
+    .filter((one) => !isOfOtherEvent(way, one))
+    .map((one) => ({ id: `${one.position}`, time: one.time }));
+}
+
 async function check(way: Way, values: Values, earmark: string, source: Account): Promise<Checked> {
   const { payer, payee, amount, memo } = values;
   const named = [
@@ -101,12 +122,7 @@ async function check(way: Way, values: Values, earmark: string, source: Account)
   const tried = events.find(({ timer }) => !timer);
   if (tried && tried.outcome.end !== "accepted")
     throw new UserError(refusalOf(way, tried.outcome, await partyName(act.contract, payee)));
-  async function findDuplicates(): Promise<Duplicate[]> {
-    const since = new Date(+time - DUPLICATE_WINDOW_MS);
-    return (await gather(postingsOf(source, { since }), 1000))
-      .filter((one) => one.amount.equals(amount.negate()) && (counterOf(one).who ?? "") === payee)
-      .map((one) => ({ id: `${one.position}`, time: one.time }));
-  }
+  const findDuplicates = () => samePayments(way, source, values, time);
   const paidOut = paidOutOf(way, payer, tried?.effects);
   return { ...values, act, source, paidOut, findDuplicates, duplicates: await findDuplicates() };
 }

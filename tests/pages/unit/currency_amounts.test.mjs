@@ -6,6 +6,7 @@ import { signed, takingsOf, totalsOf } from "pages/currency/day";
 import { Refund, refundable } from "pages/currency/refund";
 import { Flows, kindOf, Rounds } from "pages/currency/report";
 import { paymentsFor, settlementOf } from "pages/currency/settlement";
+import { samePayments } from "pages/my/pay";
 import { typedAmount } from "pages/my/payment";
 import { TopUp } from "pages/my/topup";
 import { UserError } from "pages/shell/words";
@@ -89,6 +90,16 @@ test("a sale can be refunded up to what its earlier refunds have left", async ()
   ]);
   assert.deepEqual((await refundable(WAY, 0n)).rest, eur("6.50"));
   await assert.rejects(refundable(WAY, 1n), UserError);
+});
+
+test("the board's correction is not taken for an earlier payment of the same amount", async () => {
+  const event = (name, ...numbers) => ({ name, clauses: numbers.map((number) => ({ number })) });
+  const schema = { ...WAY.schema, events: [event("pay", "4"), event("correct_payment", "17", "17.1")] };
+  // Clause 3.9 is of an earlier version, so it may have been a payment.
+  const postings = ["17.1", "4", "3.9"].map((clause, position) => ({ position, clause, amount: eur("-25.00"), counter: "wallet[ann]" }));
+  await signInAs("shop", { statement: () => postings });
+  const same = await samePayments({ schema, event: "pay" }, { schema }, { payee: "ann", amount: eur("25.00") }, new Date(0));
+  assert.deepEqual(same.map(({ id }) => id), ["1", "2"]);
 });
 
 test("a sale is paid once the payments with its memo reach its amount", () => {
