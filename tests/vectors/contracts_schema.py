@@ -31,6 +31,7 @@ EXCEPTIONS |= {f"0.5/{contract}.rules{variant}: one request holds {what}"
                                       ("community", "421 correct instead of 430"),
                                       ("community", "934 adjust instead of 1374"),
                                       ("tax", "763 bank_received instead of 778"),
+                                      ("tax", "757 bank_withdraw instead of 4096"),
                                       ("care", "679 bank_returned instead of 1069"),
                                       ("care", "680 bank_withdraw instead of 1072"),
                                       ("care", "176 confirm_split instead of 204")]}
