@@ -20,7 +20,7 @@ office_scripts = {
   'office_retention_run': [files('retention_run.py'), []],
   'office_retention_scheme_upgrade': [files('retention_scheme_upgrade.py'), []],
   'office_retention_upgrade': [files('retention_upgrade.py'), []],
-  'office_tax': [files('tax.py'), ['--years', '1', '--seed', '1']],
+  'office_tax': [files('tax.py'), ['--years', '1', '--seed', '12']],
 }
 
 # `concordat` with planted bugs.

@@ -111,6 +111,15 @@ class ReturnedDebit:
 
 
 @dataclass(frozen=True)
+class LostDebit:
+    """Her next debit never reaches the bank, and stays open until the office withdraws it."""
+
+    payer: str
+    since: date
+    weeks: int
+
+
+@dataclass(frozen=True)
 class LeftOut:
     """The office leaves her out of the next file that would debit her."""
 
@@ -250,4 +259,7 @@ def invent(draw, args):
                   calm=first_day + 52 * args.years * WEEK)
     trouble = mishaps(draw, first_day + 8 * WEEK, bank.calm - 38 * WEEK,
                       args.years * (1 if args.brief else 1.5))
+    for year in range(0 if args.nodes else args.years):
+        day = author.weeks(first_day + 52 * year * WEEK, 4, 12)
+        author.tell(LostDebit(author.debited[2], day, draw.choice([2, 6, 8, 9, 9, 14])), day)
     return Story(City(first_day, tuple(author.payers), bank), (*author.episodes, *trouble))

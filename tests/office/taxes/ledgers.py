@@ -72,7 +72,7 @@ class Offline(Ledger):
         super().__init__(story)
         self.bank.plain = True
         self.process, self.verbose = process, verbose
-        self.imported, self.bookings = set(), {}
+        self.imported, self.bookings, self.lost = set(), {}, defaultdict(list)
 
     def send(self, line):
         self.process.stdin.write(f"{json.dumps(line, default=str)}\n{json.dumps(self.MARK)}\n")
@@ -102,6 +102,8 @@ class Offline(Ledger):
         while timers := self.send({"tick": f"{day}T08:00:00Z"}):
             if failed := [outcome for outcome in timers if outcome["end"] != "accepted"]:
                 raise Failure("no timer fails", failed[0], day)
+        for order in self.lost.pop(day, []):
+            self.submit(["collector"], "bank_withdraw", batch=order.batch, who=order.text)
 
     def read(self):
         """Every result has been applied already."""
@@ -146,6 +148,13 @@ class Offline(Ledger):
                         id=f"{batch}/{who}", batch=batch))
                     self.bank.book(due, "", [orders[-1]])
         return orders
+
+    def lose(self, order, until):
+        """The bank has booked it already, so two entries cancel out that the office never sees."""
+        self.bank.give_back(order, self.today)
+        self.imported |= {entry.ref for entry in self.bank.entries
+                          if entry.payments[0].id == order.id}
+        self.lost[until].append(order)
 
     def rebook(self, ref, day, amount, bill):
         self.submit(["bank"], "bank_returned", repeat=True, ref=f"{ref}/1", of=ref,

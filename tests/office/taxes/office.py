@@ -432,6 +432,12 @@ class Payments(Books):
             last_day = day + 5 * DAY + model.DAYS_TO_REPAY
             self.missed.append(MissedDebit(returned.payer, self.bill_of(order), order.cents,
                                            day, last_day))
+        elif lost := self.happens(fact for fact in of_type(facts.LostDebit, beliefs)
+                                  if fact.payer == self.holder(order)):
+            withdrawn = self.ledger.today + lost.weeks * WEEK
+            self.ledger.lose(order, withdrawn)
+            self.missed.append(MissedDebit(lost.payer, self.bill_of(order), order.cents,
+                                           day, withdrawn + model.DAYS_TO_REPAY))
 
     def wronged(self):
         return {self.holder(order) for order in self.ledger.bank.failed.values() if order.cents > 0}
