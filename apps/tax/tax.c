@@ -282,8 +282,11 @@ static err write_reminder(struct letters *l, const struct tax_bill *b)
     const size_t next = next_payment(&dues);
     const size_t shown = next < dues.count ? next + 1 : next;
     int64_t cents = 0;
-    for (size_t i = 0; i < shown; i++) {
-        cents += dues.payments[i].cents;
+    for (struct payment *p = dues.payments; p < dues.payments + shown; p++) {
+        cents += p->cents;
+        if (p->ordered && p->day < letters_date(l)) { /* still open, so its day was not kept */
+            p->day = NO_DAY;
+        }
     }
     if (cents <= 0) {
         cents = 0;

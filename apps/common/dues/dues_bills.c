@@ -326,9 +326,11 @@ static void allow_for_moved(const struct dues_bill *bill, int32_t today, struct 
         return;
     }
     c->overdue = 0;
+    int64_t so_far = 0;
     for (struct payment *p = c->payments; p < c->payments + c->count; p++) {
         const bool is_hers = p->method == PAYMENT_TRANSFER || p->method == PAYMENT_UNKNOWN;
-        if (p->overdue && is_hers && p->day < bill->replace_by) {
+        so_far += p->cents > 0 ? p->cents : 0;
+        if ((p->overdue || so_far <= bill->moved) && is_hers && p->day < bill->replace_by) {
             p->day = bill->replace_by;
         }
         p->overdue = false;

@@ -79,7 +79,7 @@ static err take_change(struct bank_export *x, const struct rules_row_change *c, 
 static const char *why_withheld(struct bank_tables *b)
 {
     if (bank_schema_has_bills(&b->schema)) {
-        return "withheld until it has been set off against the payer's other bills";
+        return "not refunded, because it goes to the payer's other bills first";
     }
     if (rules_program_event_find(law_today(&b->law), bytes_text("write_off")) == NULL) {
         return "withheld for a debt that is not final yet, or was written off";
