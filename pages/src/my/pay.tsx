@@ -84,7 +84,6 @@ async function paidOutNow(way: Way, { act, payer }: Checked): Promise<string | u
   return paidOutOf(way, payer, events.find(({ timer }) => !timer)?.effects);
 }
 
-/** Tries it first, so that what would be refused is not recorded. */
 /** A correction or a fee can move the same amount to the same party. */
 function isOfOtherEvent({ schema, event }: Way, { clause }: Posting): boolean {
   const events = schema.events.filter(({ clauses }) =>
@@ -106,6 +105,7 @@ export async function samePayments(
     .map((one) => ({ id: `${one.position}`, time: one.time }));
 }
 
+/** Tries it first, so that what would be refused is not recorded. */
 async function check(way: Way, values: Values, earmark: string, source: Account): Promise<Checked> {
   const { payer, payee, amount, memo } = values;
   const named = [
