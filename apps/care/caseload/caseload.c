@@ -180,7 +180,12 @@ static struct case_record *record_of(struct reader *r, enum case_column number,
     return record;
 }
 
-/* One person may have two offices, such as administrator and mentor. */
+static bool is_before(const struct fact *last, const struct fact *first)
+{
+    return last != NULL && first != NULL && last->number < first->number;
+}
+
+/* One person may have two offices, such as administrator and mentor, or one in several periods. */
 static void take_mandate(struct reader *r)
 {
     const struct fact *relation = r->facts[CASE_RELATION];
@@ -188,7 +193,10 @@ static void take_mandate(struct reader *r)
     struct case_record **at = &r->client->mandates;
     for (; *at != NULL; at = &(*at)->next) {
         const struct fact *other = (*at)->facts[CASE_RELATION];
-        if (strcmp((*at)->key, agent) == 0 &&
+        const bool is_apart =
+            is_before((*at)->facts[CASE_MANDATE_LAST], r->facts[CASE_MANDATE_FIRST]) ||
+            is_before(r->facts[CASE_MANDATE_LAST], (*at)->facts[CASE_MANDATE_FIRST]);
+        if (strcmp((*at)->key, agent) == 0 && !is_apart &&
             (relation == NULL || other == NULL || strcmp(relation->text, other->text) == 0)) {
             break;
         }

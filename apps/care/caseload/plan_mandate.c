@@ -31,7 +31,59 @@ static int32_t rank_of(const json_t *attestation)
     return is_void ? CIVIL_DAY_MIN : end_of(attestation);
 }
 
-/* The one of this representative and relation that ends last, or NULL. */
+/* Whether it is of this representative and relation, and counts today or later. */
+static bool is_running(const struct case_plan *p, const struct case_record *m, const json_t *one)
+{
+    return strcmp(json_get_text(one, "agent"), m->key) == 0 &&
+           strcmp(json_get_text(one, "type"), m->facts[CASE_RELATION]->text) == 0 &&
+           strcmp(json_get_text(one, "state"), "active") == 0 && end_of(one) >= p->today;
+}
+
+static bool shares_a_day(const struct case_record *m, const json_t *one)
+{
+    const struct fact *first = m->facts[CASE_MANDATE_FIRST];
+    const struct fact *last = m->facts[CASE_MANDATE_LAST];
+    return (first == NULL || first->number <= end_of(one)) &&
+           (last == NULL || recorded_day(one, "from") <= last->number);
+}
+
+static bool is_in_file(const struct case_plan *p, const struct case_record *client,
+                       const json_t *one)
+{
+    for (const struct case_record *m = client->mandates; m != NULL; m = m->next) {
+        if (is_running(p, m, one) && shares_a_day(m, one)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether it runs for another of her periods than the row's, and is therefore left as it is. A row
+ * whose last day precedes a mandate that has begun corrects it, unless another row has its days. */
+static bool is_other_period(const struct case_plan *p, const struct case_record *m,
+                            const json_t *one)
+{
+    const struct fact *first = m->facts[CASE_MANDATE_FIRST];
+    if (first == NULL || !is_running(p, m, one) || shares_a_day(m, one)) {
+        return false;
+    }
+    return end_of(one) < first->number || recorded_day(one, "from") > p->today ||
+           is_in_file(p, m->client, one);
+}
+
+static void name_other_periods(struct case_plan *p, const struct case_record *m)
+{
+    JSON_EACH (one, json_object_get(p->recorded->mandates, m->client->key)) {
+        if (is_other_period(p, m, one) && !is_in_file(p, m->client, one)) {
+            find_notice(p->findings, PLAN_AT(p, m), bytes_text(m->key),
+                        "her mandate from %s to %s stays; if that is wrong, send `revoke` for %s",
+                        json_get_text(one, "from"), case_day_text(&p->arena, end_of(one)),
+                        json_get_text(one, "id"));
+        }
+    }
+}
+
+/* The one of this representative, relation and period that ends last, or NULL. */
 static const json_t *find_attestation(const struct case_plan *p, const struct case_record *m,
                                       bool *ret_has_other)
 {
@@ -39,7 +91,7 @@ static const json_t *find_attestation(const struct case_plan *p, const struct ca
     const json_t *found = NULL;
     *ret_has_other = false;
     JSON_EACH (one, all) {
-        if (strcmp(json_get_text(one, "agent"), m->key) != 0) {
+        if (strcmp(json_get_text(one, "agent"), m->key) != 0 || is_other_period(p, m, one)) {
             continue;
         }
         if (strcmp(json_get_text(one, "type"), m->facts[CASE_RELATION]->text) != 0) {
@@ -112,21 +164,13 @@ static void shorten(struct case_plan *p, const struct case_record *m, const json
     }
 }
 
-/* Whether it is of this representative and relation, and counts today or later. */
-static bool is_running(const struct case_plan *p, const struct case_record *m, const json_t *one)
-{
-    return strcmp(json_get_text(one, "agent"), m->key) == 0 &&
-           strcmp(json_get_text(one, "type"), m->facts[CASE_RELATION]->text) == 0 &&
-           strcmp(json_get_text(one, "state"), "active") == 0 && end_of(one) >= p->today;
-}
-
 /* She may have several that follow each other. Returns whether one runs beyond that day. */
 static bool shorten_all(struct case_plan *p, const struct case_record *m, int32_t last)
 {
     const json_t *all = json_object_get(p->recorded->mandates, m->client->key);
     bool found = false;
     JSON_EACH (one, all) {
-        if (is_running(p, m, one) && last < end_of(one)) {
+        if (is_running(p, m, one) && last < end_of(one) && !is_other_period(p, m, one)) {
             shorten(p, m, one, last);
             found = true;
         }
@@ -163,11 +207,10 @@ static void lengthen(struct case_plan *p, const struct case_record *m, const jso
     const int32_t end = end_of(was);
     const int32_t longest = longest_until(p, p->today);
     const bool begins_anew = first != NULL && first->number > end;
-    const bool has_gap = first != NULL && first->number > end + 1;
     if (!begins_anew && (strcmp(reason, "fraud") == 0 || strcmp(reason, "court") == 0)) {
         find_notice(p->findings, PLAN_AT(p, m), bytes_text(m->key),
                     "this mandate was revoked for fraud or by the court, and is not given again");
-    } else if (reason[0] != '\0' || end < p->today || has_gap) {
+    } else if (reason[0] != '\0' || end < p->today) {
         const char *doubt = reason[0] != '\0' && !begins_anew ? "the mandate was revoked" : NULL;
         if (moves_end(p, m, was, last < longest ? last : longest, doubt)) {
             attest(p, m, end < p->today ? p->today : end + 1);
@@ -188,6 +231,7 @@ void case_plan_mandate(struct case_plan *p, const struct case_record *mandate)
     const int32_t last = stated == NULL ? CIVIL_DAY_MAX : (int32_t)stated->number;
     bool has_other = false;
     const json_t *was = find_attestation(p, mandate, &has_other);
+    name_other_periods(p, mandate);
     check_first_day(p, mandate, was);
     if (shorten_all(p, mandate, last)) {
         return;

@@ -503,25 +503,27 @@ def export(north):
 
 
 def mandate_periods(north):
-    def load(first, last):
-        row = {"Cliëntnummer": "1012", "Nummer vertegenwoordiger": "3099", "Relatie": "mentor",
-               "Vertegenwoordiger vanaf": day(first), "Vertegenwoordiger tot en met": day(last)}
-        return north.run(*REASON, rows=[row]).stderr
+    def load(*spans):
+        rows = [{"Cliëntnummer": "1012", "Nummer vertegenwoordiger": "3099", "Relatie": "mentor",
+                 "Vertegenwoordiger vanaf": "" if first is None else day(first),
+                 "Vertegenwoordiger tot en met": day(last)} for first, last in spans]
+        return north.run(*REASON, rows=rows).stderr
 
-    def periods():
-        return sorted((m["from"], m["until"]) for m in north.mandates(3099)
-                      if m["state"] == "active")
+    def has_periods(spans, text):
+        equal(sorted((m["from"], m["until"]) for m in north.mandates(3099)
+                     if m["state"] == "active"),
+              [(day(first), day(last)) for first, last in spans], text)
 
-    notice = "first day is not changed"
-    load(-5, 60)
-    seen = [notice in load(10, 60)]
-    load(100, 200)
-    seen += [periods(), notice in load(100, 200)]
-    load(-5, 30)
-    seen += [periods(), notice in load(-5, 30)]
-    equal(seen, [True, [(day(0), day(60)), (day(100), day(200))], False,
-                 [(day(0), day(30))], False],
-          "another first day is named, a gap stays one, and a last day ends all her mandates")
+    load((-5, 60))
+    check("first day is not changed" in load((10, 60)), "another first day is named")
+    check(f"to {day(60)} stays" in load((100, 200)), "so is a period that the file lacks")
+    has_periods([(0, 60), (100, 200)], "a gap stays one")
+    load((-5, 80))
+    has_periods([(0, 80), (100, 200)], "a row changes only its own period")
+    check("stays" not in load((-5, 70), (100, 190)), "a file may have both, as an export does")
+    has_periods([(0, 70), (100, 190)], "and changes each")
+    load((None, 30))
+    has_periods([(0, 30)], "a last day alone ends all her mandates")
 
 
 def report_of_another(north, south):
