@@ -1,5 +1,5 @@
 /** From a valid code to a confirmed ballot: choose, review, cast. */
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Action, Form, save } from "../shell/controls";
 import { Notice } from "../shell/layout";
 import { t, UserError } from "../shell/words";
@@ -25,7 +25,7 @@ interface Selection {
 /** Takes the focus, so that a screen reader announces the step. */
 function Step({ title }: { title: string }) {
   const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => heading.current?.focus(), []);
+  useLayoutEffect(() => heading.current?.focus(), []);
   return (
     <h2 ref={heading} tabIndex={-1}>
       {title}

@@ -1,5 +1,5 @@
 /** The card with a person's details in the visitor's own list, where she also edits them. */
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { ActionMenu, openerOf } from "../shell/action-menu";
 import { Action, Form } from "../shell/controls";
 import * as format from "../shell/format";
@@ -81,7 +81,8 @@ function Editing(props: Shown & { onSaved(edited: Edited): void; onCancel(): voi
   const ofAccount = values["account holder"] ? ACCOUNT : [...ACCOUNT, "name"];
   const changesAccount = values.iban && changes.some(({ field }) => ofAccount.includes(field));
   const form = useRef<HTMLDivElement>(null);
-  useEffect(() => form.current?.querySelector("input")?.focus(), []);
+  // Before the form is painted: later, it could take the focus from a field that is being filled.
+  useLayoutEffect(() => form.current?.querySelector("input")?.focus(), []);
   useEffect(
     () => form.current?.querySelector<HTMLElement>("[aria-invalid=true]")?.focus(),
     [error],

@@ -1,6 +1,6 @@
 /** Paying: fill in, look at it once more, and send the one request that was shown. */
 import { Amount, type Done, type Posting, type Signer } from "concordat";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type Act, prepare, prepareUnsigned } from "../forms/trial";
 import { Confirm, useConfirmation } from "../outbox/confirm";
 import { DUPLICATE_WINDOW_MS, type Duplicate } from "../outbox/journal";
@@ -139,7 +139,7 @@ function Review(props: {
   const { act, payer, payee, amount, memo, source, duplicates, findDuplicates } = checked;
   const [paidOut, setPaidOut] = useState(checked.paidOut);
   const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => heading.current?.focus(), []);
+  useLayoutEffect(() => heading.current?.focus(), []);
   useBackToForm(onBack);
   async function onDone({ accepted, position }: Done): Promise<void> {
     if (!accepted) return;
