@@ -269,6 +269,9 @@ static err plan_invoice(struct issuing *run, struct invoice *in, struct arena *a
         json_object_clear(plan->details.state);
         in->carried += plan->replaced_on != 0 ? in->paid_since : 0;
         in->joint.payable -= plan->replaced_on != 0 ? in->joint.paid_since : 0;
+        if (plan->replaced_on != 0 && bank_debit_day(invoice_debit_day(in), run->today) == NO_DAY) {
+            in->debit_day = NO_DAY; /* too late for that day, and no other is announced */
+        }
         in->smallest_debit = bank_smallest_debit(run->request.law, run->today);
         if (!plan->no_payment) {
             TRY(announce_dues(run, in, a));

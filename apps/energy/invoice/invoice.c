@@ -115,7 +115,8 @@ const char *invoice_reference(struct arena *a, const struct invoice *in)
 
 int32_t invoice_debit_day(const struct invoice *in)
 {
-    return sepa_business_day(in->debit_day != 0 ? in->debit_day : in->due);
+    const int32_t day = in->debit_day != 0 ? in->debit_day : in->due;
+    return day == NO_DAY ? NO_DAY : sepa_business_day(day);
 }
 
 const char *invoice_country(struct arena *a, const struct invoice *in, const struct contact *c)

@@ -96,7 +96,7 @@ struct invoice {
     int64_t paid_since; /* of what it requests, as of today; only a reissue deducts it */
     const char *settled_with; /* optional: the number of the document that asks for payment */
     bool keeps_credit;        /* a remaining credit is carried forward, not paid out */
-    int32_t debit_day;        /* optional: of the direct debit; default: the due date */
+    int32_t debit_day;        /* optional: of the direct debit, or NO_DAY; default: the due date */
     /* Optional: the dues of her whole account, where the bank moves it in one amount. They replace
      * what this document alone would announce. */
     const struct payment *payments;
