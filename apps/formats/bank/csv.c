@@ -21,7 +21,7 @@ static const char PENDING[] =
     "reverted failed cancelled rejected abgelehnt refuse geweigerd "
     "canceled denied ausstehend storniert annule annulee refusee geannuleerd "
     "processing progress scheduled reserved cours bearbeitung reserviert verwerking afwachting "
-    "gereserveerd";
+    "gereserveerd rejete rejetee";
 static const char BOOKED[] =
     "book booked completed complete executed posted settled cleared paid processed success ok "
     "gebucht ausgefuhrt abgeschlossen comptabilise comptabilisee execute executee effectue "
@@ -442,14 +442,19 @@ static void check_row(struct reader *r, const struct row *row, const struct plac
     }
 }
 
+static bool is_unbooked(struct bytes status)
+{
+    return has_one_of(status, PENDING) ||
+           (has_one_of(status, BOOKED) && has_one_of(status, NEGATIONS));
+}
+
 /* Not an error, because no list has every bank's word for a booked row. */
 static void check_status(struct reader *r, const struct row *row, const struct place *at)
 {
     char folded[HEADING_MAX];
     const struct bytes status = cell_of(r, row, BANK_STATUS).text;
     words_fold(status, folded);
-    const bool is_booked = has_one_of(status, BOOKED) && !has_one_of(status, NEGATIONS);
-    if (folded[0] != '\0' && !is_booked && strcmp(folded, r->doubted) != 0) {
+    if (folded[0] != '\0' && !has_one_of(status, BOOKED) && strcmp(folded, r->doubted) != 0) {
         find_notice(r->camt->findings, at, status,
                     "rows with this unknown status count as booked; check that the bank has "
                     "booked them");
@@ -468,7 +473,7 @@ static bool take_row(void *ctx, const struct row *row)
     if (row->line < r->first_line) {
         return true;
     }
-    if (has_one_of(cell_of(r, row, BANK_STATUS).text, PENDING) || has_one_of(date.text, PENDING)) {
+    if (is_unbooked(cell_of(r, row, BANK_STATUS).text) || has_one_of(date.text, PENDING)) {
         r->statement.pending++;
         return true;
     }

@@ -68,12 +68,13 @@ static void run(const struct example *examples, size_t count, bool faulty, bool 
 
 static void no_status_of_a_table_books_money_silently(void **state)
 {
-    static const struct example PENDING[] = {{WITH_STATUS("Processing"), ""},
-                                             {WITH_STATUS("En cours"), ""},
-                                             {WITH_STATUS("In Bearbeitung"), ""},
-                                             {WITH_STATUS("In afwachting"), ""}};
-    static const struct example UNKNOWN[] = {{WITH_STATUS("Frozen"), "unknown status"},
-                                             {WITH_STATUS("Nicht gebucht"), "unknown status"}};
+    static const struct example PENDING[] = {
+        {WITH_STATUS("Processing"), ""},       {WITH_STATUS("En cours"), ""},
+        {WITH_STATUS("Rejeté"), ""},           {WITH_STATUS("Rejetée"), ""},
+        {WITH_STATUS("Non comptabilisé"), ""}, {WITH_STATUS("Non exécuté"), ""},
+        {WITH_STATUS("not booked"), ""},       {WITH_STATUS("Nicht gebucht"), ""},
+        {WITH_STATUS("In Bearbeitung"), ""},   {WITH_STATUS("In afwachting"), ""}};
+    static const struct example UNKNOWN[] = {{WITH_STATUS("Frozen"), "unknown status"}};
     run(PENDING, sizeof PENDING / sizeof *PENDING, false, true);
     run(UNKNOWN, sizeof UNKNOWN / sizeof *UNKNOWN, false, false);
 }
