@@ -356,7 +356,13 @@ static void note_reason(struct match *m, const struct line *l, const struct matc
         return;
     }
     if (o == NULL) {
-        o = match_find_named(&m->by_id, w != NULL && w->to != NULL ? w->to : "", p->text);
+        const char *to = w != NULL && w->to != NULL ? w->to : "";
+        struct match_order *batch =
+            match_find_named(&m->by_batch, to[0] != '\0' ? to : p->batch, p->text);
+        if (batch != NULL) {
+            match_batch_note_reason(m, l, batch);
+        }
+        o = match_find_named(&m->by_id, to, p->text);
         if (o == NULL || !is_booked_as(m, l, o)) {
             return;
         }

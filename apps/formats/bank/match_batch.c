@@ -4,6 +4,8 @@
 
 #include "apps/formats/bank/match_rejected.h"
 #include "apps/formats/bank/match_twins.h"
+#include "apps/formats/bank/returns.h"
+#include "apps/formats/bank/status_match.h"
 #include "base/require.h"
 
 enum { SEARCHED_MAX = 16 }; /* withdrawn orders, of which every subset is tried */
@@ -54,7 +56,30 @@ static enum returnable returnable(struct match *m, const struct line *l,
     return match_rejected_cancels(m, o) ? SHARE : NOTHING;
 }
 
-static void take_back(struct match *m, const struct line *l, struct match_order *o)
+/* As in a status report, a code such as AC04 for many orders is about the sender's account, and
+ * must not put everybody else on hold. NULL if the entry has no code. */
+static const char *reason_for(const struct line *l, const struct batch *b,
+                              const struct match_order *o)
+{
+    const char *code = return_code_of(l->payment);
+    if (code != NULL && sepa_final_return(code) != NULL && b->end - b->first > 1) {
+        code = STATUS_UNSPECIFIED_REASON;
+    }
+    return return_code_prefer(o->return_code, return_code_prefer(o->rejection, code));
+}
+
+void match_batch_note_reason(struct match *m, const struct line *l, struct match_order *first)
+{
+    const struct batch b = batch_at(m, first);
+    for (struct match_order *o = b.first; o < b.end; o++) {
+        if ((o->cents > 0) != (l->cents > 0) && returnable(m, l, o) == TAKEN) {
+            o->return_code = reason_for(l, &b, o);
+        }
+    }
+}
+
+static void take_back(struct match *m, const struct line *l, struct match_order *o,
+                      const char *code)
 {
     struct line one = match_batch_share(m, l, o);
     one.cents = -o->cents;
@@ -65,7 +90,8 @@ static void take_back(struct match *m, const struct line *l, struct match_order 
         m->there++;
         break;
     case BOOKING:
-        match_undo(m, one, match_booked(m, o->ref))->booking.return_code = o->rejection;
+        o->return_code = code;
+        match_undo(m, one, match_booked(m, o->ref))->booking.return_code = code;
         break;
     case SHARE:
         match_rejected_take(m, &one, o);
@@ -104,7 +130,7 @@ static void take_batch_return(struct match *m, const struct line *l, struct batc
     for (struct match_order *o = b.first; o < b.end; o++) {
         if (only_rejected ? o->rejection != NULL
                           : beyond_booked != 0 || returnable(m, l, o) != SHARE) {
-            take_back(m, l, o);
+            take_back(m, l, o, reason_for(l, &b, o));
         }
     }
 }

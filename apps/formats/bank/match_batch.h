@@ -13,6 +13,9 @@ struct line match_batch_share(struct match *m, const struct line *l, const struc
 void match_batch_take(struct match *m, const struct line *l, struct match_order *first,
                       bool confirmed);
 
+/* Gives the entry's reason to the orders that an earlier import has returned with it. */
+void match_batch_note_reason(struct match *m, const struct line *l, struct match_order *first);
+
 /* The batch of an entry without an id: the one unfinished batch with its amount and about its day.
  * NULL: none, or several. *ret_certain: an earlier import has taken the entry as this batch. */
 struct match_order *match_batch_find(struct match *m, const struct line *l, bool *ret_certain);

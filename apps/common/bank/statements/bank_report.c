@@ -295,10 +295,10 @@ static void tell_step(struct report *u, const struct match_step *s)
     if (s->withdrawn != NULL) {
         json_set_text(j, "withdrawn_order", s->withdrawn->id);
     }
-    if (s->of != NULL && s->payment->reason[0] != '\0') {
-        json_object_set_new(j, "reason", show_text(bytes_text(s->payment->reason)));
-    } else if (s->booking.return_code != NULL) {
+    if (s->booking.return_code != NULL) {
         json_set_text(j, "reason", s->booking.return_code);
+    } else if (s->of != NULL && s->payment->reason[0] != '\0') {
+        json_object_set_new(j, "reason", show_text(bytes_text(s->payment->reason)));
     }
     json_array_append_new(u->booked, j);
 }

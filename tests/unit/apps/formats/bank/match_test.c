@@ -192,19 +192,21 @@ static void proven_returns_are_booked_once(void **state)
 
 static void a_return_keeps_its_reason(void **state)
 {
-    static const char *const CASES[][2] = {
+    static const char *const CASES[][3] = {
         {ROW("-10.00;REJET DD1-1 MD06;debit;"), "MD06"},
         {ROW("-10.00;DD1-1;Rejet AC04;"), "AC04"},
         {ROW("-10.00;DD1-1 AM04;Rejet;"), "AM04"},
         {ROW("-10.00;DD1-1 (RR01);Rejet;"), "RR01"},
         {ROW("-10.00;DD1-1 MS03 AC04;Rejet;"), "AC04"},
         {DEBIT("10", TAG(AddtlNtryInf, "REJET DD1-1 MD06")), "MD06"},
+        {ROW("-30.00;DD1;AM04;"), "AM04", "DD1"},
+        {ROW("-30.00;DD1;AC04;"), "MS03", "DD1"}, /* a whole batch puts nobody on hold */
     };
     for (size_t i = 0; i < sizeof CASES / sizeof *CASES; i++) {
         begin_booked();
         char ref[64];
         if (sscanf(import_once(CASES[i][0]), "left %63[^:]", ref) == 1) {
-            say(ref, "DD1-1");
+            say(ref, CASES[i][2] != NULL ? CASES[i][2] : "DD1-1");
         }
         for (int round = 0; round < 2; round++) { /* an earlier release may have lost it */
             books.orders[1].return_code = NULL;
