@@ -5,6 +5,7 @@
 #include <fts.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 
 #include "base/clock.h"
@@ -82,12 +83,17 @@ static err renew(struct renewal *r, const FTSENT *file, const struct identity *h
     return certificate_make(&order, &r->issuer, reterr);
 }
 
-static void visit(struct renewal *r, const FTSENT *file)
+static bool is_own_certificate(const struct renewal *r, const FTSENT *file, struct cert_facts *ret)
 {
     const char *suffix = strrchr(file->fts_name, '.');
+    return suffix != NULL && strcmp(suffix, ".crt") == 0 && read_own(r, file->fts_path, ret);
+}
+
+static void visit(struct renewal *r, const FTSENT *file)
+{
     struct cert_facts facts;
     struct errtext why;
-    if (suffix == NULL || strcmp(suffix, ".crt") != 0 || !read_own(r, file->fts_path, &facts)) {
+    if (!is_own_certificate(r, file, &facts)) {
         return;
     }
     r->found++;
@@ -100,6 +106,20 @@ static void visit(struct renewal *r, const FTSENT *file)
         r->failures++;
     } else if (read_own(r, file->fts_path, &facts)) {
         print_certificate(r, file->fts_path, &facts, "renewed");
+    }
+}
+
+/* A link may lead out of the folders that were named, so it is not followed. */
+static void report_link(const struct renewal *r, const FTSENT *link)
+{
+    struct stat target;
+    struct cert_facts facts;
+    const bool is_folder = stat(link->fts_path, &target) == 0 && S_ISDIR(target.st_mode);
+    if (is_folder || is_own_certificate(r, link, &facts)) {
+        complain(
+            EXIT_DONE,
+            "warning: %s is a symbolic link, and is skipped; renew its target where it is stored",
+            link->fts_path);
     }
 }
 
@@ -120,6 +140,8 @@ static void walk(struct renewal *r, const char *dir)
     for (const FTSENT *file = fts_read(tree); file != NULL; file = fts_read(tree)) {
         if (file->fts_info == FTS_F) {
             visit(r, file);
+        } else if (file->fts_info == FTS_SL) {
+            report_link(r, file);
         } else if (file->fts_errno != 0) {
             complain(EXIT_REFUSED, "%s: %s", file->fts_path, strerror(file->fts_errno));
             r->failures++;

@@ -337,6 +337,11 @@ def finished_again(home, finish):
     node, gateway = read("node/node.yaml"), read("gateway/gateway.yaml")
     run("ca", "keygen", "--institution-dir=founding/institution", "--dir=ca-2", cwd=home)
     run("certificate", "renew", "--institution-dir=ca-2", cwd=home)
+    os.mkdir(f"{home}/links")
+    os.symlink("../founding/node/node.crt", f"{home}/links/node.crt")
+    os.symlink("../founding/node", f"{home}/links/folder")
+    said = run("certificate", "renew", "links", "--institution-dir=ca-2", cwd=home, code=2)
+    check(said.count("is a symbolic link, and is skipped") == 2, "skipped links are named")
     finish = [*finish, "--gateway", "https://ville.example"]
     check("copy the current one" in run(*finish, cwd=home, code=2), "a missing CA is named")
     os.rename(f"{home}/ca-2", f"{home}/founding/ca-2")
