@@ -10,6 +10,7 @@
 #include "cli/governance/pauses.h"
 #include "cli/governance/predecessors.h"
 #include "cli/governance/sentences.h"
+#include "cli/governance/version_list.h"
 #include "cli/template/tokens.h"
 #include "input/json_access.h"
 #include "ledger/governance/proposals.h"
@@ -304,7 +305,7 @@ void proposal_print_content(const struct proposal_shown *p, const struct reader 
     }
 }
 
-void proposal_print(const struct proposal_shown *p, const struct reader *r)
+static void print_state(const struct proposal_shown *p, const struct reader *r)
 {
     proposal_print_content(p, r);
     printf("  %s\n", TOLD(r, WORD_AGREE, words_text(r->language, state_word(p->state)),
@@ -318,7 +319,48 @@ void proposal_print(const struct proposal_shown *p, const struct reader *r)
     print_votes(p, r, VOTE_ABSTAIN, WORD_ABSTAIN);
     print_votes(p, r, VOTE_NONE, p->ended_height != 0 ? WORD_SILENT : WORD_MISSING);
     print_dates(p, r);
+}
+
+void proposal_print(const struct proposal_shown *p, const struct reader *r)
+{
+    print_state(p, r);
     print_sentences(sentences_rule(p, r));
+}
+
+const char *proposal_overtaken(struct session *s, const struct proposal_shown *p,
+                               const struct reader *r)
+{
+    if (p->ended_height != 0 || !bytes_equal(p->action, bytes_text("contract_deploy"))) {
+        return NULL;
+    }
+    const struct proposal_heading heading = proposal_heading(proposal_argument(p, "text"));
+    SCOPED(arena) a = arena_empty(TEMPLATE_ARENA_MAX);
+    struct version_list deployed;
+    if (failed(version_list_fetch(s, &a, &deployed))) {
+        s->why.text[0] = '\0'; /* it is only advice */
+        s->refusal.reason = REASON_NONE;
+        return NULL;
+    }
+    const struct contract_versions *c = version_list_find(&deployed, bytes_text(heading.contract));
+    const uint64_t latest =
+        c == NULL ? 0 : (uint64_t)c->history.versions[c->history.count - 1].number;
+    if (c == NULL || latest < heading.version) {
+        return NULL;
+    }
+    return TOLD(r, WORD_OVERTAKEN, arena_text(r->arena, bytes_text(heading.contract)),
+                reader_number(r, latest));
+}
+
+void proposal_print_current(struct session *s, const struct proposal_shown *p,
+                            const struct reader *r)
+{
+    const char *overtaken = proposal_overtaken(s, p, r);
+    if (overtaken == NULL) {
+        proposal_print(p, r);
+    } else {
+        print_state(p, r);
+        printf("  %s\n", overtaken);
+    }
 }
 
 /* ---- requests ---- */
@@ -380,7 +422,7 @@ static err show_after(struct session *s, const struct submit_reply *sent, uint64
     } else {
         struct reader reader = {.arena = &s->arena};
         (void)reader_language(NULL, &reader.language);
-        proposal_print(&r->proposals[0], &reader);
+        proposal_print_current(s, &r->proposals[0], &reader);
     }
     return err_ok();
 }

@@ -48,6 +48,15 @@ json_t *proposal_json(const struct proposal_shown *p);
 void proposal_print_line(const struct proposal_shown *p);
 void proposal_print(const struct proposal_shown *p, const struct reader *r);
 
+/* A sentence if it is pending, but the ledger already has its version of the contract or a later
+ * one. NULL otherwise, or if the node does not tell. */
+const char *proposal_overtaken(struct session *s, const struct proposal_shown *p,
+                               const struct reader *r);
+
+/* As proposal_print, but with that sentence, if any, in place of the voting rule. */
+void proposal_print_current(struct session *s, const struct proposal_shown *p,
+                            const struct reader *r);
+
 /* The first of those lines: what it asks for, without state, votes and dates. */
 void proposal_print_content(const struct proposal_shown *p, const struct reader *r);
 

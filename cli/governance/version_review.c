@@ -428,7 +428,11 @@ void version_review_warn_vote(struct session *s, uint64_t number)
         r->proposal_count != 1 || r->proposals[0].ended_height != 0) {
         return;
     }
-    if (is_deployment(r->proposals[0].action)) {
+    const char *overtaken =
+        proposal_overtaken(s, &r->proposals[0], &(struct reader){RULES_ENGLISH, &s->arena});
+    if (overtaken != NULL) {
+        complain(EXIT_DONE, "warning: %s", overtaken);
+    } else if (is_deployment(r->proposals[0].action)) {
         version_review_warn_after(s, proposal_awaited(&r->proposals[0]), r->proposals[0].args);
     } else {
         brake_review_warn(s, r->proposals[0].action, r->proposals[0].args);

@@ -167,7 +167,7 @@ static err show(struct session *s, uint64_t number, const struct reader *reader)
         show_json_line(j);
         return err_ok();
     }
-    proposal_print(p, reader);
+    proposal_print_current(s, p, reader);
     if (bytes_equal(p->action, bytes_text("contract_deploy"))) {
         static const char *const TAGS[RULES_LANGUAGES] = {"en", "fr", "nl", "de"};
         const struct applications *apps = applications_of(s->given);

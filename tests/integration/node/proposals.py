@@ -167,6 +167,25 @@ def nodes_too(bench):
     bench.run("node", "remove", "extra")
 
 
+def overtaken(bench, second):
+    """Two proposals offer the same version, and the first is executed."""
+    with open(second, encoding="utf-8") as f:
+        text = f.read()
+    path, numbers = os.path.join(bench.folder, "rival.rules"), []
+    for title in "First: ", "Second: ":
+        with open(path, "w", encoding="utf-8") as f:
+            f.write(text.replace("As agreed: ", title))
+        opened = bench.json("proposal", "new", "contract", path, "--key", key(bench, "energie"))
+        numbers.append(str(opened["proposal"]["number"]))
+    check("as soon as" in bench.run("proposal", "show", numbers[1]).stdout, "either may pass")
+    bench.run("proposal", "vote", numbers[0], "yes", "--key", key(bench, "ville"))
+    shown = bench.run("proposal", "show", numbers[1]).stdout
+    check("can no longer pass" in shown and "as soon as" not in shown, "the other is overtaken")
+    voted = bench.run("proposal", "vote", numbers[1], "yes", "--key", key(bench, "ville"),
+                      code=(0, 1))
+    check("can no longer pass" in voted.stderr, "and a voter is warned")
+
+
 def main(bench, _args):
     """Three institutions decide by proposals."""
     bench.up(3)
@@ -184,6 +203,7 @@ def main(bench, _args):
     check(states == ["executed", "expired", "withdrawn", "executed", "executed", "withdrawn"],
           f"all have ended: {states}")
     check(len(set(seen)) == 1, "every node shows the same")
+    overtaken(bench, second)
     bench.run("ledger", "audit", bench.nodes[0], profile=bench.officer())
     note("the audit finds nothing wrong")
 
