@@ -83,6 +83,23 @@ static void name_other_periods(struct case_plan *p, const struct case_record *m)
     }
 }
 
+/* Whether the row has days of two mandates, and also days between them that have none. */
+static bool spans_a_gap(const struct case_plan *p, const struct case_record *m)
+{
+    int32_t first = CIVIL_DAY_MAX;
+    int32_t last = CIVIL_DAY_MIN;
+    int64_t days = 0;
+    JSON_EACH (one, json_object_get(p->recorded->mandates, m->client->key)) {
+        const int32_t from = recorded_day(one, "from");
+        if (is_running(p, m, one) && shares_a_day(m, one) && from <= end_of(one)) {
+            first = from < first ? from : first;
+            last = end_of(one) > last ? end_of(one) : last;
+            days += end_of(one) - from + 1;
+        }
+    }
+    return m->facts[CASE_MANDATE_FIRST] != NULL && days > 0 && days < (int64_t)last - first + 1;
+}
+
 /* The one of this representative, relation and period that ends last, or NULL. */
 static const json_t *find_attestation(const struct case_plan *p, const struct case_record *m,
                                       bool *ret_has_other)
@@ -217,6 +234,10 @@ static void lengthen(struct case_plan *p, const struct case_record *m, const jso
         }
     } else if ((last <= longest || end - p->today < RENEWAL_DAYS) && end < longest &&
                moves_end(p, m, was, fitted(p, m, p->today), NULL)) {
+        if (recorded_day(was, "from") > p->today) { /* `prolong` needs one that is in force */
+            attest(p, m, end + 1);
+            return;
+        }
         const char *id = json_get_text(was, "id");
         case_plan_add(p, m, SCHEME_MANDATES, "prolong",
                       json_pack("{ss ss ss}", "id", id, "until",
@@ -229,6 +250,12 @@ void case_plan_mandate(struct case_plan *p, const struct case_record *mandate)
 {
     const struct fact *stated = mandate->facts[CASE_MANDATE_LAST];
     const int32_t last = stated == NULL ? CIVIL_DAY_MAX : (int32_t)stated->number;
+    if (spans_a_gap(p, mandate)) {
+        find_notice(p->findings, PLAN_AT(p, mandate), bytes_text(mandate->key),
+                    "this period spans two of her mandates, and is skipped; give each of them a "
+                    "row, and the days between them another");
+        return;
+    }
     bool has_other = false;
     const json_t *was = find_attestation(p, mandate, &has_other);
     name_other_periods(p, mandate);

@@ -520,8 +520,13 @@ def mandate_periods(north):
     has_periods([(0, 60), (100, 200)], "a gap stays one")
     load((-5, 80))
     has_periods([(0, 80), (100, 200)], "a row changes only its own period")
-    check("stays" not in load((-5, 70), (100, 190)), "a file may have both, as an export does")
-    has_periods([(0, 70), (100, 190)], "and changes each")
+    check("spans two" in load((-5, 150)), "a row that reaches into the other period is skipped")
+    has_periods([(0, 80), (100, 200)], "and cuts neither")
+    for _ in range(2):
+        check("stays" not in load((-5, 80), (81, 99), (100, 220)),
+              "a file may have several periods, as an export does")
+        has_periods([(0, 80), (81, 99), (100, 200), (201, 220)],
+                    "each row changes its own, once, also one that has not begun")
     load((None, 30))
     has_periods([(0, 30)], "a last day alone ends all her mandates")
 
