@@ -148,8 +148,11 @@ bool match_candidates_ask(struct match *m, const struct line *l)
 bool match_candidates_ask_return(struct match *m, const struct line *l)
 {
     const struct match_order *o = match_find_named(&m->by_id, "", l->payment->text);
-    if (o == NULL || o->due < m->latest_floor || (o->cents > 0) == (l->cents > 0) ||
-        (l->cents > 0 && match_payer_now(m, l->payment).who != NULL)) {
+    if (o == NULL || o->due < m->latest_floor || (o->cents > 0) == (l->cents > 0)) {
+        return false;
+    }
+    /* A payee may repay a part, and quote the order. Its whole amount may as well be a return. */
+    if (l->cents > 0 && l->cents != -o->cents && match_payer_now(m, l->payment).who != NULL) {
         return false;
     }
     const char *why = arena_printf(&m->arena,

@@ -218,6 +218,15 @@ static void a_return_keeps_its_reason(void **state)
     }
 }
 
+static void a_payees_full_amount_that_quotes_her_order_waits(void **state)
+{
+    begin_booked();
+    const char *result = import_once("date;amount;text;iban\n2026-08-20;7.00;p02 CT1-1;" BOB "\n");
+    assert_non_null(strstr(result, "its text quotes the order CT1-1"));
+    result = import_once("date;amount;text;iban\n2026-08-20;2.00;p02 CT1-1;" BOB "\n");
+    assert_null(strstr(result, "its text quotes the order"));
+}
+
 static void a_possible_return_is_answered_each_way(void **state)
 {
     const char *xml = CREDIT("2", ONE(ID("CT1-1") RETURNED ORIGINAL("7")));
@@ -666,6 +675,7 @@ int main(void)
         cmocka_unit_test(unproven_returns_are_questions),
         cmocka_unit_test(proven_returns_are_booked_once),
         cmocka_unit_test(a_return_keeps_its_reason),
+        cmocka_unit_test(a_payees_full_amount_that_quotes_her_order_waits),
         cmocka_unit_test(a_possible_return_is_answered_each_way),
         cmocka_unit_test(a_mistaken_return_is_corrected),
         cmocka_unit_test(no_assignment_is_ignored),
