@@ -9,6 +9,7 @@
 #include "apps/formats/bank/match_payer.h"
 #include "apps/formats/bank/match_steps.h"
 #include "apps/formats/bank/namesakes.h"
+#include "apps/formats/bank/payers.h"
 #include "apps/formats/bank/returns.h"
 #include "base/mem.h"
 
@@ -447,22 +448,6 @@ static bool overlap(const struct movement *fresh, const struct movement *known)
     return fresh->whole_day || known->whole_day || (fresh->from_start && known->from_start);
 }
 
-static bool payers_differ(const struct match *m, const struct movement *a, const struct movement *b)
-{
-    if (a->who != NULL && b->who != NULL) {
-        return strcmp(a->who, b->who) != 0;
-    }
-    if (mandates_differ(m, a->entry, b->entry)) {
-        return true;
-    }
-    if (a->entry == NULL || b->entry == NULL || a->entry->count + b->entry->count > 2) {
-        return false;
-    }
-    const char *x = m->camt->payments[a->entry->first].iban;
-    const char *y = m->camt->payments[b->entry->first].iban;
-    return x[0] != '\0' && y[0] != '\0' && strcmp(x, y) != 0;
-}
-
 static void redirect(struct match *m, struct match_word *w, const struct movement *to)
 {
     w->alias = arena_printf(&m->arena, "%s%s", to->ref, w->ref + strcspn(w->ref, "#"));
@@ -480,6 +465,7 @@ static void merge(struct search *s, struct movement *fresh, struct movement *kno
     }
     absorb(s, known, fresh);
     fresh->entry = NULL;
+    fresh->listings = NULL; /* or it would be kept as a peer of the movement that it repeats */
 }
 
 static bool is_open(const struct match *m, const struct movement *v)
@@ -517,6 +503,11 @@ static void pair_by_payer(struct search *s, struct group *g, struct movement *v)
     }
 }
 
+static bool is_waiting(const struct movement *v)
+{
+    return v->kept_entry != NULL && !v->booked;
+}
+
 /* `all_known`: no choice among the remaining entries has to be made. */
 static void pair_rest(struct search *s, struct group *g, struct movement *v, bool all_known)
 {
@@ -526,7 +517,10 @@ static void pair_rest(struct search *s, struct group *g, struct movement *v, boo
         if (!duplicates_possible(v, known)) {
             continue;
         }
-        if (!differ && all_known && overlap(v, known) &&
+        /* The user was told that a kept entry waits, so day and amount alone must not end that. */
+        const bool may_merge =
+            (!is_waiting(v) && !is_waiting(known)) || payers_agree(s->match, v, known);
+        if (!differ && may_merge && all_known && overlap(v, known) &&
             !has_other_mandate(s->match, v->entry, known)) {
             merge(s, v, known);
             g->known[k] = g->known[--g->known_count];

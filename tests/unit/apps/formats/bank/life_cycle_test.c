@@ -291,6 +291,29 @@ static void a_kept_entry_counts_once_in_another_format(void **state)
     assert_int_equal(office.left, 0);
 }
 
+#define NAMED_ROW(name, text) "Date;Name;Text;Amount\n2026-08-20;" name ";" text ";6.00\n"
+
+static void a_kept_entry_outlasts_an_equal_payment_of_another_payer(void **state)
+{
+    const char *unknown = NAMED_ROW("Eve Adler", "rent");
+    begin(DEBITS);
+    import(unknown);
+    const json_t *entries = json_object_get(json_array_get(office.kept, 0), "entries");
+    const char *ref = copy(json_string_value(json_object_get(json_array_get(entries, 0), "ref")));
+    import(NAMED_ROW("EVE ADLER", "rent for August"));
+    assert_int_equal(office.left, 1);
+    import(unknown);
+    import(NAMED_ROW("Bob Berg", "bob"));
+    assert_int_equal(office.left, 1);
+    import(NULL);
+    assert_int_equal(office.left, 1);
+    office.word = (struct match_word){.ref = ref, .to = "ann"};
+    import(unknown);
+    assert_int_equal(office.left, 0);
+    assert_int_equal(total("ann"), 600);
+    assert_int_equal(total("bob"), 600);
+}
+
 static void a_kept_payment_keeps_its_place_in_its_entry(void **state)
 {
     begin(DEBITS);
@@ -553,6 +576,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(her_own_payment_is_not_taken_for_the_share),
         cmocka_unit_test(a_kept_entry_is_no_duplicate_of_its_equal_neighbour),
         cmocka_unit_test(a_kept_entry_counts_once_in_another_format),
+        cmocka_unit_test(a_kept_entry_outlasts_an_equal_payment_of_another_payer),
         cmocka_unit_test(a_kept_payment_keeps_its_place_in_its_entry),
         cmocka_unit_test(a_skip_is_remembered_until_the_entry_is_assigned),
         cmocka_unit_test(any_order_of_reports_and_statuses_makes_the_same_orders_due),
