@@ -92,7 +92,7 @@ def set_off(desk, collector, submit):
     submit("relieve", "tax.office", "audit.dam", id="W-001", amount="80 EUR", reason="Empty")
     said = desk.run("export", "--due", str(desk.next_day()), "--dry-run", profile=collector).stdout
     check("W-004" not in said, "her new bill is not debited, and the export sets nothing off")
-    check("W-001 is owed 80.00 EUR: withheld" in said, "the credit waits for the clock")
+    check("W-001 is owed 80.00 EUR: not refunded" in said, "the credit waits for the clock")
     submit("relieve", "tax.office", "audit.dam", id="W-002", amount="30 EUR", reason="Empty")
     large = desk.bench.json("bank", "list-due", TAX, "--max-bills=2", profile=collector)
     check(large["pay"].get("has_orders"), "a large contract shows that Omar's refund is due")
