@@ -155,7 +155,9 @@ static err prune(struct yearly *y, const struct yearly_contract *c,
     }
     if (p->unchecked > 0) {
         yearly_tell(y, "waits", c, "former people stay (%zu); " CARE_CLIENTS_UNKNOWN_FORMAT,
-                    p->unchecked, request->owner, "--holds-checked");
+                    p->unchecked, request->owner,
+                    "--holds-checked, but only once nothing else waits: it also skips the other "
+                    "checks of legal holds");
     }
     note_idle(y, c, p);
     if (json_array_size(p->people) > 0 && !y->is_preview) {
