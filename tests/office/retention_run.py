@@ -372,9 +372,9 @@ def check_handover_without_sweeps(scene):
 
 
 def check_floors_and_holds(scene):
-    first = scene.run("city", "--yes")
+    first = scene.run("city", "--yes", "--caregivers-checked")
     check("not in registry.holds" in waits(first, MANDATES),
-          "another funder's hold in one contract stops the others")
+          "another funder's hold in one contract stops the others, whatever is said of caregivers")
     equal(of(first, MANDATES)["floors"][0]["floor"], None, "no floor passes an unshared hold")
     equal(of(first, CARE)["floors"][0]["waits_for"], ["office"], "the run says who must agree")
 
@@ -440,7 +440,7 @@ def check_files(scene):
     (payer.home / "bank.csv").write_text(
         f"date;amount;name;text\n{scene.town.today};-1.05;MME SAVER NAME;Unknown\n")
     payer.run("bank", "import", CARE, "bank.csv", "--mapping=bank.yaml", codes=(1,))
-    report = scene.run("payer", "--yes", "--holds-checked")
+    report = scene.run("payer", "--yes", "--caregivers-checked")
     [directory] = of(report, CARE)["directories"]
     check("your own spreadsheets" in notes(report), "the run says where else to delete them")
     equal(directory["listed_without_rows"], [], "the representative of a client has not left")

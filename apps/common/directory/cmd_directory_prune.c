@@ -14,6 +14,7 @@ static const struct option OPTIONS[] = {
     {"dry-run", NULL, "show what would be deleted; change nothing", false},
     {"holds-checked", NULL, "no legal hold that this profile cannot read concerns these files",
      false},
+    CAREGIVERS_CHECKED_OPTION,
     HOLD_REGISTER_OPTION,
     DIRECTORY_OPTION,
     SESSION_OPTIONS,
@@ -75,7 +76,7 @@ static err prune_directory(struct prune_command *p)
                                             .folder = &c->folder,
                                             .owner = p->owner,
                                             .floor = floors.earliest,
-                                            .holds_checked = given_has(c->given, "holds-checked"),
+                                            .caregivers_checked = caregivers_are_checked(c->given),
                                             .dry_run = given_has(c->given, "dry-run")};
     TRY(pruning_find(&request, &p->pruning));
     TRY(find_archivist(p));
@@ -84,7 +85,7 @@ static err prune_directory(struct prune_command *p)
                            json_string_value(json_array_get(p->archivists, 0))));
     if (p->pruning.unchecked > 0) {
         complain(EXIT_DONE, "warning: former people stay (%zu); " CARE_CLIENTS_UNKNOWN_FORMAT,
-                 p->pruning.unchecked, p->owner, "--holds-checked");
+                 p->pruning.unchecked, p->owner, "--caregivers-checked");
     }
     return request.dry_run ? err_ok() : pruning_delete(&p->pruning);
 }

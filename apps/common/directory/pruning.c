@@ -266,7 +266,7 @@ static err spare_held(struct pruning *p, const json_t *held, struct hold_registe
     if (json_object_size(held) == 0 && archivist == NULL) {
         return err_ok();
     }
-    if (p->clients.is_partial && !p->request.holds_checked) {
+    if (p->clients.is_partial && !p->request.caregivers_checked) {
         p->unchecked = json_array_size(p->people);
         json_array_extend(p->former, p->people);
         json_array_clear(p->people);

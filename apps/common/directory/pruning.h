@@ -28,9 +28,9 @@ struct pruning_request {
     struct folder *folder;
     const char *owner;
     int32_t floor;
-    bool dry_run;       /* then nothing is locked, asked of the register or deleted */
-    bool bars_return;   /* a list that has an erased person is refused, and not only warned of */
-    bool holds_checked; /* no hold that the profile cannot know of concerns these people */
+    bool dry_run;     /* then nothing is locked, asked of the register or deleted */
+    bool bars_return; /* a list that has an erased person is refused, and not only warned of */
+    bool caregivers_checked; /* each caregiver of a held client has a hold of her own */
 };
 
 /* It points into itself, so it cannot be copied. */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "apps/common/directory/care_clients.h"
 #include "apps/common/directory/folder.h"
 #include "apps/common/yearly/report.h"
 #include "apps/common/yearly/yearly.h"
@@ -25,6 +26,7 @@ static const struct option OPTIONS[] = {
     {"remove-listed", NULL, "also erase listed people whom no row names any longer", false},
     {"holds-checked", NULL, "holds that this run cannot check are placed wherever they matter",
      false},
+    CAREGIVERS_CHECKED_OPTION,
     {"ignore-reader", "CONTRACT", "it needs no old row of the contracts that it reads", true},
     HOLD_REGISTER_OPTION,
     DIRECTORY_OPTION,

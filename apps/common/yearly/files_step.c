@@ -155,9 +155,7 @@ static err prune(struct yearly *y, const struct yearly_contract *c,
     }
     if (p->unchecked > 0) {
         yearly_tell(y, "waits", c, "former people stay (%zu); " CARE_CLIENTS_UNKNOWN_FORMAT,
-                    p->unchecked, request->owner,
-                    "--holds-checked, but only once nothing else waits: it also skips the other "
-                    "checks of legal holds");
+                    p->unchecked, request->owner, "--caregivers-checked");
     }
     note_idle(y, c, p);
     if (json_array_size(p->people) > 0 && !y->is_preview) {
@@ -259,7 +257,7 @@ err files_step(struct yearly *y, struct yearly_contract *c)
                                       .folder = &folder,
                                       .floor = floor_of_files(y, c),
                                       .dry_run = y->is_preview,
-                                      .holds_checked = given_has(y->given, "holds-checked"),
+                                      .caregivers_checked = caregivers_are_checked(y->given),
                                       .bars_return = true};
     if (request.floor == NO_DAY) {
         return err_ok();

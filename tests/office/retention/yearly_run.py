@@ -29,15 +29,11 @@ def run(office, order, prunes=False):
     waiting = order
     for _ in range(COMMANDS_MAX):
         for name in waiting:
-            [reports[name]] = office.role(name).lines("retention", "run", "--yes")
+            # The payer reads no agreements, so she takes the funders' word on caregivers.
+            options = ["--caregivers-checked"] if name == PAYER else []
+            [reports[name]] = office.role(name).lines("retention", "run", "--yes", *options)
             commands[name] += 1
             deleted[name] += deleted_rows(reports[name])
-            # The payer reads no agreements, and asks the funders about held clients' caregivers.
-            waits = reports[name]["waits"]
-            if name == PAYER and waits and all("whose caregiver" in str(one) for one in waits):
-                [reports[name]] = office.role(name).lines("retention", "run", "--yes",
-                                                          "--holds-checked")
-                deleted[name] += deleted_rows(reports[name])
         is_last = waiting[-1] == REGISTRAR
         waiting = [name for name in order if not reports[name]["complete"]]
         if is_last and not waiting:
