@@ -9,6 +9,7 @@
 #include "apps/formats/bank/match_payer.h"
 #include "apps/formats/bank/match_steps.h"
 #include "apps/formats/bank/namesakes.h"
+#include "apps/formats/bank/partial_days.h"
 #include "apps/formats/bank/payers.h"
 #include "apps/formats/bank/returns.h"
 #include "base/mem.h"
@@ -434,10 +435,14 @@ bool duplicates_possible(const struct movement *a, const struct movement *b)
 }
 
 /* Whether a statement would list both if they were two. */
-static bool overlap(const struct movement *fresh, const struct movement *known)
+static bool overlap(const struct match *m, const struct movement *fresh,
+                    const struct movement *known)
 {
     const struct camt_statement *a = fresh->statement;
     const struct camt_statement *b = known->statement;
+    if (partial_days_may_separate(m, fresh, known)) {
+        return false;
+    }
     if (b == NULL) {
         return fresh->from_start && !known->other_account;
     }
@@ -492,7 +497,7 @@ static void pair_by_payer(struct search *s, struct group *g, struct movement *v)
                                     ? strcmp(known->who, v->who) == 0
                                     : mandates_agree(s->match, v->entry, known);
         if (same_payer && duplicates_possible(v, known)) {
-            if (overlap(v, known) && !returns_another(s->match, v->order, known)) {
+            if (overlap(s->match, v, known) && !returns_another(s->match, v->order, known)) {
                 merge(s, v, known);
             } else {
                 v->doubt = known;
@@ -520,7 +525,7 @@ static void pair_rest(struct search *s, struct group *g, struct movement *v, boo
         /* The user was told that a kept entry waits, so day and amount alone must not end that. */
         const bool may_merge =
             (!is_waiting(v) && !is_waiting(known)) || payers_agree(s->match, v, known);
-        if (!differ && may_merge && all_known && overlap(v, known) &&
+        if (!differ && may_merge && all_known && overlap(s->match, v, known) &&
             !has_other_mandate(s->match, v->entry, known)) {
             merge(s, v, known);
             g->known[k] = g->known[--g->known_count];

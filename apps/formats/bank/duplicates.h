@@ -3,7 +3,7 @@
  * References differ between formats, or are missing. So two entries of one day and amount are also
  * the same if no statement lists both, and one lists that day from its start. Otherwise they are
  * possible duplicates, and the user decides. She also decides if one of them is kept, and nothing
- * shows that they have the same payer.
+ * shows that they have the same payer, or if two tables may each have a part of the day.
  *
  * The reference of a movement that is booked on its value date ends in '@', so that later imports
  * look for it on nearby days too. The mark is not part of its identity. */

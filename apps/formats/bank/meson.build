@@ -10,6 +10,7 @@ bank_lib = static_library(
     'kept.c', 'match_batch.c', 'match_rejected.c', 'match_transfers.c', 'namesakes.c',
     'match_candidates.c', 'match_floor.c', 'status.c', 'status_match.c',
     'match_likely.c', 'match_recall.c', 'status_verdict.c', 'equal_rows.c', 'mandates.c',
+    'partial_days.c',
   ),
   include_directories: root_inc,
   dependencies: bank_deps,

@@ -300,7 +300,8 @@ static void a_kept_entry_outlasts_an_equal_payment_of_another_payer(void **state
     import(unknown);
     const json_t *entries = json_object_get(json_array_get(office.kept, 0), "entries");
     const char *ref = copy(json_string_value(json_object_get(json_array_get(entries, 0), "ref")));
-    import(NAMED_ROW("EVE ADLER", "rent for August"));
+    /* This table has the whole day, so it shows the same payment. */
+    import(NAMED_ROW("EVE ADLER", "rent for August") "2026-08-19;;dan;1\n2026-08-21;;dan;2\n");
     assert_int_equal(office.left, 1);
     import(unknown);
     import(NAMED_ROW("Bob Berg", "bob"));

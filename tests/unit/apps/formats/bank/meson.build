@@ -1,4 +1,4 @@
-foreach name : ['sepa', 'camt', 'match', 'status', 'life_cycle', 'accounts']
+foreach name : ['sepa', 'camt', 'match', 'status', 'life_cycle', 'accounts', 'partial_days']
   test(
     'bank_' + name,
     executable('bank_' + name + '_test', name + '_test.c', dependencies: [bank_dep, cmocka_dep]),
