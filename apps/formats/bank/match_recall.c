@@ -15,7 +15,7 @@ static struct bytes payment_ref(const char *ref)
     return bytes_of(ref, size);
 }
 
-static bool is_share(const struct match_booking *b)
+bool match_recall_is_share(const struct match_booking *b)
 {
     return strchr(b->ref + payment_ref(b->ref).size, 's') != NULL;
 }
@@ -23,8 +23,8 @@ static bool is_share(const struct match_booking *b)
 /* Two contracts may each have a booking with one reference. Only a statement tells them apart. */
 static void add_booking(struct recalled *r, const struct match_booking *b)
 {
-    const bool joins =
-        r->share_count == 0 || (r->day == b->day && is_share(b) && is_share(r->shares[0]));
+    const bool joins = r->share_count == 0 || (r->day == b->day && match_recall_is_share(b) &&
+                                               match_recall_is_share(r->shares[0]));
     if (!joins || r->share_count == MATCH_SHARES_MAX || b->account == MATCH_OTHER_ACCOUNT) {
         r->unfit = true;
         return;

@@ -15,6 +15,8 @@ struct recalled {
     bool unfit; /* private */
 };
 
+bool match_recall_is_share(const struct match_booking *b);
+
 /* The latest first, in the arena. `m` must have all orders that these bookings carry out. */
 struct recalled *match_recall_all(const struct match *m, const struct match_booking *bookings,
                                   size_t booking_count, struct arena *a, size_t *ret_count);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "apps/formats/bank/match_rejected.h"
+#include "apps/formats/bank/returns.h"
 #include "base/mem.h"
 #include "base/require.h"
 
@@ -407,7 +408,7 @@ static void match_split(struct match *m, const struct line *l, const struct matc
     }
 }
 
-/* ---- payments that turn out to be orders ---- */
+/* ---- payments that turn out to be orders or returns ---- */
 
 /* A batch of one order stands for that order. NULL: the name is neither. */
 static struct match_order *single_order(const struct match *m, const char *name)
@@ -446,6 +447,44 @@ static bool rebook_as_order(struct match *m, const struct line *l, const struct 
     return true;
 }
 
+/* The booking of the order that a payment of this amount and day would reverse in full, or NULL. */
+static struct match_booking *reversed_by(const struct match *m, const struct match_order *o,
+                                         int64_t cents, int32_t day)
+{
+    struct match_booking *b = o->state == MATCH_BOOKED ? match_booked(m, o->ref) : NULL;
+    return b != NULL && !b->undone && b->cents == -cents && b->day <= day ? b : NULL;
+}
+
+const struct match_order *match_returnable(const struct match *m, const struct match_booking *b)
+{
+    const struct match_order *found = NULL;
+    for (const struct match_order *o = NULL; (o = match_next_order(m, b->who, o)) != NULL;) {
+        if (reversed_by(m, o, b->cents, b->day) != NULL && (found == NULL || o->due > found->due)) {
+            found = o;
+        }
+    }
+    return found;
+}
+
+/* False unless the payment was booked for one party, or taken out, and can be the return of the
+ * whole order `to`. */
+static bool rebook_as_return(struct match *m, const struct line *l, const struct standing *s,
+                             const char *to)
+{
+    struct match_order *o = single_order(m, to);
+    struct match_booking *ordered = o == NULL ? NULL : reversed_by(m, o, l->cents, l->day);
+    if (ordered == NULL || (!s->removed && s->cents != l->cents) || s->last_share > 0 ||
+        s->next_correction > CORRECTIONS_MAX || settled_order(m, l, s) != NULL) {
+        return false;
+    }
+    struct line again = *l;
+    again.ref = match_ref(m, l->ref, "r", s->next_correction);
+    undo_standing(m, l, s);
+    o->return_code = return_code_prefer(return_code_of(l->payment), o->rejection);
+    match_undo(m, again, ordered)->booking.return_code = o->return_code;
+    return true;
+}
+
 /* ---- payments that are taken out ---- */
 
 static void take_out(struct match *m, const struct line *l, const struct standing *s)
@@ -481,8 +520,8 @@ static void take_removed(struct match *m, const struct line *l, const struct sta
         m->skipped_cents += l->cents;
     } else if (names_orders(m, to)) {
         match_leave(m, l,
-                    "it was taken out with --undo, and can be assigned only to a party, or to an "
-                    "open order of its amount");
+                    "it was taken out with --undo, and can be assigned only to a party, to an "
+                    "open order of its amount, or to an order that it returns in full");
     } else if (s->last_share > 0) {
         match_split(m, l, &(struct match_share){to, llabs(l->cents)}, 1);
     } else {
@@ -502,7 +541,8 @@ bool match_take_change(struct match *m, const struct line *l, const struct match
         duplicates_find(m, w->ref) == l->movement) {
         m->words[w - m->words].stays_booked = true;
     }
-    if (w != NULL && w->to != NULL && w->share_count == 0 && rebook_as_order(m, l, &s, w->to)) {
+    if (w != NULL && w->to != NULL && w->share_count == 0 &&
+        (rebook_as_order(m, l, &s, w->to) || rebook_as_return(m, l, &s, w->to))) {
         return true;
     }
     if (w != NULL && w->share_count > 0) {

@@ -76,9 +76,12 @@ const struct match_booking *match_current(struct match *m, const char *ref);
 /* Assigns a booked payment to another party. */
 void match_correct(struct match *m, struct line l, const char *to);
 
-/* Books a payment as the shares of `w`, which may be NULL, books it again as the open order that
- * `w` names, or takes it out of the books. What is booked of it otherwise is undone, atomically.
- * False if none of this was or is to be done to it. */
+/* The latest order of the booking's party that it may return in full, or NULL. */
+const struct match_order *match_returnable(const struct match *m, const struct match_booking *b);
+
+/* Books a payment as the shares of `w`, which may be NULL, books it again as the order that `w`
+ * names or as its return, or takes it out of the books. What is booked of it otherwise is undone,
+ * atomically. False if none of this was or is to be done to it. */
 bool match_take_change(struct match *m, const struct line *l, const struct match_word *w);
 
 #endif

@@ -218,6 +218,17 @@ static json_t *report_transfers(struct report *u)
     return all;
 }
 
+/* A bank need not mark a return, so it may have been booked as the party's own payment. */
+static json_t *correctable_json(struct report *u, const struct match_booking *k, bool is_split)
+{
+    const struct match_order *o = is_split ? NULL : match_returnable(u->of.match, k);
+    json_t *j = booking_json(u->books, k);
+    if (o != NULL) {
+        json_set_text(j, "return_of", o->id);
+    }
+    return j;
+}
+
 /* Entries of these statements that were booked earlier as one payment, and not as an order. */
 static json_t *report_correctable(struct report *u)
 {
@@ -236,7 +247,7 @@ static json_t *report_correctable(struct report *u)
         if (whole && !k.undone && match_explains(m, &k) && k.day >= m->floor &&
             map_get(&ordered, bytes_text(k.ref)) == NULL) {
             k.ref = arena_text(&u->books->arena, bytes_of(k.ref, size));
-            json_array_append_new(all, booking_json(u->books, &k));
+            json_array_append_new(all, correctable_json(u, &k, false));
         }
     }
     map_done(&ordered);
@@ -255,7 +266,7 @@ static json_t *report_recent(struct report *u)
         const struct recalled *r = &recent[i];
         const struct match_booking whole = {
             .ref = r->ref, .who = r->shares[0]->who, .cents = r->cents, .day = r->day};
-        json_t *j = booking_json(u->books, &whole);
+        json_t *j = correctable_json(u, &whole, match_recall_is_share(r->shares[0]));
         json_t *shares = json_array();
         for (size_t k = 0; k < r->share_count; k++) {
             json_array_append_new(shares, booking_json(u->books, r->shares[k]));
