@@ -64,12 +64,14 @@ static void print_stopped(const json_t *stopped)
 static void print_lowered(const struct bank_tables *b, const json_t *lowered)
 {
     JSON_EACH (one, lowered) {
-        printf("%s %16s  TOO HIGH    %s, %s, whose claim was lowered\n"
+        const char *owed = json_get_text(one, "owed");
+        printf("%s %16s  TOO HIGH    %s, %s, %s%s\n"
                "    unless the bank has the file and cannot stop it: concordat bank withdraw %s %s "
                "%s\n",
                json_get_text(one, "due"), json_get_text(one, "amount"), json_get_text(one, "order"),
-               json_get_text(one, "who"), b->law.name, json_get_text(one, "batch"),
-               json_get_text(one, "who"));
+               json_get_text(one, "who"),
+               owed[0] == '\0' ? "whose claim was lowered" : "who is now owed ", owed, b->law.name,
+               json_get_text(one, "batch"), json_get_text(one, "who"));
     }
 }
 
@@ -110,7 +112,7 @@ static void drop_paid(json_t *rejections, const json_t *excess)
     }
 }
 
-static err list_waiting(struct bank_tables *b, json_t *entries, json_t *rejections,
+static err list_waiting(struct bank_tables *b, json_t *entries, json_t *rejections, json_t *lowered,
                         json_t **ret_excess)
 {
     const struct rules_time now = rules_time_of_ns(clock_system().wall_ns(NULL));
@@ -125,6 +127,8 @@ static err list_waiting(struct bank_tables *b, json_t *entries, json_t *rejectio
     TRY(bank_unsettled_list(b, today, rejections));
     *ret_excess = bank_excess_list(b, today);
     drop_paid(rejections, *ret_excess);
+    json_auto_t *transfers = bank_excess_list_transfers(b, today);
+    json_array_extend(lowered, transfers);
     return err_ok();
 }
 
@@ -142,7 +146,7 @@ static int run(const struct given *g)
     json_auto_t *excess = NULL;
     json_auto_t *stopped = json_array();
     json_auto_t *lowered = json_array();
-    err e = list_waiting(&b, entries, rejections, &excess);
+    err e = list_waiting(&b, entries, rejections, lowered, &excess);
     e = failed(e) ? e : bank_lowered_list_stopped(&b, stopped);
     if (!failed(e) && failed(bank_lowered_list_ordered(&b, NULL, lowered))) {
         complain(EXIT_DONE, "warning: could not check the transfers for lowered claims: %s",
@@ -168,8 +172,8 @@ const struct command BANK_LIST_WAITING = {
     "List unbooked entries and unsettled rejections\n\n"
     "The entries are those that imports have kept; decide on them with `bank import`.\n"
     "An order that the bank rejected or returned in the last 14 months is listed until\n"
-    "its amount is paid, written off or no longer due. So is a coming direct debit that\n"
-    "takes more than is now owed, and what a review has stopped of a care claim.\n"
+    "its amount is paid, written off or no longer due. So is a coming order that\n"
+    "moves more than is now owed, and what a review has stopped of a care claim.\n"
     "Nothing is changed.",
     OPTIONS,
     "  concordat bank list-waiting solar.roq\n"

@@ -12,7 +12,7 @@ enum { KEY_BYTES_MAX = 1024 };
 /* A transfer may be this much older than an order that was made before its statement came. */
 enum { IMPORT_DELAY_DAYS = 62 };
 
-/* A party or bill whose debits are checked. */
+/* A party or bill whose orders are checked. */
 struct debtor {
     int64_t uncovered; /* her debt, less the open debits that were seen so far */
     bool is_read;
@@ -195,6 +195,88 @@ json_t *bank_excess_after_import(const struct bank_account *a, const struct matc
     return all;
 }
 
+/* ---- transfers ---- */
+
+static bool is_open_transfer(const struct match_order *o)
+{
+    return o->state == MATCH_OPEN && o->cents < 0;
+}
+
+/* An order moves her credit out of `wallet`, so a later correction leaves a debt there. Open debits
+ * collect that debt, and her latest transfers bear the rest. It frees `payees`. */
+static json_t *find_transfers(struct bank_tables *b, struct map *payees)
+{
+    json_t *found = json_array();
+    struct state_cache *mirror = state_cache_new(&b->session, b->law.programs[0]);
+    for (const struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
+        struct debtor *d = is_open_debit(o) ? map_get(payees, bytes_text(o->who)) : NULL;
+        if (d != NULL) {
+            d->uncovered -= o->cents;
+        }
+    }
+    for (size_t i = b->order_count; i-- > 0 && !bank_schema_has_bills(&b->schema);) {
+        const struct match_order *o = &b->orders[i];
+        struct debtor *d = is_open_transfer(o) ? map_get(payees, bytes_text(o->who)) : NULL;
+        int64_t debt = 0;
+        if (d == NULL) {
+            continue;
+        }
+        if (!d->is_read && !read_debt(b, mirror, o->who, &debt)) {
+            break;
+        }
+        d->is_read = true;
+        d->uncovered += debt;
+        const int64_t owed = -o->cents - d->uncovered;
+        if (d->uncovered > 0) {
+            json_array_append_new(found,
+                                  json_pack("{s:s,s:s,s:s,s:s,s:s,s:s}", "order", o->id, "batch",
+                                            o->batch, "due", bank_tables_day(b, o->due), "who",
+                                            o->who, "amount", bank_tables_amount(b, -o->cents),
+                                            "owed", bank_tables_amount(b, owed > 0 ? owed : 0)));
+        }
+        d->uncovered += o->cents;
+    }
+    state_cache_free(mirror);
+    map_done(payees);
+    return found;
+}
+
+json_t *bank_excess_list_transfers(struct bank_tables *b, int32_t today)
+{
+    struct map payees = {0};
+    size_t count = 0;
+    for (size_t i = 0; i < b->order_count; i++) {
+        count += is_open_transfer(&b->orders[i]) && b->orders[i].due >= today;
+    }
+    for (size_t i = 0; i < b->order_count && count <= BANK_EXCESS_READS_MAX; i++) {
+        if (is_open_transfer(&b->orders[i]) && b->orders[i].due >= today) {
+            (void)add_debtor(b, &payees, b->orders[i].who);
+        }
+    }
+    return find_transfers(b, &payees);
+}
+
+static void warn_of_transfers(struct bank_tables *b, const json_t *batches)
+{
+    struct map payees = {0};
+    for (const struct match_order *o = b->orders; o < b->orders + b->order_count; o++) {
+        if (is_open_transfer(o) && bank_excess_is_given_again(batches, o->batch)) {
+            (void)add_debtor(b, &payees, o->who);
+        }
+    }
+    json_auto_t *found = find_transfers(b, &payees);
+    JSON_EACH (one, found) {
+        complain(EXIT_DONE,
+                 "warning: %s transfers %s to %s, who is now owed %s; unless the bank has the file "
+                 "and cannot stop it, run `concordat bank withdraw %s` and export again",
+                 json_get_text(one, "batch"), json_get_text(one, "amount"),
+                 json_get_text(one, "who"), json_get_text(one, "owed"),
+                 bank_excess_withdrawal(b, one));
+    }
+}
+
+/* ---- files ---- */
+
 bool bank_excess_is_given_again(const json_t *batches, const char *name)
 {
     JSON_EACH (batch, batches) {
@@ -215,4 +297,5 @@ void bank_excess_after_export(struct bank_tables *b, const json_t *batches)
     }
     json_auto_t *found = find(b, b->orders, b->order_count, &debtors, INT32_MIN);
     warn(b, found);
+    warn_of_transfers(b, batches);
 }

@@ -44,7 +44,27 @@ def pay_in(desk: Desk, who: str, cents: int, text: str = "") -> None:
     equal(len(desk.book(desk.statement())["booked"]), 1, f"{desk.contract}: {who} pays in")
 
 
-def settle(desk: Desk, due: dict[str, int], account: str) -> None:
+def misbooked_return(desk: Desk) -> None:
+    """A transfer comes back without any mark, and is first booked as its payee's own payment."""
+    desk.next_day()
+    exported = desk.export("--only", "pay")
+    [payment], [order] = desk.send(exported).values(), exported["batches"][0]["orders"]
+    ref = desk.bank.receive(desk.next_day(), -payment.cents, play_bank.iban("NL", 6)).ref
+    statement = desk.statement()
+    desk.book(statement, f"--assign={ref}={order['who']}")
+    for files in ([], [statement]):
+        offered = desk.book(*files, "--dry-run")["correctable"]
+        equal([one.get("return_of") for one in offered if one["ref"] == ref], [order["id"]],
+              f"{desk.contract}: the pages can offer the order that it may return")
+    for files, steps in (([], ["undone", "returned"]), ([statement], [])):
+        report = desk.book(*files, f"--assign={ref}={order['id']}")
+        equal([one["what"] for one in report["booked"]], steps, "it becomes the return, once")
+
+
+def settle(desk: Desk, due: dict[str, int], account: str, misbooks: bool = True) -> None:
+    """`misbooks` takes two more days, and a contract that books money which nobody owes."""
+    if misbooks:
+        misbooked_return(desk)
     for comes_back in (True, False):
         desk.next_day()
         exported = desk.export()
@@ -95,7 +115,7 @@ def trigger(bench: Any) -> None:
     equal([(x["who"], x["why"]) for x in desk.export()["left"]], [("bus", "no IBAN in the list")],
           "a contractor who is not in the list is named")
     desk = Desk(bench, desk.contract, CITY, ["bus"])
-    settle(desk, {"bus": -12000}, "at_bank")
+    settle(desk, {"bus": -12000}, "at_bank", misbooks=False)
     own_money(desk, "at_bank")
 
 
@@ -125,7 +145,7 @@ def solar_bill(bench: Any) -> None:
     desk = Desk(bench, "energy.bill", "pmo.bourg", ["ann", "supplier.surplus"])
     desk.submit(desk.own, ("cap_credit", {"period": "2026-07-01", "who": "ann", "charge": "18 EUR",
                                           "value": "25 EUR"}), ("claim", {}))
-    settle(desk, {"ann": -1800, "supplier.surplus": 1800}, "at_bank")
+    settle(desk, {"ann": -1800, "supplier.surplus": 1800}, "at_bank", misbooks=False)
     set_off(desk)
 
 
@@ -198,6 +218,51 @@ def community(bench: Any) -> None:
     equal((order_states(desk, "cat"), desk.balance("wallet[cat]")), (["booked"], 0),
           "which settles the order and her debt")
     equal(ordered(desk.export("--only", "collect")), {}, "and nothing is collected again")
+    lowered_credit(desk)
+    parts_of_a_day(desk)
+
+
+def lowered_credit(desk: Desk) -> None:
+    """Her credit is corrected after its transfer was ordered, and before the file is written."""
+    def adjust(amount: str) -> None:
+        desk.submit(desk.own, ("adjust", {"who": "cat", "day": str(month(0)), "kind": "opening",
+                                          "amount": amount, "reason": "Carried over"}))
+
+    def too_high() -> list[tuple[str, str, str]]:
+        listed = json.loads(desk.run("list-waiting", "--json").stdout)["lowered_orders"]
+        return [(one["who"], one["amount"], one["owed"]) for one in listed]
+
+    desk.next_day()
+    adjust("-500 EUR")
+    desk.submit(desk.own, ("refund", {"who": "cat"}))
+    opened = desk.export("--only", "pay", "--orders-only")["open"]
+    [batch] = (one for one in opened if one["new"])
+    [amount] = (one["amount"] for one in batch["orders"] if one["who"] == "cat")
+    equal(too_high(), [], "the order pays what she is owed")
+    adjust("-50 EUR")
+    owed = f"{float(amount.split()[0]) - 450:.2f} EUR"
+    said = desk.run("export", "--batch", batch["batch"], "--out", desk.path("lowered")).stderr
+    check(f"transfers {amount} to cat, who is now owed {owed}" in said, f"its file warns: {said}")
+    equal(too_high(), [("cat", amount, owed)], "and the order is listed")
+    desk.bench.run("bank", "withdraw", desk.contract, batch["batch"])
+    equal(too_high(), [], "until it is withdrawn")
+
+
+def parts_of_a_day(desk: Desk) -> None:
+    """The morning's table and the afternoon's each have a payment of 7 EUR."""
+    def book(text: str, *words: str, code: int = 0) -> Any:
+        Path(desk.path("part.csv")).write_text(f"date;amount;text\n{desk.day};7.00;{text}\n")
+        return desk.book(desk.path("part.csv"), "--save-mapping", desk.path("part.yaml"), *words,
+                         code=code)
+
+    desk.next_day()
+    [first] = book("cat")["booked"]
+    [left] = book("Thank you", code=1)["left"]
+    equal(left["duplicate_of"], first["ref"], "day and amount alone do not make them one")
+    [second] = desk.book(f"--assign={left['ref']}=bob")["booked"]
+    again = book("Thank you", code=1)  # the ledger has more on that day than this table
+    equal((second["who"], again["booked"], again["left"]), ("bob", [], []),
+          "the second one counts once")
 
 
 def old_statements(desk: Desk) -> None:
@@ -337,7 +402,7 @@ def tax(bench: Any, clock: Any) -> None:
     for whom, count in ((["W-202"], 1), ([], 201)):
         done = bench.json("bank", "withdraw", desk.contract, batch["batch"], *whom)
         check(done["withdrawn"] == count, f"{count} withdrawn by the name of the file")
-    settle(desk, {name: 3000 for name in bills} | {"W-000": -500}, "bank_in")
+    settle(desk, {name: 3000 for name in bills} | {"W-000": -500}, "bank_in", misbooks=False)
     own_money(desk, "bank_in")
     only_bill(desk, since)
     desk.bank.receive(desk.next_day(), 100, play_bank.iban("NL", 1), "afval")
