@@ -59,6 +59,11 @@ const char *edited_table_meter_heading(const char *heading)
     return NULL;
 }
 
+bool edited_table_is_day_of_span(const char *heading)
+{
+    return strcmp(heading, HEADINGS[SINCE]) == 0 || strcmp(heading, HEADINGS[LAST_DAY]) == 0;
+}
+
 static bool has_meter(const struct row *row, const struct meter_columns *c, const char *meter,
                       bool produces)
 {
@@ -73,6 +78,7 @@ struct patching {
     struct people_table *table;
     const char *contract;
     struct meter_columns columns;
+    bool is_upload;
 };
 
 static void set_meter_cell(struct patching *p, size_t row, size_t column, const char *text)
@@ -170,6 +176,21 @@ static void apply_cell(struct patching *p, size_t row, size_t column, json_t *me
     }
 }
 
+/* Whether an uploaded file has the edited last day in some span, after which the meter returns. */
+static bool has_last_day(const struct patching *p, const json_t *rows, const json_t *meter)
+{
+    const json_t *cell = json_object_get(json_object_get(meter, "cells"), HEADINGS[LAST_DAY]);
+    const struct bytes day = bytes_text(json_get_text(cell, "is"));
+    for (size_t i = 0; i < json_array_size(rows) && p->is_upload && day.size > 0; i++) {
+        const size_t at = row_at(rows, i);
+        if (is_row_of(p, at, meter) &&
+            bytes_equal(list_text(&p->table->list.rows[at], p->columns.at[LAST_DAY]), day)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A meter that has returned has a row for each span. They differ only in their days. */
 static void apply_meter(struct patching *p, const char *name, json_t *rows, json_t *meter)
 {
@@ -193,6 +214,9 @@ static void apply_meter(struct patching *p, const char *name, json_t *rows, json
     for (size_t i = 0; i < json_array_size(rows); i++) {
         const size_t at = row_at(rows, i);
         for (size_t k = METER + 1; k < METER_COLUMNS; k++) {
+            if (k == LAST_DAY && has_last_day(p, rows, meter)) {
+                continue;
+            }
             if (at == row || (k != SINCE && k != LAST_DAY && is_row_of(p, at, meter))) {
                 apply_cell(p, at, k, meter, !is_there);
             }
@@ -253,19 +277,33 @@ static void apply(struct patching *p, json_t *edits, struct people *people)
     people_done(&in_file);
 }
 
-struct people_table *edited_table_read(const char *path, const char *contract, json_t *edits,
-                                       struct findings *f)
+static struct people_table *read_patched(const char *path, const char *contract, json_t *edits,
+                                         bool is_upload, struct findings *f)
 {
     struct people_table *ret = mem_new(1, sizeof *ret);
     struct people people;
     const size_t errors = f->fault_count;
     people_read_table(path, contract, &people, ret, f);
     if (f->fault_count == errors) {
-        apply(&(struct patching){ret, contract, find_columns(&ret->list.header)}, edits, &people);
+        struct patching p = {ret, contract, find_columns(&ret->list.header), is_upload};
+        apply(&p, edits, &people);
     }
     people_done(&people);
     ret->list.findings = NULL;
     return ret;
+}
+
+struct people_table *edited_table_read(const char *path, const char *contract, json_t *edits,
+                                       struct findings *f)
+{
+    return read_patched(path, contract, edits, false, f);
+}
+
+void edited_table_mark_upload(const char *path, const char *contract, json_t *edits)
+{
+    struct findings reported = {0};
+    edited_table_free(read_patched(path, contract, edits, true, &reported));
+    findings_done(&reported);
 }
 
 void edited_table_free(struct people_table *t)

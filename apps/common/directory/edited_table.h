@@ -21,13 +21,19 @@ void edited_table_write(const struct people_table *t, struct buf *out);
 
 bool edited_table_has_member_numbers(const struct people_table *t);
 
-/* After that, for an upload: adds a notice for each meter whose edits the file lacks, and
- * returns their numbers as a new array. */
+/* Marks the parts of the edits that an uploaded file lacks. It reports no errors of the file. */
+void edited_table_mark_upload(const char *path, const char *contract, json_t *edits);
+
+/* After that: adds a notice for each meter whose edits the file lacks, and returns their numbers as
+ * a new array. */
 json_t *edited_table_report_kept(json_t *edits, struct findings *f);
 
 /* The English heading of a member list's column that describes a meter, given any of its headings.
  * NULL if it is none. */
 const char *edited_table_meter_heading(const char *heading);
+
+/* Whether that English heading is of a day on which a meter joins or leaves. */
+bool edited_table_is_day_of_span(const char *heading);
 
 /* Returns the named party's rows that have a meter, as a new array of objects by English
  * heading. */

@@ -275,11 +275,8 @@ static void keep_edits(struct list_store *s)
     }
     list_edits_apply(s->edits, &s->people, &s->upload);
     if (!s->request.merge && has_edited_meters(s->edits)) {
-        struct findings reported = {0};
-        edited_table_free(
-            edited_table_read(s->request.path, s->request.law->name, s->edits, &reported));
+        edited_table_mark_upload(s->request.path, s->request.law->name, s->edits);
         s->kept_meters = edited_table_report_kept(s->edits, &s->findings);
-        findings_done(&reported);
     }
 }
 

@@ -314,8 +314,22 @@ static json_t *meter_record(struct person_edit *e, const char *meter, bool produ
     return json_array_get(meters, json_array_size(meters) - 1);
 }
 
-/* `row` is NULL for a new one. */
-static err change_meter(struct person_edit *e, const json_t *row, const char *meter, bool produces)
+/* The days of a meter with several rows are edited only in the last one. */
+static bool is_day_of_earlier_span(const json_t *rows, const json_t *row, const char *heading)
+{
+    const json_t *last = row;
+    JSON_EACH (other, rows) {
+        if (meter_number_equal(json_get_text(other, "meter"), json_get_text(row, "meter")) &&
+            (json_object_get(other, "price") == NULL) == (json_object_get(row, "price") == NULL)) {
+            last = other;
+        }
+    }
+    return row != last && edited_table_is_day_of_span(heading);
+}
+
+/* `row` is one of her `rows`. Both are NULL for a new one. */
+static err change_meter(struct person_edit *e, const json_t *rows, const json_t *row,
+                        const char *meter, bool produces)
 {
     const char *heading;
     const json_t *value;
@@ -329,7 +343,8 @@ static err change_meter(struct person_edit *e, const json_t *row, const char *me
     {
         const char *current = json_get_text(row, heading);
         const char *was = json_get_text_or_null(e->request.was->meter, heading);
-        if (strcmp(heading, "meter") == 0 || strcmp(current, json_string_value(value)) == 0) {
+        if (strcmp(heading, "meter") == 0 || strcmp(current, json_string_value(value)) == 0 ||
+            is_day_of_earlier_span(rows, row, heading)) {
             continue;
         }
         if (was != NULL && strcmp(current, was) != 0) {
@@ -373,7 +388,7 @@ static err change_meters(struct person_edit *e, const struct people_table *table
             if (e->request.removes_meter) {
                 remove_meter(e, row, has_price);
             } else {
-                TRY(change_meter(e, row, json_get_text(row, "meter"), has_price));
+                TRY(change_meter(e, rows, row, json_get_text(row, "meter"), has_price));
             }
             found = true;
         }
@@ -391,7 +406,7 @@ static err change_meters(struct person_edit *e, const struct people_table *table
                         "%s has the meter %s on that day; set her last day before it", holder,
                         meter);
     }
-    return found ? err_ok() : change_meter(e, NULL, meter, produces);
+    return found ? err_ok() : change_meter(e, NULL, NULL, meter, produces);
 }
 
 /* The index has no meters, so this reads the whole file. */

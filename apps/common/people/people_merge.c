@@ -42,6 +42,21 @@ static bool has_address(const struct person *p)
     return p->cells[PEOPLE_ADDRESS][0] != '\0' || p->cells[PEOPLE_STREET][0] != '\0';
 }
 
+/* The same street again, with fewer or more details, is no move. */
+static bool has_other_address(const struct person *was, const struct person *is)
+{
+    if (!has_address(is)) {
+        return false;
+    }
+    for (enum people_column c = PEOPLE_ADDRESS; c <= PEOPLE_COUNTRY; c++) {
+        const bool is_new_detail = c > PEOPLE_STREET && was->cells[c][0] == '\0';
+        if (is->cells[c][0] != '\0' && !is_new_detail && strcmp(was->cells[c], is->cells[c]) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool has_other_account(const struct person *was, const struct person *is)
 {
     char before[IBAN_SIZE];
@@ -54,7 +69,7 @@ static bool has_other_account(const struct person *was, const struct person *is)
 static struct person updated(const struct person *was, const struct person *is, struct arena *a)
 {
     struct person result = *is;
-    const bool moves = has_address(is);
+    const bool moves = has_other_address(was, is);
     const bool changes_account = has_other_account(was, is);
     for (enum people_column c = 0; c < PEOPLE_COLUMNS; c++) {
         const bool of_address = c >= PEOPLE_ADDRESS && c <= PEOPLE_COUNTRY;

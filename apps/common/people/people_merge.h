@@ -5,7 +5,7 @@
 #include "apps/common/people/people.h"
 
 /* Everybody of `before`, updated from `update`, and then its other people. A blank cell keeps the
- * earlier value, except that an address or an account is replaced as a whole. The readers in
+ * earlier value, except that another address or account is replaced as a whole. The readers in
  * `visible to` add up. The caller frees *ret. */
 void people_merge(const struct people *before, const struct people *update, struct people *ret);
 

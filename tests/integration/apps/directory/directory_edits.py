@@ -102,6 +102,24 @@ def unregistered(office: Office) -> None:
     equal(download(office), office.file.read_bytes(), "--overwrite leaves only the file")
 
 
+def merged_address(office: Office) -> None:
+    def merge(street: str) -> list[str | None]:
+        sheet = f"party,name,street,postcode,city\nhome,Holder home,{street},,Millau\n"
+        office.store("--merge", file=office.variant(sheet.encode()))
+        fields = show(office, "home")["fields"]
+        return [fields.get(column) for column in ("street", "postcode", "city", "country")]
+
+    merge("1 rue Haute")
+    edit(office, "home", postcode="12100")
+    equal(merge("1 rue Haute"), ["1 rue Haute", "12100", "Millau", None],
+          "merging the same address again keeps the postcode that an edit has added")
+    edit(office, "home", street="2 Gasse", postcode="8010", city="Graz", country="AT")
+    equal(merge("1 rue Haute"), ["2 Gasse", "8010", "Graz", "AT"], "and all of an edited move")
+    equal(merge("3 rue Neuve"), ["3 rue Neuve", None, "Millau", None],
+          "a new address replaces the whole one")
+    office.store("--overwrite")
+
+
 def propose(office: Office, prefix: str) -> str:
     return str(office.json("directory", "propose-party", SOLAR, "--prefix", prefix)["party"])
 
@@ -391,6 +409,30 @@ def meters_change_hands(office: Office) -> None:
     equal(held()[0], ["2", "Bleibt", "AT001"], "another member can have it")
 
 
+def meter_returns(office: Office) -> None:
+    """It then has a row for each span."""
+    def store(*spans: str) -> None:
+        sheet = "member number;name;meter;since;last day\norganiser;Club;;;\n" + "".join(
+            f"2;Max;AT003;{span}\n" for span in spans)
+        office.json("directory", "store", CLUB, office.variant(sheet.encode()), "--remove-missing",
+                    *["--overwrite"] * (len(spans) == 1))
+
+    def leave(day: str) -> None:
+        edit(office, max_, "--set", f"last day={day}", "--was", "last day=", of=CLUB, meter="AT003")
+
+    def last_days() -> list[str | None]:
+        return [row.get("last day") for row in show(office, max_, "--meters", of=CLUB)["meters"]]
+
+    max_ = f"{CLUB}.m2"
+    store("2026-01-01;")
+    leave("2026-03-31")
+    store("2026-01-01;2026-03-31", "2026-09-01;")
+    equal(last_days(), ["2026-03-31", None], "an edited last day does not end a later span")
+    leave("2026-10-31")
+    store("2026-01-01;2026-03-31", "2026-09-01;")
+    equal(last_days(), ["2026-03-31", "2026-10-31"], "an edit of the last span stays in it")
+
+
 def main(bench: Any, _args: object) -> None:
     bench.up(3, 3000, options=["--directory"])
     office = Office(bench)
@@ -398,6 +440,7 @@ def main(bench: Any, _args: object) -> None:
     office.desk.day += datetime.timedelta(20)
     office.desk.next_day()
     unregistered(office)
+    merged_address(office)
     numbers(office)
     shutil.rmtree(office.directory)
     released(office)
@@ -407,6 +450,7 @@ def main(bench: Any, _args: object) -> None:
     model(office, seed=1)
     absorbed(office)
     member_list(office)
+    meter_returns(office)
     first_edit(office)
 
 
