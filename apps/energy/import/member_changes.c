@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "apps/energy/import/listed_prices.h"
+#include "apps/energy/import/member_deposits.h"
 #include "apps/energy/import/member_keys.h"
 #include "apps/energy/import/member_list.h"
 #include "apps/energy/import/member_numbers.h"
@@ -549,6 +550,9 @@ static err plan_on_trial(struct comparison *c, json_t *changes)
     err e = member_order_try(order, &trial);
     if (!failed(e) && m->findings.fault_count == faults) {
         e = plan_amounts(c, &trial, changes);
+    }
+    if (!failed(e) && m->findings.fault_count == faults) {
+        e = member_deposits_report(&trial);
     }
     member_trial_done(&trial);
     member_order_apply(order, m);

@@ -13,6 +13,7 @@ energy_app_sources += files(
   'listed_prices.c',
   'mapping_file.c',
   'member_changes.c',
+  'member_deposits.c',
   'member_keys.c',
   'member_list.c',
   'member_numbers.c',

@@ -355,6 +355,23 @@ def moves_under_shares(c: Office) -> None:
           "a past tenant without a share is named")
 
 
+def refunded_deposit(c: Office) -> None:
+    """An import stopped between the departure of her old meter and the admission of her new one."""
+    def said(rows: str) -> str:
+        c.list.write_text("Member number;Meter;Since;Last day\n" + rows)
+        return str(c.run("community", "import", "members", c.contract, c.list).stderr)
+
+    who, old = c.party(50), f"50;AT0050;;{date(13)}\n"
+    said("50;AT0050;;\n")
+    c.submit("set_deposit", who=who, amount="100 EUR", day=date(11))
+    c.submit("set_deposit", who=who, amount="0 EUR", day=date(15))  # as the timer does
+    check("deposit" not in said(old), "a member who leaves gets her deposit back")
+    both = old + f"50;AT0051;{date(14)};\n"
+    check(f"the deposit of {who}, 100.00 EUR, was credited to her on {date(15)}" in said(both),
+          "the import that admits her again names the refund")
+    check("deposit" not in said(both), "and later ones do not")
+
+
 def full_community(c: Office) -> None:
     """300 consumers buy from 40 producers. Each uses, or makes, the same in every quarter-hour."""
     consumers, producers = range(1, 301), range(401, 441)
@@ -582,6 +599,7 @@ def main(bench: Any, _args: Any) -> None:
     vale = Office(bench, "vale")
     keys(vale)
     schedules(vale)
+    refunded_deposit(vale)
     moves_under_shares(Office(bench, "mead"))
     full_community(Office(bench, "town", "--template=community", "--seller=producers"))
     taxes(Office(bench, "lyon", "--template=community", "--seller=producers"))
