@@ -12,4 +12,5 @@ ballot_app_sources += files(
   'status.c',
   'ties.c',
   'tool.c',
+  'voters.c',
 )

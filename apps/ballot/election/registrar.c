@@ -1,13 +1,11 @@
 #include "apps/ballot/election/roles.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 #include <unistd.h>
-#include <utf8proc.h>
 
+#include "apps/ballot/election/voters.h"
 #include "apps/ballot/format/code.h"
 #include "apps/common/letters/invitation.h"
-#include "apps/common/people/contacts.h"
 #include "base/scoped.h"
 #include "cli/common/findings_report.h"
 #include "cli/common/i18n.h"
@@ -34,59 +32,27 @@ static bool is_draft(const struct election *e)
 static const char *voter_at(const struct registrar *r, size_t index)
 {
     const struct person *p = &r->people.list[index];
-    const char *party = p->cells[PEOPLE_PARTY];
-    return p->is_role || strcmp(party, "organiser") == 0 ? NULL : party;
+    return ballot_is_voter(p) ? p->cells[PEOPLE_PARTY] : NULL;
 }
 
-/* ---- voters who are listed twice ---- */
-
-/* Appends a cell without case, accents, spaces and punctuation. */
-static void put_folded(struct buf *key, const char *cell)
+/* The roll cannot be changed later, so all doubts are reported before it is recorded. */
+static err read_voters(struct registrar *r)
 {
-    utf8proc_uint8_t *folded = NULL;
-    const utf8proc_ssize_t size =
-        utf8proc_map((const utf8proc_uint8_t *)cell, 0, &folded,
-                     UTF8PROC_NULLTERM | UTF8PROC_DECOMPOSE | UTF8PROC_COMPAT | UTF8PROC_CASEFOLD |
-                         UTF8PROC_STRIPMARK);
-    for (utf8proc_ssize_t i = 0; i < size; i++) {
-        if (folded[i] >= 0x80 || isalnum(folded[i])) {
-            buf_put_u8(key, folded[i]);
-        }
+    struct election *e = r->e;
+    struct findings findings = {0};
+    const int64_t opens_s =
+        zone_local(contract_zone(e->law.programs[0]), election_time(e->row, "opens"));
+    const bool has_doubles = ballot_voters_read(e->settings->file, e->contract,
+                                                (int32_t)(opens_s / DAY_S), &r->people, &findings);
+    if (!findings_report(&findings)) {
+        return err_fail(
+            e->why, ERR_INVALID,
+            "nothing was recorded; a roll has a member number, name and address per row");
     }
-    free(folded);
-}
-
-/* Only a notice, because relatives can share name and address. Returns whether there was one. */
-static bool find_doubles(const struct registrar *r, struct findings *f)
-{
-    struct map seen;
-    SCOPED(buf) key = buf_empty(ELECTION_TEXT_MAX);
-    bool found = false;
-    map_init(&seen, 0, 0);
-    for (size_t i = 0; i < r->people.count; i++) {
-        struct person *p = &r->people.list[i];
-        if (voter_at(r, i) == NULL) {
-            continue;
-        }
-        if (p->repeated_at > 0) {
-            find_notice(f, &(struct place){.file = p->at.file, .line = p->repeated_at},
-                        bytes_text(p->cells[PEOPLE_NAME]),
-                        "this member number is listed twice, and gets one code");
-            found = true;
-        }
-        buf_clear(&key);
-        for (enum people_column c = PEOPLE_NAME; c <= PEOPLE_CITY; c++) {
-            put_folded(&key, p->cells[c]);
-        }
-        if (p->cells[PEOPLE_NAME][0] != '\0' && map_put(&seen, buf_bytes(&key), p) != NULL) {
-            find_notice(f, &p->at, bytes_text(p->cells[PEOPLE_NAME]),
-                        "an earlier voter has this name and address; if both are one person, she "
-                        "gets two codes");
-            found = true;
-        }
+    if (has_doubles && e->settings->strict) {
+        return err_fail(e->why, ERR_INVALID, "nothing was recorded, because of --strict");
     }
-    map_done(&seen);
-    return found;
+    return err_ok();
 }
 
 /* ---- codes ---- */
@@ -276,24 +242,13 @@ static err print_letters(struct registrar *r)
 static err enrol(struct registrar *r)
 {
     struct election *e = r->e;
-    struct findings findings = {0};
     const char *path = e->settings->codes;
     if (path == NULL) {
         return err_fail(e->why, ERR_INVALID, "give --codes FILE, which keeps the secret codes");
     }
-    people_read(e->settings->file, e->contract, &r->people, &findings);
-    contacts_check(&r->people, &findings);
-    const bool doubles = find_doubles(r, &findings);
-    if (!findings_report(&findings)) {
-        return err_fail(
-            e->why, ERR_INVALID,
-            "nothing was recorded; a roll has a member number, name and address per row");
-    }
-    if (doubles && e->settings->strict) {
-        return err_fail(e->why, ERR_INVALID, "nothing was recorded, because of --strict");
-    }
     TRY(election_sign_in(e, "registrar"));
     TRY(election_load_row(e));
+    TRY(read_voters(r));
     if (access(path, F_OK) != 0) {
         TRY(make_codes(r, path));
     }

@@ -85,6 +85,28 @@ def records(e):
                            party="ville.box").splitlines())
 
 
+def doubtful_rolls(e):
+    """A list that passes the checks fails only because it is too short."""
+    def refused(words, text, *arguments):
+        fails(words, e.run, "roll", e.story.write("doubtful.csv", text), f"--codes={e.folder}/none",
+              *arguments, party=REGISTRAR)
+
+    for words, rows in (("listed twice", "1,Zoë Roy,1 Quai,\n"),
+                        ("this name and address", '2,ZOE  ROY,"1, quai",\n'),
+                        ("last day is before the vote", "2,Al Roy,2 Quai,2019-12-31\n"),
+                        ("last day is not a clear date", "2,Al Roy,2 Quai,left\n"),
+                        ("has no name", "2,,,\n"),
+                        ("cut off", "2,Al R"),
+                        ("the list has 2", "2,Al Roy,2 Quai,9999-12-31\n"),
+                        ("the list has 1", "supplier,,,2019-12-31\n")):
+        refused(words, f"member number,name,street,last day\n1,Zoë Roy,1 Quai,\n{rows}", "--strict")
+    refused("last day is before the vote", "Mitgliedsnummer;Name;Austritt\n1;Al;01.02.2019\n")
+    refused("the list has 2", "member number\n1\n2\n", "--strict")
+    # She has given up only one of her two meters.
+    refused("gets one code\nconcordat: parks needs",
+            "member number,name,meter,last day\n1,Al,7,2019-12-31\n1,Al,8,\n")
+
+
 def set_up(story):
     e = Election(story, "parks")
     usual = "--title=Parks", "--budget=3000 CHF", "--min=1", "--max=2", "--meeting", "--strict"
@@ -106,10 +128,7 @@ def set_up(story):
     fails("unambiguous time", e.create, sheet, *usual, "--opens=2077-10-31 02:30")
     e.create(sheet, *usual)
     assert [one["cost"] for one in e.status()["options"]] == [200050, 150000, 99950]
-    for words, row in (("listed twice", "1,Zoë Roy,1 Quai"),
-                       ("this name and address", '2,ZOE  ROY,"1, quai"')):
-        roll = story.write("twice.csv", f"member number,name,street\n1,Zoë Roy,1 Quai\n{row}\n")
-        fails(words, e.run, "roll", roll, f"--codes={e.folder}/none", "--strict", party=REGISTRAR)
+    doubtful_rolls(e)
     with mock.patch.dict(os.environ, BELENIOS_TOOL=str(story.folder / "absent")):
         fails("apt install belenios-tool", e.trustee, "keys", "ville")
         fails("needs 5 to", e.enrol, 4)
