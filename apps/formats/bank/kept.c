@@ -203,7 +203,9 @@ json_t *kept_statements(const struct match *m, const char *const *whys)
     }
     for (size_t i = 0; i < m->left_count; i++) {
         const struct match_left *l = &m->left[i];
-        keep(&k, l->movement, l->payment, &l->booking, l->why, l->withdrawn);
+        if (!l->is_settled) {
+            keep(&k, l->movement, l->payment, &l->booking, l->why, l->withdrawn);
+        }
     }
     for (size_t i = 0; i < m->step_count && whys != NULL; i++) {
         const struct match_step *s = &m->steps[i];

@@ -286,11 +286,12 @@ static bool reassign(struct match *m, const struct line *l, const struct match_w
     } else if (to_party && is_return_with_fee(l, b)) {
         reassign_return(m, l, b, w);
     } else {
-        match_leave(m, l,
-                    arena_printf(&m->arena,
-                                 "it is already booked in another way and cannot be assigned to "
-                                 "%s; omit this --assign, or assign a single payment to a party",
-                                 w->to));
+        match_refuse_change(
+            m, l,
+            arena_printf(&m->arena,
+                         "it is already booked in another way and cannot be assigned to "
+                         "%s; omit this --assign, or assign a single payment to a party",
+                         w->to));
     }
     return true;
 }

@@ -103,6 +103,7 @@ struct match_left {
     const struct camt_payment *payment;
     const struct movement *movement;
     bool kept;            /* its entry is on none of the files */
+    bool is_settled;      /* only a change of it was refused, so nothing remains to book */
     const char *why;      /* and the remedy */
     const char *cause;    /* `why` without the general remedy, or NULL if it has a specific one */
     const char *debit_of; /* the direct debit order that it may carry out, or NULL */

@@ -289,7 +289,8 @@ void match_correct(struct match *m, struct line l, const char *to)
     if (strcmp(b->who, to) == 0) {
         m->there++;
     } else if (b->undone || no > CORRECTIONS_MAX) {
-        match_leave(m, &l, "it is a return, or was returned: that cannot go to another party");
+        match_refuse_change(m, &l,
+                            "it is a return, or was returned: that cannot go to another party");
     } else {
         l.ref = match_ref(m, ref, "u", no);
         match_undo(m, l, b)->with_next = true;
@@ -336,6 +337,19 @@ static void find_standing(struct match *m, const struct line *l, struct standing
     s->removed = s->count == 0 && match_booked(m, undo_ref) != NULL;
     s->booked |= l->whole || (l->movement->booked && l->movement->entry->count == 1 &&
                               strchr(ref, '#') == NULL);
+}
+
+void match_refuse_change(struct match *m, const struct line *l, const char *why)
+{
+    struct standing s = {.count = 0};
+    find_standing(m, l, &s);
+    const struct match_booking *first = match_booked(m, l->ref);
+    const bool is_in_full =
+        l->whole || s.cents == l->cents || (first != NULL && first->cents == l->cents);
+    match_leave(m, l, why)->is_settled = s.removed || (s.booked && is_in_full);
+    if (s.removed) {
+        m->skipped_cents += l->cents;
+    }
 }
 
 /* The order that the payment has carried out, at first or by a correction; or NULL. */
@@ -386,15 +400,15 @@ static void match_split(struct match *m, const struct line *l, const struct matc
     }
     const bool booked = s.booked && !s.removed;
     if (sum != llabs(l->cents)) {
-        match_leave(m, l,
-                    arena_printf(&m->arena, "the shares add up to %s, but the payment is %s",
-                                 sepa_amount(sum, texts[0]),
-                                 sepa_amount(llabs(l->cents), texts[1])));
+        match_refuse_change(
+            m, l,
+            arena_printf(&m->arena, "the shares add up to %s, but the payment is %s",
+                         sepa_amount(sum, texts[0]), sepa_amount(llabs(l->cents), texts[1])));
     } else if (same == count) {
         m->there++;
     } else if ((booked && s.cents != l->cents) || s.last_share + count > CORRECTIONS_MAX ||
                settles_order(m, l, &s)) {
-        match_leave(
+        match_refuse_change(
             m, l,
             "an order, a batch, a return or a payment that has had 99 shares cannot be split");
     } else {
@@ -490,9 +504,10 @@ static bool rebook_as_return(struct match *m, const struct line *l, const struct
 static void take_out(struct match *m, const struct line *l, const struct standing *s)
 {
     if (s->cents != l->cents || settles_order(m, l, s) || s->next_correction > CORRECTIONS_MAX) {
-        match_leave(m, l,
-                    "an order, a batch, a return or a returned payment cannot be taken out; omit "
-                    "this --undo, or move a single payment with --assign");
+        match_refuse_change(
+            m, l,
+            "an order, a batch, a return or a returned payment cannot be taken out; omit "
+            "this --undo, or move a single payment with --assign");
         return;
     }
     struct line one = *l;
@@ -519,9 +534,10 @@ static void take_removed(struct match *m, const struct line *l, const struct sta
         note_if_skipped_earlier(m, l);
         m->skipped_cents += l->cents;
     } else if (names_orders(m, to)) {
-        match_leave(m, l,
-                    "it was taken out with --undo, and can be assigned only to a party, to an "
-                    "open order of its amount, or to an order that it returns in full");
+        match_refuse_change(
+            m, l,
+            "it was taken out with --undo, and can be assigned only to a party, to an "
+            "open order of its amount, or to an order that it returns in full");
     } else if (s->last_share > 0) {
         match_split(m, l, &(struct match_share){to, llabs(l->cents)}, 1);
     } else {
@@ -554,9 +570,10 @@ bool match_take_change(struct match *m, const struct line *l, const struct match
     } else if (s.last_share == 0) {
         return false;
     } else if (w != NULL && w->to != NULL && names_orders(m, w->to)) {
-        match_leave(m, l,
-                    "it is split, and can be assigned only to a party, or to an open order of its "
-                    "amount");
+        match_refuse_change(
+            m, l,
+            "it is split, and can be assigned only to a party, or to an open order of its "
+            "amount");
     } else if (w != NULL && w->to != NULL) {
         match_split(m, l, &(struct match_share){w->to, llabs(l->cents)}, 1);
     } else {

@@ -66,6 +66,9 @@ struct match_step *match_book(struct match *m, const struct line *l, const char 
 struct match_step *match_undo(struct match *m, struct line l, struct match_booking *b);
 struct match_left *match_leave(struct match *m, const struct line *l, const char *why);
 
+/* Leaves a payment whose change the user has asked for. It is kept only if it is still unbooked. */
+void match_refuse_change(struct match *m, const struct line *l, const char *why);
+
 /* Leaves a payment with the general remedy. `hint` may be NULL. */
 struct match_left *match_ask(struct match *m, const struct line *l, const char *cause,
                              const char *hint);

@@ -88,7 +88,7 @@ static void record_all(const struct match *m)
     }
     for (size_t i = 0; i < m->left_count; i++) {
         office.left_of_files += !m->left[i].kept;
-        cents += m->left[i].kept ? 0 : m->left[i].booking.cents;
+        cents += m->left[i].kept || m->left[i].is_settled ? 0 : m->left[i].booking.cents;
     }
     assert_int_equal(cents, m->in_cents + m->out_cents);
     for (size_t i = 0; i < m->decision_count; i++) {

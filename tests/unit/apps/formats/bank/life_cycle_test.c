@@ -315,6 +315,35 @@ static void a_kept_entry_outlasts_an_equal_payment_of_another_payer(void **state
     assert_int_equal(total("bob"), 600);
 }
 
+static void a_refused_change_does_not_keep_a_booked_entry(void **state)
+{
+    const char *file = DOCUMENT(STATEMENT(IN("5"), STRANGER("STRANGE1")));
+    struct match_share too_much[] = {{"ann", 300}, {"bob", 300}};
+    struct match_share fitting[] = {{"ann", 300}, {"bob", 200}};
+    const struct match_word accepted[] = {
+        {.ref = "STRANGE1", .to = "dan"},
+        {.ref = "STRANGE1", .to = "ann", .shares = fitting, .share_count = 2},
+        {.ref = "STRANGE1", .undo = true}};
+    const struct match_word refused[] = {
+        {.ref = "STRANGE1", .to = "B1-1"},
+        {.ref = "STRANGE1", .to = "ann", .shares = too_much, .share_count = 2}};
+    begin(DEBITS);
+    office.word = refused[1];
+    import(file);
+    assert_int_equal(json_array_size(office.kept), 1); /* it is not booked yet */
+    for (size_t i = 0; i < sizeof accepted / sizeof *accepted; i++) {
+        office.word = accepted[i];
+        import(file);
+        assert_int_equal(office.left, 0);
+        for (size_t k = 0; k < sizeof refused / sizeof *refused; k++) {
+            office.word = refused[k];
+            import(file);
+            assert_int_equal(office.left, 1);
+            assert_int_equal(json_array_size(office.kept), 0);
+        }
+    }
+}
+
 static void a_kept_payment_keeps_its_place_in_its_entry(void **state)
 {
     begin(DEBITS);
@@ -569,6 +598,7 @@ int main(int argc, char **argv)
     exhaustive_seeds = argc > 1 ? strtoull(argv[1], NULL, 10) : 0;
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_order_of_arrival_does_not_matter),
+        cmocka_unit_test_teardown(a_refused_change_does_not_keep_a_booked_entry, finish),
         cmocka_unit_test(an_order_withdrawn_without_a_reason_is_taken_back),
         cmocka_unit_test(a_whole_rejected_file_is_taken_back_in_one_entry),
         cmocka_unit_test(a_pair_without_ids_is_of_the_rejected_order_not_of_its_replacement),
