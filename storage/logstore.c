@@ -281,6 +281,11 @@ static void settle_snapshot(struct logstore *ls, const struct logstore_job *job)
         logindex_trim(&ls->index, job->snapshot.log_first);
     }
     ls->segment_first = job->own.segment;
+    if (ls->read_segment < ls->segment_first) {
+        /* While it is open, a removed file keeps its space and what was erased. */
+        close_fd(ls, ls->read_fd);
+        ls->read_fd = -1;
+    }
     pthread_mutex_lock(&ls->queue.lock);
     ls->queue.unlink_below = ls->segment_first;
     pthread_cond_signal(&ls->queue.work);

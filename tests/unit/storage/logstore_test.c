@@ -291,6 +291,43 @@ static size_t count_segments(void)
     return count;
 }
 
+static int count_removed_but_open(void)
+{
+    int count = 0;
+    for (int fd = 0; fd < 256; fd++) {
+        char link[32];
+        char path[256] = "";
+        snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
+        count += readlink(link, path, sizeof path - 1) > 0 && strstr(path, dir) != NULL &&
+                 strstr(path, "(deleted)") != NULL;
+    }
+    return count;
+}
+
+/* A removed file stays on the disk while it is open, with whatever was erased. */
+static void dropped_segments_are_not_kept_open(void **state)
+{
+    static const enum logstore_kind KINDS[] = {LOGSTORE_SNAPSHOT, LOGSTORE_INSTALL};
+    struct logstore_recovered r;
+    struct logstore *ls = open_log(&r);
+    set_term(ls, 1, 0);
+    for (uint64_t i = 0, index = 1; i < 2; i++, index += 2) {
+        append(ls, index, 1, "erased");
+        assert_entry(ls, index, "erased");
+        logstore_seal(ls);
+        append(ls, index + 1, 1, "marker");
+        struct logstore_job job = {.kind = KINDS[i]};
+        job.snapshot = (struct logstore_snapshot){index + 1, 1, index + 2, bytes_text("m")};
+        assert_false(failed(logstore_submit(ls, &job)));
+        assert_ptr_equal(wait_job(ls), &job);
+        set_term(ls, 1, 0); /* the writer has removed the files when it takes another round */
+        set_term(ls, 1, 0);
+        assert_true(logstore_sealed_gone(ls));
+        assert_int_equal(count_removed_but_open(), 0);
+    }
+    logstore_close(ls);
+}
+
 /* Segments that a snapshot covers go; an installed snapshot empties the log. */
 static void snapshots_drop_segments(void **state)
 {
@@ -560,6 +597,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(limits, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(groups_share_a_sync, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(loop_and_writer_work_at_once, make_dir, drop_dir),
+        cmocka_unit_test_setup_teardown(dropped_segments_are_not_kept_open, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(snapshots_drop_segments, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(damage_is_met_when_read, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(long_entries_are_pressed_once_that_is_allowed, make_dir,
