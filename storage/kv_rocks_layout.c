@@ -19,7 +19,8 @@ const char *kv_rocks_mark(uint32_t layout)
 }
 
 /* RocksDB makes a new store where CURRENT is missing, and removes what lies about. Files that only
- * a store has say that there was one. */
+ * a store has say that there was one. The first MANIFEST does not: it is written before CURRENT,
+ * and replaced before the store takes any data. */
 static err check_head(const char *dir, bool *ret_there, struct errtext *reterr)
 {
     DIR *d = opendir(dir);
@@ -30,7 +31,9 @@ static err check_head(const char *dir, bool *ret_there, struct errtext *reterr)
     bool body = false;
     for (const struct dirent *e = readdir(d); e != NULL; e = readdir(d)) {
         head = head || strcmp(e->d_name, "CURRENT") == 0;
-        body = body || strncmp(e->d_name, "MANIFEST-", 9) == 0 || strstr(e->d_name, ".sst") != NULL;
+        const bool later_manifest =
+            strncmp(e->d_name, "MANIFEST-", 9) == 0 && strcmp(e->d_name, "MANIFEST-000001") != 0;
+        body = body || later_manifest || strstr(e->d_name, ".sst") != NULL;
     }
     closedir(d);
     *ret_there = head;

@@ -268,6 +268,26 @@ static void lost_head_is_refused(void **state)
     assert_non_null(strstr(why.text, "CURRENT"));
 }
 
+/* A kill while a store is made leaves its first MANIFEST, empty or not, and no CURRENT. */
+static void interrupted_creation_is_repeated(void **state)
+{
+    static const char *const LEFT[] = {"LOCK", "MANIFEST-000001", "000001.dbtmp"};
+    for (size_t i = 0; i < sizeof LEFT / sizeof *LEFT; i++) {
+        char path[100];
+        snprintf(path, sizeof path, "%s/%s", dir, LEFT[i]);
+        FILE *f = fopen(path, "w");
+        assert_non_null(f);
+        assert_true(fputs("torn", f) >= 0);
+        assert_int_equal(fclose(f), 0);
+    }
+    struct kv *kv = open_kv();
+    put_now(kv, ROWS, "a", "v");
+    kv_close(kv);
+    kv = open_kv();
+    assert_value(kv, ROWS, "a", "v");
+    kv_close(kv);
+}
+
 struct copying {
     struct kv *kv;
     char dir[100];
@@ -629,6 +649,7 @@ int main(int argc, char **argv)
         cmocka_unit_test_setup_teardown(iterators_are_snapshots, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(open_refusals, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(a_later_layout_is_refused, make_dir, drop_dir),
+        cmocka_unit_test_setup_teardown(interrupted_creation_is_repeated, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(lost_head_is_refused, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(checkpoint_is_a_copy, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(text_log_stays_as_it_is, make_dir, drop_dir),
