@@ -222,7 +222,8 @@ err install_recover(struct node *n, const struct logstore_recovered *r,
                     struct errtext *reterr) ERR_MUST_USE;
 
 /* Puts the newest sound checkpoint that the log can go on from in the place of a state that is lost
- * or damaged. The state must not be open. NOT_FOUND: there is none; nothing was changed. */
+ * or damaged; without one, sets the state aside if the log has all entries. The state must not be
+ * open. NOT_FOUND: neither is possible; nothing was changed. */
 err install_restore(struct node *n, const struct logstore_recovered *r,
                     struct errtext *reterr) ERR_MUST_USE;
 

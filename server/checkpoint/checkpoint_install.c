@@ -89,7 +89,16 @@ err install_restore(struct node *n, const struct logstore_recovered *r, struct e
 {
     struct checkpoint_paths p = checkpoint_paths_of(n);
     uint64_t index = 0;
-    TRY(work_restore(&p, r->first - 1, r->last, &index, reterr));
+    const err e = work_restore(&p, r->first - 1, r->last, &index, reterr);
+    /* Not with an empty log: the state may be the only evidence that it was lost. */
+    if (err_is(e, ERR_NOT_FOUND) && r->first == 1 && r->last > 0) {
+        TRY(work_set_aside(&p, reterr));
+        log_warn("the state was damaged: this node replays its whole log; what was there is in "
+                 "%s/state.damaged",
+                 n->config.data);
+        return err_ok();
+    }
+    TRY(e);
     log_warn(
         "the state was lost or damaged: this node resumes from its own snapshot of entry %" PRIu64
         " and replays the log; what was there is in %s/state.damaged",

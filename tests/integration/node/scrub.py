@@ -57,6 +57,15 @@ def main(bench, _args):
           f"a bit of a closed segment: {alarm['text']}")
     check(alarm["remedy"], f"mend it: {alarm['remedy']}")
     flip(segments[1], 3000)
+    wait_log_sound(bench, victim)
+    rot_table(bench, victim, "from the log")
+    start_with_damaged_state(bench, victim)
+    cut_logs(bench, victim)
+    rot_table(bench, victim, "a checkpoint of another node")
+    check(len(snapshot.same_states(bench)) > 0, "the nodes hold checkpoints of one state")
+
+
+def wait_log_sound(bench, victim):
     deadline = time.time() + 30
     while True:
         facts = bench.status(victim)[1]
@@ -66,10 +75,16 @@ def main(bench, _args):
             raise AssertionError("the alarm log-damaged stays although the log is sound")
         time.sleep(0.5)
     note("sound again: the alarm is over")
-    rot_table(bench, victim, "from the log")
-    cut_logs(bench, victim)
-    rot_table(bench, victim, "a checkpoint of another node")
-    check(len(snapshot.same_states(bench)) > 0, "the nodes hold checkpoints of one state")
+
+
+def start_with_damaged_state(bench, victim):
+    """Before the first checkpoint, the log alone has all that the state had."""
+    bench.kill(victim, 15)
+    os.unlink(bench.lab.path(victim, "data", "state", "CURRENT"))
+    bench.start(victim)
+    snapshot.wait_said(bench, victim, "this node replays its whole log", 1, 30)
+    restart.level(bench, 120)
+    note("a state that does not open is made again from the log")
 
 
 def rot_table(bench, victim, source):
