@@ -12,6 +12,7 @@
 #include "net/pool.h"
 #include "server/checkpoint/repair.h"
 #include "server/checkpoint/scrub.h"
+#include "server/monitor/disk_probe.h"
 #include "server/parts.h"
 #include "storage/logscrub.h"
 
@@ -80,7 +81,8 @@ static void end_round(struct scrub *s)
     s->facts.bytes = s->round_bytes;
     s->facts.findings = s->log_findings + s->state_findings;
     s->facts.running = false;
-    if (s->log_findings == 0) {
+    /* The probe raises the same alarm for a missing file, which the scrub passes over. */
+    if (s->log_findings == 0 && !disk_probe_misses_history(n)) {
         alarm_clear(n, ALARM_LOG_DAMAGED, n->id);
     }
     if (s->state_findings == 0) {

@@ -325,6 +325,11 @@ bool disk_probe_is_pending(const struct node *n)
     return pool_busy(n->disk_probe->pool) > 0;
 }
 
+bool disk_probe_misses_history(const struct node *n)
+{
+    return n->disk_probe != NULL && n->disk_probe->alarm_raised;
+}
+
 void disk_probe_reopened(struct node *n)
 {
     if (n->disk_probe != NULL) {

@@ -31,4 +31,7 @@ void disk_probe_reopened(struct node *n);
 void disk_probe_second(struct node *n);
 bool disk_probe_is_pending(const struct node *n);
 
+/* Whether the last probe missed an older segment or log/snapshot. */
+bool disk_probe_misses_history(const struct node *n);
+
 #endif

@@ -58,6 +58,7 @@ def main(bench, _args):
     check(alarm["remedy"], f"mend it: {alarm['remedy']}")
     flip(segments[1], 3000)
     wait_log_sound(bench, victim)
+    lose_segment(bench, victim, segments[1])
     rot_table(bench, victim, "from the log")
     start_with_damaged_state(bench, victim)
     cut_logs(bench, victim)
@@ -75,6 +76,18 @@ def wait_log_sound(bench, victim):
             raise AssertionError("the alarm log-damaged stays although the log is sound")
         time.sleep(0.5)
     note("sound again: the alarm is over")
+
+
+def lose_segment(bench, victim, segment):
+    """The disk probe raises the alarm, and a scrub that finds nothing does not end it."""
+    ended = snapshot.said(bench, victim, "alarm is over: " + segment)
+    os.rename(segment, segment + ".away")
+    bench.wait_alarm(victim, "log-damaged")
+    wait_scrubbed(bench, victim, bench.status(victim)[1]["scrub"]["last"])
+    check(snapshot.said(bench, victim, "alarm is over: " + segment) == ended,
+          "the alarm about a missing segment outlasts a scrub")
+    os.rename(segment + ".away", segment)
+    wait_log_sound(bench, victim)
 
 
 def start_with_damaged_state(bench, victim):

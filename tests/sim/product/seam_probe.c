@@ -23,3 +23,8 @@ bool disk_probe_is_pending(const struct node *n)
 {
     return false;
 }
+
+bool disk_probe_misses_history(const struct node *n)
+{
+    return false;
+}
