@@ -5,6 +5,8 @@ import { type Agreement, type Budget, type Claim, type Entry, isAlive, waiting }
 /** Last year's claims can still be filed in spring. */
 const DAYS_OFFERED = 460;
 const FORECAST_DAYS_MAX = 3660;
+/** Care is not given every day, so fewer days say little about the pace. */
+const PACE_DAYS_MIN = 14;
 
 export interface Span {
   from: string;
@@ -75,7 +77,7 @@ export function copyEntries(entries: Entry[], source: Span, target: Span): Entry
 
 /**
  * Assumes that each agreement keeps its average daily cost; before the first claim, that the budget
- * keeps that of its opening amount. Undefined without either.
+ * keeps that of its opening amount. Undefined if neither covers enough days.
  */
 export function forecast(budget: Budget, left: bigint, claims: Claim[], agreements: Agreement[]) {
   const { opening } = budget;
@@ -87,11 +89,13 @@ export function forecast(budget: Budget, left: bigint, claims: Claim[], agreemen
     const claimed = earliest(...its.map((claim) => claim.from));
     // The first month may have begun under the previous budget.
     const from = start < before ? latest(start, claimed) : claimed;
+    if (lengthOf({ from, before }) < PACE_DAYS_MIN) return [];
     const cost = its.reduce((all, claim) => all + claim.paid.add(waiting(claim)).count, 0n);
     return [{ from: before, until, daily: Number(cost) / lengthOf({ from, before }) }];
   });
-  if (paces.length === 0 && opening && budget.from < start) {
-    const daily = Number(opening.amount.count) / lengthOf({ from: budget.from, before: start });
+  const openingDays = lengthOf({ from: budget.from, before: start });
+  if (paces.length === 0 && opening && openingDays >= PACE_DAYS_MIN) {
+    const daily = Number(opening.amount.count) / openingDays;
     paces.push({ from: start, until: undefined, daily });
   }
   if (paces.length === 0) return undefined;

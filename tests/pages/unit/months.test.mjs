@@ -61,6 +61,18 @@ test("what a budget spent before it came here sets the first pace, and closes th
   assert.equal(isPaidBefore([budget, { ...budget, opening: undefined }], JANUARY), false);
 });
 
+test("less than two weeks of claims, or of spending before, set no pace", () => {
+  const paid = new Amount("140.00 EUR");
+  const budget = { from: "2024-01-01", before: "2025-01-01" };
+  function byClaimBefore(before) {
+    const claim = { from: "2024-01-01", before, agreement: "a", status: "approved", taken: paid, paid, own: paid };
+    return forecast(budget, 10_000n, [claim], [{ id: "a" }]);
+  }
+  const byOpeningThrough = (paid_through) => forecast({ ...budget, opening: { amount: paid, paid_through } }, 10_000n, [], []);
+  assert.deepEqual(["2024-01-14", "2024-01-15"].map(byClaimBefore), [undefined, { runsOut: "2024-01-25" }]);
+  assert.deepEqual(["2024-01-13", "2024-01-14"].map(byOpeningThrough), [undefined, { runsOut: "2024-01-25" }]);
+});
+
 test("consecutive days are joined", () => {
   assert.equal(ranges([1, 2, 3, 7].map((day) => `2024-01-0${day}`)), "1–\u20603, 7");
 });
