@@ -222,6 +222,7 @@ async function cut(page) {
   await shows(page, { "care.claimed": "456.06", "care.paid": "447.30", "care.own": "5.00" });
   await shows(page, { "care.unpaid": "3.76", "care:code.R10": "8.76" });
   await page.press("care.days");
+  await expect(page.locator("details tbody tr", { hasText: page.t("care.days.capped") })).toHaveCount(3);
   await stage.audit(page, "care-letter");
   await balances({ "spent B": "447.30", "deposit holder.b": "0.00", "payable carer.b": "452.30" });
   assert.equal(`${(await first(CARE, "reason", ["AG-b/1/1", "R10"])).amount}`, "8.76 EUR");
@@ -238,6 +239,7 @@ async function cured(parent, holder) {
   await again([parent], () => enterClaim(parent, [40, 20], lines, more));
   await parent.sees("forms.would_fail");
   await parent.sees("care:cure.R17");
+  await parent.sees("care:choice.care.personal_care");
   await stage.audit(parent, "care-turned-away");
   await balances({ "avail D": "30000.00", "payable carer.d": "0.00" });
 
@@ -259,6 +261,8 @@ async function cured(parent, holder) {
   await parent.sees("care.said.approved");
   await parent.press("shell.back");
   await shows(parent, { "care.for.spent": "420.00" });
+  await parent.sees("care.for.closed");
+  await expect(parent.locator("main")).not.toContainText(parent.t("care.agreements.none"));
   await stage.audit(parent, "care-representative");
   const { status, mandate } = await first(CARE, "claim", ["AG-d/1/1"]);
   const { id } = await first(MANDATES, "latest", ["holder.d", "parent.d"]);

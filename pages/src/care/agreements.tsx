@@ -2,6 +2,7 @@
 
 import type { ComponentProps } from "preact";
 import type { Values } from "../forms/draft";
+import { ActionMenu } from "../shell/action-menu";
 import * as format from "../shell/format";
 import { Card } from "../shell/layout";
 import { partyName } from "../shell/names";
@@ -43,14 +44,22 @@ export function Terms({ terms: { functions, rate, minutes, from, until } }: { te
   return <p class="hint">{parts.filter(Boolean).join(", ")}</p>;
 }
 
-export function Agreements(props: { dossier: Dossier; holder: string; mayAct: boolean }) {
-  const { dossier, holder, mayAct } = props;
+export function Agreements(props: {
+  dossier: Dossier;
+  holder: string;
+  mayAct: boolean;
+  /** Otherwise the holder may have agreements that the visitor cannot read. */
+  seesAll: boolean;
+}) {
+  const { dossier, holder, mayAct, seesAll } = props;
   const nameOf = useNameOf();
   const agreements = dossier.agreements.filter((it) => it.holder === holder);
   const papers = dossier.papers.filter(({ issuer }) => issuer === holder);
   const mandate = dossier.held.find((it) => it.holder === holder);
   const mayRegister =
     mayAct && (!mandate || ["parent", "guardian", "curator"].includes(mandate.type));
+  const isEmpty = agreements.length + papers.length === 0;
+  if (isEmpty && !seesAll && !mayRegister) return null;
   return (
     <Card title={t("care.agreements", { holder: nameOf(holder) })}>
       {agreements.map((terms) => (
@@ -59,16 +68,16 @@ export function Agreements(props: { dossier: Dossier; holder: string; mayAct: bo
             {nameOf(terms.caregiver)} · {labelIn(terms.id)}
           </h3>
           <Terms terms={terms} />
-          <div class="buttons">
+          <ActionMenu about={nameOf(terms.caregiver)}>
             {mayAct && <Go to={["hours", terms.id]} text={t("care.hours")} />}
             {mayRegister && <Go to={["register", holder, terms.id]} text={t("care.version")} />}
-          </div>
+          </ActionMenu>
         </div>
       ))}
       {papers.map(({ id, no }) => (
         <p key={`${id}/${no}`}>{t("care.agreement.waits", { id: labelIn(id) })}</p>
       ))}
-      {agreements.length + papers.length === 0 && <p>{t("care.agreements.none")}</p>}
+      {isEmpty && seesAll && <p>{t("care.agreements.none")}</p>}
       {mayRegister && (
         <div class="buttons">
           <Go

@@ -9,13 +9,15 @@ import { useNameOf } from "./names";
 import { budgetName } from "./parts";
 import { type Award, type Budget, type Claim, sum, waiting } from "./rows";
 
+/** What is left is the empty part of the bar. Its amount stands above. */
 function Purse(props: { spent: Amount; held: Amount; left: Amount }) {
   const parts: [Word, string, Amount][] = [
     ["care.budget.spent", "sky", props.spent],
     ["care.budget.held", "sun", props.held],
-    ["care.budget.left", "leaf", props.left],
   ];
-  const counts = parts.map(([, , { count }]) => Math.max(Number(count), 0));
+  const counts = [props.spent, props.held, props.left].map(({ count }) =>
+    Math.max(Number(count), 0),
+  );
   const upTo = (end: number) => counts.slice(0, end).reduce((a, b) => a + b, 0);
   const share = (count: number) => `${(100 * count) / (upTo(3) || 1)}%`;
   return (

@@ -192,7 +192,6 @@ function Proposal({ found, draft, days }: { found: Case; draft: Draft; days: Dra
       {draft.budget !== found.claim.budget && (
         <p>{t("care.correct.budget", { budget: draft.budget })}</p>
       )}
-      <Difference change={draft} />
       <div class="buttons">
         <Go to={["correct", draft.id]} text={t("care.propose.other")} />
         <Go to={["drop", draft.id]} text={titleFor("drop_correction")} />

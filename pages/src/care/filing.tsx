@@ -2,15 +2,18 @@
 import type { Values } from "../forms/draft";
 import { Card } from "../shell/layout";
 import { t } from "../shell/words";
+import type { Codec } from "../values/codecs";
 import { scheme } from "./contracts";
 import { hoursCodec, lastDayCodec, period } from "./durations";
 import { byPeriod, isClaimed, nextNumbers, versionsOf } from "./engagement";
 import { Hours } from "./hours";
 import { overlap, periodsOf } from "./months";
 import { About } from "./names";
-import { Amounts, Asked, budgetName, Doing, type Screen } from "./parts";
+import { Amounts, Asked, budgetName, careName, Doing, type Screen } from "./parts";
 import type { Agreement, Budget, Claim, Line } from "./rows";
 import { isAlive, one, rows, sum, takes } from "./rows";
+
+const TYPED_CARE: Codec = { read: String, write: String, show: (kind) => careName(`${kind}`) };
 
 /** Without a read policy, a representative sees neither agreement nor budget, and types them. */
 export function AnyPeriod({ path: [holder = "", id], given }: Screen & { given?: Values }) {
@@ -42,7 +45,11 @@ export function AnyPeriod({ path: [holder = "", id], given }: Screen & { given?:
         budget_id: choices.length > 0 ? choices : undefined,
         "lines.care": agreement?.functions,
       },
-      codecs: { before: lastDayCodec(), "lines.minutes": hoursCodec() },
+      codecs: {
+        before: lastDayCodec(),
+        "lines.minutes": hoursCodec(),
+        ...(!agreement && { "lines.care": TYPED_CARE }),
+      },
       given: { no: 1n, attempt: 1n, lines: [{ rate: agreement?.rate }], ...given },
       fixed: { agreement_id: id },
       carry: ["rate", "care"],

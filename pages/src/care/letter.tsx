@@ -78,12 +78,15 @@ export async function caseOf(id: string, by?: Ledger): Promise<Case | undefined>
   };
 }
 
+/** A day that is paid at the maximum rate has no code for that in its row. */
+function codesOf({ asked, rate, code }: Line): string[] {
+  const isCapped = code !== "R09" && asked.count > rate.count;
+  return [code ?? [], isCapped ? "R10" : []].flat();
+}
+
 /** A caregiver reads the reasons that concern her own days, not those about the client. */
 function LineReasons({ lines }: Case) {
-  const capped = ({ asked, rate, code }: Line) => code !== "R09" && asked.count > rate.count;
-  const codes = new Set(
-    lines.flatMap((line) => [line.code ?? [], capped(line) ? "R10" : []].flat()),
-  );
+  const codes = new Set(lines.flatMap(codesOf));
   return (
     <>
       {[...codes].sort().map((code) => (
@@ -97,6 +100,9 @@ function LineReasons({ lines }: Case) {
 function Days({ claim, lines }: Case) {
   const counted = (line: Line) =>
     line.state !== "held" || claim.first ? hours(line.allowed) : t("care.reason.waits");
+  // The maximum usually applies to every day, so its sentence would fill the table.
+  const textOf = (code: string) =>
+    code === "R10" ? t("care.days.capped") : contractLabel(scheme().care, `code.${code}`);
   return (
     <details>
       <summary>{t("care.days")}</summary>
@@ -104,14 +110,11 @@ function Days({ claim, lines }: Case) {
         caption={t("care.days")}
         rows={lines}
         columns={[
-          { head: t("arg.day"), cell: ({ day }) => format.day(day) },
+          { head: t("arg.day"), cell: ({ day }) => format.day(day, { dateStyle: "medium" }) },
           { head: t("care.days.filed"), cell: ({ filed }) => hours(filed), figures: true },
           { head: t("care.days.counted"), cell: counted, figures: true },
           { head: t("arg.rate"), cell: ({ rate }) => hourlyRate(rate), figures: true },
-          {
-            head: t("arg.reason"),
-            cell: ({ code }) => code && contractLabel(scheme().care, `code.${code}`),
-          },
+          { head: t("arg.reason"), cell: (line) => codesOf(line).map(textOf).join(" ") },
         ]}
       />
     </details>

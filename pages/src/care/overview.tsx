@@ -98,7 +98,7 @@ function Person({ dossier, holder }: { dossier: Dossier; holder: string }) {
         <Claims {...{ claims, sheets, budgets }} history={dossier.history} other="caregiver" />
         {isClosed && mayAct && <Go to={["file", holder]} text={t("care.file.for", name)} primary />}
       </Card>
-      <Agreements dossier={dossier} holder={holder} mayAct={mayAct} />
+      <Agreements {...{ dossier, holder, mayAct }} seesAll={deposit.value !== undefined} />
     </>
   );
 }

@@ -193,7 +193,7 @@ export function Reasons(props: {
           <Code
             key={code}
             code={code}
-            cost={hold ? t("care.reason.waits") : format.amount(amount)}
+            cost={hold ? undefined : format.amount(amount)}
             cure={cure}
           />
         ))}

@@ -215,6 +215,11 @@ test("a list of recalculated claims has the total of each column", () => {
   });
 });
 
+test("no text denies or claims a payment that it cannot know of", () => {
+  assert.match(t("care.list.drop.effect"), /already decided keep their amounts/);
+  assert.match(t("care.owed.lead"), /even if it has not been paid/);
+});
+
 test("an officer signs only the amounts of her list", () => {
   const parts = { budget_before: "400.00 EUR", budget_after: "340.00 EUR" };
   const check = (args, more) => checkList([{ args: { id: "a", ...args } }], [{ ...ENTRIES[0], ...more }]);
