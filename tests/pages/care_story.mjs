@@ -450,6 +450,7 @@ async function splitClaim([first, second]) {
   await send(first, "45-split");
   await second.go(`#/cases/${CARE}`);
   await second.press("care:event.confirm_split");
+  await second.sees("care:account.spent.out"); // not the sum of both budgets' transfers, which is twice the amount
   await sign(second, "45-split-confirm");
   assert.ok((await balanceOf("spent[B-1045]", OFFICE)) > 0);
   stage.ok("two officers move the later days of a claim to another budget");
