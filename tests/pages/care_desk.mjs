@@ -130,7 +130,10 @@ async function enter(officer, client, offset, shot) {
   await officer.press("forms.check");
   await officer.sees("care.entry.next", { amount: euros(officer, 120) });
   await officer.sees("care:code.PAPER");
-  if (client === PIET) await officer.sees("care.entry.estate");
+  if (client === PIET) {
+    await officer.sees("care.entry.estate");
+    await expect(officer.locator("main")).not.toContainText("the client will see");
+  }
   if (shot) await look(officer, `${shot}-review`);
   await officer.press("care.sign.paper");
   await officer.sees("care.done.paper");
@@ -299,6 +302,7 @@ async function caseload(north, payer) {
   const save = (name) => north.saved(north.getByRole("button", { name: north.t("community.save.file", { name }) }));
   const people = await save("people.csv");
   await save("people-salts.csv");
+  await expect(north.locator("main")).not.toContainText(north.t("care.caseload.save_first"));
   await look(north, "17-caseload");
   await north.press("confirm");
   await north.sees("community.recorded", { count: 3, all: 3 });
@@ -352,6 +356,7 @@ async function rejectedCorrection(first, second) {
   await first.enter("care:arg.correct_claim.grounds", "Misread");
   await first.press("community.check_again");
   await first.sees("care.upload.correct", { before: euros(first, 25), after: euros(first, 20) });
+  await expect(first.locator("main")).not.toContainText("Nothing is paid"); // 25.00 are approved already
   await look(first, "22-correct");
   await first.press("confirm");
   await first.sees("community.recorded", { count: 1, all: 1 });
@@ -400,6 +405,7 @@ async function waitingHours(officer) {
   await officer.press("community.check_again");
   await expect(rowWith(officer, PEOPLE[ANNA])).toBeVisible();
   await officer.control("care.upload.sign").waitFor();
+  await expect(officer.locator("main")).not.toContainText("a week ago");
   await look(officer, "27-waiting-hours");
   stage.ok("an officer can enter the hours that wait, without a file");
 }
@@ -427,7 +433,8 @@ async function settings(north) {
     rates: { Wmo: { informal: [`17 EUR/h from ${dayOf(-12)}`, `25 EUR/h from ${dayOf(2)}`] } },
   }, 1, "27-settings");
   await north.sees("care.settings.none");
-  await north.sees(`te ondertekenen door ${OFFICE}`);
+  await north.sees(`${INSTITUTIONS[OFFICE]} heeft te weinig`);
+  await north.sees(`te ondertekenen door ${INSTITUTIONS[OFFICE]}`);
   stage.ok("a funder signs its own step of a settings file, and sees whose the others are");
 }
 
@@ -518,7 +525,8 @@ async function way(given) {
   await estate(first, second);
   await second.context().close();
   const north = await open(NORTH, "nl");
-  await north.sees(euros(north, 1200));
+  const figures = [6000, 1200 + 120, 0, 4680].map((amount) => euros(north, amount)); // granted, spent, set aside, left
+  await expect(rowWith(north, PEOPLE[PIET]).locator("td", { hasText: "€" })).toHaveText(figures);
   await look(north, "13-budgets");
   await agreements(north, son);
   await son.context().close();

@@ -4,7 +4,7 @@ import { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { scheme } from "../care/contracts";
 import { useNameOf } from "../care/names";
-import type { Screen } from "../care/parts";
+import { careName, type Screen } from "../care/parts";
 import { sum } from "../care/rows";
 import { type Essence, filesOf, type Job } from "../jobs/job";
 import { layoutFor } from "../jobs/mapping";
@@ -93,8 +93,9 @@ function named(name: string): string {
   return isWord(word) ? t(word) : name;
 }
 
-function valueText(value: string | null): string {
+function valueText(field: string, value: string | null): string {
   if (value === null) return "–";
+  if (field === "care") return format.list(value.split(", ").map(careName));
   if (/^\d{4}-\d\d-\d\d$/.test(value)) return format.day(value, { dateStyle: "medium" });
   if (/^[\d.]+ EUR(\/h)?$/.test(value)) return money(value);
   return ["yes", "formal", "informal"].includes(value) ? named(value) : value;
@@ -102,7 +103,7 @@ function valueText(value: string | null): string {
 
 function changeText({ fields, held_back }: Change): string {
   const parts = fields.map(
-    (it) => `${named(it.field)}: ${valueText(it.old)} → ${valueText(it.new)}`,
+    (it) => `${named(it.field)}: ${valueText(it.field, it.old)} → ${valueText(it.field, it.new)}`,
   );
   return (
     parts.join("; ") +
@@ -167,11 +168,10 @@ function Preview({ report }: { report: Report }) {
 /** The salts are new in each run, so she must have those of the requests that she signs. */
 function Sign({ job, signing }: Shown<Import>) {
   const [saved, setSaved] = useState<string[]>([]);
+  const isSaved = job.files.every(({ name }) => saved.includes(name));
   async function checkSaved(): Promise<void> {
     await signing.check();
-    if (job.files.some(({ name }) => !saved.includes(name))) {
-      throw new UserError(t("care.caseload.save_first"));
-    }
+    if (!isSaved) throw new UserError(t("care.caseload.save_first"));
   }
   return (
     <>
@@ -184,6 +184,7 @@ function Sign({ job, signing }: Shown<Import>) {
         <Notice tone="info">{t("care.caseload.nothing")}</Notice>
       ) : (
         <Recording
+          key={isSaved} // saving the last file clears the error that asked for it
           {...signing}
           label={t("care.caseload.sign")}
           check={checkSaved}

@@ -1,5 +1,6 @@
 /** A file of visits: a caregiver hands it over, and an officer enters it as paper claims. */
 
+import { Amount } from "concordat";
 import { useState } from "preact/hooks";
 import { scheme } from "../care/contracts";
 import { hours, period, spelled } from "../care/durations";
@@ -111,7 +112,10 @@ function Preview({ report, isOfficer }: { report: Report; isOfficer: boolean }) 
     [t("care.field.hours"), spelled(BigInt(report.minutes))],
     [t("care.claimed"), money(report.claimed)],
   ];
-  if (isOfficer) totals.push([t("care.waiting"), money(report.waiting)]);
+  // A correction waits too, but sets no money aside.
+  if (isOfficer && new Amount(report.waiting).count > 0n) {
+    totals.push([t("care.waiting"), money(report.waiting)]);
+  }
   return (
     <>
       <Notice tone="info" live="status">

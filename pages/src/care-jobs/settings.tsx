@@ -12,6 +12,7 @@ import { Recording } from "../outbox/recording";
 import { type Event, insist, requestsOf } from "../outbox/requests";
 import { Files } from "../shell/controls";
 import { desk } from "../shell/desk";
+import type { Finding } from "../shell/findings";
 import * as format from "../shell/format";
 import { Card, Notice } from "../shell/layout";
 import { loadMessages, translateText } from "../shell/messages";
@@ -85,7 +86,27 @@ function OwnStep({ event: { contract, action, args } }: { event: Event<Args> }) 
   );
 }
 
+/** A party such as `regio.office`, where it stands as a word of its own. */
+const PARTY = /(?<=^| )[a-z][\w-]*(?:\.[\w-]+)+/g;
+
+type NameOf = (party: string) => string;
+
+/** Commands take parties, not names. */
+const quotesCommand = (text: string) => text.includes("`");
+
+function withNames(text: string, nameOf: NameOf): string {
+  return quotesCommand(text) ? text : text.replace(PARTY, nameOf);
+}
+
+function findingWithNames(finding: Finding, nameOf: NameOf): Finding {
+  if (quotesCommand(finding.text)) return finding;
+  const values = finding.arguments?.map((value) => withNames(value, nameOf));
+  return { ...finding, text: withNames(finding.text, nameOf), arguments: values };
+}
+
 function OtherSteps({ title, steps }: { title: string; steps: Step[] }) {
+  const nameOf = useNameOf();
+  const sentenceOf = (english: string) => withNames(translateText(english), nameOf);
   if (steps.length === 0) return null;
   return (
     <Card title={title}>
@@ -93,8 +114,8 @@ function OtherSteps({ title, steps }: { title: string; steps: Step[] }) {
         const [cause = "", ...settings] = detail.split("\n");
         return (
           <div class="care-item" key={what}>
-            <p class="care-grounds">{translateText(what)}</p>
-            <p class="hint care-grounds">{translateText(cause)}</p>
+            <p class="care-grounds">{sentenceOf(what)}</p>
+            <p class="hint care-grounds">{sentenceOf(cause)}</p>
             {settings.length > 0 && (
               <details>
                 <summary>{t("care.settings.differences")}</summary>
@@ -142,6 +163,8 @@ const offers = () =>
 
 export function SchemeSettings({ standing }: Screen) {
   const [file, setFile] = useState<File>();
+  const nameOf = useNameOf();
+  const named = (finding: Finding) => findingWithNames(finding, nameOf);
   const title = titleOf({ contract: scheme().care, event: "scheme_settings" });
   return (
     <JobPage {...{ standing, title }} lead={t("care.settings.lead")}>
@@ -158,6 +181,8 @@ export function SchemeSettings({ standing }: Screen) {
           files={[file]}
           run={(options) => planOf(file, options)}
           questionsOf={offers}
+          // A fault in the file names the party as it is written there.
+          linesOf={({ report, findings }) => (report ? findings.map(named) : findings)}
         >
           {(shown) => <Steps {...shown} />}
         </JobScreen>
