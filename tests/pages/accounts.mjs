@@ -170,6 +170,7 @@ async function changeAccounts(stage, manager) {
     const change = `${grouped(oldIban(SILENT))} → ${grouped(newIban(SILENT))}`;
     await expect(rowOf(manager, SILENT)).toContainText(change);
     for (const text of ["directory.waits", "directory.shared"]) await manager.sees(text);
+    await manager.sees(`${grouped(newIban(DISPUTES))}: Lea, Disputes`);
     await stage.audit(manager, "list-changes");
   });
   await preview(manager, Object.fromEntries(changed.map((member) => [member, "waiting"])));

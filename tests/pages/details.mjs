@@ -57,6 +57,7 @@ async function atOnce(stage, page, other) {
   await page.press("details.save");
   await expect(page.getByLabel("IBAN")).toHaveAttribute("aria-invalid", "true");
   await page.getByLabel("IBAN").fill("FR1420041010050500013M02606");
+  await page.sees("or until the checker confirms"); // the payee cannot end the wait
   await stepFromTop(stage, page, "details-edit");
   await save(page);
   await page.locator(".notice.warn").filter({ hasText: /\d{4}/ }).waitFor();

@@ -361,6 +361,7 @@ async function correctList(stage, office) {
   await page.context().close();
   const checker = await stage.signIn("annecy.controle", FRENCH);
   await checker.press("accounts.review");
+  await checker.sees("accounts.lead.staff");
   await checker.press("accounts.confirm");
   await checker.sees("accounts.state.payable");
   await checker.context().close();

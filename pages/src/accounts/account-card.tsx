@@ -60,10 +60,13 @@ function Status({ isAnswered, ...props }: Props & { isAnswered: boolean }) {
   // Only the checker ends the wait. Others confirm an account that is in use, or end their dispute.
   const confirmsChange =
     entry.payable && (list.checker === visit().party || state === "unconfirmed");
+  // The owner of the list can dispute nothing, and corrects an account herself.
+  const isForOwner = !mayAnswer && (state === "waiting" || state === "disputed");
+  const word = isForOwner ? (`details.${state}` as const) : (`accounts.state.${state}` as const);
   return (
     <>
       <Notice tone={TONES[state]} focus={isAnswered}>
-        {t(`accounts.state.${state}`, { time: format.time(entry.payable ?? entry.changed) })}
+        {t(word, { time: format.time(entry.payable ?? entry.changed) })}
       </Notice>
       <Facts items={factsOf(props.account)} />
       {!details && <Notice tone="warn">{t("accounts.unverified")}</Notice>}

@@ -25,13 +25,15 @@ async function loadCards() {
     if (hasMany && who !== party && !entry.disputed && !entry.payable) continue;
     cards.push({ list, who, details: await ownDetails(list, who) });
   }
-  for (const list of lists.filter(({ owner, checker }) => [owner, checker].includes(party))) {
+  const managed = lists.filter(({ owner, checker }) => [owner, checker].includes(party));
+  for (const list of managed) {
     for (const details of await pendingIn(list)) {
       const isShown = entries.some((one) => one.list === list && one.entry.who === details.party);
       if (!isShown) cards.push({ list, who: details.party, details });
     }
   }
-  return { cards, hasOthers: hasMany || lists.some(({ checker }) => checker === party) };
+  const hasOthers = hasMany || lists.some(({ checker }) => checker === party);
+  return { cards, hasOthers, isStaff: managed.length > 0 };
 }
 
 export function Accounts() {
@@ -39,8 +41,9 @@ export function Accounts() {
   useRecovery(load.again);
   const [shown, setShown] = useState(PAGE_SIZE);
   const whole = wholeSite();
+  const lead = load.value && t(load.value.isStaff ? "accounts.lead.staff" : "accounts.lead");
   return (
-    <Page title={t("accounts.title")} lead={t("accounts.lead")}>
+    <Page title={t("accounts.title")} lead={lead}>
       {whole && <whole.OnlyHere address={href("accounts")} />}
       <Loaded load={load}>
         {({ cards, hasOthers }) => (

@@ -47,7 +47,7 @@ function AccountState({ account }: Pick<ListedPerson, "account">) {
   if (account?.state === "disputed") return <Notice tone="bad">{t("details.disputed")}</Notice>;
   if (account?.state !== "waiting") return null;
   const time = format.time(new Date(account.payable_at ?? 0));
-  return <Notice tone="warn">{t("accounts.state.waiting", { time })}</Notice>;
+  return <Notice tone="warn">{t("details.waiting", { time })}</Notice>;
 }
 
 function LostChange({ lost }: Pick<ListedPerson, "lost">) {
@@ -172,10 +172,10 @@ function Leaving(props: Shown & { erases: boolean; onDone(): void; onCancel(): v
     <>
       {person.listed && <Incomplete load={load} />}
       <Notice tone={admitted ? "bad" : "warn"} focus>
+        {erases && <p>{t("details.erase.sure", { name: person.versions[0]?.name ?? party })}</p>}
         <p>{t(erases ? "details.erase.help" : "details.remove.help")}</p>
         {admitted && <p>{t("details.admitted")}</p>}
         {until && <p>{t("details.correctable", { day: format.day(until) })}</p>}
-        {erases && <p>{t("details.erase.sure", { name: person.versions[0]?.name ?? party })}</p>}
         <div class="buttons">
           <Action
             kind="danger"
@@ -259,7 +259,7 @@ function Record(props: Shown & { heading: string | undefined; onChanged(erased: 
           {t("details.saved")}
         </Notice>
       )}
-      <SharedAccounts shared={saved?.shared ?? []} />
+      <SharedAccounts shared={saved?.shared ?? []} contract={props.contract} />
       {person.listed ? (
         <>
           <LostChange lost={person.lost} />

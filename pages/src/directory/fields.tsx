@@ -38,6 +38,12 @@ export function fieldLabel(column: string): string {
 /** The words that `people_is_everybody` accepts. */
 const EVERYBODY = /^(everybody|everyone|all|public|tous|tout le monde|iedereen|alle)$/i;
 
+/** In that language. A list may also hold a code that the pages do not have, which stays as it is. */
+function languageName(code: string): string {
+  if (!LANGUAGES.some((known) => known === code)) return code;
+  return new Intl.DisplayNames(code, { type: "language" }).of(code) ?? code;
+}
+
 function Readers({ value }: { value: string }) {
   const nameOf = useNames();
   const text = EVERYBODY.test(value)
@@ -55,7 +61,8 @@ export function FieldValue({ column, value }: { column: string; value: string })
   if (value && column.endsWith("iban")) return <Iban value={value} />;
   if (column === "signed" && /^\d{4}-\d\d-\d\d$/.test(value)) return <>{format.day(value)}</>;
   if (value && ["visible", "visible to"].includes(column)) return <Readers value={value} />;
-  return <bdi class="directory-value">{value || "–"}</bdi>;
+  const text = column === "language" ? languageName(value) : value;
+  return <bdi class="directory-value">{text || "–"}</bdi>;
 }
 
 /** Each with its value before and after. */
@@ -70,7 +77,7 @@ export function ChangedFields({ fields }: Pick<Change, "fields">) {
               <FieldValue column={field} value={old} /> →{" "}
             </>
           )}
-          <b>
+          <b class="directory-new">
             <FieldValue column={field} value={next} />
           </b>
         </div>
@@ -87,8 +94,7 @@ interface Props {
 }
 
 function languageOptions(current: string): [string, string][] {
-  const nameOf = (code: string) => new Intl.DisplayNames(code, { type: "language" }).of(code);
-  const known = LANGUAGES.map((code): [string, string] => [code, nameOf(code) ?? code]);
+  const known = LANGUAGES.map((code): [string, string] => [code, languageName(code)]);
   const isOther = current !== "" && known.every(([code]) => code !== current);
   return [["", "–"], ...known, ...(isOther ? [[current, current] as [string, string]] : [])];
 }

@@ -6,7 +6,7 @@ import { desk, type Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
 import { hex } from "../shell/hex";
 import { loadMessages, translate } from "../shell/messages";
-import { atThisGateway, reloadNames } from "../shell/names";
+import { atThisGateway, prepareNames, reloadNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 import { hasRegistry, REGISTRY, type Registration, registryRows } from "./registry";
@@ -97,6 +97,8 @@ export async function previewList(upload: Upload): Promise<Checked> {
   });
   if (exit !== 0) return { findings, preview: undefined };
   const report: Report = JSON.parse(output);
+  // The report has only the user names of those who share an account.
+  if (report.shared.length > 0) void prepareNames(contract).catch(String);
   const [registration] = await registryRows<Registration>("register", [visit().party, contract]);
   const keepsEdits = report.keeps_edits === true;
   const isSigned = await hasRegistry();
