@@ -68,7 +68,7 @@ function OnePerson({ isLost, onMailing }: Step & { isLost: boolean }) {
     <Form label={t("forms.check")} run={run}>
       <Field label={t("entry.name")} hint={t("invite.party.hint")} required {...bind("party")} />
       {isLost && (
-        <label>
+        <label class="invitation-option">
           <input
             type="checkbox"
             checked={onlyRevokes}

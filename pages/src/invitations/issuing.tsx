@@ -72,7 +72,7 @@ function Letters({ mailing, isPersonal, onClose }: Props) {
           {t(only ? "invite.hand_over" : "invite.save_now")}
         </Notice>
       )}
-      {only && <InvitationCode one={only} />}
+      {only && <InvitationCode one={only} withName={!isPersonal} />}
       <div class="buttons">
         {first && (
           <Action

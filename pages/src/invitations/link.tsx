@@ -24,7 +24,8 @@ function draftOf(one: Invitation): string {
   return `mailto:${to}?subject=${subject}&body=${body}`;
 }
 
-export function InvitationCode({ one }: { one: Invitation }) {
+export function InvitationCode({ one, withName }: { one: Invitation; withName: boolean }) {
+  const name: [string, string][] = withName && one.name ? [[t("invite.name"), one.name]] : [];
   const code = (
     <code key="code" data-code>
       {one.code}
@@ -35,7 +36,7 @@ export function InvitationCode({ one }: { one: Invitation }) {
     : [];
   return (
     <div class="invitation">
-      <Facts items={[[t("entry.name"), one.party], [t("entry.code"), code], ...until]} />
+      <Facts items={[...name, [t("entry.name"), one.party], [t("entry.code"), code], ...until]} />
       <QrCode text={addressOf(one)} label={t("invite.qr")} />
     </div>
   );
