@@ -39,7 +39,7 @@ function Item({ version }: { version: Version }) {
         <Badge tone={TONES[state]}>{t(`documents.${state}`)}</Badge>
       </h2>
       <p>{t("documents.summary", { type, no, day: format.day(from) })}</p>
-      {stored && <p class="hint">{id}</p>}
+      {stored && <p class="hint">{t("documents.id", { id })}</p>}
       <ActionMenu about={nameOf(version)}>
         {stored && <Action label={t("documents.save")} run={() => saveCertificate(stored)} />}
         {version.isLatest && link("replace")}
@@ -57,9 +57,6 @@ function List({ entitlements }: { entitlements: Entitlement[] }) {
   const load = useLive(ask, [wanted]);
   return (
     <>
-      <a class="button primary" href={href("documents", "new")}>
-        {t("documents.certify")}
-      </a>
       {(wanted !== "" || (load.value?.length ?? 0) >= LISTED_MAX) && (
         <Card>
           <Form label={t("documents.find")} run={async () => setWanted(typed.trim())}>
@@ -152,8 +149,13 @@ export function Documents({ path }: { path: string[] }) {
   const load = useLoad(() => screenOf(path), [path.join("/")]);
   const [action] = path;
   const title = action === "replace" || action === "change" ? action : action ? "certify" : "title";
+  const certify = (
+    <a class="button primary" href={href("documents", "new")}>
+      {t("documents.certify")}
+    </a>
+  );
   return (
-    <Page title={t(`documents.${title}`)}>
+    <Page title={t(`documents.${title}`)} actions={!action && certify}>
       <Loaded load={load}>{(screen) => <Screen {...screen} />}</Loaded>
       {action && <a href={href("documents")}>{t("documents.all")}</a>}
     </Page>
