@@ -314,9 +314,13 @@ async function wrongTopUp(stage, page, party) {
   await page.sees("550,00 GAL");
   const wrong = page.getByRole("table", { name: page.t("local:view.top_ups") }).getByRole("row", { name: /cash-1/ });
   const reverse = wrong.getByRole("link", { name: page.t("local:event.reverse_top_up") });
+  await page.sees("Nederlands");
+  await page.sees("details.waiting");
+  await expect(page.locator("main")).not.toContainText("contestez"); // the board cannot dispute an account
   await step(stage, page, "currency-top-ups");
   await page.press(reverse);
   await page.locator(".review").getByText("500,00").first().waitFor();
+  await expect(page.locator(".review")).toContainText(page.t("local:arg.booked")); // no bank saw this cash
   await step(stage, page, "currency-reversal");
   await page.press("confirm");
   await page.locator("[data-receipt]").waitFor();
