@@ -12,25 +12,27 @@ import {
 } from "./allocation";
 import type { Reading } from "./curves";
 import { type Meter, sidesOf } from "./holdings";
-import { metersReadIn } from "./metered";
+import { meterName, metersReadIn } from "./metered";
 
 async function explanationOf(meter: Meter, day: string) {
   const [allocation, read] = await Promise.all([
     allocationOn(meter, day),
     metersReadIn(meter, day),
   ]);
-  return { ...allocation, read };
+  return { ...allocation, read, points: meter.points };
 }
 
 function Rules({ explanation }: { explanation: Awaited<ReturnType<typeof explanationOf>> }) {
-  const { key, parts, earlier, read, isByOperator } = explanation;
+  const { key, parts, earlier, read, points, isByOperator } = explanation;
+  const nameOf = (point: string) => meterName(points, point);
   // Without a key of the community's, nothing is known of how the operator divides.
   if (isByOperator && isDefaultKey(key)) return <p>{t("my.key.operator")}</p>;
   const texts = read.used.map((meter) =>
     keySentences(key, parts.find((part) => part.meter === meter) ?? {}).join(" "),
   );
   const distinct = [...new Set(texts)];
-  const metersOf = (text: string) => format.list(read.used.filter((_, at) => texts[at] === text));
+  const metersOf = (text: string) =>
+    format.list(read.used.filter((_, at) => texts[at] === text).map(nameOf));
   return (
     <>
       {isByOperator && <p>{t("my.key.operator")}</p>}
@@ -44,7 +46,7 @@ function Rules({ explanation }: { explanation: Awaited<ReturnType<typeof explana
       {key && <p class="hint">{t("my.key.since", { day: format.day(key.since) })}</p>}
       {earlier.map((part) => (
         <p key={part.meter} class="hint">
-          {read.used.length > 1 && <b>{t("my.meter", { meter: part.meter })} </b>}
+          {read.used.length > 1 && <b>{t("my.meter", { meter: nameOf(part.meter) })} </b>}
           {earlierSentences(part).join(" ")}
         </p>
       ))}

@@ -71,3 +71,8 @@ export function correctedIn({ lines, undone, cites }: Lines & { cites?: unknown 
   if (cites && (hasOtherItems || changed.size === 0)) changed.add("items");
   return [...changed];
 }
+
+/** The kind of a document that the community issues for what it buys from a producer. */
+export function selfBilledKind(cites: number | string | null | undefined): string {
+  return t(cites ? "my.bill.correction" : "my.bill.self_billed");
+}

@@ -11,7 +11,14 @@ import { loadMessages, translateText } from "../shell/messages";
 import { useNames } from "../shell/names";
 import { contractTitle } from "../shell/presentation";
 import { language, t, UserError } from "../shell/words";
-import { type BillLine, correctedIn, detailOf, itemOf, vatRatesOf } from "./bill-lines";
+import {
+  type BillLine,
+  correctedIn,
+  detailOf,
+  itemOf,
+  selfBilledKind,
+  vatRatesOf,
+} from "./bill-lines";
 import { DuesCard } from "./dues-card";
 import { euros } from "./euros";
 import type { Holdings } from "./holdings";
@@ -168,9 +175,10 @@ function Paper(props: { contract: string; document: Document; sold: boolean }) {
   const { kind, number, issued, due, lines, undone } = document;
   const shown = useNames(props.contract);
   const other = sold ? (document.payer ?? document.buyer) : document.seller;
+  const name = sold && !other ? selfBilledKind(document.cites) : t(`my.bill.${kind}`);
   const title = other
-    ? t(sold ? "my.bill.to" : "my.bill.from", { kind: t(`my.bill.${kind}`), who: shown(other) })
-    : t(`my.bill.${sold && kind === "invoice" ? "credit_note" : kind}`);
+    ? t(sold ? "my.bill.to" : "my.bill.from", { kind: name, who: shown(other) })
+    : name;
   const dates = issued &&
     due && { number: number ?? "", issued: format.day(issued), due: format.day(due) };
   const [, otherRate] = vatRatesOf(document);

@@ -9,9 +9,10 @@ import { knownName, partyName } from "../shell/names";
 import { phraseOf } from "../shell/presentation";
 import { type Proof, prove } from "../shell/receipt";
 import { visit } from "../shell/visit";
-import { isWord, t } from "../shell/words";
+import { isWord, t, type Word } from "../shell/words";
 import { adjustmentReason, choiceOf, postingTitle } from "../values/labels";
 import { reasonOf as returnReason } from "../values/return-reason";
+import { selfBilledKind } from "./bill-lines";
 import type { Account } from "./holdings";
 import { periodOf, periodText } from "./periods";
 import { isSeller, nameOf } from "./shapes";
@@ -86,9 +87,7 @@ async function partTitle(line: Line): Promise<Line["title"]> {
   const [first] = documents;
   if (first === undefined) return undefined;
   const nameOfOne = (one: typeof first) =>
-    one.side === "made"
-      ? `${t(one.cites ? "my.bill.correction" : "my.bill.credit_note")} ${one.number}`
-      : documentName(one);
+    one.side === "made" ? `${selfBilledKind(one.cites)} ${one.number}` : documentName(one);
   return () =>
     t("my.why.documents", {
       documents: documents.map(nameOfOne).join(", "),
@@ -110,13 +109,20 @@ async function saleTitle(line: Line): Promise<Line["title"]> {
     });
 }
 
+/** A change posts only the difference, whereas its row has all that it adds to her debt. */
+function adjustmentWord({ account, amount }: Line, fields: Json | undefined): Word {
+  const { owed } = fields as { owed: string };
+  const isChange = account.family === "wallet" && !amount.negate().equals(owed);
+  return isChange ? "my.adjustment.changed" : "my.adjustment";
+}
+
 /** The kind and the reason are keys of the row that an adjustment writes or removes. */
 async function adjustmentTitle(line: Line): Promise<Line["title"]> {
   const contract = nameOf(line.account.schema);
-  const [action, , , keys] = (await effectsOn("adjustment", line)).at(-1) ?? [];
+  const [action, , , keys, fields] = (await effectsOn("adjustment", line)).at(-1) ?? [];
   if (!Array.isArray(keys)) return undefined;
   const [, , kind, reason] = keys as [string, string, string, string];
-  const word = action === "del" ? "my.adjustment.cancelled" : "my.adjustment";
+  const word = action === "del" ? "my.adjustment.cancelled" : adjustmentWord(line, fields);
   return () =>
     t(word, { kind: choiceOf(contract, "kind", kind), reason: adjustmentReason(reason) });
 }

@@ -66,6 +66,12 @@ export async function daysOf(meter: Meter, span: string): Promise<Daily[]> {
   return [...days.values()].sort((a, b) => a.day.localeCompare(b.day));
 }
 
+/** Only the community's list has the number behind a pseudonym, so her meters are counted. */
+export function meterName(points: string[], point: string): string {
+  const isPseudonym = /\.m[^.]+\.[0-9a-f]{6,}$/.test(point);
+  return isPseudonym && points.includes(point) ? `${points.indexOf(point) + 1}` : point;
+}
+
 export async function metersReadIn(meter: Meter, span: string): Promise<Record<Side, string[]>> {
   const rows = await rowsOfSpan(meter, span);
   const of = (side: Side) => [

@@ -16,7 +16,16 @@ import { clockOf, step } from "./calendar";
 import { unsettledDays } from "./curves";
 import { euros } from "./euros";
 import type { Meter, Side } from "./holdings";
-import { daysOf, isAllPending, localPartOf, readingsOf, type Sum, sumOf, wh } from "./metered";
+import {
+  daysOf,
+  isAllPending,
+  localPartOf,
+  meterName,
+  readingsOf,
+  type Sum,
+  sumOf,
+  wh,
+} from "./metered";
 import { billLink, type Month, monthsIn } from "./months";
 import { monthsOfPeriod } from "./periods";
 import { isSeller, nameOf } from "./shapes";
@@ -126,7 +135,10 @@ function SupplierPrice({ price, onPrice }: { price: string; onPrice(price: strin
 }
 
 /** Only the contract chooses a price. So hers are those of its draft, or else of her last bill. */
-export function Prices({ draft, bill }: Pick<Draft, "draft"> & { bill: Month | undefined }) {
+export function Prices(
+  props: Pick<Draft, "draft"> & Pick<Meter, "points"> & { bill: Month | undefined },
+) {
+  const { draft, bill, points } = props;
   const sides = (["used", "made"] as const).filter((side) => draft?.[side].length);
   if (draft === undefined || sides.length === 0) {
     if (bill === undefined) return <p class="hint">{t("my.price.later")}</p>;
@@ -146,7 +158,7 @@ export function Prices({ draft, bill }: Pick<Draft, "draft"> & { bill: Month | u
             <div>
               {itemOf(line)}
               {line.meter && namesMeters(side) && (
-                <p class="hint">{t("my.meter", { meter: line.meter })}</p>
+                <p class="hint">{t("my.meter", { meter: meterName(points, line.meter) })}</p>
               )}
               <p class="hint">{detailOf(line)}</p>
             </div>
@@ -229,7 +241,9 @@ export function Summary({ meter, month }: { meter: Meter; month: string }) {
               <p class="hint">{t("my.summary.pending")}</p>
             )}
             {both.some(({ money }) => money.isEstimate) && <p class="hint">{t("my.estimate")}</p>}
-            {isSeller(meter.schema) && <Prices draft={both[0].draft} bill={bill} />}
+            {isSeller(meter.schema) && (
+              <Prices draft={both[0].draft} bill={bill} points={meter.points} />
+            )}
           </>
         )}
       </Loaded>
