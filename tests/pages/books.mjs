@@ -139,7 +139,7 @@ async function writeOff(stage, page) {
     await forecast("28.80", "34.80");
     await step(stage, page, "books-change");
   });
-  await row(page, /Write-off.*Hardship <b>.*€6\.00/);
+  await row(page, /Write-off.*Hardship <b>.*-€6\.00/);
   stage.ok("a write-off is reviewed with its effect on the balance, and changed");
 }
 
@@ -293,6 +293,7 @@ async function rejectedDebit(stage, page) {
   const correct = page.control("bank.failed.correct");
   await expect(correct).toHaveAttribute("href", `#/person/${BEN}`);
   await page.press(correct);
+  await page.getByRole("heading", { level: 1, name: "Ben Maier" }).waitFor(); // the bank's page has that row too
   await row(page, /The account is closed.*On hold.*€14\.40.*another account/);
   await step(stage, page, "books-rejected-person");
   const letter = pdfText(await page.saved("bank.failed.letter"));
@@ -419,6 +420,7 @@ async function cancel(stage, page) {
 
   const member = await stage.signIn(ANNA, { lang: "fr", at: "#/my/account" });
   await member.sees("Abandon de créance : Hardship <b>");
+  await member.sees("Modifié : Abandon de créance, Hardship <b>");
   await member.sees("Annulé : Abandon de créance, Hardship <b>");
   const statement = pdfText(await member.saved("my.statement.save"));
   assert.match(statement, /Anna Huber.*Relevé de compte.*40,80/s);

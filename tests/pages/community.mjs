@@ -124,6 +124,7 @@ const digits = (text) => text.replace(/\D/g, "");
 
 async function admit(stage, page, data) {
   await page.sees("community.no_members");
+  await page.control("community.go.members").waitFor();
   await stage.audit(page, "community-empty");
   await page.press("community.go.members");
   await page.press("community.list");
@@ -137,7 +138,7 @@ async function admit(stage, page, data) {
     await page.press(page.getByLabel(page.t("community.ask.same-person", { name })));
   }
   await page.press("community.check_again");
-  await page.sees("community.list.says", { fresh: data.meters.length, there: 0 });
+  await page.sees("community.list.says", { fresh: data.meters.length });
   await page.press("community.list.admit");
   await receiptOf(stage, page, "admit");
   await stage.audit(page, "community-members");

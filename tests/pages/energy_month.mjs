@@ -31,6 +31,8 @@ async function layout(stage, page) {
   await expect(bills.getByRole("link", { name: "Léa Martin" })).toHaveAttribute("href", /^#\/person\//);
   await page.sees("community.gaps.none", { count: MEMBERS });
   await page.control("letters.see").waitFor();
+  await page.sees("community.step.all_months");
+  await expect(page.locator("main .primary"), "the next step is the only main action").toHaveCount(1);
   await expect(page.locator(".document"), "each invoice stands once").toHaveCount(MEMBERS);
   await expect(page.locator(".community-gaps")).toHaveCount(0);
   await beginsWith(page, page.locator(".totals"), page.locator(".community-next a"));

@@ -92,7 +92,7 @@ async function setUp(stage) {
 async function members(stage, page) {
   await page.press("community.list");
   await page.upload("community.list.file", stage.scratch("membres.csv", LIST));
-  await page.sees("community.list.says", { fresh: 4, there: 0 });
+  await page.sees("community.list.says", { fresh: 4 });
   await page.sees("community.key.new");
   await row(page, /Grange.*accise\s: 0,02998/);
   await step(stage, page, "lyon-list");

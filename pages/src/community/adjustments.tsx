@@ -101,6 +101,7 @@ function editsOf(of: Community, { who, day, kind, reason, amount, rate }: Adjust
     const label = t(edit === "change" ? "member.change" : "community.adjust.cancel");
     const form = () => (
       <>
+        {edit === "change" && <p>{t(`community.adjust.${kind}`)}</p>}
         <p>{t("community.adjust.past", { day: shortDay(day) })}</p>
         <AdjustForm {...forms[edit]} of={of} who={who} />
       </>
@@ -135,9 +136,9 @@ export function AdjustmentList(props: { of: Community; rows: Adjustment[]; isHer
           { head: t("community.what"), text: ({ kind }) => choiceOf(of.name, "kind", kind) },
           { head: t("arg.reason"), text: ({ reason }) => adjustmentReason(reason) },
           {
-            head: t("community.amount"),
-            text: ({ amount }) => format.amount(amount),
-            rank: ({ amount }) => Number(amount.count),
+            head: t("community.adjust.owed"),
+            text: ({ owed }) => format.amount(owed),
+            rank: ({ owed }) => Number(owed.count),
             figures: true,
           },
           { head: t("community.adjust.actions"), cell: (one) => buttons(...editsOf(of, one)) },

@@ -10,7 +10,7 @@ import { euros } from "../my/euros";
 import { linesOf } from "../outbox/requests";
 import { ActionMenu } from "../shell/action-menu";
 import { noteChange } from "../shell/cache";
-import { Action, Form, save } from "../shell/controls";
+import { Action, save } from "../shell/controls";
 import type { Work } from "../shell/desk";
 import type { Finding } from "../shell/findings";
 import { Card, Notice } from "../shell/layout";
@@ -120,16 +120,11 @@ export function Bills({ listed, ...billing }: Billing & { listed: Listed }) {
   return (
     <Card title={t("community.bills")}>
       {hasDrafts && <p>{t("community.drafts.made")}</p>}
-      <Form
-        label={t(hasDrafts ? "community.drafts.make" : "community.bills.make")}
-        run={() => make(hasDrafts)}
-        beside={
-          hasDrafts &&
-          isClosed && <Action label={t("community.bills.make")} run={() => make(false)} />
-        }
-      >
-        {!(people && stored.has(people)) && <PeopleField name={list} />}
-      </Form>
+      {!(people && stored.has(people)) && <PeopleField name={list} />}
+      <div class="buttons">
+        {hasDrafts && <Action label={t("community.drafts.make")} run={() => make(true)} />}
+        {isClosed && <Action label={t("community.bills.make")} run={() => make(false)} />}
+      </div>
       {(none || lines.length > 0) && (
         <Said
           tone={none ? "bad" : "warn"}
@@ -145,6 +140,7 @@ export function Bills({ listed, ...billing }: Billing & { listed: Listed }) {
       {work && of.isSeller && (
         <InvoiceFiles
           key={work}
+          of={of}
           work={work}
           bills={billsIn(work)}
           order={orderOf(!!made?.isDraft)}

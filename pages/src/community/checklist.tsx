@@ -70,6 +70,11 @@ async function readSteps({ of, period }: Props, bankTasks: Tasks) {
   };
 }
 
+/** An amount is what the members' accounts hold, whichever month it was billed for. */
+function withScope({ amount }: Task, detail?: string): string {
+  return [amount && t("community.step.all_months"), detail].filter(Boolean).join(" · ");
+}
+
 /** The period's steps in their order, whether open or not, and then the open ones of others. */
 function itemsOf(props: Props, found: Awaited<ReturnType<typeof readSteps>>): Item[] {
   const { of, month, period, isClosed, isComplete } = props;
@@ -80,7 +85,8 @@ function itemsOf(props: Props, found: Awaited<ReturnType<typeof readSteps>>): It
   function openItem(step: Step): Item {
     const [task, card] = [taskOf(of, step), CARDS[step.name]];
     const address = step.name === "readings" ? importing : task.href;
-    return { ...task, href: address, subject: step.detail, card: card && t(card), status: "open" };
+    const subject = withScope(task, step.detail);
+    return { ...task, href: address, subject, card: card && t(card), status: "open" };
   }
   const open = (...names: Step["name"][]) =>
     here.filter(({ name }) => names.includes(name)).map(openItem);
@@ -89,7 +95,9 @@ function itemsOf(props: Props, found: Awaited<ReturnType<typeof readSteps>>): It
     { title: t(title), href: address, status: isDone && !found.failures.length ? "done" : "later" },
   ];
   const orElse = (items: Item[], other: Item[]) => (items.length > 0 ? items : other);
-  const bank = found.bank.map((task): Item => ({ ...task, subject: undefined, status: "open" }));
+  const bank = found.bank.map(
+    (task): Item => ({ ...task, subject: withScope(task), status: "open" }),
+  );
   const isBilled = isClosed && open("settle", "again").length === 0;
   const letters = [
     ...orElse(open("write"), rest("community.step.write", isClosed)),

@@ -1,6 +1,7 @@
 /** The manager of an energy community: from the grid operator's files to bills and payments. */
 import { prepareNames } from "../shell/names";
 import "./community.css";
+import type { FunctionComponent } from "preact";
 import { useEffect } from "preact/hooks";
 import { peopleListOf } from "../jobs/parts";
 import { go, href } from "../shell/address";
@@ -43,12 +44,18 @@ function ToBankFiles({ of }: { of: Community }) {
 }
 
 /** By tab. Each has a button that leads to the part "import". */
-const ACTIONS = new Map<string, typeof PriceActions>([
+const ACTIONS = new Map<string, FunctionComponent<{ of: Community; imports: boolean }>>([
   ["members", MemberActions],
   ["prices", PriceActions],
 ]);
 
 const titleOf = ({ name, title }: Community) => phraseOf(name, title) || name;
+
+/** A long title is cut off in a choice, so namesakes have only their contracts' names. */
+function labelAmong(all: Community[], of: Community): string {
+  const hasNamesake = all.some((other) => other !== of && titleOf(other) === titleOf(of));
+  return hasNamesake ? of.name : titleOf(of);
+}
 
 /** If the stored list cannot be fetched, the screens ask for the file. */
 async function loadList(of: Community): Promise<void> {
@@ -102,7 +109,7 @@ export function CommunityPage({ path }: { path: string[] }) {
         {all.length > 1 && (
           <Choice
             label={t("community.title")}
-            options={all.map((one) => [one.name, `${titleOf(one)} (${one.name})`])}
+            options={all.map((one) => [one.name, labelAmong(all, one)])}
             value={of.name}
             onValue={(other) => go("community", other)}
           />
@@ -114,7 +121,7 @@ export function CommunityPage({ path }: { path: string[] }) {
   return (
     <Page
       title={of ? titleOf(of) : t("community.title")}
-      actions={exists && Actions && <Actions of={of} />}
+      actions={exists && Actions && <Actions of={of} imports={part === "import"} />}
     >
       <Loaded load={load}>{screen}</Loaded>
     </Page>

@@ -6,6 +6,7 @@ import { inEuros } from "../dues/answer";
 import { runAndSeal } from "../jobs/job";
 import { Person, Said, shortDay, withName } from "../jobs/parts";
 import { DocumentList, type ListedDocument } from "../letters/document-list";
+import { selfBilledKind } from "../my/bill-lines";
 import type { Bill } from "../my/bills";
 import { ActionMenu } from "../shell/action-menu";
 import { noteChange } from "../shell/cache";
@@ -15,6 +16,8 @@ import type { Finding } from "../shell/findings";
 import { Badge, Notice } from "../shell/layout";
 import { translate } from "../shell/messages";
 import { t, UserError, type Word } from "../shell/words";
+import type { Community } from "./contract";
+import { withNames } from "./named-findings";
 
 /** Keeps a job's response within the gateway's limit. */
 const MEMBERS_PER_JOB = 50;
@@ -53,8 +56,14 @@ async function saveArchive(order: Order, parties: string[]): Promise<Finding[]> 
 }
 
 /** After a correction, only the newest documents are mailed by default. */
-function Mailing(props: { order: Order; documents: { party: string; issued: string | null }[] }) {
-  const { order, documents } = props;
+function Mailing(props: {
+  of: Community;
+  order: Order;
+  documents: { party: string; issued: string | null }[];
+  /** The warnings that the page shows already. */
+  known: Finding[];
+}) {
+  const { of, order, documents, known } = props;
   const days = [...new Set(documents.flatMap(({ issued }) => issued ?? []))].sort();
   const [since, setSince] = useState(days.at(-1) ?? "");
   const [warnings, setWarnings] = useState<Finding[]>([]);
@@ -63,7 +72,8 @@ function Mailing(props: { order: Order; documents: { party: string; issued: stri
       issued && issued >= since ? party : [],
     );
     const options = { ...order.options, "issued-since": since };
-    setWarnings(await saveArchive({ ...order, options }, [...new Set(parties)]));
+    const all = await saveArchive({ ...order, options }, [...new Set(parties)]);
+    setWarnings(all.filter(({ text }) => !known.some((one) => one.text === text)));
   }
   return (
     <>
@@ -79,7 +89,7 @@ function Mailing(props: { order: Order; documents: { party: string; issued: stri
         <Action label={t("community.bills.mail")} run={run} />
       </div>
       {warnings.length > 0 && (
-        <Said tone="warn" title={t("community.bills.remarks")} lines={warnings} />
+        <Said tone="warn" title={t("community.bills.remarks")} lines={withNames(of, warnings)} />
       )}
     </>
   );
@@ -94,8 +104,8 @@ async function saveOne(order: Order, party: string, stem: string | undefined): P
 
 export function rowsOf(bills: Bill[]) {
   return bills.flatMap(({ party, name, bought, sold }) => [
-    ...bought.map((one) => ({ ...one, party, name, cents: one.gross_cents })),
-    ...sold.map((one) => ({ ...one, party, name, cents: -one.gross_cents })),
+    ...bought.map((one) => ({ ...one, party, name, cents: one.gross_cents, isSale: false })),
+    ...sold.map((one) => ({ ...one, party, name, cents: -one.gross_cents, isSale: true })),
   ]);
 }
 
@@ -103,7 +113,8 @@ export function recipientOf({ party, name }: Pick<Bill, "party" | "name">) {
   return { name: withName(party), link: <Person party={party} name={name} /> };
 }
 
-export function InvoiceFiles({ work, bills, order }: { work: Work; bills: Bill[]; order: Order }) {
+export function InvoiceFiles(props: { of: Community; work: Work; bills: Bill[]; order: Order }) {
+  const { of, work, bills, order } = props;
   const { month, draft } = order.options ?? {};
   // A producer gets her overview with the copies, even if she has no document of her own.
   const copies = bills.flatMap(({ party, sales }) =>
@@ -127,7 +138,9 @@ export function InvoiceFiles({ work, bills, order }: { work: Work; bills: Bill[]
         {toPrint.length > 0 && <Fragment key="print">{toPrint.map(button)}</Fragment>}
         {files.filter(({ name }) => name in LABELS).map(button)}
       </ActionMenu>
-      {!draft && <Mailing order={order} documents={[...rows, ...copies]} />}
+      {!draft && (
+        <Mailing of={of} order={order} documents={[...rows, ...copies]} known={work.findings} />
+      )}
     </>
   );
 }
@@ -156,7 +169,9 @@ export function Invoices(props: { bills: Bill[]; order: Order; onReissued(): Pro
   }
   function listedOf(row: (typeof rows)[number]): ListedDocument {
     const { party, number, seller, file, archive, cents } = row;
-    const kind = t(cents > 0 ? "my.bill.invoice" : "my.bill.credit_note");
+    const kind = row.isSale
+      ? selfBilledKind(row.cites)
+      : t(cents < 0 ? "my.bill.credit_note" : "my.bill.invoice");
     const sellerName = seller ? withName(seller) : t("community.bills.community");
     return {
       title: number === null ? `${kind} (${t("community.draft")})` : `${kind} ${number}`,

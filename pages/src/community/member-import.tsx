@@ -43,7 +43,6 @@ import { TermEvents } from "./term-events";
 import { Unsettled } from "./unsettled";
 
 type Report = {
-  there: number;
   changes?: Change[];
   taken?: string[];
   people?: { party: string; name: string }[];
@@ -115,22 +114,37 @@ function questionsOf({ findings, report }: Found<Plan>): Question[] {
   ];
 }
 
-function Admitted({ rows }: { rows: ListArgs[] }) {
+/** A producer is admitted with a fixed price, even if the list gives her a schedule. */
+export function admissionPriceText({ meter, price }: ListArgs, events: Event<ListArgs>[]) {
+  if (!price) return undefined;
+  const since = events.find(
+    ({ action, args }) => action === "set_time_price" && args.meter === meter,
+  )?.args.since;
+  if (since === undefined) return perKwh(price);
+  return t("community.list.scheduled", { price: perKwh(price), day: shortDay(since) });
+}
+
+function Admitted({ rows, events }: { rows: ListArgs[]; events: Event<ListArgs>[] }) {
   const side = ({ price }: ListArgs) => t(price ? "community.made" : "community.used");
   const rateColumn = {
     head: t("community.vat.title"),
     cell: ({ vat_rate }: ListArgs) => vat_rate && rateText(vat_rate),
   };
+  const dayColumn = {
+    head: t("community.first_day"),
+    cell: ({ since }: ListArgs) => since && shortDay(since),
+  };
   return (
     <Table
       caption={t("community.list.table")}
       rows={rows}
+      isWide
       columns={[
         { head: t("community.member"), cell: (one) => withName(one.meter) },
         { head: t("community.does"), cell: side },
-        { head: t("community.price"), cell: ({ price }) => price && perKwh(price) },
+        { head: t("community.price"), cell: (one) => admissionPriceText(one, events) },
         ...(rows.some(({ vat_rate }) => vat_rate) ? [rateColumn] : []),
-        { head: t("community.first_day"), cell: ({ since }) => since && shortDay(since) },
+        ...(rows.some(({ since }) => since) ? [dayColumn] : []),
       ]}
     />
   );
@@ -138,16 +152,16 @@ function Admitted({ rows }: { rows: ListArgs[] }) {
 
 function Preview({ of, file, job, signing, isDone }: Shown<Plan> & { of: Community; file: File }) {
   const { events, dropped, droppedMeters, hasNames } = job;
-  const { changes = [], there = 0 } = job.report ?? {};
+  const { changes = [] } = job.report ?? {};
   const admitted = admissionsOf(changes, events);
   const since = firstDayBilled(changes);
   return (
     <>
       <Notice tone="info" live="status">
-        <p>{t("community.list.says", { fresh: countOf(changes, admitted), there })}</p>
+        <p>{t("community.list.says", { fresh: countOf(changes, admitted) })}</p>
       </Notice>
       <Changes changes={changes} today={todayIn(of)} />
-      {admitted.length > 0 && <Admitted rows={admitted} />}
+      {admitted.length > 0 && <Admitted rows={admitted} events={events} />}
       <TermEvents events={events} />
       {events.length > 0 && (
         <ConfirmPast of={of} changes={changes}>

@@ -3,6 +3,7 @@ import type { Amount } from "concordat";
 import { filesOf, runAndSeal } from "../jobs/job";
 import { peopleListOf } from "../jobs/parts";
 import type { ListedDocument } from "../letters/document-list";
+import { selfBilledKind } from "../my/bill-lines";
 import type { Bill } from "../my/bills";
 import { periodOf, periodText } from "../my/periods";
 import { rowsIn } from "../my/shapes";
@@ -18,6 +19,7 @@ interface Row {
   period: string;
   months?: bigint;
   number?: string;
+  cites?: string;
   no?: bigint;
   side?: "made" | "used";
   producer?: string;
@@ -91,18 +93,22 @@ export interface Invoice extends ListedDocument {
   archivedAs?: string;
 }
 
+function kindOf({ side, cites, gross }: Row): string {
+  if (side === "made") return selfBilledKind(cites);
+  return t(gross.count < 0n ? "my.bill.credit_note" : "my.bill.invoice");
+}
+
 export async function invoiceOf(member: Membership, row: Row): Promise<Invoice> {
   const { of, party } = member;
   const isHerSale = row.side === "made" || row.seller === party;
   const amount = isHerSale ? row.gross.negate() : row.gross;
-  const isInvoice = of.isSeller ? amount.count > 0n : row.gross.count >= 0n;
   const other = row.producer ?? (isHerSale ? row.payer : row.seller);
   const about = [periodText(billedIn(row)), other && (await partyName(of.name, other))];
   const number = row.number ?? `${row.no}`;
   const stemOf = ({ bought, sold }: Bill) =>
     [...bought, ...sold].find((one) => one.number === number)?.file;
   return {
-    title: `${t(isInvoice ? "my.bill.invoice" : "my.bill.credit_note")} ${number}`,
+    title: `${kindOf(row)} ${number}`,
     about: about.filter(Boolean).join(" · "),
     issued: row.issued,
     due: row.due,

@@ -145,12 +145,12 @@ function List({ rows, general, today }: Listed & { today: string }) {
   );
 }
 
-/** Beside the community's name. */
-export function MemberActions({ of }: { of: Community }) {
+/** Beside the community's name. An import has its own main action. */
+export function MemberActions({ of, imports }: { of: Community; imports: boolean }) {
   return (
     <ActionMenu>
       {hasDirectory() && (
-        <a class="button primary" href={href("people", "add", of.name)}>
+        <a class={imports ? "button" : "button primary"} href={href("people", "add", of.name)}>
           {t("member.add")}
         </a>
       )}

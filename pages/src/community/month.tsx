@@ -39,15 +39,10 @@ async function usualMonth(of: Community): Promise<string> {
 }
 
 /** Of the template `solar`. */
-export async function billingOf({ of, month }: Of) {
-  const rows = <T,>(table: string) => rowsOf<T>(of, table, [`${month}-01`]);
-  const [[closed], billed] = await Promise.all([
-    rows<{ first: Date }>("closed"),
-    rows<{ total: Amount }>("billed"),
-  ]);
-  const sums = billed.map((row) => row.total);
+async function billingOf({ of, month }: Of) {
+  const [closed] = await rowsOf<{ first: Date }>(of, "closed", [`${month}-01`]);
   const stale = closed !== undefined && (await isStale(of, month));
-  return { closed, stale, sum: total(sums, "EUR", 2) };
+  return { closed, stale };
 }
 
 async function stateOf({ of, month }: Of) {
@@ -146,9 +141,9 @@ function LettersToPost({ of }: { of: Community }) {
 }
 
 export function Closing({ of, month, state, onDone }: Of & { state: State; onDone(): void }) {
-  const { closed, stale, sum } = state.billing as NonNullable<State["billing"]>;
+  const { closed, stale } = state.billing as NonNullable<State["billing"]>;
   const over = month < todayIn(of).slice(0, 7);
-  const since = closed && { time: format.time(closed.first), sum: format.amount(sum) };
+  const since = closed && { time: format.time(closed.first) };
   return (
     <Card title={t("community.closing")}>
       <p>{since ? t("community.closed", since) : t(over ? "community.open" : "community.early")}</p>

@@ -15,7 +15,7 @@ import * as format from "../shell/format";
 import { Card, Facts, Notice, Table } from "../shell/layout";
 import type { Load } from "../shell/load";
 import { visit } from "../shell/visit";
-import { t } from "../shell/words";
+import { t, type Word } from "../shell/words";
 import { todayIn } from "./calendar";
 import { type Community, rowsOf } from "./contract";
 import { withNames } from "./named-findings";
@@ -101,13 +101,24 @@ function ReadingIssues({ issues }: { issues: ReadingIssue[] }) {
   );
 }
 
-function invoicedOf(report: Report): [string, string][] {
-  const own = euros(report.invoiced_cents);
-  if (!report.producer_documents) return [[t("community.period.invoiced"), own]];
+function invoicedOf(report: Report): [Word, number][] {
+  if (!report.producer_documents) return [["community.period.invoiced", report.invoiced_cents]];
   return [
-    [t("community.period.invoiced.producers"), euros(report.producer_invoiced_cents ?? 0)],
-    [t("community.period.invoiced.community"), own],
+    ["community.period.invoiced.producers", report.producer_invoiced_cents ?? 0],
+    ["community.period.invoiced.community", report.invoiced_cents],
   ];
+}
+
+/** Those of a closed period are differences, and stand below its totals. */
+export function amountsOf(report: Report, isClosed: boolean): [string, string][] {
+  const amounts = invoicedOf(report);
+  if (report.credited_cents !== 0) {
+    amounts.push(["community.period.credited", report.credited_cents]);
+  }
+  return amounts.map(([word, cents]) => [
+    isClosed ? t("community.period.difference", { what: t(word) }) : t(word),
+    euros(cents),
+  ]);
 }
 
 function Outcome(props: Shown<DryRun> & { period: string; isClosed: boolean; onChange(): void }) {
@@ -135,8 +146,7 @@ function Outcome(props: Shown<DryRun> & { period: string; isClosed: boolean; onC
           <Facts
             items={[
               [t("community.period.documents"), format.number(report.documents)],
-              ...invoicedOf(report),
-              [t("community.period.credited"), euros(report.credited_cents)],
+              ...amountsOf(report, isClosed),
             ]}
           />
           <Recording

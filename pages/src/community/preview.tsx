@@ -196,7 +196,7 @@ function Month({ month, lines }: { month: string; lines: Line[] }) {
       )}
       {odd.length < lines.length && (
         <>
-          <p>{t(odd.length > 0 ? "community.gaps.others" : "community.gaps.none", { count })}</p>
+          <p>{t("community.preview.plain", { count })}</p>
           <Fold title={t("community.preview.all")}>
             <Meters caption={t("community.preview.table", { month: name })} lines={lines} />
           </Fold>
@@ -206,8 +206,8 @@ function Month({ month, lines }: { month: string; lines: Line[] }) {
   );
 }
 
-/** What stands above the button that signs. */
-export function Summary({ report }: { report: Report }) {
+/** What stands above the button that signs. `isDone`: nothing is left to confirm. */
+export function Summary({ report, isDone }: { report: Report; isDone: boolean }) {
   const lines = linesOf(report);
   const sum = (field: "mwh" | "missing", some = lines) =>
     some.reduce((all, line) => all + line[field], 0);
@@ -231,7 +231,7 @@ export function Summary({ report }: { report: Report }) {
         <Figure label={t("community.sum.used")} value={energy(false)} />
         <Figure label={t("community.preview.missing")} value={format.number(sum("missing"))} />
       </div>
-      {hasRemarks && <Notice tone="warn">{t("community.preview.remarks")}</Notice>}
+      {hasRemarks && !isDone && <Notice tone="warn">{t("community.preview.remarks")}</Notice>}
     </>
   );
 }
@@ -337,7 +337,9 @@ export function Allocated(job: ReadingsJob) {
   );
 }
 
-export function Preview({ of, report }: { of: Community; report: Report }) {
+/** `isDone`: the readings are saved, so they no longer differ from the saved ones. */
+export function Preview(props: { of: Community; report: Report; isDone?: boolean }) {
+  const { of, report, isDone } = props;
   const [lines, left] = [linesOf(report), leftOut(report)];
   const told = ({ count, clause, why }: Reason) => ({
     text: `${count} × ${clause && `clause ${clause}: `}${why}`,
@@ -347,7 +349,7 @@ export function Preview({ of, report }: { of: Community; report: Report }) {
       {[...new Set(lines.map(({ month }) => month))].map((month) => (
         <Month key={month} month={month} lines={lines.filter((line) => line.month === month)} />
       ))}
-      {report.differ > 0 && <Changes of={of} report={report} />}
+      {report.differ > 0 && !isDone && <Changes of={of} report={report} />}
       {report.allocation && <Comparison {...report.allocation} />}
       {left.length > 0 && <Said tone="warn" title={t("community.left")} lines={left.map(told)} />}
     </>

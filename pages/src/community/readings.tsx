@@ -106,7 +106,7 @@ function ToRecord({ of, job, signing, isDone }: Shown<ReadingsJob> & { of: Commu
   }
   return (
     <>
-      <h3>{t("community.to_record")}</h3>
+      {!isDone && <h3>{t("community.to_record")}</h3>}
       {isAllocation(job) ? (
         <Allocated {...job} />
       ) : (
@@ -176,9 +176,9 @@ function Check(props: {
       {({ job, ...shown }) =>
         job.report && (
           <>
-            <Summary report={job.report} />
+            <Summary report={job.report} isDone={shown.isDone || job.events.length === 0} />
             <ToRecord {...{ of, job }} {...shown} />
-            <Preview of={of} report={job.report} />
+            <Preview of={of} report={job.report} isDone={shown.isDone} />
             {job.findings.length > 0 && (
               <>
                 <h3>{t("community.taken_for")}</h3>

@@ -71,6 +71,7 @@ export function TermEvents({ events }: { events: Event<TermArgs>[] }) {
         <Table
           caption={t("community.terms.new")}
           rows={rows}
+          isWide
           columns={[
             { head: t("community.member"), cell: ({ args }) => subjectOf(args) },
             {

@@ -59,6 +59,7 @@ function Causes({ rows }: { rows: Awaited<ReturnType<typeof causesOf>> }) {
       <Table
         caption={t("community.unsettled")}
         rows={rows}
+        isWide
         columns={[
           { head: t("community.month"), cell: ({ month }) => format.month(month) },
           { head: t("community.unsettled.days"), cell: ({ days }) => ranges(days) },

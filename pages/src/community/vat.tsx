@@ -43,9 +43,18 @@ function totalName({ side, vat_pct, reverse_charge }: VatTotal): string {
   return t(`community.vat.${side}`, { rate });
 }
 
+function sentences(declared: Declared[]) {
+  return declared.map(({ period, amount }) => (
+    <p key={period}>
+      {t("community.vat.declared", { month: format.month(period), sum: format.amount(amount) })}
+    </p>
+  ));
+}
+
 /**
  * A return is recorded under its last month, so the next one after the range may cover it too.
  * The range's sum is proposed only if there is no such return, so that no month counts twice.
+ * Only the form names that later return.
  */
 function Return(props: { of: Community; months: string[]; cents: number }) {
   const { of, months, cents } = props;
@@ -57,8 +66,10 @@ function Return(props: { of: Community; months: string[]; cents: number }) {
   }, [months.join()]);
   const proposal = { period: months.at(-1), amount: new Amount(BigInt(cents), 2, "EUR") };
   const title = t("community.vat.record");
+  const isInRange = ({ period }: Declared) => months.includes(period);
   const formOf = (declared: Declared[]) => (
     <>
+      {sentences(declared.filter((one) => !isInRange(one)))}
       <p>{t("community.vat.record.help")}</p>
       {of.hasAdjustments ? (
         <p>{t("community.vat.refund.help")}</p>
@@ -79,14 +90,7 @@ function Return(props: { of: Community; months: string[]; cents: number }) {
     <Loaded load={load}>
       {(declared) => (
         <>
-          {declared.map(({ period, amount }) => (
-            <p key={period}>
-              {t("community.vat.declared", {
-                month: format.month(period),
-                sum: format.amount(amount),
-              })}
-            </p>
-          ))}
+          {sentences(declared.filter(isInRange))}
           <Actions all={[{ label: title, title, form: () => formOf(declared) }]} />
         </>
       )}

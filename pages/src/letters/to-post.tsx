@@ -48,7 +48,7 @@ function Letters({
   );
 }
 
-/** `isBrief` links to the letters, for a page that lists the same documents already. */
+/** `isBrief` is for a page that has its own main action, and lists the same documents already. */
 export function ToPost({ post, isBrief }: { post: Post; isBrief?: boolean }) {
   const { office, letters, last_posted: last } = post;
   const all = byPost(post).map(({ document }) => document);
@@ -103,7 +103,11 @@ export function ToPost({ post, isBrief }: { post: Post; isBrief?: boolean }) {
           </p>
           {waiting.length > 0 && (
             <div class="buttons">
-              <Action kind="primary" label={t("letters.print")} run={print} />
+              <Action
+                kind={isBrief ? undefined : "primary"}
+                label={t("letters.print")}
+                run={print}
+              />
               <Action label={t("letters.mark", { count: format.number(pile.length) })} run={mark} />
             </div>
           )}

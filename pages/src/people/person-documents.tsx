@@ -71,10 +71,15 @@ async function invoicesIn(records: OfficeRecord[], party: string, most: number):
   const each = records.flatMap(({ office, parts }) =>
     parts.map(async ({ invoices }) => {
       const found = (await invoices?.({ office, party }, most)) ?? [];
-      return found.map((one) => ({ ...one, contract: office.contract }));
+      return found.map((one) => ({ ...one, contract: office.contract, office }));
     }),
   );
-  return (await Promise.all(each)).flat();
+  const all = (await Promise.all(each)).flat();
+  // Each service numbers its own invoices.
+  const isOfSeveral = new Set(all.map(({ contract }) => contract)).size > 1;
+  return all.map(({ office, ...one }) =>
+    isOfSeveral ? { ...one, about: `${one.about} · ${office.title()}` } : one,
+  );
 }
 
 /** The newest first. An invoice stands once: with the ledger's amount, and the archive's file. */

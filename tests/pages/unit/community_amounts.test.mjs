@@ -17,9 +17,9 @@ import { accountOf } from "pages/community/member-record";
 import { Sums as MemberSums } from "pages/community/members";
 import { taxesOf } from "pages/community/meter-taxes";
 import { priceOn } from "pages/community/meter-text";
-import { billingOf, Closing, Energy, Money } from "pages/community/month";
+import { Closing, Energy, Money } from "pages/community/month";
 import { Holdings } from "pages/community/origin";
-import { dryRun } from "pages/community/period";
+import { amountsOf, dryRun } from "pages/community/period";
 import { openSteps, unbilledSteps } from "pages/community/tasks";
 import { Vat, VatFigure } from "pages/community/vat";
 import { DocumentList } from "pages/letters/document-list";
@@ -59,6 +59,8 @@ test("a month's VAT is not proposed once a return is recorded under a later mont
   await new Promise((resolve) => setTimeout(resolve, 50));
   const [action] = propsWith("all", loadedWith(propsWith("load", shown()).load.value, shown())).all;
   assert.equal(propsWith("given", action.form()).given, undefined);
+  assert.match(textOf(action.form()), /recorded for March 2026/);
+  assert.equal(textOf(loadedWith(propsWith("load", shown()).load.value, shown())), "", "February's books");
 });
 
 test("the books do not set one member's credit against another's debt", () => {
@@ -179,6 +181,26 @@ test("a period's invoices are added up with their credit notes, apart from the p
   });
 });
 
+test("closing again states differences, and no credit where there is none", () => {
+  const report = { invoiced_cents: 84, credited_cents: 50 };
+  assert.deepEqual(amountsOf(report, true), [
+    ["Invoiced, incl. VAT (difference)", "€0.84"],
+    ["Credited to producers (difference)", "€0.50"],
+  ]);
+  assert.deepEqual(amountsOf({ ...report, credited_cents: 0 }, false), [["Invoiced, incl. VAT", "€0.84"]]);
+});
+
+test("a producer's credit note and its correction are named as such in both lists", async () => {
+  await signInAs("manager");
+  const sold = [{ number: "G-1", gross_cents: 700 }, { number: "G-2", cites: "G-1", gross_cents: -100 }];
+  const { documents } = propsWith("documents", draw(Invoices, { bills: [{ party: "ann", bought: [], sold }], order: {} }));
+  const rows = sold.map((one) => ({ ...one, period: "2026-02-01", side: "made", gross: eur(one.gross_cents / 100) }));
+  const hers = await Promise.all(rows.map((row) => invoiceOf({ of, party: "ann" }, row)));
+  for (const list of [documents, hers]) {
+    assert.deepEqual(list.map(({ title }) => title), ["Credit note G-1", "Correction G-2"]);
+  }
+});
+
 test("in the list of a period's documents, a sale lowers the debt", () => {
   assert.deepEqual(invoiceRows(BILLS).map(({ cents }) => cents), [6491, -262, 1000, -3725, -75]);
 });
@@ -203,11 +225,6 @@ test("a person's invoice is listed once, beside its replaced copy and her other 
     ["Reminder A-1", ""],
     ["Invoice or credit note A-1", ""],
   ]);
-});
-
-test("a month of the template `solar` is the sum of what its payers were billed", async () => {
-  await signInAs("manager", { tables: { billed: [{ total: eur("10.00") }, { total: eur("2.50") }] } });
-  assert.deepEqual((await billingOf({ of, month: "2026-02" })).sum, eur("12.50"));
 });
 
 test("in a member's documents, her sales lower her debt, and only a debt has a due date", async () => {

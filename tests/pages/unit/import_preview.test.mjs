@@ -2,6 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkAmounts } from "pages/community/changes";
+import { plainNotices } from "pages/community/list-notices";
+import { admissionPriceText } from "pages/community/member-import";
 import { Allocated, checkReadings, Preview, quarterHoursOf, Summary } from "pages/community/preview";
 import { priceRange } from "pages/community/price-import";
 import { UserError } from "pages/shell/words";
@@ -113,4 +115,23 @@ test("the range of imported prices is ordered by value", () => {
     textOf(priceRange({ days: days.map((all) => ({ prices: all.map((one) => `${one} EUR/kWh`) })) }));
   assert.equal(range(["0.09", "-0.012"], ["0.1054", "-0.002"]), "-0.012 €/kWh – 0.1054 €/kWh");
   assert.equal(range(["0.10", "0.10"]), "0.10 €/kWh");
+});
+
+test("once the readings are saved, nobody is asked to check them before confirming", () => {
+  assert.doesNotMatch(textOf(draw(Summary, { report: report({ differ: 1 }), isDone: true })), /confirm/);
+});
+
+test("a member list's notices leave out the stored columns and the roles, however they are written", () => {
+  const left = (detail) => plainNotices([{ text: `'${detail}': unused`, detail }]).map(({ text }) => text);
+  for (const detail of ["Name, IBAN, Straße, Gläubiger-ID", "Nom, Code postal, ...", "PMO, Acheteur"]) {
+    assert.deepEqual(left(detail), []);
+  }
+  assert.deepEqual(left("Name, Pries"), ["'Pries': unused"]);
+});
+
+test("a new producer's fixed price is not shown as hers if she follows a schedule", () => {
+  const events = [{ action: "set_time_price", args: { meter: "mill", since: "2026-05-01" } }];
+  const shown = (meter) => textOf(admissionPriceText({ meter, price: "0.13 EUR/kWh" }, events));
+  assert.match(shown("mill"), /^by schedule from .*2026, instead of 0\.13/);
+  assert.match(shown("barn"), /^0\.13/);
 });
