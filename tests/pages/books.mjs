@@ -348,7 +348,7 @@ async function waitingEntries(stage, page) {
   await page.sees("community.recorded", { count: 2, all: 2 });
   await page.press("shell.back");
   await shows(page, "bank.unbooked", "€0.00");
-  await shows(page, "bank.failed", "€0.00");
+  await shows(page, "bank.failed.to_follow_up", "€0.00");
   stage.ok("his transfer settles the rejected debit; other entries are split and left out");
 
   assert.equal(await balanceOf(stage, BEN), "5.00 EUR");

@@ -27,7 +27,7 @@ async function openTasks(stage, page, day) {
   await expect(taskOf(page, "bank.do.pay")).toContainText(pay);
   await step(stage, page, "manager-home");
   await page.go("#/bank");
-  await page.sees("bank.do.pay.sum", { sum: pay });
+  await expect(page.control("bank.do.pay.sum")).toHaveText(page.t("bank.do.pay.sum", { sum: pay }));
   await newestFile(page).waitFor();
   await step(stage, page, "bank-due");
   stage.ok(`the home page has ${collect} to collect and ${pay} to pay out, as the command would`);
@@ -55,11 +55,12 @@ async function orderWrongDay(stage, page, announced, sum) {
   await expect(taskOf(page, "bank.do.collect")).toHaveCount(0);
   await page.go(BANK);
   await expect(newestFile(page)).toContainText(page.t("bank.state.to_download"));
+  await expect(page.locator(".figure", { hasText: page.t("bank.ordered.collect") })).toContainText("2 files");
   await step(stage, page, "bank-to-download");
   const first = read(await page.saved("bank.download"));
   assert.match(first, /Wrong day/);
   await page.reload();
-  await expect(newestFile(page)).toContainText(page.t("bank.state.sent"));
+  await expect(newestFile(page)).toContainText(page.t("bank.state.downloaded"));
   assert.equal(read(await page.saved("bank.download")), first);
   stage.ok("a file is a task until it is downloaded, and comes again with the same bytes");
 }
@@ -112,7 +113,7 @@ export async function collect(stage, page, announced) {
   const { due } = await asManager(stage)("bank", "export", CONTRACT, "--dry-run", "--due", announced);
   assert.match(file, new RegExp(`<ReqdColltnDt>${due}<`));
   await page.press("shell.back");
-  const states = ["sent", "booked", "withdrawn"].map((state) => page.t(`bank.state.${state}`));
+  const states = ["downloaded", "booked", "withdrawn"].map((state) => page.t(`bank.state.${state}`));
   await expect(rowsOf(page, "bank.files")).toContainText(states);
   await step(stage, page, "bank-files");
   stage.ok("a withdrawn file is ordered again, for the day that the invoices announced");

@@ -345,7 +345,7 @@ async function nextMonth(stage, first, slots) {
   await page.control("community.bills.make").waitFor();
   await expect(page.field("community.people"), "the stored list serves").toHaveCount(0);
   await page.go(`#/bank/${CONTRACT}`);
-  await page.sees("bank.state.sent");
+  await page.sees("bank.state.downloaded");
   await german(stage, page, "setup-bank");
   await page.context().close();
   stage.ok("the operator's shares are recorded, and the printed key finds the list elsewhere");

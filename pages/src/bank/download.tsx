@@ -35,7 +35,7 @@ export const orderedHere = (of: Bank, batch: string) =>
 
 /** Once the bank has executed an order, the file would repeat it. */
 export const isDownloadable = (of: Bank, { state }: BankFile) =>
-  of.mayOrder && ["to_download", "sent", "ordered"].includes(state);
+  of.mayOrder && ["to_download", "downloaded", "ordered"].includes(state);
 
 function Outcome({ of, job, isNew }: { of: Bank; job: Result; isNew: boolean }) {
   const [written] = job.report?.batches ?? [];

@@ -109,7 +109,7 @@ export function EntryFigures({ of }: { of: Bank }) {
       {kinds.map((kind) => (
         <Figure
           key={kind}
-          label={t(`bank.${kind}`)}
+          label={t(kind === "failed" ? "bank.failed.to_follow_up" : "bank.unbooked")}
           value={figures?.[kind].sum ?? (load.state === "loading" ? "…" : NOTHING)}
           note={
             figures?.[kind].count

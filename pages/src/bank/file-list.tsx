@@ -13,7 +13,7 @@ import { type BankFile, batchesOf, type FileState, filesOf, hasAny, type Tally }
 
 const TONES: Record<FileState, Tone> = {
   to_download: "warn",
-  sent: "info",
+  downloaded: "info",
   ordered: "info",
   partly_booked: "warn",
   booked: "good",

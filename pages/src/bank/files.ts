@@ -42,7 +42,7 @@ export interface Tally {
 /** `ordered`: its file may have been written elsewhere. */
 export type FileState =
   | "to_download"
-  | "sent"
+  | "downloaded"
   | "ordered"
   | "partly_booked"
   | "booked"
@@ -185,7 +185,7 @@ async function talliesOf(of: Bank, batch: Batch): Promise<Tallies> {
 function stateOf({ open, booked, isRejected }: Tallies, archived?: Archived): FileState {
   if (!hasAny(open)) return hasAny(booked) ? "booked" : isRejected ? "rejected" : "withdrawn";
   if (hasAny(booked)) return "partly_booked";
-  const states = { written: "sent", pending: "to_download", unknown: "ordered" } as const;
+  const states = { written: "downloaded", pending: "to_download", unknown: "ordered" } as const;
   return states[archived?.file ?? "unknown"];
 }
 

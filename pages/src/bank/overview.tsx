@@ -1,5 +1,6 @@
 /** A contract's totals and next action, the entries that wait to be booked, and its files. */
 import { money, NOTHING, shortDay } from "../jobs/parts";
+import { ActionMenu } from "../shell/action-menu";
 import * as format from "../shell/format";
 import { Figure, Page, Totals } from "../shell/layout";
 import { Loaded, useLive } from "../shell/load";
@@ -32,14 +33,14 @@ function DueFigure({ way, proposal }: { way: Way; proposal: Proposal | undefined
   );
 }
 
-function AtBank({ way, atBank }: BankSteps & { way: Way }) {
-  const files = atBank.filter((file) => file.way === way);
+function Ordered({ way, open }: BankSteps & { way: Way }) {
+  const files = open.filter((file) => file.way === way);
   const sum = openSumOf(files);
   const count = files.length;
   if (count === 0) return null;
   return (
     <Figure
-      label={t(`bank.at_bank.${way}`)}
+      label={t(`bank.ordered.${way}`)}
       value={sum ? format.amount(sum) : NOTHING}
       note={t("bank.count.files", { count })}
     />
@@ -48,25 +49,26 @@ function AtBank({ way, atBank }: BankSteps & { way: Way }) {
 
 /** A statement comes first, so that nobody who has paid is debited. */
 function Actions({ of, steps }: { of: Bank; steps: BankSteps | undefined }) {
-  const next = steps && [...steps.book, ...steps.collect, ...steps.pay][0];
-  const link = (screen: string, label: string) => {
-    const href = bankHref(of, screen);
-    return (
-      <a key={screen} class={next?.href === href ? "button primary" : "button"} href={href}>
-        {label}
-      </a>
-    );
-  };
   const labelOf = (way: Way) => {
     const { orders, sum } = steps?.due?.[way] ?? {};
     return orders && sum ? t(`bank.do.${way}.sum`, { sum: money(sum) }) : t(`bank.do.${way}`);
   };
+  const link = (screen: string, label: string) => ({ href: bankHref(of, screen), label });
+  const links = [
+    ...(of.mayBook ? [link("statement", t("bank.import"))] : []),
+    ...(of.mayOrder ? of.ways.map((way) => link(way, labelOf(way))) : []),
+    ...(of.mayBook ? [link("bookings", t("bank.bookings"))] : []),
+  ];
+  const task = steps && [...steps.book, ...steps.collect, ...steps.pay][0];
+  const next = links.filter(({ href }) => href === task?.href);
   return (
-    <>
-      {of.mayOrder && of.ways.map((way) => link(way, labelOf(way)))}
-      {of.mayBook && link("statement", t("bank.import"))}
-      {of.mayBook && link("bookings", t("bank.bookings"))}
-    </>
+    <ActionMenu>
+      {[...new Set([...next, ...links])].map((one) => (
+        <a key={one.href} class={next.includes(one) ? "button primary" : "button"} href={one.href}>
+          {one.label}
+        </a>
+      ))}
+    </ActionMenu>
   );
 }
 
@@ -78,7 +80,7 @@ export function Overview({ of }: { of: Bank }) {
     <Page
       title={t("bank.title")}
       lead={of.title()}
-      actions={<Actions of={of} steps={load.value} />}
+      actions={load.state !== "loading" && <Actions of={of} steps={load.value} />}
     >
       <Loaded load={load}>
         {(steps) => (
@@ -86,7 +88,7 @@ export function Overview({ of }: { of: Bank }) {
             {of.mayOrder &&
               of.ways.map((way) => <DueFigure key={way} way={way} proposal={due?.[way]} />)}
             {of.ways.map((way) => (
-              <AtBank key={way} way={way} {...steps} />
+              <Ordered key={way} way={way} {...steps} />
             ))}
             <EntryFigures of={of} />
           </Totals>

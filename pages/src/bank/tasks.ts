@@ -15,8 +15,8 @@ export interface BankSteps {
   pay: Task[];
   /** Files whose day has passed without a statement. */
   book: Task[];
-  /** The files that wait for a statement, whatever their day. */
-  atBank: BankFile[];
+  /** The files with orders that are not booked, downloaded or not. */
+  open: BankFile[];
   /** Undefined unless the visitor orders. */
   due: Due | undefined;
 }
@@ -85,7 +85,7 @@ export async function bankSteps(of: Bank): Promise<BankSteps> {
     collect: await wayTasks(of, "collect", due, open),
     pay: await wayTasks(of, "pay", due, open),
     book: late.map((file) => fileTask(of, file, t("bank.import"), bankHref(of, "statement"))),
-    atBank,
+    open,
     due,
   };
 }
