@@ -91,6 +91,7 @@ export async function outlastPause(stage, page, passDeadline) {
   await page.sees("pause.meanwhile");
   await page.press("forms.check");
   await page.sees("problem.paused");
+  await expect(page.getByText(page.t("pause.meanwhile"))).toHaveCount(1);
   await expect(page.control("confirm")).toHaveCount(0);
   await step(stage, page, "vote-paused");
   await page.press("forms.change");
@@ -100,7 +101,8 @@ export async function outlastPause(stage, page, passDeadline) {
   const council = await stage.staff({ lang: "fr", at: `#/council/${number}` });
   await council.sees("council.do.contract_pause");
   await council.sees("council.then.contract_pause");
-  await council.sees("pause.meanwhile");
+  await council.sees("pause.since");
+  await expect(council.getByText(council.t("pause.meanwhile"))).toHaveCount(0);
 
   await page.press("home.title");
   await passDeadline();

@@ -56,6 +56,7 @@ function Pauses({ menu }: { menu: Menu }) {
             key={name}
             service={contractLabel(name, "title") ?? (contractTitle(schema) || name)}
             pause={pause}
+            isForCouncil={!visit().signer}
           />
         ))}
     </>

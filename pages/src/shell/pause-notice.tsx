@@ -4,14 +4,20 @@ import { Notice } from "./layout";
 import type { Pause } from "./pauses";
 import { t } from "./words";
 
-export function PauseNotice({ service, pause }: { service: string; pause: Pause }) {
+export function PauseNotice(props: {
+  service: string;
+  pause: Pause;
+  /** A pause does not stop its proposals and votes. */
+  isForCouncil?: boolean;
+}) {
+  const { service, pause, isForCouncil } = props;
   const isPaused = "since" in pause;
   const time = format.time(isPaused ? pause.since : pause.graceEnd);
   return (
     <Notice tone={isPaused ? "warn" : "info"} live="status">
       <p>
         <strong>{t(isPaused ? "pause.since" : "pause.over", { service, time })}</strong>{" "}
-        {t(isPaused ? "pause.meanwhile" : "pause.grace", { time })}
+        {isPaused ? !isForCouncil && t("pause.meanwhile") : t("pause.grace", { time })}
       </p>
     </Notice>
   );

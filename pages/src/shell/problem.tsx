@@ -84,7 +84,7 @@ export function problemText(error: unknown): string {
   if (error instanceof OutcomeUnknown) return t(error.request ? "outbox.unknown" : "problem.away");
   if (error instanceof JobUnavailable) return t("problem.job_away");
   if (error instanceof Unavailable) return t("problem.away");
-  if (error instanceof Paused) return `${t("problem.paused")} ${t("pause.meanwhile")}`;
+  if (error instanceof Paused) return t("problem.paused");
   if (error instanceof OthersData) return t("problem.others");
   if (error instanceof NotFound) return t("problem.not_found");
   if (error instanceof NotProved) return t("problem.not_proved");
@@ -109,7 +109,7 @@ export function Details({ error }: { error: unknown }) {
 
 export function Problem({ error, children }: { error: unknown; children?: ComponentChildren }) {
   const isPaused = error instanceof Paused;
-  // The notice above the screen says since when.
+  // The notice above the screen says since when, and what follows from it.
   useEffect(() => {
     if (isPaused) noteChange();
   }, [isPaused]);
