@@ -210,6 +210,7 @@ async function nodeRefused(stage, page) {
   await page.press("council.vote.send");
   await counted(stage, page, number, "social", "no");
   await page.sees("council.why.refused", { needed: 2 });
+  await page.sees("council.why.not_counted");
   assert.equal((await shown(stage, number)).state, "refused");
   stage.ok("a node's proposal tells the failures that are borne, and is refused in the page");
 }

@@ -118,6 +118,13 @@ function yesVotesOf({ votes, rule }: Proposal): number {
 /** Then the ledger no longer lets its proposer withdraw it, although voting may still be open. */
 export const hasEnoughVotes = (proposal: Proposal) => yesVotesOf(proposal) >= proposal.needed;
 
+/** The node states no rule after the end. But if all votes had counted, it would not have lost. */
+function lostByUncountedVote(proposal: Proposal): boolean {
+  const { state, votes, needed } = proposal;
+  const silent = votes.filter(({ ballot }) => ballot === Ballot.NONE).length;
+  return state === ProposalState.REFUSED && yesVotesOf(proposal) + silent >= needed;
+}
+
 /** Where it stands, or why it has ended as it has. */
 export function standingOf(proposal: Proposal): string {
   const { state, needed, closesNs, fromNs, endedNs, clause } = proposal;
@@ -130,5 +137,6 @@ export function standingOf(proposal: Proposal): string {
   const waits = proposal.waiting ? t("council.rule.after", after) : "";
   if (state === ProposalState.AGREED && (waits || fromNs === 0n)) return waits;
   const key = `council.why.${ProposalState[state]?.toLowerCase()}`;
-  return isWord(key) ? `${t(key, { ...values, time })} ${waits}`.trim() : "";
+  const note = lostByUncountedVote(proposal) ? t("council.why.not_counted") : waits;
+  return isWord(key) ? `${t(key, { ...values, time })} ${note}`.trim() : "";
 }
