@@ -31,7 +31,7 @@ async function sheets(ledger) {
 
 async function mistakes(stage, page, field) {
   const typed = [
-    ["Count", "1,5", /number/],
+    ["Count", "1,5", /whole number/],
     ["Price", "1.250", /Enter 1250 or 1.25/],
     ["First day", "3/4/2026", /3 April 2026 or 4 March 2026/],
     ["Friend", "Léa Martin", /without spaces/],

@@ -50,5 +50,6 @@ export function Money({ all, onlyNamed }: { all: Told[]; onlyNamed: boolean }) {
   if (moved.length === 0) return null;
   const named = explained(changes);
   if (onlyNamed && named.length === 0) return null;
-  return <Facts items={named.length > 0 ? named : [[t("forms.money"), format.list(moved)]]} />;
+  const label = t(all.some(({ dry }) => dry) ? "forms.money.to_book" : "forms.money");
+  return <Facts items={named.length > 0 ? named : [[label, format.list(moved)]]} />;
 }

@@ -86,9 +86,10 @@ export function typedNumber(typed: string, decimals: number, digitsMax = 15): st
   }
   const whole = grouped?.[1]?.replace(/\D/g, "") ?? plain?.[1];
   const fraction = ((grouped ? grouped[3] : plain?.[2]) ?? "").replace(/0+$/, "");
-  if (whole === undefined || whole.length > digitsMax || (fraction !== "" && decimals === 0)) {
+  if (whole === undefined || whole.length > digitsMax) {
     throw new UserError(t("number.bad", { example: decimals > 0 ? `12${point}5` : "12" }));
   }
+  if (fraction !== "" && decimals === 0) throw new UserError(t("number.not_whole"));
   if (fraction.length > decimals) throw new UserError(t("number.too_fine", { count: decimals }));
   return `${sign}${BigInt(whole)}${decimals > 0 ? `.${fraction.padEnd(decimals, "0")}` : ""}`;
 }

@@ -101,6 +101,8 @@ test("a review counts money once that passes through an account, and no other me
     assert.deepEqual(shown(false), { "Amount booked": "€10.00" });
     assert.deepEqual(shown(true), {}, "a screen's own words get no line about the signer's account");
   }
+  const dryRun = draw(Money, { all: [{ contract: "c", effects, dry: true }], onlyNamed: false });
+  assert.deepEqual(figuresIn(dryRun), { "Amount to book": "€10.00" });
 });
 
 const instalment = (cents, day) => ({ cents, day, method: "transfer" });
