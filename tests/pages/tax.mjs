@@ -112,7 +112,11 @@ async function objections(stage, office, page) {
   await office.enter("tax:arg.relieve.amount", "20");
   await office.enter("arg.reason", "Cave déduite");
   await office.press("forms.check");
-  await cosign(stage, office, "annecy.controle", "tax-relief");
+  await cosign(stage, office, "annecy.controle", "tax-relief", async (signer) => {
+    if (signer === office) return;
+    const objection = signer.locator("h3", { hasText: signer.t("tax:view.objection") }).locator("+ .facts");
+    await expect(objection).toContainText("<b>n’est pas</b>");
+  });
   await page.sees("tax:choice.state.upheld");
   await page.locator(".dues-transfer").getByText("83,34").waitFor();
   const later = [10334, 10333, 10333, 10333, 10333].map((cents) => ["transfer", cents, `103,${cents % 100}`]);
@@ -298,7 +302,9 @@ async function writeOff(stage, office, page) {
   await office.press("bank:event.write_off");
   await office.enter("bank:arg.write_off.grounds", "Surendettement");
   await office.press("forms.check");
-  await cosign(stage, office, "annecy.controle", "tax-write-off");
+  await cosign(stage, office, "annecy.controle", "tax-write-off", async (signer) => {
+    if (signer !== office) await signer.sees(/^\d{4}-\d\d-\d\d\/1$/);
+  });
   await rowsOf(page, "tax:view.write_offs").filter({ hasText: /Surendettement.*454,66/ }).waitFor();
   await page.locator(".dues-transfer").waitFor({ state: "detached" });
   await step(stage, page, "tax-written-off");

@@ -1,12 +1,13 @@
-/** The rows that a request is about, found from its signed arguments by the contract's view. */
+/** The row that a request is about, found from its signed arguments by the contract's view. */
 import type { Key } from "concordat";
+import { Fragment } from "preact";
 import { Card, Facts } from "../shell/layout";
 import { Loaded, useLoad } from "../shell/load";
 import { language, t } from "../shell/words";
 import type { ShownEvent } from "../signing/request";
 import { allCases, rootScope } from "../view/cases";
 import { lineOf } from "../view/content";
-import { cellsOf, factsOf } from "../view/display";
+import { cellsOf, factsOf, heading } from "../view/display";
 import type { Section } from "../view/format";
 import { matchOf } from "../view/matches";
 import { sectionScope } from "../view/route";
@@ -14,21 +15,30 @@ import type { Scope } from "../view/scope";
 import { Rows } from "../view/source";
 import type { Fields } from "../view/values";
 
-interface Found {
+interface Part {
+  title: string;
   facts: [string, string][];
+}
+
+interface Found {
+  facts: Part["facts"];
+  parts: Part[];
   page: string | undefined;
 }
 
-/** What the row's own page shows outside its lists. */
-async function detailsOf(row: Scope, { details = [] }: Section) {
+/** What the row's own page shows outside its lists, less the facts that are `known`. */
+function partsOf(row: Scope, { details = [] }: Section, known: Part["facts"]): Promise<Part[]> {
+  const isNew = (fact: [string, string]) => !known.some((one) => `${one}` === `${fact}`);
   const each = details
     .filter(({ rows }) => rows === undefined)
     .map(async (part) => {
       const scope = sectionScope(row, part);
       const names = [...(part.figures ?? []), ...(part.facts ?? [])];
-      return (await scope.allows(part.if)) ? cellsOf(scope, part.name, names) : [];
+      const cells = (await scope.allows(part.if)) ? await cellsOf(scope, part.name, names) : [];
+      const title = heading(row.source.contract, "view", part.name);
+      return { title, facts: factsOf(cells).filter(isNew) };
     });
-  return (await Promise.all(each)).flat();
+  return Promise.all(each);
 }
 
 /** The section's row whose keys are arguments of the same names. */
@@ -42,29 +52,34 @@ async function rowIn(scope: Scope, section: Section, args: Fields): Promise<Foun
     : await rows.at(keys.slice(rows.keys.length) as Key[]);
   if (!row) return [];
   const match = matchOf(scope, section, row);
-  const [line, details] = await Promise.all([
-    lineOf(section, ["cases", scope.source.contract], match),
-    detailsOf(match.scope, section),
-  ]);
-  return [{ facts: factsOf([...line.cells, ...details]), page: line.href }];
+  const line = await lineOf(section, ["cases", scope.source.contract], match);
+  const facts = factsOf(line.cells);
+  const parts = await partsOf(match.scope, section, facts);
+  return [{ facts, parts: parts.filter((part) => part.facts.length > 0), page: line.href }];
 }
 
-async function caseOf({ contract, args }: ShownEvent): Promise<Found> {
+/** One row only: a bill and its objection share their key, but each has its own date and state. */
+async function caseOf({ contract, args }: ShownEvent): Promise<Found | undefined> {
   const of = (await allCases()).find((one) => one.contract === contract && !one.isBroken);
   const each = of?.view.map((section) => rowIn(rootScope(of), section, args as Fields)) ?? [];
   const all = (await Promise.all(each)).flat();
-  const distinct = new Map(all.flatMap(({ facts }) => facts).map((fact) => [`${fact}`, fact]));
-  return { facts: [...distinct.values()], page: all.findLast(({ page }) => page)?.page };
+  return all.findLast(({ page }) => page) ?? all[0];
 }
 
 export function Case({ event }: { event: ShownEvent }) {
   return (
     <Loaded load={useLoad(() => caseOf(event), [event, language()])}>
-      {({ facts, page }) =>
-        facts.length > 0 && (
+      {(found) =>
+        found && (
           <Card title={t("cosign.case")}>
-            <Facts items={facts} />
-            {page && <a href={page}>{t("cosign.case.open")}</a>}
+            <Facts items={found.facts} />
+            {found.parts.map(({ title, facts }) => (
+              <Fragment key={title}>
+                <h3>{title}</h3>
+                <Facts items={facts} />
+              </Fragment>
+            ))}
+            {found.page && <a href={found.page}>{t("cosign.case.open")}</a>}
           </Card>
         )
       }
