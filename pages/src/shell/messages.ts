@@ -1,6 +1,7 @@
 /** Translates a command's messages with the formats in pages/messages. For display only. */
 import { Amount } from "concordat";
 import { LANGUAGES } from "../gen/words";
+import { withFixedSpaces } from "./fill";
 import type { Finding } from "./findings";
 import * as format from "./format";
 import { phraseOf } from "./presentation";
@@ -52,7 +53,7 @@ export async function loadMessages(): Promise<void> {
 
 function textOf({ literals, texts }: Format): string {
   const own = texts[language() === "en" ? LANGUAGES.length : LANGUAGES.indexOf(language())];
-  if (own !== undefined) return own;
+  if (own !== undefined) return withFixedSpaces(own, language());
   const english = literals.reduce((text, literal, index) => `${text}{${index}}${literal}`);
   return english.replace(WARNING, "");
 }

@@ -1,6 +1,7 @@
 /** Translations and views of contracts, from presentation files (docs/reference/presentation.md). */
 import type { SchemaReply } from "concordat/proto/contracts";
 import { cache, LIVE, noteChange } from "./cache";
+import { withFixedSpaces } from "./fill";
 import { fillPlaceholders } from "./placeholders";
 import { fetchJsonOnce } from "./site";
 import { type Language, language } from "./words";
@@ -133,7 +134,8 @@ export function admissionDeclaredBy(contract: string): unknown {
 function lookUp(among: Presentation[], section: "labels" | "phrases", key: string) {
   const inLanguage = (tag: Language) =>
     among.map((one) => one[section]?.[key]?.[tag]).find(Boolean);
-  return inLanguage(language()) ?? inLanguage("en");
+  const own = inLanguage(language());
+  return own ? withFixedSpaces(own, language()) : inLanguage("en");
 }
 
 export function contractLabel(contract: string, key: string): string | undefined {

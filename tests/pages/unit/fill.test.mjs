@@ -11,3 +11,7 @@ test("French elides before a name with a vowel", () => {
 });
 
 test("a hole without a value stays", () => assert.equal(fill("de {name}, {n}", { n: 0 }, "fr"), "de {name}, 0"));
+
+test("no French line begins with a colon, and values stay as they are", () => {
+  assert.equal(fill("« {name} » : {n}", { name: "a : b", n: 1 }, "fr"), "«\u00a0a : b\u00a0»\u00a0: 1");
+});
