@@ -148,7 +148,7 @@ function NewValue({ schema, term }: { schema: SchemaReply; term: SchemaTerm }) {
   return (
     <>
       <p>{t("council.today", { value: valueOn(dateOf(schema.today)) })}</p>
-      <Form label={t("forms.check")} run={check}>
+      <Form label={t("forms.check")} run={check} isSecondary={checked?.draft === draft}>
         <Members
           {...{ shape, draft, faults }}
           onDraft={(next) => setDraft(next)}

@@ -155,7 +155,7 @@ function Asking(props: { first: string; like?: Amount; onAsk(question: Question)
     onAsk({ month, loss: digits ? `${digits} ${like.unit}` : "" });
   }
   return (
-    <Form label={t("council.trial.run")} run={run}>
+    <Form label={t("council.trial.run")} run={run} isSecondary>
       <div class="grid">
         <Choice
           label={t("council.trial.month")}

@@ -2,6 +2,7 @@
 import type { ComponentChildren, JSX, Ref } from "preact";
 import { useId, useRef, useState } from "preact/hooks";
 import { asActivity } from "./activity";
+import { withWholeReferences } from "./layout";
 import { Waiting } from "./load";
 import { Problem } from "./problem";
 import { cancelPrompt, useIsPromptOpen } from "./prompt";
@@ -66,7 +67,7 @@ export function Action(props: {
         aria-disabled={busy}
         onClick={start}
       >
-        {props.label}
+        {withWholeReferences(props.label)}
       </button>
       {note}
     </>
@@ -78,6 +79,8 @@ export function Form(props: {
   run: Run;
   /** As in Action. */
   name?: string;
+  /** Another button of the page is its main action. */
+  isSecondary?: boolean;
   /** Further buttons. */
   beside?: ComponentChildren;
   children?: ComponentChildren;
@@ -91,7 +94,12 @@ export function Form(props: {
     <form onSubmit={submit}>
       {props.children}
       <div class="buttons">
-        <button type="submit" class="primary" data-action={props.name} aria-disabled={busy}>
+        <button
+          type="submit"
+          class={props.isSecondary ? undefined : "primary"}
+          data-action={props.name}
+          aria-disabled={busy}
+        >
           {props.label}
         </button>
         {props.beside}

@@ -109,11 +109,34 @@ export function Badge({ tone, children }: { tone: Tone } & Children) {
   return <span class={`badge ${tone}`}>{children}</span>;
 }
 
+/** Such as FA-2026-0013 or R-15. */
+const REFERENCE = /((?<!\S)\S*\w-\d\S*)/;
+
+/** Browsers break a line after any hyphen, also in a reference. Other content stays as it is. */
+export function withWholeReferences(content: ComponentChildren): ComponentChildren {
+  const parts = typeof content === "string" ? content.split(REFERENCE) : [];
+  if (parts.length < 2) return content;
+  return (
+    <span>
+      {parts.map((part, at) =>
+        at % 2 === 0 ? (
+          part
+        ) : (
+          <span key={at} class="unbroken">
+            {part}
+          </span>
+        ),
+      )}
+    </span>
+  );
+}
+
 /** One large figure. */
 export function Figure(props: { label: string; value: string; note?: string }) {
   return (
     <p class="figure">
-      <span>{props.label}</span> <strong>{props.value}</strong> <small>{props.note}</small>
+      <span>{props.label}</span> <strong>{props.value}</strong>{" "}
+      <small>{withWholeReferences(props.note)}</small>
     </p>
   );
 }
@@ -124,7 +147,7 @@ export function Facts({ items }: { items: [string, ComponentChildren][] }) {
       {items.map(([name, value]) => (
         <div key={name}>
           <dt>{name}</dt>
-          <dd>{value}</dd>
+          <dd>{withWholeReferences(value)}</dd>
         </div>
       ))}
     </dl>
@@ -137,7 +160,12 @@ export interface Column<T> {
   figures?: boolean;
 }
 
-/** The first column names the row. On a phone one of more than three columns becomes a list. */
+/** On a phone, a longer text leaves two other columns too little room for their words. */
+const SHORT_TEXT_MAX = 40;
+
+const isLongText = (cell: unknown) => typeof cell === "string" && cell.length > SHORT_TEXT_MAX;
+
+/** The first column names the row. On a phone, a table that is too wide becomes a list. */
 export function Table<T>(props: {
   caption: string;
   columns: Column<T>[];
@@ -145,7 +173,9 @@ export function Table<T>(props: {
   /** On a phone, each row's cells are then stacked. */
   isWide?: boolean;
 }) {
-  const { caption, columns, rows, isWide = columns.length > 3 } = props;
+  const { caption, columns } = props;
+  const rows = props.rows.map((row, index) => columns.map((column) => column.cell(row, index)));
+  const isWide = props.isWide ?? columns.length > (rows.flat().some(isLongText) ? 2 : 3);
   const kind = (column: Column<T>) => (column.figures ? "figures" : undefined);
   return (
     <table class={isWide ? "wide" : undefined}>
@@ -165,11 +195,11 @@ export function Table<T>(props: {
             {columns.map((column, at) =>
               at === 0 ? (
                 <th key={column.head} scope="row" class={kind(column)}>
-                  {column.cell(row, index)}
+                  {withWholeReferences(row[at])}
                 </th>
               ) : (
                 <td key={column.head} class={kind(column)} data-head={column.head}>
-                  {column.cell(row, index)}
+                  {withWholeReferences(row[at])}
                 </td>
               ),
             )}
