@@ -335,7 +335,7 @@ async function returnedDebit(stage, office) {
   await office.press("community.book");
   await office.sees("community.recorded", { count: 1, all: 1 });
   await office.press("shell.back");
-  await office.locator(".figure", { hasText: /Rejets et retours\s+0,00/ }).waitFor();
+  await office.locator(".figure", { hasText: /Rejets à traiter\s+0,00/ }).waitFor();
   await omar.sees("dues.say.nothing");
   await omar.context().close();
   stage.ok("a returned debit is on hold, a new notice asks for a transfer, and that settles it");

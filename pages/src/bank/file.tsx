@@ -167,7 +167,7 @@ function Figures({ file }: { file: BankFile }) {
       {figure("open", t("bank.order.open"))}
       {figure("booked", t("bank.state.booked"))}
       {figure("withdrawn", t("bank.state.withdrawn"))}
-      <p class="figure">
+      <p class="figure bank-file-state">
         <span>{t("bank.state")}</span>
         <span>
           <FileBadge state={file.state} />
