@@ -3,6 +3,7 @@ import { href } from "../shell/address";
 import { Nowhere, Page, Tabs } from "../shell/layout";
 import { Loaded, useLive, useLoad } from "../shell/load";
 import { loadMessages } from "../shell/messages";
+import { serviceName } from "../shell/presentation";
 import { t } from "../shell/words";
 import { UnsentMail } from "./mail";
 import { officesWithLetters } from "./offices";
@@ -41,7 +42,7 @@ export function LettersPage({ path: [name] }: { path: string[] }) {
             <Tabs
               tabs={all.map((one) => ({
                 href: href("letters", one.contract),
-                label: one.title(),
+                label: serviceName(one.contract),
                 current: one === office,
               }))}
             />
