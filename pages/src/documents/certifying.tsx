@@ -31,11 +31,16 @@ export function earliestDay({ kinds: [{ today }], replaces }: Props): string {
   return replaces?.follows && replaces.follows >= today ? addDays(replaces.follows, 1) : today;
 }
 
-async function newReference({ contract, today }: Kind, typed: string): Promise<string> {
-  const id = typed.trim() || `${today}-${hex(randomBytes(4))}`;
+export function typedReference(typed: string): string {
+  const id = typed.trim();
   if (new TextEncoder().encode(id).length > REFERENCE_BYTES_MAX) {
     throw new UserError(t("documents.reference.long"));
   }
+  return id;
+}
+
+async function newReference({ contract, today }: Kind, typed: string): Promise<string> {
+  const id = typedReference(typed) || `${today}-${hex(randomBytes(4))}`;
   const [first] = await rows<Version>(contract, "document", [id], 1);
   if (first?.issuer === visit().party) throw new UserError(t("documents.reference.used", { id }));
   return id;

@@ -10,7 +10,7 @@ import { Badge, Card, Notice, Page, type Tone } from "../shell/layout";
 import { Loaded, useLive, useLoad } from "../shell/load";
 import { t } from "../shell/words";
 import { choiceOf } from "../values/labels";
-import { Certifying } from "./certifying";
+import { Certifying, typedReference } from "./certifying";
 import { type Entitlement, loadEntitlements } from "./entitlements";
 import { LISTED_MAX, loadVersions, type State, saveCertificate, type Version } from "./register";
 
@@ -59,7 +59,7 @@ function List({ entitlements }: { entitlements: Entitlement[] }) {
     <>
       {(wanted !== "" || (load.value?.length ?? 0) >= LISTED_MAX) && (
         <Card>
-          <Form label={t("documents.find")} run={async () => setWanted(typed.trim())}>
+          <Form label={t("documents.find")} run={async () => setWanted(typedReference(typed))}>
             <Field
               label={t("documents.reference")}
               hint={t("documents.find.hint", { count: LISTED_MAX })}
@@ -72,7 +72,7 @@ function List({ entitlements }: { entitlements: Entitlement[] }) {
       <Loaded load={load}>
         {(versions) =>
           versions.length === 0 ? (
-            <p>{t("documents.none")}</p>
+            <p>{t(wanted === "" ? "documents.none" : "list.none")}</p>
           ) : (
             versions.map((one) => (
               <Item key={`${one.contract}/${one.id}/${one.no}`} version={one} />
