@@ -111,7 +111,10 @@ async function enter(officer, client, offset, shot) {
   await workList(officer);
   await officer.go(`#/person/${client}`);
   await rowWith(officer, euros(officer, 6000), euros(officer, 1200)).waitFor();
-  if (shot) await look(officer, `${shot}-file`);
+  if (shot) {
+    await look(officer, `${shot}-file`);
+    await expect(officer.locator("main a", { hasText: officer.t("care:event.check_paid") })).toHaveCount(0); // she has no claim yet
+  }
   await officer.press("care:event.paper_claim");
   await officer.control("forms.check").waitFor();
   const months = officer.field("care.period");
@@ -172,6 +175,9 @@ async function paperClaims(first, second, son) {
   await look(second, "06-confirm");
   await sign(second);
   assert.equal(await owed(), "120.00 EUR");
+  await second.go(new URL(son.url()).hash);
+  await second.control("care:event.correct_claim").waitFor();
+  assert.equal(await second.getByText(second.t("care.letter.ask")).isVisible(), false, "an officer is not sent to her own office");
   stage.ok("her guardian sees who entered it; an officer of the same funder confirms 120.00");
 }
 

@@ -1,5 +1,6 @@
 /** For officers: correcting a decided claim, confirming that, and declining a report. */
 import { Amount, Refused } from "concordat";
+import type { ComponentChildren } from "preact";
 import type { Values } from "../forms/draft";
 import { type Told, written } from "../forms/told";
 import { ActionMenu } from "../shell/action-menu";
@@ -181,7 +182,13 @@ function ChangedDays({ found, days }: { found: Case; days: DraftLine[] }) {
 export const causesText = (causes: string[]) =>
   format.list(causes.map((cause) => choiceOf(scheme().care, "cause", cause)));
 
-function Proposal({ found, draft, days }: { found: Case; draft: Draft; days: DraftLine[] }) {
+function Proposal(props: {
+  found: Case;
+  draft: Draft;
+  days: DraftLine[];
+  children?: ComponentChildren;
+}) {
+  const { found, draft, days } = props;
   const officer = useNameOf()(draft.first);
   return (
     <Card title={t("care.correct.by", { officer })}>
@@ -192,10 +199,7 @@ function Proposal({ found, draft, days }: { found: Case; draft: Draft; days: Dra
       {draft.budget !== found.claim.budget && (
         <p>{t("care.correct.budget", { budget: draft.budget })}</p>
       )}
-      <div class="buttons">
-        <Go to={["correct", draft.id]} text={t("care.propose.other")} />
-        <Go to={["drop", draft.id]} text={titleFor("drop_correction")} />
-      </div>
+      {props.children}
     </Card>
   );
 }
@@ -208,7 +212,12 @@ export function ConfirmCorrection({ path: [id = ""] }: Screen) {
       above: (
         <>
           <CaseCard found={found} />
-          <Proposal found={found} draft={draft} days={days} />
+          <Proposal found={found} draft={draft} days={days}>
+            <div class="buttons">
+              <Go to={["correct", id]} text={t("care.propose.other")} />
+              <Go to={["drop", id]} text={titleFor("drop_correction")} />
+            </div>
+          </Proposal>
         </>
       ),
       fixed: { id, no: draft.no, after: draft.after },
@@ -225,7 +234,13 @@ export function ConfirmCorrection({ path: [id = ""] }: Screen) {
 
 function OnCase({ event, id }: { event: string; id: string }) {
   async function ask() {
-    const above = <CaseCard found={(await fileOf(id)).found} />;
+    const { found, draft, days } = await fileOf(id);
+    const above = (
+      <>
+        <CaseCard found={found} />
+        {draft && event === "drop_correction" && <Proposal {...{ found, draft, days }} />}
+      </>
+    );
     return { above, fixed: { id }, hidden: ["id"], action: titleFor(event) };
   }
   return <Doing contract={scheme().care} event={event} back={BACK} ask={ask} />;

@@ -3,6 +3,7 @@ import type { Values } from "../forms/draft";
 import { Card } from "../shell/layout";
 import { t } from "../shell/words";
 import type { Codec } from "../values/codecs";
+import { titleOf } from "../values/labels";
 import { scheme } from "./contracts";
 import { hoursCodec, lastDayCodec, period } from "./durations";
 import { byPeriod, isClaimed, nextNumbers, versionsOf } from "./engagement";
@@ -96,6 +97,7 @@ function OnClaim(props: {
   received?: string;
 }) {
   const { event, id, disowns, received } = props;
+  const entering = event === "object" ? "enter_objection" : "enter_report";
   async function ask() {
     const claim = await one<Claim>(scheme().care, "claim", [id]);
     const above = (
@@ -117,6 +119,7 @@ function OnClaim(props: {
     <Doing
       contract={scheme().care}
       event={event}
+      title={received ? titleOf({ contract: scheme().care, event: entering }) : undefined}
       lead={received ? "care.by_letter.lead" : disowns ? "care.disown.lead" : `care.${event}.lead`}
       back={["claim", id]}
       ask={ask}

@@ -285,6 +285,19 @@ async function budgetFacts(id: string): Promise<() => [string, string][]> {
       : [];
 }
 
+function officerSteps(standing: Standing, claim: Case["claim"], mayAct: boolean) {
+  const steps = [];
+  if (standing.corrects && isDecided(claim)) {
+    const text = titleOf({ contract: scheme().care, event: "correct_claim" });
+    steps.push(<Go to={["correct", claim.id]} text={text} />);
+  }
+  if (!mayAct && claim.status === "objected") {
+    steps.push(<Go to={["decide"]} text={t("care.decide.waits")} />);
+  }
+  if (!mayAct && claim.paper && isWithdrawable(claim)) steps.push(<WithdrawLink id={claim.id} />);
+  return steps;
+}
+
 async function letterOf(standing: Standing, id: string) {
   const [found, held, payments] = await Promise.all([
     caseOf(id),
@@ -301,38 +314,28 @@ async function letterOf(standing: Standing, id: string) {
   const sheet = sheets.find((it) => it.claim === id);
   const later = claims.findLast((other) => follows(other.id, id));
   const mayAct = mayActFor(claim.holder ?? claim.actor, held);
+  const isCaregiver = claim.caregiver === visit().party;
+  const isStaff = (standing.officerOf || standing.isInstitution) && !mayAct && !isCaregiver;
+  const steps = () => (standing.officerOf ? officerSteps(standing, claim, mayAct) : []);
   return () => (
     <>
       <Decided {...found} cure={mayAct && !later} />
       {payments.length > 0 && <h2>{t("care.letter.payment")}</h2>}
       <Progress id={id} payments={payments} />
       {budget().length > 0 && <Facts items={budget()} />}
-      <h2>{t("care.letter.can")}</h2>
+      {(!isStaff || steps().length > 0) && <h2>{t("care.letter.can")}</h2>}
       {mayAct && <Remedies {...found} {...{ standing, later }} handedOver={sheet?.handed_over} />}
-      {!mayAct && claim.caregiver === visit().party && standing.corrects && isDecided(claim) && (
+      {!mayAct && isCaregiver && standing.corrects && isDecided(claim) && (
         <p>{t("care.can.tell")}</p>
       )}
-      {standing.officerOf && standing.corrects && isDecided(claim) && (
-        <div class="buttons">
-          <Go
-            to={["correct", id]}
-            text={titleOf({ contract: scheme().care, event: "correct_claim" })}
-          />
-        </div>
-      )}
-      {standing.officerOf && !mayAct && claim.status === "objected" && (
-        <div class="buttons">
-          <Go to={["decide"]} text={t("care.decide.waits")} />
-        </div>
-      )}
-      {standing.officerOf && !mayAct && claim.paper && isWithdrawable(claim) && (
-        <div class="buttons">
-          <WithdrawLink id={id} />
-        </div>
-      )}
-      <p>{t("care.letter.ask")}</p>
-      <Contact />
-      <p class="hint">{t("care.letter.quote", { id })}</p>
+      {steps().length > 0 && <div class="buttons">{steps()}</div>}
+      {/* Staff may print the letter for the client. */}
+      <div class={isStaff ? "on-paper" : undefined}>
+        <p>{t("care.letter.ask")}</p>
+        <Contact />
+        <p class="hint">{t("care.letter.quote", { id })}</p>
+      </div>
+      {isStaff && <p class="hint on-screen">{t("care.letter.number", { id })}</p>}
     </>
   );
 }

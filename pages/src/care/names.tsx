@@ -1,5 +1,5 @@
 /** Display names. Before the first timesheet, only the agreement links a caregiver to her client. */
-import { knownPeople, useNames } from "../shell/names";
+import { knownPeople, partyName, useNames } from "../shell/names";
 import { visit } from "../shell/visit";
 import { t } from "../shell/words";
 import { scheme } from "./contracts";
@@ -7,6 +7,12 @@ import { scheme } from "./contracts";
 export function useNameOf(): (party: string) => string {
   const [inCare, inAgreements] = [useNames(scheme().care), useNames(scheme().documents)];
   return (party) => (inCare(party) === party ? inAgreements(party) : inCare(party));
+}
+
+/** For a text that is not rendered again when the name arrives. */
+export async function loadName(party: string): Promise<string> {
+  const inCare = await partyName(scheme().care, party);
+  return inCare === party ? partyName(scheme().documents, party) : inCare;
 }
 
 /** Says whose care a screen is about. */

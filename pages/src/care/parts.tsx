@@ -64,14 +64,16 @@ export function hourlyRate({ count, decimals }: Amount): string {
 export function Doing(props: {
   contract: string;
   event: string;
+  /** Default: that of the event. */
+  title?: string;
   lead?: Word;
   back: string[];
   ask(): Promise<Partial<FormProps> & { above?: ComponentChildren }>;
 }) {
-  const { contract, event, lead } = props;
+  const { contract, event, lead, title = titleOf({ contract, event }) } = props;
   const [isDone, setDone] = useState(false); // then what was asked before is out of date
   return (
-    <Page title={titleOf({ contract, event })} lead={lead && !isDone ? t(lead) : undefined}>
+    <Page title={title} lead={lead && !isDone ? t(lead) : undefined}>
       <Asked ask={props.ask}>
         {({ above, ...form }) => (
           <>

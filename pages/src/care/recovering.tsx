@@ -5,7 +5,7 @@ import { Card, Facts } from "../shell/layout";
 import { t, UserError } from "../shell/words";
 import { scheme } from "./contracts";
 import { period } from "./durations";
-import { About, useNameOf } from "./names";
+import { About, loadName } from "./names";
 import { Asked, Doing, type Screen } from "./parts";
 import type { Recovery } from "./recoveries";
 import {
@@ -59,7 +59,6 @@ async function overpaymentOf(id: string): Promise<Overpayment> {
 }
 
 export function NextStep({ of }: { of: Overpayment }) {
-  const nameOf = useNameOf();
   const asked = sum(of.recoveries.map(({ amount }) => amount));
   const left = of.amount.subtract(asked);
   const above = (
@@ -79,12 +78,13 @@ export function NextStep({ of }: { of: Overpayment }) {
     if (lowered) return { above, fixed: { ref: lowered.ref }, hidden: ["ref"] };
     if (left.count === 0n) throw new UserError(t("care.recover.done"));
     if (left.count < 0n) throw new UserError(t("care.recover.excess"));
+    const debtors = debtorsOf(of).map(async (value) => ({ value, label: await loadName(value) }));
     return {
       above,
       fixed: { ref: newId(), matter: of.claim.id },
       hidden: ["ref", "matter"],
       given: { debtor: of.caregiver, amount: left },
-      options: { debtor: debtorsOf(of).map((value) => ({ value, label: nameOf(value) })) },
+      options: { debtor: await Promise.all(debtors) },
     };
   }
   const event = lowered ? "follow_correction" : "propose";
