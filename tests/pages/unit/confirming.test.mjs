@@ -149,7 +149,7 @@ async function asksAgain(before, after, hasOwnWords = false) {
   const onChanged = mock.fn();
   const shown = { tried: await trialOf(requestWith(before), {}), hasOwnWords, onChanged };
   const error = await requireUnchanged(requestWith(after), shown).catch((thrown) => thrown);
-  if (error) assert.match(error.message, /confirm again/);
+  if (error) assert.match(error.message, /was not applied.*Check the new ones\.$/);
   assert.equal(onChanged.mock.callCount(), error ? 1 : 0);
   return error !== undefined;
 }
