@@ -5,7 +5,7 @@ import type { ComponentChildren } from "preact";
 import { shortDay } from "../jobs/parts";
 import { Action } from "../shell/controls";
 import * as format from "../shell/format";
-import { Table } from "../shell/layout";
+import { Table, withWholeReferences } from "../shell/layout";
 import { type ListColumn, LoadedList } from "../shell/list";
 import { t } from "../shell/words";
 
@@ -44,7 +44,7 @@ export function listedOf({ kind, number, archived }: Archived): ListedDocument {
 function Title({ title, about, notes, download }: ListedDocument) {
   return (
     <div class="document">
-      {download ? <Action label={title} run={download} /> : title} {notes}
+      {download ? <Action label={title} run={download} /> : withWholeReferences(title)} {notes}
       {about && <div class="hint">{about}</div>}
     </div>
   );

@@ -4,7 +4,7 @@ import type { Done } from "concordat";
 import type { ComponentChildren } from "preact";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
-import { Notice, type Tone } from "../shell/layout";
+import { Notice, type Tone, withWholeReferences } from "../shell/layout";
 import { useLoad } from "../shell/load";
 import { contractLabel } from "../shell/presentation";
 import { Receipt, referenceOf } from "../shell/receipt";
@@ -24,7 +24,7 @@ export function whenAndWhich({ time, position }: Done) {
 }
 
 export function Reference({ done }: { done: Done }) {
-  return <p class="reference">{t("forms.accepted", whenAndWhich(done))}</p>;
+  return <p class="reference">{withWholeReferences(t("forms.accepted", whenAndWhich(done)))}</p>;
 }
 
 export function Heading({ text }: { text: string }) {

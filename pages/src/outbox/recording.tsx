@@ -7,7 +7,7 @@ import type { Done, Outcome } from "concordat";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { confirmSigning } from "../entry/passkey";
 import { Action } from "../shell/controls";
-import { Notice } from "../shell/layout";
+import { Notice, withWholeReferences } from "../shell/layout";
 import { Waiting } from "../shell/load";
 import { retryUnknownNames } from "../shell/names";
 import { Rejections } from "../shell/problem";
@@ -45,7 +45,7 @@ function Ended(props: { as: Actor; answers: Done[]; stopped: boolean; onAgain():
       {refused.length === 0 ? (
         <Notice tone="good" focus>
           <Heading text={headingOf(outcomes)} />
-          <p>{t("community.recorded", { count, ...whenAndWhich(last) })}</p>
+          <p>{withWholeReferences(t("community.recorded", { count, ...whenAndWhich(last) }))}</p>
         </Notice>
       ) : (
         <Notice tone="bad" focus>
