@@ -135,7 +135,7 @@ def care_recovery(w, t, h):
 
     def funder_of_recovery(recovery):
         if creditor := t["creditor"].get((recovery.ref, )):
-            return f.successor(creditor.funder)
+            return f.successor(getattr(creditor, "moved_to", creditor.funder))
         if overdraft := t["overdrawn"].get((recovery.debtor, recovery.ref)):
             return funder_of_overdraft(overdraft)
         proposer = attempt(f.employer, recovery.by) or recovery.by
@@ -242,7 +242,7 @@ def care(w, t, h):
     yield ("table referral", anyone(lambda x, who: f.succeeds(who, x.funder)),
            anyone(lambda x, who: f.succeeds(who, x.by)))
     yield ("table claim filing flagged filed line reason objection review_note report correction "
-           "overpaid paper letter lowered, account stopped, "
+           "overpaid paper letter lowered split_off, account stopped, "
            "emit decided overdue objected flagged overpaid reported "
            "declined corrected entered_on_paper claim_split, argument propose confirm withdraw "
            "object report_mistake decline_report confirm_correction confirm_split",
@@ -315,9 +315,16 @@ def directory(_w, t, h):
 
 
 def documents(w, t, h):
-    def in_charge(funder):
-        row = t["successor"].get((APPROVALS, funder))
-        return row.who if row and row.since <= w.today else funder
+    def in_charge(issuer, kind=APPROVALS):
+        row, own = t["successor"].get((kind, issuer)), t["issuer"].get((kind, issuer))
+        if own and getattr(own, "from") <= w.today < own.until:
+            return issuer
+        return row.who if row and row.since <= w.today else issuer
+
+    def successor(x):
+        document = t["document"][x.id, x.no]
+        who = in_charge(document.issuer, document.type)
+        return who if who != document.issuer else None
 
     def is_entitled(who):
         return (APPROVALS, who) in t["issuer"]
@@ -354,7 +361,7 @@ def documents(w, t, h):
     yield "table document act", to(issuer_of_agreement, w.mandated)
     yield "table document", to(caregiver_on_paper)
     yield "table act", to(lambda x: t["document"][x.id, x.no].issuer)
-    yield "table document act", to(lambda x: w.successor("documents", t["document"][x.id, x.no]))
+    yield "table document act", to(successor)
     yield "emit changed expired", to(lambda x: x.issuer)
     yield "table legal_hold", anyone(lambda x, who: is_funder(who) and who == in_charge(x.by))
     yield f"table {RETENTION}", EVERYBODY
