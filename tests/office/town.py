@@ -177,7 +177,9 @@ class Town:
         for node in self.bench.nodes:
             self.bench.kill(node, signal.SIGTERM)
             self.bench.start(node)
-            self.bench.wait_well()
+            # A node that stops right after `go` has not yet sent its new time. The others may then
+            # call its clock slow, and that alarm lasts a minute.
+            self.bench.wait_well(120)
 
 
 @contextlib.contextmanager
