@@ -42,6 +42,7 @@ export async function cosign(stage, page, party, name, inBothReviews = async () 
   await step(stage, second, name);
   await second.press("confirm");
   await second.locator("[data-receipt]").waitFor();
+  await second.getByRole("heading", { name: second.t("cosign.case"), exact: true }).waitFor({ state: "detached" });
   await second.reload(); // as after closing the tab; a co-signer may not look the outcome up
   await second.sees("outbox.recorded");
   await second.go("#/");

@@ -38,7 +38,7 @@ function Sums({ report }: { report: Report }) {
         <Figure label={t("bank.statement.in")} value={money(bank.in)} />
         <Figure label={t("bank.statement.out")} value={money(bank.out)} />
         <Figure
-          label={t("community.to_book")}
+          label={t("bank.statement.bookings")}
           value={format.number(report.booked.length)}
           note={there > 0 ? t("community.booked.there", { count: there }) : undefined}
         />
@@ -131,7 +131,7 @@ function Preview(props: PreviewProps) {
   if (report === undefined) return null;
   const titles = {
     left: t("bank.statement.undecided"),
-    booked: t("community.to_book"),
+    booked: t("bank.statement.bookings"),
     strays: t("community.ledger_only"),
   };
   const isLeft = ({ ref }: Unmatched) => report.left.some((one) => one.ref === ref);

@@ -154,9 +154,11 @@ function NextSignature({ of, onSigned }: Step) {
   );
 }
 
-function NextStep({ of }: { of: Inspected }) {
+type Answer = "signed" | "declined";
+
+function NextStep(props: { of: Inspected; answer?: Answer; onAnswer(answer: Answer): void }) {
+  const { of, answer, onAnswer } = props;
   const { body, done, signatures, tried, waiting } = of;
-  const [answer, setAnswer] = useState<"signed" | "declined">();
   if (done) {
     const item = { name: "", subject: subjectOfBody(body) };
     return <Verdict item={item} result={{ is: "recorded", done }} />;
@@ -175,8 +177,8 @@ function NextStep({ of }: { of: Inspected }) {
     <>
       {!answer && tried && <Forecast {...tried} declared={of.declared} />}
       {!answer && <Deadline ns={body.notAfterNs} />}
-      <Signature of={of} onSigned={() => setAnswer("signed")} />
-      {!answer && waiting && <Decline waiting={waiting} onDeclined={() => setAnswer("declined")} />}
+      <Signature of={of} onSigned={() => onAnswer("signed")} />
+      {!answer && waiting && <Decline waiting={waiting} onDeclined={() => onAnswer("declined")} />}
     </>
   );
 }
@@ -184,14 +186,19 @@ function NextStep({ of }: { of: Inspected }) {
 function Cosigning({ of }: { of: Inspected }) {
   const [first, second] = of.events;
   const nameOf = useNames(first?.contract);
+  const [answer, setAnswer] = useState<Answer>();
+  // The record was read before her signature, which may have changed it.
+  const showsRecord = first && !second && answer !== "signed";
   return (
     <>
-      <p>{t("cosign.signers", { parties: format.list(of.body.signers.map(nameOf)) })}</p>
+      {!answer && !of.done && (
+        <p>{t("cosign.signers", { parties: format.list(of.body.signers.map(nameOf)) })}</p>
+      )}
       <Columns>
-        <div>{first && !second && <Case key={of.tried} event={first} />}</div>
+        <div>{showsRecord && <Case key={of.tried} event={first} />}</div>
         <div>
           <Events events={of.events} />
-          <NextStep of={of} />
+          <NextStep of={of} answer={answer} onAnswer={setAnswer} />
         </div>
       </Columns>
     </>

@@ -121,7 +121,7 @@ export function Decline({ waiting, onDeclined }: { waiting: Waiting; onDeclined(
   return (
     <details>
       <summary>{t("cosign.decline.open")}</summary>
-      <Form label={t("cosign.decline")} run={run}>
+      <Form label={t("cosign.decline")} run={run} isSecondary>
         <Field
           label={t("arg.reason")}
           hint={t("cosign.decline.hint")}

@@ -59,7 +59,11 @@ function List({ entitlements }: { entitlements: Entitlement[] }) {
     <>
       {(wanted !== "" || (load.value?.length ?? 0) >= LISTED_MAX) && (
         <Card>
-          <Form label={t("documents.find")} run={async () => setWanted(typedReference(typed))}>
+          <Form
+            label={t("documents.find")}
+            isSecondary
+            run={async () => setWanted(typedReference(typed))}
+          >
             <Field
               label={t("documents.reference")}
               hint={t("documents.find.hint", { count: LISTED_MAX })}
