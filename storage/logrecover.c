@@ -17,8 +17,8 @@
 
 struct found {
     uint64_t *segments; /* owned: numbers, sorted */
-    size_t segments_count;
-    bool too_many, root, snapshot, rest;
+    size_t segments_count, segments_capacity;
+    bool root, snapshot, rest;
 };
 
 struct recovery {
@@ -52,9 +52,9 @@ static void on_name(void *arg, const char *name)
         strspn(name + skip, "0123456789abcdef") != 16) {
         return;
     }
-    if (f->segments_count == LOG_SEGMENTS_MAX) {
-        f->too_many = true;
-        return;
+    if (f->segments_count == f->segments_capacity) {
+        f->segments_capacity *= 2;
+        f->segments = mem_resize(f->segments, f->segments_capacity, sizeof f->segments[0]);
     }
     f->segments[f->segments_count++] = strtoull(name + skip, NULL, 16);
 }
@@ -69,14 +69,11 @@ static int by_number(const void *a, const void *b)
 static err list_files(struct recovery *r)
 {
     struct logdir *d = &r->ls->dir;
-    r->found.segments = mem_new(LOG_SEGMENTS_MAX, sizeof r->found.segments[0]);
+    r->found.segments_capacity = 64;
+    r->found.segments = mem_new(r->found.segments_capacity, sizeof r->found.segments[0]);
     int rc = d->ops.list(d->ops.ctx, d->path, &r->found, on_name);
     if (rc != 0) {
         return logdir_fail(r->reterr, "list", d->path, rc);
-    }
-    if (r->found.too_many) {
-        return err_fail(r->reterr, ERR_LIMIT, "%s: more than %d log segments", d->path,
-                        LOG_SEGMENTS_MAX);
     }
     qsort(r->found.segments, r->found.segments_count, sizeof r->found.segments[0], by_number);
     return err_ok();

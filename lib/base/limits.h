@@ -278,7 +278,6 @@ enum {
     LOG_SEGMENT_PRESSED_BYTES = 16 << 20, /* as many blocks, compressed */
     LOG_PRESSED_BYTES_MIN = 16 << 10,     /* of an entry: shorter ones would only wait for it */
     LOG_SEGMENT_BYTES_MAX = 256 << 20,    /* of a file that is read: more is not ours */
-    LOG_SEGMENTS_MAX = 4096,          /* 64 GiB or more: snapshots should have cut it long before */
     LOG_ENTRY_BYTES_MAX = 2 << 20,    /* what a peer frame may carry */
     LOG_JOB_BYTES_MAX = 16 << 20,     /* entries of one job, heads included: atomic in one write */
     LOG_GROUP_BYTES_MAX = 4 << 20,    /* jobs that share a sync: 20 ms of a disk of 200 MB/s */

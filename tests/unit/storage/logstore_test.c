@@ -275,12 +275,14 @@ static void loop_and_writer_work_at_once(void **state)
     buf_done(&b);
 }
 
+enum { MANY_SEGMENTS = 4100 };
+
 static size_t count_segments(void)
 {
     struct fileops ops = fileops_system();
     size_t count = 0;
     char path[120];
-    for (unsigned number = 1; number < 20; number++) {
+    for (unsigned number = 1; number <= MANY_SEGMENTS; number++) {
         snprintf(path, sizeof path, "%s/segment-%016x", dir, number);
         int fd = ops.open(ops.ctx, path, O_RDONLY);
         if (fd >= 0) {
@@ -325,6 +327,28 @@ static void dropped_segments_are_not_kept_open(void **state)
         assert_true(logstore_sealed_gone(ls));
         assert_int_equal(count_removed_but_open(), 0);
     }
+    logstore_close(ls);
+}
+
+/* A log grows without bound while snapshots cannot be confirmed. All that was written must open. */
+static void thousands_of_segments_open(void **state)
+{
+    static char text[3000];
+    struct logstore_recovered r;
+    memset(text, 'x', sizeof text - 1);
+    segment_bytes = 4096;
+    struct logstore *ls = open_log(&r);
+    set_term(ls, 1, 0);
+    for (uint64_t index = 1; index <= MANY_SEGMENTS; index++) {
+        append(ls, index, 1, text);
+    }
+    logstore_close(ls);
+    assert_int_equal(count_segments(), MANY_SEGMENTS);
+
+    ls = open_log(&r);
+    assert_int_equal(r.last, MANY_SEGMENTS);
+    assert_entry(ls, 1, text);
+    assert_entry(ls, MANY_SEGMENTS, text);
     logstore_close(ls);
 }
 
@@ -598,6 +622,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(groups_share_a_sync, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(loop_and_writer_work_at_once, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(dropped_segments_are_not_kept_open, make_dir, drop_dir),
+        cmocka_unit_test_setup_teardown(thousands_of_segments_open, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(snapshots_drop_segments, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(damage_is_met_when_read, make_dir, drop_dir),
         cmocka_unit_test_setup_teardown(long_entries_are_pressed_once_that_is_allowed, make_dir,
