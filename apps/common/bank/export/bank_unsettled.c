@@ -70,14 +70,33 @@ static void note_failure(struct search *s, const struct bank_tables_batch *batch
     }
 }
 
+static void note_booked_order(struct search *s, const struct bank_tables_batch *batch,
+                              const struct match_order *o)
+{
+    if (o->state == MATCH_BOOKED) {
+        (void)map_put(&s->ordered, bytes_text(o->ref), s);
+    }
+}
+
+/* A debit can come back weeks later. What was ordered in between lacks its amount. A return that
+ * is dated in the future says nothing about when it became known. */
+static bool includes_failure(const struct search *s, const struct bank_tables_batch *batch,
+                             const struct failure *f)
+{
+    if (!bank_batch_is_before(f->batch, batch)) {
+        return false;
+    }
+    if (f->back == NULL || f->back->day > s->today) {
+        return true;
+    }
+    return bank_tables_day_ordered(s->tables, batch) >= f->back->day;
+}
+
 static void note_later_order(struct search *s, const struct bank_tables_batch *batch,
                              const struct match_order *o)
 {
     struct failure *f = failure_of(s, o->who, batch->collects);
-    if (o->state == MATCH_BOOKED) {
-        (void)map_put(&s->ordered, bytes_text(o->ref), s);
-    }
-    if (f != NULL && bank_batch_is_before(f->batch, batch)) {
+    if (f != NULL && includes_failure(s, batch, f)) {
         f->ordered_again |= o->state == MATCH_OPEN;
         f->carried_out |= o->state == MATCH_BOOKED;
     }
@@ -270,10 +289,11 @@ static err list_failures(struct search *s, json_t *list)
         (void)map_put(&s->bookings, bytes_text(b->bookings[i].ref), &b->bookings[i]);
     }
     each_order(s, note_failure);
-    each_order(s, note_later_order);
+    each_order(s, note_booked_order);
     for (size_t i = 0; i < b->booking_count; i++) {
         note_booking(s, &b->bookings[i]);
     }
+    each_order(s, note_later_order);
     if (s->failures[true].count > 0) {
         TRY(deduct_write_offs(s));
     }

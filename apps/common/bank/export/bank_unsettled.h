@@ -1,8 +1,8 @@
 /* The orders that the bank has rejected or returned, and whose money has not moved since.
  *
- * Only the latest such order of a party and direction counts, since it includes the earlier ones.
- * It is settled once a later order is booked, payments and write-offs have covered its amount, or
- * the contract would order nothing. */
+ * Only the latest such order of a party and direction counts. It is settled once an order made
+ * after the failure is booked, payments and write-offs have covered its amount, or the contract
+ * would order nothing. */
 #ifndef APPS_COMMON_BANK_EXPORT_BANK_UNSETTLED_H
 #define APPS_COMMON_BANK_EXPORT_BANK_UNSETTLED_H
 

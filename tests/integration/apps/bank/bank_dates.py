@@ -7,7 +7,8 @@ import os
 import time
 
 import harness
-from bank_desk import HOMES, Desk, ordered, register
+from bank_desk import HOMES, OWN, Desk, ordered, register
+from bank_files import open_desk
 from bank_orders import rejection, states
 from harness import check, equal
 from wall_clock import Clock
@@ -98,6 +99,33 @@ def set_off(desk, collector, submit):
     check(large["pay"].get("has_orders"), "a large contract shows that Omar's refund is due")
 
 
+def late_refund(bench, today, go):
+    """The bakery's debit for July is refunded after its debit for August has been ordered."""
+    def collect():
+        desk.next_day()
+        return desk.send(desk.export("--only", "collect"))
+
+    def unsettled():
+        listed = json.loads(desk.run("list-waiting", "--json").stdout)["rejections"]
+        return [(one["who"], one["state"], one["open"]) for one in listed]
+
+    desk = open_desk(bench)
+    desk.day = today + datetime.timedelta(5)
+    july = collect()
+    desk.submit("enedis", ("metering", {
+        "start": "2026-08-01T10:00:00Z", "made": [{"meter": "roof", "energy": "4000 kWh"}],
+        "used": [{"meter": "bakery", "energy": "3500 kWh"}]}))
+    desk.submit(OWN, ("close", {"period": "2026-08-01"}))
+    collect()
+    desk.bank.give_back(july[desk.ibans["bakery"]], desk.next_day())
+    go(desk.next_day())
+    desk.book(desk.statement())
+    equal(unsettled(), [("bakery", "due", "502.20 EUR")], "August's debit lacks July's amount")
+    desk.day += datetime.timedelta(5)
+    collect()
+    equal(unsettled(), [("bakery", "ordered", "502.20 EUR")], "an order after the refund has it")
+
+
 def main(bench, _args):
     clock = Clock(bench.build, bench.folder)
     bench.up(3, parties=HOMES | {"audit.dam": "ville"})
@@ -164,6 +192,7 @@ def main(bench, _args):
     equal(state(), ["paid", "paid", "reminded", 800, 0],
           "a forgotten statement reverses the fee, the penalty and the enforcement")
     set_off(desk, collector, submit)
+    late_refund(bench, day(60), go)
 
 
 if __name__ == "__main__":
