@@ -3,7 +3,14 @@ import type { Amount } from "concordat";
 import { Payment } from "../my/pay";
 import type { Way } from "../my/payment";
 import { nameOf } from "../my/shapes";
-import { noteOf, refundMemo, returnsPartOf, sumOf, transfersFrom } from "../my/transfers";
+import {
+  noteOf,
+  refundMemo,
+  returnsPartOf,
+  sumOf,
+  type Transfer,
+  transfersFrom,
+} from "../my/transfers";
 import { href } from "../shell/address";
 import * as format from "../shell/format";
 import { Facts } from "../shell/layout";
@@ -11,14 +18,24 @@ import { gather, Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 
+const isEqualSale = (sale: Transfer, other: Transfer) =>
+  other.payer === sale.payer && !other.isVoucher && other.amount.equals(sale.amount);
+
 export async function refundable(way: Way, position: bigint) {
   const [sale, ...later] = await gather(transfersFrom(way, position));
   if (sale?.position !== position || sale.payee !== visit().party)
     throw new UserError(t("my.not_yours"));
   // It would turn a voucher into unrestricted money.
   if (sale.isVoucher) throw new UserError(t("till.refund.voucher"));
-  const earlier = later.filter((one) => returnsPartOf(sale, one));
-  const rest = sale.amount.subtract(sumOf(way, earlier));
+  function restOf(sales: Transfer[]): Amount {
+    const returned = later.filter((one) => sales.some((sold) => returnsPartOf(sold, one)));
+    return sumOf(way, sales).subtract(sumOf(way, returned));
+  }
+  // A correction names only an amount. The contract may count it for a later sale of that amount,
+  // although the shop has refunded that one.
+  const equalSales = later.filter((one) => isEqualSale(sale, one));
+  const [own, together] = [restOf([sale]), restOf([sale, ...equalSales])];
+  const rest = together.compare(own) < 0 ? together : own;
   if (rest.count <= 0n) throw new UserError(t("till.refund.done"));
   return { sale, rest };
 }
