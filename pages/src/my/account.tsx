@@ -38,6 +38,10 @@ export const isBilled = ({ schema, family }: Account) =>
 
 export function Balance({ account, balance }: { account: Account; balance: Amount }) {
   const isDebt = balance.count < 0n;
+  if (isDebt && account.family === "payable") {
+    // The account's name promises a payout.
+    return <Figure label={t("my.debt")} value={format.amount(balance.negate())} />;
+  }
   const credit = isBilled(account) && balance.count > 0n ? t("my.credit") : undefined;
   const [shown, note] = isDebt ? [balance.negate(), t("my.owed")] : [balance, credit];
   return <Figure label={accountName(account)} value={format.amount(shown)} note={note} />;

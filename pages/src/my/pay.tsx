@@ -40,6 +40,8 @@ interface Checked {
   source: Account;
   /** What a redemption leaves after its fee. */
   paidOut: string | undefined;
+  /** What she owes in euros, and the payout therefore loses. */
+  debt: string | undefined;
   duplicates: Duplicate[];
   findDuplicates(): Promise<Duplicate[]>;
 }
@@ -76,6 +78,12 @@ function paidOutOf(way: Way, payer: string, effects: unknown): string | undefine
     (effect) => way.event === "redeem" && effect[0] === "transfer" && `${effect[6]}` === payer,
   );
   return credit && format.amount(new Amount(`${credit[7]}`));
+}
+
+async function debtOf({ schema }: Way, payer: string): Promise<string | undefined> {
+  if (!schema.families.some(({ name }) => name === "payable")) return undefined;
+  const euros = await visit().ledger.balance(nameOf(schema), "payable", payer);
+  return euros.count < 0n ? format.amount(euros.negate()) : undefined;
 }
 
 /** The fee may have changed since the review. Undefined if the redemption would be rejected. */
@@ -124,7 +132,9 @@ async function check(way: Way, values: Values, earmark: string, source: Account)
     throw new UserError(refusalOf(way, tried.outcome, await partyName(act.contract, payee)));
   const findDuplicates = () => samePayments(way, source, values, time);
   const paidOut = paidOutOf(way, payer, tried?.effects);
-  return { ...values, act, source, paidOut, findDuplicates, duplicates: await findDuplicates() };
+  const debt = paidOut && (await debtOf(way, payer));
+  const duplicates = await findDuplicates();
+  return { ...values, act, source, paidOut, debt, findDuplicates, duplicates };
 }
 
 function Review(props: {
@@ -167,6 +177,7 @@ function Review(props: {
     [t("my.pay.payer"), way.payer ? payer : accountName(source)],
     [t("my.pay.payee"), payee && shown(payee)],
     [t("my.pay.paid_out"), paidOut],
+    [t("my.pay.set_off"), checked.debt],
     [t("my.pay.memo"), noteOf(memo)],
   ];
   const back = (

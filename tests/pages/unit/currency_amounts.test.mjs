@@ -6,6 +6,7 @@ import { signed, takingsOf, totalsOf } from "pages/currency/day";
 import { Refund, refundable } from "pages/currency/refund";
 import { Flows, kindOf, Rounds } from "pages/currency/report";
 import { paymentsFor, settlementOf } from "pages/currency/settlement";
+import { Balance } from "pages/my/account";
 import { samePayments } from "pages/my/pay";
 import { typedAmount } from "pages/my/payment";
 import { TopUp } from "pages/my/topup";
@@ -77,6 +78,30 @@ test("a correction that the board takes back counts again, and can be refunded a
   await signInAs("shop", { statement: () => records, watch: () => records });
   assert.deepEqual(totalsOf(WAY, await takingsOf(WAY, "2026-05-04")), { net: eur("6.00"), refunded: eur("4.00"), count: 1 });
   assert.deepEqual((await refundable(WAY, 0n)).rest, eur("6.00"));
+});
+
+test("a correction counts for the other of two equal sales if the shop has refunded one", async () => {
+  const wallet = (who) => ({ family: "wallet", keys: { who } });
+  const moved = (from, to, amount) => ({ kind: "transfer", from: wallet(from), to: wallet(to), amount });
+  const put = (payer, payee, no, fields = {}) => ({ kind: "put", table: "payment", keys: { payer, payee, no }, fields });
+  const records = [
+    ["pay", "", moved("ann", "shop", "17.00 EUR"), put("ann", "shop", 1)],
+    ["pay", "", moved("ann", "shop", "17.00 EUR"), put("ann", "shop", 2)],
+    ["pay", "[refund 1]", moved("shop", "ann", "17.00 EUR"), put("shop", "ann", 1)],
+    ["correct_payment", "", put("shop", "ann", 2, { corrects: 2 }), put("ann", "shop", 2), moved("shop", "ann", "10.00 EUR")],
+    ["pay", "", moved("bob", "shop", "17.00 EUR"), put("bob", "shop", 1)],
+  ].map(([action, memo, ...namedEffects], at) => ({ position: BigInt(at), action, accepted: true, args: { memo }, namedEffects }));
+  await signInAs("shop", { watch: ({ fromPosition }) => records.filter(({ position }) => position >= fromPosition) });
+  assert.deepEqual((await refundable(WAY, 0n)).rest, eur("7.00"));
+  await assert.rejects(refundable(WAY, 1n), UserError);
+});
+
+test("a debt in euros is not shown as a payout", async () => {
+  await signInAs("shop", {});
+  const account = { schema: { ...WAY.schema, families: [], tables: [] }, family: "payable", keys: ["shop"] };
+  const shown = (balance) => figuresIn(draw(Balance, { account, balance: eur(balance) }));
+  assert.deepEqual(shown("-14.00"), { "You owe": "€14.00" });
+  assert.deepEqual(shown("14.00"), { "To be paid out to you": "€14.00" });
 });
 
 test("a sale can be refunded up to what its earlier refunds have left", async () => {
