@@ -183,7 +183,8 @@ export function Reasons(props: {
   const reasons = props.reasons.map((one) =>
     props.isPaper && one.code === "R21" ? { ...one, code: "PAPER" } : one,
   );
-  // The contract books what officers refuse under the code that held it, which is not their reason.
+  // The contract books what a review leaves unpaid under the code that held it. The real reason is
+  // the officers' decision, or a rate that was lowered meanwhile.
   const refused = sum(reasons.filter(({ hold }) => hold).map(({ amount }) => amount));
   const isReviewed = !isOpen(decision) || refused.count > 0n;
   const past = reasons.filter(({ hold }) => hold && isReviewed);

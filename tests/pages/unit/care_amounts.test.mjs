@@ -70,7 +70,7 @@ test("what officers have refused is the sum of the reasons that held the claim",
     ([code, amount, hold]) => ({ code, amount: eur(amount), hold }),
   );
   const text = textOf(draw(Reasons, { decision: claim("approved_cut"), reasons }));
-  assert.match(text, /Not allowed by the officers€12\.50/);
+  assert.match(text, /Not paid after the review€12\.50/);
 });
 
 test("the home page names what the budget has refused", () => {
