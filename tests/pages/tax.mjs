@@ -299,6 +299,9 @@ async function writeOff(stage, office, page) {
   await office.locator(".totals").getByText("454,66").waitFor();
   await step(stage, office, "tax-person");
   await office.press(rowsOf(office, "tax:view.notices").getByRole("link", { name: "TF-1001" }));
+  await office.sees("tax:view.plan");
+  const dueDate = office.locator(".figure", { hasText: office.t("tax:field.due") });
+  await expect(dueDate).toHaveCount(0); // her instalments have replaced it
   await office.press("bank:event.write_off");
   await office.enter("bank:arg.write_off.grounds", "Surendettement");
   await office.press("forms.check");
@@ -308,6 +311,15 @@ async function writeOff(stage, office, page) {
   await rowsOf(page, "tax:view.write_offs").filter({ hasText: /Surendettement.*454,66/ }).waitFor();
   await page.locator(".dues-transfer").waitFor({ state: "detached" });
   await step(stage, page, "tax-written-off");
+  await office.go(`${HOME}/bills/bill!TF-1001`);
+  await office.press("bank:event.write_off");
+  await office.enter("arg.amount", "-50");
+  await office.enter("bank:arg.write_off.grounds", "Erreur");
+  await office.press("forms.check");
+  await office.sees("tax:account.uncollectable.out");
+  await step(stage, office, "tax-write-off-reversal");
+  const total = office.t("forms.replaced.after", { value: "404,66" }); // the contract's own limit
+  await expect(office.locator(".review")).not.toContainText(total);
   await office.go(`${HOME}/bills`);
   await rowsOf(office, "tax:view.bills").filter({ hasText: /Léa Martin.*non-valeur/ }).waitFor();
   stage.ok("the office writes off the rest; she is no longer asked to pay, and the list says why");

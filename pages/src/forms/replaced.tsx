@@ -42,6 +42,12 @@ function isDated({ keys }: SchemaTable): boolean {
 const parameterOf = ({ schema, table }: Pick<Write, "schema" | "table">) =>
   schema.terms.find(({ name, parameter }) => parameter && name === table.name);
 
+/** A running total may have the name of the argument that is added to it. */
+function isTotal({ name, type }: SchemaField, row: Row, { args }: Told): boolean {
+  if (type?.kind !== Kind.AMOUNT || args[name] === undefined) return false;
+  return Number.parseFloat(`${args[name]}`) !== Number.parseFloat(`${row[name]}`);
+}
+
 /** Counters and states that the contract keeps for itself are not what the signer decides. */
 async function writesOf(told: Told): Promise<Write[]> {
   if (!told.effects.some(([kind]) => kind === "put")) return [];
@@ -57,11 +63,13 @@ async function writesOf(told: Told): Promise<Write[]> {
         (isDated(table) && type?.kind === Kind.AMOUNT),
     );
     if (fields.length === 0) return [];
-    const common = { schema, event: declared.name, table, fields };
+    const holdsRates = isDated(table) || parameterOf({ schema, table }) !== undefined;
+    const common = { schema, event: declared.name, table };
     return written(told, table.name).map(({ keys, row }) => ({
       ...common,
       keys: keys as Key[],
       row: row as Row,
+      fields: fields.filter((field) => holdsRates || !isTotal(field, row as Row, told)),
     }));
   });
 }
