@@ -13,7 +13,7 @@ import { OWN, storedVisitor } from "../shell/visit";
 import { tabStorage } from "../shell/web-storage";
 import type { Answer } from "../shell/whole-site";
 import { language, t } from "../shell/words";
-import { askOther, otherAccounts, otherLedgers } from "./accounts";
+import { askOther, otherLedgers } from "./accounts";
 import { KeptElsewhere, Missing, NotIncluded } from "./notices";
 import { signInWhereMissed } from "./passkey";
 import { nameOf } from "./paths";
@@ -31,8 +31,8 @@ type Summaries = Map<string, Answer<Summary> | undefined>;
 export async function leadToHome(): Promise<void> {
   if (currentPath().length > 0 || tabStorage.getItem("token") || !(await canKeep())) return;
   if ((await storedVisitor()) || (await recallAll(OWN)).length > 0) return;
-  const [account] = await otherAccounts();
-  if (account) location.replace(account.place.path);
+  const first = (await otherLedgers()).find(({ account }) => account);
+  if (first) location.replace(first.path);
 }
 
 function useSummaries(isOwnLoaded: boolean) {
