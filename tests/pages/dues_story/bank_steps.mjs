@@ -16,7 +16,9 @@ export async function placeOrders(office, command) {
   for (const path of await office.written(...command)) {
     orders.push(...(await office.town.outside("upload", office.iban, path)));
   }
-  const placed = compareFile(office, orders);
+  // An export also writes the earlier files of its day, for a bank that does not have them yet.
+  const isNew = ({ id }) => !office.openOrders().some((one) => one.id === id);
+  const placed = compareFile(office, orders.filter(isNew));
   office.orders.push(...placed.map((one) => ({ ...one, state: "open" })));
   return { placed, text: placed.map(describe).join(", "), accounts: placed.map(({ account }) => account) };
 }

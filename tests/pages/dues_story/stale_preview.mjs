@@ -26,15 +26,28 @@ async function confirmOrders(page) {
   return totals;
 }
 
-/** `change` is a step that adds to a debt. */
+const hasDebits = (office) => dueInNextFile(office).some(({ method }) => method === "debit");
+
+async function confirmInVain(page) {
+  await page.press("community.order");
+  await page.sees("outbox.changed");
+  await page.control("community.order").waitFor({ state: "hidden" });
+}
+
+/** `change` is a step that adds to the consumers' debts. It may end a producer's. */
 export const orderAfter = (change) => (office, dice) => {
-  const changeFacts = dueInNextFile(office).some(({ method }) => method === "debit") && change(office, dice);
+  const changeFacts = hasDebits(office) && change(office, dice);
   if (!changeFacts) return undefined;
   return async () => {
     const page = await office.town.stage.signIn(office.clerk, { at: `#/bank/${office.contract}/collect` });
     await page.control("community.order").waitFor();
     const changed = await changeFacts();
     await compare(office, changed.accounts);
+    if (!hasDebits(office)) {
+      await confirmInVain(page);
+      await page.context().close();
+      return { ...changed, text: `${changed.text}; she confirms, and nothing is left to order` };
+    }
     const command = await office.nextExport();
     const totals = await confirmOrders(page);
     const recorded = await totalOn(page);
