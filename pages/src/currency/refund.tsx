@@ -27,15 +27,16 @@ export async function refundable(way: Way, position: bigint) {
     throw new UserError(t("my.not_yours"));
   // It would turn a voucher into unrestricted money.
   if (sale.isVoucher) throw new UserError(t("till.refund.voucher"));
-  function restOf(sales: Transfer[]): Amount {
-    const returned = later.filter((one) => sales.some((sold) => returnsPartOf(sold, one)));
-    return sumOf(way, sales).subtract(sumOf(way, returned));
+  function restOf(sold: Transfer): Amount {
+    const returned = later.filter((one) => returnsPartOf(sold, one));
+    return sold.amount.subtract(sumOf(way, returned));
   }
-  // A correction names only an amount. The contract may count it for a later sale of that amount,
-  // although the shop has refunded that one.
-  const equalSales = later.filter((one) => isEqualSale(sale, one));
-  const [own, together] = [restOf([sale]), restOf([sale, ...equalSales])];
-  const rest = together.compare(own) < 0 ? together : own;
+  // A correction names only an amount, so the contract may count it for an equal sale that the shop
+  // has refunded. What was returned too much of a sale counts for the equal one before it.
+  let rest = sumOf(way, []);
+  for (const sold of [sale, ...later.filter((one) => isEqualSale(sale, one))].reverse()) {
+    rest = rest.count < 0n ? restOf(sold).add(rest) : restOf(sold);
+  }
   if (rest.count <= 0n) throw new UserError(t("till.refund.done"));
   return { sale, rest };
 }

@@ -90,10 +90,12 @@ test("a correction counts for the other of two equal sales if the shop has refun
     ["pay", "[refund 1]", moved("shop", "ann", "17.00 EUR"), put("shop", "ann", 1)],
     ["correct_payment", "", put("shop", "ann", 2, { corrects: 2 }), put("ann", "shop", 2), moved("shop", "ann", "10.00 EUR")],
     ["pay", "", moved("bob", "shop", "17.00 EUR"), put("bob", "shop", 1)],
+    ["pay", "", moved("ann", "shop", "17.00 EUR"), put("ann", "shop", 3)],
   ].map(([action, memo, ...namedEffects], at) => ({ position: BigInt(at), action, accepted: true, args: { memo }, namedEffects }));
   await signInAs("shop", { watch: ({ fromPosition }) => records.filter(({ position }) => position >= fromPosition) });
   assert.deepEqual((await refundable(WAY, 0n)).rest, eur("7.00"));
   await assert.rejects(refundable(WAY, 1n), UserError);
+  assert.deepEqual((await refundable(WAY, 5n)).rest, eur("17.00"));
 });
 
 test("a debt in euros is not shown as a payout", async () => {
