@@ -311,18 +311,22 @@ async function writeOff(stage, office, page) {
   await rowsOf(page, "tax:view.write_offs").filter({ hasText: /Surendettement.*454,66/ }).waitFor();
   await page.locator(".dues-transfer").waitFor({ state: "detached" });
   await step(stage, page, "tax-written-off");
+  await office.go(`${HOME}/bills`);
+  await rowsOf(office, "tax:view.bills").filter({ hasText: /Léa Martin.*non-valeur/ }).waitFor();
+  stage.ok("the office writes off the rest; she is no longer asked to pay, and the list says why");
+
   await office.go(`${HOME}/bills/bill!TF-1001`);
   await office.press("bank:event.write_off");
   await office.enter("arg.amount", "-50");
   await office.enter("bank:arg.write_off.grounds", "Erreur");
   await office.press("forms.check");
-  await office.sees("tax:account.uncollectable.out");
-  await step(stage, office, "tax-write-off-reversal");
-  const total = office.t("forms.replaced.after", { value: "404,66" }); // the contract's own limit
-  await expect(office.locator(".review")).not.toContainText(total);
-  await office.go(`${HOME}/bills`);
-  await rowsOf(office, "tax:view.bills").filter({ hasText: /Léa Martin.*non-valeur/ }).waitFor();
-  stage.ok("the office writes off the rest; she is no longer asked to pay, and the list says why");
+  await cosign(stage, office, "annecy.controle", "tax-write-off-reversed", async (signer) => {
+    await signer.sees("tax:account.uncollectable.out");
+    await step(stage, signer, "tax-write-off-reversal");
+    const limit = signer.t("forms.replaced.after", { value: "404,66" });
+    await expect(signer.locator("main")).not.toContainText(limit);
+  });
+  stage.ok("the review of a reversal does not present the contract's own total as a replaced amount");
 }
 
 async function returnedDebit(stage, office) {

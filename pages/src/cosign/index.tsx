@@ -80,8 +80,9 @@ async function inspect(partly: PartlySigned, waiting?: Waiting) {
   const isExpired = body.notAfterNs !== 0n && (await hasPassed(ledger, body.notAfterNs));
   const done = await ledger.outcome(request.id, { as: request.party }).catch(unlessRefused);
   const isComplete = signatures.length >= body.signers.length;
-  const tried = done || isExpired || isComplete ? undefined : await trialOf(request, {});
   const [first] = events;
+  const args = events.length === 1 ? { ...first?.args } : {};
+  const tried = done || isExpired || isComplete ? undefined : await trialOf(request, args);
   const schema = (await visit().schemas()).find(
     ({ contract }) => contract?.name === first?.contract,
   );
