@@ -18,25 +18,45 @@ import { gather, Loaded, useLoad } from "../shell/load";
 import { visit } from "../shell/visit";
 import { t, UserError } from "../shell/words";
 
-const isEqualSale = (sale: Transfer, other: Transfer) =>
-  other.payer === sale.payer && !other.isVoucher && other.amount.equals(sale.amount);
+/**
+ * A correction names only an amount, so the contract may count it for an equal sale that the shop
+ * has refunded. What that sale cannot cover counts for the other equal ones, the latest first.
+ */
+function restOf(way: Way, sale: Transfer, transfers: Transfer[]): Amount {
+  const equal: { sold: Transfer; rest: Amount }[] = [];
+  for (const one of transfers) {
+    if (one.payer === sale.payer && !one.isVoucher && one.amount.equals(sale.amount)) {
+      equal.unshift({ sold: one, rest: one.amount });
+    }
+    const named = equal.find(({ sold }) => returnsPartOf(sold, one));
+    if (named === undefined) continue;
+    let uncovered = one.amount;
+    for (const each of [named, ...equal]) {
+      const part = uncovered.compare(each.rest) < 0 ? uncovered : each.rest;
+      each.rest = each.rest.subtract(part);
+      uncovered = uncovered.subtract(part);
+    }
+  }
+  return equal.find(({ sold }) => sold.position === sale.position)?.rest ?? sumOf(way, []);
+}
+
+/** Whether one of these corrects a payment of the sale's customer that is not among them. */
+function correctsEarlierSale(sale: Transfer, transfers: Transfer[]): boolean {
+  const sales = new Set(transfers.filter((one) => !one.isCorrection).map(({ row }) => row));
+  return transfers.some(({ row }) => row?.startsWith(`${sale.payer}/`) && !sales.has(row));
+}
 
 export async function refundable(way: Way, position: bigint) {
-  const [sale, ...later] = await gather(transfersFrom(way, position));
+  let transfers = await gather(transfersFrom(way, position));
+  const [sale] = transfers;
   if (sale?.position !== position || sale.payee !== visit().party)
     throw new UserError(t("my.not_yours"));
   // It would turn a voucher into unrestricted money.
   if (sale.isVoucher) throw new UserError(t("till.refund.voucher"));
-  function restOf(sold: Transfer): Amount {
-    const returned = later.filter((one) => returnsPartOf(sold, one));
-    return sold.amount.subtract(sumOf(way, returned));
+  if (correctsEarlierSale(sale, transfers)) {
+    transfers = await gather(transfersFrom(way, 0n, { skipPruned: true }));
   }
-  // A correction names only an amount, so the contract may count it for an equal sale that the shop
-  // has refunded. What was returned too much of a sale counts for the equal one before it.
-  let rest = sumOf(way, []);
-  for (const sold of [sale, ...later.filter((one) => isEqualSale(sale, one))].reverse()) {
-    rest = rest.count < 0n ? restOf(sold).add(rest) : restOf(sold);
-  }
+  const rest = restOf(way, sale, transfers);
   if (rest.count <= 0n) throw new UserError(t("till.refund.done"));
   return { sale, rest };
 }

@@ -115,8 +115,12 @@ function ownPayments({ schema }: Way, fromPosition: bigint): WatchOptions {
 }
 
 /** The visitor's payments and their corrections, from that position until now. */
-export async function* transfersFrom(way: Way, position: bigint): AsyncGenerator<Transfer> {
-  const filter = { ...ownPayments(way, position), follow: false };
+export async function* transfersFrom(
+  way: Way,
+  position: bigint,
+  { skipPruned = false } = {},
+): AsyncGenerator<Transfer> {
+  const filter = { ...ownPayments(way, position), follow: false, skipPruned };
   for await (const entry of visit().ledger.watch(filter)) {
     const transfer = transferOf(entry);
     if (transfer) yield transfer;

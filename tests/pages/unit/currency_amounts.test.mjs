@@ -80,22 +80,55 @@ test("a correction that the board takes back counts again, and can be refunded a
   assert.deepEqual((await refundable(WAY, 0n)).rest, eur("6.00"));
 });
 
-test("a correction counts for the other of two equal sales if the shop has refunded one", async () => {
+/** Ann's sales of 9.00, each `["sale"]`, and `["refund" or "correct", index of the sale, amount]`. */
+async function restsAfter(steps) {
   const wallet = (who) => ({ family: "wallet", keys: { who } });
-  const moved = (from, to, amount) => ({ kind: "transfer", from: wallet(from), to: wallet(to), amount });
+  const moved = (from, to, amount) => ({ kind: "transfer", from: wallet(from), to: wallet(to), amount: `${amount} EUR` });
   const put = (payer, payee, no, fields = {}) => ({ kind: "put", table: "payment", keys: { payer, payee, no }, fields });
-  const records = [
-    ["pay", "", moved("ann", "shop", "17.00 EUR"), put("ann", "shop", 1)],
-    ["pay", "", moved("ann", "shop", "17.00 EUR"), put("ann", "shop", 2)],
-    ["pay", "[refund 1]", moved("shop", "ann", "17.00 EUR"), put("shop", "ann", 1)],
-    ["correct_payment", "", put("shop", "ann", 2, { corrects: 2 }), put("ann", "shop", 2), moved("shop", "ann", "10.00 EUR")],
-    ["pay", "", moved("bob", "shop", "17.00 EUR"), put("bob", "shop", 1)],
-    ["pay", "", moved("ann", "shop", "17.00 EUR"), put("ann", "shop", 3)],
-  ].map(([action, memo, ...namedEffects], at) => ({ position: BigInt(at), action, accepted: true, args: { memo }, namedEffects }));
+  const records = steps.map(([kind, sale, amount], at) => ({
+    position: BigInt(at),
+    action: kind === "correct" ? "correct_payment" : "pay",
+    accepted: true,
+    args: { memo: kind === "refund" ? `[refund ${sale}]` : "" },
+    namedEffects:
+      kind === "sale"
+        ? [moved("ann", "shop", "9.00"), put("ann", "shop", at)]
+        : [moved("shop", "ann", amount), put("shop", "ann", at, kind === "correct" ? { corrects: sale } : {})],
+  }));
   await signInAs("shop", { watch: ({ fromPosition }) => records.filter(({ position }) => position >= fromPosition) });
-  assert.deepEqual((await refundable(WAY, 0n)).rest, eur("7.00"));
-  await assert.rejects(refundable(WAY, 1n), UserError);
-  assert.deepEqual((await refundable(WAY, 5n)).rest, eur("17.00"));
+  const rests = [];
+  for (const { position } of records.filter((_, at) => steps[at][0] === "sale")) {
+    const found = await refundable(WAY, position).catch((error) => assert.ok(error instanceof UserError));
+    rests.push(Number.parseFloat(found?.rest ?? 0));
+  }
+  return rests;
+}
+
+test("a correction of a sale that the shop has refunded counts for an equal one", async () => {
+  const SALE = ["sale"];
+  assert.deepEqual(await restsAfter([SALE, SALE, ["refund", 1, "9.00"], ["correct", 1, "5.00"], SALE]), [4, 0, 9]);
+  assert.deepEqual(await restsAfter([SALE, SALE, SALE, ["refund", 2, "7.00"], ["correct", 2, "5.00"]]), [9, 6, 0]);
+  const twice = [["correct", 1, "2.00"], ["correct", 0, "5.00"]];
+  assert.deepEqual(await restsAfter([SALE, SALE, ["refund", 0, "9.00"], ...twice]), [0, 2]);
+});
+
+test("what can be refunded is always what was paid, less what came back", async () => {
+  let seed = 1;
+  const draw = (count) => (seed = (seed * 48271) % 2147483647) % count;
+  for (let story = 0; story < 40; story++) {
+    const steps = [["sale"]];
+    let kept = 9;
+    while (steps.length < 9) {
+      const rests = await restsAfter(steps);
+      assert.equal(rests.reduce((sum, rest) => sum + rest), kept, JSON.stringify(steps));
+      const sales = steps.flatMap(([kind], at) => (kind === "sale" ? [at] : []));
+      const [kind, which] = [["sale", "refund", "correct"][draw(3)], draw(sales.length)];
+      const most = { sale: 0, refund: rests[which], correct: Math.min(kept, 8) }[kind];
+      const amount = most === 0 ? -9 : 1 + draw(most);
+      steps.push(most === 0 ? ["sale"] : [kind, sales[which], `${amount}.00`]);
+      kept -= amount;
+    }
+  }
 });
 
 test("a debt in euros is not shown as a payout", async () => {
