@@ -195,7 +195,13 @@ async function correctedSale(stage, shop) {
     ...Object.entries(again).map(([name, value]) => `--arg=${name}=${value}`),
   );
   await dayTotal(shop, "67,00");
-  stage.ok("what the board gives back of its correction counts again");
+  const ofRefund = { ...again, no: 2, coins: "10.00 GAL", due: "8.00 GAL", refunded: "0 GAL" };
+  await stage.run(
+    ...["submit", CONTRACT, "correct_payment", "--as=galet.bureau", "--as=galet.controle"],
+    ...Object.entries(ofRefund).map(([name, value]) => `--arg=${name}=${value}`),
+  );
+  await dayTotal(shop, "69,00");
+  stage.ok("what the board gives back of its correction, or of a refund, counts again");
 }
 
 async function shops(stage, page) {

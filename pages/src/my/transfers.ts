@@ -31,7 +31,7 @@ export const isRefund = ({ memo, payer, isCorrection }: Transfer) =>
 
 /** Whether `later` returns a part of that sale, at the shop's wish or the board's. */
 export function returnsPartOf(sale: Transfer, later: Transfer): boolean {
-  if (later.isCorrection) return later.row !== undefined && later.row === sale.row;
+  if (later.isCorrection && later.row !== undefined) return later.row === sale.row;
   return isRefund(later) && later.memo === refundMemo(sale);
 }
 
@@ -64,11 +64,10 @@ function originOf(entry: Entry): { payee: string; row: string } | undefined {
     .find(({ row }) => !own.includes(row));
 }
 
-/** Undefined if it corrects a payment that the visitor has made herself. */
+/** What the correction moves out of the visitor's wallet. */
 function correctionOf(entry: Entry): Transfer | undefined {
   const { party } = visit();
   const origin = originOf(entry);
-  if (origin && origin.payee !== party) return undefined;
   for (const one of entry.namedEffects ?? []) {
     // The coins are retired if the payer's wallet cannot take them.
     if ((one.kind !== "transfer" && one.kind !== "retire") || one.from.family !== "wallet")
@@ -91,8 +90,7 @@ function correctionOf(entry: Entry): Transfer | undefined {
   return undefined;
 }
 
-export function transferOf(entry: Entry): Transfer | undefined {
-  if (entry.action === CORRECTION) return correctionOf(entry);
+function paymentOf(entry: Entry): Transfer | undefined {
   const effect = entry.namedEffects?.find((one) => one.kind === "transfer");
   if (entry.action !== "pay" || !entry.accepted || effect === undefined) return undefined;
   return {
@@ -114,6 +112,20 @@ function ownPayments({ schema }: Way, fromPosition: bigint): WatchOptions {
   return { contract: nameOf(schema), actions, parties: visit().party, fromPosition };
 }
 
+/** The correction of a refund has that refund's memo. That of a purchase is left out. */
+async function correctionOfTakings(way: Way, entry: Entry): Promise<Transfer | undefined> {
+  const [correction, origin] = [correctionOf(entry), originOf(entry)];
+  if (!correction || !origin || origin.payee === visit().party) return correction;
+  const filter = { ...ownPayments(way, 0n), follow: false, skipPruned: true };
+  for await (const earlier of visit().ledger.watch(filter)) {
+    const paid = paymentOf(earlier);
+    if (paid?.row === origin.row && paid.payee === origin.payee) {
+      return isRefund(paid) ? { ...correction, memo: paid.memo, row: undefined } : undefined;
+    }
+  }
+  return undefined;
+}
+
 /** The visitor's payments and their corrections, from that position until now. */
 export async function* transfersFrom(
   way: Way,
@@ -122,7 +134,8 @@ export async function* transfersFrom(
 ): AsyncGenerator<Transfer> {
   const filter = { ...ownPayments(way, position), follow: false, skipPruned };
   for await (const entry of visit().ledger.watch(filter)) {
-    const transfer = transferOf(entry);
+    const transfer =
+      entry.action === CORRECTION ? await correctionOfTakings(way, entry) : paymentOf(entry);
     if (transfer) yield transfer;
   }
 }
@@ -133,7 +146,7 @@ export async function refundsPurchase(way: Way, one: Transfer): Promise<boolean>
   if (number === undefined || BigInt(number) >= one.position) return false;
   const filter = { ...ownPayments(way, BigInt(number)), follow: false, skipPruned: true };
   const [entry] = await gather(visit().ledger.watch(filter), 1);
-  const cited = entry && transferOf(entry);
+  const cited = entry && paymentOf(entry);
   return cited?.position === BigInt(number) && cited.payee === one.payer;
 }
 

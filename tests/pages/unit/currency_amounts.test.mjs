@@ -80,6 +80,22 @@ test("a correction that the board takes back counts again, and can be refunded a
   assert.deepEqual((await refundable(WAY, 0n)).rest, eur("6.00"));
 });
 
+test("a refund that the board takes back counts again, and can be refunded again", async () => {
+  const wallet = (who) => ({ family: "wallet", keys: { who } });
+  const moved = (from, to, amount) => ({ kind: "transfer", from: wallet(from), to: wallet(to), amount });
+  const put = (payer, payee, no, fields = {}) => ({ kind: "put", table: "payment", keys: { payer, payee, no }, fields });
+  const records = [
+    ["pay", "", moved("ann", "shop", "14.00 EUR"), put("ann", "shop", 1)],
+    ["pay", "[refund 0]", moved("shop", "ann", "6.50 EUR"), put("shop", "ann", 1)],
+    ["correct_payment", "", put("shop", "ann", 1), put("ann", "shop", 2, { corrects: 1 }), moved("ann", "shop", "6.00 EUR")],
+  ].map(([action, memo, ...namedEffects], at) => {
+    return { position: BigInt(at), time: new Date("2026-05-04T12:00+02:00"), action, accepted: true, args: { memo }, namedEffects };
+  });
+  await signInAs("shop", { statement: () => records, watch: () => records });
+  assert.deepEqual(totalsOf(WAY, await takingsOf(WAY, "2026-05-04")), { net: eur("13.50"), refunded: eur("0.50"), count: 1 });
+  assert.deepEqual((await refundable(WAY, 0n)).rest, eur("13.50"));
+});
+
 /** Ann's sales of 9.00, each `["sale"]`, and `["refund" or "correct", index of the sale, amount]`. */
 async function restsAfter(steps) {
   const wallet = (who) => ({ family: "wallet", keys: { who } });
