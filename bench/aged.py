@@ -47,6 +47,8 @@ def expect(what: str, found: object, wanted: object) -> None:
 class Decade:
     def __init__(self, town: Any, cases: Any, households: int) -> None:
         self.town, self.cases, self.office = town, cases, cases.Office(town)
+        self.office.open_register()
+        self.office.deploy_without_scheme_file()
         self.households = range(1, households + 1)
         self.manager = self.office.role(MANAGER)
         self.office.role(CAREGIVER)
