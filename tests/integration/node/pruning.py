@@ -400,6 +400,7 @@ def operations(town):
     # An export ends at the newest cosigned head.
     town.pay("ann", "bob", 1, "--node=ville", f"--receipt={folder / 'last.receipt'}")
     equal(town.balances()[0][1], "-35.00 EUR", "the ledger is recovered from that backup")
+    wait_for(lambda: len(signers(bench, "ville")) >= 2, "a majority signs the new epoch's snapshot")
     source = backups.take(bench, "ville", str(folder / "recovered"))["backup"]
     check(backups.verify(bench, source)["snapshot_height"] > 0,
           "the chain of trust leads through a recovery that a rotated key has signed")
