@@ -1,5 +1,6 @@
 #include "apps/common/bank/export/bank_unsettled.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "apps/common/bank/export/bank_export_run.h"
@@ -15,6 +16,7 @@ struct failure {
     const struct match_order *order;
     const struct bank_tables_batch *batch;
     int32_t ordered_day;
+    int32_t trial_day;                   /* for which the contract is asked what it would order */
     const struct match_booking *booking; /* of the order; may be NULL */
     const struct match_booking *back;    /* its return; may be NULL */
     bool ordered_again, carried_out;     /* by a later order */
@@ -28,6 +30,7 @@ struct search {
     int32_t today;
     struct map bookings;    /* by reference */
     struct map ordered;     /* the references of those that carry out an order */
+    struct map returns;     /* the latest, by return_key */
     struct map failures[2]; /* by `who`: of transfers, and of direct debits */
 };
 
@@ -55,17 +58,60 @@ static struct failure *failure_of(const struct search *s, const char *who, bool 
     return map_get(&s->failures[collects], bytes_text(who));
 }
 
+/* A return does not name its order, so it is found by its party and amount. */
+static struct bytes return_key(const struct search *s, const char *who, int64_t cents)
+{
+    return bytes_text(arena_printf(&s->tables->arena, "%" PRId64 " %s", cents, who));
+}
+
+static void note_return(struct search *s, struct match_booking *k)
+{
+    if (!k->undone || map_get(&s->ordered, bytes_text(k->ref)) != NULL) {
+        return;
+    }
+    const struct bytes key = return_key(s, k->who, k->cents);
+    const struct match_booking *known = map_get(&s->returns, key);
+    if (known == NULL || k->day > known->day) {
+        (void)map_put(&s->returns, key, k);
+    }
+}
+
+/* An order that is still to be withdrawn or taken back has yet to fail in the ledger. */
+static int32_t day_of_failure(const struct failure *f)
+{
+    if (f->order->state == MATCH_OPEN || (f->booking != NULL && !f->booking->undone)) {
+        return INT32_MAX;
+    }
+    return f->back != NULL ? f->back->day : f->ordered_day;
+}
+
+/* Debits do not come back in the order in which they were made. */
+static bool fails_before(const struct failure *a, const struct failure *b)
+{
+    if (day_of_failure(a) != day_of_failure(b)) {
+        return day_of_failure(a) < day_of_failure(b);
+    }
+    return bank_batch_is_before(a->batch, b->batch);
+}
+
 static void note_failure(struct search *s, const struct bank_tables_batch *batch,
                          const struct match_order *o)
 {
+    if (!has_failed(s, o)) {
+        return;
+    }
+    struct failure *f = arena_new(&s->tables->arena, 1, sizeof *f);
+    *f = (struct failure){.order = o,
+                          .batch = batch,
+                          .ordered_day = bank_tables_day_ordered(s->tables, batch),
+                          .trial_day = o->due > s->today ? o->due : s->today,
+                          .booking = booking_of(s, o->ref, ""),
+                          .open_cents = llabs(o->cents)};
+    if (f->booking != NULL) {
+        f->back = map_get(&s->returns, return_key(s, o->who, -o->cents));
+    }
     const struct failure *known = failure_of(s, o->who, batch->collects);
-    if (has_failed(s, o) && (known == NULL || bank_batch_is_before(known->batch, batch))) {
-        struct failure *f = arena_new(&s->tables->arena, 1, sizeof *f);
-        *f = (struct failure){.order = o,
-                              .batch = batch,
-                              .ordered_day = bank_tables_day_ordered(s->tables, batch),
-                              .booking = booking_of(s, o->ref, ""),
-                              .open_cents = llabs(o->cents)};
+    if (known == NULL || fails_before(known, f)) {
         (void)map_put(&s->failures[batch->collects], bytes_text(o->who), f);
     }
 }
@@ -96,9 +142,16 @@ static void note_later_order(struct search *s, const struct bank_tables_batch *b
                              const struct match_order *o)
 {
     struct failure *f = failure_of(s, o->who, batch->collects);
-    if (f != NULL && includes_failure(s, batch, f)) {
+    if (f == NULL) {
+        return;
+    }
+    if (includes_failure(s, batch, f)) {
         f->ordered_again |= o->state == MATCH_OPEN;
         f->carried_out |= o->state == MATCH_BOOKED;
+    }
+    /* For an earlier day, `tax` would deduct the debit of a coming instalment from the arrears. */
+    if (o->state == MATCH_OPEN && o->due > f->trial_day) {
+        f->trial_day = o->due;
     }
 }
 
@@ -116,20 +169,14 @@ static void each_order(struct search *s, on_order *note)
 }
 
 /* A payment of the order's own day may have been deducted from it already. */
-static void note_booking(struct search *s, const struct match_booking *k)
+static void note_payment(struct search *s, const struct match_booking *k)
 {
-    if (map_get(&s->ordered, bytes_text(k->ref)) != NULL) {
+    if (k->undone || map_get(&s->ordered, bytes_text(k->ref)) != NULL) {
         return;
     }
-    struct failure *f = failure_of(s, k->who, (k->cents > 0) != k->undone);
-    if (f == NULL) {
-        return;
-    }
-    if (!k->undone) {
-        f->open_cents -= k->day > f->ordered_day ? llabs(k->cents) : 0;
-    } else if (f->booking != NULL && k->cents == -f->order->cents &&
-               (f->back == NULL || k->day > f->back->day)) {
-        f->back = k;
+    struct failure *f = failure_of(s, k->who, k->cents > 0);
+    if (f != NULL && k->day > f->ordered_day) {
+        f->open_cents -= llabs(k->cents);
     }
 }
 
@@ -212,17 +259,14 @@ static err take_trial(struct search *s, bool collects, const struct rules_out *o
     return err_ok();
 }
 
-/* A profile that cannot try an order goes by the payments alone. */
+/* The failures have one trial day. A profile that cannot try an order goes by the payments alone. */
 static err try_order(struct search *s, bool collects, struct failure *const *some, size_t count)
 {
     struct bank_tables *b = s->tables;
     json_t *whom = json_array();
-    int32_t due = s->today;
+    const int32_t due = some[0]->trial_day;
     for (size_t i = 0; i < count; i++) {
         json_array_append_new(whom, json_string(some[i]->order->who));
-        if (some[i]->order->due > due) {
-            due = some[i]->order->due;
-        }
     }
     const struct bank_tables_event trial = {.action = "bank_order",
                                             .args = json_pack("{s:s,s:s,s:s,s:o}", "batch", "trial",
@@ -244,6 +288,13 @@ static err try_order(struct search *s, bool collects, struct failure *const *som
     return err_is(e, ERR_DENIED) || err_is(e, ERR_INVALID) ? err_ok() : e;
 }
 
+static int by_trial_day(const void *left, const void *right)
+{
+    const struct failure *a = *(struct failure *const *)left;
+    const struct failure *b = *(struct failure *const *)right;
+    return (a->trial_day > b->trial_day) - (a->trial_day < b->trial_day);
+}
+
 /* Relief, a credit note or a set-off may have ended the debt. */
 static err limit_to_due(struct search *s, bool collects)
 {
@@ -258,8 +309,12 @@ static err limit_to_due(struct search *s, bool collects)
             all[count++] = f;
         }
     }
-    for (size_t done = 0; done < count && most > 0; done += most) {
-        TRY(try_order(s, collects, all + done, count - done < most ? count - done : most));
+    qsort((void *)all, count, sizeof(struct failure *), by_trial_day);
+    for (size_t first = 0, end = 0; first < count && most > 0; first = end) {
+        while (end < count && end - first < most && all[end]->trial_day == all[first]->trial_day) {
+            end++;
+        }
+        TRY(try_order(s, collects, all + first, end - first));
     }
     return err_ok();
 }
@@ -288,10 +343,13 @@ static err list_failures(struct search *s, json_t *list)
     for (size_t i = 0; i < b->booking_count; i++) {
         (void)map_put(&s->bookings, bytes_text(b->bookings[i].ref), &b->bookings[i]);
     }
-    each_order(s, note_failure);
     each_order(s, note_booked_order);
     for (size_t i = 0; i < b->booking_count; i++) {
-        note_booking(s, &b->bookings[i]);
+        note_return(s, &b->bookings[i]);
+    }
+    each_order(s, note_failure);
+    for (size_t i = 0; i < b->booking_count; i++) {
+        note_payment(s, &b->bookings[i]);
     }
     each_order(s, note_later_order);
     if (s->failures[true].count > 0) {
@@ -361,7 +419,8 @@ err bank_unsettled_list(struct bank_tables *b, int32_t today, json_t *list)
     TRY(bank_returns_read(b));
     struct search s = {
         .tables = b, .today = today, .mirror = state_cache_new(&b->session, b->law.programs[0])};
-    struct map *const maps[] = {&s.bookings, &s.ordered, &s.failures[0], &s.failures[1]};
+    struct map *const maps[] = {&s.bookings, &s.ordered, &s.returns, &s.failures[0],
+                                &s.failures[1]};
     for (size_t i = 0; i < sizeof maps / sizeof *maps; i++) {
         map_init(maps[i], 0, 0);
     }

@@ -99,15 +99,22 @@ def set_off(desk, collector, submit):
     check(large["pay"].get("has_orders"), "a large contract shows that Omar's refund is due")
 
 
+def unsettled(desk, **options):
+    listed = json.loads(desk.run("list-waiting", "--json", **options).stdout)["rejections"]
+    return [(one["who"], one["state"], one["open"]) for one in listed]
+
+
 def late_refund(bench, today, go):
     """The bakery's debit for July is refunded after its debit for August has been ordered."""
     def collect():
         desk.next_day()
         return desk.send(desk.export("--only", "collect"))
 
-    def unsettled():
-        listed = json.loads(desk.run("list-waiting", "--json").stdout)["rejections"]
-        return [(one["who"], one["state"], one["open"]) for one in listed]
+    def refund(debits):
+        desk.bank.give_back(debits[desk.ibans["bakery"]], desk.next_day())
+        go(desk.next_day())
+        desk.book(desk.statement())
+        desk.day += datetime.timedelta(5)
 
     desk = open_desk(bench)
     desk.day = today + datetime.timedelta(5)
@@ -116,14 +123,44 @@ def late_refund(bench, today, go):
         "start": "2026-08-01T10:00:00Z", "made": [{"meter": "roof", "energy": "4000 kWh"}],
         "used": [{"meter": "bakery", "energy": "3500 kWh"}]}))
     desk.submit(OWN, ("close", {"period": "2026-08-01"}))
+    august = collect()
+    refund(july)
+    equal(unsettled(desk), [("bakery", "due", "502.20 EUR")], "August's debit lacks July's amount")
+    retry = collect()
+    equal(unsettled(desk), [("bakery", "ordered", "502.20 EUR")], "an order after the refund has it")
+    refund(retry)
     collect()
-    desk.bank.give_back(july[desk.ibans["bakery"]], desk.next_day())
-    go(desk.next_day())
-    desk.book(desk.statement())
-    equal(unsettled(), [("bakery", "due", "502.20 EUR")], "August's debit lacks July's amount")
-    desk.day += datetime.timedelta(5)
-    collect()
-    equal(unsettled(), [("bakery", "ordered", "502.20 EUR")], "an order after the refund has it")
+    refund(august)
+    amount = f"{august[desk.ibans['bakery']].cents / 100:.2f} EUR"
+    equal(unsettled(desk), [("bakery", "due", amount)],
+          "the last return counts, although a later order has failed and was made again")
+    return desk.day
+
+
+def returned_instalment(desk, today, go, submit, collector, book):
+    """The first of two instalments comes back while the debit of the second is under way."""
+    def collect(due):
+        desk.day = due
+        others = [f"--except=W-00{n}" for n in range(1, 5)]
+        return desk.export("--only", "collect", *others, profile=collector)
+
+    go(today)
+    submit("assess", "tax.office", id="W-005", payer="piet", kind="waste", base_day=today,
+           base="2000 EUR")
+    first = today + datetime.timedelta(50)
+    submit("grant_instalments", "tax.office", id="W-005", no=1, count=2, first_due=first,
+           reason="Asked for")
+    instalments = desk.bench.lines("row", "list", TAX, "instalment", profile=collector)
+    second = max(datetime.date.fromisoformat(one["row"]["due"]) for one in instalments)
+    [debit] = desk.send(collect(first)).values()
+    go(second - datetime.timedelta(10))
+    equal(ordered(collect(second)), {"W-005": 10000}, "the second instalment is ordered")
+    returned = second - datetime.timedelta(8)
+    desk.bank.give_back(debit, returned)
+    go(returned)
+    book(today, returned)
+    equal(unsettled(desk, profile=collector), [("W-005", "due", "100.00 EUR")],
+          "the coming debit does not hide the return")
 
 
 def main(bench, _args):
@@ -150,7 +187,7 @@ def main(bench, _args):
                   *(f"--arg={name}={value}" for name, value in args.items()), profile=office)
 
     def book(first, last):
-        statement = desk.bank.write(desk.path(f"{first}.xml"), day(first), day(last))
+        statement = desk.bank.write(desk.path(f"{first}.xml"), first, last)
         return bench.run("bank", "import", TAX, statement, "--own", desk.own, "--json",
                          "--directory", desk.path("gateway"), profile=gateway)
 
@@ -179,20 +216,21 @@ def main(bench, _args):
     equal(state(), ["due", "due", "due", 0, 0], "reminders wait for the statement")
     bench.run("directory", "store", desk.people, "--contract", TAX, "--directory",
               desk.path("gateway"), profile=gateway)
-    equal(json.loads(book(0, 3).stdout)["late"], [], "the bank imports with its own stored list")
+    equal(json.loads(book(day(0), day(3)).stdout)["late"], [], "the bank imports with its own stored list")
     go(day(60))
     equal(state(), ["paid", "enforcement", "reminded", 1600, 3000],
           "the direct debit was in time, the transfer after the due date was not")
     bench.run("submit", TAX, "close_books", f"--arg=through={day(-2)}", "--as", desk.own,
               profile=collector)
-    late = book(-3, -1)
+    late = book(day(-3), day(-1))
     equal([one["counts_on"] for one in json.loads(late.stdout)["late"]], [str(day(-1))],
           "an entry of a closed day counts on the first open one")
     check(f"closed through {day(-2)}" in late.stderr, "the import says so")
     equal(state(), ["paid", "paid", "reminded", 800, 0],
           "a forgotten statement reverses the fee, the penalty and the enforcement")
     set_off(desk, collector, submit)
-    late_refund(bench, day(60), go)
+    later = late_refund(bench, day(60), go)
+    returned_instalment(desk, later, go, submit, collector, book)
 
 
 if __name__ == "__main__":
