@@ -417,7 +417,7 @@ enum {
     RULES_ARENA_MAX = 64 << 20,    /* as section 12.2 counts it */
     RULES_ARENA_RESERVE = 8 << 20, /* taken before evaluation, which then asks for nothing */
     RULES_COMPILE_ARENA_MAX = 256 << 20, /* a text of the greatest size has under 262,144 tokens */
-    COMPACT_PAGES_BYTES = 16 << 20,   /* of a program, can be evicted: four times a community's */
+    COMPACT_PAGES_BYTES = 64 << 20,   /* of a program, can be evicted: four times a community's */
 };
 /* What rules_apply may take from its arena: section 12.2 counts 16 bytes a scalar, memory holds 32,
  * and effects exist once as structures and once as bytes. */

@@ -48,15 +48,21 @@ struct sizes {
     size_t full, deployed;
 };
 
-static struct sizes assert_compact(struct bytes text)
+static struct rules_registry *new_registry(void)
 {
     const char *measures =
         "measure EUR to 0.01\nmeasure Wh to 0.001\nmeasure g to 1\nmeasure pct to 0.0001\n";
     struct rules_registry *registry = NULL;
+    assert_false(failed(rules_registry_parse(bytes_text(measures), &registry, NULL)));
+    return registry;
+}
+
+static struct sizes assert_compact(struct bytes text)
+{
+    struct rules_registry *registry = new_registry();
     struct rules_program *full = NULL;
     struct rules_program *kept = NULL;
     struct rules_diag diag;
-    assert_false(failed(rules_registry_parse(bytes_text(measures), &registry, NULL)));
     const struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
     assert_string_equal(failed(rules_compile(&env, text, &full, &diag)) ? diag.message : "", "");
     assert_false(failed(rules_compile_compact(&env, text, &kept, &diag)));
@@ -90,6 +96,25 @@ static void test_a_community_is_small(void **state)
     buf_done(&text);
 }
 
+/* What does not fit a program's own pages goes to the heap, where `memory_mib` cannot evict it. */
+static void test_a_community_can_be_evicted(void **state)
+{
+    (void)state;
+    struct buf text;
+    buf_init(&text, 1 << 20);
+    assert_false(
+        failed(keyfile_read_public(SOURCE_ROOT "/contracts/community.rules", &text, NULL)));
+    struct rules_registry *registry = new_registry();
+    const struct rules_env env = {registry, sha256, RULES_LEVEL_LAST};
+    struct rules_program *program = NULL;
+    struct rules_diag diag;
+    assert_false(failed(rules_compile_compact(&env, buf_bytes(&text), &program, &diag)));
+    assert_in_range(rules_program_pages(program).size, 1, COMPACT_PAGES_BYTES / 2);
+    rules_program_free(program);
+    rules_registry_free(registry);
+    buf_done(&text);
+}
+
 static void test_code_may_follow_a_test(void **state)
 {
     (void)state;
@@ -107,6 +132,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_community_is_small),
+        cmocka_unit_test(test_a_community_can_be_evicted),
         cmocka_unit_test(test_code_may_follow_a_test),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
