@@ -259,7 +259,7 @@ static err take_trial(struct search *s, bool collects, const struct rules_out *o
     return err_ok();
 }
 
-/* The failures have one trial day. A profile that cannot try an order goes by the payments alone. */
+/* All have the same trial day. A profile that cannot try an order goes by the payments alone. */
 static err try_order(struct search *s, bool collects, struct failure *const *some, size_t count)
 {
     struct bank_tables *b = s->tables;

@@ -18,7 +18,7 @@ const struct option BANK_EXPORT_OPTIONS[] = {
      "execution date; a bank holiday or weekend moves it to the next\n"
      "business day",
      false},
-    {"as-announced", NULL, "debit nobody before the day that `dues show` states", false},
+    {"as-announced", NULL, "order no debit before the day that `dues show` gives it", false},
     {"out", "DIR", "output directory; default: the current directory", false},
     {"only", "collect|pay", "export only direct debits or only transfers", false},
     {"except", "WHO", "create no order for this party", true},
