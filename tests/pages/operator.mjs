@@ -163,6 +163,9 @@ export async function operator(stage) {
   await page.reload();
   await agree(stage, page, "no quorum", "no-quorum");
   await stage.audit(page, "operator-no-quorum");
+  await page.setViewportSize({ width: 1440, height: 900 });
+  const hidden = await page.locator(".nodes").evaluate((box) => box.scrollWidth - box.clientWidth);
+  assert.equal(hidden, 0, "the widest table of nodes fits a desktop");
   stage.ok("with two nodes down it loads, and has the alarms of `concordat status`");
 
   await stage.kill("energie");
@@ -189,5 +192,8 @@ export async function operator(stage) {
   await page.press("operator.refresh");
   await page.clock.setSystemTime(Date.now() + 3_600_000);
   await verdict(page, "operator.stale");
+  await page.sees("operator.last_known");
+  await expect(page.locator(".nodes .badge")).toHaveCount(0);
+  await stage.audit(page, "operator-stale");
   stage.ok("with a backup and all parts running it is green; old figures are called old");
 }

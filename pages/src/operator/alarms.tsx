@@ -32,9 +32,9 @@ const GISTS = {
   upgrade: /^outdated$/,
 } as const;
 
-function gistOf(code: string): string {
+function gistOf(code: string): string | undefined {
   const kind = (Object.keys(GISTS) as (keyof typeof GISTS)[]).find((one) => GISTS[one].test(code));
-  return t(`operator.gist.${kind ?? "other"}`);
+  return kind && t(`operator.gist.${kind}`);
 }
 
 function Remedy({ code, text }: { code: string; text: string }) {

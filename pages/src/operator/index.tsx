@@ -23,13 +23,16 @@ const VERDICTS: Record<Health, [Tone, Word]> = {
   "no quorum": ["bad", "operator.no_quorum"],
 };
 
+const isStale = ({ last }: Survey, now: number) => last !== undefined && now - last.at > STALE_MS;
+
 /** The command's verdict, unless there is none or it is old. */
-function verdictOf({ last, silent, misses }: Survey, now: number): [Tone, Word] {
+function verdictOf(survey: Survey, now: number): [Tone, Word] {
+  const { last, silent, misses } = survey;
   if (silent || last === undefined) {
     const refused = misses.every(([, error]) => error instanceof Refused);
     return ["bad", refused ? "operator.refused" : "operator.silent"];
   }
-  if (now - last.at > STALE_MS) return ["info", "operator.stale"];
+  if (isStale(survey, now)) return ["info", "operator.stale"];
   return VERDICTS[last.status.installation.verdict];
 }
 
@@ -122,6 +125,18 @@ function Details({ status, old }: { status: Status; old: boolean }) {
   );
 }
 
+function LastStatus({ survey, status }: { survey: Survey; status: Status }) {
+  const now = useNow();
+  const old = survey.silent || isStale(survey, now);
+  return (
+    <>
+      {old && <p class="lead last">{t("operator.last_known")}</p>}
+      {!survey.silent && <Problems status={status} />}
+      <Details status={status} old={old} />
+    </>
+  );
+}
+
 function Screen() {
   const [running, setRunning] = useState(true);
   const survey = useSurvey(running);
@@ -130,9 +145,7 @@ function Screen() {
     <Page title={t("operator.title")}>
       {survey ? <Verdict survey={survey} /> : <Waiting />}
       {survey?.silent && <Misses misses={survey.misses} />}
-      {status && survey.silent && <p class="lead last">{t("operator.last_known")}</p>}
-      {status && !survey.silent && <Problems status={status} />}
-      {status && <Details status={status} old={survey.silent} />}
+      {status && <LastStatus survey={survey} status={status} />}
       <label>
         <input type="checkbox" checked={running} onChange={() => setRunning(!running)} />
         {t("operator.refresh")}

@@ -42,6 +42,7 @@ function columnsOf(old: boolean): Column<Node>[] {
       <State state={node.connected ? ROLES[node.role] : ["operator.role.away", "bad"]} old={old} />
     </span>
   );
+  const version = (node: Node) => <span class="long">{orDash(node.software_version || null)}</span>;
   return [
     { head: t("operator.node"), cell: ({ name }) => <strong>{name}</strong> },
     { head: t("operator.institution"), cell: ({ institution }) => institution },
@@ -54,7 +55,7 @@ function columnsOf(old: boolean): Column<Node>[] {
     figure("operator.disk", ({ disk_free_bytes }) => orDash(disk_free_bytes || null, gibibytes)),
     figure("operator.sync", ({ sync_p99_us }) => orDash(sync_p99_us || null, milliseconds)),
     figure("operator.certificate", (node) => orDash(node.certificate_days_left, days)),
-    figure("operator.version", ({ software_version }) => orDash(software_version || null)),
+    { head: t("operator.version"), cell: version, figures: true },
     figure("operator.level_known", ({ level_known }) => orDash(level_known)),
   ];
 }
