@@ -204,6 +204,44 @@ async function correctedSale(stage, shop) {
   stage.ok("what the board gives back of its correction, or of a refund, counts again");
 }
 
+async function payShop(page, name, amount) {
+  await page.go("#/my");
+  await page.press("my.shops");
+  await page.press(page.getByRole("link", { name }));
+  await page.enter("my.pay.amount", amount);
+  await page.press("my.pay.next");
+  await page.press("my.pay.now");
+  await paid(page).waitFor();
+}
+
+/** The shop has spent what the board takes back, so it owes 3 EUR when it next exchanges coins. */
+async function exchangeWithDebt(stage, shop, customer) {
+  const { customer: payer, shop: payee } = stage.story.roles;
+  await payShop(customer, "Boulangerie du Port", "4");
+  await shop.go("#/my");
+  const wallet = await shop.locator(".figure strong", { hasText: "GAL" }).first().textContent();
+  await payShop(shop, "Épicerie Benali", wallet.replace(/[^\d,]/g, ""));
+  const parties = { payer: payer.party, payee: payee.party };
+  const args = { ...parties, no: 2, coins: "4.00 GAL", due: "1.00 GAL", refunded: "0 GAL", reason: "Typing error" };
+  await stage.run(
+    ...["submit", CONTRACT, "correct_payment", "--as=galet.bureau", "--as=galet.controle"],
+    ...Object.entries(args).map(([name, value]) => `--arg=${name}=${value}`),
+  );
+  await payShop(customer, "Boulangerie du Port", "2");
+  await shop.go("#/my");
+  await shop.sees("my.debt");
+  await shop.sees("local:history.17");
+  await step(stage, shop, "currency-debt");
+  await shop.go("#/my/pay");
+  await shop.press(shop.locator('.tabs a[href*="redeem"]').first());
+  await shop.enter("my.pay.amount", "2");
+  await shop.press("my.pay.next");
+  await shop.sees("my.pay.before_debt");
+  await expect(shop.locator("main")).not.toContainText(shop.t("my.pay.paid_out"));
+  await step(stage, shop, "currency-exchange-with-debt");
+  stage.ok("an exchange that only pays off a debt promises no payout");
+}
+
 async function shops(stage, page) {
   await page.press("my.shops");
   await page.sees("Librairie La Vigie");
@@ -352,6 +390,7 @@ await play(
     await boardAdmits(stage, office, CONTRACT, "galet.m18");
     await wrongTopUp(stage, office, "galet.m18");
     await boardAdmitsResident(stage, office, CONTRACT);
+    await exchangeWithDebt(stage, shop, customer);
   },
   { story: "currency", zone: zoneFarFromMidnight() }, // it checks one day's totals
 );

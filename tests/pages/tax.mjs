@@ -306,7 +306,9 @@ async function writeOff(stage, office, page) {
   await office.enter("bank:arg.write_off.grounds", "Surendettement");
   await office.press("forms.check");
   await cosign(stage, office, "annecy.controle", "tax-write-off", async (signer) => {
-    if (signer !== office) await signer.sees(/^\d{4}-\d\d-\d\d\/1$/);
+    if (signer === office) return;
+    await signer.sees(/^\d{4}-\d\d-\d\d\/1$/);
+    await signer.locator(".card", { hasText: signer.t("cosign.case") }).getByText("Léa Martin").first().waitFor();
   });
   await rowsOf(page, "tax:view.write_offs").filter({ hasText: /Surendettement.*454,66/ }).waitFor();
   await page.locator(".dues-transfer").waitFor({ state: "detached" });

@@ -41,12 +41,24 @@ function partsOf(row: Scope, { details = [] }: Section, known: Part["facts"]): P
   return Promise.all(each);
 }
 
-/** The section's row whose keys are arguments of the same names. */
-async function rowIn(scope: Scope, section: Section, args: Fields): Promise<Found[]> {
+/** The argument that the row's own action fills with this key, as `write_off` does `who`. */
+function argumentFor(key: string, section: Section, event: string): string {
+  const settings = (section.details ?? [])
+    .flatMap(({ actions = [] }) => actions)
+    .filter((action) => action.event === event)
+    .flatMap(({ set = {} }) => Object.entries(set));
+  return settings.find(([, value]) => value === key)?.[0] ?? key;
+}
+
+/** The section's row whose keys are among the arguments. */
+async function rowIn(scope: Scope, section: Section, shown: ShownEvent): Promise<Found[]> {
+  const args = shown.args as Fields;
   const rows =
     section.columns && (await scope.allows(section.if)) && (await scope.value(section.rows));
   if (!(rows instanceof Rows)) return [];
-  const keys = rows.table.keys.map(({ name }) => args[name]);
+  const keys = rows.table.keys.map(
+    ({ name }) => args[name] ?? args[argumentFor(name, section, shown.action)],
+  );
   const row = keys.includes(undefined)
     ? undefined
     : await rows.at(keys.slice(rows.keys.length) as Key[]);
@@ -59,9 +71,10 @@ async function rowIn(scope: Scope, section: Section, args: Fields): Promise<Foun
 }
 
 /** One row only: a bill and its objection share their key, but each has its own date and state. */
-async function caseOf({ contract, args }: ShownEvent): Promise<Found | undefined> {
+async function caseOf(event: ShownEvent): Promise<Found | undefined> {
+  const { contract } = event;
   const of = (await allCases()).find((one) => one.contract === contract && !one.isBroken);
-  const each = of?.view.map((section) => rowIn(rootScope(of), section, args as Fields)) ?? [];
+  const each = of?.view.map((section) => rowIn(rootScope(of), section, event)) ?? [];
   const all = (await Promise.all(each)).flat();
   return all.findLast(({ page }) => page) ?? all[0];
 }

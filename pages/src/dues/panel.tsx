@@ -14,6 +14,7 @@ const attributesOf = (dues: Dues, payment: Payment | undefined) =>
 /** It addresses nobody, so staff read it too. */
 export function Schedule({ dues, from = 0 }: { dues: Dues; from?: number }) {
   const { payments, open_cents: open } = dues;
+  const debtTotal = from === 0 ? "dues.total" : "dues.total.with_next";
   return (
     <ul class="dues-schedule">
       {payments.slice(from).map((one, at) => (
@@ -31,7 +32,7 @@ export function Schedule({ dues, from = 0 }: { dues: Dues; from?: number }) {
       ))}
       {payments.length > 1 && (
         <li>
-          <b>{t(open < 0 ? "dues.total.credit" : "dues.total")}</b>
+          <b>{t(open < 0 ? "dues.total.credit" : debtTotal)}</b>
           <b class="figures">{sumText(open)}</b>
         </li>
       )}

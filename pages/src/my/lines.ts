@@ -6,7 +6,7 @@ import { careTitle } from "../care/postings";
 import { cached } from "../shell/cache";
 import { gather } from "../shell/load";
 import { knownName, partyName } from "../shell/names";
-import { phraseOf } from "../shell/presentation";
+import { contractLabel, phraseOf } from "../shell/presentation";
 import { type Proof, prove } from "../shell/receipt";
 import { visit } from "../shell/visit";
 import { isWord, t, type Word } from "../shell/words";
@@ -215,7 +215,8 @@ export function reasonOf(line: Line): string {
   if (word !== undefined && (who !== undefined || !t(word).includes("{who}"))) {
     return t(word, { who: knownName(who ?? "", nameOf(line.account.schema)) });
   }
-  return clauseOf(line, first) ?? t("my.entry");
+  const inHistory = contractLabel(nameOf(line.account.schema), `history.${first.clause}`);
+  return inHistory ?? clauseOf(line, first) ?? t("my.entry");
 }
 
 interface Sale {

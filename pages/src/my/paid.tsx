@@ -27,7 +27,7 @@ export function Paid({ way, transfer }: { way: Way; transfer: Transfer }) {
         )}
         <p>{noteOf(memo)}</p>
         <p class="hint">
-          {format.day(dayOf(+time, zone))}, {clockOf(+time, zone)}· {t("till.number")}{" "}
+          {format.day(dayOf(+time, zone))}, {clockOf(+time, zone)} · {t("till.number")}{" "}
           {`${position}`}
         </p>
       </div>

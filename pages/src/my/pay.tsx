@@ -176,7 +176,7 @@ function Review(props: {
   const facts: [string, string | undefined][] = [
     [t("my.pay.payer"), way.payer ? payer : accountName(source)],
     [t("my.pay.payee"), payee && shown(payee)],
-    [t("my.pay.paid_out"), paidOut],
+    [t(checked.debt ? "my.pay.before_debt" : "my.pay.paid_out"), paidOut],
     [t("my.pay.set_off"), checked.debt],
     [t("my.pay.memo"), noteOf(memo)],
   ];
