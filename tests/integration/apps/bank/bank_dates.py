@@ -127,7 +127,8 @@ def late_refund(bench, today, go):
     refund(july)
     equal(unsettled(desk), [("bakery", "due", "502.20 EUR")], "August's debit lacks July's amount")
     retry = collect()
-    equal(unsettled(desk), [("bakery", "ordered", "502.20 EUR")], "an order after the refund has it")
+    equal(unsettled(desk), [("bakery", "ordered", "502.20 EUR")],
+          "an order after the refund has it")
     refund(retry)
     collect()
     refund(august)
@@ -216,7 +217,8 @@ def main(bench, _args):
     equal(state(), ["due", "due", "due", 0, 0], "reminders wait for the statement")
     bench.run("directory", "store", desk.people, "--contract", TAX, "--directory",
               desk.path("gateway"), profile=gateway)
-    equal(json.loads(book(day(0), day(3)).stdout)["late"], [], "the bank imports with its own stored list")
+    equal(json.loads(book(day(0), day(3)).stdout)["late"], [],
+          "the bank imports with its own stored list")
     go(day(60))
     equal(state(), ["paid", "enforcement", "reminded", 1600, 3000],
           "the direct debit was in time, the transfer after the due date was not")
