@@ -18,7 +18,7 @@ def measured(performance: str, row: str) -> list[str]:
     """The bytes and the microseconds of that row, as the README rounds them."""
     cells = re.search(rf"^\| {row} \| ([\d.]+) \| ([\d.]+) \|", performance, re.M)
     assert cells is not None, f"{PERFORMANCE} has no row {row}"
-    return [f"{float(cells[1]):.0f} bytes", f"{float(cells[2]):.0f} microseconds"]
+    return [f"{float(cells[1]):.0f} bytes", f"{cells[2]} microseconds"]
 
 
 def check(pages: dict[str, str], report: Callable[[str, int, str], None]) -> None:
