@@ -38,15 +38,21 @@ async function saveAround(page, meanwhile) {
 }
 
 async function atOnce(stage, page, other) {
-  const facts = page.locator(".facts").filter({ hasText: page.t("directory.field.address") });
+  const factsOn = (one) =>
+    one.locator(".facts").filter({ hasText: one.t("directory.field.address") });
   await Promise.all([beginEdit(page), beginEdit(other)]);
   await page.enter("directory.field.city", "Seynod");
   await other.enter("directory.field.email", "controle@annecy.example");
-  await saveAround(page, () => save(other));
-  await expect(facts).toContainText(/Seynod.*controle@annecy\.example/s);
+  await saveAround(page, async () => {
+    await save(other);
+    // Her page reads the person again after saving. Her next form must open before the new city is
+    // signed, or it could already show that city and have no conflict.
+    await expect(factsOn(other)).toContainText("controle@annecy.example");
+    await other.press("details.edit");
+  });
+  await expect(factsOn(page)).toContainText(/Seynod.*controle@annecy\.example/s);
   stage.ok("of two edits that await their signatures, neither is lost");
 
-  await other.press("details.edit");
   await other.enter("directory.field.city", "Pringy");
   await other.press("details.save");
   await other.getByRole("alert").filter({ hasText: "Seynod" }).waitFor();
