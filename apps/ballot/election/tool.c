@@ -158,6 +158,7 @@ err tool_session(struct election *e, err (*work)(struct tool *t))
     if (failed(dir_remove(t.folder, &why))) {
         complain(EXIT_DONE, "delete %s, which holds a copy of your key: %s", t.folder, why.text);
     }
+    // cppcheck-suppress returnDanglingLifetime ; an err holds no pointer
     return result;
 }
 

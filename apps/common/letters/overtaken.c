@@ -115,6 +115,7 @@ static err find_case(struct search *s, const json_t *record, const struct dues_c
     *ret = NULL;
     for (size_t i = 0; i < cases.count; i++) {
         if (strcmp(cases.list[i].id, id) == 0) {
+            // cppcheck-suppress autoVariables ; the list is in the arena
             *ret = &cases.list[i];
         }
     }
