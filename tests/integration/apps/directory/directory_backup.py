@@ -1,6 +1,7 @@
 """deploy/concordat-directory-backup with a real restic repository. systemd_instances.py runs its
 unit."""
 import datetime
+import json
 import os
 import shutil
 import subprocess
@@ -30,6 +31,12 @@ def snapshots():
 
 def packs():
     return set(Path("repository").glob("data/*/*"))
+
+
+def repository_created():
+    """By restic's own clock. It bypasses the C library, and so the date on which this test runs."""
+    [key] = json.loads(run("restic", "key", "list", "--json"))
+    return datetime.datetime.fromisoformat(key["created"])
 
 
 def damage(directory):
@@ -85,7 +92,7 @@ def main(bench, args):
     (directory / "sun/issued/1.pdf").write_bytes(os.urandom(300_000))
     people.write_text("party,name\nm1,Erased Person\nm2,Noor Haddad\n")
     erased = run("sha256sum", people).split()[0]
-    then = datetime.datetime.now() - datetime.timedelta(days=14)
+    then = repository_created() - datetime.timedelta(days=14)
     run("restic", "backup", "--tag", "concordat", "--time", f"{then:%F %T}", directory)
     check(erased in run("restic", "list", "blobs"), "a backup of 14 days ago has the old list")
     people.write_text("party,name\nm2,Noor Haddad\n")
