@@ -106,6 +106,26 @@ def transfer(bench):
           f"{''.join(load.errors[:2])}")
 
 
+def returns_to_an_unknown_leader(bench):
+    """A node admits a leader that joined while it was away, once the others have named it."""
+    away = Machine(bench, bench.institutions[0], "away")
+    bench.run("node", "add", away.name, "--institution", away.institution, *away.said())
+    away.start()
+    wait_settled(bench)
+    bench.wait_level()
+    bench.kill(away.name, 15)
+    stranger = add(bench, bench.institutions[1], "stranger")
+    bench.run("node", "transfer", stranger.name, "--node", stranger.name)
+    bench.start(away.name)
+    bench.wait_level()
+    # Handing over is the remedy for a node that too few institutions can tell, and would hide a
+    # node that does not listen to them.
+    check("another node was away" not in bench.log(stranger.name),
+          "a node catches up although it did not know the leader, which need not hand over")
+    remove(bench, away.name)
+    remove(bench, stranger.name)
+
+
 def every_node_is_replaced(bench):
     for name in list(bench.nodes):
         replace_live(bench, name)
@@ -122,6 +142,7 @@ def main(bench, args):
     bench.wait_level()
     refusals(bench)
     transfer(bench)
+    returns_to_an_unknown_leader(bench)
     if args.all:
         every_node_is_replaced(bench)
     else:

@@ -55,7 +55,6 @@ WRAP(uint64_t, heads_plan_ripe, const struct heads_plan *p);
 WRAP(err, heads_accepted, struct bytes policy, struct bytes note, struct errtext *reterr);
 WRAP(err, ledger_tree_root, const struct ledger *l, uint64_t size, struct merkle_hash *ret,
      struct errtext *reterr);
-WRAP(void, tables_heard, struct node *n, uint64_t from, struct bytes frame);
 WRAP(enum start_judgement, starts_classify, const struct starts *s, uint64_t node,
      const struct start *heard);
 WRAP(err, resume_signed, struct node *n, struct errtext *reterr);
@@ -279,13 +278,6 @@ void __wrap_members_second(struct node *n)
 {
     if (!is(BUG_REMOVED_STAYS)) {
         __real_members_second(n);
-    }
-}
-
-void __wrap_tables_heard(struct node *n, uint64_t from, struct bytes frame)
-{
-    if (!is(BUG_TABLE_UNHEARD)) {
-        __real_tables_heard(n, from, frame);
     }
 }
 

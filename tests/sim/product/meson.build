@@ -41,7 +41,7 @@ foreach name : [
   'seam_log_files',
   'future_blocks_storable', 'ledger_time_advance', 'peer_refuse_for_a_while',
   'frame_request_is_read', 'resume_signed', 'starts_classify',
-  'submit_leadership_lost', 'submit_sweep', 'tables_heard', 'heads_accepted', 'heads_mark_read',
+  'submit_leadership_lost', 'submit_sweep', 'heads_accepted', 'heads_mark_read',
   'heads_mark_write', 'heads_plan_ripe', 'ledger_tree_root', 'levels_supported_by',
   'threshold_count',
   'govern_nodes_remove_all', 'govern_recover_check', 'headkeys_set', 'logstore_peek',
@@ -267,7 +267,7 @@ test(
   timeout: 300,
 )
 
-# Bug, greatest number of histories until it is found; table-unheard and denied are too rare for a suite.
+# Bug, greatest number of histories until it is found; denied is too rare for a suite.
 foreach bug : sim_sanitized ? [] : [
   ['term-unsynced', 50],
   ['log-unsynced', 50],
