@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { buildSync } from "esbuild";
 import { decide } from "./bank_entries.mjs";
+import { addDays, isoDay } from "./dues_story/calendar.mjs";
 import { expect } from "./expect.mjs";
 import { signUp, step } from "./journey.mjs";
 import { zoneFarFromMidnight } from "./lab.mjs";
@@ -298,7 +299,9 @@ async function newcomer(stage, page) {
   await page.go("#/person/galet.m17");
   await page.getByRole("heading", { name: "Mamie Rey" }).waitFor();
   await page.go(`#/cases/${CONTRACT}/statements/-/bank-import`); // the address in release 0.4
-  const statement = "Date;Montant;Nom;Libellé\n2026-01-15;50,00;Mamie;galet.m17\n2026-01-16;9000,00;Mamie;galet.m17\n";
+  const daysAgo = (count) => addDays(isoDay(Date.now()), -count); // only recent bookings are listed
+  const entries = `${daysAgo(3)};50,00;Mamie;galet.m17\n${daysAgo(2)};9000,00;Mamie;galet.m17\n`;
+  const statement = `Date;Montant;Nom;Libellé\n${entries}`;
   await page.upload("community.statement", stage.scratch("releve.csv", statement));
   await page.press("community.mapping.confirm");
   await page.sees("bank.entry.unexchanged", { name: "Mamie Rey" });
