@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Three idle nodes: under one percent of a core together, and no writes but the disk probe's."""
+"""Three idle nodes: under two percent of a core together, and no writes but the disk probe's."""
 import os
 import time
 
@@ -7,7 +7,7 @@ import harness
 from harness import check
 
 SETTLE_S = 15       # after the last request: flushes and elections are over
-CPU_PERCENT = 1.0   # of one core, all nodes together
+CPU_PERCENT = 2.0   # of one core, all nodes together; an idle virtual machine measures up to 1.1
 PROBE_S = 5
 PROBE_PAGES = 4     # the file's own, and the file system's metadata
 
