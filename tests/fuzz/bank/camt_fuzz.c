@@ -4,9 +4,13 @@
 #include "apps/formats/bank/pain_compare.h"
 #include "apps/formats/bank/returns.h"
 #include "apps/formats/bank/status_match.h"
+#include "input/figures.h"
 #include "tests/unit/apps/formats/bank/statement.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+/* 2026-08-18. With this retention floor, a changed date moves an entry across it. */
+enum { DAY_AFTER_SEEDS = 20683 };
 
 /* A report rejects only with a valid code. */
 static void apply_reports(const struct camt *c, struct match_order *orders, size_t count)
@@ -39,7 +43,7 @@ static void keep(const struct match *m)
     findings_done(&f);
 }
 
-static void reconcile(const struct camt *c, const char *rejection)
+static void reconcile(const struct camt *c, const char *rejection, int32_t floor)
 {
     struct match_order orders[] = {OPEN_ORDER("DD1", 1, "c01", 100),
                                    OPEN_ORDER("DD1", 2, "c02", 200)};
@@ -58,6 +62,8 @@ static void reconcile(const struct camt *c, const char *rejection)
                       .camt = c,
                       .orders = orders,
                       .order_count = 2,
+                      .floor = floor,
+                      .latest_floor = floor,
                       .fees = "c01"};
     int64_t cents = 0;
     orders[1].rejection = rejection;
@@ -71,7 +77,8 @@ static void reconcile(const struct camt *c, const char *rejection)
         cents += m.left[i].booking.cents;
     }
     require(m.there == 0 || c->statement_count > 1);
-    require(cents + m.cancelled_cents == m.in_cents + m.out_cents);
+    require(floor != NO_DAY || m.before_floor_cents == 0);
+    require(cents + m.cancelled_cents + m.before_floor_cents == m.in_cents + m.out_cents);
     match_done(&m);
 }
 
@@ -83,8 +90,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     read_bytes(&c, data, size);
     camt_finish(&c);
     if (f.fault_count == 0) {
-        reconcile(&c, NULL);
-        reconcile(&c, "AC04");
+        reconcile(&c, NULL, NO_DAY);
+        reconcile(&c, "AC04", NO_DAY);
+        reconcile(&c, NULL, DAY_AFTER_SEEDS);
     }
     findings_done(&f);
     camt_done(&c);
