@@ -16,5 +16,7 @@ if [ $# -gt 1 ]; then
 else
     set --
 fi
+# libFuzzer reports a crash with exit code 77, which meson takes for a skip. The input that caused it
+# is kept beside the target.
 "$target" "$@" -max_total_time="$exec_seconds" -timeout=25 -rss_limit_mb=2048 -verbosity=0 \
-    -print_final_stats=1 -artifact_prefix="$corpus/" "$corpus"
+    -print_final_stats=1 -error_exitcode=1 -artifact_prefix="$target-" "$corpus"
