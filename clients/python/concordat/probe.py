@@ -29,6 +29,10 @@ def literal(text: str) -> bytes:
     return (bytes([len(data)]) if len(data) < 127 else b"\x7f" + varint(len(data) - 127)) + data
 
 
+class NoReply(ConnectionError):
+    """The node has refused a call. Its reason is in headers, which a probe does not decode."""
+
+
 class Probe:
     """A connection on which the node has taken this client. OSError (also ssl.SSLError)."""
 
@@ -102,5 +106,5 @@ class Probe:
                 if flags & END_STREAM:
                     break
         if reply[:5] != struct.pack(">BI", 0, max(len(reply) - 5, 0)):
-            raise ConnectionError(f"it did not answer {method.path}")
+            raise NoReply(f"it did not answer {method.path}")
         return method.reply.FromString(bytes(reply[5:]))

@@ -8,6 +8,7 @@ import re
 import ssl
 import threading
 import time
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timezone
 from typing import Any
@@ -18,12 +19,12 @@ from cryptography.hazmat.primitives import serialization  # type: ignore[import]
 from .charter import Told, learn
 from .errors import CertificateError, ConcordatError
 from .files import read_file
-from .probe import Probe
+from .probe import NoReply, Probe
 from .profile import Node, Profile
 from .recovery import KeyChange
 from .sessions import open_session
 from .signers import Signer
-from .wire import DecodeError
+from .wire import DecodeError, Message, Method
 
 RENEW = "have your institution issue one with `concordat certificate new`"
 CHECK_CA = 'check "ca" in the profile: it names the authorities of the institutions'
@@ -36,6 +37,8 @@ OUR_FAULT = re.compile(r"ALERT_(UNKNOWN_CA|BAD_CERTIFICATE|CERTIFICATE_\w+|DECRY
                        r"UNSUPPORTED_CERTIFICATE|ACCESS_DENIED)")
 EXPIRED = 10  # X509_V_ERR_CERT_HAS_EXPIRED
 LEARN_PAUSE_S, LEARN_PAUSE_MAX_S = 2.0, 600.0
+# A node refuses to prove new authorities until a signed tree head covers them: about a second.
+PROOF_RETRY_PAUSES_S = (0.05, 0.15, 0.3, 0.5, 0.5)
 
 
 @dataclass(frozen=True)
@@ -90,6 +93,15 @@ def end_of(certificate: Any) -> datetime:
     end: datetime = (getattr(certificate, "not_valid_after_utc", None)  # since cryptography 42
                      or certificate.not_valid_after.replace(tzinfo=timezone.utc))
     return end
+
+
+def ask_with_retries(probe: Probe, session: str, pauses_s: Sequence[float], method: Method,
+                     request: Message) -> Message:
+    for pause_s in pauses_s:
+        with contextlib.suppress(NoReply):
+            return probe.ask(method, request, session)
+        time.sleep(pause_s)
+    return probe.ask(method, request, session)
 
 
 class Trust:
@@ -162,7 +174,7 @@ class Trust:
             return self._meet(node, deadline)
         except CertificateError as error:
             try:
-                if error.remedy != STRANGER or not self.learn(node, deadline):
+                if error.remedy != STRANGER or not self.learn(node, deadline, PROOF_RETRY_PAUSES_S):
                     raise
             except TimeoutError:  # a slow node is no stranger yet
                 self._pauses.pop(node, None)
@@ -202,7 +214,7 @@ class Trust:
         return Peer(probe.target, names_of(certificate, identity[0]), key_of(certificate),
                     as_pem(issuers or roots), own_key, own_chain, revision, home)
 
-    def learn(self, node: Node, deadline: float) -> bool:
+    def learn(self, node: Node, deadline: float, retry_pauses_s: Sequence[float] = ()) -> bool:
         """Whether the node has proved later authorities. One that has not is asked ever less."""
         with self._lock:
             not_before, pause = self._pauses.get(node, (0.0, LEARN_PAUSE_S / 2))
@@ -216,7 +228,7 @@ class Trust:
                 key = key_of(x509.load_der_x509_certificate(probe.certificate))
                 session = (open_session(probe.ask, self.profile, self.signer, key)[0]
                            if self.signer else "")
-                told = learn(functools.partial(probe.ask, session=session),
+                told = learn(functools.partial(ask_with_retries, probe, session, retry_pauses_s),
                              self.profile.ledger_id, known)
         except TimeoutError:
             raise

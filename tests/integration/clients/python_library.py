@@ -1,6 +1,8 @@
 """The whole Python library, from its wheel, against three nodes that are killed and paused."""
 import contextlib
+import dataclasses
 import datetime
+import importlib
 import io
 import json
 import os
@@ -12,6 +14,7 @@ import threading
 import time
 import types
 from concurrent.futures import ThreadPoolExecutor
+from unittest import mock
 
 import harness
 import python_package
@@ -346,6 +349,22 @@ def as_people_write(ledger):
         format(c.Amount("125.50 EUR"), ".2")
 
 
+@contextlib.contextmanager
+def without_signed_tree_head(refusals):
+    """The node refuses the first proofs of its authorities, as it does just after a change."""
+    probe = importlib.import_module("concordat.probe").Probe
+    ask, refused = probe.ask, []
+
+    def spoil_first(self, method, request, session=""):
+        if method.path.endswith("/Charter") and len(refused) < refusals:
+            refused.append(request)
+            method = dataclasses.replace(method, path=f"{method.path}Unknown")
+        return ask(self, method, request, session)
+
+    with mock.patch.object(probe, "ask", spoil_first):
+        yield refused
+
+
 def trust(bench):
     nodes = json.loads(pathlib.Path(bench.lab.profile).read_text())["nodes"]
     swapped = [{"name": nodes[1]["name"], "address": nodes[0]["address"]}]
@@ -381,6 +400,9 @@ def trust(bench):
             learned = pathlib.Path(f"{ledger._profile.path}.authorities")
             equal(json.loads(learned.read_text()), told,
                   "a new authority is proved by a node that only it certifies, as to the command")
+    with without_signed_tree_head(2) as refused, opened(bench, nodes=nodes[2:]) as ledger:
+        ledger.status()
+    equal(len(refused), 2, "a node whose proof comes a moment later is trusted")
 
 
 def faults(bench):

@@ -340,7 +340,7 @@ def host_is_lost(t: TwoHosts) -> None:
                      "--data", node.folder / "data")
         t.ledger.start(node)
     equal(t.wait_for_all()["epoch"], 2, "the non-hosting member's signature completes a recovery")
-    t.pay("--node", "social")
+    t.pay("--node", "social2", "--receipt", "recovered.receipt")  # now it can prove the new CA
     profile = json.loads(t.profile.read_text())
     profile["nodes"] = [node for node in profile["nodes"] if node["name"] == "social2"]
     (t.folder / "ville/returning.json").write_text(json.dumps(profile))
