@@ -2,7 +2,7 @@
 import { Unavailable } from "concordat";
 import { useEffect, useState } from "preact/hooks";
 import { runOnce } from "../shell/once";
-import { visit } from "../shell/visit";
+import { currentVisit, visit } from "../shell/visit";
 import type { Status } from "./status";
 
 export interface Answer {
@@ -44,7 +44,8 @@ export function useSurvey(running: boolean): Survey | undefined {
   useEffect(() => {
     let wanted = running || survey === undefined;
     async function follow(): Promise<void> {
-      for (let last = survey; wanted; wanted &&= running) {
+      // The cleanup runs only a frame after she has signed out, so the pause may end before it.
+      for (let last = survey; wanted && currentVisit(); wanted &&= running) {
         last = await round(last);
         if (!wanted) return;
         setSurvey(last);

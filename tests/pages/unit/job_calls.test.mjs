@@ -6,13 +6,14 @@ import { waitingOf } from "pages/bank/waiting";
 import { readMeterNumbers } from "pages/community/meter-numbers";
 import { findPerson, showPerson } from "pages/directory/person";
 import { ownPrefix } from "pages/invitations/registrar";
+import { useSurvey } from "pages/operator/survey";
 import { noteChange } from "pages/shell/cache";
 import { desk } from "pages/shell/desk";
 import { isOutage } from "pages/shell/outage";
 import { loadSite } from "pages/shell/site";
-import { visit } from "pages/shell/visit";
+import { signOut, visit } from "pages/shell/visit";
+import { show } from "./screen.mjs";
 import { signInAs } from "./visitor.mjs";
-import "./screen.mjs";
 
 const SCHEMA = { contract: { name: "c" }, tables: [], events: [{ signers: { parties: ["manager"] } }] };
 const done = (report) => () => Response.json({ exit: 0, findings: [], output: JSON.stringify(report) });
@@ -99,4 +100,17 @@ test("a job that crashes is an error at once, and a busy gateway is asked again"
   await assert.rejects(desk("crash", {}), (error) => error.cause === "signal 9" && !isOutage(error));
   assert.equal((await desk("busy", {})).exit, 0);
   assert.deepEqual(runs, { crash: 1, busy: 2 });
+});
+
+test("the operator's page stops asking when she signs out, also before its cleanup has run", async (context) => {
+  const { runs } = await gatewayWith({ status: done({}) });
+  visit().nodes = [{ name: "ville" }];
+  context.mock.timers.enable({ apis: ["setTimeout"] });
+  const survey = show(context, () => useSurvey(true));
+  while (survey() === undefined) await new Promise(setImmediate);
+  Object.assign(visit(), { identity: {}, async signOut() {} });
+  await signOut();
+  context.mock.timers.tick(60_000);
+  await new Promise(setImmediate); // a rejection that nobody handles fails the test
+  assert.equal(runs.status, 1);
 });
