@@ -211,6 +211,7 @@ class Stage extends Lab {
       const said = await page.locator(".notice.bad, .notice.warn, .waiting").allTextContents();
       if (said.length > 0) console.error(`${page.url()} says: ${said.join(" / ").slice(0, 400)}`);
     }
+    for (const fault of this.#faults) console.error(fault.replaceAll(/\s+/g, " ").slice(0, 400));
     const lines = `${error.stack}`.split("\n").filter(Boolean);
     const places = lines.filter((line) => /^ +at .*\/tests\/\w+\.mjs/.test(line));
     console.error([...lines.slice(0, 2), ...places.slice(0, 4)].join("\n"));
