@@ -12,7 +12,7 @@ export function subtle(): SubtleCrypto {
   if (globalThis.crypto?.subtle === undefined) {
     throw new ConcordatError(
       "there is no WebCrypto here",
-      "serve the page by https or from localhost; in Node use version 20 or later for it",
+      "serve the page by https or from localhost",
     );
   }
   return globalThis.crypto.subtle;

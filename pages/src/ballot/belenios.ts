@@ -2,9 +2,9 @@
  * Encrypts and signs a ballot as the Belenios 3.1 specification defines it: group Ed25519, one
  * homomorphic question. Fields must stay in this order. It is a separate bundle, loaded on demand.
  */
-import { ed25519 } from "@noble/curves/ed25519";
-import { sha256 } from "@noble/hashes/sha2";
-import { bytesToHex, hexToBytes, randomBytes } from "@noble/hashes/utils";
+import { ed25519 } from "@noble/curves/ed25519.js";
+import { sha256 } from "@noble/hashes/sha2.js";
+import { bytesToHex, hexToBytes, randomBytes } from "@noble/hashes/utils.js";
 
 const { BASE, ZERO, Fn } = ed25519.Point;
 type Point = typeof BASE;
@@ -93,7 +93,7 @@ function sign(secret: bigint, text: string) {
 export function makeBallot(election: string, code: string, chosen: readonly number[]): string {
   const { uuid, public_key, questions }: Parameters = JSON.parse(election);
   const [{ answers, min, max }] = questions;
-  const key = ed25519.Point.fromHex(hexToBytes(public_key).reverse());
+  const key = ed25519.Point.fromBytes(hexToBytes(public_key).reverse());
   if (key.is0() || !key.isTorsionFree()) throw new Error("the election's key is invalid");
   key.precompute(WINDOW);
   const plain = answers.map((_, no) => ({ value: BigInt(chosen.includes(no)), nonce: random() }));

@@ -150,7 +150,7 @@ export async function fetchArchive({ contract, id, archive }: Election): Promise
   type Part = { data: string; cursor?: object };
   const hash = (await belenios()).streamingHash();
   const parts: Blob[] = [];
-  for (let cursor: object | undefined = {}; cursor !== undefined; ) {
+  for (let cursor: object | undefined = {}; cursor !== undefined;) {
     const request: object = { contract, id, cursor };
     const part = await translated(askAny<Part>(gateways(), "ballot-archive", request));
     const data = Uint8Array.from(atob(part.data), (byte) => byte.charCodeAt(0));

@@ -41,13 +41,7 @@ export interface Tally {
 
 /** `ordered`: its file may have been written elsewhere. */
 export type FileState =
-  | "to_download"
-  | "downloaded"
-  | "ordered"
-  | "partly_booked"
-  | "booked"
-  | "rejected"
-  | "withdrawn";
+  "to_download" | "downloaded" | "ordered" | "partly_booked" | "booked" | "rejected" | "withdrawn";
 
 /** A tally is undefined if a large file has too many such orders to count. */
 export interface BankFile extends Batch, Record<OrderState | "all", Tally | undefined> {
@@ -108,7 +102,7 @@ async function readBatches(of: Bank): Promise<Batch[]> {
   type Row = { batch: string } & Pick<Batch, "way" | "due" | "made">;
   const PAGE = 100;
   const all = new Map<string, Batch>();
-  for (let from: string | undefined = ""; from !== undefined; ) {
+  for (let from: string | undefined = ""; from !== undefined;) {
     const rows: Row[] = await rowsOf<Row>(of, "bank_batch", { from: from || undefined }, PAGE);
     for (const { batch, way, due, made } of rows) {
       const name = fileNameOf(batch);
@@ -236,7 +230,7 @@ export async function fileNamed(of: Bank, name: string): Promise<BankFile | unde
 /** The node finds one open order of each file, and skips the rest. */
 async function readOpenNames(of: Bank): Promise<Set<string>> {
   const names = new Set<string>();
-  for (let from: string | undefined; ; ) {
+  for (let from: string | undefined; ;) {
     const [order] = await rowsOf<Order>(of, "bank_item", { from, where: { state: "open" } }, 1);
     if (order === undefined) return names;
     const name = fileNameOf(order.batch);

@@ -85,7 +85,7 @@ export async function askMotions(which: { number?: bigint; ended?: boolean }): P
 /** The contract versions that its predecessors are yet to deploy. */
 async function askAwaited(proposal: Proposal, known: Proposal[]) {
   const versions: { name: string; version: string }[] = [];
-  for (let last: Proposal | undefined = proposal; last?.waiting; ) {
+  for (let last: Proposal | undefined = proposal; last?.waiting;) {
     const number: bigint = last.after;
     last =
       known.find((one) => one.number === number) ??

@@ -22,7 +22,7 @@ export class KeyFileError extends UserError {
 /** The contents of the DER values that stand in a row. */
 function values(der: Bytes = new Uint8Array()): Bytes[] {
   const all: Bytes[] = [];
-  for (let at = 0; at < der.length; ) {
+  for (let at = 0; at < der.length;) {
     const first = der[at + 1] ?? 0;
     const start = at + 2 + (first < 128 ? 0 : first - 128);
     at = start + (first < 128 ? first : Number(`0x${hex(der.subarray(at + 2, start))}`));

@@ -30,14 +30,7 @@ import {
 } from "./registry";
 
 type Kind =
-  | "browser"
-  | "elsewhere"
-  | "passkey"
-  | "other_passkey"
-  | "paper"
-  | "invitation"
-  | "file"
-  | "other";
+  "browser" | "elsewhere" | "passkey" | "other_passkey" | "paper" | "invitation" | "file" | "other";
 type Known = HeldKey & { kind: Kind };
 
 /** What "Sign out all other devices" revokes. A key of unknown purpose may be an application's. */

@@ -19,8 +19,7 @@ export interface Request {
 }
 
 export type Reply =
-  | { value: unknown }
-  | { failure: "refused" | "apart" | "other"; details: string };
+  { value: unknown } | { failure: "refused" | "apart" | "other"; details: string };
 
 /** That ledger does it only on its own page. */
 export class Apart extends UserError {}

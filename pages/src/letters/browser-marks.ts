@@ -26,7 +26,7 @@ export async function adoptBrowserMarks(office: Office): Promise<void> {
     sentIn(office, period, Number(browserStorage.getItem(item)) || 0),
   );
   const sent = new Set((await Promise.all(names)).flat());
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const waiting = await listWaiting(office.contract);
     const documents = waiting.letters
       .filter(({ kind, number }) => sent.has(`${kind}-${number}`))

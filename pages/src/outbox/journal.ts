@@ -37,8 +37,7 @@ export interface Item {
 }
 
 export type Result =
-  | { is: "recorded"; done: Done }
-  | { is: "unsent" | "pending" | "failed"; error?: unknown };
+  { is: "recorded"; done: Done } | { is: "unsent" | "pending" | "failed"; error?: unknown };
 
 /** An accepted request by its position, or one without an answer, which has no time. */
 export interface Duplicate {

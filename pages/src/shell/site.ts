@@ -3,15 +3,7 @@ import { type Profile, Unavailable } from "concordat";
 import { setStorageScope } from "./web-storage";
 
 type Detail =
-  | "name"
-  | "logo"
-  | "color"
-  | "address"
-  | "phone"
-  | "email"
-  | "iban"
-  | "privacy"
-  | "accessibility";
+  "name" | "logo" | "color" | "address" | "phone" | "email" | "iban" | "privacy" | "accessibility";
 
 /** The gateway's `institution_*` settings. */
 export type Institution = Partial<Record<Detail, string>>;

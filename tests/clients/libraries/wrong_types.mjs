@@ -1,12 +1,10 @@
 // wrong_types.mjs PROFILE: gives each parameter and option of each public method values of every other type.
 import assert from "node:assert/strict";
-import { webcrypto } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { inspect } from "node:util";
 import * as c from "concordat";
 import * as browser from "concordat/browser";
 
-globalThis.crypto ??= webcrypto; // Node 18
 const [C, PARTY, KEY] = ["harbour.dues", "pmo.roquefort", "parties/pmo.roquefort.key"];
 const WRONG = [
   undefined,

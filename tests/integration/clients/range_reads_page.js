@@ -4,7 +4,6 @@ const fs = require("node:fs");
 const vm = require("node:vm");
 
 const run = (path) => vm.runInThisContext(fs.readFileSync(path, "utf8"), path);
-globalThis.crypto ??= require("node:crypto").webcrypto;
 run("page/verify.js");
 globalThis.load = async (path) => {
   if (!store.loaded.has(path)) store.loaded.set(path, run(path));

@@ -21,7 +21,7 @@ export interface LedgerOptions extends BaseOptions {
   passphrase?: string | undefined;
 }
 
-// Node 18 has no WebCrypto without a flag, and these need no thread.
+// Unlike WebCrypto's, these need no other thread.
 primitives.sha256 = async (data) => Uint8Array.from(createHash("sha256").update(data).digest());
 primitives.random = (size) => Uint8Array.from(randomBytes(size));
 primitives.verify = async (publicKey, message, signature) => {
