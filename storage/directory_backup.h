@@ -3,7 +3,6 @@
 #ifndef STORAGE_DIRECTORY_BACKUP_H
 #define STORAGE_DIRECTORY_BACKUP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { BACKUP_AGE_S_MAX = 3600 }; /* twelve runs of the timer */

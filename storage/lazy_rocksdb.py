@@ -93,7 +93,7 @@ def main() -> None:
     names = [name for _, name, _ in declarations]
     Path(output).write_text(LOADER % {
         "library": linked_library(node),
-        "pointers": "\n".join(f"static __typeof__({name}) *real_{name};" for name in names),
+        "pointers": "\n".join(f"static typeof({name}) *real_{name};" for name in names),
         "lookups": "\n".join(f'    *(void **)&real_{name} = found(dlsym(library, "{name}"));'
                              for name in names),
     } + "".join(function(*declaration) for declaration in declarations), "utf-8")

@@ -3,8 +3,6 @@
 #ifndef STORAGE_OWNER_H
 #define STORAGE_OWNER_H
 
-#include <stdbool.h>
-
 /* If the process is root's, the calling thread, and threads that it starts later, create files as
  * the owner of `path` from now on. Root still reads and writes everything. Unlike a final chown,
  * this also holds for a command that is killed. Does nothing for another user, or for a path that

@@ -5,8 +5,6 @@
 #ifndef STORAGE_TEMPDIR_H
 #define STORAGE_TEMPDIR_H
 
-#include <stdbool.h>
-
 #include "base/err.h"
 
 enum { SCRATCH_PATH_SIZE = 4096 };

@@ -19,8 +19,8 @@ jobs:
       matrix:
         part: [node, tools, apps, web, sanitizers]
     container:
-      # Debian 12 with git, without which the checkout has no history.
-      image: buildpack-deps:bookworm-scm
+      # Debian 13 with GCC 16 and git, without which the checkout has no history.
+      image: gcc:16-trixie
       # The fault tests mount file systems and create network namespaces.
       options: --privileged --init --volume /dev:/dev
     steps:
@@ -28,6 +28,9 @@ jobs:
         with:
           fetch-depth: 0 # the upgrade tests build earlier releases
           persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       # The checkout belongs to the runner's user, and the tests run as root.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
       # Compiled objects, and the build of the previous release.

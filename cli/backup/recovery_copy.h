@@ -2,8 +2,6 @@
 #ifndef CLI_BACKUP_RECOVERY_COPY_H
 #define CLI_BACKUP_RECOVERY_COPY_H
 
-#include <stdbool.h>
-
 #include "base/err.h"
 
 /* Copies the files of `from` into the directory `to`, which is recreated. silent: no progress on

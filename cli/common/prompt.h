@@ -3,7 +3,6 @@
 #ifndef CLI_COMMON_PROMPT_H
 #define CLI_COMMON_PROMPT_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 struct editor;

@@ -4,7 +4,6 @@
 #ifndef CLI_GENESIS_CONNECTIVITY_H
 #define CLI_GENESIS_CONNECTIVITY_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Waits up to wait_s for the other nodes, prints progress and result, returns the exit code. */

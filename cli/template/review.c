@@ -1,5 +1,7 @@
 #include "cli/template/review.h"
 
+#include <stdckdint.h>
+
 #include "base/scoped.h"
 #include "cli/template/provenance.h"
 #include "rules/model/compile.h"
@@ -87,8 +89,7 @@ static void add_change(struct example *x, struct bytes account, int64_t quanta)
     if (i == x->account_count) {
         x->accounts[x->account_count++].key = arena_copy(x->contract->arena, account);
     }
-    x->accounts[i].overflow |=
-        __builtin_add_overflow(x->accounts[i].change, quanta, &x->accounts[i].change);
+    x->accounts[i].overflow |= ckd_add(&x->accounts[i].change, x->accounts[i].change, quanta);
 }
 
 /* One example serves all settings, so it may have steps that these do not need. And a step that is

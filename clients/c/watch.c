@@ -20,9 +20,9 @@ enum { ACTIONS_MAX = 64, TEXTS_ARENA = 1 << 20, INBOX_BYTES_MAX = 64 << 20 };
 #define PROGRESS_NS NS_PER_S /* how often progress past records that are left out is saved */
 
 /* Programs that were built with earlier releases have zeroed two pointers there. */
-_Static_assert(sizeof(struct concordat_watch_options) ==
-                   offsetof(struct concordat_watch_options, skip_pruned) + 2 * sizeof(void *),
-               "the size of concordat_watch_options is part of the ABI");
+static_assert(sizeof(struct concordat_watch_options) ==
+                  offsetof(struct concordat_watch_options, skip_pruned) + 2 * sizeof(void *),
+              "the size of concordat_watch_options is part of the ABI");
 
 enum stream { STREAM_NONE, STREAM_OPEN, STREAM_OVER };
 

@@ -4,7 +4,6 @@
 #define CLIENTS_CORE_MAIL_STATE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* The member `mail` of GET /status (docs/reference/http-api.md), from the service's status file
  * (docs/reference/mail.md). Ages are by this machine's clock, which the service shares. Only

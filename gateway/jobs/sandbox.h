@@ -3,8 +3,6 @@
 #ifndef GATEWAY_JOBS_SANDBOX_H
 #define GATEWAY_JOBS_SANDBOX_H
 
-#include <stdbool.h>
-
 /* Whether the kernel offers Landlock. Without it jobs run unconfined. */
 bool sandbox_available(void);
 

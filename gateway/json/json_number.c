@@ -1,5 +1,7 @@
 #include "gateway/json/json_number.h"
 
+#include <stdckdint.h>
+
 #include "base/require.h"
 
 enum { EXPONENT_MAX = 100000000 }; /* more than a text has digits */
@@ -115,8 +117,7 @@ static int64_t take_exponent(struct cursor *c)
 
 static bool append_digit(uint64_t *value, unsigned digit)
 {
-    return !__builtin_mul_overflow(*value, 10, value) &&
-           !__builtin_add_overflow(*value, digit, value);
+    return !ckd_mul(value, *value, 10) && !ckd_add(value, *value, digit);
 }
 
 /* The digits of both parts in a row, of which `point` stand before the decimal point. */

@@ -1,5 +1,6 @@
 #include "ledger/tables/postings_fold.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 
 #include "base/limits.h"
@@ -176,7 +177,7 @@ static bool side_unfold(struct unfolded *u, size_t side)
     }
     struct account_state *state = &u->accounts[note->account];
     if ((back > 0 && state->places[0] != place - back) || state->head.count >= INT64_MAX ||
-        __builtin_add_overflow(state->balance, quanta_at(u, side), &state->balance)) {
+        ckd_add(&state->balance, state->balance, quanta_at(u, side))) {
         return false;
     }
     own->balance = state->balance;

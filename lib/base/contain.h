@@ -6,8 +6,6 @@
 #ifndef BASE_CONTAIN_H
 #define BASE_CONTAIN_H
 
-#include <stdbool.h>
-
 /* Returns false if `run` was aborted. */
 bool contain_failure(void *ctx, void (*run)(void *ctx));
 

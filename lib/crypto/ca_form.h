@@ -5,8 +5,6 @@
 #ifndef CRYPTO_CA_FORM_H
 #define CRYPTO_CA_FORM_H
 
-#include <stdbool.h>
-
 #include "base/bytes.h"
 
 /* Pure; any thread. */

@@ -1,7 +1,6 @@
 #include "crypto/secret.h"
 
 #include <malloc.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -16,7 +15,7 @@ enum {
     STACK_WIPED = 64 << 10, /* several times what libcrypto takes to read a key */
 };
 
-static _Thread_local bool wiping;
+static thread_local bool wiping;
 
 /* ---- libcrypto's plain memory ---- */
 

@@ -6,7 +6,6 @@
 #include "crypto/sha256_blocks.h"
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <string.h>
 
 #include <openssl/sha.h>

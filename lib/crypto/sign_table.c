@@ -4,7 +4,6 @@
 #include "crypto/sign_table.h"
 
 #include <pthread.h>
-#include <stdalign.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -3,7 +3,6 @@
 #ifndef INPUT_IBAN_H
 #define INPUT_IBAN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { IBAN_SIZE = 36 }; /* one character more than any IBAN has, and a NUL */

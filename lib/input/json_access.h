@@ -3,7 +3,6 @@
 #define INPUT_JSON_ACCESS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Returns NULL if the member is absent or not a string. */
 static inline const char *json_get_text_or_null(const json_t *object, const char *name)

@@ -14,7 +14,7 @@ static char *copy_text(const char *text, size_t size, size_t size_max)
 }
 
 /* The size of what the format prints up to `end`. This locates an argument in the text without
- * knowing its type, because printf ignores excess arguments (C17 7.21.6.1). */
+ * knowing its type, because printf ignores excess arguments (C23 7.23.6.1). */
 static size_t printed_size(const char *fmt, const char *end, va_list args)
 {
     char *prefix = mem_text(fmt);

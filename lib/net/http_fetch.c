@@ -23,7 +23,7 @@ enum { HEAD_BYTES_MAX = 32 << 10 };
 
 /* ---- the child, which frees nothing ---- */
 
-static _Noreturn void give_up(struct http_fetch_result *r, const char *why)
+[[noreturn]] static void give_up(struct http_fetch_result *r, const char *why)
 {
     (void)snprintf(r->error, sizeof r->error, "%s", why);
     _exit(0);

@@ -2,7 +2,6 @@
 #ifndef NET_URL_H
 #define NET_URL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { URL_ORIGIN_SIZE = 256 };

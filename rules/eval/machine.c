@@ -4,7 +4,7 @@
 #include "base/require.h"
 #include "rules/eval/eval.h"
 
-_Noreturn void machine_fault(struct machine *m, enum rules_fault fault)
+[[noreturn]] void machine_fault(struct machine *m, enum rules_fault fault)
 {
     require(fault != RULES_FAULT_NONE);
     m->end = RULES_FAULT;
@@ -12,8 +12,8 @@ _Noreturn void machine_fault(struct machine *m, enum rules_fault fault)
     longjmp(m->stop, 1);
 }
 
-_Noreturn void machine_reject(struct machine *m, const char *clause, uint32_t line,
-                              struct bytes why)
+[[noreturn]] void machine_reject(struct machine *m, const char *clause, uint32_t line,
+                                 struct bytes why)
 {
     m->end = RULES_REJECTED;
     m->clause = bytes_text(clause);
@@ -22,7 +22,7 @@ _Noreturn void machine_reject(struct machine *m, const char *clause, uint32_t li
     longjmp(m->stop, 1);
 }
 
-_Noreturn void machine_fail(struct machine *m, enum num_end end)
+[[noreturn]] void machine_fail(struct machine *m, enum num_end end)
 {
     switch (end) {
     case NUM_OVERFLOW:

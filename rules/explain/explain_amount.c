@@ -2,6 +2,8 @@
  * has declared: a literal 0.30 EUR/kWh is recorded in EUR/Wh. */
 #include "rules/explain/explain_words.h"
 
+#include <stdckdint.h>
+
 enum { DECIMALS_SHOWN = 6, DECIMALS_OF_MONEY = 2, DECIMALS_EXACT_MAX = 12 };
 
 /* A whole number in front of a text; false: none, or beyond 128 bits. */
@@ -15,8 +17,7 @@ static bool take_number(struct bytes *text, int128 *ret)
         return false; /* no number is printed so */
     }
     for (; i < text->size && text->data[i] >= '0' && text->data[i] <= '9'; i++) {
-        if (__builtin_mul_overflow(v, (int128)10, &v) ||
-            __builtin_add_overflow(v, (int128)(text->data[i] - '0'), &v)) {
+        if (ckd_mul(&v, v, (int128)10) || ckd_add(&v, v, (int128)(text->data[i] - '0'))) {
             return false;
         }
     }
@@ -49,9 +50,9 @@ struct amount {
 static bool take_decimals(struct bytes *text, struct amount *ret)
 {
     for (; text->size > 0 && text->data[0] >= '0' && text->data[0] <= '9'; ret->decimals++) {
-        if (__builtin_mul_overflow(ret->num, (int128)10, &ret->num) ||
-            __builtin_add_overflow(ret->num, (int128)(text->data[0] - '0'), &ret->num) ||
-            __builtin_mul_overflow(ret->den, (int128)10, &ret->den)) {
+        if (ckd_mul(&ret->num, ret->num, (int128)10) ||
+            ckd_add(&ret->num, ret->num, (int128)(text->data[0] - '0')) ||
+            ckd_mul(&ret->den, ret->den, (int128)10)) {
             return false;
         }
         *text = bytes_of(text->data + 1, text->size - 1);
@@ -106,13 +107,12 @@ static bool amount_parse(const struct wording *w, struct bytes text, struct amou
     if (take(&text, '*')) {
         ret->scaled = true;
         bool whole = ret->measured && ret->decimals == 0;
-        if (!take_number(&text, &factor) || factor < 0 ||
-            __builtin_mul_overflow(ret->num, factor, &ret->num)) {
+        if (!take_number(&text, &factor) || factor < 0 || ckd_mul(&ret->num, ret->num, factor)) {
             return false;
         }
         bool divided = take(&text, '/');
-        if (divided && (!take_number(&text, &factor) || factor < 0 ||
-                        __builtin_mul_overflow(ret->den, factor, &ret->den))) {
+        if (divided &&
+            (!take_number(&text, &factor) || factor < 0 || ckd_mul(&ret->den, ret->den, factor))) {
             return false;
         }
         ret->measured = whole && !divided;
@@ -138,7 +138,7 @@ static void put_amount(enum rules_language l, const struct amount *a, struct buf
         if (i == 0) {
             buf_put_text(out, l == RULES_ENGLISH ? "." : ",");
         }
-        if (__builtin_mul_overflow(rest, (int128)10, &rest)) {
+        if (ckd_mul(&rest, rest, (int128)10)) {
             break;
         }
         buf_put_u8(out, (uint8_t)('0' + (int)(rest / a->den)));
@@ -174,8 +174,7 @@ static bool convert(struct amount *a, const struct measure *m)
     int128 den = 0;
     if (num_scale_div(m->unit.scale, m->quantum, &named.scale) != NUM_OK ||
         num_scale_div(a->unit.scale, named.scale, &factor) != NUM_OK ||
-        __builtin_mul_overflow(a->num, factor.num, &num) ||
-        __builtin_mul_overflow(a->den, factor.den, &den)) {
+        ckd_mul(&num, a->num, factor.num) || ckd_mul(&den, a->den, factor.den)) {
         return false;
     }
     if (!bytes_equal(a->name, m->name)) {
@@ -195,7 +194,7 @@ static void shorten(struct amount *a, const struct measure *m)
     int128 rest = a->num % a->den;
     unsigned decimals = 0;
     for (; rest != 0 && decimals < DECIMALS_EXACT_MAX; decimals++) {
-        if (__builtin_mul_overflow(rest, (int128)10, &rest)) {
+        if (ckd_mul(&rest, rest, (int128)10)) {
             return;
         }
         rest %= a->den;
@@ -270,10 +269,9 @@ bool explain_put_amount_between(const struct wording *w, struct bytes a, struct 
     const struct amount y = sides[1];
     int128 p = 0;
     int128 q = 0;
-    if (__builtin_mul_overflow(x.negative ? -x.num : x.num, y.den, &p) ||
-        __builtin_mul_overflow(y.negative ? -y.num : y.num, x.den, &q) ||
-        __builtin_sub_overflow(p > q ? p : q, p > q ? q : p, &x.num) ||
-        __builtin_mul_overflow(x.den, y.den, &x.den)) {
+    if (ckd_mul(&p, x.negative ? -x.num : x.num, y.den) ||
+        ckd_mul(&q, y.negative ? -y.num : y.num, x.den) ||
+        ckd_sub(&x.num, p > q ? p : q, p > q ? q : p) || ckd_mul(&x.den, x.den, y.den)) {
         return false;
     }
     x.decimals = x.decimals > y.decimals ? x.decimals : y.decimals;

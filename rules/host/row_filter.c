@@ -1,5 +1,7 @@
 #include "rules/host/row_filter.h"
 
+#include <stdckdint.h>
+
 #include "base/limits.h"
 #include "base/utf8.h"
 #include "rules/model/canon.h"
@@ -196,7 +198,7 @@ err row_filter_add(const struct row_filter *f, const struct rules_program *progr
     if (!sound) {
         return err_fail(reterr, ERR_CORRUPT, "a stored row does not decode");
     }
-    return __builtin_add_overflow(*total, value, total)
+    return ckd_add(total, *total, value)
                ? err_fail(reterr, ERR_INVALID, "sum: the total exceeds 64 bits")
                : err_ok();
 }

@@ -231,7 +231,7 @@ static bool in_name(uint8_t c)
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '_';
 }
 
-static _Noreturn void refuse_accent(struct compile *c, size_t offset)
+[[noreturn]] static void refuse_accent(struct compile *c, size_t offset)
 {
     enum { SHOWN_MAX = 60 };
     char name[SHOWN_MAX + 3] = "";

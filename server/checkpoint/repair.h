@@ -2,8 +2,6 @@
 #ifndef SERVER_CHECKPOINT_REPAIR_H
 #define SERVER_CHECKPOINT_REPAIR_H
 
-#include <stdbool.h>
-
 struct node;
 
 void repair_init(struct node *n);

@@ -20,7 +20,6 @@
 #ifndef SERVER_CLOCK_LEDGER_TIME_H
 #define SERVER_CLOCK_LEDGER_TIME_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

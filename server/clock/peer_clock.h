@@ -6,7 +6,6 @@
 #ifndef SERVER_CLOCK_PEER_CLOCK_H
 #define SERVER_CLOCK_PEER_CLOCK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct peer_clock {

@@ -11,7 +11,6 @@
 #ifndef SERVER_MEMBERS_REFUSED_PEERS_H
 #define SERVER_MEMBERS_REFUSED_PEERS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -18,8 +18,6 @@
 #ifndef SERVER_MEMBERS_ROLLBACK_GUARD_H
 #define SERVER_MEMBERS_ROLLBACK_GUARD_H
 
-#include <stdbool.h>
-
 #include "base/buf.h"
 #include "base/err.h"
 #include "base/limits.h"

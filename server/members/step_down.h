@@ -7,7 +7,6 @@
 #ifndef SERVER_MEMBERS_STEP_DOWN_H
 #define SERVER_MEMBERS_STEP_DOWN_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct node;

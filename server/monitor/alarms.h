@@ -2,7 +2,6 @@
 #ifndef SERVER_MONITOR_ALARMS_H
 #define SERVER_MONITOR_ALARMS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/bytes.h"

@@ -5,7 +5,6 @@
 #ifndef SERVER_MONITOR_CLOCK_SKEW_H
 #define SERVER_MONITOR_CLOCK_SKEW_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "server/clock/ledger_time.h"

@@ -13,8 +13,6 @@
 #ifndef SERVER_MONITOR_DISK_PROBE_H
 #define SERVER_MONITOR_DISK_PROBE_H
 
-#include <stdbool.h>
-
 #include "base/err.h"
 
 struct node;

@@ -7,7 +7,6 @@
 #ifndef SERVER_MONITOR_PROGRESS_H
 #define SERVER_MONITOR_PROGRESS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/limits.h"

@@ -3,7 +3,6 @@
 #ifndef SERVER_MONITOR_RECENT_H
 #define SERVER_MONITOR_RECENT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "storage/latency.h"

@@ -5,7 +5,6 @@
 #ifndef SERVER_MONITOR_SYSTEMD_H
 #define SERVER_MONITOR_SYSTEMD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Reads the socket and the watchdog interval from the environment. Call it once, before threads

@@ -9,7 +9,6 @@
 #ifndef SERVER_REQUEST_ABANDONED_H
 #define SERVER_REQUEST_ABANDONED_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/bytes.h"

@@ -9,7 +9,6 @@
 #ifndef SERVER_REQUEST_TIMER_BLOCKS_H
 #define SERVER_REQUEST_TIMER_BLOCKS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "net/loop.h"

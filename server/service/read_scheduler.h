@@ -7,7 +7,6 @@
 #ifndef SERVER_SERVICE_READ_SCHEDULER_H
 #define SERVER_SERVICE_READ_SCHEDULER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

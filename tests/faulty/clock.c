@@ -14,7 +14,7 @@
 #include <linux/futex.h>
 #include <pthread.h>
 #include <stdarg.h>
-#include <stdbool.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
@@ -69,7 +69,7 @@ static time_t offset_s(void)
 static struct timespec real_deadline(struct timespec deadline)
 {
     time_t seconds = 0;
-    if (!__builtin_sub_overflow(deadline.tv_sec, offset_s(), &seconds) && seconds >= 0) {
+    if (!ckd_sub(&seconds, deadline.tv_sec, offset_s()) && seconds >= 0) {
         deadline.tv_sec = seconds;
     }
     return deadline;

@@ -1,7 +1,6 @@
 /* Preloaded: while the file $HUNG_PATHS has a line that begins a file's path, syncs of that file do
  * not return. */
 #include <limits.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

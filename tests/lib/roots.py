@@ -54,7 +54,8 @@ class Root:
         self.folder, self.ccache = folder, ccache
         self.environment = {name: value for name, value in os.environ.items()
                             if name.lower() in ("http_proxy", "https_proxy", "no_proxy")}
-        self.environment.update(PATH="/usr/sbin:/usr/bin", HOME="/root", LANG="C.UTF-8")
+        self.environment.update(PATH="/usr/local/bin:/usr/sbin:/usr/bin", HOME="/root",
+                                LANG="C.UTF-8")
         if ccache:
             self.environment.update(CCACHE_DIR="/ccache", CCACHE_NOHASHDIR="1")
         self.copy_npm_settings()

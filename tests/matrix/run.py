@@ -26,13 +26,13 @@ SANITIZE = ["-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
 BUILDS = {
     "gcc-O0": ("gcc", ["-O0"]),
     "gcc-O2": ("gcc", ["-O2"]),
-    "clang-O0": ("clang", ["-O0"]),
-    "clang-O2": ("clang", ["-O2"]),
+    "clang-O0": ("clang-22", ["-O0"]),
+    "clang-O2": ("clang-22", ["-O2"]),
     "gcc-asan": ("gcc", ["-O1", *SANITIZE]),
-    "clang-asan": ("clang", ["-O1", *SANITIZE]),
+    "clang-asan": ("clang-22", ["-O1", *SANITIZE]),
 }
 REDUCED = ["gcc-O0", "clang-O2"]  # the suites run gcc-O2 and gcc-asan anyway
-FLAGS = ["-std=c17", "-D_GNU_SOURCE", "-fno-strict-aliasing", "-I" + ROOT, f"-I{ROOT}/lib"]
+FLAGS = ["-std=c23", "-D_GNU_SOURCE", "-fno-strict-aliasing", "-I" + ROOT, f"-I{ROOT}/lib"]
 # rules_vectors compares the very lines that `concordat rules run` prints: both call rules_run_line.
 PROGRAMS = {
     "vectors": ["tests/vectors/rules_test.c"],

@@ -10,7 +10,7 @@
 #include "apps/formats/bank/kept.h"
 #include "apps/formats/bank/match_rejected.h"
 
-#define WRAPPED(name) extern __typeof__(name) __real_##name, __wrap_##name
+#define WRAPPED(name) extern typeof(name) __real_##name, __wrap_##name
 
 WRAPPED(match_rejected_cancels);
 WRAPPED(match_rejected_booked_share);

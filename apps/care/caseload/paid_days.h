@@ -2,7 +2,6 @@
 #ifndef APPS_CARE_CASELOAD_PAID_DAYS_H
 #define APPS_CARE_CASELOAD_PAID_DAYS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

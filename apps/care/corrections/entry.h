@@ -4,7 +4,6 @@
 #define APPS_CARE_CORRECTIONS_ENTRY_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "base/arena.h"
 

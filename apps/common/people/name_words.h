@@ -2,7 +2,6 @@
 #ifndef APPS_COMMON_PEOPLE_NAME_WORDS_H
 #define APPS_COMMON_PEOPLE_NAME_WORDS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { NAME_WORDS_MAX = 16, NAME_WORD_SIZE = 32 }; /* more is left out */

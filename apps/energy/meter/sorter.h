@@ -3,7 +3,6 @@
 #ifndef APPS_ENERGY_METER_SORTER_H
 #define APPS_ENERGY_METER_SORTER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/err.h"

@@ -3,7 +3,6 @@
 #ifndef APPS_FORMATS_BANK_SEPA_H
 #define APPS_FORMATS_BANK_SEPA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef APPS_FORMATS_TABLE_DECIMAL_H
 #define APPS_FORMATS_TABLE_DECIMAL_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/bytes.h"

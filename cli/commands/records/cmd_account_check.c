@@ -2,6 +2,7 @@
  * contracts of which it reads all. */
 #include "cli/commands/commands.h"
 
+#include <stdckdint.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -79,7 +80,7 @@ static err add_total(struct trial *t, const struct trial_balance_line *l)
             if (one.sum != 0) {
                 have->scale = one.scale;
             }
-            return __builtin_add_overflow(have->sum, one.sum, &have->sum)
+            return ckd_add(&have->sum, have->sum, one.sum)
                        ? err_fail(&t->s->why, ERR_LIMIT, "the sums of %s overflow", one.contract)
                        : err_ok();
         }

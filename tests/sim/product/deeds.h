@@ -3,7 +3,6 @@
 #ifndef TESTS_SIM_PRODUCT_DEEDS_H
 #define TESTS_SIM_PRODUCT_DEEDS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

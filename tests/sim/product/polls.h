@@ -4,7 +4,6 @@
 #ifndef TESTS_SIM_PRODUCT_POLLS_H
 #define TESTS_SIM_PRODUCT_POLLS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct world;

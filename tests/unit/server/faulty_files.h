@@ -2,7 +2,6 @@
 #ifndef TESTS_UNIT_SERVER_FAULTY_FILES_H
 #define TESTS_UNIT_SERVER_FAULTY_FILES_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "storage/fileops.h"

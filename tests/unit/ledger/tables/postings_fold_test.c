@@ -208,7 +208,7 @@ static const char RUN[] = "\x07\xac\x02\x00\x02"
 static void the_format_stays(void **state)
 {
     struct posting p;
-    struct account_head head = {.count = 2, .chain = CHAIN_A};
+    struct account_head head = {.count = 2};
     const struct account_posting back = {7, 1, 2, 6, bytes_text("b")};
     void *opened = POSTINGS_FOLDING.open(&(struct kv_folded){10, 2, bytes_of(RUN, sizeof RUN - 1)});
     assert_non_null(opened);
@@ -218,6 +218,7 @@ static void the_format_stays(void **state)
     assert_true(bytes_equal(p.debit.account, bytes_text("b")));
     assert_true(p.debit.balance == 3 && p.debit.link_count == 1 && p.debit.links[0] == 21);
     assert_true(p.credit.balance == 6 && p.credit.link_count == 1 && p.credit.links[0] == 20);
+    memcpy(head.chain, CHAIN_A, sizeof head.chain);
     account_chain_add(&head, &back);
     assert_memory_equal(p.credit.chain, head.chain, 32);
     assert_false(failed(posting_decode(POSTINGS_FOLDING.value(opened, 0), &p)));
