@@ -9,7 +9,9 @@ export class Limit {
   readonly signal = this.#controller.signal;
 
   constructor(ms = Infinity, parent?: Limit) {
-    if (ms < 2 ** 31) this.#timer = setTimeout(() => this.abort("no answer in time"), ms);
+    // A deadline may have passed already, and Node prints a warning about a negative delay.
+    const delay = Math.max(ms, 0);
+    if (delay < 2 ** 31) this.#timer = setTimeout(() => this.abort("no answer in time"), delay);
     this.#parent = parent;
     if (parent?.signal.aborted) this.abort(parent.signal.reason);
     else if (parent) parent.#children.add(this);

@@ -9,6 +9,7 @@ import { BodySchema, EnvelopeSchema } from "concordat/proto/ledger";
 import { encodeArgs } from "./node_modules/concordat/dist/args.js";
 import { hex } from "./node_modules/concordat/dist/bytes.js";
 import { requestHash, requestId, saltOf, seal } from "./node_modules/concordat/dist/envelope.js";
+import { Limit } from "./node_modules/concordat/dist/limit.js";
 import { sessionText } from "./node_modules/concordat/dist/link.js";
 import { nodeOfKey } from "./node_modules/concordat/dist/node/grpc.js";
 import { dayOf, daysOf, startOfDay } from "./node_modules/concordat/dist/time.js";
@@ -132,4 +133,10 @@ test("receipts", async () => {
       assert.equal(found instanceof Uint8Array ? hex(found) : `${found}`, `${value}`, name);
     }
   });
+});
+
+test("a deadline that has passed ends the wait, and prints no warning", async (context) => {
+  const warn = context.mock.method(process, "emitWarning");
+  await new Limit(-1).reached();
+  assert.equal(warn.mock.callCount(), 0);
 });
