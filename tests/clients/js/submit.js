@@ -4,7 +4,9 @@
 
 const crypto = require('node:crypto');
 const fs = require('node:fs');
+const net = require('node:net');
 const path = require('node:path');
+const tls = require('node:tls');
 const { parseArgs } = require('node:util');
 const grpc = require('@grpc/grpc-js');
 const loader = require('@grpc/proto-loader');
@@ -142,10 +144,13 @@ class Client {
   constructor(options) {
     const services = loadServices(options.proto);
     const roots = Buffer.concat(options.ca.map((file) => fs.readFileSync(file)));
+    const name = options['server-name'] ?? options.target.replace(/^\[|\]?:\d+$/g, '');
     const credentials = grpc.credentials.createSsl(roots, fs.readFileSync(options.key),
-      fs.readFileSync(options.cert));
-    const settings = options['server-name']
-      ? { 'grpc.ssl_target_name_override': options['server-name'] } : {};
+      fs.readFileSync(options.cert),
+      { checkServerIdentity: (_, certificate) => tls.checkServerIdentity(name, certificate) });
+    // grpc-js sends the host as the TLS server name, where Node refuses an IP address (RFC 6066,
+    // section 3). A node ignores that name, and its certificate is still checked against `name`.
+    const settings = { 'grpc.ssl_target_name_override': net.isIP(name) ? 'concordat' : name };
     const open = (Service) => new Service(options.target, credentials, settings);
     this.timeout = Number(options.timeout) * 1000;
     this.ledger = open(services.concordat.v1.Ledger);

@@ -62,7 +62,9 @@ def first_release(bench, old, with_node):
     run(bench, "py-old", [sys.executable, f"{old}/tests/clients/python/submit.py"], *where)
     if with_node:
         program = shutil.copy(f"{old}/tests/clients/js/submit.js", f"{bench.folder}/js/old.js")
-        run(bench, "js-old", ["node", program, "--proto", proto], *where)
+        # With an IP address as the server name, grpc-js fails on Node.js 26 before it connects.
+        command = ["node", program, "--proto", proto, "--server-name", "localhost"]
+        run(bench, "js-old", command, *where)
 
 
 def every_call(bench, old):
