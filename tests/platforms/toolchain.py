@@ -17,14 +17,19 @@ def installed_folders():
     return gcc, npm
 
 
+def copy(path, root):
+    folder = root.path(path.parent.relative_to("/"))
+    os.makedirs(folder, exist_ok=True)
+    subprocess.run(["cp", "-a", path, folder], check=True)
+
+
 def install(root):
     """The programs go to /usr/local/bin; what they need keeps its path."""
     for folder in installed_folders():
-        subprocess.run(["cp", "-a", "--parents", folder, root.folder], check=True)
+        copy(folder, root)
     for name in PROGRAMS:
-        program, link = Path(shutil.which(name)).resolve(), Path("/usr/local/bin", name)
-        subprocess.run(["cp", "-a", "--parents", program, root.folder], check=True)
-        in_root = root.path(link.relative_to("/"))
-        if not os.path.lexists(in_root):
-            os.symlink(program, in_root)
+        program, link = Path(shutil.which(name)).resolve(), root.path(f"usr/local/bin/{name}")
+        copy(program, root)
+        if not os.path.lexists(link):
+            os.symlink(program, link)
     root.run("apt-get update -qq; apt-get install -y -qq libatomic1 >/dev/null")  # for Node.js
