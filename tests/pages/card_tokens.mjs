@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { createHash, createPublicKey, generateKeyPairSync, sign, verify } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { SDJwtVcInstance } from "@sd-jwt/sd-jwt-vc";
+import { SdJwtVcInstance } from "@sd-jwt/sd-jwt-vc";
 
 const RAW = { dsaEncoding: "ieee-p1363" };
 export const sha256 = (data) => createHash("sha256").update(data).digest();
@@ -24,7 +24,7 @@ export async function verifyElsewhere(stage, token) {
   const key = createPublicKey({ key: jwks.keys[0], format: "jwk" });
   const verifier = (data, signature) =>
     verify("sha256", Buffer.from(data), { key, ...RAW }, Buffer.from(signature, "base64url"));
-  return (await new SDJwtVcInstance({ hasher: sha256, verifier }).verify(token)).payload;
+  return (await new SdJwtVcInstance({ hasher: sha256, verifier }).verify(token)).payload;
 }
 
 export const BAD_TOKENS = {
