@@ -20,7 +20,10 @@ static unsigned walk_of_comparison(const struct node *n, bool one_scale)
         return WALK_EQ + (n->kind - NODE_EQ);
     }
     const bool sameness = n->kind == NODE_EQ || n->kind == NODE_NE;
-    return sameness && kind == TYPE_STRING ? WALK_SAME_TEXT : n->kind;
+    if (sameness && kind == TYPE_STRING) {
+        return WALK_SAME_TEXT;
+    }
+    return n->kind;
 }
 
 static unsigned walk_of(const struct node *n)
@@ -33,16 +36,19 @@ static unsigned walk_of(const struct node *n)
         const bool plain = n->type->kind == TYPE_INT || (one_scale && n->type->kind == TYPE_AMOUNT);
         return !plain ? n->kind : n->kind == NODE_ADD ? WALK_ADD : WALK_SUBTRACT;
     }
-    if (n->kind == NODE_MULTIPLY) {
-        return n->type->kind == TYPE_INT || n->type->kind == TYPE_AMOUNT ? WALK_MULTIPLY : n->kind;
+    if (n->kind == NODE_MULTIPLY && (n->type->kind == TYPE_INT || n->type->kind == TYPE_AMOUNT)) {
+        return WALK_MULTIPLY;
     }
-    if (n->kind == NODE_CONVERT) {
-        return one_scale && n->index != 0 ? WALK_NARROW : n->kind;
+    if (n->kind == NODE_CONVERT && one_scale && n->index != 0) {
+        return WALK_NARROW;
     }
     if (n->kind == NODE_CALL) {
         return builtin_walk(n);
     }
-    return n->kind == NODE_FIELD && n->a->kind == NODE_SLOT ? WALK_FIELD : n->kind;
+    if (n->kind == NODE_FIELD && n->a->kind == NODE_SLOT) {
+        return WALK_FIELD;
+    }
+    return n->kind;
 }
 
 /* What is rounded is mostly a product, whose unit is spelt out in the trace. */

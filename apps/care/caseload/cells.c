@@ -319,7 +319,7 @@ static void read_duration(struct reading *r)
         const double per_unit = has_unit(amount, "h") ? 60 : has_unit(amount, "min");
         char *end = NULL;
         const double exact = strtod(amount, &end) * per_unit;
-        minutes = *end == ' ' && exact > 0 && exact <= MONTH_MINUTES_MAX
+        minutes = *end == ' ' && exact > 0 && exact <= (double)MONTH_MINUTES_MAX
                       ? (int64_t)((2 * exact) + 1) / 2
                       : 0;
     }

@@ -36,10 +36,10 @@ bool row_workbook_date(const struct list *l, const struct cell *cell, char ret[R
         return false;
     }
     const double days = number_of(cell->text);
-    if (!(days >= SHEET_DAY_FIRST && days <= SHEET_DAY_LAST)) {
+    if (!(days >= (double)SHEET_DAY_FIRST && days <= (double)SHEET_DAY_LAST)) {
         return false;
     }
-    const int64_t minutes = llround(days * MINUTES_PER_DAY);
+    const int64_t minutes = llround(days * (double)MINUTES_PER_DAY);
     const int minute = (int)(minutes % MINUTES_PER_DAY);
     const int32_t offset = (l->date1904 ? SHEET_DAY_OF_1904 : 0) - SHEET_DAY_OF_1970;
     const size_t size = civil_day_print((int32_t)(minutes / MINUTES_PER_DAY) + offset, ret);

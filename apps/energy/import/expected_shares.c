@@ -37,7 +37,8 @@ static void on_part(void *ctx, struct table_row *row)
 {
     struct expected_key *key = ctx;
     struct key_part *part = mem_new(1, sizeof *part);
-    part->share = field_has(row, "share") ? (double)field_rate(row, "share") / MILLIONTHS : 0;
+    part->share =
+        field_has(row, "share") ? (double)field_rate(row, "share") / (double)MILLIONTHS : 0;
     part->rank = field_count(row, "rank");
     free(map_put(&key->parts, bytes_text(field_text(row, "meter")), part));
 }

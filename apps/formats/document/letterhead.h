@@ -37,7 +37,7 @@ bool palette_parse(const char *text, struct palette *ret);
 static inline double logo_width_mm(const struct logo *logo)
 {
     const double width = (double)LOGO_HEIGHT_MM * logo->width / logo->height;
-    return width < LOGO_WIDTH_MM ? width : LOGO_WIDTH_MM;
+    return width < (double)LOGO_WIDTH_MM ? width : (double)LOGO_WIDTH_MM;
 }
 
 static inline double logo_height_mm(const struct logo *logo)
