@@ -240,7 +240,7 @@ static err message_copy(const struct copier *copier, const struct shape *shape, 
     _Alignas(max_align_t) uint8_t empty[EMPTY_BYTES_MAX];
     if (from == NULL) {
         require(shape->message->sizeof_message <= sizeof(empty));
-        shape->message->message_init((ProtobufCMessage *)(void *)empty);
+        protobuf_c_message_init(shape->message, empty);
         from = empty;
     }
     for (unsigned i = 0; i < shape->count; i++) {
