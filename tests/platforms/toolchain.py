@@ -13,7 +13,7 @@ def installed_folders():
     # PREFIX/lib/gcc/TARGET/VERSION/libgcc.a
     gcc = Path(roots.output("gcc", "-print-libgcc-file-name")).resolve().parents[4]
     npm = Path(shutil.which("npm")).resolve().parents[1]  # PACKAGE/bin/npm-cli.js
-    assert gcc != Path("/usr"), "the host's GCC must have a prefix of its own, such as /opt/gcc"
+    assert gcc != Path("/usr"), "the host's GCC must have another prefix than /usr"
     return gcc, npm
 
 
