@@ -446,6 +446,18 @@ static bool is_return(const struct match *m, const struct line *l)
     return return_is_claimed(l->payment) || (o != NULL && (o->cents > 0) != (l->cents > 0));
 }
 
+/* Returns come last: a bank may show one before the batch that it is of. If two statements show a
+ * take-back, it must keep the reference under which its fee is booked. */
+enum turn { PAYMENTS, BOOKED_RETURNS, NEW_RETURNS, TURNS };
+
+static enum turn turn_of(const struct match *m, const struct line *l)
+{
+    if (!is_return(m, l)) {
+        return PAYMENTS;
+    }
+    return l->movement->booked ? BOOKED_RETURNS : NEW_RETURNS;
+}
+
 /* The totals are compared with those of the files, from the floor on. */
 static void take_uncounted_line(struct match *m, struct line *l)
 {
@@ -491,10 +503,9 @@ static void take_lines(struct match *m, struct line *lines, size_t count)
     for (size_t i = 0; i < count; i++) {
         match_rejected_expect(m, &lines[i], order_named(m, &lines[i]));
     }
-    /* Returns come last: a bank may show one before the batch that it is of. */
-    for (int returns = 0; returns < 2; returns++) {
+    for (enum turn turn = PAYMENTS; turn < TURNS; turn++) {
         for (size_t i = 0; i < count; i++) {
-            if (is_return(m, &lines[i]) == returns) {
+            if (turn_of(m, &lines[i]) == turn) {
                 take_any_line(m, &lines[i]);
             }
         }

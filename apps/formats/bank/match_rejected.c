@@ -97,29 +97,39 @@ struct match_order *match_rejected_order_of(const struct match *m, const struct 
     return d == NULL || d->order == NULL ? NULL : map_get(&m->by_id, bytes_text(d->order));
 }
 
-void match_rejected_take(struct match *m, const struct line *l, struct match_order *o)
+static bool repeats(const struct line *l, const struct line *first)
+{
+    return first->movement != l->movement && abs(first->day - l->day) <= VALUE_DAYS &&
+           duplicates_possible(first->movement, l->movement);
+}
+
+const char *match_rejected_take(struct match *m, const struct line *l, struct match_order *o)
 {
     require(o->state == MATCH_WITHDRAWN);
-    require(llabs(l->cents) == llabs(o->cents));
     struct rejected_money *r = money_of(m, o);
     const enum side side = side_of(o, l->cents);
+    require(side == SHARE ? l->cents == o->cents : l->cents <= -o->cents);
     const struct match_decision *cancelled = r->cancelled[side];
     const struct line *first = r->lines[side];
+    struct line *without_fee = arena_new(&m->arena, 1, sizeof *without_fee);
+    *without_fee = *l;
+    without_fee->cents = side == SHARE ? o->cents : -o->cents;
+
     if (first == NULL && (cancelled == NULL || abs(cancelled->day - l->day) <= VALUE_DAYS)) {
-        struct line *copy = arena_new(&m->arena, 1, sizeof *copy);
-        *copy = *l;
-        r->lines[side] = copy;
-    } else if (first != NULL && first->movement != l->movement &&
-               abs(first->day - l->day) <= VALUE_DAYS &&
-               duplicates_possible(first->movement, l->movement)) {
-        match_count_once(m, l, duplicates_find(m, first->movement->ref));
-    } else {
+        r->lines[side] = without_fee;
+    } else if (first == NULL || !repeats(l, first)) {
         match_ask(m, l,
                   arena_printf(&m->arena,
                                "the bank has moved the amount of the rejected order %s of %s twice",
                                o->id, o->who),
                   NULL);
+        return NULL;
+    } else if (line_is_kept(first) && !line_is_kept(l)) {
+        m->cancelled_cents += without_fee->cents; /* the files' totals lack the kept entry */
+    } else {
+        match_count_once(m, without_fee, duplicates_find(m, first->movement->ref));
     }
+    return cancelled != NULL ? cancelled->ref : r->lines[side]->ref;
 }
 
 /* ---- a share that is booked already ---- */

@@ -39,8 +39,9 @@ const struct match_order *match_rejected_booked_twin(const struct match *m,
 /* The order of a payment that an earlier import has cancelled, or NULL. */
 struct match_order *match_rejected_order_of(const struct match *m, const struct line *l);
 
-/* Takes a share or a take-back, with exactly the order's amount. */
-void match_rejected_take(struct match *m, const struct line *l, struct match_order *o);
+/* Takes a share, or a take-back apart from its fee. Several statements may show it, so this returns
+ * the reference under which it was first seen. NULL: the whole payment is left for the user. */
+const char *match_rejected_take(struct match *m, const struct line *l, struct match_order *o);
 
 /* The booking of a withdrawn order's share, which has no link to the order; or NULL. `confirmed`:
  * any booking of that party and amount will do. */

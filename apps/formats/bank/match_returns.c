@@ -20,9 +20,27 @@ void match_take_fee(struct match *m, const struct line *l)
     }
 }
 
-void match_take_rest(struct match *m, struct line l, int64_t returned,
-                     const struct match_word *inherited)
+/* The fee of a take-back that another statement has shown as `first_ref`. */
+static void take_repeated_fee(struct match *m, const struct line *l, const char *first_ref)
 {
+    const struct match_booking *first = match_current(m, match_ref(m, first_ref, "f", 0));
+    if (first != NULL && !first->undone && first->cents == l->cents) {
+        match_total_once(m, l, duplicates_find(m, first_ref));
+    } else if (m->fees == NULL && m->skips_fees) {
+        match_take_fee(m, l);
+    } else {
+        match_ask_duplicate(m, l, first_ref,
+                            arena_printf(&m->arena,
+                                         "it is the fee of a take-back that is already known as %s",
+                                         first_ref));
+    }
+}
+
+/* `first_ref` is the reference under which the return was first seen. */
+static void take_rest(struct match *m, struct line l, int64_t returned,
+                      const struct match_word *inherited, const char *first_ref)
+{
+    const bool is_repeated = strcmp(l.ref, first_ref) != 0;
     require(l.cents <= returned); /* a fee is never a credit */
     l.cents -= returned;
     l.ref = match_ref(m, l.ref, "f", 0);
@@ -51,9 +69,17 @@ void match_take_rest(struct match *m, struct line l, int64_t returned,
         match_skip(m, &l);
     } else if (w != NULL && w->to != NULL) {
         match_book(m, &l, w->to);
+    } else if (w == NULL && is_repeated) {
+        take_repeated_fee(m, &l, first_ref);
     } else {
         match_take_fee(m, &l);
     }
+}
+
+void match_take_rest(struct match *m, struct line l, int64_t returned,
+                     const struct match_word *inherited)
+{
+    take_rest(m, l, returned, inherited, l.ref);
 }
 
 /* The likelier answer comes first. */
@@ -85,10 +111,10 @@ static void ask_return(struct match *m, const struct line *l, const struct match
 /* The take-back of a withdrawn order whose share is not booked. */
 static void take_back(struct match *m, const struct line *l, struct match_order *o)
 {
-    struct line back = *l;
-    back.cents = -o->cents;
-    match_rejected_take(m, &back, o);
-    match_take_rest(m, *l, back.cents, NULL);
+    const char *first_ref = match_rejected_take(m, l, o);
+    if (first_ref != NULL) {
+        take_rest(m, *l, -o->cents, NULL, first_ref);
+    }
 }
 
 void match_take_return(struct match *m, const struct line *l, struct match_order *o)

@@ -2,12 +2,17 @@
 
 #include <stdlib.h>
 
-void match_count_once(struct match *m, const struct line *l, struct movement *same)
+void match_total_once(struct match *m, const struct line *l, struct movement *same)
 {
     if (same->entry != NULL && !same->statement->kept) {
         *(l->movement->entry->cents > 0 ? &m->in_cents : &m->out_cents) -= l->cents;
     }
     same->explained |= !line_is_kept(l);
+}
+
+void match_count_once(struct match *m, const struct line *l, struct movement *same)
+{
+    match_total_once(m, l, same);
     m->there++;
 }
 

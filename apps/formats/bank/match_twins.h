@@ -9,7 +9,10 @@ enum {
     LATE_DAYS = 10, /* a batch is carried out so long after its day at most */
 };
 
-/* The payment is money of another movement, and counts once in the bank's totals. */
+/* The money is that of another movement, and counts once in the bank's totals. */
+void match_total_once(struct match *m, const struct line *l, struct movement *same);
+
+/* The same for a whole payment, which is then reported as booked before. */
 void match_count_once(struct match *m, const struct line *l, struct movement *same);
 
 /* Leaves the payment as a possible duplicate of the reference `of`. */

@@ -1,4 +1,4 @@
-/* The office of life_cycle_test.c: a ledger and a directory that keep the results of each import.
+/* An office for tests: a ledger and a directory that keep the results of each import.
  * Include it after cmocka.h. */
 #ifndef TESTS_UNIT_APPS_FORMATS_BANK_LIFE_CYCLE_OFFICE_H
 #define TESTS_UNIT_APPS_FORMATS_BANK_LIFE_CYCLE_OFFICE_H
@@ -90,7 +90,9 @@ static void record_all(const struct match *m)
         office.left_of_files += !m->left[i].kept;
         cents += m->left[i].kept || m->left[i].is_settled ? 0 : m->left[i].booking.cents;
     }
-    assert_int_equal(cents, m->in_cents + m->out_cents);
+    if (!m->recalls) { /* a correction without a statement has no totals to agree with */
+        assert_int_equal(cents, m->in_cents + m->out_cents);
+    }
     for (size_t i = 0; i < m->decision_count; i++) {
         const struct match_decision *d = &m->decisions[i];
         assert_true(office.decision_count < ITEMS_MAX);
@@ -109,8 +111,8 @@ static void record_all(const struct match *m)
     office.word = (struct match_word){0};
 }
 
-/* `file` may be NULL. */
-static void import(const char *file)
+/* A form feed separates the files, which may be NULL. */
+static void import(const char *files)
 {
     struct findings f = {0};
     struct camt c;
@@ -131,10 +133,12 @@ static void import(const char *file)
                       .decided_count = office.decision_count,
                       .words = &office.word,
                       .word_count = office.word.ref != NULL,
+                      .recalls = files == NULL && office.word.undo,
                       .fees = "office"};
     camt_init(&c, OWN, &f);
-    if (file != NULL) {
-        read_bytes(&c, file, strlen(file));
+    for (const char *at = files; at != NULL && *at != '\0'; at += *at != '\0') {
+        read_bytes(&c, at, strcspn(at, "\f"));
+        at += strcspn(at, "\f");
     }
     for (size_t i = 0; i < json_array_size(office.kept); i++) {
         assert_true(kept_add_statement(&c, json_array_get(office.kept, i)));

@@ -1,4 +1,13 @@
-foreach name : ['sepa', 'camt', 'match', 'status', 'life_cycle', 'accounts', 'partial_days']
+foreach name : [
+  'sepa',
+  'camt',
+  'match',
+  'status',
+  'life_cycle',
+  'accounts',
+  'partial_days',
+  'two_formats',
+]
   test(
     'bank_' + name,
     executable('bank_' + name + '_test', name + '_test.c', dependencies: [bank_dep, cmocka_dep]),

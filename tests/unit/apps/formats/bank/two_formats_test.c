@@ -1,0 +1,152 @@
+/* One return with a fee, as two statement formats show it under different references. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "tests/unit/apps/formats/bank/life_cycle_office.h"
+
+enum { FEE = 300, DAY = 19 };
+enum format { CAMT_STATEMENT, CAMT_NOTICE, MT940_FILE, TABLE_BY_BOOKING, TABLE_BY_VALUE, FORMATS };
+
+static const int64_t DEBITS[ORDERS] = {1200, 2400, 3600, 4800};
+
+#define DAILY(before, day, closing, entry)                                                         \
+    DOCUMENT(TAG(Stmt, ACCOUNT(OWN) BALANCE("OPBD", IN("1000"), before)                            \
+                           BALANCE("CLBD", IN(closing), day) entry))
+#define WHOLE_BATCH                                                                                \
+    DAILY("16", "17", "1120", ENTRY(IN("120"), "17", "BATCH001", DETAILS(BATCH("B1"))))
+#define REJECTION REPORT("B1", "", BLOCK("B1", ORDER_LINE("B1-2", "RJCT", REASON("AC04"))))
+#define RETURN_ENTRY(ref) ENTRY(OUT("%d"), "%d", ref, ONE(ID("B1-2") RETURNED))
+
+/* The return of Bob's 24 EUR. The text is valid until the next begin(). */
+static const char *bobs_return(enum format format, int day, int euros)
+{
+    struct arena *arena = &office.arena;
+    switch (format) {
+    case CAMT_STATEMENT:
+        return arena_printf(arena, DAILY("%d", "%d", "%d", RETURN_ENTRY("RETURN01")), day - 1,
+                            1000 - euros, day, euros, day);
+    case CAMT_NOTICE:
+        return arena_printf(arena, NOTICE("1", RETURN_ENTRY("NOTICE01")), euros, day);
+    case MT940_FILE:
+        return arena_printf(arena,
+                            ":20:S\n:25:" OWN "\n:28C:1\n:60F:C2608%dEUR1000,\n"
+                            ":61:2608%dD%d,NRTINONREF//MT000001\n:86:109?20EREF+B1-2\n"
+                            ":62F:C2608%dEUR%d,\n-",
+                            day - 1, day, euros, day, 1000 - euros);
+    default:
+        return arena_printf(arena, "%s;amount;iban;text;type\n2026-08-%d;-%d;" BOB ";B1-2;retour\n",
+                            format == TABLE_BY_BOOKING ? "booking date" : "date", day, euros);
+    }
+}
+
+/* A space separates imports. `r` is the rejection, `b` the batch, and 1 and 2 show the return. */
+static void import_in_order(const char *order, const char *first, const char *second)
+{
+    const char *const texts[] = {REJECTION, WHOLE_BATCH, first, second};
+    static const char LETTERS[] = "rb12";
+    for (const char *at = order; *at != '\0'; at += *at != '\0') {
+        const char *files = "";
+        for (; *at != '\0' && *at != ' '; at++) {
+            const char *file = texts[strchr(LETTERS, *at) - LETTERS];
+            files = arena_printf(&office.arena, "%s%s\f", files, file);
+        }
+        import(files);
+    }
+}
+
+static void try_all_orders(enum format first, enum format second, int second_day)
+{
+    static const char *const ARRIVALS[] = {
+        "r b 1 2", "r b 12", "r 1 b 2", "r 1 2 b", "r 12 b", "r 1 21 b",
+        "r 1 2b",  "rb12",   "b r 1 2", "b 1 2",   "b 12",   "1 2 b",
+    };
+    for (size_t i = 0; i < sizeof ARRIVALS / sizeof *ARRIVALS; i++) {
+        begin(DEBITS);
+        const char *one = bobs_return(first, DAY, 27);
+        const char *other = bobs_return(second, second_day, 27);
+        import_in_order(ARRIVALS[i], one, other);
+        import_in_order("2 1 21", one, other);
+        if (total("office") != -FEE || total("bob") != 0) {
+            fail_msg("formats %d and %d, day %d, '%s': fees of %lld, and Bob has %lld", first,
+                     second, second_day, ARRIVALS[i], (long long)total("office"),
+                     (long long)total("bob"));
+        }
+    }
+}
+
+static void the_fee_is_booked_once_in_any_formats_and_order(void **state)
+{
+    for (enum format first = CAMT_STATEMENT; first < FORMATS; first++) {
+        for (enum format second = CAMT_STATEMENT; second < FORMATS; second++) {
+            if (first != second) {
+                try_all_orders(first, second, DAY);
+                try_all_orders(first, second, DAY + 1);
+            }
+        }
+    }
+}
+
+static void an_equal_fee_needs_no_decision(void **state)
+{
+    begin(DEBITS);
+    import_in_order("r b 1 2", bobs_return(CAMT_NOTICE, DAY, 27),
+                    bobs_return(CAMT_STATEMENT, DAY, 27));
+    assert_int_equal(office.steps + office.left, 0);
+}
+
+static void a_different_fee_waits_for_the_user(void **state)
+{
+    begin(DEBITS);
+    import_in_order("r b 1 2", bobs_return(CAMT_NOTICE, DAY, 24),
+                    bobs_return(CAMT_STATEMENT, DAY, 27));
+    assert_int_equal(total("office"), 0);
+    assert_int_equal(office.left, 1);
+    office.word = (struct match_word){.ref = "RETURN01#f", .distinct = true};
+    import(NULL);
+    assert_int_equal(total("office"), -FEE);
+    assert_int_equal(office.left, 0);
+}
+
+/* Otherwise the user's --assign would book the whole entry on top of its fee. */
+static void a_second_take_back_waits_together_with_its_fee(void **state)
+{
+    begin(DEBITS);
+    const char *later = bobs_return(CAMT_STATEMENT, DAY + 8, 27);
+    import_in_order("r b 1 2", bobs_return(CAMT_NOTICE, DAY, 27), later);
+    assert_int_equal(office.left, 1);
+    office.word = (struct match_word){.ref = "RETURN01", .to = "bob"};
+    import(later);
+    assert_int_equal(total("office"), -FEE);
+    assert_int_equal(total("bob"), -2700);
+}
+
+/* The changelog's remedy for a fee that an earlier release has booked twice. */
+static void a_second_fee_can_be_taken_out(void **state)
+{
+    begin(DEBITS);
+    const char *second = bobs_return(CAMT_STATEMENT, DAY, 27);
+    import_in_order("r b 1", bobs_return(CAMT_NOTICE, DAY, 27), NULL);
+    office.bookings[office.booking_count++] = (struct match_booking){
+        .ref = "RETURN01#f", .who = "office", .cents = -FEE, .day = AUGUST_17 + 2};
+    office.word = (struct match_word){.ref = "RETURN01#f", .undo = true};
+    import(NULL);
+    import(second);
+    assert_int_equal(total("office"), -FEE);
+    assert_int_equal(office.left, 0);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_fee_is_booked_once_in_any_formats_and_order),
+        cmocka_unit_test(an_equal_fee_needs_no_decision),
+        cmocka_unit_test(a_different_fee_waits_for_the_user),
+        cmocka_unit_test(a_second_take_back_waits_together_with_its_fee),
+        cmocka_unit_test(a_second_fee_can_be_taken_out),
+    };
+    return cmocka_run_group_tests(tests, NULL, finish);
+}
