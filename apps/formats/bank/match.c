@@ -379,7 +379,8 @@ static void take_line(struct match *m, struct line *l)
     const struct camt_payment *p = l->payment;
     const struct match_word *w = match_word_on(m, l);
     struct match_order *o = order_named(m, l);
-    if (o == NULL && return_is_claimed(p)) {
+    const bool is_unnamed_return = o == NULL && return_is_claimed(p);
+    if (is_unnamed_return) {
         o = match_find_returned(m, l, NULL);
     }
     const struct movement *doubt = l->movement->doubt;
@@ -400,7 +401,9 @@ static void take_line(struct match *m, struct line *l)
     } else if (doubt != NULL && !l->distinct && (o == NULL || o->state != MATCH_OPEN)) {
         match_candidates_ask_duplicate(m, l, doubt->ref, doubt_reason(m, l));
     } else if (o != NULL && !(p->fee && l->cents < 0 && llabs(l->cents) < llabs(o->cents))) {
-        take_order(m, l, o);
+        if (!is_unnamed_return || !match_ask_if_shown_before(m, l, o)) {
+            take_order(m, l, o);
+        }
     } else if (p->fee && l->cents < 0) {
         match_take_fee(m, l);
     } else if (return_is_claimed(p)) {

@@ -12,6 +12,7 @@ enum side { SHARE, TAKE_BACK, SIDES };
 struct rejected_money {
     const struct match_decision *cancelled[SIDES]; /* by an earlier import */
     const struct line *lines[SIDES];               /* of this one */
+    const struct take_back_ref *take_back_refs;
     bool expects_take_back;
 };
 
@@ -26,6 +27,21 @@ static enum side side_of(const struct match_order *o, int64_t cents)
     return (cents > 0) == (o->cents > 0) ? SHARE : TAKE_BACK;
 }
 
+static void add_take_back_ref(struct match *m, const struct match_order *o, const char *ref,
+                              const struct line *l)
+{
+    struct rejected_money *r = money_of(m, o);
+    struct take_back_ref *added = arena_new(&m->arena, 1, sizeof *added);
+    *added = (struct take_back_ref){.ref = ref, .line = l, .next = r->take_back_refs};
+    r->take_back_refs = added;
+}
+
+const struct take_back_ref *match_rejected_take_back_refs(const struct match *m,
+                                                          const struct match_order *o)
+{
+    return money_of(m, o)->take_back_refs;
+}
+
 void match_rejected_index(struct match *m)
 {
     m->rejected_money = arena_new(&m->arena, m->order_count + 1, sizeof *m->rejected_money);
@@ -33,8 +49,15 @@ void match_rejected_index(struct match *m)
         const struct match_decision *d = &m->decided[i];
         const struct match_order *o =
             d->order == NULL ? NULL : map_get(&m->by_id, bytes_text(d->order));
-        if (o != NULL) {
-            money_of(m, o)->cancelled[side_of(o, d->cents)] = d;
+        if (o == NULL) {
+            continue;
+        }
+        const enum side side = side_of(o, d->cents);
+        if (money_of(m, o)->cancelled[side] == NULL) {
+            money_of(m, o)->cancelled[side] = d;
+        }
+        if (side == TAKE_BACK) {
+            add_take_back_ref(m, o, d->ref, NULL);
         }
     }
 }
@@ -97,39 +120,48 @@ struct match_order *match_rejected_order_of(const struct match *m, const struct 
     return d == NULL || d->order == NULL ? NULL : map_get(&m->by_id, bytes_text(d->order));
 }
 
-static bool repeats(const struct line *l, const struct line *first)
+bool match_rejected_may_repeat(const struct match *m, const struct line *l,
+                               const struct match_order *o)
 {
+    const enum side side = side_of(o, l->cents);
+    const struct match_decision *cancelled = money_of(m, o)->cancelled[side];
+    const struct line *first = money_of(m, o)->lines[side];
+    if (first == NULL) {
+        return cancelled != NULL && abs(cancelled->day - l->day) <= VALUE_DAYS;
+    }
     return first->movement != l->movement && abs(first->day - l->day) <= VALUE_DAYS &&
            duplicates_possible(first->movement, l->movement);
 }
 
-const char *match_rejected_take(struct match *m, const struct line *l, struct match_order *o)
+bool match_rejected_take(struct match *m, const struct line *l, struct match_order *o)
 {
     require(o->state == MATCH_WITHDRAWN);
-    struct rejected_money *r = money_of(m, o);
     const enum side side = side_of(o, l->cents);
     require(side == SHARE ? l->cents == o->cents : l->cents <= -o->cents);
-    const struct match_decision *cancelled = r->cancelled[side];
-    const struct line *first = r->lines[side];
-    struct line *without_fee = arena_new(&m->arena, 1, sizeof *without_fee);
-    *without_fee = *l;
-    without_fee->cents = side == SHARE ? o->cents : -o->cents;
-
-    if (first == NULL && (cancelled == NULL || abs(cancelled->day - l->day) <= VALUE_DAYS)) {
-        r->lines[side] = without_fee;
-    } else if (first == NULL || !repeats(l, first)) {
+    if (match_rejected_has(m, o, l->cents) && !match_rejected_may_repeat(m, l, o)) {
         match_ask(m, l,
                   arena_printf(&m->arena,
                                "the bank has moved the amount of the rejected order %s of %s twice",
                                o->id, o->who),
                   NULL);
-        return NULL;
+        return false;
+    }
+
+    struct line *without_fee = arena_new(&m->arena, 1, sizeof *without_fee);
+    *without_fee = *l;
+    if (side == TAKE_BACK) {
+        without_fee->cents = -o->cents;
+        add_take_back_ref(m, o, l->ref, without_fee);
+    }
+    const struct line *first = money_of(m, o)->lines[side];
+    if (first == NULL) {
+        money_of(m, o)->lines[side] = without_fee;
     } else if (line_is_kept(first) && !line_is_kept(l)) {
         m->cancelled_cents += without_fee->cents; /* the files' totals lack the kept entry */
     } else {
         match_count_once(m, without_fee, duplicates_find(m, first->movement->ref));
     }
-    return cancelled != NULL ? cancelled->ref : r->lines[side]->ref;
+    return true;
 }
 
 /* ---- a share that is booked already ---- */
@@ -196,7 +228,7 @@ static void cancel(struct match *m, const struct line *l, const struct match_ord
         m->cancelled_cents += l->cents;
         m->there += is_known;
     }
-    if (!is_known) {
+    if (!is_known && side_of(o, l->cents) == SHARE) {
         match_decide(m, l, o->id);
     }
 }
@@ -229,6 +261,23 @@ static void leave_alone(struct match *m, const struct line *l, const struct matc
     match_leave(m, l, cause)->waits_for = o->id;
 }
 
+/* Under each of its references, because its fee may be booked under any. Until it is cancelled, the
+ * first one is kept instead. */
+static void remember_take_backs(struct match *m, const struct match_order *o, bool is_pair)
+{
+    const struct rejected_money *r = money_of(m, o);
+    for (const struct take_back_ref *t = r->take_back_refs; t != NULL; t = t->next) {
+        if (t->line == NULL || match_rejected_order_of(m, t->line) == o) {
+            continue;
+        }
+        const bool is_first = t->line == r->lines[TAKE_BACK];
+        const bool has_booked_fee = match_booked(m, match_ref(m, t->ref, "f", 0)) != NULL;
+        if (is_pair || (!is_first && has_booked_fee)) {
+            match_decide(m, t->line, o->id);
+        }
+    }
+}
+
 void match_rejected_finish(struct match *m)
 {
     for (const struct match_order *o = m->orders; o < m->orders + m->order_count; o++) {
@@ -242,5 +291,6 @@ void match_rejected_finish(struct match *m)
                 leave_alone(m, r->lines[side], o);
             }
         }
+        remember_take_backs(m, o, is_pair);
     }
 }

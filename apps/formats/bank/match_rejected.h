@@ -39,9 +39,22 @@ const struct match_order *match_rejected_booked_twin(const struct match *m,
 /* The order of a payment that an earlier import has cancelled, or NULL. */
 struct match_order *match_rejected_order_of(const struct match *m, const struct line *l);
 
-/* Takes a share, or a take-back apart from its fee. Several statements may show it, so this returns
- * the reference under which it was first seen. NULL: the whole payment is left for the user. */
-const char *match_rejected_take(struct match *m, const struct line *l, struct match_order *o);
+/* Whether the payment may repeat the order's share or take-back of another statement. */
+bool match_rejected_may_repeat(const struct match *m, const struct line *l,
+                               const struct match_order *o);
+
+/* Takes a share, or a take-back apart from its fee. False: the whole payment is left. */
+bool match_rejected_take(struct match *m, const struct line *l, struct match_order *o);
+
+/* The references under which statements have shown an order's take-back so far. */
+struct take_back_ref {
+    const char *ref;
+    const struct line *line; /* NULL: of an earlier import */
+    const struct take_back_ref *next;
+};
+
+const struct take_back_ref *match_rejected_take_back_refs(const struct match *m,
+                                                          const struct match_order *o);
 
 /* The booking of a withdrawn order's share, which has no link to the order; or NULL. `confirmed`:
  * any booking of that party and amount will do. */

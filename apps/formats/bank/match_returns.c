@@ -20,27 +20,60 @@ void match_take_fee(struct match *m, const struct line *l)
     }
 }
 
-/* The fee of a take-back that another statement has shown as `first_ref`. */
-static void take_repeated_fee(struct match *m, const struct line *l, const char *first_ref)
+static bool is_left(const struct match *m, const char *ref)
 {
-    const struct match_booking *first = match_current(m, match_ref(m, first_ref, "f", 0));
-    if (first != NULL && !first->undone && first->cents == l->cents) {
-        match_total_once(m, l, duplicates_find(m, first_ref));
-    } else if (m->fees == NULL && m->skips_fees) {
+    for (size_t i = 0; i < m->left_count; i++) {
+        if (strcmp(m->left[i].booking.ref, ref) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Another statement may have shown the same take-back, and so the same fee. */
+static void take_fee_of_take_back(struct match *m, const struct line *l,
+                                  const struct match_order *o)
+{
+    const char *rival = NULL;
+    for (const struct take_back_ref *t = match_rejected_take_back_refs(m, o); t != NULL;
+         t = t->next) {
+        const char *ref = match_ref(m, t->ref, "f", 0);
+        const struct match_booking *b = match_current(m, ref);
+        if (b != NULL && !b->undone && b->cents == l->cents) {
+            match_total_once(m, l, duplicates_find(m, ref));
+            return;
+        }
+        if (b != NULL || is_left(m, ref)) {
+            rival = ref;
+        }
+    }
+    if (rival == NULL || (m->fees == NULL && m->skips_fees)) {
         match_take_fee(m, l);
     } else {
-        match_ask_duplicate(m, l, first_ref,
+        match_ask_duplicate(m, l, rival,
                             arena_printf(&m->arena,
-                                         "it is the fee of a take-back that is already known as %s",
-                                         first_ref));
+                                         "another statement has shown the fee of this take-back "
+                                         "as %s",
+                                         rival));
     }
 }
 
-/* `first_ref` is the reference under which the return was first seen. */
-static void take_rest(struct match *m, struct line l, int64_t returned,
-                      const struct match_word *inherited, const char *first_ref)
+/* If it was left because it is booked as an entry of its own, the user says that it is. */
+static void skip_fee(struct match *m, const struct line *l)
 {
-    const bool is_repeated = strcmp(l.ref, first_ref) != 0;
+    const char *twin = match_claim_twin(m, l, m->fees, false);
+    if (twin == NULL) {
+        match_skip(m, l);
+    } else {
+        match_decide(m, l, NULL);
+        match_total_once(m, l, duplicates_find(m, twin));
+    }
+}
+
+/* `taken_back` is the withdrawn order of a take-back, and NULL for other returns. */
+static void take_rest(struct match *m, struct line l, int64_t returned,
+                      const struct match_word *inherited, const struct match_order *taken_back)
+{
     require(l.cents <= returned); /* a fee is never a credit */
     l.cents -= returned;
     l.ref = match_ref(m, l.ref, "f", 0);
@@ -64,13 +97,14 @@ static void take_rest(struct match *m, struct line l, int64_t returned,
         }
         return;
     }
-    l.distinct = true; /* its return is not a duplicate */
+    l.is_return_fee = true;
+    l.distinct = w != NULL && w->distinct;
     if (w != NULL && w->to == NULL && !w->distinct) {
-        match_skip(m, &l);
+        skip_fee(m, &l);
     } else if (w != NULL && w->to != NULL) {
         match_book(m, &l, w->to);
-    } else if (w == NULL && is_repeated) {
-        take_repeated_fee(m, &l, first_ref);
+    } else if (taken_back != NULL && !l.distinct) {
+        take_fee_of_take_back(m, &l, taken_back);
     } else {
         match_take_fee(m, &l);
     }
@@ -79,7 +113,7 @@ static void take_rest(struct match *m, struct line l, int64_t returned,
 void match_take_rest(struct match *m, struct line l, int64_t returned,
                      const struct match_word *inherited)
 {
-    take_rest(m, l, returned, inherited, l.ref);
+    take_rest(m, l, returned, inherited, NULL);
 }
 
 /* The likelier answer comes first. */
@@ -108,15 +142,6 @@ static void ask_return(struct match *m, const struct line *l, const struct match
     match_leave(m, l, why)->return_of = o->id;
 }
 
-/* The take-back of a withdrawn order whose share is not booked. */
-static void take_back(struct match *m, const struct line *l, struct match_order *o)
-{
-    const char *first_ref = match_rejected_take(m, l, o);
-    if (first_ref != NULL) {
-        take_rest(m, *l, -o->cents, NULL, first_ref);
-    }
-}
-
 void match_take_return(struct match *m, const struct line *l, struct match_order *o)
 {
     const bool withdrawn = o->state == MATCH_WITHDRAWN;
@@ -142,7 +167,9 @@ void match_take_return(struct match *m, const struct line *l, struct match_order
                match_rejected_order_of(m, l) != o) {
         ask_return(m, l, o);
     } else if (b == NULL) {
-        take_back(m, l, o);
+        if (match_rejected_take(m, l, o)) {
+            take_rest(m, *l, -o->cents, NULL, o);
+        }
     } else {
         int64_t returned = -b->cents;
         o->return_code = return_code_prefer(return_code_of(l->payment), o->rejection);
@@ -151,19 +178,32 @@ void match_take_return(struct match *m, const struct line *l, struct match_order
     }
 }
 
-/* How likely a return without an id is of this order; 0: it cannot be. A rejected order may have
- * been ordered and booked again with the same amount. */
-static int return_rank(const struct match *m, const struct match_order *o)
+/* How likely a return without an id is of an order. */
+enum likelihood { IMPOSSIBLE, SHOWN_BEFORE, SHARE_UNSEEN, BOOKED, AWAITED };
+
+/* A rejected order may have been ordered and booked again with the same amount. */
+static enum likelihood likelihood_of(const struct match *m, const struct line *l,
+                                     const struct match_order *o)
 {
-    const struct match_booking *b = match_booked(m, o->ref);
-    if (b != NULL) {
-        return b->undone ? 0 : o->rejection != NULL ? 3 : 2;
+    if ((o->cents > 0) == (l->cents > 0) ||
+        (o->cents != -l->cents && llabs(o->cents) != l->payment->instructed)) {
+        return IMPOSSIBLE;
     }
-    if (!match_rejected_cancels(m, o) || match_rejected_has(m, o, -o->cents)) {
-        return 0;
+    const struct match_booking *b = match_booked(m, o->ref);
+    if (b != NULL && b->undone) {
+        return IMPOSSIBLE;
+    }
+    if (b != NULL) {
+        return o->rejection != NULL ? AWAITED : BOOKED;
+    }
+    if (!match_rejected_cancels(m, o)) {
+        return IMPOSSIBLE;
+    }
+    if (match_rejected_has(m, o, -o->cents)) {
+        return match_rejected_may_repeat(m, l, o) ? SHOWN_BEFORE : IMPOSSIBLE;
     }
     const bool may_be_shown = match_rejected_booked_twin(m, o) != NULL;
-    return may_be_shown || match_rejected_has(m, o, o->cents) ? 3 : 1;
+    return may_be_shown || match_rejected_has(m, o, o->cents) ? AWAITED : SHARE_UNSEEN;
 }
 
 struct match_order *match_find_returned(const struct match *m, const struct line *l,
@@ -171,19 +211,39 @@ struct match_order *match_find_returned(const struct match *m, const struct line
 {
     struct match_order *found = NULL;
     for (struct match_order *o = NULL; (o = match_next_order(m, who, o)) != NULL;) {
-        bool fits = (o->cents > 0) != (l->cents > 0) &&
-                    (o->cents == -l->cents || llabs(o->cents) == l->payment->instructed);
-        const int rank = fits ? return_rank(m, o) : 0;
-        if (rank == 0 || (who == NULL && !match_payer_holds(m, l->payment, o))) {
+        const enum likelihood likelihood = likelihood_of(m, l, o);
+        if (likelihood == IMPOSSIBLE || (who == NULL && !match_payer_holds(m, l->payment, o))) {
             continue;
         }
         if (found != NULL && strcmp(found->who, o->who) != 0) {
             return NULL;
         }
-        const int best = found == NULL ? 0 : return_rank(m, found);
-        if (rank > best || (rank == best && o->due > found->due)) {
+        const enum likelihood best = found == NULL ? IMPOSSIBLE : likelihood_of(m, l, found);
+        if (likelihood > best || (likelihood == best && o->due > found->due)) {
             found = o;
         }
     }
     return found;
+}
+
+bool match_ask_if_shown_before(struct match *m, const struct line *l,
+                               const struct match_order *likeliest)
+{
+    if (likelihood_of(m, l, likeliest) == SHOWN_BEFORE) {
+        return false;
+    }
+    for (const struct match_order *o = NULL;
+         (o = match_next_order(m, likeliest->who, o)) != NULL;) {
+        if (likelihood_of(m, l, o) == SHOWN_BEFORE) {
+            const char *question = arena_printf(
+                &m->arena,
+                "if it is the take-back of the rejected order %s of %s, which another statement "
+                "has shown, give --assign '%s=%s'; if it returns the order %s, give "
+                "--assign '%s=%s'",
+                o->id, o->who, l->ref, o->id, likeliest->id, l->ref, likeliest->id);
+            match_leave(m, l, question)->return_of = o->id;
+            return true;
+        }
+    }
+    return false;
 }

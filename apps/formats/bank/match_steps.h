@@ -14,6 +14,7 @@ struct line {
     bool whole;     /* all of its entry is booked */
     bool distinct;  /* the user says that it is not a duplicate */
     bool confirmed; /* the user has named its order */
+    bool is_return_fee;
 };
 
 /* Whether its entry is on none of the files. */

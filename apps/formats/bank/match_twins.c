@@ -36,6 +36,12 @@ struct movement *match_shown_before(const struct match *m, const struct line *l,
                : NULL;
 }
 
+static bool is_return_fee(const struct match_booking *b)
+{
+    const char *marks = strchr(b->ref, '#');
+    return marks != NULL && strchr(marks, 'f') != NULL;
+}
+
 /* late: it may have been entered by hand, days after the bank booked it. */
 static bool may_repeat(const struct match *m, const struct line *l, const struct match_booking *b,
                        bool late)
@@ -44,6 +50,9 @@ static bool may_repeat(const struct match *m, const struct line *l, const struct
     const struct movement *v = duplicates_find(m, b->ref);
     const bool shifted = own->entry->value_dated || camt_covers(m->camt, own->statement, b->day);
     const bool near = abs(b->day - l->day) <= VALUE_DAYS;
+    if (l->is_return_fee && is_return_fee(b)) {
+        return false; /* many returns cost the same, and their orders tell them apart */
+    }
     if (v->entry == NULL) {
         return (near && shifted) || (b->day >= l->day && b->day <= l->day + (late ? LATE_DAYS : 0));
     }

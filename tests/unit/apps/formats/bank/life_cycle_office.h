@@ -22,7 +22,9 @@ static struct {
     size_t booking_count, decision_count;
     json_t *kept;
     struct match_word word;
+    bool asks_about_fees;              /* as without --fees */
     size_t left, left_of_files, steps; /* of the last import */
+    int64_t skipped_cents;             /* likewise */
     struct arena arena;
 } office;
 
@@ -108,6 +110,7 @@ static void record_all(const struct match *m)
     office.kept = kept_statements(m, NULL);
     office.left = m->left_count;
     office.steps = m->step_count;
+    office.skipped_cents = m->skipped_cents;
     office.word = (struct match_word){0};
 }
 
@@ -134,7 +137,7 @@ static void import(const char *files)
                       .words = &office.word,
                       .word_count = office.word.ref != NULL,
                       .recalls = files == NULL && office.word.undo,
-                      .fees = "office"};
+                      .fees = office.asks_about_fees ? NULL : "office"};
     camt_init(&c, OWN, &f);
     for (const char *at = files; at != NULL && *at != '\0'; at += *at != '\0') {
         read_bytes(&c, at, strcspn(at, "\f"));

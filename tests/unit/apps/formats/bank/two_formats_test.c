@@ -58,7 +58,25 @@ static void import_in_order(const char *order, const char *first, const char *se
     }
 }
 
-static void try_all_orders(enum format first, enum format second, int second_day)
+/* The user decides on the first fee that waits, whichever statement's it is. */
+static void assign_a_waiting_fee(void)
+{
+    const json_t *entries = json_object_get(json_array_get(office.kept, 0), "entries");
+    const json_t *payments = json_object_get(json_array_get(entries, 0), "payments");
+    const json_t *open = json_object_get(json_array_get(payments, 0), "open");
+    for (size_t i = 0; i < json_array_size(open); i++) {
+        const char *ref = json_string_value(json_object_get(json_array_get(open, i), "ref"));
+        if (strstr(ref, "#f") != NULL) {
+            office.word = (struct match_word){.ref = copy(ref), .to = "office"};
+        }
+    }
+    import(NULL);
+}
+
+enum fee_policy { BOOKED_AT_ONCE, BOOKED_LATER, ASSIGNED, FEE_POLICIES };
+
+static void try_all_orders(enum format first, enum format second, int second_day,
+                           enum fee_policy policy)
 {
     static const char *const ARRIVALS[] = {
         "r b 1 2", "r b 12", "r 1 b 2", "r 1 2 b", "r 12 b", "r 1 21 b",
@@ -68,12 +86,20 @@ static void try_all_orders(enum format first, enum format second, int second_day
         begin(DEBITS);
         const char *one = bobs_return(first, DAY, 27);
         const char *other = bobs_return(second, second_day, 27);
+        office.asks_about_fees = policy != BOOKED_AT_ONCE;
         import_in_order(ARRIVALS[i], one, other);
+        if (policy == ASSIGNED) {
+            assign_a_waiting_fee();
+        }
+        office.asks_about_fees = false;
+        import(NULL);
+        const int64_t fees_without_files = total("office");
         import_in_order("2 1 21", one, other);
-        if (total("office") != -FEE || total("bob") != 0) {
-            fail_msg("formats %d and %d, day %d, '%s': fees of %lld, and Bob has %lld", first,
-                     second, second_day, ARRIVALS[i], (long long)total("office"),
-                     (long long)total("bob"));
+        if (fees_without_files != -FEE || total("office") != -FEE || total("bob") != 0) {
+            fail_msg("formats %d and %d, day %d, policy %d, '%s': fees of %lld, then %lld; "
+                     "Bob has %lld",
+                     first, second, second_day, policy, ARRIVALS[i], (long long)fees_without_files,
+                     (long long)total("office"), (long long)total("bob"));
         }
     }
 }
@@ -82,9 +108,9 @@ static void the_fee_is_booked_once_in_any_formats_and_order(void **state)
 {
     for (enum format first = CAMT_STATEMENT; first < FORMATS; first++) {
         for (enum format second = CAMT_STATEMENT; second < FORMATS; second++) {
-            if (first != second) {
-                try_all_orders(first, second, DAY);
-                try_all_orders(first, second, DAY + 1);
+            for (enum fee_policy policy = 0; policy < FEE_POLICIES && first != second; policy++) {
+                try_all_orders(first, second, DAY, policy);
+                try_all_orders(first, second, DAY + 1, policy);
             }
         }
     }
@@ -101,13 +127,60 @@ static void an_equal_fee_needs_no_decision(void **state)
 static void a_different_fee_waits_for_the_user(void **state)
 {
     begin(DEBITS);
-    import_in_order("r b 1 2", bobs_return(CAMT_NOTICE, DAY, 24),
+    import_in_order("r b 1 2", bobs_return(CAMT_NOTICE, DAY, 25),
                     bobs_return(CAMT_STATEMENT, DAY, 27));
-    assert_int_equal(total("office"), 0);
+    assert_int_equal(total("office"), -100);
     assert_int_equal(office.left, 1);
     office.word = (struct match_word){.ref = "RETURN01#f", .distinct = true};
     import(NULL);
-    assert_int_equal(total("office"), -FEE);
+    assert_int_equal(total("office"), -100 - FEE);
+    assert_int_equal(office.left, 0);
+}
+
+static void a_fee_that_was_an_entry_of_its_own_is_not_booked_again(void **state)
+{
+    static const char *const ARRIVALS[] = {"r b 1 2", "r 1 2 b", "r b 21", "b 21"};
+    const char *apart = NOTICE("1", ENTRY(OUT("24"), "19", "NOTICE01", ONE(ID("B1-2") RETURNED))
+                                        ENTRY(OUT("3"), "19", "NOTICE02", CODE("MDOP", "CHRG")));
+    for (size_t i = 0; i < sizeof ARRIVALS / sizeof *ARRIVALS; i++) {
+        begin(DEBITS);
+        const char *together = bobs_return(CAMT_STATEMENT, DAY, 27);
+        import_in_order(ARRIVALS[i], apart, together);
+        assert_int_equal(total("office"), -FEE);
+        office.word = (struct match_word){.ref = "RETURN01#f"};
+        import(together);
+        assert_int_equal(total("office"), -FEE);
+        assert_int_equal(office.left_of_files, 0);
+        assert_int_equal(office.skipped_cents, 0); /* the ledger has that money */
+    }
+}
+
+#define WITHOUT_ID(day) "booking date;amount;iban;text;type\n2026-08-" day ";-24;" BOB ";;retour\n"
+
+static void a_take_back_without_an_id_counts_once(void **state)
+{
+    begin(DEBITS);
+    import_in_order("r b 1 2", bobs_return(CAMT_NOTICE, DAY, 24), WITHOUT_ID("20"));
+    assert_int_equal(office.steps + office.left, 0);
+}
+
+static void it_does_not_undo_the_replacement_of_its_order(void **state)
+{
+    begin(DEBITS);
+    import_in_order("r b 1", bobs_return(CAMT_NOTICE, DAY, 24), NULL);
+    /* The last order makes room for Bob's second one. */
+    office.orders[3] = (struct match_order)OPEN_ORDER("B2", 1, "bob", 2400);
+    import(NOTICE("2", ENTRY(IN("24"), "26", "SECOND01", ONE(ID("B2-1")))));
+    import(WITHOUT_ID("19"));
+    assert_int_equal(total("bob"), 2400);
+    assert_int_equal(office.left, 1);
+
+    const json_t *entries = json_object_get(json_array_get(office.kept, 0), "entries");
+    const char *ref = json_string_value(json_object_get(json_array_get(entries, 0), "ref"));
+    office.word = (struct match_word){.ref = copy(ref), .to = "B1-2"};
+    import(NULL);
+    import(WITHOUT_ID("19"));
+    assert_int_equal(total("bob"), 2400);
     assert_int_equal(office.left, 0);
 }
 
@@ -145,6 +218,9 @@ int main(void)
         cmocka_unit_test(the_fee_is_booked_once_in_any_formats_and_order),
         cmocka_unit_test(an_equal_fee_needs_no_decision),
         cmocka_unit_test(a_different_fee_waits_for_the_user),
+        cmocka_unit_test(a_fee_that_was_an_entry_of_its_own_is_not_booked_again),
+        cmocka_unit_test(a_take_back_without_an_id_counts_once),
+        cmocka_unit_test(it_does_not_undo_the_replacement_of_its_order),
         cmocka_unit_test(a_second_take_back_waits_together_with_its_fee),
         cmocka_unit_test(a_second_fee_can_be_taken_out),
     };
