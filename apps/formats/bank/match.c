@@ -395,7 +395,9 @@ static void take_line(struct match *m, struct line *l)
     if (l->whole || match_booked(m, l->ref) != NULL) {
         take_booked(m, l, w);
     } else if (w != NULL && w->to == NULL) {
-        take_skipped(m, l);
+        if (o == NULL || !match_skip_booked_return(m, l, o, w)) {
+            take_skipped(m, l);
+        }
     } else if (w != NULL) {
         take_word(m, l, w->to);
     } else if (doubt != NULL && !l->distinct && (o == NULL || o->state != MATCH_OPEN)) {

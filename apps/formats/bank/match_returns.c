@@ -116,6 +116,29 @@ void match_take_rest(struct match *m, struct line l, int64_t returned,
     take_rest(m, l, returned, inherited, NULL);
 }
 
+bool match_skip_booked_return(struct match *m, const struct line *l, const struct match_order *o,
+                              const struct match_word *skip)
+{
+    struct line back = *l;
+    back.cents = -o->cents;
+    if ((l->cents > 0) == (o->cents > 0) || l->cents > back.cents) {
+        return false;
+    }
+    const char *twin = match_claim_twin_return(m, &back, o->who);
+    if (twin == NULL) {
+        return false;
+    }
+    const struct match_booking *fee = match_booked(m, match_ref(m, twin, "f", 0));
+    match_decide(m, l, NULL);
+    if (fee != NULL && back.cents + fee->cents == l->cents) {
+        match_count_once(m, l, duplicates_find(m, twin));
+    } else {
+        match_count_once(m, &back, duplicates_find(m, twin));
+        match_take_rest(m, *l, back.cents, skip);
+    }
+    return true;
+}
+
 /* The likelier answer comes first. */
 static void ask_return(struct match *m, const struct line *l, const struct match_order *o)
 {
@@ -181,12 +204,20 @@ void match_take_return(struct match *m, const struct line *l, struct match_order
 /* How likely a return without an id is of an order. */
 enum likelihood { IMPOSSIBLE, SHOWN_BEFORE, SHARE_UNSEEN, BOOKED, AWAITED };
 
+static bool has_amount_of(const struct line *l, const struct match_order *o)
+{
+    if ((o->cents > 0) == (l->cents > 0)) {
+        return false;
+    }
+    return o->cents == -l->cents || o->cents == -(l->cents + l->payment->charges) ||
+           llabs(o->cents) == l->payment->instructed;
+}
+
 /* A rejected order may have been ordered and booked again with the same amount. */
 static enum likelihood likelihood_of(const struct match *m, const struct line *l,
                                      const struct match_order *o)
 {
-    if ((o->cents > 0) == (l->cents > 0) ||
-        (o->cents != -l->cents && llabs(o->cents) != l->payment->instructed)) {
+    if (!has_amount_of(l, o)) {
         return IMPOSSIBLE;
     }
     const struct match_booking *b = match_booked(m, o->ref);

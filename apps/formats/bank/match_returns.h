@@ -11,6 +11,10 @@ void match_take_fee(struct match *m, const struct line *l);
 void match_take_rest(struct match *m, struct line l, int64_t returned,
                      const struct match_word *inherited);
 
+/* The user skips a return of `o`. False unless it is booked under another reference. */
+bool match_skip_booked_return(struct match *m, const struct line *l, const struct match_order *o,
+                              const struct match_word *skip);
+
 void match_take_return(struct match *m, const struct line *l, struct match_order *o);
 
 /* Of several with the same party and amount, the latest: the books come out the same. */

@@ -97,7 +97,9 @@ static void index_alike(struct match *m)
     }
 }
 
-const char *match_claim_twin(struct match *m, const struct line *l, const char *who, bool late)
+/* A return is booked as undone, like the payment that it returns. */
+static const char *claim_twin(struct match *m, const struct line *l, const char *who, bool late,
+                              bool is_return)
 {
     if (who == NULL || l->distinct) {
         return NULL;
@@ -107,12 +109,22 @@ const char *match_claim_twin(struct match *m, const struct line *l, const char *
          a = a->next) {
         const struct match_booking *b = booking_at(m, a->at);
         const size_t key[] = {a->at, l->movement->statement->first};
-        if (!b->undone && may_repeat(m, l, b, late) &&
+        if (b->undone == is_return && may_repeat(m, l, b, late) &&
             map_put(&m->twins, bytes_of(key, sizeof key), m) == NULL) {
             return b->ref;
         }
     }
     return NULL;
+}
+
+const char *match_claim_twin(struct match *m, const struct line *l, const char *who, bool late)
+{
+    return claim_twin(m, l, who, late, false);
+}
+
+const char *match_claim_twin_return(struct match *m, const struct line *l, const char *who)
+{
+    return claim_twin(m, l, who, false, true);
 }
 
 void match_book_unless_twin(struct match *m, const struct line *l, const char *who, bool late)

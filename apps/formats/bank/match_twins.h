@@ -27,6 +27,9 @@ struct movement *match_shown_before(const struct match *m, const struct line *l,
  * the twin of one payment of a statement at most. */
 const char *match_claim_twin(struct match *m, const struct line *l, const char *who, bool late);
 
+/* The same among the returns of that party. */
+const char *match_claim_twin_return(struct match *m, const struct line *l, const char *who);
+
 /* late: the twin may have been entered by hand, days after the bank booked it. */
 void match_book_unless_twin(struct match *m, const struct line *l, const char *who, bool late);
 

@@ -137,21 +137,63 @@ static void a_different_fee_waits_for_the_user(void **state)
     assert_int_equal(office.left, 0);
 }
 
+#define FEE_APART                                                                                  \
+    NOTICE("1", ENTRY(OUT("24"), "19", "NOTICE01", ONE(ID("B1-2") RETURNED))                       \
+                    ENTRY(OUT("3"), "19", "NOTICE02", CODE("MDOP", "CHRG")))
+
 static void a_fee_that_was_an_entry_of_its_own_is_not_booked_again(void **state)
 {
     static const char *const ARRIVALS[] = {"r b 1 2", "r 1 2 b", "r b 21", "b 21"};
-    const char *apart = NOTICE("1", ENTRY(OUT("24"), "19", "NOTICE01", ONE(ID("B1-2") RETURNED))
-                                        ENTRY(OUT("3"), "19", "NOTICE02", CODE("MDOP", "CHRG")));
     for (size_t i = 0; i < sizeof ARRIVALS / sizeof *ARRIVALS; i++) {
         begin(DEBITS);
         const char *together = bobs_return(CAMT_STATEMENT, DAY, 27);
-        import_in_order(ARRIVALS[i], apart, together);
+        import_in_order(ARRIVALS[i], FEE_APART, together);
         assert_int_equal(total("office"), -FEE);
         office.word = (struct match_word){.ref = "RETURN01#f"};
         import(together);
         assert_int_equal(total("office"), -FEE);
         assert_int_equal(office.left_of_files, 0);
         assert_int_equal(office.skipped_cents, 0); /* the ledger has that money */
+    }
+}
+
+static void skip_as_duplicate(const char *ref, const char *file)
+{
+    office.word = (struct match_word){.ref = ref};
+    import(file);
+}
+
+static void a_skipped_duplicate_of_a_return_is_not_missing_from_the_books(void **state)
+{
+    for (int apart_first = 0; apart_first < 2; apart_first++) {
+        begin(DEBITS);
+        const char *together = bobs_return(CAMT_STATEMENT, DAY, 27);
+        if (apart_first) {
+            import_in_order("b 1 2", FEE_APART, together);
+            skip_as_duplicate("RETURN01", together);
+        } else {
+            import_in_order("b 1 2", together, FEE_APART);
+            /* The totals agree only once both entries are skipped. */
+            office.decisions[office.decision_count++] =
+                (struct match_decision){.ref = "NOTICE02", .cents = -FEE, .day = AUGUST_17 + 2};
+            skip_as_duplicate("NOTICE01", FEE_APART);
+        }
+        assert_int_equal(total("office"), -FEE);
+        assert_int_equal(office.left, 0);
+        assert_int_equal(office.skipped_cents, 0);
+    }
+}
+
+static void stated_charges_lead_to_the_order_of_a_return_without_an_id(void **state)
+{
+    static const char *const ARRIVALS[] = {"r b 1", "r 1 b", "b 1", "r b 2 1", "r b 1 2"};
+    const char *table = "booking date;amount;iban;type;charges\n2026-08-19;-27;" BOB ";retour;3\n";
+    for (size_t i = 0; i < sizeof ARRIVALS / sizeof *ARRIVALS; i++) {
+        begin(DEBITS);
+        import_in_order(ARRIVALS[i], table, bobs_return(CAMT_STATEMENT, DAY, 27));
+        assert_int_equal(total("office"), -FEE);
+        assert_int_equal(total("bob"), 0);
+        assert_int_equal(office.left, 0);
     }
 }
 
@@ -219,6 +261,8 @@ int main(void)
         cmocka_unit_test(an_equal_fee_needs_no_decision),
         cmocka_unit_test(a_different_fee_waits_for_the_user),
         cmocka_unit_test(a_fee_that_was_an_entry_of_its_own_is_not_booked_again),
+        cmocka_unit_test(a_skipped_duplicate_of_a_return_is_not_missing_from_the_books),
+        cmocka_unit_test(stated_charges_lead_to_the_order_of_a_return_without_an_id),
         cmocka_unit_test(a_take_back_without_an_id_counts_once),
         cmocka_unit_test(it_does_not_undo_the_replacement_of_its_order),
         cmocka_unit_test(a_second_take_back_waits_together_with_its_fee),
