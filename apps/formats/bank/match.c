@@ -403,7 +403,7 @@ static void take_line(struct match *m, struct line *l)
     } else if (doubt != NULL && !l->distinct && (o == NULL || o->state != MATCH_OPEN)) {
         match_candidates_ask_duplicate(m, l, doubt->ref, doubt_reason(m, l));
     } else if (o != NULL && !(p->fee && l->cents < 0 && llabs(l->cents) < llabs(o->cents))) {
-        if (!is_unnamed_return || !match_ask_if_shown_before(m, l, o)) {
+        if (!is_unnamed_return || !match_ask_which_returned(m, l, o)) {
             take_order(m, l, o);
         }
     } else if (p->fee && l->cents < 0) {

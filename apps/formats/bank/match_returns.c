@@ -257,21 +257,41 @@ struct match_order *match_find_returned(const struct match *m, const struct line
     return found;
 }
 
-bool match_ask_if_shown_before(struct match *m, const struct line *l,
-                               const struct match_order *likeliest)
+/* What the return would be if it is of this order, and how the user says so. */
+static const char *describe_choice(struct match *m, const struct line *l,
+                                   const struct match_order *o)
 {
-    if (likelihood_of(m, l, likeliest) == SHOWN_BEFORE) {
+    char amount[SEPA_AMOUNT_SIZE];
+    const char *remark = likelihood_of(m, l, o) == SHOWN_BEFORE
+                             ? ", whose take-back another statement has shown"
+                             : "";
+    return arena_printf(&m->arena, "--assign '%s=%s' for the order of %s%s", l->ref, o->id,
+                        sepa_amount(llabs(o->cents), amount), remark);
+}
+
+/* Whether the books come out differently, depending on which of the two it is of. */
+static bool is_rival(const struct match *m, const struct line *l, const struct match_order *o,
+                     const struct match_order *likeliest)
+{
+    const enum likelihood likelihood = likelihood_of(m, l, o);
+    if (likelihood == IMPOSSIBLE) {
         return false;
     }
+    if (o->cents != likeliest->cents) {
+        return true; /* one fits with the charges, and one without */
+    }
+    return likelihood == SHOWN_BEFORE && likelihood_of(m, l, likeliest) != SHOWN_BEFORE;
+}
+
+bool match_ask_which_returned(struct match *m, const struct line *l,
+                              const struct match_order *likeliest)
+{
     for (const struct match_order *o = NULL;
          (o = match_next_order(m, likeliest->who, o)) != NULL;) {
-        if (likelihood_of(m, l, o) == SHOWN_BEFORE) {
-            const char *question = arena_printf(
-                &m->arena,
-                "if it is the take-back of the rejected order %s of %s, which another statement "
-                "has shown, give --assign '%s=%s'; if it returns the order %s, give "
-                "--assign '%s=%s'",
-                o->id, o->who, l->ref, o->id, likeliest->id, l->ref, likeliest->id);
+        if (is_rival(m, l, o, likeliest)) {
+            const char *question =
+                arena_printf(&m->arena, "this return fits two orders of %s; give %s, or %s", o->who,
+                             describe_choice(m, l, o), describe_choice(m, l, likeliest));
             match_leave(m, l, question)->return_of = o->id;
             return true;
         }

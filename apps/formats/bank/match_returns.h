@@ -21,8 +21,8 @@ void match_take_return(struct match *m, const struct line *l, struct match_order
 struct match_order *match_find_returned(const struct match *m, const struct line *l,
                                         const char *who);
 
-/* Leaves a return without an id if it may also repeat the take-back of another order. */
-bool match_ask_if_shown_before(struct match *m, const struct line *l,
-                               const struct match_order *likeliest);
+/* Leaves a return without an id if another order of that party fits too, with another result. */
+bool match_ask_which_returned(struct match *m, const struct line *l,
+                              const struct match_order *likeliest);
 
 #endif

@@ -184,17 +184,40 @@ static void a_skipped_duplicate_of_a_return_is_not_missing_from_the_books(void *
     }
 }
 
+#define WITH_CHARGES(amount)                                                                       \
+    "booking date;amount;iban;type;charges\n2026-08-19;" amount ";" BOB ";retour;3\n"
+
+/* The reference that the import has made up for a table's row. */
+static const char *first_kept_ref(void)
+{
+    const json_t *entries = json_object_get(json_array_get(office.kept, 0), "entries");
+    return copy(json_string_value(json_object_get(json_array_get(entries, 0), "ref")));
+}
+
 static void stated_charges_lead_to_the_order_of_a_return_without_an_id(void **state)
 {
     static const char *const ARRIVALS[] = {"r b 1", "r 1 b", "b 1", "r b 2 1", "r b 1 2"};
-    const char *table = "booking date;amount;iban;type;charges\n2026-08-19;-27;" BOB ";retour;3\n";
     for (size_t i = 0; i < sizeof ARRIVALS / sizeof *ARRIVALS; i++) {
         begin(DEBITS);
-        import_in_order(ARRIVALS[i], table, bobs_return(CAMT_STATEMENT, DAY, 27));
+        import_in_order(ARRIVALS[i], WITH_CHARGES("-27"), bobs_return(CAMT_STATEMENT, DAY, 27));
         assert_int_equal(total("office"), -FEE);
         assert_int_equal(total("bob"), 0);
         assert_int_equal(office.left, 0);
     }
+}
+
+static void orders_that_differ_by_the_charges_are_not_guessed(void **state)
+{
+    begin(DEBITS);
+    office.orders[3] = (struct match_order)OPEN_ORDER("B2", 1, "bob", 2400 + FEE);
+    import(NOTICE("2", ENTRY(IN("24"), "17", "FIRST001", ONE(ID("B1-2")))
+                           ENTRY(IN("27"), "18", "SECOND01", ONE(ID("B2-1")))));
+    import(WITH_CHARGES("-27"));
+    assert_int_equal(office.steps, 0);
+    office.word = (struct match_word){.ref = first_kept_ref(), .to = "B1-2"};
+    import(NULL);
+    assert_int_equal(total("bob"), 2400 + FEE);
+    assert_int_equal(total("office"), -FEE);
 }
 
 #define WITHOUT_ID(day) "booking date;amount;iban;text;type\n2026-08-" day ";-24;" BOB ";;retour\n"
@@ -217,9 +240,7 @@ static void it_does_not_undo_the_replacement_of_its_order(void **state)
     assert_int_equal(total("bob"), 2400);
     assert_int_equal(office.left, 1);
 
-    const json_t *entries = json_object_get(json_array_get(office.kept, 0), "entries");
-    const char *ref = json_string_value(json_object_get(json_array_get(entries, 0), "ref"));
-    office.word = (struct match_word){.ref = copy(ref), .to = "B1-2"};
+    office.word = (struct match_word){.ref = first_kept_ref(), .to = "B1-2"};
     import(NULL);
     import(WITHOUT_ID("19"));
     assert_int_equal(total("bob"), 2400);
@@ -263,6 +284,7 @@ int main(void)
         cmocka_unit_test(a_fee_that_was_an_entry_of_its_own_is_not_booked_again),
         cmocka_unit_test(a_skipped_duplicate_of_a_return_is_not_missing_from_the_books),
         cmocka_unit_test(stated_charges_lead_to_the_order_of_a_return_without_an_id),
+        cmocka_unit_test(orders_that_differ_by_the_charges_are_not_guessed),
         cmocka_unit_test(a_take_back_without_an_id_counts_once),
         cmocka_unit_test(it_does_not_undo_the_replacement_of_its_order),
         cmocka_unit_test(a_second_take_back_waits_together_with_its_fee),
