@@ -361,7 +361,11 @@ def closed_account(desk: Desk, clock: Any) -> None:
         return ([(one["method"], "debited_if_unpaid" in one) for one in payments],
                 "X-2" in ordered(desk.export("--only", "collect", "--dry-run", *where)))
 
-    desk.day += datetime.timedelta(30)
+    # Weekends and holidays can date his earlier transfer after the ledger's day. It would then
+    # count as the payment of this order.
+    clock.advance(14)
+    desk.bench.wait_for_clocks()
+    desk.day += datetime.timedelta(44)
     desk.next_day()
     [batch] = desk.export("--only", "collect")["batches"]
     owed = next(one["amount"] for one in batch["orders"] if one["who"] == "X-2")
