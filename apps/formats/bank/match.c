@@ -217,7 +217,9 @@ static void take_word(struct match *m, const struct line *l, const char *to)
         take_order(m, &confirmed, named);
     } else if (back != NULL && match_booked(m, back->ref) != NULL &&
                return_is_proven(p, back->cents)) {
-        match_take_return(m, l, back);
+        if (!match_ask_which_returned(m, l, back)) {
+            match_take_return(m, l, back);
+        }
     } else if (open != NULL && open->state == MATCH_OPEN && !return_is_claimed(p)) {
         match_carry_out(m, l, open);
     } else {
@@ -403,7 +405,8 @@ static void take_line(struct match *m, struct line *l)
     } else if (doubt != NULL && !l->distinct && (o == NULL || o->state != MATCH_OPEN)) {
         match_candidates_ask_duplicate(m, l, doubt->ref, doubt_reason(m, l));
     } else if (o != NULL && !(p->fee && l->cents < 0 && llabs(l->cents) < llabs(o->cents))) {
-        if (!is_unnamed_return || !match_ask_which_returned(m, l, o)) {
+        const bool is_ambiguous = is_unnamed_return && match_ask_which_returned(m, l, o);
+        if (!is_ambiguous && !match_ask_repeated_return(m, l, o)) {
             take_order(m, l, o);
         }
     } else if (p->fee && l->cents < 0) {

@@ -116,18 +116,40 @@ void match_take_rest(struct match *m, struct line l, int64_t returned,
     take_rest(m, l, returned, inherited, NULL);
 }
 
-bool match_skip_booked_return(struct match *m, const struct line *l, const struct match_order *o,
-                              const struct match_word *skip)
+/* The return of an order of the same party and amount, which `l` may show a second time. */
+static const char *claim_booked_return(struct match *m, const struct line *l,
+                                       const struct match_order *o)
 {
     struct line back = *l;
     back.cents = -o->cents;
     if ((l->cents > 0) == (o->cents > 0) || l->cents > back.cents) {
-        return false;
+        return NULL;
     }
-    const char *twin = match_claim_twin_return(m, &back, o->who);
+    return match_claim_twin_return(m, &back, o->who);
+}
+
+bool match_ask_repeated_return(struct match *m, const struct line *l, const struct match_order *o)
+{
+    const struct match_booking *b = o->state == MATCH_BOOKED ? match_booked(m, o->ref) : NULL;
+    const char *twin = b != NULL && !b->undone ? claim_booked_return(m, l, o) : NULL;
     if (twin == NULL) {
         return false;
     }
+    match_ask_duplicate(
+        m, l, twin,
+        arena_printf(&m->arena, "an equal return of %s is booked already, as %s", o->who, twin));
+    return true;
+}
+
+bool match_skip_booked_return(struct match *m, const struct line *l, const struct match_order *o,
+                              const struct match_word *skip)
+{
+    const char *twin = claim_booked_return(m, l, o);
+    if (twin == NULL) {
+        return false;
+    }
+    struct line back = *l;
+    back.cents = -o->cents;
     const struct match_booking *fee = match_booked(m, match_ref(m, twin, "f", 0));
     match_decide(m, l, NULL);
     if (fee != NULL && back.cents + fee->cents == l->cents) {

@@ -150,6 +150,7 @@ struct match_step *match_undo(struct match *m, struct line l, struct match_booki
     b->undone = true;
     struct match_step *s = match_book(m, &l, b->who);
     s->of = b->ref;
+    s->booking.undone = true;
     match_booked(m, l.ref)->undone = true;
     return s;
 }

@@ -97,7 +97,12 @@ static void index_alike(struct match *m)
     }
 }
 
-/* A return is booked as undone, like the payment that it returns. */
+/* A return is booked as undone. So is a correction, but that runs against its bank entry. */
+static bool is_booked_return(const struct match *m, const struct match_booking *b)
+{
+    return b->undone && (duplicates_find(m, b->ref)->cents > 0) == (b->cents > 0);
+}
+
 static const char *claim_twin(struct match *m, const struct line *l, const char *who, bool late,
                               bool is_return)
 {
@@ -109,7 +114,8 @@ static const char *claim_twin(struct match *m, const struct line *l, const char 
          a = a->next) {
         const struct match_booking *b = booking_at(m, a->at);
         const size_t key[] = {a->at, l->movement->statement->first};
-        if (b->undone == is_return && may_repeat(m, l, b, late) &&
+        const bool is_same_kind = is_return ? is_booked_return(m, b) : !b->undone;
+        if (is_same_kind && may_repeat(m, l, b, late) &&
             map_put(&m->twins, bytes_of(key, sizeof key), m) == NULL) {
             return b->ref;
         }

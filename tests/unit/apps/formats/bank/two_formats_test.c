@@ -214,6 +214,9 @@ static void orders_that_differ_by_the_charges_are_not_guessed(void **state)
                            ENTRY(IN("27"), "18", "SECOND01", ONE(ID("B2-1")))));
     import(WITH_CHARGES("-27"));
     assert_int_equal(office.steps, 0);
+    office.word = (struct match_word){.ref = first_kept_ref(), .to = "bob"};
+    import(NULL);
+    assert_int_equal(office.steps, 0); /* the party does not say which order it is */
     office.word = (struct match_word){.ref = first_kept_ref(), .to = "B1-2"};
     import(NULL);
     assert_int_equal(total("bob"), 2400 + FEE);
@@ -244,6 +247,58 @@ static void it_does_not_undo_the_replacement_of_its_order(void **state)
     import(NULL);
     import(WITHOUT_ID("19"));
     assert_int_equal(total("bob"), 2400);
+    assert_int_equal(office.left, 0);
+}
+
+/* It spans the day on which the other format shows Bob's return, but has it a day later. */
+#define DATED_LATER                                                                                \
+    "booking date;amount;iban;text;type\n2026-08-19;5;" ANN ";;overboeking\n"                      \
+    "2026-08-20;-24;" BOB ";;retour\n"
+#define OVER_TWO_DAYS                                                                              \
+    DAILY("18", "20", "976", ENTRY(OUT("24"), "19", "RETURN01", ONE(ID("B1-2") RETURNED)))
+
+static void book_two_equal_debits(void)
+{
+    begin(DEBITS);
+    office.orders[3] = (struct match_order)OPEN_ORDER("B2", 1, "bob", 2400);
+    import(NOTICE("2", ENTRY(IN("24"), "17", "FIRST001", ONE(ID("B1-2")))
+                           ENTRY(IN("24"), "18", "SECOND01", ONE(ID("B2-1")))));
+}
+
+static void a_return_on_another_day_does_not_undo_an_equal_order(void **state)
+{
+    static const char *const ARRIVALS[] = {"1 2", "2 1", "12", "21"};
+    for (size_t i = 0; i < sizeof ARRIVALS / sizeof *ARRIVALS; i++) {
+        book_two_equal_debits();
+        import_in_order(ARRIVALS[i], OVER_TWO_DAYS, DATED_LATER);
+        assert_int_equal(total("bob"), 2400);
+        assert_int_equal(office.left, 1);
+
+        office.word = (struct match_word){.ref = first_kept_ref()};
+        import(NULL);
+        import_in_order("1 2 21", OVER_TWO_DAYS, DATED_LATER);
+        assert_int_equal(total("bob"), 2400);
+        assert_int_equal(office.left, 0);
+    }
+}
+
+static void it_does_if_the_user_says_that_they_are_two(void **state)
+{
+    book_two_equal_debits();
+    import_in_order("1 2", OVER_TWO_DAYS, DATED_LATER);
+    office.word = (struct match_word){.ref = first_kept_ref(), .distinct = true};
+    import(NULL);
+    import_in_order("1 2 21", OVER_TWO_DAYS, DATED_LATER);
+    assert_int_equal(total("bob"), 0);
+    assert_int_equal(office.left, 0);
+}
+
+static void returns_on_successive_statements_need_no_decision(void **state)
+{
+    book_two_equal_debits();
+    import(bobs_return(CAMT_STATEMENT, DAY, 24));
+    import(WITHOUT_ID("20"));
+    assert_int_equal(total("bob"), 0);
     assert_int_equal(office.left, 0);
 }
 
@@ -287,6 +342,9 @@ int main(void)
         cmocka_unit_test(orders_that_differ_by_the_charges_are_not_guessed),
         cmocka_unit_test(a_take_back_without_an_id_counts_once),
         cmocka_unit_test(it_does_not_undo_the_replacement_of_its_order),
+        cmocka_unit_test(a_return_on_another_day_does_not_undo_an_equal_order),
+        cmocka_unit_test(it_does_if_the_user_says_that_they_are_two),
+        cmocka_unit_test(returns_on_successive_statements_need_no_decision),
         cmocka_unit_test(a_second_take_back_waits_together_with_its_fee),
         cmocka_unit_test(a_second_fee_can_be_taken_out),
     };
