@@ -196,7 +196,7 @@ static void take_unnamed_return(struct match *m, const struct line *l)
     struct match_order *batch = match_find_named(&m->by_batch, l->payment->batch, l->payment->text);
     if (batch != NULL && (batch->cents > 0) != (l->cents > 0)) {
         match_batch_take(m, l, batch, false);
-    } else {
+    } else if (!match_ask_repeated_return(m, l, NULL)) {
         match_ask(m, l, "a return of no booked order of this contract", NULL);
     }
 }
@@ -397,7 +397,7 @@ static void take_line(struct match *m, struct line *l)
     if (l->whole || match_booked(m, l->ref) != NULL) {
         take_booked(m, l, w);
     } else if (w != NULL && w->to == NULL) {
-        if (o == NULL || !match_skip_booked_return(m, l, o, w)) {
+        if (!match_skip_booked_return(m, l, o, w)) {
             take_skipped(m, l);
         }
     } else if (w != NULL) {

@@ -116,46 +116,86 @@ void match_take_rest(struct match *m, struct line l, int64_t returned,
     take_rest(m, l, returned, inherited, NULL);
 }
 
-/* The return of an order of the same party and amount, which `l` may show a second time. */
-static const char *claim_booked_return(struct match *m, const struct line *l,
-                                       const struct match_order *o)
+static bool has_amount_of(const struct line *l, const struct match_order *o)
+{
+    if ((o->cents > 0) == (l->cents > 0)) {
+        return false;
+    }
+    return o->cents == -l->cents || o->cents == -(l->cents + l->payment->charges) ||
+           llabs(o->cents) == l->payment->instructed;
+}
+
+/* A booked return that an entry may show a second time. */
+struct repeated_return {
+    const char *ref;                 /* NULL if there is none */
+    const struct match_order *order; /* one with its party and amount */
+};
+
+static struct repeated_return claim_return_like(struct match *m, const struct line *l,
+                                                const struct match_order *o)
 {
     struct line back = *l;
     back.cents = -o->cents;
     if ((l->cents > 0) == (o->cents > 0) || l->cents > back.cents) {
-        return NULL;
+        return (struct repeated_return){0};
     }
-    return match_claim_twin_return(m, &back, o->who);
+    return (struct repeated_return){match_claim_twin_return(m, &back, o->who), o};
+}
+
+/* `o` is NULL if the entry names no order, and none is left that it could return. */
+static struct repeated_return claim_repeated_return(struct match *m, const struct line *l,
+                                                    const struct match_order *o)
+{
+    if (o != NULL) {
+        return claim_return_like(m, l, o);
+    }
+    struct repeated_return found = {0};
+    if (!return_is_claimed(l->payment)) {
+        return found;
+    }
+    while (found.ref == NULL && (o = match_next_order(m, NULL, o)) != NULL) {
+        const bool fits =
+            has_amount_of(l, o) || llabs(o->cents + l->cents) <= RETURN_UNSTATED_CHARGES_CENTS_MAX;
+        if (fits && match_payer_holds(m, l->payment, o)) {
+            found = claim_return_like(m, l, o);
+        }
+    }
+    return found;
 }
 
 bool match_ask_repeated_return(struct match *m, const struct line *l, const struct match_order *o)
 {
-    const struct match_booking *b = o->state == MATCH_BOOKED ? match_booked(m, o->ref) : NULL;
-    const char *twin = b != NULL && !b->undone ? claim_booked_return(m, l, o) : NULL;
-    if (twin == NULL) {
+    if (o != NULL) {
+        const struct match_booking *b = o->state == MATCH_BOOKED ? match_booked(m, o->ref) : NULL;
+        if (b == NULL || b->undone) {
+            return false; /* match_take_return undoes nothing then */
+        }
+    }
+    const struct repeated_return twin = claim_repeated_return(m, l, o);
+    if (twin.ref == NULL) {
         return false;
     }
-    match_ask_duplicate(
-        m, l, twin,
-        arena_printf(&m->arena, "an equal return of %s is booked already, as %s", o->who, twin));
+    match_ask_duplicate(m, l, twin.ref,
+                        arena_printf(&m->arena, "an equal return of %s is booked already, as %s",
+                                     twin.order->who, twin.ref));
     return true;
 }
 
 bool match_skip_booked_return(struct match *m, const struct line *l, const struct match_order *o,
                               const struct match_word *skip)
 {
-    const char *twin = claim_booked_return(m, l, o);
-    if (twin == NULL) {
+    const struct repeated_return twin = claim_repeated_return(m, l, o);
+    if (twin.ref == NULL) {
         return false;
     }
     struct line back = *l;
-    back.cents = -o->cents;
-    const struct match_booking *fee = match_booked(m, match_ref(m, twin, "f", 0));
+    back.cents = -twin.order->cents;
+    const struct match_booking *fee = match_booked(m, match_ref(m, twin.ref, "f", 0));
     match_decide(m, l, NULL);
     if (fee != NULL && back.cents + fee->cents == l->cents) {
-        match_count_once(m, l, duplicates_find(m, twin));
+        match_count_once(m, l, duplicates_find(m, twin.ref));
     } else {
-        match_count_once(m, &back, duplicates_find(m, twin));
+        match_count_once(m, &back, duplicates_find(m, twin.ref));
         match_take_rest(m, *l, back.cents, skip);
     }
     return true;
@@ -225,15 +265,6 @@ void match_take_return(struct match *m, const struct line *l, struct match_order
 
 /* How likely a return without an id is of an order. */
 enum likelihood { IMPOSSIBLE, SHOWN_BEFORE, SHARE_UNSEEN, BOOKED, AWAITED };
-
-static bool has_amount_of(const struct line *l, const struct match_order *o)
-{
-    if ((o->cents > 0) == (l->cents > 0)) {
-        return false;
-    }
-    return o->cents == -l->cents || o->cents == -(l->cents + l->payment->charges) ||
-           llabs(o->cents) == l->payment->instructed;
-}
 
 /* A rejected order may have been ordered and booked again with the same amount. */
 static enum likelihood likelihood_of(const struct match *m, const struct line *l,

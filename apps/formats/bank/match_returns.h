@@ -11,10 +11,11 @@ void match_take_fee(struct match *m, const struct line *l);
 void match_take_rest(struct match *m, struct line l, int64_t returned,
                      const struct match_word *inherited);
 
-/* Leaves a return that would undo `o`, if it may be one that has undone an equal order. */
+/* Leaves a return of `o`, which may be NULL, if it may be one that has undone an equal order. */
 bool match_ask_repeated_return(struct match *m, const struct line *l, const struct match_order *o);
 
-/* The user skips a return of `o`. False unless it is booked under another reference. */
+/* The user skips an entry; `o` may be NULL. False unless it is a return that is booked under
+ * another reference. */
 bool match_skip_booked_return(struct match *m, const struct line *l, const struct match_order *o,
                               const struct match_word *skip);
 

@@ -48,7 +48,9 @@ static bool may_repeat(const struct match *m, const struct line *l, const struct
 {
     const struct movement *own = l->movement;
     const struct movement *v = duplicates_find(m, b->ref);
-    const bool shifted = own->entry->value_dated || camt_covers(m->camt, own->statement, b->day);
+    /* A notification covers no day. A wrong return cannot be undone, so ask about it anyway. */
+    const bool shifted = own->entry->value_dated || camt_covers(m->camt, own->statement, b->day) ||
+                         (b->undone && own->statement->partial);
     const bool near = abs(b->day - l->day) <= VALUE_DAYS;
     if (l->is_return_fee && is_return_fee(b)) {
         return false; /* many returns cost the same, and their orders tell them apart */

@@ -293,6 +293,27 @@ static void it_does_if_the_user_says_that_they_are_two(void **state)
     assert_int_equal(office.left, 0);
 }
 
+static void a_notification_of_it_waits_too(void **state)
+{
+    book_two_equal_debits();
+    import(DATED_LATER);
+    import(bobs_return(CAMT_NOTICE, DAY, 24));
+    assert_int_equal(total("bob"), 2400);
+    assert_int_equal(office.left, 1);
+}
+
+static void it_stays_a_duplicate_once_the_other_order_is_returned(void **state)
+{
+    book_two_equal_debits();
+    import_in_order("1 2", OVER_TWO_DAYS, DATED_LATER);
+    skip_as_duplicate(first_kept_ref(), DATED_LATER);
+    import(WITHOUT_ID("28"));
+    import(DATED_LATER);
+    assert_int_equal(total("bob"), 0);
+    assert_int_equal(office.left, 0);
+    assert_int_equal(office.skipped_cents, 0); /* the ledger has that money */
+}
+
 static void returns_on_successive_statements_need_no_decision(void **state)
 {
     book_two_equal_debits();
@@ -344,6 +365,8 @@ int main(void)
         cmocka_unit_test(it_does_not_undo_the_replacement_of_its_order),
         cmocka_unit_test(a_return_on_another_day_does_not_undo_an_equal_order),
         cmocka_unit_test(it_does_if_the_user_says_that_they_are_two),
+        cmocka_unit_test(a_notification_of_it_waits_too),
+        cmocka_unit_test(it_stays_a_duplicate_once_the_other_order_is_returned),
         cmocka_unit_test(returns_on_successive_statements_need_no_decision),
         cmocka_unit_test(a_second_take_back_waits_together_with_its_fee),
         cmocka_unit_test(a_second_fee_can_be_taken_out),
