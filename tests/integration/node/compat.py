@@ -14,7 +14,7 @@ from fixtures import alone, crc32c, read, unpack
 from harness import check, note
 
 HOUR = 3600
-LATEST_RELEASE = "d9efa244"
+LATEST_RELEASE = "3bda9511"
 OLDER_LAYOUTS = {"b4dabbf.tar.xz"}  # than their level allows
 # No release wrote these. Each has a test of its own, in the full tier.
 BETWEEN_RELEASES = {"718e1cc4.tar.xz", "4f9e0c1b.tar.xz", "07ce8761.tar.xz", "5a054fb2.tar.xz"}
