@@ -21,7 +21,8 @@ RELEASES = {"0.1": "010a0c20af5937b878c36e5d08a912c900ccdd9372ae5d26dcb18508ac4d
             "0.2": "10b67c1761d9b4c41aadb800a7bd0319d5b969daaa41ce7a3d7c4b7027efe6f0",
             "0.3": "b7598cdd12ee1baa5699a430b5589c00416848ef3ccd653339099e17258a1ac1",
             "0.4": "ab91f7fc5f8a56f93452cde6f30355c9d4ac70ddccc14a0ae43f2cd5c3e3f25f",
-            "0.5": "0cb757512b8503bcbe6fc9b3d6ff495634859659cc9564717aefc1b161a68a04"}
+            "0.5": "0cb757512b8503bcbe6fc9b3d6ff495634859659cc9564717aefc1b161a68a04",
+            "0.6": "6b7b5139782ac5c87cf8c127d4c44abc57ac1063cf64203057f4c22919ba34d0"}
 # Since 0.2 the city may sign `note` too; a request signed by the office alone is still accepted.
 EXCEPTIONS = {"0.1/care-office.rules: events.note: other signers"}
 # Corrections of wrong amounts have made these events larger. The upgrade guide names the numbers.

@@ -22,7 +22,7 @@ from contracts_replay import Contract, ends_wrongly, fits, look_up
 
 FOUNDED = "2026-01-01T00:00:00Z"
 SUCCESSION = ROOT / "tests/vectors/succession"
-LEVELS = {"0.1": 1, "0.2": 2, "0.3": 3, "0.4": 4, "0.5": 5}
+LEVELS = {"0.1": 1, "0.2": 2, "0.3": 3, "0.4": 4, "0.5": 5, "0.6": 5}
 CASES = {release: SUCCESSION if release == "0.1" else SUCCESSION / release for release in LEVELS}
 DELIVERED = {path.stem: path for path in sorted((ROOT / "contracts").glob("*.rules"))}
 
