@@ -58,6 +58,7 @@ scripts += {
   'rolling_upgrade_0_2': [files('rolling_upgrade.py'), ['--release', '0.2']],
   'rolling_upgrade_0_3': [files('rolling_upgrade.py'), ['--release', '0.3']],
   'rolling_upgrade_0_4': [files('rolling_upgrade.py'), ['--release', '0.4']],
+  'rolling_upgrade_0_5': [files('rolling_upgrade.py'), ['--release', '0.5']],
   'scrub': [files('scrub.py'), []],
   'signed_snapshots': [files('signed_snapshots.py'), []],
   'slow_disk': [files('slow_disk.py'), []],

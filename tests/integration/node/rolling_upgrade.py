@@ -18,7 +18,7 @@ from harness import check, equal, wait_for
 
 # The commit and the feature level of each release.
 RELEASES = {"0.2": ("f2ea034", 2), "0.3": ("d630bc42", 3), "0.4": ("a8992262", 4),
-            "0.5": ("d9efa244", 5)}
+            "0.5": ("d9efa244", 5), "0.6": ("3bda9511", 5)}
 CONTRACT = os.path.join(harness.ROOT, "contracts", "released", "0.2", "transfer.rules")
 COMPACTED, INSTALLED = "the log begins at entry", "the state is that of height"
 NOTES = os.path.join(os.path.dirname(os.path.abspath(__file__)), "rolling_upgrade.rules")
@@ -146,4 +146,4 @@ def main(bench, args):
 
 
 if __name__ == "__main__":
-    harness.main(main, strict_reads=False, release="0.5")
+    harness.main(main, strict_reads=False, release="0.6")
